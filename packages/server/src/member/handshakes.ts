@@ -283,7 +283,7 @@ export class Handshakes {
       this.syncs.whenApplied(Math.max(index, session.lastIndex), () => {
         if (client.state === "closed") return;
         client.state = "open";
-        session.heardMs = this.base.turn.nowMs;
+        this.connections.liveness.heard(client, this.base.turn.nowMs);
         this.connections.wakeups.wake(client);
       });
     if (this.role.forwarding === undefined) whenApplied();

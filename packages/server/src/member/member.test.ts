@@ -472,7 +472,10 @@ describe("what one client may cost the others", () => {
 
   // kills mutation: waiting-is-heard
   it("does not expire a client that the server itself does not read for lack of capacity", async () => {
-    const { connect, send, engine, runtime, member } = await rig({ globalOutstandingLimit: 2 });
+    const { connect, send, engine, runtime, member } = await rig({ globalOutstandingLimit: 2 }, undefined, {
+      // There is no memory to read ahead.
+      bounds: { allHeldBytesMax: 1000 },
+    });
     const client = await connect({ timeoutMs: 4000 });
     engine.hold();
     while (send(client, ask.create(1, "/a")));

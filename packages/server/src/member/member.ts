@@ -303,7 +303,7 @@ export class Member {
   private tick(): void {
     const { base, role, replication, connections, commits } = this;
     const { nowMs } = base.turn;
-    connections.touchWaitingSessions();
+    connections.liveness.tick();
     connections.closeStalled();
     // mutation: expire-local-sessions
     this.sessions.expireLocal();

@@ -48,14 +48,13 @@ export class Requests {
       opcode = this.keeper.opcodeOf(client, opcode, buffer, start, end, this.role.forwarding?.leader);
       kin = kinOf(opcode);
     }
-    const { stats, turn } = this.base;
+    const { stats } = this.base;
     if (kin > 0 && kin < stats.requests.length) stats.requests[kin] = (stats.requests[kin] as number) + 1;
     const kind = kindOf(kin);
     switch (kind) {
       case "read":
       case "sync":
       case "write":
-        session.heardMs = turn.nowMs;
         if (!this.authentication.maySpeak(client, xid)) return;
         if (kind === "read") this.replies.take(client, xid, opcode, buffer, start, end);
         else if (this.role.isReadOnly)

@@ -19,7 +19,7 @@ export function memoryGauges({ base, connections, replication }: Member): Record
     watch_memory_bytes_max: options.watchBytesMax,
     cache_memory_bytes: tree.cacheBytes,
     cache_memory_bytes_max: options.cacheBytesMax,
-    unread_memory_bytes: memory.ownBytes,
+    unread_memory_bytes: memory.unreadBytes,
     unread_memory_bytes_max: options.unreadBytesMax,
     long_reply_memory_bytes: memory.sharedBytes,
     long_reply_memory_bytes_max: options.longReplyBytesMax,

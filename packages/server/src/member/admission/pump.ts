@@ -108,11 +108,13 @@ export class Pump {
     client.stats.received++;
     stats.metrics.packets_received++;
     stats.metrics.bytes_received_count += end - start + 4;
-    const { inbox, session } = client;
-    if (session !== undefined) session.heardMs = turn.nowMs;
-    const request = this.arriving.set(buffer, start, end, client.inbox.arrivedMs || turn.nowMs);
+    const { inbox } = client;
+    this.parts.connections.liveness.heard(client, turn.nowMs);
+    const request = this.arriving.set(buffer, start, end, inbox.arrivedMs || turn.nowMs);
     const isPing = request.opcode === OpCode.ping && client.state === "open" && !this.hasPinged;
     this.hasPinged ||= isPing;
+    // mutation: ping-passes-cold-write
+    if (isPing && client.waiting.length > 0 && this.answersPing(client)) return true;
     // mutation: behind-inbox
     if (inbox.length === 0) {
       const hasTime = turn.clockMs < this.deadlineMs || isPing || client.state === "new";
@@ -129,18 +131,21 @@ export class Pump {
       const isQuiet = client.waiting.length === 0 && turn.nowMs - client.stats.lastResponseMs >= QUIET_MS;
       this.parts.connections.wakeups.wake(client, isQuiet);
     }
-    inbox.isPaused = inbox.isFull;
-    return !inbox.isPaused;
+    return !inbox.pauseIfFull();
   }
 
-  /** Answers a ping ahead of the requests that wait, if it may. Clients keep no zxid of a ping's reply. */
+  /**
+   * The one rule for pings: a ping overtakes the requests before it if they may wait long. That is so if a gate holds
+   * them back, the store is cold, or they have waited long already. Clients keep no zxid of a ping's reply.
+   */
   private answersPing(client: Client): boolean {
     const { base, authentication } = this.parts;
     const { inbox, waiting } = client;
     // A leader that may have been replaced answers nobody.
     if (base.turn.isLeadershipUnconfirmed || !authentication.isSatisfied(client)) return false;
     const oldestMs = waiting.peek()?.receivedMs ?? inbox.at(0)?.arrivedMs ?? Number.NEGATIVE_INFINITY;
-    if (!(inbox.length > 0 && inbox.isBlocked) && base.turn.nowMs - oldestMs < OVERTAKEN_AFTER_MS) return false;
+    const mayWaitLong = (inbox.length > 0 && inbox.isBlocked) || base.tree.isCold;
+    if (!mayWaitLong && base.turn.nowMs - oldestMs < OVERTAKEN_AFTER_MS) return false;
     const { epoch, counter } = base.tree.applied;
     client.replyHeader(Xid.ping, epoch, counter, ErrorCode.OK);
     return true;
@@ -227,7 +232,7 @@ export class Pump {
         connections.drop(client, verdict.close);
         break;
       }
-      inbox.shift();
+      inbox.shift(base.turn.clockMs);
       if (verdict === "pass") this.dispatch(client, request);
       else this.reject(client, request);
       if (inbox.length === 0 || base.turn.clockMs < this.deadlineMs) continue;

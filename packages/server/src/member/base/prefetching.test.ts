@@ -139,16 +139,18 @@ describe("on a cold disk", () => {
 
   // kills mutation: resume-after-inbox
   // kills mutation: wake-after-prefetch
-  it("a client with a full backlog is not read, keeps its session, and gets all replies in order", async () => {
+  it("a client with a full backlog keeps its session, and gets all replies in order", async () => {
     const { cluster, disks } = await coldCluster(1, { bounds: { waitingMax: 4 } });
     const client = await cluster.open(1, { timeoutMs: 2000 });
     const xids = Array.from({ length: 20 }, (_, at) => at + 1);
     client.send(...xids.map((xid) => (xid % 2 === 0 ? requests.create(xid, `/a/${xid}`) : requests.exists(xid, "/a"))));
-    client.send(ping());
-    await cluster.advance(5000);
-    expect([client.take(), client.closed]).toEqual([[], ""]);
+    for (let second = 0; second < 5; second++) {
+      client.send(ping());
+      await cluster.advance(1000);
+    }
+    expect([new Set(client.take()), client.closed]).toEqual([new Set(["-2: ok"]), ""]);
     disks[0]?.release();
-    await cluster.until(() => client.lines.length > xids.length);
+    await cluster.until(() => client.lines.length >= xids.length);
     const replies = client.take().filter((line) => line !== "-2: ok");
     expect(replies).toEqual(xids.map((xid) => (xid % 2 === 0 ? `${xid}: /a/${xid}` : `${xid}: ok`)));
   });
@@ -172,7 +174,7 @@ describe("on a cold disk", () => {
     });
     await cluster.settle();
     client.send(requests.exists(6, "/hot"), requests.exists(7, "/hot"));
-    expect([...member.connections.clients].filter(({ stalled }) => stalled)).toHaveLength(1);
+    expect([...member.connections.clients].filter(({ inbox }) => inbox.isStalled)).toHaveLength(1);
     await cluster.advance(8000);
     expect(client.take().map((line) => Number.parseInt(line, 10))).toEqual([1, 2, 3, 4, 5, 6, 7]);
   });

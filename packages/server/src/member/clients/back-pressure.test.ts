@@ -271,8 +271,39 @@ it("events cannot wait: above unreadBytesMax, the client with the most is closed
   for (const n of range(300)) {
     send(writer, ask.set(1, path(n % 3 === 0 ? "a" : "b"), "x"));
     await runtime.settle();
-    expect(memory.ownBytes).toBeLessThanOrEqual(200_000);
+    expect(memory.unreadBytes).toBeLessThanOrEqual(200_000);
   }
   expect([some.closed, all.closed]).toEqual(["", "destroyed"]);
   expect(warnings).toMatchObject([{ code: "SLOW_CLIENT_CLOSED", setting: "unreadBytesMax", limit: 200_000 }]);
+});
+
+describe("watchers that do not read", () => {
+  const path = (n: number) => `/${String(n).padStart(1000, "n")}`;
+  const watch = (top: string) => request(1, OpCode.addWatch, { path: top, mode: 1 });
+
+  it("share one copy of each event, and get all of them in order", async () => {
+    const { slow, send, writer, runtime, memory, readAll, warnings } = await start(0, { unreadBytesMax: 1 << 20 });
+    const watchers = await Promise.all(range(40).map(slow));
+    for (const client of watchers) send(client, watch("/"));
+    send(writer, ...range(300).map((n) => ask.create(1, path(n))));
+    await runtime.settle();
+    expect(memory.unreadBytes).toBeLessThan(700_000);
+    await readAll(watchers);
+    const events = range(300).map((n) => `event 1 ${path(n)}`);
+    for (const client of watchers) expect(client.take().slice(1)).toEqual(events);
+    expect([memory.eventBytes, warnings]).toEqual([0, []]);
+  });
+
+  it("leave the memory for large replies to others, even if they share nothing", async () => {
+    const { slow, send, writer, runtime, memory } = await start(1, { unreadBytesMax: 1 << 20 });
+    for (const n of range(4)) {
+      send(await slow(), watch(path(n)));
+      send(writer, ask.create(1, path(n)), ...range(220).map(() => ask.set(1, path(n), "")));
+      await runtime.settle();
+    }
+    expect(memory.unreadBytes).toBeGreaterThan(0.85 * (1 << 20));
+    writer.take();
+    send(writer, ask.get(7, "/v0"));
+    expect(xids(writer)).toEqual([7]);
+  });
 });

@@ -86,7 +86,7 @@ describe("a rate", () => {
     const client = await open();
     expect(send(client, ...times(5000, (n) => ask.exists(n, "/")))).toBe(false);
     const { resumed } = client;
-    const { received } = client.client;
+    const { received } = client.client.stats;
     await set("address:*", null);
     await runtime.advance(500);
     expect([client.take().length, client.resumed > resumed]).toEqual([received - 1, true]);

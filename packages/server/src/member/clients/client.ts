@@ -2,7 +2,7 @@
  * One connection as the member sees it: its identities, its session, its waiting requests and its replies. Connection
  * and session refer to each other, so both are in this file.
  */
-import { ErrorCode, type JuteWriter, KeeperState, Permission, Xid } from "@rookery/protocol/client";
+import { type JuteWriter, Permission } from "@rookery/protocol/client";
 import type { AclList, AuthConfig, Identity, KeeperReader, ReadBound, Transaction, TreeSession } from "@rookery/tree";
 import { permits } from "@rookery/tree";
 import type { Transport } from "../base/ports.ts";
@@ -11,6 +11,7 @@ import type { Stats } from "../base/stats.ts";
 import { ConnectionStats } from "./connection-stats.ts";
 import { Dialect } from "./dialect.ts";
 import type { Inbox } from "./inbox.ts";
+import { Vitals } from "./liveness.ts";
 import type { Outbox } from "./outbox.ts";
 import { ReplyQueue } from "./reply-queue.ts";
 
@@ -139,6 +140,7 @@ export class Client implements KeeperReader {
   readonly waiting = new ReplyQueue<Proposal | Held>();
   readonly outbox: Outbox;
   readonly out: JuteWriter;
+  readonly vitals = new Vitals();
   readonly stats = new ConnectionStats();
   /** It is among the clients that the pump will visit. */
   isReady = false;
@@ -246,16 +248,7 @@ export class Client implements KeeperReader {
   }
 
   private event(type: number, path: string, high: number, low: number): void {
-    const { out } = this;
-    const frame = out.beginFrame();
-    out.int(Xid.notification);
-    out.longParts(high, low);
-    out.int(ErrorCode.OK);
-    out.int(type);
-    out.int(KeeperState.SyncConnected);
-    out.string(path);
-    out.endFrame(frame);
-    this.totals.notified(out.position - frame);
+    this.totals.notified(this.outbox.event(type, path, high, low));
     this.wrote();
   }
 }

@@ -1,7 +1,7 @@
 /**
  * The connections of clients: their lifecycle, and the sending of their replies. **Invariant**: a reply never closes a
- * connection. It is closed only if it has read nothing for its session timeout while others need the memory, or if its
- * events, which cannot wait, exceed their limit.
+ * connection. Its output closes it only if it has read nothing for its session timeout while others need the memory, or
+ * if its events, which cannot wait, exceed their limit.
  */
 import { Fifo } from "@rookery/protocol/internal";
 import type { MemberContext } from "../base/context.ts";
@@ -9,6 +9,7 @@ import type { Transport } from "../base/ports.ts";
 import { BUDGET } from "../base/turn.ts";
 import { Client, type Held, type ServerSession } from "./client.ts";
 import { Inbox } from "./inbox.ts";
+import { Liveness } from "./liveness.ts";
 import { LARGE_REPLY_BYTES, Outbox } from "./outbox.ts";
 import { reportRefusal, whoIs } from "./refusing.ts";
 import { ReplyMemory } from "./reply-memory.ts";
@@ -27,11 +28,14 @@ const FLUSHES_PER_CLOCK_READ = 128;
 const UNFLUSHED_BYTES_MAX = 256 << 10;
 /** The share of `unreadBytesMax` that the unflushed output of all clients may take. */
 const UNFLUSHED_SHARE = 0.25;
+/** Clients get their own copies of their events if all copies together fit into this share of `unreadBytesMax`. */
+const UNSHARED_SHARE = 0.75;
 
 export class Connections {
   readonly clients = new Set<Client>();
   readonly wakeups = new Wakeups();
   readonly memory: ReplyMemory;
+  readonly liveness: Liveness;
   /**
    * Sessions whose connection has ended. A follower sets this list, and empties it when it reports its active sessions
    * to the leader.
@@ -53,6 +57,7 @@ export class Connections {
 
   constructor(private readonly base: MemberContext) {
     this.memory = new ReplyMemory(base.options, this.wakeups);
+    this.liveness = new Liveness(base, this);
     this.backlogBytesMin = Math.min(base.options.outputBytesPause, LARGE_REPLY_BYTES);
   }
 
@@ -181,7 +186,7 @@ export class Connections {
     client.meter?.sent();
     outbox.flush(this.base.turn.nowMs, this.base.options.outputBytesPause);
     this.sent(client);
-    if (outbox.ownBytes > 0) this.limitEvents(client);
+    if (outbox.unreadBytes > 0) this.limitEvents(client);
   }
 
   /** Passes on more of what an earlier flush has queued. */
@@ -194,9 +199,7 @@ export class Connections {
   /** The transport has sent its pending bytes. */
   drained(client: Client): void {
     client.outbox.notePending();
-    // A client that takes bytes is alive, even if its socket is not read meanwhile.
-    if (client.outbox.queuedBytes > 0 && client.session !== undefined)
-      client.session.heardMs = this.base.runtime.monotonicMs();
+    this.liveness.drained(client);
     this.sent(client);
   }
 
@@ -260,18 +263,6 @@ export class Connections {
     return count;
   }
 
-  /** Renews the sessions of clients whose requests the server holds back. Must be called at each tick. */
-  touchWaitingSessions(): void {
-    const { nowMs } = this.base.turn;
-    for (const client of this.clients) {
-      const { session } = client;
-      // A client that has closed its side may be dead.
-      if (session === undefined || client.outbox.awaitsReader || client.inbox.onEmpty !== undefined) continue;
-      // mutation: waiting-is-heard
-      if (client.isWaiting) session.heardMs = nowMs;
-    }
-  }
-
   // ── Clients that do not read ───────────────────────────────────────────────────────────────────────────────
 
   /** Must be called at each tick. */
@@ -285,25 +276,34 @@ export class Connections {
       const { outbox, session } = client;
       // mutation: close-only-stalled
       if (outbox.queuedBytes === 0 || nowMs - outbox.progressMs <= (session?.timeoutMs ?? 0)) continue;
-      const isShared = outbox.queuedBytes > 2 * outbox.ownBytes;
+      const isShared = outbox.queuedBytes > 2 * outbox.unreadBytes;
       const what = "it has read nothing for its session timeout, and other clients need the memory";
       if (isShared) this.closeSlow(client, "longReplyBytesMax", memory.sharedBytesMax, what);
       else this.closeSlow(client, "unreadBytesMax", memory.ownBytesMax, what);
     }
   }
 
+  /** Events cannot wait. Where they exceed their memory, the clients with the largest backlog give it up. */
   private limitEvents(client: Client): void {
     const { memory } = this;
     const { outputBytesMax } = this.base.options;
-    if (client.outbox.ownBytes > outputBytesMax) {
+    if (client.outbox.unreadBytes > outputBytesMax)
       this.closeSlow(client, "outputBytesMax", outputBytesMax, "its events come faster than it reads them");
-      return;
+    while (memory.unreadBytes > memory.ownBytesMax) {
+      let most = client;
+      let bytes = 0;
+      for (const one of this.clients) {
+        bytes += one.outbox.unreadBytes;
+        if (one.outbox.unreadBytes > most.outbox.unreadBytes) most = one;
+      }
+      // A few events can keep many slabs alive.
+      if (bytes <= UNSHARED_SHARE * memory.ownBytesMax) {
+        for (const { outbox } of this.clients) outbox.unshareEvents();
+        return;
+      }
+      const what = "events come faster than clients read them, and this one has the largest backlog";
+      this.closeSlow(most, "unreadBytesMax", memory.ownBytesMax, what);
     }
-    if (memory.ownBytes <= memory.ownBytesMax) return;
-    let most = client;
-    for (const one of this.clients) if (one.outbox.ownBytes > most.outbox.ownBytes) most = one;
-    const what = "events come faster than clients read them, and this one has the largest backlog";
-    this.closeSlow(most, "unreadBytesMax", memory.ownBytesMax, what);
   }
 
   private closeSlow(client: Client, setting: string, limit: number, what: string): void {

@@ -1,6 +1,9 @@
 /**
  * The requests of one connection that were read and not yet dispatched, in the order received. Only the pump takes them
  * out.
+ *
+ * An inbox that reads ahead goes on taking frames when it is full (`liveness.ts`). It keeps them as ranges of bytes,
+ * and they count as arrived when there is room for them.
  */
 import { OpCode } from "@rookery/protocol/client";
 import { Fifo, intAt } from "@rookery/protocol/internal";
@@ -13,7 +16,18 @@ const REQUEST_BYTES = 200;
 const INBOX_BYTES_MAX = 256 << 10;
 /** An inbox may have this much however full the others are, so that a ping behind a few requests is always read. */
 const INBOX_BYTES_MIN = 2 << 10;
+/** How much an inbox reads ahead. Linux buffers about as much for a connection, at both ends together. */
+const AHEAD_BYTES_MAX = 8 << 20;
 const HEADER_BYTES = 8;
+const LENGTH_BYTES = 4;
+
+/** Adjacent frames of one buffer. The first is from `start` to `end`, and each of the others follows its length. */
+interface Run {
+  readonly buffer: Buffer;
+  start: number;
+  end: number;
+  lastEnd: number;
+}
 
 /** A frame, and what the gates have learned about it. */
 export class Request {
@@ -80,6 +94,12 @@ export class Inbox {
   private line: WaitList | undefined;
   private readonly requests = new Fifo<Request>();
   private bytes = 0;
+  private wasPaused = false;
+  private readsAhead = false;
+  /** The frames behind `requests`. */
+  private readonly ahead = new Fifo<Run>();
+  private aheadFrames = 0;
+  private aheadBytes = 0;
 
   /** @param total - Counts the bytes of all inboxes. */
   constructor(
@@ -88,7 +108,7 @@ export class Inbox {
   ) {}
 
   get length(): number {
-    return this.requests.length;
+    return this.requests.length + this.aheadFrames;
   }
 
   /** Whether the socket is not read. */
@@ -97,30 +117,92 @@ export class Inbox {
   }
 
   get isFull(): boolean {
+    if (this.aheadFrames === 0 && !this.isQueueFull) return false;
+    // Reading ahead leaves half of the memory to the other inboxes.
+    return (
+      !this.readsAhead || this.aheadBytes > AHEAD_BYTES_MAX || 2 * this.total.inboxBytes > this.bounds.allHeldBytesMax
+    );
+  }
+
+  private get isQueueFull(): boolean {
     const { bytes, bounds } = this;
-    if (this.length >= bounds.waitingMax || bytes > Math.min(INBOX_BYTES_MAX, bounds.heldBytesMax)) return true;
+    if (this.requests.length >= bounds.waitingMax || bytes > Math.min(INBOX_BYTES_MAX, bounds.heldBytesMax))
+      return true;
     return bytes > INBOX_BYTES_MIN && this.total.inboxBytes > bounds.allHeldBytesMax;
   }
 
+  /** Returns whether the socket must stop. */
+  pauseIfFull(): boolean {
+    this.isPaused = this.isFull;
+    this.wasPaused ||= this.isPaused;
+    return this.isPaused;
+  }
+
+  /** Whether the socket was stopped at any time since the last call. */
+  takeWasStalled(): boolean {
+    const wasStalled = this.wasPaused || this.isStalled;
+    this.wasPaused = false;
+    return wasStalled;
+  }
+
+  /** Begins to read ahead, or ends that once nothing is ahead. Returns whether the stopped socket may go on now. */
+  readAhead(isWanted: boolean): boolean {
+    this.readsAhead = isWanted || this.aheadFrames > 0;
+    return this.readsAhead && this.isPaused && !this.isFull;
+  }
+
+  /** Undefined for a request that was read ahead. The first never is. */
   at(offset: number): Request | undefined {
     return this.requests.at(offset);
   }
 
   push({ buffer, start, end, arrivedMs }: Request): void {
+    if (this.aheadFrames === 0 && !(this.readsAhead && this.isQueueFull)) {
+      this.enqueue(buffer, start, end, arrivedMs);
+      return;
+    }
+    const last = this.aheadFrames === 0 ? undefined : this.ahead.at(this.ahead.length - 1);
+    const isAdjacent = last?.buffer === buffer && last.lastEnd + LENGTH_BYTES === start;
+    if (isAdjacent) last.lastEnd = end;
+    else this.ahead.push({ buffer, start, end, lastEnd: end });
+    this.countAhead(1, end - start + (isAdjacent ? LENGTH_BYTES : REQUEST_BYTES));
+  }
+
+  shift(nowMs: number): void {
+    const request = this.requests.shift();
+    if (request !== undefined) this.count(-REQUEST_BYTES - request.length);
+    while (this.aheadFrames > 0 && !this.isQueueFull) {
+      const run = this.ahead.peek() as Run;
+      const { buffer, start, end, lastEnd } = run;
+      this.enqueue(buffer, start, end, nowMs);
+      this.countAhead(-1, start - end - (end === lastEnd ? REQUEST_BYTES : LENGTH_BYTES));
+      if (end === lastEnd) {
+        this.ahead.shift();
+        continue;
+      }
+      run.start = end + LENGTH_BYTES;
+      run.end = run.start + intAt(buffer, end);
+    }
+  }
+
+  clear(): void {
+    this.requests.clear();
+    this.count(-this.bytes);
+    this.ahead.clear();
+    this.countAhead(-this.aheadFrames, -this.aheadBytes);
+  }
+
+  private enqueue(buffer: Buffer, start: number, end: number, arrivedMs: number): void {
     const request = new Request(buffer, start, end, arrivedMs);
     request.isQueued = true;
     this.requests.push(request);
     this.count(REQUEST_BYTES + request.length);
   }
 
-  shift(): void {
-    const request = this.requests.shift();
-    if (request !== undefined) this.count(-REQUEST_BYTES - request.length);
-  }
-
-  clear(): void {
-    this.requests.clear();
-    this.count(-this.bytes);
+  private countAhead(frames: number, bytes: number): void {
+    this.aheadFrames += frames;
+    this.aheadBytes += bytes;
+    this.total.inboxBytes += bytes;
   }
 
   /** Records the list in which the connection now waits. Returns the list that it must leave for that, if any. */

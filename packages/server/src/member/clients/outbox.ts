@@ -1,13 +1,14 @@
 /**
- * The bytes on their way to one client. Small replies and events are written into `out`. Large parts are referred to,
- * and shared with other clients. **Invariant**: the transport holds at most one chunk, so everything else is counted
- * in {@link ReplyMemory}, and each chunk that it takes shows that the client makes progress.
+ * The bytes on their way to one client. Small replies are written into `out`. Large parts, and the events of a backlog,
+ * are referred to, and shared with other clients. **Invariant**: the transport holds at most one chunk, so everything
+ * else is counted in {@link ReplyMemory}, and each chunk that it takes shows that the client makes progress.
  */
 import { JuteWriter } from "@rookery/protocol/client";
 import { Fifo } from "@rookery/protocol/internal";
 import type { ReplyParts } from "@rookery/tree";
 import type { OutputPart, Transport } from "../base/ports.ts";
 import { CHUNK_BYTES, chunkBytesFor, PROBE_BYTES } from "./chunks.ts";
+import { writeEvent } from "./events.ts";
 import type { ReplyMemory } from "./reply-memory.ts";
 
 /** Fewer bytes are copied faster than they are referred to. */
@@ -18,7 +19,17 @@ const SENT_PARTS_MAX = 512;
 
 interface QueuedPart {
   bytes: Buffer;
-  readonly isShared: boolean;
+  /** `shared`: a large part of a reply. `events`: in a slab of all clients. `unshared`: events that were copied out. */
+  readonly kind: "own" | "shared" | "events" | "unshared";
+}
+
+/** `length` of the `bytes`, from `start` on, belong at `position` of `out`. */
+interface Splice {
+  readonly position: number;
+  readonly bytes: Buffer;
+  readonly kind: "shared" | "events";
+  readonly start: number;
+  length: number;
 }
 
 export class Outbox implements ReplyParts {
@@ -26,10 +37,10 @@ export class Outbox implements ReplyParts {
   /** The length of the shared parts that belong between the bytes of `out`. */
   splicedBytes = 0;
   /**
-   * Bytes that were flushed, and that the transport has not taken. `ownBytes` are those of them that are not shared.
+   * Bytes that were flushed, and that the transport has not taken. `unreadBytes` are those of them outside large parts.
    */
   queuedBytes = 0;
-  ownBytes = 0;
+  unreadBytes = 0;
   /** When the transport last took queued bytes, or the queue was last empty. */
   progressMs = 0;
   /** The client's requests wait until it has read more of its replies. */
@@ -43,7 +54,7 @@ export class Outbox implements ReplyParts {
   private flushedBytes = 0;
   /** Whether the frame that is being written takes the headroom. Undefined until its first shared part. */
   private isInHeadroom: boolean | undefined = undefined;
-  private splices: { readonly position: number; readonly bytes: Buffer }[] = [];
+  private splices: Splice[] = [];
   private readonly queue = new Fifo<QueuedPart>();
   /** The transport may still read memory of `out`. */
   private isLent = false;
@@ -86,10 +97,54 @@ export class Outbox implements ReplyParts {
       this.out.raw(bytes);
       return;
     }
-    this.splices.push({ position: this.out.position, bytes });
+    this.splices.push({ position: this.out.position, bytes, kind: "shared", start: 0, length: bytes.length });
     this.splicedBytes += bytes.length;
     this.isInHeadroom ??= this.memory.isTight;
     this.memory.retain(bytes, this.isInHeadroom);
+  }
+
+  /** Adds an event, and returns its length. */
+  event(type: number, path: string, zxidHigh: number, zxidLow: number): number {
+    const { out, memory } = this;
+    const { position } = out;
+    if (this.backlogBytes < LARGE_REPLY_BYTES) {
+      writeEvent(out, type, path, zxidHigh, zxidLow);
+      return out.position - position;
+    }
+    const { slab, start, end } = memory.events.store(type, path, zxidHigh, zxidLow);
+    const last = this.splices.at(-1);
+    if (last?.bytes === slab && last.position === position && last.start + last.length === start) {
+      last.length += end - start;
+    } else {
+      this.splices.push({ position, bytes: slab, kind: "events", start, length: end - start });
+      memory.referToEvents(slab, 1);
+    }
+    this.splicedBytes += end - start;
+    return end - start;
+  }
+
+  /** Copies the queued events out of their slabs. */
+  unshareEvents(): void {
+    const { queue, memory } = this;
+    let run: Buffer[] = [];
+    const endRun = () => {
+      if (run.length === 0) return;
+      const bytes = Buffer.allocUnsafeSlow(run.reduce((sum, { length }) => sum + length, 0));
+      run.reduce((at, events) => at + events.copy(bytes, at), 0);
+      for (const events of run) memory.referToEvents(events, -1);
+      memory.referToEvents(bytes, 1);
+      queue.push({ bytes, kind: "unshared" });
+      run = [];
+    };
+    for (const part of queue.drain()) {
+      if (part.kind === "events") {
+        run.push(part.bytes);
+        continue;
+      }
+      endRun();
+      queue.push(part);
+    }
+    endRun();
   }
 
   /**
@@ -169,7 +224,7 @@ export class Outbox implements ReplyParts {
   }
 
   clear(): void {
-    for (const { bytes } of this.splices) this.memory.release(bytes);
+    for (const splice of this.splices) this.release(splice);
     this.splices = [];
     this.splicedBytes = 0;
     this.lentBytes = 0;
@@ -187,14 +242,14 @@ export class Outbox implements ReplyParts {
     }
     const own = this.takeOwn();
     let from = 0;
-    for (const { position, bytes } of this.splices) {
-      if (position > from) this.pushOwn(own.subarray(from, position));
-      queue.push({ bytes, isShared: true });
+    for (const { position, bytes, kind, start, length } of this.splices) {
+      if (position > from) this.pushUnread(own.subarray(from, position), "own");
+      if (kind === "shared") queue.push({ bytes, kind });
+      else this.pushUnread(bytes.subarray(start, start + length), kind);
       from = position;
     }
-    if (from < own.length) this.pushOwn(own.subarray(from));
+    if (from < own.length) this.pushUnread(own.subarray(from), "own");
     this.queuedBytes += own.length + this.splicedBytes;
-    this.ownBytes += own.length;
     memory.ownBytes += own.length;
     this.splices = [];
     this.splicedBytes = 0;
@@ -210,20 +265,25 @@ export class Outbox implements ReplyParts {
   }
 
   /** Adjacent bytes become one part, because a part takes several times the memory of an event. */
-  private pushOwn(bytes: Buffer): void {
+  private pushUnread(bytes: Buffer, kind: "own" | "events"): void {
     const { queue } = this;
+    this.unreadBytes += bytes.length;
     const last = queue.length === 0 ? undefined : queue.at(queue.length - 1);
-    if (last?.bytes.buffer === bytes.buffer && last.bytes.byteOffset + last.bytes.length === bytes.byteOffset)
-      last.bytes = Buffer.from(bytes.buffer, last.bytes.byteOffset, last.bytes.length + bytes.length);
-    else queue.push({ bytes, isShared: false });
+    if (last?.bytes.buffer !== bytes.buffer || last.bytes.byteOffset + last.bytes.length !== bytes.byteOffset) {
+      queue.push({ bytes, kind });
+      return;
+    }
+    last.bytes = Buffer.from(bytes.buffer, last.bytes.byteOffset, last.bytes.length + bytes.length);
+    this.release({ bytes, kind });
   }
 
   /** The first queued parts, which count as lent from now on. */
   private lendFirst(countMax: number): OutputPart[] {
     const parts: OutputPart[] = [];
     while (parts.length < Math.min(countMax, this.queue.length)) {
-      const { bytes, isShared } = this.queue.at(parts.length) as QueuedPart;
-      parts.push({ bytes, isShared });
+      const { bytes, kind } = this.queue.at(parts.length) as QueuedPart;
+      // A slab of events still grows, so the transport must not cache it.
+      parts.push({ bytes, isShared: kind === "shared" });
       this.lentBytes += bytes.length;
     }
     return parts;
@@ -245,7 +305,7 @@ export class Outbox implements ReplyParts {
   /** The end of a part is copied: a view would keep the whole part alive after it is no longer counted. */
   private takeChunk(bytesMax: number): Buffer {
     const head = this.queue.peek() as QueuedPart;
-    const isView = head.isShared && head.bytes.length > bytesMax;
+    const isView = head.kind === "shared" && head.bytes.length > bytesMax;
     const chunk = isView ? head.bytes.subarray(0, bytesMax) : Buffer.concat(this.first(bytesMax).parts);
     this.consume(chunk.length);
     return chunk;
@@ -257,18 +317,21 @@ export class Outbox implements ReplyParts {
       const part = queue.peek() as QueuedPart;
       const taken = Math.min(left, part.bytes.length);
       left -= taken;
-      if (!part.isShared) {
-        this.ownBytes -= taken;
-        memory.ownBytes -= taken;
-      }
+      if (part.kind !== "shared") this.unreadBytes -= taken;
+      if (part.kind === "own") memory.ownBytes -= taken;
       if (taken < part.bytes.length) {
         part.bytes = part.bytes.subarray(taken);
         break;
       }
       queue.shift();
-      if (part.isShared) memory.release(part.bytes);
+      this.release(part);
     }
     this.queuedBytes -= bytes;
     if (bytes > 0 && this.queuedBytes === 0) memory.senders--;
+  }
+
+  private release({ bytes, kind }: QueuedPart): void {
+    if (kind === "shared") this.memory.release(bytes);
+    else if (kind !== "own") this.memory.referToEvents(bytes, -1);
   }
 }

@@ -1,7 +1,7 @@
 /**
  * Answers clients' requests in order: reads from the tree, writes from what was applied. **Invariant**: while a client
- * waits for an answer, its later requests wait behind that one in `Client.waiting`. Only pings overtake, and only while
- * the store is cold.
+ * waits for an answer, its later requests wait behind that one in `Client.waiting`. A ping that overtakes does not come
+ * here: the pump answers it.
  */
 
 import type { Entry } from "@rookery/consensus";
@@ -72,12 +72,6 @@ export class Replies {
     const { tree, turn } = this.base;
     // mutation: reads-wait-for-transaction
     if (client.waiting.length === 0 && !turn.isLeadershipUnconfirmed && (!tree.busy || opcode === OpCode.ping)) {
-      this.answer(client, xid, opcode, buffer, start, end, this.arrivalOf(client));
-      return;
-    }
-    // The client's write may wait long for the disk. Clients keep no zxid of a ping's answer.
-    // mutation: ping-passes-cold-write
-    if (opcode === OpCode.ping && tree.isCold && !turn.isLeadershipUnconfirmed) {
       this.answer(client, xid, opcode, buffer, start, end, this.arrivalOf(client));
       return;
     }

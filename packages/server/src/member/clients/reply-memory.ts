@@ -6,16 +6,22 @@
  * may take half of what is free. Whatever those clients ask for, they leave enough for replies of half that length.
  */
 import { DEFAULT_OPTIONS, type ServerOptions } from "../../options.ts";
+import { SharedEvents } from "./events.ts";
 import { WaitList, type Wakeups } from "./wakeups.ts";
 
 /** Waiting clients are woken once this share of the memory is in use, so that they are not woken for each reply. */
 const RELIEVED_SHARE = 0.75;
 /** The share of both limits that only replies get which are produced while memory is tight. */
 const HEADROOM_SHARE = 0.25;
+/** What a reference to events takes. */
+const REFERENCE_BYTES = 160;
 
 export class ReplyMemory {
-  /** Small replies and events, of which each client has its own copy. */
+  /** Small replies, and the first events of a backlog. Each client has its own copy of them. */
   ownBytes = 0;
+  /** The other events, each once, and the references to them. They never make memory tight. */
+  eventBytes = 0;
+  readonly events = new SharedEvents();
   /** Values, lists and other large replies. */
   sharedBytes = 0;
   /** Replies that cannot wait, because a later write of their client is in flight. */
@@ -47,6 +53,11 @@ export class ReplyMemory {
 
   get sharedBytesMax(): number {
     return this.options.longReplyBytesMax ?? DEFAULT_OPTIONS.longReplyBytesMax;
+  }
+
+  /** What counts against `unreadBytesMax`. */
+  get unreadBytes(): number {
+    return this.ownBytes + this.eventBytes;
   }
 
   get isTight(): boolean {
@@ -92,6 +103,15 @@ export class ReplyMemory {
     this.holders.delete(buffer);
     this.sharedBytes -= buffer.byteLength;
     if (this.inHeadroom.delete(buffer)) this.headroomBytes -= buffer.byteLength;
+  }
+
+  /** Counts a reference to events, or with −1 the end of one. */
+  referToEvents({ buffer }: Buffer, change: 1 | -1): void {
+    const before = this.holders.get(buffer) ?? 0;
+    const after = before + change;
+    this.eventBytes += change * (REFERENCE_BYTES + (before === 0 || after === 0 ? buffer.byteLength : 0));
+    if (after === 0) this.holders.delete(buffer);
+    else this.holders.set(buffer, after);
   }
 
   /** Must be called after bytes were released. */

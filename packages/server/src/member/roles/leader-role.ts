@@ -38,6 +38,7 @@ const LONG_EPHEMERALS = 64;
 const NO_IDENTITIES: readonly Identity[] = [];
 
 export interface LeaderParts extends AnnouncementParts, ExpiryParts {
+  readonly connections: Connections;
   readonly writes: { discarded(proposal: Proposal): void };
 }
 
@@ -265,7 +266,6 @@ export class LeaderRole implements Chores {
       const { sessionHigh, sessionLow, opcode, body } = request;
       const identities = decoded[request.identity] ?? NO_IDENTITIES;
       const session = this.proposer.sessionOf(from, sessionHigh, sessionLow);
-      if (session?.owner === from) session.heardMs = this.base.turn.nowMs;
       const flow = acceptsAnyOrder ? flowOfSession(sessionHigh, sessionLow) : flowOfServer(from);
       const isNext = !isCold && scheduler.admits(flow) && this.proposer.hasCapacity(body.length) && !this.isTurnSpent();
       const outcome = isNext ? this.proposer.decideForwarded(from, request, identities) : undefined;

@@ -4,7 +4,6 @@ import type { MemberContext } from "../base/context.ts";
 import type { Timer } from "../base/ports.ts";
 import { SessionClock } from "../base/session-clock.ts";
 import { proposalOf, type ServerSession } from "../clients/client.ts";
-import type { Connections } from "../clients/connections.ts";
 import type { Replication } from "../state/replication.ts";
 import type { Proposer } from "./proposer.ts";
 import type { Chores } from "./work.ts";
@@ -15,7 +14,6 @@ const EXPIRED_AT_ONCE = 256;
 export interface ExpiryParts {
   readonly base: MemberContext;
   readonly replication: Replication;
-  readonly connections: Connections;
   readonly sessions: Map<bigint, ServerSession>;
   readonly role: { readonly isBehind: boolean };
 }
@@ -24,21 +22,19 @@ export class SessionExpiry {
   readonly clock: SessionClock<ServerSession>;
   private readonly base: MemberContext;
   private readonly replication: Replication;
-  private readonly connections: Connections;
   private readonly sessions: Map<bigint, ServerSession>;
   private readonly role: ExpiryParts["role"];
   private timer: Timer | undefined;
 
   /** @param voidRequests - Refuses the queued requests of a session that expires. */
   constructor(
-    { base, replication, connections, sessions, role }: ExpiryParts,
+    { base, replication, sessions, role }: ExpiryParts,
     private readonly proposer: Proposer,
     private readonly chores: Chores,
     private readonly voidRequests: (session: ServerSession) => void,
   ) {
     this.base = base;
     this.replication = replication;
-    this.connections = connections;
     this.sessions = sessions;
     this.role = role;
     const { options, runtime, turn, checkMs } = base;
@@ -89,7 +85,6 @@ export class SessionExpiry {
     // pause.
     // mutation: pause-expiry
     if (this.role.isBehind) return;
-    this.connections.touchWaitingSessions();
     // A session cannot expire while the disk has no space for its close. The next check tries again.
     if (this.base.engine.space === "none") {
       this.clock.advance(this.base.turn.nowMs);

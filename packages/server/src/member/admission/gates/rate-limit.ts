@@ -1,7 +1,6 @@
 /**
  * Holds clients to the rates of their address, identity and chroot. Clients that share a rate take turns.
- * **Invariant**: no request waits here for longer than its session's timeout, so a backlog cannot keep a dead session
- * alive.
+ * **Invariant**: no request waits here for longer than its session's timeout.
  */
 import type { MemberContext } from "../../base/context.ts";
 import type { Timer } from "../../base/ports.ts";

@@ -1,0 +1,122 @@
+/**
+ * Decides who is alive, by one rule on every server: **only new bytes prove that a client lives**, which it has sent,
+ * or has read of blocked output. Dispatching or answering its backlog proves nothing. The leader expires sessions by
+ * what is recorded here.
+ *
+ * The server's own delay excuses a client for a bounded time:
+ *
+ * - A client whose request is held back counts as heard for half a session timeout after its last bytes.
+ * - A client whose socket is not read cannot be heard, so it counts as heard. If that lasts, the inbox reads ahead of
+ *   the backlog, to find out whether anything new follows it.
+ * - Where that is not enough, the connection is closed. A live client reconnects, and keeps its session.
+ */
+import type { MemberContext } from "../base/context.ts";
+import type { Client, ServerSession } from "./client.ts";
+import { reportRefusal, whoIs } from "./refusing.ts";
+
+/** The bounds of the excuses, as shares of the session timeout. */
+const WAITING_SHARE = 0.5;
+const READ_AHEAD_AFTER_SHARE = 0.25;
+/** A silent connection outlives its session's timeout by so many ticks, so that expiry usually closes it first. */
+const SILENT_TICKS = 2;
+/** No request waits at the head of its connection for longer than two session timeouts, or this if it is more. */
+const STUCK_MS_MIN = 60_000;
+
+/** What {@link Liveness} has observed of one connection. The times exclude pauses of this process. */
+export class Vitals {
+  /** How long no bytes have come. */
+  silentMs = 0;
+  /** How long the server has been unable to read all that the client has sent. */
+  behindMs = 0;
+  /** The oldest unanswered request, and how long it has been that. */
+  oldest: object | undefined = undefined;
+  oldestMs = 0;
+}
+
+interface Host {
+  readonly clients: ReadonlySet<Client>;
+  readonly memory: { readonly isTight: boolean };
+  readonly wakeups: { wake(client: Client): void };
+  drop(client: Client, reason: string): void;
+}
+
+export class Liveness {
+  private checkedMs: number;
+
+  constructor(
+    private readonly base: MemberContext,
+    private readonly connections: Host,
+  ) {
+    this.checkedMs = base.turn.nowMs;
+  }
+
+  /** Bytes have come from the client. */
+  heard({ session, vitals }: Client, nowMs: number): void {
+    vitals.silentMs = 0;
+    if (session !== undefined) session.heardMs = nowMs;
+  }
+
+  /** The transport has drained. If the client's requests had to wait for that, it has read, and so it lives. */
+  drained(client: Client): void {
+    if (client.outbox.awaitsReader) this.heard(client, this.base.runtime.monotonicMs());
+  }
+
+  /** Must be called every `checkMs`. */
+  tick(): void {
+    const { turn, checkMs } = this.base;
+    const elapsedMs = Math.min(turn.nowMs - this.checkedMs, 2 * checkMs);
+    this.checkedMs = turn.nowMs;
+    for (const client of this.connections.clients) {
+      // The listener and the handshake bound the time until there is a session.
+      if (client.session === undefined) continue;
+      const reason =
+        this.checkSilence(client, client.session, elapsedMs) ??
+        this.checkBacklog(client, client.session, elapsedMs) ??
+        this.checkProgress(client, client.session, elapsedMs);
+      if (reason !== undefined) this.connections.drop(client, reason);
+    }
+  }
+
+  /** Each check returns why the connection must be closed, if it must. */
+  private checkSilence(client: Client, session: ServerSession, elapsedMs: number): string | undefined {
+    const { inbox, outbox, vitals } = client;
+    const { turn, options } = this.base;
+    vitals.silentMs += elapsedMs;
+    // A client that does not read, or has closed its side, delays itself.
+    const isDelayed = client.isWaiting && !outbox.awaitsReader && inbox.onEmpty === undefined;
+    const excusedMs = isDelayed ? WAITING_SHARE * session.timeoutMs : 0;
+    // mutation: waiting-is-heard
+    if (isDelayed && inbox.isStalled) this.heard(client, turn.nowMs);
+    else if (isDelayed && vitals.silentMs <= excusedMs) session.heardMs = turn.nowMs;
+    const silentMsMax = excusedMs + session.timeoutMs + SILENT_TICKS * options.tickTimeMs;
+    return vitals.silentMs > silentMsMax ? "it has sent nothing for its session timeout" : undefined;
+  }
+
+  private checkBacklog(client: Client, { timeoutMs }: ServerSession, elapsedMs: number): string | undefined {
+    const { inbox, outbox, vitals } = client;
+    vitals.behindMs = inbox.takeWasStalled() && !outbox.awaitsReader ? vitals.behindMs + elapsedMs : 0;
+    const overdueMs = vitals.behindMs - READ_AHEAD_AFTER_SHARE * timeoutMs;
+    if (inbox.readAhead(overdueMs > 0)) this.connections.wakeups.wake(client);
+    // Under the server's own load, the rest of a backlog drains at the server's pace. Under a rate limit, it could
+    // take hours.
+    if (overdueMs <= timeoutMs || client.meter?.isLimited() !== true) return undefined;
+    reportRefusal(this.base, client, "backlog", { requests: inbox.length });
+    return "its rate limit has kept its socket from being read for its session timeout";
+  }
+
+  /** Pings overtake a request that is never answered, so its client would not notice. */
+  private checkProgress(client: Client, { timeoutMs }: ServerSession, elapsedMs: number): string | undefined {
+    const { inbox, waiting, outbox, vitals } = client;
+    const oldest = waiting.peek() ?? inbox.at(0);
+    const isStuck = oldest === vitals.oldest && !outbox.awaitsReader && !this.connections.memory.isTight;
+    vitals.oldest = oldest;
+    vitals.oldestMs = oldest !== undefined && isStuck ? vitals.oldestMs + elapsedMs : 0;
+    if (vitals.oldestMs <= Math.max(STUCK_MS_MIN, 2 * timeoutMs)) return undefined;
+    const fields = { opcode: oldest?.opcode, waitedMs: Math.round(vitals.oldestMs), dispatched: waiting.length };
+    this.base.logger.error(
+      { code: "REQUEST_STUCK", ...whoIs(client), ...fields },
+      "connection closed: a request was not answered in time",
+    );
+    return "its request was not answered in time";
+  }
+}
