@@ -98,7 +98,13 @@ export class Workload {
     this.#stopped = true;
     const loops = this.#loops;
     this.#loops = [];
-    await Promise.all(loops);
+    const ended = Promise.all(loops);
+    // Pings overtake a request that the server has forgotten, so its client would wait for ever.
+    const timer = setTimeout(() => {
+      this.#options.onIncident(`a request is unanswered ${ANSWERED_MS / 1000} s after the faults and the load ended`);
+      for (const { client } of this.#workers) client.drop();
+    }, ANSWERED_MS);
+    await ended.finally(() => clearTimeout(timer));
   }
 
   /** Resolves when every session is connected. */
@@ -126,6 +132,8 @@ export class Workload {
   }
 }
 
+/** How long the last requests may take once nothing is wrong, in milliseconds. */
+const ANSWERED_MS = 30_000;
 const PIPELINED = "pipelined";
 
 /** The paths in use. All workers share them, so that several sessions use the same znodes. */

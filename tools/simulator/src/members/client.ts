@@ -115,6 +115,8 @@ export class SimulatedClient {
   quiet = false;
   /** Waits for its first session without a time limit, and so does not look for another server. */
   isPatient = false;
+  /** Never gives up a connection on which it has requests. */
+  awaitsReplies = false;
   readonly outstanding: Operation[] = [];
   lastZxid = 0;
   private readonly plan: ClientPlan;
@@ -216,7 +218,7 @@ export class SimulatedClient {
     this.observer.after(us, () => {
       if (life !== this.connections || this.state === "gone") return;
       const { now } = this.observer;
-      const waits = this.isPatient && this.session === 0n;
+      const waits = (this.isPatient && this.session === 0n) || (this.awaitsReplies && this.outstanding.length > 0);
       if (!waits && now - this.heardUs >= this.timeoutMs * 1000 * SILENCE) {
         this.observer.say(() => `client ${this.number} hears nothing`);
         this.connection?.close();

@@ -4,7 +4,7 @@ import type { EnsemblesResult } from "../ensembles/run.ts";
 import { runOperator } from "../operator/run.ts";
 import type { MembersSwarm } from "../swarms.ts";
 import { fleetPlanOf } from "./fleet.ts";
-import { membersPlanOf } from "./plan.ts";
+import { type MembersPlan, membersPlanOf, standalonePlanOf } from "./plan.ts";
 import { type MembersOptions, runMembers } from "./run.ts";
 import type { MembersResult } from "./world.ts";
 
@@ -25,14 +25,19 @@ export interface MembersCommand {
 
 /** How to run a seed, and how to describe it above its transcript. */
 const FAMILIES = {
-  plain: { run: runMembers, describe: (seed: number) => JSON.stringify(membersPlanOf(seed)) },
-  fleet: {
-    run: (seed: number, options: MembersOptions = {}) => runMembers(seed, { ...options, plan: fleetPlanOf(seed) }),
-    describe: (seed: number) => JSON.stringify(fleetPlanOf(seed)),
-  },
+  plain: familyOf(membersPlanOf),
+  fleet: familyOf(fleetPlanOf),
+  standalone: familyOf(standalonePlanOf),
   operator: { run: runOperator, describe: () => "a random operator" },
   background: { run: runBackground, describe: (seed: number) => backgroundStoryOf(seed).name },
 };
+
+function familyOf(planOf: (seed: number) => MembersPlan) {
+  return {
+    run: (seed: number, options: MembersOptions = {}) => runMembers(seed, { ...options, plan: planOf(seed) }),
+    describe: (seed: number) => JSON.stringify(planOf(seed)),
+  };
+}
 
 /** Runs the seeds, prints failures, and returns the exit code. */
 export async function membersCommand(command: MembersCommand): Promise<number> {

@@ -14,8 +14,6 @@ export interface OverloadHost extends WatcherHost {
   readonly now: number;
   readonly clients: readonly SimulatedClient[];
   addClient(): SimulatedClient;
-  /** How many requests of the client wait in its connection. */
-  unread(client: SimulatedClient): number;
 }
 
 /** How often a flood is topped up, in microseconds, and the chance that it loses its connection instead. */
@@ -69,24 +67,22 @@ export class Overload {
     newcomer.isPatient = true;
     // A tick for session expiry, half a tick for a follower's report, and the rest for the log.
     const boundMs = (plan.sessionTicks + 2) * plan.tickMs + 1000;
-    let deadline = host.now + 1000 * boundMs;
-    let unread = 0;
+    const beganUs = host.now;
+    // Counted from the last send. A backlog excuses its client for three quarters of a timeout and two checks.
+    const expiryMs = boundMs + (0.75 * plan.sessionTicks + 0.25) * plan.tickMs;
     let hasSession = false;
     const poll = (): void => {
-      // A member cannot tell when a request was sent, so the timeout counts from the last one that it has read.
-      const left = dead.reduce((sum, client) => sum + (client === undefined ? 0 : host.unread(client)), 0);
-      if (left < unread) deadline = host.now + 1000 * boundMs;
-      unread = left;
       const living = sessions.filter((session) => host.model.sessions.has(session));
       hasSession ||= newcomer.session !== 0n;
       if (living.length === 0 && hasSession) {
         this.floods = [];
         this.watcher.stop();
         then();
-      } else if (host.now < deadline) host.after(10_000, poll);
-      else if (living.length > 0)
-        throw new Violation("expiry", `${living.map(hex).join(" and ")} outlived its last request by ${boundMs} ms`);
-      else throw new Violation("starvation", `client ${newcomer.number} has no session after ${boundMs} ms`);
+      } else if (living.length > 0 && host.now >= beganUs + 1000 * expiryMs)
+        throw new Violation("expiry", `${living.map(hex).join(" and ")} outlived its last send by ${expiryMs} ms`);
+      else if (!hasSession && host.now >= beganUs + 1000 * boundMs)
+        throw new Violation("starvation", `client ${newcomer.number} has no session after ${boundMs} ms`);
+      else host.after(10_000, poll);
     };
     poll();
   }

@@ -91,6 +91,8 @@ export interface MembersPlan {
   readonly overload?: OverloadPlan;
   /** A herd of clients reads large replies, through the admission gates. */
   readonly fleet?: FleetPlan;
+  /** The one server has no server lines. */
+  readonly isStandalone?: boolean;
   readonly tickMs: number;
   readonly electionMs: number;
   /** Messages between members pass through the codec. */
@@ -154,6 +156,33 @@ export function membersPlanOf(seed: number, edges = true): MembersPlan {
   const plan = unloadedPlanOf(seed, edges);
   return edges ? withColdStates(withFileLog(withOverload(plan))) : plan;
 }
+
+/** The swarm `standalone`: one server, which is paused for longer than its election timeout, again and again. */
+export function standalonePlanOf(seed: number): MembersPlan {
+  const drawn = membersPlanOf(1 + (seed % STATIC_SEEDS));
+  const chance = stream(seed, "standalone plan");
+  const faults = drawn.faults.flatMap((fault): MemberFault[] => {
+    if (!STANDALONE_KINDS.includes(fault.kind)) return [];
+    return ["member" in fault ? { ...fault, member: 1 } : fault];
+  });
+  for (let atMs = chance.between(500, 2000); atMs < drawn.faultsMs; atMs += chance.between(2600, 4000))
+    faults.push({ atMs, kind: "pause", member: 1, ms: chance.between(2100, 2500) });
+  const alone = { voters: 1, observers: 0, isStandalone: true };
+  // The checker reads what a start has replayed from the log.
+  return { ...drawn, ...alone, seed, tickMs: 400, sessionTicks: 20, logEntriesKept: 100_000, faults };
+}
+
+const STANDALONE_KINDS: readonly MemberFault["kind"][] = [
+  "crash",
+  "restart",
+  "pause",
+  "slowDisk",
+  "hangDisk",
+  "space",
+  "clockJump",
+  "clientCrash",
+  "clientSever",
+];
 
 function unloadedPlanOf(seed: number, edges: boolean): MembersPlan {
   const still = staticPlanOf(seed, edges);

@@ -129,6 +129,8 @@ export class QuietPhase {
     const { world } = this;
     for (const client of world.clients) client.quiet = true;
     const alive = world.clients.filter(({ state }) => state !== "gone");
+    // From now on, a client waits for its replies. If it gave up and reconnected, it would hide a lost wake-up.
+    for (const client of alive) client.awaitsReplies = world.wires.get(client.number)?.wire.isCut === false;
     // A lagging follower keeps a connection until it has applied the end of its session.
     const isConnected = ({ state, session }: SimulatedClient) =>
       state === "connected" && world.checker.model.sessions.has(session);

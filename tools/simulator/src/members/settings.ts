@@ -21,6 +21,7 @@ export class Settings {
     // The lines of a server that is to be added name the others and itself.
     if (sid > sids.length) sids.push(sid);
     options = this.optionsWith(sid, sids);
+    if (this.world.plan.isStandalone === true) options = { ...options, ensemble: undefined };
     this.options.set(sid, options);
     return options;
   }

@@ -93,6 +93,10 @@ export class Wire implements Transport {
     this.silent = true;
   }
 
+  get isCut(): boolean {
+    return this.silent;
+  }
+
   /** Called when the member's process is gone. */
   processGone(silent: boolean): void {
     this.memberClosed = true;
@@ -102,11 +106,6 @@ export class Wire implements Transport {
   }
 
   // ── The member's end ───────────────────────────────────────────────────────────────────────────────────────
-
-  /** How many requests have arrived that the member has yet to dispatch. */
-  get unread(): number {
-    return this.memberClosed ? 0 : this.held.length + (this.client?.inbox.length ?? 0);
-  }
 
   write(bytes: Buffer): boolean {
     if (this.memberClosed) return false;

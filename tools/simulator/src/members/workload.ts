@@ -42,7 +42,6 @@ export class Workload {
       model: world.checker.model,
       clients: world.clients,
       after: (us, call) => world.after(us, call),
-      unread: ({ number }) => world.wires.get(number)?.wire.unread ?? 0,
       addClient: () => this.addClient(world.clients.length + 1, 2, 20_000, false),
       open: (end) => {
         const process = world.chance.one(world.processes);

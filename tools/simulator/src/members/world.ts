@@ -234,6 +234,12 @@ export class World implements Host, WorldView {
     const { replication } = member;
     // The operator's `rookery bootstrap`, which runs until an ensemble exists.
     if (!this.hasBootstrapped) member.identity?.permit();
+    // A standalone server has applied its log by the time that it is open.
+    for (const entry of this.plan.isStandalone === true ? process.copyDisk().entries : []) {
+      if (entry.index <= checker.lastIndex || entry.index > member.base.tree.applied.index) continue;
+      checker.onApply(sid, entry.index - 1, entry);
+      this.order.onApply(entry);
+    }
     checker.onState(sid, member);
     this.overload?.onOpened(member);
     this.fleet?.onOpened(member);
