@@ -19,6 +19,8 @@ const PERCENT_SMALL = 30;
 /** Below this much memory, a young generation of V8's full size takes too much of it. */
 const FULL_YOUNG_BYTES_MIN = 1024 * MIB;
 const SAMPLE_MS = 500;
+/** A container can be resized while it runs. */
+const LIMIT_SAMPLE_MS = 2000;
 
 /** By how much the old generation may grow between two full collections. 0 leaves that to V8. */
 export function growthPercent(oldBytes: number, processBytes: number): number {
@@ -35,10 +37,17 @@ export function growthPercent(oldBytes: number, processBytes: number): number {
  */
 export function keepHeapHeadroom(): void {
   if (process.execArgv.some((flag) => /^--heap[-_]growing[-_]percent/.test(flag))) return;
-  const memory = memoryOfProcess();
-  const { processBytes } = memory;
-  const isTight = isHeapTooLarge(memory);
-  if (isTight && processBytes < FULL_YOUNG_BYTES_MIN) setFlagsFromString("--semi-space-growth-factor=1");
+  let processBytes = 0;
+  let isTight = false;
+  const fit = () => {
+    const memory = memoryOfProcess();
+    if (memory.processBytes === processBytes) return;
+    ({ processBytes } = memory);
+    isTight = isHeapTooLarge(memory);
+    if (isTight && processBytes < FULL_YOUNG_BYTES_MIN) setFlagsFromString("--semi-space-growth-factor=1");
+  };
+  fit();
+  setInterval(fit, LIMIT_SAMPLE_MS).unref();
   let current = 0;
   const adjust = () => {
     let oldBytes = 0;

@@ -12,7 +12,7 @@ import type { Runtime } from "./member/base/ports.ts";
 import { Member } from "./member/member.ts";
 import { configHash, configurationOf } from "./member/state/boot.ts";
 import { fetchState } from "./member/state/lost-state.ts";
-import { budgetOf } from "./memory-budget.ts";
+import { budgetOf, type MemoryBudget } from "./memory-budget.ts";
 import type { AnswerWord } from "./net/client-link.ts";
 import { LargeFrames } from "./net/large-frames.ts";
 import { isEveryAddress } from "./net/listen.ts";
@@ -23,7 +23,7 @@ import { DEFAULT_OPTIONS, type EnsembleOptions, type ServerOptions, type Settled
 import { peerBoundsFor } from "./peer/peer-bounds.ts";
 import { PeerMesh } from "./peer/peer-mesh.ts";
 import { PeerSecurity } from "./peer/peer-security.ts";
-import { memoryOfProcess } from "./process-memory.ts";
+import { type Memory, memoryOfProcess, watchMemory } from "./process-memory.ts";
 import { type AdminPort, adminPortOf } from "./report/admin-port.ts";
 import { Report } from "./report/report.ts";
 import { answerWord } from "./report/words.ts";
@@ -111,20 +111,10 @@ export async function startServerOn(
   { audit, peers: own }: Parameters<typeof startServer>[3] = {},
 ): Promise<RunningServer> {
   const ioThreads = usableThreads(options, logger);
-  const {
-    options: shares,
-    limits,
-    largeFrameBytesMax,
-    replyCacheBytesMax,
-    excess,
-    ...budget
-  } = budgetOf(memoryOfProcess(), { ...options, ioThreads });
+  const memory = memoryOfProcess();
+  const budget = checkedBudget(memory, { ...options, ioThreads }, logger);
+  const { options: shares, limits, largeFrameBytesMax, replyCacheBytesMax } = budget;
   const bounds = { ...budget.bounds, replyCacheBytesMax };
-  if (excess !== undefined)
-    logger.warn(
-      { code: "MEMORY_OVERCOMMITTED", ...excess },
-      "the memory settings exceed the process's memory: it may be killed before a limit is reached",
-    );
   const full: SettledOptions = { ...DEFAULT_OPTIONS, ...options, ...shares, ioThreads };
   const bootId = randomInt(1, 2 ** 48 - 1);
   let member: Member | undefined;
@@ -162,8 +152,17 @@ export async function startServerOn(
     const server = running(engine, member, listener, addresses, identity, adminPortOf(report));
     const monitor = new UtilizationMonitor(runtime, logger, listener.threads?.loops ?? []);
     report.threadGauges = () => monitor.gauges;
-    const stopMonitor = () => monitor.stop();
-    server.stopped.then(stopMonitor, stopMonitor);
+    const watch = watchMemory(runtime, memory, (changed) => {
+      logger.info({ code: "MEMORY_LIMIT_CHANGED", bytes: changed.processBytes }, "the memory limit has changed");
+      const next = checkedBudget(changed, { ...options, ioThreads }, logger);
+      member?.resize(next);
+      largeFrames.resize(next.largeFrameBytesMax);
+    });
+    const stopMonitors = () => {
+      monitor.stop();
+      watch.stop();
+    };
+    server.stopped.then(stopMonitors, stopMonitors);
     return server;
   } catch (error) {
     closeListener();
@@ -172,6 +171,16 @@ export async function startServerOn(
     await engine.close();
     throw error;
   }
+}
+
+function checkedBudget(memory: Memory, options: Partial<ServerOptions>, logger: Logger): MemoryBudget {
+  const budget = budgetOf(memory, options);
+  if (budget.excess !== undefined)
+    logger.warn(
+      { code: "MEMORY_OVERCOMMITTED", ...budget.excess },
+      "the memory settings exceed the process's memory: it may be killed before a limit is reached",
+    );
+  return budget;
 }
 
 /** How many I/O threads this Node can run of those that are configured. */

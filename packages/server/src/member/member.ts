@@ -10,6 +10,7 @@
 import type { BootState, Limits } from "@rookery/consensus";
 import { Audit } from "../audit/audit.ts";
 import type { AuditLog } from "../audit/event.ts";
+import type { MemoryBudget } from "../memory-budget.ts";
 import { DEFAULT_OPTIONS, type ServerOptions } from "../options.ts";
 import { ConnectionGate } from "./admission/gates/connection.ts";
 import { PrefetchGate } from "./admission/gates/prefetch.ts";
@@ -103,6 +104,8 @@ export class Member {
   /** Called once, if the member fails. */
   onFailed: (error: Error) => void = () => {};
 
+  /** The limits of the consensus. */
+  private readonly limits: Limits;
   private readonly times: MeasuredPeers["times"] | undefined;
   /** The request throttle. Undefined unless it is configured. */
   private readonly throttle: RequestThrottle | undefined;
@@ -150,7 +153,8 @@ export class Member {
     const core = coreConfigOf(options, sid, logger);
     // A server that was down during reconfigs must be able to follow a leader that its configuration does not name.
     const guests = core.guests === true || this.membership.isLogged || (boot.configurations ?? []).some(isChange);
-    const config = { ...core, guests, limits: { ...core.limits, ...ports.limits } };
+    this.limits = { ...core.limits, ...ports.limits };
+    const config = { ...core, guests, limits: this.limits };
     const peers = base.peers && new MeasuredPeers(base.peers, stats, () => runtime.monotonicMs());
     this.times = peers?.times;
     this.replication = new Replication(config, boot, { engine, runtime, logger, peers });
@@ -324,6 +328,14 @@ export class Member {
     this.voteless.tick();
     this.compactions.tick();
     commits.commitWhenDue();
+  }
+
+  /** Puts the shares of a new memory limit in force. What is held beyond them is released as usual. */
+  resize({ options, bounds, limits, replyCacheBytesMax }: MemoryBudget): void {
+    this.liveLimits.configure(options);
+    Object.assign(this.base.bounds, bounds, { replyCacheBytesMax });
+    Object.assign(this.limits, limits);
+    this.base.tree.resize(options.cacheBytesMax, replyCacheBytesMax);
   }
 
   pollLimits(): void {

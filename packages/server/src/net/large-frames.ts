@@ -28,7 +28,7 @@ export interface LargeFrame {
 }
 
 interface Lane {
-  readonly bytesMax: number;
+  bytesMax: number;
   /** The bytes of the reservations that counted at the last sweep, and of those since. */
   bytes: number;
   /** A frame has not fitted since the last sweep. Later ones wait behind it. */
@@ -48,8 +48,14 @@ export class LargeFrames {
 
   constructor(bytesMax: number, runtime: Pick<Runtime, "after" | "monotonicMs">) {
     this.runtime = runtime;
-    this.usual = { bytesMax, bytes: 0, isBlocked: false };
-    this.paced = { bytesMax: bytesMax / 2, bytes: 0, isBlocked: false };
+    this.usual = { bytesMax: 0, bytes: 0, isBlocked: false };
+    this.paced = { ...this.usual };
+    this.resize(bytesMax);
+  }
+
+  resize(bytesMax: number): void {
+    this.usual.bytesMax = bytesMax;
+    this.paced.bytesMax = bytesMax / 2;
   }
 
   /** Reserves memory for a frame. After a false, its socket must not be read until it is admitted. */

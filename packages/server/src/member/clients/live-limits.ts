@@ -44,6 +44,13 @@ export class LiveLimits {
     logger.info({ code: "LIMITS_CHANGED", limits }, "the run-time limits have changed");
   }
 
+  /** Changes the configured options. Run-time limits keep their precedence. */
+  configure(options: Partial<MemberContext["options"]>): void {
+    Object.assign(this.configured, options);
+    Object.assign(this.base.options, options);
+    this.setServer(this.limits.server ?? {});
+  }
+
   /** The logger outlives the member. */
   stop(): void {
     this.setLevel(undefined);
