@@ -6,6 +6,7 @@ import type { ConfigurationInput, FileRead, SettingKey, Values } from "@rookery/
 import { type Configuration, configure, formatProblems } from "@rookery/config";
 import { CONFIG_VARIABLE, configureSome, likelyMistakeIn, unquoted } from "@rookery/config/internal";
 import { decodeText, type TextFile } from "@rookery/config/text";
+import { REAL_FILES } from "@rookery/credentials/internal";
 import picocolors from "picocolors";
 import { holdsData } from "./data-directory.ts";
 import { codeOf, colour, complain, REASONS } from "./errors.ts";
@@ -62,7 +63,17 @@ export async function sourcesOf(request: SettingsRequest): Promise<Configuration
     file = { path: configPath, ...read };
   }
   const variables = process.env;
-  return { flags, numberedFlags, variables, file, read: readIfThere, holdsData, isOutsider, isMyidOptional };
+  return {
+    flags,
+    numberedFlags,
+    variables,
+    file,
+    read: readIfThere,
+    list: REAL_FILES.list,
+    holdsData,
+    isOutsider,
+    isMyidOptional,
+  };
 }
 
 async function readConfig(path: string): Promise<TextFile | undefined> {

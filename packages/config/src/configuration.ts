@@ -5,7 +5,7 @@
  */
 
 import { closest } from "@rookery/protocol/internal";
-import { crossCheck } from "./cross-checks.ts";
+import { checkEnforcedSchemes, crossCheck } from "./cross-checks.ts";
 import { checkDataDirectory, checkLogDirectory } from "./data-directory.ts";
 import {
   type Assignment,
@@ -19,7 +19,7 @@ import {
   type SourceItem,
 } from "./input.ts";
 import { resolveSasl, type SaslConfiguration } from "./jaas.ts";
-import { familyOf, isSetting, unknownKey } from "./keys.ts";
+import { familyOf, isSetting, securityOf, unknownKey, wouldProtect } from "./keys.ts";
 import { type Ensemble, resolveEnsemble } from "./resolve-ensemble.ts";
 import { Selection } from "./selection.ts";
 import { NUMBERED_KEYS, SETTING_KEYS, type SettingKey, type Values, variableOf } from "./settings.ts";
@@ -68,13 +68,21 @@ export function configureSome(
   const isUsed = ({ key, near }: Problem) => key === "" || names.has(key) || names.has(near);
   const { findings, settled } = settleAll(itemsOf(input), input);
   const { problems } = byKind(findings, settled.values);
-  const isIgnored = ({ source }: Problem) => source === "jvm" && settled.values.strictConfig !== true;
-  return { values: settled.values, problems: problems.filter((each) => isUsed(each) && !isIgnored(each)) };
+  return {
+    values: settled.values,
+    problems: problems.filter((each) => isUsed(each) && !isIgnorable(each, settled.values)),
+  };
 }
 
 /** In ascending precedence, so that the last value wins. */
 function itemsOf(input: ConfigurationInput): readonly SourceItem[] {
-  return [...fromJvm(input), ...fromFile(input), ...fromVariables(input), ...fromFlags(input)];
+  const stronger = [...fromFile(input), ...fromVariables(input), ...fromFlags(input)];
+  return [...fromJvm(input, stronger), ...stronger];
+}
+
+/** A JVM's scripts may set anything, so their invalid values cause only a warning, unless security depends on them. */
+function isIgnorable({ key, near, source }: Problem, { strictConfig }: Values): boolean {
+  return source === "jvm" && strictConfig !== true && securityOf(near ?? key) === undefined;
 }
 
 function settleAll(list: readonly SourceItem[], input: ConfigurationInput) {
@@ -90,11 +98,10 @@ function outcomeOf(list: readonly SourceItem[], input: ConfigurationInput): Outc
   const { values } = settled;
   const { problems, ...otherFindings } = byKind(findings, values);
   if (problems.length === 0) return { ok: true, configuration: { ...settled, ...otherFindings } };
-  // A JVM's scripts may set anything, so their invalid values cause only a warning.
   const rest = list.map((heard) => {
-    if ("type" in heard || heard.source !== "jvm" || values.strictConfig === true) return heard;
+    if ("type" in heard || heard.source !== "jvm") return heard;
     const wrong = problems.find(({ key, source }) => key === heard.key && source === "jvm");
-    return wrong === undefined ? heard : idle(heard, wrong.message);
+    return wrong === undefined || !isIgnorable(wrong, values) ? heard : idle(heard, wrong.message);
   });
   return rest.every((heard, at) => heard === list[at]) ? { ok: false, problems } : outcomeOf(rest, input);
 }
@@ -116,6 +123,7 @@ function* settle(list: readonly SourceItem[], input: ConfigurationInput): Genera
   if (numbered.length === 0) yield* refuseAddressList(input);
   const logins = yield* resolveSasl(input, chosen);
   yield* crossCheck(chosen, ensemble !== undefined);
+  yield* checkEnforcedSchemes(chosen, logins);
   return { values: chosen.values, origins: chosen.origins, ensemble, numbered, logins };
 }
 
@@ -131,14 +139,19 @@ function classifyOtherKey(given: Assignment): Finding {
   return idle({ ...given, ...why });
 }
 
-function byKind(findings: readonly Finding[], { strictConfig, dataDir }: Values) {
+function byKind(findings: readonly Finding[], values: Values) {
+  const { strictConfig, dataDir } = values;
   const problems: Problem[] = [];
   const doubts: Problem[] = [];
   const withoutEffect: Assignment[] = [];
   const notices: Notice[] = [];
-  // If the key of the data directory is misspelt, the server must not use the default directory instead.
-  const isRefused = ({ near }: Problem) =>
-    strictConfig === true || (dataDir === undefined && (near === "dataDir" || near === variableOf("dataDir")));
+  // If the key of the data directory is misspelt, the server must not use the default directory instead. If that of a
+  // protection is, it must not start without the protection.
+  const isRefused = ({ near, value }: Problem) => {
+    const meant = SETTING_KEYS.find((key) => near === key || near === variableOf(key));
+    const isUnprotected = wouldProtect(meant, value) && values[meant] === undefined;
+    return strictConfig === true || isUnprotected || (dataDir === undefined && meant === "dataDir");
+  };
   for (const finding of findings) {
     if (finding.type === "problem") problems.push(finding.problem);
     else if (finding.type === "idle") withoutEffect.push(finding.given);

@@ -15,6 +15,8 @@ export interface ConfigurationInput {
   readonly file: NamedFile | undefined;
   /** Reads the files that settings lead to, such as myid and java.env. */
   readonly read: (path: string) => FileRead;
+  /** The files in a directory, for `includedir` in krb5.conf. */
+  readonly list?: (directory: string) => readonly string[];
   /** Whether a server keeps its data in a directory already. */
   readonly holdsData?: (directory: string) => boolean;
   /** The settings describe other servers, not this process, so `myid` is not read. */

@@ -17,6 +17,7 @@ function outcome(text: string, files: Readonly<Record<string, string>> = {}, var
       const found = files[path];
       return found === undefined ? { text: undefined, missing: true, reason: "it does not exist" } : { text: found };
     },
+    list: (directory) => Object.keys(files).flatMap((path) => path.split(`${directory}/`).slice(1)),
   });
 }
 
@@ -123,6 +124,28 @@ server.3=zk3:2888:3888;2181`;
       },
       naming: { defaultRealm: "EXAMPLE.COM", removeHost: true, removeRealm: true },
     });
+  });
+
+  const REALM = "[libdefaults]\ndefault_realm = R\n";
+  it.each([
+    ['keyTab="file:///k"', REALM, ""],
+    ['keyTab="FILE:/k"', REALM, ""],
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: the file says so
+    ['keyTab="${/}${keytab.file}"', REALM, "-Dkeytab.file=k"],
+    ["", `${REALM}default_keytab_name = FILE:/none FILE:/k /other`, ""],
+    ['keyTab="/k"', "includedir /krb5.d", ""],
+    ['keyTab="/k"', "[LibDefaults]\n#default_realm = OLD\ndefault_realm = 'R'", ""],
+    ['keyTab="/k"', `[appdefaults]\ndefault_realm = OTHER\n${REALM}`, ""],
+    ['keyTab="/k"', "", "-Djava.security.krb5.realm=R -Djava.security.krb5.kdc=a:b"],
+  ])("finds the keytab and the realm as Java does: %j %j %s", (option, krb5, flags) => {
+    const jaas = `Server { ${KERBEROS} required useKeyTab=TRUE ${option} principal="zookeeper/h"; };`;
+    const files = { "/jaas": jaas, "/etc/krb5.conf": krb5, "/krb5.d/realm.conf": REALM, "/k": "" };
+    const { logins, notes } = accepted("java.security.auth.login.config=/jaas", files, { JVMFLAGS: flags });
+    expect(logins.sasl).toMatchObject({
+      kerberos: { principal: "zookeeper/h@R", keytab: "/k" },
+      naming: { defaultRealm: "R" },
+    });
+    expect(notes).toEqual([]);
   });
 
   it.each(["=/a b", "file:/a b", "file:///a%20b", "=file://localhost/a%20b"])("may be named as %s", (name) => {

@@ -1,8 +1,9 @@
 /** Rules for keys and values that all sources share. */
 import { trimmed, unquoted } from "./as-typed.ts";
 import { type Assignment, doubt, type Finding, isSecret, SOURCES, warning } from "./input.ts";
+import type { Setting } from "./settings/setting.ts";
 import { NUMBERED_KEYS, type NumberedKey, SETTINGS, type SettingKey } from "./settings.ts";
-import { classifyZookeeperKey } from "./zookeeper-keys.ts";
+import { classifyZookeeperKey, decidesAccess } from "./zookeeper-keys.ts";
 
 /** The value without surrounding whitespace and quotes. */
 export function typed(text: string): Pick<Assignment, "value" | "quoted"> {
@@ -36,4 +37,17 @@ export function unknownKey(given: Assignment, near: string | undefined): Finding
 
 export function isSetting(key: string): key is SettingKey {
   return Object.hasOwn(SETTINGS, key);
+}
+
+/** How a setting, or one of ZooKeeper's keys that this server refuses, bears on security. */
+export function securityOf(key: string): Setting["security"] {
+  if (isSetting(key)) return (SETTINGS[key] as Setting).security;
+  return decidesAccess(key) && classifyZookeeperKey(key, "")?.type === "refuse" ? "restricts" : undefined;
+}
+
+/** Whether a misspelt key was meant to turn on the protection `near`. */
+export function wouldProtect(near: string | undefined, value: string): near is SettingKey {
+  const setting: Setting | undefined = near !== undefined && isSetting(near) ? SETTINGS[near] : undefined;
+  // Host names are verified by default.
+  return setting?.security === "restricts" && setting.bare === value.toLowerCase() && setting.fallback !== "true";
 }

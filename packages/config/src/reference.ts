@@ -9,7 +9,7 @@ export function reference(): string {
     const setting: Setting = SETTINGS[key];
     const rows = groups.get(setting.group) ?? [];
     groups.set(setting.group, rows);
-    const names = `\`${key}\`${setting.ours ? " ◆" : ""}<br>\`${flagOf(key)}\`<br>\`${variableOf(key)}\``;
+    const names = `\`${key}\`${setting.ours ? " ◆" : ""}${setting.security ? " ▲" : ""}<br>\`${flagOf(key)}\`<br>\`${variableOf(key)}\``;
     const row = [names, cell(setting.help), cell(capitalised(setting.allowed)), cell(setting.fallback)];
     rows.push(`| ${row.join(" | ")} |`);
   }
@@ -59,6 +59,8 @@ A setting can come from four sources, in this order of precedence:
 - Quotes around a value are removed. Variables, \`~\` and trailing comments are not interpreted. A \`dataDir\` with one of them is refused,
   unless it holds data already. A trailing comment then still causes a warning.
 - Settings marked ◆ are Rookery's own.
+- Settings marked ▲ concern security. An invalid value stops the start, also in a JVM flag. So does a misspelt key that would turn a
+  protection on. The only exception is a misspelt switch value that leaves the server stricter, such as \`skipACL=true\`: it causes a warning.
 `;
 
 const ZOOKEEPER = `## Server lines
@@ -103,6 +105,7 @@ System properties count in \`JAVA_TOOL_OPTIONS\`, \`JDK_JAVA_OPTIONS\`, \`KAFKA_
 
 \`zookeeper-env.sh\` and \`java.env\` beside the configuration file may set these variables. The scripts are read and never run.
 Assignments, variables and included files count. A flag that depends on a condition or a command is left out, with a warning.
+If it protects something, as the JAAS file does, the server does not start until another source sets it.
 
 ## Signals and logs
 

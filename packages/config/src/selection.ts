@@ -1,4 +1,5 @@
 /** The effective value of each setting, and its origin. */
+import { validateKerberosRules } from "@rookery/server";
 import { likelyMistakeIn } from "./as-typed.ts";
 import { type Assignment, doubt, type Finding, idle, problem, redacted, warning } from "./input.ts";
 import type { Setting } from "./settings/setting.ts";
@@ -15,7 +16,8 @@ export class Selection {
   offer(key: SettingKey, given: Assignment): readonly Finding[] {
     if (this.#take(key, given)) return [];
     const { allowed, secret }: Setting = SETTINGS[key];
-    const mistake = likelyMistakeIn(given.value);
+    const mistake =
+      key === "security.auth_to_local" ? validateKerberosRules(given.value) : likelyMistakeIn(given.value);
     const message = `must be ${allowed}${mistake === undefined ? "" : `; ${mistake}`}`;
     const wrong = { ...given, key, secret: secret === true };
     // Flags and variables are Rookery's own: ZooKeeper has never started with them.

@@ -35,11 +35,9 @@ describe("every key of ZooKeeper's", () => {
 
   it("that the file could not have has no effect as a property of a JVM, and a warning says so", () => {
     const refusals = [
-      ["ssl.x509.clientCertIdType", "SAN"],
       ["ssl.quorum.allowReverseDnsLookup", "true"],
       ["tickTime", "soon"],
       ["maxSessionTimeout", "1"],
-      ["java.security.auth.login.config", "/none"],
     ] as const;
     for (const [key, value] of refusals) {
       const start = (more: Partial<ConfigurationInput>) =>

@@ -86,6 +86,11 @@ export function classifyZookeeperKey(key: string, value: string): Verdict | unde
   return fitting[0]?.classify(value);
 }
 
+/** Whether ignoring a refused key would admit others than ZooKeeper does, or under other identities. */
+export function decidesAccess(key: string): boolean {
+  return /^(ssl|X509\w+)\./.test(key) && !key.endsWith(".allowReverseDnsLookup");
+}
+
 /** The keys that a misspelt one is compared with. */
 export const ZOOKEEPER_KEYS: readonly string[] = RULES.map(({ key }) => key).filter((key) => !/[.#]$/.test(key));
 

@@ -25,7 +25,7 @@ export async function connectOptionsOf(
   const properties = await propertiesOf(path, environment);
   const requestBytesMax = Number(properties.get("jute.maxbuffer") ?? 0);
   return {
-    ...(properties.get("client.secure") === "true" ? { tls: await tlsOf(properties) } : {}),
+    ...(properties.get("client.secure")?.toLowerCase() === "true" ? { tls: await tlsOf(properties) } : {}),
     ...(await loginOf(properties, environment, known)),
     ...(requestBytesMax > 1024 ? { requestBytesMax } : {}),
   };

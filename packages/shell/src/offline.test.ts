@@ -121,6 +121,9 @@ it("TLS and SASL are read from Java's properties, and a file wins over CLIENT_JV
   const withFile = { JVMFLAGS: `-Dzookeeper.ssl.keyStore.passwordPath=${at("password")}` };
   expect((await connectOptionsOf(at("client.properties"), withFile)).tls).toHaveProperty("key");
   expect(await connectOptionsOf(undefined, {})).toEqual({});
+  expect(await connectOptionsOf(undefined, { JVMFLAGS: "-Dzookeeper.client.secure=TRUE" })).toHaveProperty("tls");
+  const missing = { JVMFLAGS: `${flags} -Dzookeeper.sasl.clientconfig=Other` };
+  await expect(connectOptionsOf(undefined, missing)).rejects.toThrow("no section Other");
   writeFileSync(at("client.properties"), `${lines.join("\n")}\nssl.keyStore.password=wrong`);
   await expect(connectOptionsOf(at("client.properties"), {})).rejects.toThrow(
     "key.p12 (zookeeper.ssl.keyStore.location)",

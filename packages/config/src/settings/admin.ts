@@ -36,6 +36,7 @@ export const ADMIN = {
   }),
   "admin.portUnification": setting(trueOrFalse(), {
     group: "Admin port",
+    security: "restricts",
     to: "program",
     fallback: "false",
     help:
@@ -44,12 +45,14 @@ export const ADMIN = {
   }),
   "admin.forceHttps": setting(trueOrFalse(), {
     group: "Admin port",
+    security: "restricts",
     to: "program",
     fallback: "false",
     help: "Accept only HTTPS. Overrides admin.portUnification.",
   }),
   "admin.needClientAuth": setting(trueOrFalse(), {
     group: "Admin port",
+    security: "restricts",
     to: "program",
     fallback: "false",
     help: "Require HTTPS clients to present a certificate that the matching trust store accepts (mTLS).",
@@ -62,18 +65,21 @@ export const ADMIN = {
   }),
   "admin.snapshot.enabled": setting(trueOrFalse(), {
     group: "Admin port",
+    security: "permits",
     to: "program",
     fallback: "true",
     help: "Enable the admin command snapshot, which downloads the complete state. It requires credentials with all permissions on the root.",
   }),
   "admin.restore.enabled": setting(trueOrFalse(), {
     group: "Admin port",
+    security: "permits",
     to: "program",
     fallback: "true",
     help: "Enable the admin command restore, which replaces a standalone server's data with a snapshot. It requires credentials with all permissions on the root.",
   }),
   "admin.trustOpenRoot": setting(trueOrFalse(), {
     group: "Admin port",
+    security: "permits",
     to: "program",
     fallback: "false",
     help: "Apply ZooKeeper's rule: while the ACL of / is open to everyone, any password may run every admin command, including snapshot, which bypasses ACLs.",
@@ -81,12 +87,14 @@ export const ADMIN = {
   }),
   "IPAuthenticationProvider.usexforwardedfor": setting(trueOrFalse(), {
     group: "Admin port",
+    security: "permits",
     to: "program",
     fallback: "false",
     help: "Use the last address of X-Forwarded-For for Authorization: ip and for the console's visitors. Enable it only if the port is reachable through the proxy alone.",
   }),
   "admin.hosts": setting(kind(z.string().transform(names), "a comma-separated list of host names, or *", "names"), {
     group: "Admin port",
+    security: "permits",
     to: "program",
     fallback: "none",
     help: "Host names under which browsers may reach the admin port, besides IP addresses, localhost and the machine's own name. Others are rejected, so that no web page can reach the port through an operator's browser.",

@@ -67,6 +67,12 @@ export interface Setting<T = unknown, D extends Destination = Destination> exten
   readonly help: string;
   /** The value is never printed. */
   readonly secret?: true;
+  /**
+   * Marks a security setting: an invalid value stops the start, whatever its source. A setting that `restricts`
+   * protects something, so the start also stops when its value cannot be known. Without one that `permits`, the server
+   * only admits less, so a misspelt switch of this kind stays off with a warning, as in ZooKeeper.
+   */
+  readonly security?: "restricts" | "permits";
   /** ZooKeeper has no such key. */
   readonly ours?: true;
 }

@@ -9,6 +9,7 @@ const command = kind(z.string().min(1), "a shell command", "command");
 export const TAKEOVER = {
   "takeover.credentials": setting(credentials, {
     group: "Takeover",
+    security: "restricts",
     to: "program",
     fallback: "none",
     help: "Digest credentials that authenticate takeover commands, the same on all hosts. Required if the ensemble has ACLs, or TLS between servers.",
@@ -17,6 +18,7 @@ export const TAKEOVER = {
   }),
   "takeover.login": setting(credentials, {
     group: "Takeover",
+    security: "restricts",
     to: "program",
     fallback: "none",
     help: "Deprecated name of takeover.credentials, which has precedence.",
@@ -64,6 +66,7 @@ export const TAKEOVER = {
   }),
   "takeover.clientConfig": setting(kind(z.string().min(1), "the path of a file", "file"), {
     group: "Takeover",
+    security: "restricts",
     to: "program",
     fallback: "CLIENT_JVMFLAGS",
     help: "The TLS and SASL settings of a client, as for zkCli. Rookery is ZooKeeper's client while it follows.",

@@ -3,11 +3,14 @@
  * zoo.cfg. Source: bin/zkEnv.sh and bin/zkServer.sh of ZooKeeper, and Kafka's zookeeper-server-start.sh.
  */
 import { dirname, join, resolve } from "node:path";
-import { type Assignment, type ConfigurationInput, note, type SourceItem, warning } from "../input.ts";
-import { isSetting, typed } from "../keys.ts";
+import { closest } from "@rookery/protocol/internal";
+import { KERBEROS_PROPERTIES } from "@rookery/server/internal";
+import { type Assignment, type ConfigurationInput, note, problem, type SourceItem, warning } from "../input.ts";
+import { isSetting, securityOf, typed, wouldProtect } from "../keys.ts";
 import { listOfKey } from "../settings/sasl.ts";
+import { SETTING_KEYS } from "../settings.ts";
 import { checkIgnoredName, isPropertyName } from "../system-properties.ts";
-import { propertyOf, wordsOf } from "../text/jvm-flags.ts";
+import { jaasFilePath, propertyOf, wordsOf } from "../text/jvm-flags.ts";
 import { classifyZookeeperKey } from "../zookeeper-keys.ts";
 import { gathered } from "./file.ts";
 import { readScripts, type ShellAssignment, UNKNOWN } from "./script.ts";
@@ -24,18 +27,43 @@ const EXPLICIT_ORIGINS = ["variable SERVER_JVMFLAGS", "variable JVMFLAGS"];
 /** Properties that nearly every start script sets, for the Java server's logging. */
 const OF_LOGGING = /^zookeeper\.(log|tracelog|root|console|jmx)\./;
 
+const NEEDS_SHELL =
+  "depends on a condition or a command, and scripts are parsed, not executed: set it in zoo.cfg, or remove it from the script";
+
 interface Flag {
   readonly word: string;
   readonly place: string;
 }
 
-export function* fromJvm({ file, variables, read }: ConfigurationInput): Generator<SourceItem> {
+const JAAS_FILE = "java.security.auth.login.config";
+
+/** The system properties that a JVM would have, as far as they can be known. The JAAS file may refer to them. */
+export function jvmProperties(input: ConfigurationInput): ReadonlyMap<string, string> {
+  return propertiesIn(flagsOf(input).flags);
+}
+
+function propertiesIn(flags: readonly Flag[]): ReadonlyMap<string, string> {
+  const known = flags.map(({ word }) => (word.includes(UNKNOWN) ? undefined : propertyOf(word)));
+  return new Map(known.filter((property) => property !== undefined));
+}
+
+function flagsOf({ file, variables, read }: ConfigurationInput) {
   const directory = dirname(file?.path ?? "");
   // Our zkEnv.sh names the directory whose scripts it has sourced. Their settings are then in the environment.
   const wereRun = variables.ZOOENVDIR !== undefined && resolve(variables.ZOOENVDIR) === resolve(directory);
   const paths = file === undefined || wereRun ? [] : SCRIPTS.map((name) => join(directory, name));
   const { assignments, unread } = readScripts(paths, { ZOOCFGDIR: resolve(directory), ...variables }, read);
-  const flags = VARIABLES.flatMap((name) => flagsIn(name, variables[name] ?? "", assignments));
+  return { assignments, unread, flags: VARIABLES.flatMap((name) => flagsIn(name, variables[name] ?? "", assignments)) };
+}
+
+/** @param stronger - The items of the sources that take precedence. */
+export function* fromJvm(input: ConfigurationInput, stronger: readonly SourceItem[] = []): Generator<SourceItem> {
+  const { assignments, unread, flags } = flagsOf(input);
+  const overriding = new Map(stronger.flatMap((item) => ("type" in item ? [] : [[item.key, item.value]])));
+  const jaasFile = overriding.get(JAAS_FILE) ?? propertiesIn(flags).get(JAAS_FILE);
+  const jaas = (jaasFile && input.read(resolve(jaasFilePath(jaasFile))).text) || "";
+  const isForJaas = (name: string) =>
+    jaas.includes(`\${${name}}`) || (jaas !== "" && Object.values<string>(KERBEROS_PROPERTIES).includes(name));
   const given = new Map<string, Assignment>();
   const unused: Flag[] = [];
   for (const flag of flags) {
@@ -46,7 +74,8 @@ export function* fromJvm({ file, variables, read }: ConfigurationInput): Generat
     if (flag.word.includes(UNKNOWN)) unused.push(flag);
     else if (!isSetting(setting)) {
       if (name !== key && classifyZookeeperKey(key, one.value)?.type === "refuse") given.set(key, one);
-      else unused.push(flag);
+      else if (name !== key && isMisspeltProtection(one)) given.set(key, one);
+      else if (!isForJaas(name)) unused.push(flag);
     } else if (isPropertyName(name)) given.set(key, one);
     else if (!EXPLICIT_ORIGINS.includes(flag.place)) unused.push(flag);
     else if (yield* checkIgnoredName(`-D${name}`, one)) given.set(key, one);
@@ -59,6 +88,13 @@ export function* fromJvm({ file, variables, read }: ConfigurationInput): Generat
     .map((flag) => ({ ...flag, word: flag.word.replace(/=.*/s, "") }))
     .filter(({ word }) => (word.includes(UNKNOWN) ? !word.startsWith("-X") : isMissed(word)))
     .filter(({ word }) => !given.get(word.replace(/^-D(zookeeper\.)?/, ""))?.place.startsWith("variable "));
+  for (const { word, place } of needShell) {
+    const name = word.slice("-D".length);
+    const bare = name.replace(/^zookeeper\./, "");
+    const key = listOfKey(bare) ?? bare;
+    if (securityOf(key) === "restricts" && isPropertyName(name) && !overriding.has(key))
+      yield problem({ key, value: "…", place, source: "jvm" }, NEEDS_SHELL);
+  }
   if (needShell.length + unread.length > 0) {
     const what = [...named(needShell), ...unread].join("; ");
     yield warning(
@@ -90,6 +126,10 @@ function uncertainFlags(assignments: readonly ShellAssignment[]): readonly Flag[
     .filter(({ name, certain }) => !certain && name !== "CLIENT_JVMFLAGS")
     .flatMap(({ value, place }) => wordsOf(value).map((word) => ({ word, place })))
     .filter(({ word }) => word.startsWith("-D"));
+}
+
+function isMisspeltProtection({ key, value }: Assignment): boolean {
+  return classifyZookeeperKey(key, value) === undefined && wouldProtect(closest(key, SETTING_KEYS), value);
 }
 
 /** Whether a flag is meant for the server itself, and not for the JVM or a library. */

@@ -72,9 +72,10 @@ export class JavaLogins {
       if (user !== undefined && password !== undefined) return [{ user, password }];
       if (!isKerberos(module)) return [];
       const { keytab, ...rest } = this.kerberosOf(module);
-      // Java looks into the ticket cache first, so it does not miss a keytab that is not there.
-      const isSpare =
-        keytab !== undefined && isOn(module, "useTicketCache") && this.files.read(keytab).missing === true;
+      // Java looks into the ticket cache first, so it does not miss a keytab that it could not use.
+      const isUsable =
+        keytab !== undefined && rest.principal !== undefined && this.files.read(keytab).text !== undefined;
+      const isSpare = isOn(module, "useTicketCache") && !isUsable;
       return [keytab === undefined || isSpare || !usesKeytab(module) ? rest : { ...rest, keytab }];
     });
     // A keytab outlasts the tickets in a cache.
