@@ -234,11 +234,11 @@ async function openLocked(
     const disks = await disksOf(files, directory, logDirectory);
     const stateOptions = {
       tables,
-      freeBytes: () => medium?.diskSpace.freeForState() ?? files.freeBytes(directory),
+      freeBytes: () => medium?.diskSpace.meter.freeForState() ?? files.freeBytes(directory),
       copiesOnWrite: disks.copiesOnWrite,
       hasChecksums: () => (metaFile?.format ?? FORMAT_WITH_CHECKSUMS) >= FORMAT_WITH_CHECKSUMS,
       onCorruption: (error: StorageError) => medium?.damaged(error),
-      onShortage: (lackOf: () => Promise<number>) => medium?.diskSpace.reclaimForCommit(lackOf),
+      onShortage: (lackOf: () => Promise<number>) => medium?.diskSpace.reclaimer.duringCommit(lackOf),
     };
     // Do not give LMDB a corrupt file: it would crash.
     let opened = broken === undefined ? openState({ ...stateOptions, path: statePath }, false) : undefined;

@@ -26,7 +26,8 @@ import { LogFiles } from "./log/log.ts";
 import { isFull, type Recovered } from "./log/recovery.ts";
 import type { Logger } from "./logger.ts";
 import { warm, warmBytesMax } from "./prefetch/warm.ts";
-import { DiskSpace, type SpaceConsumers, type SpaceOptions } from "./space/disk-space.ts";
+import type { SpaceConsumers, SpaceOptions } from "./space/consumers.ts";
+import { DiskSpace } from "./space/disk-space.ts";
 import { Readers } from "./space/readers.ts";
 import { Compactor } from "./state/compactor.ts";
 import { LmdbState, type StateOptions } from "./state/state.ts";
@@ -112,7 +113,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
       recovered,
     );
     this.diskSpace = new DiskSpace(this, parts);
-    const copying = { ...parts, hasSpaceFor: (bytes: number) => this.diskSpace.hasSpaceForCopy(bytes) };
+    const copying = { ...parts, hasSpaceFor: (bytes: number) => this.diskSpace.compactions.hasSpaceForCopy(bytes) };
     this.readers = new Readers(() => this.#state, copying);
     this.compactor = new Compactor(
       {
@@ -172,7 +173,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
   }
 
   async compact(signal?: AbortSignal): Promise<string | undefined> {
-    const rejection = await this.diskSpace.compact(signal);
+    const rejection = await this.diskSpace.compactions.compact(signal);
     // Removing the old file is part of the disk's work. A snapshot may keep that file for long, though.
     if (rejection === undefined)
       await Promise.race([Promise.all(this.#leaving.values()), sleep(REMOVAL_MS, undefined, { ref: false })]);
@@ -443,7 +444,8 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
   }
 
   sizes(): Sizes {
-    const { stateBytes, freeBytes, logFreeBytes } = this.diskSpace;
+    const { freeBytes, logFreeBytes, meter } = this.diskSpace;
+    const { stateBytes } = meter;
     const sizes = {
       stateBytes,
       stateUsedBytes: Math.min(stateBytes, this.#state.pages.usedBytes || stateBytes),

@@ -1,6 +1,6 @@
 /**
- * The disk budget: who may take how much, as pure functions of what is in use. `disk-space.ts` measures, and acts on
- * the answers.
+ * The disk budget: who may take how much, as pure functions of what is in use. `meter.ts` measures, and
+ * `disk-space.ts` acts on the answers.
  *
  * **Invariant**: new data, the log's growth and readers all stop short of `lowBytes`. Only what lets an operator delete
  * goes below it: small segments of the log, and the commits of entries that are logged already.

@@ -2,7 +2,8 @@ import { describe, expect, it, vi } from "vitest";
 import { realFiles } from "../directory/files.ts";
 import type { LogUsage } from "../log/log.ts";
 import { wantsNewExtents } from "./budget.ts";
-import { DiskSpace, type SpaceConsumers } from "./disk-space.ts";
+import type { SpaceConsumers } from "./consumers.ts";
+import { DiskSpace } from "./disk-space.ts";
 import type { Disks } from "./disks.ts";
 
 const MIB = 1024 * 1024;
@@ -59,9 +60,9 @@ describe("with the log on a disk of its own", () => {
   it("a small log disk limits neither a compaction nor the state's commits", async () => {
     const { budget } = await budgetOf({ state: 5000, log: 150 });
     expect([budget.space, budget.freeBytes / MIB, budget.logFreeBytes / MIB]).toEqual(["ok", 5000, 150]);
-    expect(await budget.compact()).toBeUndefined();
-    expect(await budget.hasSpaceForCopy(1000 * MIB)).toBe(true);
-    expect(await budget.freeForState()).toBe(5000 * MIB);
+    expect(await budget.compactions.compact()).toBeUndefined();
+    expect(await budget.compactions.hasSpaceForCopy(1000 * MIB)).toBe(true);
+    expect(await budget.meter.freeForState()).toBe(5000 * MIB);
   });
 
   // kills mutation: each-disk-has-a-reserve
