@@ -1,13 +1,13 @@
-import { readFile, writeFile } from "node:fs/promises";
+import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { StorageEngine } from "@rookery/storage";
 import { type Subject, storageEngineSuite } from "@rookery/storage/conformance";
 import { FaultyFiles } from "../test/faulty-files.ts";
-import { FORMAT_WITH_SIDES } from "./directory/meta.ts";
+import { FORMAT_WITH_RUNS, FORMAT_WITH_SIDES } from "./directory/meta.ts";
 import { openLmdbEngine } from "./index.ts";
 
 // Segments of two sizes. Many entries lie together in the large one. The small one is full after a few entries, and
-// cannot hold many at once.
+// cannot hold many at once. It has format 5, with a run for every commit.
 for (const segmentBytes of [1024 * 1024, 16 * 1024]) {
   const files = new WeakMap<StorageEngine, FaultyFiles>();
   const subject: Subject = {
@@ -24,18 +24,21 @@ for (const segmentBytes of [1024 * 1024, 16 * 1024]) {
         spaceIntervalMs: 5,
         overlapMs: 0,
         files: faulty,
+        runLimits: { inPlaceLeaves: 0, runsMax: 3 },
         ...identity,
       });
-      await engine.useFormat?.(FORMAT_WITH_SIDES);
+      await engine.useFormat?.(segmentBytes > 100_000 ? FORMAT_WITH_SIDES : FORMAT_WITH_RUNS);
       files.set(engine, faulty);
       return engine;
     },
     async damage(directory, text) {
-      const path = join(directory, "state", "data.mdb");
-      const bytes = await readFile(path);
-      for (let at = bytes.indexOf(text); at >= 0; at = bytes.indexOf(text, at + 1))
-        bytes[at] = (bytes[at] as number) ^ 4;
-      await writeFile(path, bytes);
+      for (const name of await readdir(join(directory, "state"))) {
+        const path = join(directory, "state", name);
+        const bytes = await readFile(path);
+        for (let at = bytes.indexOf(text); at >= 0; at = bytes.indexOf(text, at + 1))
+          bytes[at] = (bytes[at] as number) ^ 4;
+        await writeFile(path, bytes);
+      }
     },
     ...(segmentBytes > 100_000
       ? undefined

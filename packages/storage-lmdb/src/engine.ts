@@ -4,16 +4,17 @@ import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { getSystemErrorName } from "node:util";
 import { GENESIS, type Meta, type Recovery, type StorageEngine, StorageError } from "@rookery/storage";
-import { checkIdentity, EngineOn, invariant, newMeta } from "@rookery/storage/internal";
+import { checkIdentity, EngineOn, invariant, memoryLimit, newMeta } from "@rookery/storage/internal";
 import { type Files, realFiles, withoutLogFlushes } from "./directory/files.ts";
 import { type Lock, lockDirectory, lockForReading } from "./directory/lock.ts";
 import { asideOf, placeLog } from "./directory/log-directory.ts";
-import { FORMAT_WITH_CHECKSUMS, FORMAT_WITH_SIDES, MetaFile } from "./directory/meta.ts";
+import { FORMAT_WITH_CHECKSUMS, MetaFile } from "./directory/meta.ts";
 import { NO_STATE, stateDirectory, statesBeside } from "./directory/state-directories.ts";
 import { UnwrittenFiles } from "./directory/unwritten-files.ts";
 import { type Recovered, recoverLog } from "./log/recovery.ts";
 import type { Logger } from "./logger.ts";
 import { DISCARDED, LmdbMedium } from "./medium.ts";
+import { type RunLimits, runLimitsFor } from "./runs/pacing.ts";
 import { keepsCopySpace } from "./space/copy-space.ts";
 import { NEW_DIRECTORY_BYTES_MIN } from "./space/disk-space.ts";
 import { disksOf } from "./space/disks.ts";
@@ -84,8 +85,10 @@ export interface LmdbEngineOptions {
    */
   readonly stateElsewhere?: boolean;
   readonly logger?: Logger;
-  /** The file system, for log and meta record. Tests pass one that fails. */
+  /** The file system, for all but LMDB's own files. Tests pass one that fails. */
   readonly files?: Files;
+  /** Tests make these small. @internal */
+  readonly runLimits?: Partial<RunLimits>;
 }
 
 /**
@@ -234,6 +237,9 @@ async function openLocked(
     const disks = await disksOf(files, directory, logDirectory);
     const stateOptions = {
       tables,
+      files,
+      onFailure: (error: StorageError) => medium?.engine?.fail(error),
+      beforeWrite: (bytes: number) => medium?.diskSpace.reclaimer.enforceReaders(bytes),
       freeBytes: () => medium?.diskSpace.meter.freeForState() ?? files.freeBytes(directory),
       copiesOnWrite: disks.copiesOnWrite,
       hasChecksums: () => (metaFile?.format ?? FORMAT_WITH_CHECKSUMS) >= FORMAT_WITH_CHECKSUMS,
@@ -247,8 +253,8 @@ async function openLocked(
     const damage =
       found?.damage ??
       broken ??
-      corruptionIn(() => opened?.finishCommit()) ??
-      corruptionWithin(CHECK_MS, check as Check);
+      (await corruptionIn(() => opened?.recover())) ??
+      (await corruptionWithin(CHECK_MS, check as Check));
     const applied = damage === undefined && opened !== undefined ? opened.applied : GENESIS;
     if (found === undefined && applied.index > 0) {
       throw new StorageError(
@@ -324,6 +330,7 @@ async function openLocked(
       ...{ segmentBytes, logBytesMax, overlapMs, lowBytes, intervalMs },
       ...disks,
       retainsExtents,
+      runLimits: { ...runLimitsFor(memoryLimit()), ...options.runLimits },
       stateElsewhere: options.stateElsewhere === true,
     });
     const { diskSpace } = medium;
@@ -331,7 +338,7 @@ async function openLocked(
     const engine = new EngineOn(medium, { tables, drawNonce: newNonce, every }, diskSpace);
     medium.engine = engine;
     await diskSpace.begin();
-    if (metaFile.format >= FORMAT_WITH_SIDES && openState === inDirectory) await medium.log.allowSides();
+    if (openState === inDirectory) await medium.enableFormat();
     if (stateLost === undefined && openState === inDirectory) void medium.scrub(check ?? opened.checking());
     return engine;
   } catch (error) {
@@ -359,7 +366,7 @@ async function renewRecord(file: MetaFile, identity: Meta, state: number, damage
 /**
  * Checks records of the state for `ms` milliseconds. Returns what is wrong with a record, if it finds a corrupt one.
  */
-function corruptionWithin(ms: number, check: Check): string | undefined {
+function corruptionWithin(ms: number, check: Check): Promise<string | undefined> {
   const until = performance.now() + ms;
   return corruptionIn(() => {
     while (performance.now() < until && check.next().done !== true);
@@ -367,9 +374,9 @@ function corruptionWithin(ms: number, check: Check): string | undefined {
 }
 
 /** Runs a check of the state. Returns its message if it reports corruption. */
-function corruptionIn(check: () => void): string | undefined {
+async function corruptionIn(check: () => unknown): Promise<string | undefined> {
   try {
-    check();
+    await check();
   } catch (error) {
     if (error instanceof StorageError && error.code === "CORRUPT") return error.message;
     throw error;

@@ -11,6 +11,7 @@ import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type Call, type Fault, IoFaults } from "../test/io-faults.ts";
 import { differences, keyOf } from "../test/small-disk.ts";
+import { FORMAT_WITH_RUNS } from "./directory/meta.ts";
 import { openLmdbEngine } from "./index.ts";
 import type { LmdbMedium } from "./medium.ts";
 
@@ -31,13 +32,15 @@ const SEEDS = Array.from({ length: Number(process.env.IO_FAULT_SEEDS ?? 1) }, (_
 const KEYS = 120;
 /** How many entries the directory has before the work begins. */
 const PREPARED = 12;
+const RUN_LIMITS = { runsMax: 2, inPlaceLeaves: 0, stepLeaves: 8 };
 const SNAPSHOT = { index: 100, epoch: 9, counter: 9, chain: 9 };
 
 /** Entry `index` overwrites a quarter of the rows. */
 function changesOf(index: number): StateChange[] {
   return Array.from({ length: KEYS / 4 }, (_, at) => ({
     table: 0,
-    key: Buffer.from(keyOf(4 * at + (index % 4))),
+    // With such keys, few rows share a leaf.
+    key: Buffer.from(keyOf(4 * at + (index % 4)).padEnd(900)),
     value: Buffer.alloc(3000, `${index} `),
   }));
 }
@@ -58,14 +61,18 @@ class Subject {
   /** True from the point at which an installation can no longer be given up. */
   isReplacing = false;
 
-  constructor(readonly directory: string) {}
+  constructor(
+    readonly directory: string,
+    readonly hasRuns: boolean,
+  ) {}
 
   async open(): Promise<StorageEngine> {
-    const sizes = { segmentBytes: 16_384, lowBytes: 256 * 1024, spaceIntervalMs: 0 };
+    const sizes = { segmentBytes: 16_384, lowBytes: 256 * 1024, spaceIntervalMs: 0, runLimits: RUN_LIMITS };
     this.engine = await openLmdbEngine({ directory: this.directory, tables: ["t"], files: faults.files, ...sizes });
     this.engine.onFailure = (error) => {
       this.failure = error;
     };
+    if (this.hasRuns) await this.engine.useFormat?.(FORMAT_WITH_RUNS);
     return this.engine;
   }
 
@@ -97,6 +104,8 @@ interface Work {
   run(subject: Subject, engine: StorageEngine): Promise<unknown>;
   /** Changes the copy of the prepared directory. */
   prepare?(subject: Subject): Promise<void>;
+  /** Whether the directory has format 5. */
+  readonly hasRuns?: boolean;
   /** Whether this fault may end the engine, or its start. */
   isFatal(fault: Fault, subject: Subject): boolean;
   /** The kinds of calls that must have been failed. */
@@ -113,6 +122,18 @@ function isEssential({ call, path }: Fault, subject: Subject): boolean {
 }
 
 const WORK: Record<string, Work> = {
+  "commits to runs, their sweep, and the reuse of segments": {
+    hasRuns: true,
+    async run(subject, { log }) {
+      await log.trim(PREPARED);
+      for (let count = 0; count < 4; count++) {
+        await subject.write();
+        await mediumOf(subject).state.sweep();
+      }
+    },
+    isFatal: ({ call }) => call !== "remove",
+    calls: ["commit", "create", "flush", "remove", "rename", "write"],
+  },
   "a compaction beside commits": {
     async run(subject, engine) {
       const compacting = engine.compact?.();
@@ -246,7 +267,7 @@ describe.runIf(process.platform === "linux").each(SEEDS)("a fault at every I/O c
       });
       const directory = testDirectory();
       faults.openPaths.length = 0;
-      const prepared = new Subject(join(directory, "prepared"));
+      const prepared = new Subject(join(directory, "prepared"), work.hasRuns === true);
       expect((await prepared.open()).log.last).toEqual(GENESIS);
       for (let count = 0; count < PREPARED; count++) await prepared.write();
       await prepared.close();
@@ -254,7 +275,7 @@ describe.runIf(process.platform === "linux").each(SEEDS)("a fault at every I/O c
       // The first run has no fault. Every run adds the calls that no earlier one has made.
       const targets = new Map<string, Call | undefined>([["no call", undefined]]);
       for (const [label, target] of targets) {
-        const subject = new Subject(join(directory, "subject"));
+        const subject = new Subject(join(directory, "subject"), prepared.hasRuns);
         copy(prepared.directory, subject.directory);
         const fault = await failCall(work, subject, target, Chance.stream(seed, `${name} ${label}`)).catch(
           async (cause) => {

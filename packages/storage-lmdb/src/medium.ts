@@ -20,12 +20,20 @@ import {
 import { type EngineMedium, type EngineOn, type EngineWrite, invariant, StagingError } from "@rookery/storage/internal";
 import type { Files } from "./directory/files.ts";
 import type { Lock } from "./directory/lock.ts";
-import { FORMAT_WITH_CHECKSUMS, FORMAT_WITH_SIDES, type LogStart, type MetaFile } from "./directory/meta.ts";
+import {
+  FORMAT_WITH_CHECKSUMS,
+  FORMAT_WITH_RUNS,
+  FORMAT_WITH_SIDES,
+  type LogStart,
+  type MetaFile,
+} from "./directory/meta.ts";
 import { NO_STATE, stateDirectory } from "./directory/state-directories.ts";
 import { LogFiles } from "./log/log.ts";
 import { isFull, type Recovered } from "./log/recovery.ts";
 import type { Logger } from "./logger.ts";
 import { warm, warmBytesMax } from "./prefetch/warm.ts";
+import type { RunLimits } from "./runs/pacing.ts";
+import { floorOf } from "./space/budget.ts";
 import type { SpaceConsumers, SpaceOptions } from "./space/consumers.ts";
 import { DiskSpace } from "./space/disk-space.ts";
 import { Readers } from "./space/readers.ts";
@@ -54,6 +62,7 @@ export interface MediumParts extends SpaceOptions {
   readonly recovered: Recovered;
   readonly logBytesMax: number;
   readonly overlapMs: number;
+  readonly runLimits: RunLimits;
   readonly state: State;
   readonly stateOptions: Omit<StateOptions, "path">;
   readonly stateElsewhere: boolean;
@@ -105,6 +114,8 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
           overlapMs: parts.overlapMs,
         },
         identity: () => meta.meta,
+        // Where overwriting takes new space, a reused file reserves none.
+        reusesSegments: () => meta.durableFormat >= FORMAT_WITH_RUNS && !parts.logCopiesOnWrite,
         nextSegmentBytes: (isEssential) => this.diskSpace.nextSegmentBytes(isEssential),
         onSpaceChanged: (bytes) => this.diskSpace.logChanged(bytes),
         onRemovalFailed: (path, error) => this.#reportRemovalFailure(path, error),
@@ -113,7 +124,11 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
       recovered,
     );
     this.diskSpace = new DiskSpace(this, parts);
-    const copying = { ...parts, hasSpaceFor: (bytes: number) => this.diskSpace.compactions.hasSpaceForCopy(bytes) };
+    const copying = {
+      ...parts,
+      hasSpaceFor: (bytes: number) => this.diskSpace.compactions.hasSpaceForCopy(bytes),
+      nextPageBytes: () => this.diskSpace.compactions.nextPageBytes(),
+    };
     this.readers = new Readers(() => this.#state, copying);
     this.compactor = new Compactor(
       {
@@ -207,6 +222,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
   #switchTo(next: State, number: number): void {
     const before = this.#state;
     this.#state = next;
+    this.#allowRuns();
     this.#leaving.set(before, this.#leave(before, number - 1));
   }
 
@@ -214,13 +230,38 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     return this.#meta.format;
   }
 
+  get durableFormat(): number {
+    return this.#meta.durableFormat;
+  }
+
   async useFormat(format: number): Promise<void> {
     const before = this.format;
-    if (Math.min(format, FORMAT_WITH_SIDES) <= before) return;
+    if (Math.min(format, FORMAT_WITH_RUNS) <= before) return;
     await this.#meta.raise(format);
     // Records of the state get their checksums in the background.
     if (before < FORMAT_WITH_CHECKSUMS) void this.scrub(NO_CHECK);
-    if (format >= FORMAT_WITH_SIDES && !this.#isOver) await this.log.allowSides();
+    await this.enableFormat();
+  }
+
+  /** Begins to write what the directory's format allows. */
+  async enableFormat(): Promise<void> {
+    if (this.#isOver) return;
+    this.#allowRuns();
+    this.diskSpace.measureSoon();
+    if (this.durableFormat >= FORMAT_WITH_SIDES) await this.log.allowSides();
+  }
+
+  #allowRuns(): void {
+    // mutation: no-runs-before-format
+    if (this.durableFormat < FORMAT_WITH_RUNS) return;
+    this.#state.allowRuns({
+      limits: this.#parts.runLimits,
+      keptBytes: floorOf(this.#parts),
+      hasSpaceForRun: (bytes) => this.diskSpace.hasSpaceForRun(bytes),
+      isCompacting: () => this.compactor.isRunning,
+      onStep: () => this.diskSpace.committed(),
+      onFailure: (error) => this.engine?.fail(error),
+    });
   }
 
   overlaps(entries: readonly LogEntry[]): boolean {
@@ -367,7 +408,12 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     const path = stateDirectory(this.name, this.#meta.state + 1);
     await files.removeFolder(path);
     await files.makeFolder(path);
-    return new StateDraft(path, stateOptions.tables, stateOptions.hasChecksums());
+    return new StateDraft(
+      path,
+      stateOptions.tables,
+      stateOptions.hasChecksums(),
+      this.diskSpace.compactions.nextPageBytes(),
+    );
   }
 
   /**
@@ -448,7 +494,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     const { stateBytes } = meter;
     const sizes = {
       stateBytes,
-      stateUsedBytes: Math.min(stateBytes, this.#state.pages.usedBytes || stateBytes),
+      stateUsedBytes: Math.min(stateBytes, this.#state.pages.usedBytes + this.#state.runs.unsweptBytes || stateBytes),
       logBytes: this.log.bytes,
     };
     if (!Number.isFinite(freeBytes)) return sizes;
@@ -460,6 +506,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     this.log.stop(error);
     // It would wait for the end of a commit that has failed.
     void this.compactor.stop();
+    void this.#state.stopWriting();
     this.#parts.logger?.warn({ code: "STORAGE_FAILED", errorCode: error.code }, error.message);
   }
 

@@ -105,6 +105,7 @@ export class IoFaults {
       write: async (bytes, position) =>
         this.#call("write", path, (share) => fs.writeSync(fd, bytes, 0, Math.floor(share * bytes.length), position)),
       shorten: async (size) => this.#call("shorten", path, () => fs.ftruncateSync(fd, size)),
+      linkCount: async () => fs.fstatSync(fd).nlink,
       close: async () => {
         this.openPaths.splice(this.openPaths.indexOf(path), 1);
         fs.closeSync(fd);

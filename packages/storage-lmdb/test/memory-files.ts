@@ -25,6 +25,8 @@ export class MemoryFiles implements Files {
   readonly #durableNames: Map<string, Inode>;
   readonly #underWay = new Set<Write>();
   free = Number.POSITIVE_INFINITY;
+  /** How many names each file claims to have. */
+  links = 1;
   /** A write stays under way until the returned promise resolves. */
   onWrite: ((path: string, bytes: Uint8Array) => Promise<void> | undefined) | undefined;
   #dead = false;
@@ -136,6 +138,7 @@ export class MemoryFiles implements Files {
         await this.#step();
         inode.bytes = inode.bytes.subarray(0, size);
       },
+      linkCount: async () => this.links,
       close: async () => {},
     };
   }

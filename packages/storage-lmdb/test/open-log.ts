@@ -28,10 +28,11 @@ export interface LogSetup {
   /** Whether appends may go to side files. */
   readonly sides?: boolean;
   readonly overlapMs?: number;
+  readonly reusesSegments?: boolean;
 }
 
 /** The log as an engine has it, and what a start and an end do with its files. */
-export type OpenedLog = LogOn & Pick<LogFiles, "prepare" | "close">;
+export type OpenedLog = LogOn & Pick<LogFiles, "prepare" | "close"> & { freeSpace(): Promise<void> };
 
 export async function openLog(setup: LogSetup): Promise<{ log: OpenedLog; recovered: Recovered }> {
   const { files, created = false, segmentBytes = 16 * 1024, overlapMs = 0, applied = () => GENESIS } = setup;
@@ -46,10 +47,18 @@ export async function openLog(setup: LogSetup): Promise<{ log: OpenedLog; recove
     applied: applied(),
     logOffset: undefined,
   });
-  const host = new Host({ files, segmentBytes, overlapMs }, recovered, applied);
+  const host = new Host(
+    { files, segmentBytes, overlapMs, reusesSegments: () => setup.reusesSegments === true },
+    recovered,
+    applied,
+  );
   if (setup.sides) await host.files.allowSides();
   const log = Object.assign(host.log, {
     prepare: () => host.files.prepare(),
+    freeSpace: () => {
+      host.files.short = true;
+      return host.files.removed();
+    },
     close: async () => {
       await host.idle();
       return host.files.close();
@@ -70,7 +79,7 @@ class Host implements EngineHost {
   readonly #trims: WriteQueue;
 
   constructor(
-    options: Pick<LogOptions, "files" | "segmentBytes" | "overlapMs">,
+    options: Pick<LogOptions, "files" | "segmentBytes" | "overlapMs" | "reusesSegments">,
     recovered: Recovered,
     applied: () => LogPosition,
   ) {

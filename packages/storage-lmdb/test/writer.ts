@@ -5,7 +5,7 @@
 import { writeSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { chainOf, type LogEntry, type LogPosition, TRANSACTION } from "@rookery/storage";
-import { FORMAT_WITH_SIDES } from "../src/directory/meta.ts";
+import { FORMAT_WITH_RUNS } from "../src/directory/meta.ts";
 import { type Files, openLmdbEngine, realFiles } from "../src/index.ts";
 
 const [directory, seed] = process.argv.slice(2) as [string, string];
@@ -21,7 +21,7 @@ const files: Files = {
   ...realFiles,
   async open(path, mode) {
     const file = await realFiles.open(path, mode);
-    if (!overlaps || mode === "create" || !/[0-9a-f]{12}\.log/.test(path)) return file;
+    if (!overlaps || mode === "create" || !/[0-9a-f]{12}(-reused)?\.log/.test(path)) return file;
     const write = file.write.bind(file);
     return Object.assign(file, {
       write: (bytes: Uint8Array, at: number) => setTimeout(5).then(() => write(bytes, at)),
@@ -35,12 +35,13 @@ const engine = await openLmdbEngine({
   tables: ["t"],
   segmentBytes: 256 * 1024,
   spaceIntervalMs: 0,
+  runLimits: { inPlaceLeaves: 0, runsMax: 3, stepLeaves: 8 },
 });
 engine.onFailure = (error) => {
   say(`failed ${error.message}`);
   process.exit(1);
 };
-await engine.useFormat?.(FORMAT_WITH_SIDES);
+await engine.useFormat?.(FORMAT_WITH_RUNS);
 const { log } = engine;
 say(`open ${log.last.index} ${engine.state.applied.index}`);
 
@@ -77,7 +78,7 @@ async function commit(applied: LogPosition): Promise<void> {
   const value = Buffer.from(`${applied.index}`);
   const changes = ["a", "b"].map((key) => ({ table: 0, key: Buffer.from(key), value }));
   for (let n = 0; n < 40; n++) {
-    changes.push({ table: 0, key: Buffer.from(`k${(applied.index + n) % 5000}`), value: Buffer.alloc(500, n) });
+    changes.push({ table: 0, key: Buffer.from(`k${(applied.index + 100 * n) % 5000}`), value: Buffer.alloc(500, n) });
   }
   await engine.state.commit(changes, applied);
   say(`commit ${applied.index}`);

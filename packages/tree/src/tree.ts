@@ -508,7 +508,7 @@ export class Tree {
     this.dataBytes += path.length + slot.dataLength;
     if (this.tallies.inUse) this.tallies.charge(path, 1, slot.dataLength);
     this.commits.grow(slot, slot.wire.length);
-    this.commits.markChild(slot, parent);
+    this.commits.mark(slot);
     this.cache.recost(slot);
 
     parent.storedCversion = parentCversion;
@@ -540,7 +540,7 @@ export class Tree {
       this.ephemeralCount--;
     }
     this.acls.use(acl, -1);
-    this.commits.markChild(node, parent);
+    this.commits.mark(node);
     this.children.went(parent, node.name);
     parent.writeZxid(STAT.pzxid, epoch, counter);
     this.watches.onDeleted(path, parent.path, acl, parent.acl, epoch, counter);
@@ -749,12 +749,9 @@ export class Tree {
     return this.commits.dirtyCount;
   }
 
-  /**
-   * In how many different places of the store those znodes lie, roughly. Siblings that are created or deleted together
-   * share one.
-   */
+  /** @deprecated The same as {@link dirtyCount}. The engine decides which changes share a page. */
   get dirtyPlaces(): number {
-    return this.commits.dirtyPlaces;
+    return this.commits.dirtyCount;
   }
 
   /** Up to which entry the commit that was taken last has the state. The store may not have that commit yet. */

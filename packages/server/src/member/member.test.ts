@@ -362,27 +362,6 @@ describe("storage", () => {
     expect(engine.crash().recovery.replayEntries).toBe(0);
   });
 
-  it.each([
-    ["commits early when writes meet many different znodes", 0, 0, true],
-    ["commits early when each of many znodes is written three times, and then no more", 2, 0, true],
-    ["waits with its commit when writes meet the same znodes again", 0, 600, false],
-  ])("%s", async (_, repeats, later, isEarly) => {
-    const { connect, send, engine, runtime } = await rig();
-    const client = await connect();
-    // New siblings share their pages, so it takes writes to stored znodes to scatter a commit.
-    for (let at = 0; at < 300; at++) send(client, ask.create(at, `/n${at}`));
-    await runtime.settle();
-    await runtime.advance(6000);
-    for (let at = 0; at < 300; at++) {
-      send(client, ...Array.from({ length: 1 + repeats }, () => ask.set(at, `/n${at}`, "x")));
-      await runtime.settle();
-    }
-    for (let at = 0; at < later; at++) send(client, ask.set(at, `/n${at % 300}`, "y"));
-    await runtime.settle();
-    await runtime.advance(2000);
-    expect(engine.state.applied.index === engine.log.last.index).toBe(isEarly);
-  });
-
   it("finishes what is in flight when it is stopped, then closes clients and leaves nothing to replay", async () => {
     const { connect, send, engine, runtime, member } = await rig();
     const client = await connect();

@@ -8,42 +8,14 @@ import type { Transaction, TreeCommit } from "@rookery/tree";
 import type { MemberContext } from "./base/context.ts";
 import type { Timer } from "./base/ports.ts";
 import { BUDGET } from "./base/turn.ts";
+import { commitReasonOf, dirtyShareAt, replayMicrosOf } from "./commit-pacing.ts";
 import type { Syncs } from "./roles/syncs.ts";
-import { Scatter } from "./scatter.ts";
 import type { Replication } from "./state/replication.ts";
 
-/** How long a change usually waits for a state commit at most, in milliseconds. */
-const COMMIT_DELAY_MS = 5000;
-/**
- * A commit of at least this many znodes or bytes waits up to `delayMs`, as long as writes pause for less than `pauseMs`
- * and the disk has space. The log has made them durable, and further writes to the same pages then cost the commit
- * nothing.
- */
-const ABSORBING = { znodes: 1024, bytes: 4 << 20, delayMs: 30_000, pauseMs: 1000 };
-/**
- * A commit that outlasts `syncLimit` makes the member unhealthy. So a commit that would take `ms` at the speed of
- * earlier ones does not grow beyond one unit of `znodes` or `bytes`, nor wait longer than usual. Commits below
- * `measuredMin` units show only their fixed cost.
- */
-const SLOW_COMMIT = { ms: 2000, znodes: 4096, bytes: 8 << 20, measuredMin: 1 / 32 };
-/**
- * The share of `syncLimit` that a commit is expected to take when it is full. On a shared disk it can take twice the
- * estimate. A smaller share costs throughput, since a larger commit absorbs more writes to the same pages.
- */
-const FULL_COMMIT_SHARE = 0.4;
-/**
- * The estimated CPU time of replaying the log after a crash, in microseconds: for each entry, each operation of a
- * multi, each byte, and each znode that changes. A commit is due at `max`. A crash may lose the commit in flight too,
- * and so replay twice as much.
- */
-const REPLAY_MICROS = { entry: 12, operation: 4, byte: 0.005, znode: 10, max: 300_000 };
-/** A sixteenth of `dirtyCommit` shows whether changes are scattered, and so do this many in any case. */
-const SAMPLE = { parts: 16, placesMax: 256 };
-/**
- * The pause before a commit that found no space, or a question that no leader answered, is tried again, in
- * milliseconds.
- */
+/** The pause before a question that no leader answered is asked again, in milliseconds. */
 const RETRY_MS = 1000;
+/** How often writes that wait for a commit are let through, in milliseconds. */
+const PACE_MS = 10;
 /**
  * How many steps' worth of changes, and how many bytes, are taken at once. A larger commit is taken over several time
  * slices.
@@ -59,26 +31,17 @@ export class StateCommits {
   private dirtySinceMs = -1;
   /** The estimated replay time of the entries that no commit holds, without the share of their znodes. */
   private replayMicros = 0;
-  /**
-   * The size of the commit that was taken last, and the time per unit of the last one that was measured. See
-   * {@link SLOW_COMMIT}.
-   */
-  private takenUnits = 0;
-  private msPerUnit = 0;
-  /** The entry that was applied last, and when that was noticed. */
-  private readonly lastWrite = { index: 0, atMs: 0 };
+  private lastCommitMs = 0;
+  private paceTimer: Timer | undefined;
   /** A snapshot is about to replace the state. */
   private isSuspended = false;
-  private readonly scatter: Scatter;
 
   constructor(
     private readonly base: MemberContext,
     private readonly replication: Replication,
     private readonly syncs: Syncs,
     private readonly logEntriesKept: number,
-  ) {
-    this.scatter = new Scatter(Math.min(base.bounds.dirtyCommit / SAMPLE.parts, SAMPLE.placesMax));
-  }
+  ) {}
 
   private get mayCommit(): boolean {
     return !this.base.isEnding && !this.isSuspended;
@@ -103,17 +66,15 @@ export class StateCommits {
   /** Another state has replaced this one, and it is in the store already. */
   forget(): void {
     this.isSuspended = false;
-    this.base.isNextCommitFull = false;
     this.dirtySinceMs = -1;
     this.stuckCommit = undefined;
     this.replayMicros = 0;
-    this.scatter.reset();
   }
 
   /** Must be called for each transaction that is applied. */
   countApplied({ change }: Transaction, bytes: number): void {
     const operations = change.type === "multi" ? change.operations.length : 0;
-    this.replayMicros += REPLAY_MICROS.entry + REPLAY_MICROS.operation * operations + REPLAY_MICROS.byte * bytes;
+    this.replayMicros += replayMicrosOf(operations, bytes);
   }
 
   /** Makes the member's last commit. Without it, the next start replays a little more of the log. */
@@ -183,67 +144,45 @@ export class StateCommits {
   }
 
   commitWhenDue(): void {
-    const { tree, bounds } = this.base;
-    if (this.committing !== undefined) this.limitNextCommit();
+    const { tree, bounds, engine, turn } = this.base;
+    if (this.committing !== undefined) this.pace();
     if (this.committing !== undefined || tree.busy || !this.mayCommit) return;
-    if (tree.applied.index === this.base.engine.state.applied.index) {
+    if (tree.applied.index === engine.state.applied.index) {
       this.dirtySinceMs = -1;
       return;
     }
     if (!this.logHasApplied()) return;
-    if (this.dirtySinceMs < 0) this.dirtySinceMs = this.base.turn.nowMs;
-    if (this.lastWrite.index !== tree.applied.index) {
-      this.lastWrite.index = tree.applied.index;
-      this.lastWrite.atMs = this.base.turn.nowMs;
-    }
-    const waitedMs = this.base.turn.nowMs - this.dirtySinceMs;
-    const entries = tree.applied.index - this.base.engine.state.applied.index;
-    const isScattered = this.scatter.isCommitDue(entries, tree.dirtyPlaces, waitedMs);
-    // mutation: replay-is-bounded
-    const isLongToReplay = this.replayMicros + REPLAY_MICROS.znode * tree.dirtyCount >= REPLAY_MICROS.max;
-    const due =
-      this.stuckCommit === undefined
-        ? tree.dirtyCount >= Math.min(bounds.dirtyCommit, this.base.dirtyMax) ||
-          tree.dirtyBytes >= bounds.dirtyBytesCommit ||
-          this.base.isNextCommitFull ||
-          isLongToReplay ||
-          waitedMs >= this.delayMs() ||
-          this.isSlowCommitDue(waitedMs) ||
-          this.base.engine.wantsCommit === true ||
-          this.replication.logSpace.isShort ||
-          isScattered
-        : waitedMs >= RETRY_MS;
-    if (due) this.commitState();
+    if (this.dirtySinceMs < 0) this.dirtySinceMs = turn.nowMs;
+    const reason = commitReasonOf({
+      waitedMs: turn.nowMs - this.dirtySinceMs,
+      isStuck: this.stuckCommit !== undefined,
+      znodes: tree.dirtyCount,
+      znodesMax: Math.min(bounds.dirtyCommit, this.base.dirtyMax),
+      bytes: tree.dirtyBytes,
+      bytesMax: bounds.dirtyBytesCommit,
+      replayMicros: this.replayMicros,
+      isDiskShort: engine.wantsCommit === true || this.replication.logSpace.isShort,
+    });
+    if (reason !== undefined) this.commitState();
   }
 
-  /** Holds writes back once the next commit is full. A follower that waited would slow nobody, and only fall behind. */
-  private limitNextCommit(): void {
-    const units = this.dirtyUnits();
-    if (units < 1 || this.replication.core.role.role !== "leading") return;
-    // The commit under way may show a slower disk than the last one did. A small one that takes long shows only a
-    // stall.
-    const msPerUnit = Math.max(this.msPerUnit, this.takenUnits >= 1 ? this.committingMs / this.takenUnits : 0);
-    const msMax = Math.max(SLOW_COMMIT.ms, FULL_COMMIT_SHARE * this.base.syncMs);
-    // mutation: slow-commits-hold-back
-    if (units * msPerUnit >= msMax) this.base.isNextCommitFull = true;
+  /** While entries wait for the commit under way, its share of the limits grows, and lets some of them through. */
+  private pace(): void {
+    const { base } = this;
+    if (this.paceTimer !== undefined || base.dirtyShare === 1 || !base.isOverfull || base.isOverLimits(1)) return;
+    this.paceTimer = base.runtime.after(PACE_MS, () => {
+      this.paceTimer = undefined;
+      base.dirtyShare = dirtyShareAt(base.runtime.monotonicMs() - this.begunMs, this.lastCommitMs);
+      if (base.isOverfull) this.pace();
+      else if (!base.isEnding) this.replication.resume();
+    });
   }
 
-  private isSlowCommitDue(waitedMs: number): boolean {
-    const units = this.dirtyUnits();
-    // mutation: slow-commits-stay-small
-    return units * this.msPerUnit >= SLOW_COMMIT.ms && (units >= 1 || waitedMs >= COMMIT_DELAY_MS);
-  }
-
-  private dirtyUnits(): number {
-    const { dirtyCount, dirtyBytes } = this.base.tree;
-    return Math.max(dirtyCount / SLOW_COMMIT.znodes, dirtyBytes / SLOW_COMMIT.bytes);
-  }
-
-  private delayMs(): number {
-    const { tree, engine, turn } = this.base;
-    const isLarge = tree.dirtyCount >= ABSORBING.znodes || tree.dirtyBytes >= ABSORBING.bytes;
-    const isBusy = turn.nowMs - this.lastWrite.atMs < ABSORBING.pauseMs;
-    return isLarge && isBusy && engine.space === "ok" ? ABSORBING.delayMs : COMMIT_DELAY_MS;
+  private endPacing(): void {
+    this.paceTimer?.stop();
+    this.paceTimer = undefined;
+    this.base.dirtyShare = 1;
+    this.lastCommitMs = this.base.runtime.monotonicMs() - this.begunMs;
   }
 
   /**
@@ -256,7 +195,6 @@ export class StateCommits {
 
   private commitState(): void {
     this.dirtySinceMs = -1;
-    this.scatter.reset();
     const { stuckCommit } = this;
     this.stuckCommit = undefined;
     this.begunMs = this.base.runtime.monotonicMs();
@@ -273,9 +211,8 @@ export class StateCommits {
     const { tree, longWork, runtime, isOverfull } = this.base;
     // mutation: resume-after-take
     if (isOverfull) runtime.defer(() => this.replication.resume());
-    this.base.isNextCommitFull = false;
     this.replayMicros = 0;
-    this.takenUnits = this.dirtyUnits();
+    this.base.dirtyShare = dirtyShareAt(0, this.lastCommitMs);
     // When a member stops, its last commit need not leave time to anything else.
     const isLong = tree.dirtyCount > LONG * tree.step || tree.dirtyBytes > LONG_BYTES;
     if (!isLong || !this.mayCommit) return this.commit(tree.takeCommit());
@@ -296,11 +233,12 @@ export class StateCommits {
       if (!(error instanceof StorageError) || error.code !== "FULL") throw error;
       this.stuckCommit = commit;
       this.dirtySinceMs = begunMs;
+      const wasHeldBack = this.base.isOverfull;
+      this.endPacing();
+      if (wasHeldBack) this.replication.resume();
       return;
     }
-    const { tree, longWork, turn, runtime } = this.base;
-    if (this.takenUnits >= SLOW_COMMIT.measuredMin)
-      this.msPerUnit = (runtime.monotonicMs() - begunMs) / this.takenUnits;
+    const { tree, longWork, turn } = this.base;
     // Even a short commit can leave the cache much to drop, so the clock counts, too.
     const ending = tree.endingCommit();
     const endingMs = turn.readClock();
@@ -313,6 +251,7 @@ export class StateCommits {
     this.base.stats.metrics.snapshottime.add(this.base.turn.nowMs - begunMs);
     this.base.stats.committedMs = this.base.runtime.wallMs();
     this.base.turn.end();
+    this.endPacing();
     this.replication.resume();
     await this.trimLog();
   }

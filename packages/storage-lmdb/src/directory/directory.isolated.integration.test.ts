@@ -34,7 +34,7 @@ describe("a directory", () => {
   it("of a newer format is refused and left as it is, byte for byte", async () => {
     await (await openLmdbEngine({ directory, tables, segmentBytes })).close();
     const meta = await readFile(join(directory, "meta"));
-    meta.writeUInt32LE(5, 8);
+    meta.writeUInt32LE(6, 8);
     await writeFile(join(directory, "meta"), meta);
     const before = await contents(directory);
     const error = await openLmdbEngine({ directory, tables, segmentBytes }).catch((reason: unknown) => reason);

@@ -13,7 +13,9 @@ import type { File, Files } from "./files.ts";
  * them after a crash.
  */
 export const FORMAT_WITH_SIDES = 4;
-const FORMAT_VERSION = FORMAT_WITH_SIDES;
+/** From this format on, the state may have sorted runs and large pages, and the log reuses its segments. */
+export const FORMAT_WITH_RUNS = 5;
+const FORMAT_VERSION = FORMAT_WITH_RUNS;
 /**
  * From this format on, records of the state have checksums, and the log has entries of any kind. Programs that know
  * only version 2 would take the checksums for data, so they have to refuse the directory. A directory of an earlier
@@ -69,6 +71,7 @@ export class MetaFile {
   #body: Body;
   #sequence: number;
   #format: number;
+  #durableFormat: number;
   /**
    * Writes run one at a time, in the order in which they were requested. None follows a failed one: it would go to the
    * only slot that is intact.
@@ -78,6 +81,7 @@ export class MetaFile {
   private constructor(file: File, body: Body, sequence: number, format = FORMAT_WITH_CHECKSUMS) {
     this.#file = file;
     this.#format = Math.max(format, FORMAT_WITHOUT_CHECKSUMS);
+    this.#durableFormat = this.#format;
     this.#body = body;
     this.#sequence = sequence;
   }
@@ -111,14 +115,21 @@ export class MetaFile {
     return this.#format;
   }
 
+  /** Like {@link format}, but it rises only when {@link raise} has resolved. */
+  get durableFormat(): number {
+    return this.#durableFormat;
+  }
+
   /**
    * Gives the directory a later format. Resolves when no earlier program opens it any more, whichever slot is corrupt
    * later.
    */
   async raise(format: number): Promise<void> {
     if (format <= this.#format) return;
-    this.#format = Math.min(format, FORMAT_VERSION);
+    const raised = Math.min(format, FORMAT_VERSION);
+    this.#format = raised;
     await Promise.all([this.write({}), this.write({})]);
+    this.#durableFormat = Math.max(this.#durableFormat, raised);
   }
 
   /** Reads the record and changes nothing. Resolves to undefined when there is no record. */

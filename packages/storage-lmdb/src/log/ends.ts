@@ -1,12 +1,13 @@
 /** The ends that a log can have, and how recovery tells them apart (`packages/consensus/DESIGN.md` §13.2). */
 import type { LogPosition } from "@rookery/storage";
 import type { File } from "../directory/files.ts";
-import { ALIGNMENT, continues, decodeRecord, RECORD_MAGIC, type Record } from "./record.ts";
-import type { Segment } from "./segment.ts";
+import { ALIGNMENT, continues, decodeRecord, isStale, RECORD_MAGIC, type Record } from "./record.ts";
+import type { Segment, Stop } from "./segment.ts";
+import { isReused } from "./segment-names.ts";
 
 /** What the last segment holds behind its last good record. */
 export interface Behind {
-  /** The distance to the last byte that is not zero. */
+  /** The distance to the last byte that is not zero. In a reused segment, to the end of the last new record. */
   readonly bytes: number;
   /** Good records, of the write that the first missing entry belongs to. */
   readonly records: readonly Record[];
@@ -76,17 +77,22 @@ export function continuation(last: LogPosition, generation: number, records: rea
 }
 
 export const SCAN_BYTES = 1024 * 1024;
+const MAGIC_IN_MEMORY = new Uint16Array(Uint8Array.of(RECORD_MAGIC & 0xff, RECORD_MAGIC >> 8).buffer)[0];
 const ZEROS = Buffer.alloc(SCAN_BYTES);
 
-/** Scans everything from offset `from` on, where the record of entry `bad` would begin. */
-export async function scanBehind(file: File, { header, size }: Segment, from: number, bad: number): Promise<Behind> {
-  const bytes = (await lastByte(file, from, size)) - from;
+/** Scans everything behind the point where a walk of the last segment has stopped. */
+export async function scanBehind(file: File, { path, header, size }: Segment, stop: Stop): Promise<Behind> {
+  const from = stop.offset;
+  const bad = stop.last.index + 1;
+  const end = isReused(path) ? size : await lastByte(file, from, size);
+  let bytes = isReused(path) ? (stop.why === "bad" ? ALIGNMENT : 0) : end - from;
   const records: Record[] = [];
-  for (let base = from; base < from + bytes; base += SCAN_BYTES) {
+  for (let base = from; base < end; base += SCAN_BYTES) {
     const window = Buffer.allocUnsafeSlow(Math.min(SCAN_BYTES, size - base));
     const got = await file.read(window, base);
+    const halves = new Uint16Array(window.buffer, 0, got >> 1);
     for (let at = 0; at + ALIGNMENT <= got; at += ALIGNMENT) {
-      if (window.readUInt16LE(at) !== RECORD_MAGIC) continue;
+      if (halves[at >> 1] !== MAGIC_IN_MEMORY || isStale(window, at, header.generation, bad)) continue;
       const offset = base + at;
       let record = decodeRecord(window.subarray(0, got), at, header.salt, size);
       while (typeof record === "object" && "more" in record && offset + record.more <= size) {
@@ -97,6 +103,7 @@ export async function scanBehind(file: File, { header, size }: Segment, from: nu
       if (typeof record !== "object" || "more" in record || record.generation !== header.generation) continue;
       if (record.ackedThrough >= bad) return { bytes, records, witness: { index: record.entry.index, offset } };
       records.push(record);
+      if (isReused(path)) bytes = offset + record.bytes - from;
     }
   }
   return { bytes, records };

@@ -8,9 +8,10 @@ import type { LogEntry, LogPosition } from "@rookery/storage";
 import type { File, Files } from "../directory/files.ts";
 import type { LogStart } from "../directory/meta.ts";
 import { PendingEntries } from "./pending-entries.ts";
-import { recordBytes, SEGMENT_HEADER_BYTES, type SegmentHeader } from "./record.ts";
+import { PADDING_BYTES_MAX, paddingAfter, recordBytes, SEGMENT_HEADER_BYTES, type SegmentHeader } from "./record.ts";
 import { isFull, newSalt, positionOf, type Recovered } from "./recovery.ts";
 import { mark, type Segment, segmentOf, writeSegmentHeader } from "./segment.ts";
+import { isReused } from "./segment-names.ts";
 import type { SegmentPool } from "./segment-pool.ts";
 import { SIDE_BYTES, SideFiles } from "./side-files.ts";
 
@@ -173,8 +174,10 @@ export class LogWriter {
     this.#isFlushing = true;
     this.#sent = Math.max(this.#sent, last.index);
     try {
-      if (bytes > this.#buffer.length)
-        this.#buffer = Buffer.allocUnsafeSlow(Math.max(bytes, Math.min(2 * bytes, BATCH_BYTES_MAX)));
+      if (bytes + PADDING_BYTES_MAX > this.#buffer.length)
+        this.#buffer = Buffer.allocUnsafeSlow(
+          Math.max(bytes, Math.min(2 * bytes, BATCH_BYTES_MAX)) + PADDING_BYTES_MAX,
+        );
       pending.encode(this.#buffer, count, { generation, salt }, this.#nextBatch());
       if (this.offset + bytes > this.#activeSegment().size) {
         // Continue in the next segment. Its header is durable before any of its records. Recovery tells torn writes
@@ -183,9 +186,12 @@ export class LogWriter {
         if (this.failure) throw this.failure;
       }
       const segment = this.#activeSegment();
+      // mutation: mark-end-in-reused-segment
+      const padding = isReused(segment.path) ? paddingAfter(this.offset + bytes, segment.size) : 0;
+      if (padding > 0) this.#buffer.fill(0, bytes, bytes + padding);
       const began = performance.now();
       // mutation: flush-before-confirm
-      await this.#active.write(this.#buffer.subarray(0, bytes), this.offset);
+      await this.#active.write(this.#buffer.subarray(0, bytes + padding), this.offset);
       const isQuick = performance.now() - began < this.#options.overlapMs;
       this.#slowFlushes = isQuick || count > SIDE_ENTRIES_MAX ? 0 : this.#slowFlushes + 1;
       mark(segment, this.offset, this.last);
@@ -195,7 +201,7 @@ export class LogWriter {
       this.reservedBytes -= bytes;
       pending.drop(count, bytes);
       pending.confirm(last.index);
-      if (this.#buffer.length > BATCH_BYTES_MAX) this.#buffer = Buffer.allocUnsafeSlow(64 * 1024);
+      if (this.#buffer.length > BATCH_BYTES_MAX + PADDING_BYTES_MAX) this.#buffer = Buffer.allocUnsafeSlow(64 * 1024);
     } catch (error) {
       this.#options.onFailure(error as Error);
     }

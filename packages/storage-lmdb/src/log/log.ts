@@ -1,6 +1,6 @@
 /**
- * The files of the transaction log: segments that are filled with zeros in advance. This file owns the list of
- * segments, and joins the writer, the reader and the pool of preallocated files.
+ * The files of the transaction log: segments that are filled with zeros in advance, or reused. This file owns the list
+ * of segments, and joins the writer, the reader and the pool of preallocated files.
  *
  * `LogOn` of `@rookery/storage` stands in front of it. That checks entries, and knows what is durable. It asks for one
  * change at a time, except for appends that {@link LogFiles.overlaps} allows.
@@ -219,11 +219,13 @@ export class LogFiles {
     this.#pool.isUrgent = isShort;
   }
 
-  /** Size of all files, including the spare. */
+  /** Size of all files, including the spare and those that wait to be reused. */
   get bytes(): number {
-    let bytes = this.#pool.spare?.size ?? 0;
-    for (const { size } of this.#segments) bytes += size;
-    return bytes;
+    return this.#segmentBytes() + (this.#pool.spare?.size ?? 0) + this.#pool.reusableBytes;
+  }
+
+  #segmentBytes(): number {
+    return this.#segments.reduce((sum, { size }) => sum + size, 0);
   }
 
   get usage(): LogUsage {
@@ -263,7 +265,7 @@ export class LogFiles {
 
   /** Index of the newest entry that should go, when none above `upTo` may. 0 while nothing has to go. */
   surplusUpTo(upTo: number): number {
-    let bytes = this.short ? Number.POSITIVE_INFINITY : this.bytes - (this.#pool.spare?.size ?? 0);
+    let bytes = this.short ? Number.POSITIVE_INFINITY : this.#segmentBytes();
     let surplus = 0;
     for (let at = 0; bytes > this.#options.bytesMax && this.#isSealed(at); at++) {
       const { endIndex, size } = this.#segments[at] as Segment;

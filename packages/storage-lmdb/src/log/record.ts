@@ -21,6 +21,9 @@ export const SEGMENT_HEADER_BYTES = 4096;
 export const RECORD_MAGIC = 0x4b52;
 export const ALIGNMENT = 8;
 
+const BLOCK_BYTES = 4096;
+export const PADDING_BYTES_MAX = RECORD_HEADER_BYTES + BLOCK_BYTES;
+
 const TWO_32 = 0x1_0000_0000;
 
 /** What a record holds in addition to its entry. */
@@ -34,6 +37,20 @@ export interface Stamp {
 
 export function recordBytes(payloadBytes: number): number {
   return (RECORD_HEADER_BYTES + payloadBytes + ALIGNMENT - 1) & -ALIGNMENT;
+}
+
+/**
+ * How many zeros a write to a reused segment adds behind records that end at `end`. They mark the end in front of stale
+ * records. They also complete the block, which the system would otherwise have to read first.
+ */
+export function paddingAfter(end: number, segmentBytes: number): number {
+  return Math.min(segmentBytes, Math.ceil((end + RECORD_HEADER_BYTES) / BLOCK_BYTES) * BLOCK_BYTES) - end;
+}
+
+/** Whether the header at `at` rules out a record of this generation from entry `index` on. This reads no payload. */
+export function isStale(bytes: Buffer, at: number, generation: number, index: number): boolean {
+  if (at + RECORD_HEADER_BYTES > bytes.length) return false;
+  return bytes.readUInt32LE(at + 32) !== generation || wide(bytes, at + 16) < index;
 }
 
 /**
@@ -132,9 +149,13 @@ export function decodeRecord(bytes: Buffer, at: number, salt: number, payloadMax
   };
 }
 
-/** Whether the record is where it was written: directly after `previous`, in that generation. */
+/**
+ * Whether the record is where it was written: directly after `previous`, in that generation. A stale record of a reused
+ * segment never is: its entry was trimmed, or its generation has ended.
+ */
 export function continues(previous: LogPosition, generation: number, record: Record): boolean {
   const { entry } = record;
+  // mutation: stale-records-end-the-log
   return (
     record.generation === generation &&
     entry.index === previous.index + 1 &&

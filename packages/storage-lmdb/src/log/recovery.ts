@@ -13,7 +13,15 @@ import { checksumOf, name } from "@rookery/storage/internal";
 import type { File, Files } from "../directory/files.ts";
 import type { CleanEnd, LogStart } from "../directory/meta.ts";
 import { type Behind, continuation, endOf, lastByte, SCAN_BYTES, scanBehind } from "./ends.ts";
-import { encodeRecord, isZero, recordBytes, SEGMENT_HEADER_BYTES, type SegmentHeader } from "./record.ts";
+import {
+  encodeRecord,
+  isZero,
+  PADDING_BYTES_MAX,
+  paddingAfter,
+  recordBytes,
+  SEGMENT_HEADER_BYTES,
+  type SegmentHeader,
+} from "./record.ts";
 import {
   corrupt,
   type Mark,
@@ -25,6 +33,7 @@ import {
   walk,
   writeSegmentHeader,
 } from "./segment.ts";
+import { isReused, segmentNumberOf, segmentPath } from "./segment-names.ts";
 import { readSides } from "./side-files.ts";
 
 export interface Recovered {
@@ -42,7 +51,7 @@ export interface Recovered {
   readonly tornAt: string | undefined;
 }
 
-/** A segment of zeros that waits to be used. */
+/** A segment that waits to be used: zeros, or a reused file that begins with zeros. */
 export interface Spare {
   readonly path: string;
   readonly size: number;
@@ -69,14 +78,6 @@ export interface RecoveryInput {
   readonly applied: LogPosition | undefined;
   /** An offset at or before the first record after `applied`. Ignored when its segment is gone. */
   readonly logOffset: LogOffset | undefined;
-}
-
-/**
- * Path of a segment's file. The number only makes the name unique. The order is in the headers, since a segment may
- * first wait as a spare.
- */
-export function segmentPath(directory: string, number: number): string {
-  return join(directory, `${number.toString(16).padStart(12, "0")}.log`);
 }
 
 export function newSalt(): number {
@@ -171,7 +172,7 @@ async function readAfter({ files, logOffset }: RecoveryInput, live: readonly Seg
       Object.assign(read, { last, offset });
       if (segment === live.at(-1)) {
         segment.endIndex = last.index;
-        read.behind = await scanBehind(file, segment, offset, last.index + 1);
+        read.behind = await scanBehind(file, segment, { why, offset, last });
       } else if (why !== "reached") {
         throw corrupt(path, offset, last.index + 1, "a later segment follows, and this record is not what was written");
       }
@@ -204,9 +205,9 @@ async function inventory(input: RecoveryInput): Promise<Inventory> {
   for (const file of names) {
     const path = join(directory, file);
     if (file.endsWith(".tmp")) leftovers.push(path);
-    const match = /^([0-9a-f]{12})\.log$/.exec(file);
-    if (match === null) continue;
-    nextNumber = Math.max(nextNumber, Number.parseInt(match[1] as string, 16) + 1);
+    const number = segmentNumberOf(file);
+    if (number === undefined) continue;
+    nextNumber = Math.max(nextNumber, number + 1);
     const size = await files.size(path);
     const handle = await files.open(path, "existing");
     try {
@@ -223,7 +224,12 @@ async function inventory(input: RecoveryInput): Promise<Inventory> {
           spare = { path, size };
         else leftovers.push(path);
       } else {
-        damaged.push({ path, records: (await lastByte(handle, SEGMENT_HEADER_BYTES, size)) > SEGMENT_HEADER_BYTES });
+        // mutation: torn-header-of-reused-segment
+        const zerosEnd = isReused(path) ? Math.min(size, SCAN_BYTES) : size;
+        damaged.push({
+          path,
+          records: (await lastByte(handle, SEGMENT_HEADER_BYTES, zerosEnd)) > SEGMENT_HEADER_BYTES,
+        });
       }
     } finally {
       await handle.close();
@@ -399,7 +405,7 @@ async function renew(
   try {
     let offset = SEGMENT_HEADER_BYTES;
     if (entries.length > 0) {
-      const body = Buffer.alloc(bytes - SEGMENT_HEADER_BYTES);
+      const body = Buffer.alloc(bytes - SEGMENT_HEADER_BYTES + PADDING_BYTES_MAX);
       const view = new DataView(body.buffer, body.byteOffset, body.length);
       const stamp = { salt, generation, batch: 0, ackedThrough: acked, commitHint: known.commitHint };
       let before: LogPosition = previous;
@@ -409,7 +415,8 @@ async function renew(
         at = encodeRecord(body, view, at, entry, checksumOf(entry.payload), stamp);
         before = entry;
       }
-      await fresh.file.write(body, SEGMENT_HEADER_BYTES);
+      const padding = isReused(fresh.final) ? paddingAfter(bytes, fresh.size) : 0;
+      await fresh.file.write(body.subarray(0, at + padding), SEGMENT_HEADER_BYTES);
       offset += at;
     }
     // The records are durable. The header now makes them part of the log.
@@ -439,7 +446,9 @@ async function renew(
 async function releaseZeros(files: Files, segment: Segment, from: number, recordBytesMax: number): Promise<number> {
   const { path, size } = segment;
   const file = await files.open(path, "existing");
-  const end = (await lastByte(file, from, size).finally(() => file.close())) + recordBytesMax;
+  // Stale records are as dispensable as zeros.
+  const searched = isReused(path) ? from : size;
+  const end = (await lastByte(file, from, searched).finally(() => file.close())) + recordBytesMax;
   const freedBytes = Math.floor((size - end) / SMALL_BYTES) * SMALL_BYTES;
   if (freedBytes <= 0) return SMALL_BYTES;
   await shorten(files, segment, size - freedBytes);
@@ -504,16 +513,17 @@ interface Draft {
   readonly spare: Spare | undefined;
 }
 
-/** Opens a file of zeros with at least `bytes`. Its name ends in `.tmp`, so that recovery ignores the file. */
+/** Opens an unused file with at least `bytes`. Its name ends in `.tmp`, so that recovery ignores the file. */
 async function takeDraft(
   { files, directory, segmentBytes }: RecoveryInput,
   { spare, nextNumber }: Inventory,
   bytes: number,
 ): Promise<Draft> {
-  const final = segmentPath(directory, nextNumber);
+  const takesSpare = spare !== undefined && spare.size >= bytes;
+  const final = segmentPath(directory, nextNumber, takesSpare && isReused(spare.path));
   const path = `${final}.tmp`;
   await files.remove(path);
-  if (spare && spare.size >= bytes) {
+  if (takesSpare) {
     await files.rename(spare.path, path);
     // Records are written before the header. Make the new name durable first, or a file with records could come back as
     // a spare.
@@ -575,6 +585,12 @@ const CHUNK_BYTES_MIN = 128 * 1024;
 /** As much as the log's largest flush. The zeros are never written to, so they take no memory. */
 const CHUNK_BYTES_MAX = 4 * 1024 * 1024;
 const ZERO_CHUNK = Buffer.alloc(CHUNK_BYTES_MAX);
+
+/** Makes a trimmed segment look unused: recovery reads only its header and its first MiB to tell. */
+export async function zeroBeginning(files: Files, path: string, size: number): Promise<void> {
+  const file = await files.open(path, "existing");
+  await file.write(ZERO_CHUNK.subarray(0, Math.min(size, SCAN_BYTES)), 0).finally(() => file.close());
+}
 
 export function isFull(error: unknown): boolean {
   // Node reports the name of a system error, and LMDB its number.

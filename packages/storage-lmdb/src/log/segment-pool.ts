@@ -1,10 +1,11 @@
 /**
- * The files of the log that hold no entries: the spare segment, files that are being preallocated, and segments that
- * are being removed. Every change of the log's disk usage goes through here.
+ * The files of the log that hold no entries: the spare segment, files that are being preallocated, trimmed segments
+ * that wait to be reused, and segments that are being removed. Every change of the log's disk usage goes through here.
  */
 import type { File, Files } from "../directory/files.ts";
-import { createZeroed, isFull, type Pace, type Recovered, type Spare, segmentPath } from "./recovery.ts";
+import { createZeroed, isFull, type Pace, type Recovered, type Spare, zeroBeginning } from "./recovery.ts";
 import type { Segment } from "./segment.ts";
+import { segmentPath } from "./segment-names.ts";
 import { SegmentRemover } from "./segment-remover.ts";
 
 /**
@@ -13,6 +14,8 @@ import { SegmentRemover } from "./segment-remover.ts";
 const SPARE_PAUSE_MS = 5;
 /** A spare is filled at least this many times as fast as the active segment. */
 const SPARE_LEAD = 1.25;
+/** How many trimmed segments wait to become the spare. One trim of a busy log may yield two. */
+const REUSABLE_MAX = 2;
 
 export interface PoolOptions {
   readonly files: Files;
@@ -22,6 +25,8 @@ export interface PoolOptions {
    * The size that a new segment may have now, or 0 if there is no space for one. An essential one may use the reserve.
    */
   readonly nextSegmentBytes: (isEssential: boolean) => number;
+  /** Whether trimmed segments may be reused. That saves writing each byte of the log a second time, as a zero. */
+  readonly reusesSegments?: () => boolean;
   /** Called when the log has freed `bytes`, or begins to take them (negative). */
   readonly onSpaceChanged: (bytes: number) => void;
   /** Called when an obsolete file could not be removed. The log continues. */
@@ -63,6 +68,8 @@ export class SegmentPool {
   readonly #usage = { comingBytes: 0, unwrittenBytes: 0, leavingBytes: 0, wasRefused: false };
   /** Segments that have left the log and still have a file, oldest first. */
   readonly #obsolete: Segment[] = [];
+  /** Trimmed segments under a durable name that recovery ignores. */
+  readonly #reusable: Segment[] = [];
   #nextNumber: number;
   #preparing: Promise<void> | undefined;
   /** True while a write waits for the spare. */
@@ -87,6 +94,10 @@ export class SegmentPool {
   get usage(): PoolUsage {
     const { comingBytes, unwrittenBytes, leavingBytes, wasRefused } = this.#usage;
     return { spareBytes: this.spare?.size ?? 0, comingBytes, unwrittenBytes, leavingBytes, wasRefused };
+  }
+
+  get reusableBytes(): number {
+    return this.#reusable.reduce((sum, { size }) => sum + size, 0);
   }
 
   /** Preallocates a spare, if there is none and the disk has space. Never rejects. */
@@ -185,7 +196,9 @@ export class SegmentPool {
    * Removes the files of segments, after those of earlier calls. Files that an earlier call could not remove are tried
    * again.
    */
-  remove(gone: readonly Segment[]): void {
+  remove(trimmed: readonly Segment[]): void {
+    // mutation: reusable-segments-yield
+    const gone = this.isUrgent || this.#isClosed ? [...trimmed, ...this.#reusable.splice(0)] : trimmed;
     this.#obsolete.push(...gone);
     if (this.#obsolete.length === 0) return;
     const bytes = gone.reduce((sum, { size }) => sum + size, 0);
@@ -201,8 +214,9 @@ export class SegmentPool {
    * Resolves when the requested removals and truncations are done. If {@link isUrgent}, their space is free by then.
    */
   removed(): Promise<void> {
-    if (this.isUrgent) this.remove([]);
-    return this.isUrgent ? this.#freed() : this.#removals;
+    if (!this.isUrgent) return this.#removals;
+    this.remove([]);
+    return this.#freed();
   }
 
   /** Starts no further spare, and finishes the current one without pauses. */
@@ -213,6 +227,8 @@ export class SegmentPool {
   /** Resolves when no file is being created or removed. */
   async idle(): Promise<void> {
     await this.#preparing;
+    await this.#removals;
+    if (this.#reusable.length > 0) this.remove([]);
     await this.#freed();
   }
 
@@ -223,16 +239,47 @@ export class SegmentPool {
     const { files, directory, onRemovalFailed } = this.#options;
     let freedBytes = 0;
     if (this.#obsolete.length === 0) return 0;
+    const kept: Segment[] = [];
     try {
       for (let next = this.#obsolete[0]; next !== undefined; next = this.#obsolete[0]) {
-        freedBytes += await this.#remover.remove(next.path, next.size, this.#owner.isRead(next));
+        if (this.#reusable.length + kept.length < REUSABLE_MAX && (await this.#isReusable(next))) {
+          await files.rename(next.path, `${next.path}.tmp`);
+          kept.push({ ...next, path: `${next.path}.tmp` });
+        } else freedBytes += await this.#remover.remove(next.path, next.size, this.#owner.isRead(next));
         this.#obsolete.shift();
       }
       await files.syncFolder(directory);
+      this.#reusable.push(...kept);
     } catch (error) {
+      this.#obsolete.push(...kept);
       onRemovalFailed?.(this.#obsolete[0]?.path ?? directory, error as Error);
     }
     return freedBytes;
+  }
+
+  async #isReusable(segment: Segment): Promise<boolean> {
+    const { files, segmentBytes, reusesSegments } = this.#options;
+    const { path, size } = segment;
+    if (reusesSegments?.() !== true || this.isUrgent || this.#isClosed || size !== segmentBytes) return false;
+    const file = path.endsWith(".tmp") ? undefined : await files.open(path, "existing").catch(() => undefined);
+    const links = await Promise.resolve(file?.linkCount?.()).finally(() => file?.close());
+    // mutation: hard-links-are-not-reused
+    return links === 1 && !this.#owner.isRead(segment);
+  }
+
+  async #reuse({ path: trimmed, size }: Segment): Promise<Spare> {
+    const { files, directory } = this.#options;
+    const path = segmentPath(directory, this.#nextNumber++, true);
+    try {
+      // mutation: zero-reused-header
+      await zeroBeginning(files, trimmed, size);
+      await files.rename(trimmed, path);
+      await files.syncFolder(directory);
+    } catch (error) {
+      await files.remove(trimmed).catch(() => {});
+      throw error;
+    }
+    return { path, size };
   }
 
   async #prepare(isEssential: boolean): Promise<void> {
@@ -241,9 +288,10 @@ export class SegmentPool {
     if (nextSegmentBytes(isEssential) < segmentBytes) await this.#freed();
     const size = nextSegmentBytes(isEssential);
     if (size === 0) return;
+    const reusable = size === segmentBytes ? this.#reusable.shift() : undefined;
     this.#usage.comingBytes = size;
     try {
-      this.spare = await this.create(size, true);
+      this.spare = await (reusable === undefined ? this.create(size, true) : this.#reuse(reusable));
       this.#usage.wasRefused = false;
       if (!this.#isClosed) this.#owner.onSpare();
     } catch (error) {

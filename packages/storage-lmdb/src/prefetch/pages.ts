@@ -1,12 +1,12 @@
 /** Parses the pages of LMDB's trees, and plans reads of them. `state/data-file.ts` has the layout. */
 import type { KeyRange } from "@rookery/storage";
-import { PAGE_BYTES } from "../space/commit-space.ts";
+import { compareBytes } from "../runs/order.ts";
 import { BIG_DATA, BRANCH, LEAF, PAGE_HEADER_BYTES } from "../state/data-file.ts";
 
 /** A deeper tree has pages that refer to each other. */
 export const DEPTH_MAX = 32;
 /** A page fault may have to wait behind one read. */
-export const RUN_PAGES_MAX = 256;
+export const READ_BYTES_MAX = 1024 * 1024;
 
 export interface Node {
   readonly key: Buffer;
@@ -25,31 +25,35 @@ export interface Extent {
 }
 
 /**
- * One read, and the extents that lie in it. Only a run with a single extent may be longer than {@link RUN_PAGES_MAX}.
+ * One read, and the extents that lie in it. Only a read of a single extent may be longer than {@link READ_BYTES_MAX}.
  */
-export interface Run<Wanted extends Extent> extends Extent {
+export interface Read<Wanted extends Extent> extends Extent {
   readonly extents: readonly Wanted[];
 }
 
 /** Joins extents, in the order of the file, across gaps of up to `gapPages`. */
-export function runsOf<Wanted extends Extent>(wanted: readonly Wanted[], gapPages: number): Run<Wanted>[] {
-  const runs: { page: number; count: number; extents: Wanted[] }[] = [];
+export function readsOf<Wanted extends Extent>(
+  wanted: readonly Wanted[],
+  gapPages: number,
+  pageBytes: number,
+): Read<Wanted>[] {
+  const reads: { page: number; count: number; extents: Wanted[] }[] = [];
   for (const extent of wanted.toSorted((a, b) => a.page - b.page)) {
-    const run = runs.at(-1);
-    const count = extent.page + extent.count - (run?.page ?? 0);
-    if (run === undefined || extent.page - run.page - run.count > gapPages || count > RUN_PAGES_MAX)
-      runs.push({ page: extent.page, count: extent.count, extents: [extent] });
+    const read = reads.at(-1);
+    const count = extent.page + extent.count - (read?.page ?? 0);
+    if (read === undefined || extent.page - read.page - read.count > gapPages || count * pageBytes > READ_BYTES_MAX)
+      reads.push({ page: extent.page, count: extent.count, extents: [extent] });
     else {
-      run.count = Math.max(run.count, count);
-      run.extents.push(extent);
+      read.count = Math.max(read.count, count);
+      read.extents.push(extent);
     }
   }
-  return runs;
+  return reads;
 }
 
 /** The overflow pages of a value. */
-export function overflowOf({ number, data }: Node): Extent {
-  return { page: Number(data.readBigUInt64LE()), count: Math.ceil((PAGE_HEADER_BYTES + number) / PAGE_BYTES) };
+export function overflowOf({ number, data }: Node, pageBytes: number): Extent {
+  return { page: Number(data.readBigUInt64LE()), count: Math.ceil((PAGE_HEADER_BYTES + number) / pageBytes) };
 }
 
 export function isBranch(page: Buffer): boolean {
@@ -61,16 +65,23 @@ export function rootIn(bytes: Buffer, tree: number): number {
   return Math.min(Number(bytes.readBigUInt64LE(tree + 40)), 2 ** 40);
 }
 
+/** The child of a branch that would hold a key. */
+export function childIndexOf(branch: Buffer, key: Uint8Array): number {
+  // The first key of a branch is not stored.
+  let first = 0;
+  for (let end = countOf(branch, BRANCH); end - first > 1; ) {
+    const middle = (first + end) >> 1;
+    const at = offsetOf(branch, middle) + 8;
+    if (compareBytes(branch, at, at + branch.readUInt16LE(at - 2), key, 0, key.length) <= 0) first = middle;
+    else end = middle;
+  }
+  return first;
+}
+
 /** The child of a branch in which the range begins, and up to `more` further ones that are in the range. */
 export function childrenIn(branch: Buffer, { from, to }: KeyRange, more: number): [Node, ...Node[]] {
   const count = countOf(branch, BRANCH);
-  // The first key of a branch is not stored.
-  let first = 0;
-  for (let end = count; end - first > 1; ) {
-    const middle = (first + end) >> 1;
-    if (nodeOf(branch, middle).key.compare(from) <= 0) first = middle;
-    else end = middle;
-  }
+  const first = childIndexOf(branch, from);
   const children: [Node, ...Node[]] = [nodeOf(branch, first)];
   for (let at = first + 1; at < count && children.length <= more; at++) {
     const node = nodeOf(branch, at);

@@ -6,6 +6,7 @@
  * **Invariant**: nothing that is read here is served. A walk holds no transaction, and one that meets a rewritten page
  * just ends.
  */
+import { closeSync, openSync, readSync } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import { setImmediate } from "node:timers/promises";
 import type { KeyRange, PrefetchOptions } from "@rookery/storage";
@@ -21,26 +22,34 @@ import {
   type Node,
   nodeOf,
   overflowOf,
-  RUN_PAGES_MAX,
+  READ_BYTES_MAX,
+  readsOf,
   rootIn,
-  runsOf,
 } from "./pages.ts";
 
 /** The pool may have only four threads, and log and commits need one each. */
 const WALKS_MAX = 2;
 /** How much one walk reads at most, so that other walks are not starved. */
-const LEAVES_MAX = 16;
+const LEAVES = { bytes: 64 * 1024, min: 4 };
 const VALUE_BYTES_MAX = 256 * 1024;
 /**
- * Pages that were read are remembered for this many milliseconds, up to a number. Most walks of a batch share all but
+ * Pages that were read are remembered for this many milliseconds, up to a size. Most walks of a batch share all but
  * their leaves.
  */
-const RECENT = { ms: 100, pagesMax: 256 };
+const RECENT = { ms: 100, bytes: 2 * 1024 * 1024 };
 /** Walks through remembered pages wait for nothing. After this many milliseconds they let the event loop continue. */
 const SLICE_MS = 1;
+/** A page from the page cache is copied in far less time, in milliseconds. */
+const MISS_MS = 0.05;
 
 export class Prefetcher {
+  /** How many calls of {@link readPageSync} have waited for the disk. */
+  syncMisses = 0;
   readonly #path: string;
+  readonly #pageBytes: number;
+  #syncFile: number | undefined;
+  readonly #syncPages: Buffer[] = [];
+  #blocksRead = 0;
   #file: Promise<FileHandle> | undefined;
   #roots: Promise<ReadonlyMap<string, number>> | undefined;
   readonly #recent = new Map<number, Buffer>();
@@ -50,7 +59,8 @@ export class Prefetcher {
   #walks = 0;
   #isClosed = false;
 
-  constructor(path: string) {
+  constructor(path: string, pageBytes = PAGE_BYTES) {
+    this.#pageBytes = pageBytes;
     this.#path = path;
   }
 
@@ -82,19 +92,47 @@ export class Prefetcher {
     }
   }
 
-  /** Fills `into` from a page on. It queues with the prefetches, so that all together use no more threads. */
-  async readPages(into: Buffer, page: number): Promise<void> {
+  /** Queues a read with the prefetches, so that all together use no more threads. */
+  async inSlot<T>(isUrgent: boolean, read: () => Promise<T>): Promise<T> {
     if (this.#walks < WALKS_MAX) this.#walks++;
-    else await this.#slot(false);
+    else await this.#slot(isUrgent);
     try {
-      await this.#readInto(into, page);
+      return await read();
     } finally {
       this.#releaseSlot();
     }
   }
 
+  /** Fills `into` from a page on. */
+  readPages(into: Buffer, page: number): Promise<void> {
+    return this.inSlot(false, () => this.#readInto(into, page));
+  }
+
+  /** Brings pages into the page cache. Never rejects. */
+  async prefetchPages(pages: readonly number[]): Promise<void> {
+    const extents = pages.filter((page) => page >= 0).map((page) => ({ page, count: 1 }));
+    const reads = readsOf(extents, 1, this.#pageBytes);
+    await Promise.allSettled(reads.map(({ page, count }) => this.inSlot(false, () => this.#read(page, count))));
+  }
+
+  /** Reads a page into one of several buffers, which the next call with that number overwrites. */
+  readPageSync(page: number, buffer: number): Buffer {
+    this.#syncFile ??= openSync(this.#path, "r");
+    const into = this.#syncPages[buffer] ?? Buffer.allocUnsafeSlow(this.#pageBytes);
+    this.#syncPages[buffer] = into;
+    const beganMs = performance.now();
+    readSync(this.#syncFile, into, 0, into.length, page * this.#pageBytes);
+    if (performance.now() - beganMs < MISS_MS) return into;
+    const { fsRead } = process.resourceUsage();
+    if (fsRead > this.#blocksRead) this.syncMisses++;
+    this.#blocksRead = fsRead;
+    return into;
+  }
+
   async close(): Promise<void> {
     this.#isClosed = true;
+    if (this.#syncFile !== undefined) closeSync(this.#syncFile);
+    this.#syncFile = undefined;
     await this.#file?.then((file) => file.close()).catch(() => {});
   }
 
@@ -116,7 +154,7 @@ export class Prefetcher {
 
   async #readRoots(): Promise<ReadonlyMap<string, number>> {
     const pages = await this.#read(0, 2);
-    const meta = pages.readBigUInt64LE(PAGE_BYTES + 152) > pages.readBigUInt64LE(152) ? PAGE_BYTES : 0;
+    const meta = pages.readBigUInt64LE(this.#pageBytes + 152) > pages.readBigUInt64LE(152) ? this.#pageBytes : 0;
     const main = await this.#page(rootIn(pages, meta + MAIN_TREE));
     const tables = Array.from({ length: countOf(main, LEAF) }, (_, at) => nodeOf(main, at));
     return new Map(tables.map(({ key, data }) => [key.toString().replace(/\0$/, ""), rootIn(data, 0)]));
@@ -124,6 +162,8 @@ export class Prefetcher {
 
   async #walk(root: number, range: KeyRange, withValues: boolean): Promise<Uint8Array | undefined> {
     const { from, to } = range;
+    const leavesMax = Math.max(LEAVES.min, LEAVES.bytes / this.#pageBytes);
+    const readPages = READ_BYTES_MAX / this.#pageBytes;
     // The page of one level that holds the beginning of the range, the next pages in the range, and the first key
     // behind those.
     let page = await this.#page(root);
@@ -132,12 +172,12 @@ export class Prefetcher {
     for (let depth = 0; isBranch(page); depth++) {
       if (depth === DEPTH_MAX) throw new Error("the pages refer to each other");
       next = siblings[0]?.key ?? next;
-      const [first, ...others] = childrenIn(page, range, LEAVES_MAX);
+      const [first, ...others] = childrenIn(page, range, leavesMax);
       siblings = others;
       page = await this.#page(first.number);
     }
-    next = siblings[LEAVES_MAX - 1]?.key ?? next;
-    const leaves = [page, ...(await this.#readAll(siblings.slice(0, LEAVES_MAX - 1).map(({ number }) => number)))];
+    next = siblings[leavesMax - 1]?.key ?? next;
+    const leaves = [page, ...(await this.#readAll(siblings.slice(0, leavesMax - 1).map(({ number }) => number)))];
     if (!withValues) return next;
     const values: Extent[] = [];
     let bytes = 0;
@@ -148,17 +188,16 @@ export class Prefetcher {
         break;
       }
       bytes += node.number;
-      values.push(overflowOf(node));
+      values.push(overflowOf(node, this.#pageBytes));
     }
-    for (const { page: first, count } of runsOf(values, 1))
-      for (let at = 0; at < count; at += RUN_PAGES_MAX)
-        await this.#read(first + at, Math.min(RUN_PAGES_MAX, count - at));
+    for (const { page: first, count } of readsOf(values, 1, this.#pageBytes))
+      for (let at = 0; at < count; at += readPages) await this.#read(first + at, Math.min(readPages, count - at));
     return next;
   }
 
   async #page(number: number): Promise<Buffer> {
     const page = this.#recent.get(number) ?? (await this.#read(number, 1));
-    if (this.#recent.size < RECENT.pagesMax) this.#recent.set(number, page);
+    if (this.#recent.size * this.#pageBytes < RECENT.bytes) this.#recent.set(number, page);
     return page;
   }
 
@@ -170,13 +209,13 @@ export class Prefetcher {
       let count = 1;
       while (pages[found.length + count] === first + count) count++;
       const bytes = await this.#read(first, count);
-      for (let at = 0; at < count; at++) found.push(bytes.subarray(at * PAGE_BYTES, (at + 1) * PAGE_BYTES));
+      for (let at = 0; at < count; at++) found.push(bytes.subarray(at * this.#pageBytes, (at + 1) * this.#pageBytes));
     }
     return found;
   }
 
   async #read(page: number, count: number): Promise<Buffer> {
-    const into = Buffer.allocUnsafe(count * PAGE_BYTES);
+    const into = Buffer.allocUnsafe(count * this.#pageBytes);
     await this.#readInto(into, page);
     return into;
   }
@@ -187,7 +226,7 @@ export class Prefetcher {
       this.#file = undefined;
       throw error;
     });
-    const { bytesRead } = await (await this.#file).read(into, 0, into.length, page * PAGE_BYTES);
+    const { bytesRead } = await (await this.#file).read(into, 0, into.length, page * this.#pageBytes);
     this.#yieldedMs = performance.now();
     if (bytesRead < into.length) throw new Error(`the file ends within the pages from ${page} on`);
   }

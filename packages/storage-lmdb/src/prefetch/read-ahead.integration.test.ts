@@ -41,6 +41,7 @@ function tableOf(numbers: readonly number[], bytesOf: (number: number) => number
       counts.reads++;
       file.bytes.copy(into, 0, page * 4096);
     },
+    pageBytes: 4096,
     majorFaults: () => (hasFaults ? counts.faults : 0),
     budgetBytes: 8 * MIB,
     unusedBytes: () => counts.unusedBytes,

@@ -38,6 +38,7 @@ export interface ScanSource extends MediumReader {
 
 export interface ReadAheadOptions {
   readonly readPages: ReadPages;
+  readonly pageBytes: number;
   /** The major page faults of the process so far. */
   readonly majorFaults?: () => number;
   readonly budgetBytes?: number;
@@ -178,7 +179,7 @@ export class ReadAhead {
     const unusedBytes = BUDGET.unusedShare * this.#options.unusedBytes();
     const grownBytes = Math.floor(Math.min(wantedBytes, this.#options.budgetBytes - othersBytes, unusedBytes));
     scan.windowBytes = Math.max(WINDOW_BYTES.first, scan.windowBytes, grownBytes);
-    scan.window ??= new ScanWindow(this.#options.readPages);
+    scan.window ??= new ScanWindow(this.#options.readPages, this.#options.pageBytes);
     scan.version = source.version;
     this.#timer ??= setTimeout(this.#forgetIdle, IDLE_MS).unref();
     scan.filling = scan.window

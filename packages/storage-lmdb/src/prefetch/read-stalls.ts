@@ -38,6 +38,9 @@ const BLOCKS_PER_MISS = 8;
 /** The counters from before a read may be this many milliseconds old. */
 const BASELINE_MS = 1;
 
+/** After each miss of the page cache, this many further reads are expected to miss it too, and at most `max`. */
+const LIKELY_MISSES = { perMiss: 16, max: 256 };
+
 /** Counters that only grow. */
 export interface Usage {
   readonly majorFaults: number;
@@ -66,11 +69,12 @@ export class ReadStalls {
   #baselineMs = Number.NEGATIVE_INFINITY;
   /** When the last page fault was noticed. */
   #faultMs = Number.NEGATIVE_INFINITY;
+  #likelyMisses = 0;
   #stalls = 0;
   #stallMs = Number.NEGATIVE_INFINITY;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(gauges: Gauges = SYSTEM) {
+  constructor(gauges: Gauges) {
     this.#gauges = gauges;
     this.#baseline = gauges.usage();
     this.#earnedUntilMs = gauges.nowMs();
@@ -97,6 +101,13 @@ export class ReadStalls {
         this.isWatching = true;
       });
     }
+  }
+
+  /** Whether the next read is likely enough to miss the page cache that it pays to prepare for that. */
+  mayMiss(): boolean {
+    if (this.#likelyMisses === 0) return false;
+    this.#likelyMisses--;
+    return true;
   }
 
   close(): void {
@@ -135,7 +146,9 @@ export class ReadStalls {
   #sample(): Usage {
     const usage = this.#gauges.usage();
     this.#baselineMs = this.#gauges.nowMs();
-    if (usage.majorFaults > this.#baseline.majorFaults) this.#faultMs = this.#baselineMs;
+    const misses = usage.majorFaults - this.#baseline.majorFaults;
+    if (misses > 0) this.#faultMs = this.#baselineMs;
+    this.#likelyMisses = Math.min(LIKELY_MISSES.max, this.#likelyMisses + LIKELY_MISSES.perMiss * misses);
     this.#baseline = usage;
     return usage;
   }
@@ -164,14 +177,17 @@ export class ReadStalls {
   }
 }
 
-const SYSTEM: Gauges = {
-  nowMs: () => performance.now(),
-  usage() {
-    const { majorPageFault, fsRead, userCPUTime, systemCPUTime } = process.resourceUsage();
-    const cpuMs = (userCPUTime + systemCPUTime) / 1000 + runQueueMs();
-    return { majorFaults: majorPageFault, blocksRead: fsRead, cpuMs };
-  },
-};
+/** @param otherMisses - Counts the reads that have waited for the disk without a page fault. */
+export function gaugesWith(otherMisses: () => number): Gauges {
+  return {
+    nowMs: () => performance.now(),
+    usage() {
+      const { majorPageFault, fsRead, userCPUTime, systemCPUTime } = process.resourceUsage();
+      const cpuMs = (userCPUTime + systemCPUTime) / 1000 + runQueueMs();
+      return { majorFaults: majorPageFault + otherMisses(), blocksRead: fsRead, cpuMs };
+    },
+  };
+}
 
 let lastRunQueueMs = 0;
 /** `readFileSync` would allocate 16 KiB for each sample, and there may be a thousand a second. */

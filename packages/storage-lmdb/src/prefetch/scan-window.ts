@@ -7,7 +7,6 @@
  * owner must know that.
  */
 import type { KeyRange } from "@rookery/storage";
-import { PAGE_BYTES } from "../space/commit-space.ts";
 import { LEAF, PAGE_HEADER_BYTES } from "../state/data-file.ts";
 import {
   bigNodesOf,
@@ -18,14 +17,14 @@ import {
   isBranch,
   nodeOf,
   overflowOf,
-  RUN_PAGES_MAX,
-  runsOf,
+  READ_BYTES_MAX,
+  readsOf,
 } from "./pages.ts";
 
 /** Reading across a gap of 256 KiB costs about as much as one more read, on a volume with 500 IOPS and 125 MB/s. */
-const GAP_PAGES = 64;
+const GAP_BYTES = 256 * 1024;
 /** A longer value is only brought into the page cache. It is a long read by itself. */
-const VALUE_PAGES_MAX = 64;
+const VALUE_BYTES_MAX = 256 * 1024;
 /** The first window of a scan guesses that each leaf refers to this many overflow pages. */
 const FIRST_PAGES_PER_LEAF = 16;
 
@@ -46,13 +45,15 @@ export class ScanWindow {
   /** Whether the last fill read much more, or much more often, than adjacent pages would have needed. */
   wasScattered = false;
   readonly #read: ReadPages;
+  readonly #pageBytes: number;
   #buffer = Buffer.alloc(0);
   #leaves: Buffer[] = [];
   /** The offsets of values in the buffer, by their first overflow page. */
   readonly #values = new Map<number, number>();
   #pagesPerLeaf = FIRST_PAGES_PER_LEAF;
 
-  constructor(read: ReadPages) {
+  constructor(read: ReadPages, pageBytes: number) {
+    this.#pageBytes = pageBytes;
     this.#read = read;
   }
 
@@ -66,11 +67,13 @@ export class ScanWindow {
     this.wasScattered = false;
     this.#values.clear();
     if (this.#buffer.length < bytes) this.#buffer = Buffer.allocUnsafeSlow(bytes);
-    const pagesMax = Math.floor(bytes / PAGE_BYTES);
+    const pagesMax = Math.floor(bytes / this.#pageBytes);
     const leavesMax = Math.max(1, Math.floor(pagesMax / (withValues ? this.#pagesPerLeaf : 1)));
     const { pages, end } = await this.#findLeaves(root, range, leavesMax);
-    await this.#load(pages.map((page, at) => ({ page, count: 1, offset: at * PAGE_BYTES })));
-    this.#leaves = pages.map((page, at) => leafAt(this.#buffer, at * PAGE_BYTES, page));
+    await this.#load(pages.map((page, at) => ({ page, count: 1, offset: at * this.#pageBytes })));
+    this.#leaves = pages.map((page, at) =>
+      leafIn(this.#buffer.subarray(at * this.#pageBytes, (at + 1) * this.#pageBytes), page),
+    );
     const to = withValues ? await this.#loadValues({ from: range.from, to: end }, pagesMax) : end;
     this.from = range.from;
     this.to = to;
@@ -87,7 +90,7 @@ export class ScanWindow {
       for (let at = number > start ? 0 : countBelow(count, (n) => nodeOf(leaf, n).key, range.from); at < count; at++) {
         const node = nodeOf(leaf, at);
         if (node.key.compare(to) >= 0) return true;
-        const offset = node.isBig ? this.#values.get(overflowOf(node).page) : undefined;
+        const offset = node.isBig ? this.#values.get(overflowOf(node, this.#pageBytes).page) : undefined;
         const data = node.isBig ? offset && this.#buffer.subarray(offset) : node.data;
         if (!visit(node.key, data ? data.subarray(0, node.number) : undefined)) return false;
       }
@@ -101,7 +104,7 @@ export class ScanWindow {
     let end = range.to;
     let leafDepth = DEPTH_MAX;
     const descend = async (number: number, depth: number): Promise<boolean> => {
-      const page = Buffer.allocUnsafe(depth < leafDepth ? PAGE_BYTES : 0);
+      const page = Buffer.allocUnsafe(depth < leafDepth ? this.#pageBytes : 0);
       if (depth < leafDepth) await this.#read(page, number);
       if (depth === leafDepth || !isBranch(page)) {
         leafDepth = depth;
@@ -131,13 +134,13 @@ export class ScanWindow {
     for (; leaves < this.#leaves.length && end === undefined; leaves++) {
       for (const node of bigNodesOf(this.#leaves[leaves] as Buffer)) {
         if (node.key.compare(from) < 0 || node.key.compare(to) >= 0) continue;
-        const { page, count } = overflowOf(node);
+        const { page, count } = overflowOf(node, this.#pageBytes);
         const fits = used + count <= pagesMax;
         if (!fits && slots.length > 0) {
           end = Buffer.from(node.key);
           break;
         }
-        const offset = fits && count <= VALUE_PAGES_MAX ? used * PAGE_BYTES : undefined;
+        const offset = fits && count * this.#pageBytes <= VALUE_BYTES_MAX ? used * this.#pageBytes : undefined;
         if (offset !== undefined) this.#values.set(page, offset + PAGE_HEADER_BYTES);
         slots.push({ page, count, offset });
         used += count;
@@ -150,25 +153,26 @@ export class ScanWindow {
   }
 
   async #load(slots: readonly Slot[]): Promise<void> {
-    const runs = runsOf(slots, GAP_PAGES);
-    const chunk = Buffer.allocUnsafeSlow(slots.length === 0 ? 0 : RUN_PAGES_MAX * PAGE_BYTES);
-    for (const { page: first, count, extents } of runs) {
-      for (let at = 0; at < count; at += RUN_PAGES_MAX)
-        await this.#read(chunk.subarray(0, Math.min(RUN_PAGES_MAX, count - at) * PAGE_BYTES), first + at);
+    const gapPages = GAP_BYTES / this.#pageBytes;
+    const readPages = READ_BYTES_MAX / this.#pageBytes;
+    const reads = readsOf(slots, gapPages, this.#pageBytes);
+    const chunk = Buffer.allocUnsafeSlow(slots.length === 0 ? 0 : READ_BYTES_MAX);
+    for (const { page: first, count, extents } of reads) {
+      for (let at = 0; at < count; at += readPages)
+        await this.#read(chunk.subarray(0, Math.min(readPages, count - at) * this.#pageBytes), first + at);
       for (const { page, count: pages, offset } of extents) {
-        const start = (page - first) * PAGE_BYTES;
-        if (offset !== undefined) chunk.copy(this.#buffer, offset, start, start + pages * PAGE_BYTES);
+        const start = (page - first) * this.#pageBytes;
+        if (offset !== undefined) chunk.copy(this.#buffer, offset, start, start + pages * this.#pageBytes);
       }
     }
     const pagesIn = (extents: readonly Extent[]) => extents.reduce((sum, { count }) => sum + count, 0);
-    this.wasScattered ||= pagesIn(runs) + GAP_PAGES * (runs.length - 1) > 3 * pagesIn(slots);
+    this.wasScattered ||= pagesIn(reads) + gapPages * (reads.length - 1) > 3 * pagesIn(slots);
   }
 }
 
 const NO_KEY = new Uint8Array();
 
-function leafAt(buffer: Buffer, offset: number, number: number): Buffer {
-  const page = buffer.subarray(offset, offset + PAGE_BYTES);
+function leafIn(page: Buffer, number: number): Buffer {
   if (Number(page.readBigUInt64LE()) !== number || countOf(page, LEAF) === 0) throw new Error("the page was rewritten");
   return page;
 }

@@ -19,7 +19,7 @@ export interface Usage {
   readonly freeBytes: number;
   /** Free pages within the state's file. Only the state can use them. */
   readonly reusableBytes: number;
-  /** What the state may grow by when it gets the entries that only the log holds. */
+  /** What the base may grow by when it gets the entries that only the log holds, and the rows that only runs hold. */
   readonly owedBytes: number;
   /**
    * What the reserve is larger by. Where the file system retains extents, deleting a few rows of each page takes as
@@ -30,6 +30,17 @@ export interface Usage {
 }
 
 const BLOCK_BYTES = 4096;
+/**
+ * A record of the log or a run takes about twice its length in the base: leaves may be half full, and large values are
+ * rounded up to pages. Some sizes take three times. `wantsCommit` keeps that excess within the headroom.
+ */
+export const STATE_BYTES_PER_NEW_BYTE = 2;
+const FOR_LARGE_PAGES = {
+  stateBytesMin: 32 << 20,
+  rowBytesMax: 8192,
+  reserveBytesMin: 32 << 20,
+  headroomBytesMin: 256 << 20,
+};
 /**
  * A page that is overwritten alone takes a new block, and btrfs took a tenth of that again for the extent's metadata.
  */
@@ -117,6 +128,25 @@ export function wantsNewExtents(retainedBytes: number, usage: Usage, limits: Lim
   const isNear = headroomOf(usage, limits) < Math.max(copyBytes / 8, floorOf(limits));
   // mutation: compaction-frees-extents
   return copyBytes > 0 && isNear && retainedBytes >= Math.max(copyBytes / 8, floorOf(limits));
+}
+
+/**
+ * Whether a run of `bytes` may be written. Runs cannot use the base's free pages, and their deletes free nothing until
+ * they are swept. So they end, and are drained, a whole reserve before new data is refused.
+ */
+export function takesRun(bytes: number, usage: Usage, limits: Limits): boolean {
+  // mutation: runs-end-before-reserve
+  return headroomOf(usage, limits) >= limits.lowBytes + (1 + STATE_BYTES_PER_NEW_BYTE) * bytes;
+}
+
+/**
+ * Whether a copy of the state should have large pages. They pay for many small rows. Each change in place copies one,
+ * so they need a large reserve, and a disk that is far from full.
+ */
+export function wantsLargePages(usedBytes: number, rows: number, usage: Usage, limits: Limits): boolean {
+  const { stateBytesMin, rowBytesMax, reserveBytesMin, headroomBytesMin } = FOR_LARGE_PAGES;
+  if (usedBytes < stateBytesMin || usedBytes > rows * rowBytesMax || limits.lowBytes < reserveBytesMin) return false;
+  return headroomOf(usage, limits) >= headroomBytesMin + 2 * usedBytes;
 }
 
 function inBlocks(bytes: number): number {

@@ -4,11 +4,14 @@
  */
 import type { StateChange } from "@rookery/storage";
 
+/** With larger pages, a small commit writes more. */
 export const PAGE_BYTES = 4096;
+/** The pages of a large state. Its free pages are scattered, so the sweep needs one write for each. */
+export const LARGE_PAGE_BYTES = 32_768;
 /** Every commit leaves this much space free, for the few pages that LMDB needs for its bookkeeping. */
 export const LMDB_OVERHEAD_BYTES = 1024 * 1024;
-/** A record with more bytes than this has its value in pages of its own, which are adjacent. */
-const INLINE_BYTES_MAX = 2030;
+/** A record that comes within this many bytes of half a page has its value in pages of its own, which are adjacent. */
+const INLINE_MARGIN_BYTES = 18;
 /** Bytes that LMDB itself needs in each page, and for each record. */
 const PAGE_HEADER_BYTES = 24;
 const RECORD_HEADER_BYTES = 10;
@@ -30,7 +33,7 @@ export interface Need {
 }
 
 /** An upper bound for the pages that a commit writes. `shapes` has the tree of each table. */
-export function needOf(changes: readonly StateChange[], shapes: readonly TreeShape[]): Need {
+export function needOf(changes: readonly StateChange[], shapes: readonly TreeShape[], pageBytes = PAGE_BYTES): Need {
   const counts = shapes.map(() => 0);
   const inline = shapes.map(() => 0);
   let scattered = 0;
@@ -39,11 +42,11 @@ export function needOf(changes: readonly StateChange[], shapes: readonly TreeSha
     counts[table] = (counts[table] as number) + 1;
     if (value === undefined) continue;
     const bytes = RECORD_HEADER_BYTES + key.length + value.length + CHECKSUM_BYTES;
-    if (bytes <= INLINE_BYTES_MAX) {
+    if (bytes <= pageBytes / 2 - INLINE_MARGIN_BYTES) {
       inline[table] = (inline[table] as number) + bytes;
     } else {
       inline[table] = (inline[table] as number) + RECORD_HEADER_BYTES + 8 + key.length;
-      const pages = Math.ceil((PAGE_HEADER_BYTES + value.length + CHECKSUM_BYTES) / PAGE_BYTES);
+      const pages = Math.ceil((PAGE_HEADER_BYTES + value.length + CHECKSUM_BYTES) / pageBytes);
       if (pages === 1) scattered++;
       else together += pages;
     }
@@ -53,7 +56,7 @@ export function needOf(changes: readonly StateChange[], shapes: readonly TreeSha
     if (count === 0) continue;
     // Count each touched leaf twice: added records may split it, and removed records may merge it with its neighbour.
     const touched = Math.min(count, leaves);
-    const changed = 2 * touched + Math.ceil((2 * (inline[table] as number)) / PAGE_BYTES) + 1;
+    const changed = 2 * touched + Math.ceil((2 * (inline[table] as number)) / pageBytes) + 1;
     const above = Math.min(touched * Math.max(0, depth - 1), branches);
     scattered += changed + 2 * above + depth + 1;
   }

@@ -1,7 +1,8 @@
 /** Decides when the state is compacted, and how much disk space a copy of it may take. */
 import type { Space } from "@rookery/storage";
-import { floorOf, stepOf, wantsCompaction, wantsNewExtents } from "./budget.ts";
-import { LMDB_OVERHEAD_BYTES } from "./commit-space.ts";
+import { FORMAT_WITH_RUNS } from "../directory/meta.ts";
+import { floorOf, stepOf, wantsCompaction, wantsLargePages, wantsNewExtents } from "./budget.ts";
+import { LARGE_PAGE_BYTES, LMDB_OVERHEAD_BYTES, PAGE_BYTES } from "./commit-space.ts";
 import type { SpaceConsumers, SpaceOptions } from "./consumers.ts";
 import type { Meter } from "./meter.ts";
 import type { Reclaimer } from "./reclaimer.ts";
@@ -44,6 +45,15 @@ export class CompactionPolicy {
     return true;
   }
 
+  /** The size of the pages of a state that replaces the present one. */
+  nextPageBytes(): number {
+    const { pages, usage } = this.#disk.meter;
+    const { state, durableFormat } = this.#medium;
+    const isLarge =
+      durableFormat >= FORMAT_WITH_RUNS && wantsLargePages(pages.usedBytes, state.layout.rows, usage, this.#options);
+    return isLarge ? LARGE_PAGE_BYTES : PAGE_BYTES;
+  }
+
   async compactIfDue(): Promise<void> {
     const { compactor, engine } = this.#medium;
     const { pages, usage, headroomBytes, retainedBytes } = this.#disk.meter;
@@ -51,7 +61,8 @@ export class CompactionPolicy {
     if (compactor.isRunning || performance.now() - compactor.endedMs < pauseMs) return;
     const isWanted =
       wantsCompaction(pages.usedBytes, pages.freeBytes, usage, this.#options) ||
-      wantsNewExtents(retainedBytes, usage, this.#options);
+      wantsNewExtents(retainedBytes, usage, this.#options) ||
+      this.nextPageBytes() > this.#medium.state.layout.pageBytes;
     if (!isWanted || !(await this.#hasSpaceToCompact())) return;
     if (engine?.onCompactionDue === undefined) void compactor.compact();
     else engine.onCompactionDue();

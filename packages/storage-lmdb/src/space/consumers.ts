@@ -23,6 +23,8 @@ export interface SpaceConsumers {
   readonly engine: Pick<EngineOn, "fail" | "log" | "onCompactionDue"> | undefined;
   /** The data directory. */
   readonly name: string;
+  /** The format that the meta record has on the disk. */
+  readonly durableFormat: number;
   readonly log: LogFiles;
   readonly state: State;
   readonly readers: Readers;

@@ -1,6 +1,7 @@
 import { describe, expect, it, vi } from "vitest";
 import { realFiles } from "../directory/files.ts";
 import type { LogUsage } from "../log/log.ts";
+import { NO_RUNS } from "../runs/run-set.ts";
 import { wantsNewExtents } from "./budget.ts";
 import type { SpaceConsumers } from "./consumers.ts";
 import { DiskSpace } from "./disk-space.ts";
@@ -36,7 +37,14 @@ async function budgetOf(mebibytes: { state: number; log: number; uncommitted?: n
   const consumers = {
     name: "data",
     log,
-    state: { pages: { usedBytes: 1000 * MIB, freeBytes: 0 }, applied: { index: 0 }, claimedBytes: 0 },
+    state: {
+      pages: { usedBytes: 1000 * MIB, freeBytes: 0 },
+      runs: NO_RUNS,
+      layout: { pageBytes: 4096, rows: 0 },
+      applied: { index: 0 },
+      claimedBytes: 0,
+      sweep: async () => {},
+    },
     readers: { enforce: () => {} },
     compactor: { copiedBytes: 0, endedMs: Number.NEGATIVE_INFINITY, compact: vi.fn(async () => undefined) },
   };

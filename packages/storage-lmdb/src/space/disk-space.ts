@@ -16,7 +16,16 @@ import {
 import type { EngineWrite, SpaceBudget } from "@rookery/storage/internal";
 import type { LogUsage } from "../log/log.ts";
 import { recordBytes } from "../log/record.ts";
-import { floorOf, headroomOf, segmentFor, smallSegmentOf, spaceForLog, stepOf, takesNewData } from "./budget.ts";
+import {
+  floorOf,
+  headroomOf,
+  segmentFor,
+  smallSegmentOf,
+  spaceForLog,
+  stepOf,
+  takesNewData,
+  takesRun,
+} from "./budget.ts";
 import { PAGE_BYTES } from "./commit-space.ts";
 import { CompactionPolicy } from "./compaction-policy.ts";
 import type { SpaceConsumers, SpaceOptions } from "./consumers.ts";
@@ -26,10 +35,12 @@ import { Reclaimer } from "./reclaimer.ts";
 /** A new directory needs at least this many free bytes. Its log needs more, and asks for that itself. */
 export const NEW_DIRECTORY_BYTES_MIN = 1024 * 1024;
 /** Each changed row may split a page. Two commits may be waiting, and they should take half of the space at most. */
-const BYTES_PER_CHANGED_ROW = 4 * PAGE_BYTES;
+const PAGES_PER_CHANGED_ROW = 4;
 
 export class DiskSpace implements SpaceBudget {
   space: Space = "ok";
+  /** As of the last measurement, since the owner asks for each request. */
+  commitRowsMax = Number.POSITIVE_INFINITY;
   readonly meter: Meter;
   readonly reclaimer: Reclaimer;
   readonly compactions: CompactionPolicy;
@@ -101,9 +112,10 @@ export class DiskSpace implements SpaceBudget {
     this.#pollSoon();
   }
 
-  /** Called after each commit. */
+  /** Called after each commit, and each step of the sweep. */
   committed(): void {
     this.meter.noteCommit();
+    this.commitRowsMax = this.#rowsThatFit();
     this.#pollSoon();
   }
 
@@ -113,12 +125,20 @@ export class DiskSpace implements SpaceBudget {
     return bytes >= stepOf(this.#options) && 8 * bytes > freeBytes - this.#options.lowBytes;
   }
 
-  get commitRowsMax(): number {
+  #rowsThatFit(): number {
     const { lowBytes, copiesOnWrite } = this.#options;
+    const { inPlaceRowsMax } = this.#medium.state;
     // The file grows until it has free pages for three commits. Where it cannot overwrite those in place, that must not
     // use up the reserve.
-    if (copiesOnWrite) return Math.max(this.meter.headroomBytes, floorOf(this.#options)) / BYTES_PER_CHANGED_ROW;
-    return Math.max(this.freeBytes, lowBytes) / BYTES_PER_CHANGED_ROW;
+    const bytes = copiesOnWrite
+      ? Math.max(this.meter.headroomBytes, floorOf(this.#options))
+      : Math.max(this.freeBytes, lowBytes);
+    if (inPlaceRowsMax === undefined) return bytes / (PAGES_PER_CHANGED_ROW * PAGE_BYTES);
+    return Math.min(inPlaceRowsMax, bytes / (PAGES_PER_CHANGED_ROW * this.#medium.state.layout.pageBytes));
+  }
+
+  hasSpaceForRun(bytes: number): boolean {
+    return takesRun(bytes, this.meter.usage, this.#options);
   }
 
   nextSegmentBytes(isEssential: boolean): number {
@@ -194,11 +214,10 @@ export class DiskSpace implements SpaceBudget {
   }
 
   async #refusalOfCommit(changes: readonly StateChange[]): Promise<StorageError | undefined> {
-    const { compactor, readers } = this.#medium;
+    const { compactor } = this.#medium;
     await compactor.beginCommit();
     const { state } = this.#medium;
     try {
-      if (!readers.isEmpty) await this.reclaimer.enforceReaders(state.bytesFor(changes));
       if (await this.reclaimer.beforeCommit(() => state.plan(changes))) return undefined;
     } catch (error) {
       // To free pages, the state may have written something, and that may have failed.
@@ -278,6 +297,7 @@ export class DiskSpace implements SpaceBudget {
     log.short =
       headroomOf(this.meter.logUsage, this.#options) < this.#options.segmentBytes || log.usage.pool.wasRefused;
     await this.reclaimer.keepReserve();
+    this.commitRowsMax = this.#rowsThatFit();
     const space = this.#classify();
     if (log.usage.pool.spareBytes === 0 && !this.reclaimer.isStopped && this.nextSegmentBytes(false) > 0)
       void log.prepare();
@@ -289,6 +309,7 @@ export class DiskSpace implements SpaceBudget {
       );
       this.#onChange();
     }
+    if (!this.reclaimer.isStopped) void this.#medium.state.sweep();
     if (!this.#mayCompact || this.reclaimer.isStopped) return;
     this.#mayCompact = false;
     await this.compactions.compactIfDue();

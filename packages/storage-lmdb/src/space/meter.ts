@@ -3,21 +3,17 @@
  * nothing.
  */
 import { join } from "node:path";
+import { NO_RUNS } from "../runs/run-set.ts";
 import type { State } from "../state/state-in-memory.ts";
 import { NO_PAGES } from "../state/tables.ts";
-import { headroomOf, RETAINED_PER_STATE_BYTE, smallSegmentOf, type Usage } from "./budget.ts";
+import { headroomOf, RETAINED_PER_STATE_BYTE, STATE_BYTES_PER_NEW_BYTE, smallSegmentOf, type Usage } from "./budget.ts";
 import type { SpaceConsumers, SpaceOptions } from "./consumers.ts";
-
-/**
- * A record takes about twice its length in the state: leaves may be half full, and large values are rounded up to
- * pages. Some sizes take three times. `wantsCommit` keeps that excess within the headroom.
- */
-const STATE_BYTES_PER_LOG_BYTE = 2;
 
 export class Meter {
   /** The size of the state's files. */
   stateBytes = 0;
   pages = NO_PAGES;
+  runs = NO_RUNS;
   /** Bytes of the log's records that the state lacks, and their number at the last measurement. */
   uncommittedBytes = 0;
   measuredBytes = 0;
@@ -47,7 +43,7 @@ export class Meter {
       freeBytes: this.stateDisk.freeBytes,
       reusableBytes: this.#options.copiesOnWrite ? 0 : this.pages.freeBytes,
       // mutation: log-owes-space
-      owedBytes: Math.max(0, STATE_BYTES_PER_LOG_BYTE * this.uncommittedBytes - this.#coveredBytes),
+      owedBytes: Math.max(0, STATE_BYTES_PER_NEW_BYTE * this.uncommittedBytes - this.#coveredBytes) + this.#owedForRuns,
       copyBytes: this.copyBytes,
     };
   }
@@ -94,7 +90,7 @@ export class Meter {
     const { name, statePath } = this.#medium;
     try {
       // The file is gone while a lost state is being replaced.
-      this.stateBytes = await files.size(statePath).catch(() => 0);
+      this.stateBytes = (await files.size(statePath).catch(() => 0)) + this.#medium.state.runs.fileBytes;
       this.stateDisk.freeBytes = Math.max(0, await this.freeForState());
       if (!this.#options.isOneDisk) this.logDisk.freeBytes = Math.max(0, await this.#freeForLog());
     } catch (error) {
@@ -112,10 +108,15 @@ export class Meter {
 
   /** Counts the growth of the state as used until the next measurement. */
   noteCommit(): void {
-    const before = this.pages;
+    const sizeOf = () => this.pages.usedBytes + this.pages.freeBytes + this.runs.fileBytes;
+    const before = sizeOf();
     this.#count();
-    const { usedBytes, freeBytes } = this.pages;
-    this.stateDisk.freeBytes -= Math.max(0, usedBytes + freeBytes - before.usedBytes - before.freeBytes);
+    this.stateDisk.freeBytes -= Math.max(0, sizeOf() - before);
+  }
+
+  get #owedForRuns(): number {
+    // mutation: runs-owe-space
+    return STATE_BYTES_PER_NEW_BYTE * this.runs.unsweptBytes;
   }
 
   async #freeForLog(): Promise<number> {
@@ -135,6 +136,7 @@ export class Meter {
   #count(): void {
     const { state, log } = this.#medium;
     this.pages = state.pages;
+    this.runs = state.runs;
     this.uncommittedBytes = log.bytesAfter(state.applied.index);
     this.measuredBytes = this.uncommittedBytes;
     this.#coveredBytes = this.releasableBytes;

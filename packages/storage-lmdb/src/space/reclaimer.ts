@@ -55,6 +55,7 @@ export class Reclaimer {
   async enforceReaders(bytes: number): Promise<void> {
     const { readers, log } = this.#medium;
     const meter = this.#meter;
+    if (readers.isEmpty) return;
     readers.beforeCommit(bytes);
     await meter.measure();
     // Entries that the state holds go before a reader does, if they are much beside the headroom.

@@ -14,9 +14,14 @@ const CHECKSUM_BYTES = 4;
 /** The value as it is stored, followed by its checksum. */
 export function withChecksum(key: Uint8Array, value: Uint8Array): Buffer {
   const stored = Buffer.allocUnsafe(value.length + CHECKSUM_BYTES);
-  stored.set(value);
-  stored.writeUInt32LE(recordChecksum(key, value), value.length);
+  putWithChecksum(stored, 0, key, value);
   return stored;
+}
+
+/** Like {@link withChecksum}, into a buffer that has space for it. */
+export function putWithChecksum(into: Buffer, at: number, key: Uint8Array, value: Uint8Array): void {
+  into.set(value, at);
+  into.writeUInt32LE(recordChecksum(key, value), at + value.length);
 }
 
 /** The value without its checksum, as a view. Undefined when value and checksum do not match. */

@@ -3,10 +3,13 @@
  * ends the engine.
  */
 import type { StateChange } from "@rookery/storage";
-import { LMDB_OVERHEAD_BYTES, type Need, needOf, PAGE_BYTES } from "../space/commit-space.ts";
+import { LMDB_OVERHEAD_BYTES, type Need, needOf, type TreeShape } from "../space/commit-space.ts";
 import { bufferOf } from "./environment.ts";
 import { needInParts, needInSmallParts, SMALL_PARTS, WHOLE_ROWS_MAX } from "./parts.ts";
 import { END, type Tables } from "./tables.ts";
+
+/** With large pages, LMDB's bookkeeping takes more than `LMDB_OVERHEAD_BYTES`. */
+const OVERHEAD_PAGES = 64;
 
 export type Plan =
   | { readonly way: "at once" | "in parts" }
@@ -44,30 +47,37 @@ export class CommitPlanner {
     this.#state = state;
   }
 
-  async plan(changes: readonly StateChange[]): Promise<Plan> {
-    const { tables } = this.#state;
+  /** @param runBytes - The size of the run that the commit writes first. */
+  async plan(changes: readonly StateChange[], shapes: readonly TreeShape[], runBytes: number): Promise<Plan> {
+    const { pageBytes } = this.#state.tables;
+    const claim = ({ scattered, together }: Need) =>
+      this.claim({ scattered, together: together + Math.ceil(runBytes / pageBytes) });
     // Programs that know no checksums know no commit in parts either.
     const knowsParts = this.#options.hasChecksums();
-    if (changes.length > WHOLE_ROWS_MAX && knowsParts && (await this.#claimForParts(changes)))
+    if (changes.length > WHOLE_ROWS_MAX && knowsParts && (await this.#claimForParts(changes, shapes, runBytes)))
       return { way: "in parts" };
-    let lackBytes = await this.#claim(needOf(changes, tables.shapes));
+    let lackBytes = await claim(needOf(changes, shapes, pageBytes));
     let plan: Plan = { way: "at once" };
     for (const parts of SMALL_PARTS) {
       // mutation: commit-in-small-parts
       if (lackBytes > 0 && changes.length > parts.rows && knowsParts && !this.#state.hasSnapshots()) {
-        const need = await needInSmallParts(changes, tables.shapes, (change) => this.#gapOf(change), parts);
-        lackBytes = Math.min(lackBytes, await this.#claim(need));
+        const need = await needInSmallParts(changes, shapes, pageBytes, (change) => this.#gapOf(change), parts);
+        lackBytes = Math.min(lackBytes, await claim(need));
         plan = { way: "in small parts", rows: parts.rows };
       }
     }
     return lackBytes > 0 ? { way: "none", lackBytes } : plan;
   }
 
-  /** The disk space that is missing for a transaction. */
-  async lackOf({ scattered, together }: Need): Promise<number> {
-    const free = (await this.#options.freeBytes()) - LMDB_OVERHEAD_BYTES;
-    if ((scattered + together) * PAGE_BYTES <= free) return 0;
-    const lack = () => this.#newBytes({ scattered, together }) - free;
+  /**
+   * The disk space that is missing for a transaction.
+   * @param keptBytes - Free space into which the file must not grow.
+   */
+  async lackOf(need: Need, keptBytes = 0): Promise<number> {
+    const usable = await this.#usableBytes();
+    const free = Math.min(usable, Math.max(0, usable - keptBytes));
+    if ((need.scattered + need.together) * this.#state.tables.pageBytes <= free) return 0;
+    const lack = () => this.#newBytes(need) - free;
     if (lack() > 0) return lack();
     // Pages that a commit frees can be used by the second commit after it. So make two small commits.
     for (let pass = 0; pass < 2; pass++) await this.#state.commitNothing();
@@ -75,27 +85,37 @@ export class CommitPlanner {
     return Math.max(0, lack());
   }
 
-  /** Asks for twice the space that the commit takes, so that the log has space beside it. */
-  async #claimForParts(changes: readonly StateChange[]): Promise<boolean> {
-    const need = await needInParts(changes, this.#state.tables.shapes);
-    if (2 * need > (await this.#options.freeBytes()) - LMDB_OVERHEAD_BYTES) return false;
-    this.claimedBytes = need;
-    return true;
-  }
-
   /** Like {@link lackOf}. If nothing is missing, the space stays claimed. */
-  async #claim(need: Need): Promise<number> {
+  async claim(need: Need, keptBytes = 0): Promise<number> {
     this.claimedBytes = this.#newBytes(need);
-    const lack = await this.lackOf(need);
+    const lack = await this.lackOf(need, keptBytes);
     if (lack > 0) this.claimedBytes = 0;
     return lack;
+  }
+
+  async #usableBytes(): Promise<number> {
+    const overheadBytes = Math.max(LMDB_OVERHEAD_BYTES, OVERHEAD_PAGES * this.#state.tables.pageBytes);
+    return (await this.#options.freeBytes()) - overheadBytes;
+  }
+
+  /** Asks for twice the space that the commit takes, so that the log has space beside it. */
+  async #claimForParts(
+    changes: readonly StateChange[],
+    shapes: readonly TreeShape[],
+    runBytes: number,
+  ): Promise<boolean> {
+    const need = runBytes + (await needInParts(changes, shapes, this.#state.tables.pageBytes));
+    if (2 * need > (await this.#usableBytes())) return false;
+    this.claimedBytes = need;
+    return true;
   }
 
   /** What free pages do not cover. Snapshots hold on to free pages, and LMDB does not report how many. */
   #newBytes({ scattered, together }: Need): number {
     const state = this.#state;
+    const { pageBytes } = state.tables;
     const reusableBytes = state.hasSnapshots() || this.#options.copiesOnWrite ? 0 : state.tables.pages.freeBytes;
-    return together * PAGE_BYTES + Math.max(0, scattered * PAGE_BYTES - reusableBytes);
+    return together * pageBytes + Math.max(0, scattered * pageBytes - reusableBytes);
   }
 
   /** The table and the first stored key at or behind a change that adds bytes. Undefined for other changes. */

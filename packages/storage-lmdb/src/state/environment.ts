@@ -6,6 +6,7 @@ import type { LogPosition } from "@rookery/storage";
 import { GENESIS } from "@rookery/storage";
 import { invariant } from "@rookery/storage/internal";
 import { type Database, open, type RootDatabase, type Transaction } from "lmdb";
+import { PAGE_BYTES } from "../space/commit-space.ts";
 import { withLockTable } from "./lock-table.ts";
 
 /** lmdb's typings leave out that `put` and `getBinaryFast` take these options. */
@@ -27,14 +28,21 @@ export interface Environment {
   readonly tables: readonly Table[];
 }
 
-/** If `durable` is false, commits are not flushed, and the caller must flush the file at the end. */
-export function openEnvironment(path: string, names: readonly string[], durable: boolean): Environment {
+/**
+ * If `durable` is false, commits are not flushed, and the caller must flush the file at the end. An existing file keeps
+ * the size of its pages.
+ */
+export function openEnvironment(
+  path: string,
+  names: readonly string[],
+  durable: boolean,
+  pageBytes = PAGE_BYTES,
+): Environment {
   for (const name of names) {
     invariant(!name.startsWith("@") && name.length > 0, () => `a table may not be called "${name}"`);
   }
   // No `overlappingSync`: with it, data stays visible although its flush has failed. No records in the root database:
-  // it holds the list of the named tables. Pages of 4 KiB: with larger ones a small commit writes more, and the keys do
-  // not need larger pages.
+  // it holds the list of the named tables.
   const root = withLockTable(path, () =>
     open<Buffer, Buffer>({
       path,
@@ -49,7 +57,7 @@ export function openEnvironment(path: string, names: readonly string[], durable:
       // lmdb does not expose the promise of an implicit batch, so its failure would be an unhandled rejection.
       // lmdb's typings leave this option out.
       ...{ eventTurnBatching: false },
-      pageSize: 4096,
+      pageSize: pageBytes,
       maxDbs: names.length + 4,
     }),
   );
@@ -70,7 +78,7 @@ export function readEnvironment(path: string, names: readonly string[]): Environ
   if ((statSync(file, { throwIfNoEntry: false })?.size ?? 0) === 0) return undefined;
   const scratch = mkdtempSync(join(tmpdir(), "rookery-"));
   // Windows removes no file that is open.
-  process.once("exit", () => rmSync(scratch, { recursive: true, force: true }));
+  if (process.platform === "win32") process.once("exit", () => rmSync(scratch, { recursive: true, force: true }));
   try {
     lead(join(scratch, "data.mdb"), file);
     const root = open<Buffer, Buffer>({

@@ -9,7 +9,7 @@
  */
 import { type StateChange, StorageError } from "@rookery/storage";
 import type { Database, RootDatabase } from "lmdb";
-import { CHECKSUM_BYTES, type Need, needOf, PAGE_BYTES, type TreeShape } from "../space/commit-space.ts";
+import { CHECKSUM_BYTES, type Need, needOf, type TreeShape } from "../space/commit-space.ts";
 import { withChecksum, withoutChecksum } from "./checksums.ts";
 
 /** A commit with more changes than this goes in parts. */
@@ -158,19 +158,23 @@ export class Parts {
 }
 
 /** An upper bound for the bytes that a commit in parts takes. Computed over several event-loop iterations. */
-export async function needInParts(changes: readonly StateChange[], shapes: readonly TreeShape[]): Promise<number> {
+export async function needInParts(
+  changes: readonly StateChange[],
+  shapes: readonly TreeShape[],
+  pageBytes: number,
+): Promise<number> {
   let pages = 0;
   let bytes = 0;
   for (let from = 0; from < changes.length; from += PART_ROWS) {
     const part = changes.slice(from, from + PART_ROWS);
-    const { scattered, together } = needOf(part, shapes);
+    const { scattered, together } = needOf(part, shapes, pageBytes);
     pages += scattered + together;
     for (const { key, value } of part) bytes += HEADER_BYTES + key.length + (value?.length ?? 0);
     await new Promise(setImmediate);
   }
   // Notes have pages of their own. Pages that one part frees cannot be used by the next, since reads go to the state
   // before the commit.
-  return (pages + PART_PAGES * Math.ceil(changes.length / PART_ROWS)) * PAGE_BYTES + bytes;
+  return (pages + PART_PAGES * Math.ceil(changes.length / PART_ROWS)) * pageBytes + bytes;
 }
 
 /**
@@ -183,6 +187,7 @@ export async function needInParts(changes: readonly StateChange[], shapes: reado
 export async function needInSmallParts(
   changes: readonly StateChange[],
   shapes: readonly TreeShape[],
+  pageBytes: number,
   gapOf: (change: StateChange) => string | undefined,
   { rows, pagesPerLeaf }: SmallParts,
 ): Promise<Need> {
@@ -193,7 +198,7 @@ export async function needInSmallParts(
   let together = 0;
   for (let from = 0; from < changes.length; from += rows) {
     const part = changes.slice(from, from + rows);
-    const need = needOf(part, shapes);
+    const need = needOf(part, shapes, pageBytes);
     let noteBytes = NOTE_OVERHEAD_BYTES;
     for (const change of part) {
       noteBytes += HEADER_BYTES + CHECKSUM_BYTES + change.key.length + (change.value?.length ?? 0);
@@ -203,11 +208,11 @@ export async function needInSmallParts(
       growing.push(change);
     }
     copies = Math.max(copies, need.scattered);
-    together += need.together + Math.ceil(noteBytes / PAGE_BYTES);
+    together += need.together + Math.ceil(noteBytes / pageBytes);
     await new Promise(setImmediate);
   }
   const leaves = shapes.reduce((sum, shape) => sum + shape.leaves, 0);
-  const newLeaves = Math.min(gaps.size, leaves) + needOf(growing, oneLeaf).scattered;
+  const newLeaves = Math.min(gaps.size, leaves) + needOf(growing, oneLeaf, pageBytes).scattered;
   return { scattered: copies + PART_PAGES + Math.ceil(newLeaves * pagesPerLeaf), together };
 }
 

@@ -1,8 +1,7 @@
 /** Copies a state into a new file without free pages, a few milliseconds at a time. */
-import type { LogPosition, MediumReader, StateChange } from "@rookery/storage";
+import type { LogPosition, MediumReader, MediumSnapshot, StateChange } from "@rookery/storage";
 import type { Files } from "../directory/files.ts";
 import type { Logger } from "../logger.ts";
-import { PAGE_BYTES } from "../space/commit-space.ts";
 import type { StateOptions } from "./state.ts";
 import { StateDraft } from "./state-draft.ts";
 import { END, LEAST } from "./tables.ts";
@@ -17,6 +16,8 @@ export interface CopyOptions {
   readonly files: Files;
   readonly stateOptions: Omit<StateOptions, "path">;
   readonly logger: Logger | undefined;
+  /** The size of the pages of a new copy. */
+  nextPageBytes(): number;
   /** Whether a copy may take `bytes` more now. */
   hasSpaceFor(bytes: number): Promise<boolean>;
 }
@@ -26,6 +27,7 @@ export class StateCopy {
   /** The bytes of the keys and values that have been copied. */
   copiedBytes = 0;
   readonly #options: CopyOptions;
+  readonly #pageBytes: number;
   #draft: StateDraft | undefined;
   /** The first row that is not copied yet. */
   #table = 0;
@@ -37,12 +39,14 @@ export class StateCopy {
   constructor(path: string, options: CopyOptions) {
     this.path = path;
     this.#options = options;
+    this.#pageBytes = options.nextPageBytes();
     this.#work = this.#begin();
   }
 
   /** Copies the next rows. Resolves to whether more are left. Rejects when there is no space for them. */
-  async step(source: MediumReader): Promise<boolean> {
+  async step(source: MediumReader & Pick<MediumSnapshot, "readAhead">): Promise<boolean> {
     const { files, stateOptions } = this.#options;
+    await source.readAhead?.();
     await this.#then(async (draft) => {
       const rows = this.#nextRows(source);
       await this.#assertSpace(rows, 0);
@@ -60,7 +64,7 @@ export class StateCopy {
     return this.#then(async (draft) => {
       for (let from = 0; from < changes.length; from += STEP.rows) {
         const passed = changes.slice(from, from + STEP.rows).filter((change) => this.#hasPassed(change));
-        await this.#assertSpace(passed, 2 * PAGE_BYTES);
+        await this.#assertSpace(passed, 2 * this.#pageBytes);
         await draft.change(passed);
       }
     });
@@ -91,7 +95,7 @@ export class StateCopy {
     // LMDB writes to a mapping of its lock file. On a full disk, that would end the process.
     await this.#assertSpace([], 0);
     await files.makeFolder(this.path);
-    this.#draft = new StateDraft(this.path, stateOptions.tables, stateOptions.hasChecksums());
+    this.#draft = new StateDraft(this.path, stateOptions.tables, stateOptions.hasChecksums(), this.#pageBytes);
   }
 
   #then(act: (draft: StateDraft) => Promise<void>): Promise<void> {

@@ -25,11 +25,11 @@ export class StateDraft {
   readonly #hasChecksums: boolean;
   #closing: Promise<void> | undefined;
 
-  constructor(path: string, tables: readonly string[], hasChecksums: boolean) {
+  constructor(path: string, tables: readonly string[], hasChecksums: boolean, pageBytes: number) {
     this.#path = path;
     this.#hasChecksums = hasChecksums;
     this.#names = tables;
-    this.#environment = openEnvironment(path, tables, false);
+    this.#environment = openEnvironment(path, tables, false, pageBytes);
   }
 
   async put(rows: readonly StateChange[]): Promise<void> {

@@ -4,6 +4,8 @@
 import { GENESIS, type LogPosition, type MediumReader, type MediumSnapshot, type StateChange } from "@rookery/storage";
 import { Overlay } from "@rookery/storage/internal";
 import type { LogOffset } from "../log/recovery.ts";
+import { NO_RUNS } from "../runs/run-set.ts";
+import { PAGE_BYTES } from "../space/commit-space.ts";
 import { readEnvironment } from "./environment.ts";
 import { LmdbState, type StateOptions } from "./state.ts";
 import { NO_PAGES } from "./tables.ts";
@@ -13,13 +15,19 @@ export type State = Pick<
   LmdbState,
   | "addChecksums"
   | "applied"
-  | "bytesFor"
+  | "allowRuns"
   | "checking"
   | "claimedBytes"
   | "close"
   | "closeSnapshots"
   | "commit"
-  | "finishCommit"
+  | "inPlaceRowsMax"
+  | "layout"
+  | "readAhead"
+  | "recover"
+  | "runs"
+  | "stopWriting"
+  | "sweep"
   | "get"
   | "isCold"
   | "pages"
@@ -38,6 +46,9 @@ export class StateInMemory implements State {
   readonly pages = NO_PAGES;
   readonly claimedBytes = 0;
   readonly isCold = false;
+  readonly runs = NO_RUNS;
+  readonly layout = { pageBytes: PAGE_BYTES, rows: 0 };
+  readonly inPlaceRowsMax = undefined;
   readonly #stored: LmdbState | undefined;
   readonly #rows: Overlay;
   #applied: LogPosition;
@@ -50,8 +61,8 @@ export class StateInMemory implements State {
     this.#applied = this.#stored?.applied ?? GENESIS;
   }
 
-  finishCommit(): void {
-    const begun = this.#stored?.begunCommit();
+  async recover(): Promise<void> {
+    const begun = await this.#stored?.recoverInMemory();
     if (begun === undefined) return;
     this.#rows.change(begun.changes);
     this.#applied = begun.applied;
@@ -89,9 +100,13 @@ export class StateInMemory implements State {
     return 0;
   }
 
-  bytesFor(): number {
-    return 0;
-  }
+  allowRuns(): void {}
+
+  async stopWriting(): Promise<void> {}
+
+  async sweep(): Promise<void> {}
+
+  async readAhead(): Promise<void> {}
 
   async commit(changes: readonly StateChange[], applied: LogPosition): Promise<void> {
     this.#rows.change(changes);

@@ -1,6 +1,7 @@
 /**
- * The durable state: ordered tables in LMDB. This file makes commits and keeps the snapshots. The choices here follow
- * the measurements in bench/README.md and the behaviour of lmdb-js.
+ * The durable state: ordered tables in LMDB, the base, behind sorted runs of newer changes. This file has its reads and
+ * snapshots, and `committer.ts` its writes. The choices here follow the measurements in bench/README.md and the
+ * behaviour of lmdb-js.
  */
 import { join } from "node:path";
 import type {
@@ -12,51 +13,43 @@ import type {
   StateChange,
 } from "@rookery/storage";
 import { GENESIS, StorageError } from "@rookery/storage";
-import { Overlay } from "@rookery/storage/internal";
 import type { Transaction } from "lmdb";
+import type { Files } from "../directory/files.ts";
 import type { LogOffset } from "../log/recovery.ts";
+import { readLeafSync } from "../prefetch/leaves.ts";
 import { Prefetcher } from "../prefetch/prefetcher.ts";
 import { ReadAhead } from "../prefetch/read-ahead.ts";
-import { ReadStalls } from "../prefetch/read-stalls.ts";
-import { needOf, PAGE_BYTES, type TreeShape } from "../space/commit-space.ts";
-import { nextMigrationStep } from "./checksum-migration.ts";
-import { Checksums, withChecksum, withoutChecksum } from "./checksums.ts";
-import { CommitPlanner, type Plan, type PlannerOptions } from "./commit-planner.ts";
+import { gaugesWith, ReadStalls } from "../prefetch/read-stalls.ts";
+import type { Run } from "../runs/run.ts";
+import { MANIFEST_KEY, RunSet, type RunUsage } from "../runs/run-set.ts";
+import { type ReadFaults, RunView } from "../runs/run-view.ts";
+import { PAGE_BYTES, type TreeShape } from "../space/commit-space.ts";
+import { Checksums, withoutChecksum } from "./checksums.ts";
+import { Committer, type CommitterOptions, type RunHost } from "./committer.ts";
 import {
   APPLIED_KEY,
-  bufferOf,
   CHECKSUMS_KEY,
-  committed,
   decodePosition,
   type Environment,
-  encodePosition,
   LOG_OFFSET_KEY,
   openEnvironment,
 } from "./environment.ts";
-import { Parts, type StoredChange } from "./parts.ts";
 import { Scrubber } from "./scrubber.ts";
-import { NO_PAGES, type Pages, Snapshot, shapeOf, Tables, type TablesOptions, type Visit } from "./tables.ts";
+import { type Layout, NO_PAGES, type Pages, Snapshot, Tables, type TablesOptions, type Visit } from "./tables.ts";
 
 /** lmdb's typings leave out `use`, which each further user of a transaction must call. */
 type SharedTransaction = Transaction & { use(): void };
 
-/**
- * How often a commit in small parts polls for space that another program has taken since it began, and the pause in
- * milliseconds.
- */
-const SPACE_POLLS = 600;
-const SPACE_PAUSE_MS = 100;
-/** How many checksums a commit computes in one time slice, and over how many bytes. */
-const CHECKSUMS_AT_ONCE = { rows: 8192, bytes: 1024 * 1024 };
-/** How many changes go into the overlay in one time slice. */
-const OVERLAY_ROWS = 1000;
+export interface StateOptions extends TablesOptions, CommitterOptions {
+  readonly files: Files;
+  /** Called when a run cannot be read. The read throws the same error. */
+  readonly onFailure?: (error: StorageError) => void;
+}
 
-export interface StateOptions extends TablesOptions, PlannerOptions {
-  /**
-   * Called when a commit that can no longer be refused lacks `lackOf()` bytes of disk space. Resolves to whether it has
-   * freed them.
-   */
-  readonly onShortage?: (lackOf: () => Promise<number>) => Promise<boolean> | undefined;
+/** A commit that the last run had begun in parts: its changes, and the position that they belong to. */
+export interface BegunCommit {
+  readonly changes: Iterable<StateChange>;
+  readonly applied: LogPosition;
 }
 
 export class LmdbState implements MediumReader {
@@ -64,62 +57,80 @@ export class LmdbState implements MediumReader {
   readonly #options: StateOptions;
   readonly #environment: Environment;
   readonly #tables: Tables;
-  readonly #parts: Parts;
-  readonly #planner: CommitPlanner;
+  readonly #runs: RunSet;
+  readonly #committer: Committer;
   readonly #scrubber: Scrubber;
   readonly #prefetcher: Prefetcher;
   readonly #readAhead: ReadAhead;
-  #transactions = 0;
-  readonly #stalls = new ReadStalls();
-  /**
-   * The changes of a commit that is being made in small parts. Reads find them in front of the tables, so they hold no
-   * old pages.
-   */
-  #after: { readonly rows: Overlay; readonly applied: LogPosition } | undefined;
+  readonly #stalls: ReadStalls;
+  readonly #faults: ReadFaults;
+  /** The base as clients read it. */
+  readonly #base: MediumReader;
   #applied: LogPosition = GENESIS;
-  /** Set from the question whether there is space for a commit until it is made. */
-  #plan: Plan | undefined;
-  /**
-   * The step of the checksum migration in progress. It never runs beside a commit, which might change the same records.
-   */
-  #migrating: Promise<void> | undefined;
   readonly #snapshots = new Set<Snapshot>();
   #onLastSnapshot: (() => void) | undefined;
 
+  /** A state that an earlier run has used needs {@link recover} or {@link recoverInMemory} before anything else. */
   constructor(options: StateOptions, environment: Environment = openEnvironment(options.path, options.tables, true)) {
-    const { root, control, tables } = environment;
     const checksums = options.hasChecksums() ? Checksums.everywhere(options.tables) : Checksums.nowhere(options.tables);
+    const tables = new Tables(options, environment, checksums);
+    const prefetcher = new Prefetcher(join(options.path, "data.mdb"), tables.pageBytes);
     this.#options = options;
     this.#environment = environment;
-    this.#tables = new Tables(options, environment, checksums);
-    this.#parts = new Parts(root, control, [...tables, control]);
-    this.#planner = new CommitPlanner(options, {
-      tables: this.#tables,
-      hasSnapshots: () => this.#snapshots.size > 0,
-      commitNothing: () => this.#batch(() => void control.put(CHECKSUMS_KEY, this.#tables.checksums.encode())),
+    this.#tables = tables;
+    this.#prefetcher = prefetcher;
+    this.#runs = new RunSet(options.files, options.path);
+    this.#stalls = new ReadStalls(gaugesWith(() => prefetcher.syncMisses));
+    this.#readAhead = new ReadAhead({
+      pageBytes: tables.pageBytes,
+      readPages: (into, page) => prefetcher.readPages(into, page),
     });
+    this.#faults = {
+      corrupt: (table, key) => tables.corrupt(table, key),
+      unreadable: (path, cause) => {
+        const message = `cannot read ${path} (${cause.message}). Check the disk, and start the process again.`;
+        const error = new StorageError("FAILED", message, { cause });
+        options.onFailure?.(error);
+        throw error;
+      },
+    };
+    this.#base = {
+      get: (table, key) => {
+        this.#readLeaf(table, key);
+        return tables.get(table, key);
+      },
+      scan: (table, range, values, visit) => {
+        this.#readLeaf(table, range.from);
+        this.#readAhead.scan(tables, table, range, values, visit);
+      },
+    };
+    const rows: MediumReader = {
+      get: (table, key) => this.#before(tables).get(table, key),
+      scan: (...asked) => this.#before(tables).scan(...asked),
+    };
+    const hasSnapshots = () => this.#snapshots.size > 0;
+    this.#committer = new Committer(options, { tables, runs: this.#runs, prefetcher, rows, hasSnapshots });
     // The scrubber has no read-ahead: it prefetches in small steps, and so leaves most of a slow disk to clients.
-    this.#scrubber = new Scrubber(this, (...asked) => this.#scan(false, ...asked), tables.length);
-    this.#prefetcher = new Prefetcher(join(options.path, "data.mdb"));
-    this.#readAhead = new ReadAhead({ readPages: (into, page) => this.#prefetcher.readPages(into, page) });
+    this.#scrubber = new Scrubber(this, (...asked) => this.#scan(tables, ...asked), options.tables.length);
     this.#load();
   }
 
   /**
-   * Completes a commit that the last run had begun in parts. Must be called before anything else.
+   * Completes a commit that the last run had begun in parts, and opens the runs.
    * @throws {@link StorageError} `CORRUPT`
    */
-  finishCommit(): void {
-    if (this.#parts.finish(this.#options.path)) this.#load();
+  async recover(): Promise<void> {
+    if (this.#committer.parts.finish(this.#options.path)) this.#load();
+    await this.#runs.load(this.#environment.control.get(MANIFEST_KEY));
   }
 
-  /** What {@link finishCommit} would change, in memory: rows, and the position that they belong to. */
-  begunCommit(): { readonly changes: Iterable<StateChange>; readonly applied: LogPosition } | undefined {
-    const parts = this.#parts.noted(this.#options.path);
-    if (parts === undefined) return undefined;
+  /** Like {@link recover}, but leaves the begun commit to the caller. Undefined if there is none. */
+  async recoverInMemory(): Promise<BegunCommit | undefined> {
+    const parts = this.#committer.parts.noted(this.#options.path);
     const changes: StateChange[] = [];
     let applied = this.#applied;
-    for (const part of parts) {
+    let manifest = this.#environment.control.get(MANIFEST_KEY);
+    for (const part of parts ?? []) {
       for (const { table, key, value } of part) {
         if (table < this.#options.tables.length)
           changes.push({
@@ -128,9 +139,11 @@ export class LmdbState implements MediumReader {
             value: value && this.#tables.checksums.has(table, key) ? withoutChecksum(key, value) : value,
           });
         else if (key.equals(APPLIED_KEY)) applied = decodePosition(value);
+        else if (key.equals(MANIFEST_KEY)) manifest = value;
       }
     }
-    return { changes, applied };
+    await this.#runs.load(manifest);
+    return parts && { changes, applied };
   }
 
   #load(): void {
@@ -155,50 +168,84 @@ export class LmdbState implements MediumReader {
     return this.#stalls.isCold;
   }
 
-  prefetch(table: number, range: KeyRange, options: PrefetchOptions): Promise<Uint8Array | undefined> {
-    return this.#prefetcher.prefetch(this.#options.tables[table] as string, range, options);
+  async prefetch(table: number, range: KeyRange, options: PrefetchOptions): Promise<Uint8Array | undefined> {
+    const end = await this.#prefetcher.prefetch(this.#options.tables[table] as string, range, options);
+    if (options.withValues !== true) return end;
+    const { reads, next } = this.#runs.readsFor(table, { from: range.from, to: end ?? range.to });
+    const reading = [...reads].map(([run, [from, to]]) => {
+      run.use();
+      const read = () => run.read(Buffer.allocUnsafe(to - from), from);
+      return this.#prefetcher.inSlot(options.isUrgent === true, read).finally(() => run.done());
+    });
+    await Promise.allSettled(reading);
+    return next ?? end;
   }
 
   get(table: number, key: Uint8Array): Uint8Array | undefined {
     this.#stalls.reads++;
     const beganMs = this.#stalls.isWatching ? this.#stalls.begin() : -1;
-    const value = (this.#after?.rows ?? this.#tables).get(table, key);
+    const value = (this.#committer.after?.rows ?? this.#before(this.#base)).get(table, key);
     if (beganMs >= 0) this.#stalls.end(beganMs);
     return value;
   }
 
   scan(table: number, range: KeyRange, values: boolean, visit: Visit): void {
-    this.#scan(true, table, range, values, visit);
+    this.#scan(this.#base, table, range, values, visit);
   }
 
-  #scan(readsAhead: boolean, table: number, range: KeyRange, values: boolean, visit: Visit): void {
+  #scan(base: MediumReader, table: number, range: KeyRange, values: boolean, visit: Visit): void {
     const beganMs = this.#stalls.isWatching ? this.#stalls.begin() : -1;
-    if (readsAhead && this.#after === undefined) this.#readAhead.scan(this.#tables, table, range, values, visit);
-    else (this.#after?.rows ?? this.#tables).scan(table, range, values, visit);
+    (this.#committer.after?.rows ?? this.#before(base)).scan(table, range, values, visit);
     if (beganMs >= 0) this.#stalls.end(beganMs);
+  }
+
+  /** Resolves when the scans of the live state have read ahead. */
+  readAhead(): Promise<void> {
+    return this.#readAhead.settled(this.#tables);
+  }
+
+  #before(base: MediumReader, runs: readonly Run[] = this.#runs.list): MediumReader {
+    return runs.length === 0 ? base : new RunView(runs, base, this.#faults);
+  }
+
+  #readLeaf(table: number, key: Uint8Array): void {
+    if (this.#tables.pageBytes > PAGE_BYTES && this.#stalls.mayMiss())
+      readLeafSync(this.#tables, this.#prefetcher, table, key);
   }
 
   snapshot(): MediumSnapshot {
     const pinned = this.#tables.pinned as SharedTransaction | undefined;
     // Each user of a shared transaction must call `use` first, and `done` when it has finished.
     pinned?.use();
+    const runs = this.#runs.list;
+    // mutation: snapshots-keep-runs
+    for (const run of runs) run.use();
     const snapshot = new Snapshot(this.#tables, pinned ?? this.#environment.root.useReadTransaction(), () => {
       this.#snapshots.delete(snapshot);
       this.#readAhead.forget(snapshot);
+      for (const run of runs) void run.done();
       if (this.#snapshots.size === 0) this.#onLastSnapshot?.();
     });
     this.#snapshots.add(snapshot);
-    const after = this.#after;
-    const rows: MediumReader = {
+    const { after } = this.#committer;
+    const base: MediumReader = {
       get: (table, key) => snapshot.get(table, key),
       scan: (...asked) => this.#readAhead.scan(snapshot, ...asked),
     };
-    const { applied } = after ?? snapshot;
-    return Object.assign(after?.rows.before(rows) ?? rows, {
-      applied,
+    const rows = after?.rows.before(this.#before(base, runs)) ?? this.#before(base, runs);
+    return {
+      applied: (after ?? snapshot).applied,
+      get: (table, key) => {
+        snapshot.assertOpen();
+        return rows.get(table, key);
+      },
+      scan: (...asked) => {
+        snapshot.assertOpen();
+        rows.scan(...asked);
+      },
       readAhead: () => this.#readAhead.settled(snapshot),
       close: () => snapshot.close(),
-    });
+    };
   }
 
   /** Sizes of the tables' trees. */
@@ -210,68 +257,59 @@ export class LmdbState implements MediumReader {
     return this.isClosed ? NO_PAGES : this.#tables.pages;
   }
 
-  /** Disk space that the commit in progress may still take. */
+  get runs(): RunUsage {
+    return this.#runs.usage;
+  }
+
+  /** The size of the pages, and the number of rows in the base. */
+  get layout(): Layout {
+    const { pageBytes } = this.#tables;
+    return { pageBytes, rows: this.isClosed ? 0 : this.#tables.rows };
+  }
+
+  /** Disk space that the transaction in progress may still take. */
   get claimedBytes(): number {
-    return this.#planner.claimedBytes;
+    return this.#committer.planner.claimedBytes;
   }
 
-  /** An upper bound for the bytes of the pages that a commit writes. */
-  bytesFor(changes: readonly StateChange[]): number {
-    const { scattered, together } = needOf(changes, this.shapes);
-    return (scattered + together) * PAGE_BYTES;
+  /** How many changes a commit should have at most. Undefined while scattered changes go to runs. */
+  get inPlaceRowsMax(): number | undefined {
+    return this.isClosed || this.#committer.takesRun(0) ? undefined : this.#committer.inPlaceRowsMax;
   }
 
-  /**
-   * Chooses a way to commit these changes that fits on the disk. If it resolves to 0, {@link commit} must follow, or
-   * the end of the engine. Otherwise it resolves to the bytes of disk space that are missing.
-   */
-  async plan(changes: readonly StateChange[]): Promise<number> {
-    this.#plan = { way: "at once" };
-    await this.#migrating?.catch(() => {});
-    const plan = await this.#planner.plan(changes);
-    this.#plan = plan.way === "none" ? undefined : plan;
-    return plan.way === "none" ? plan.lackBytes : 0;
+  /** See {@link Committer.allowRuns}. */
+  allowRuns(host: RunHost): void {
+    this.#committer.allowRuns(host);
   }
 
-  /** Makes the changes. `logOffset` is where the log's records after `applied` begin. */
-  async commit(changes: readonly StateChange[], applied: LogPosition, logOffset: LogOffset): Promise<void> {
-    const { checksums } = this.#tables;
-    const stored = await storedChanges(changes, checksums);
-    const table = this.#options.tables.length;
-    stored.push(
-      { table, key: APPLIED_KEY, value: encodePosition(applied) },
-      { table, key: CHECKSUMS_KEY, value: checksums.encode() },
-      { table, key: LOG_OFFSET_KEY, value: Buffer.from(JSON.stringify(logOffset)) },
-    );
-    const plan = this.#plan;
-    try {
-      if (plan?.way === "in parts") await this.#commitInParts(stored);
-      else if (plan?.way === "in small parts") await this.#commitInSmallParts(changes, stored, applied, plan.rows);
-      else await this.#batch(() => this.#parts.put(stored));
-      const { index } = decodePosition(this.#environment.control.get(APPLIED_KEY));
-      if (index !== applied.index) throw new Error(`LMDB says it is done and holds entry ${index}`);
-    } catch (error) {
-      throw this.#failureOf(error as Error);
-    }
+  /** See {@link Committer.sweep}. */
+  sweep(): Promise<void> {
+    return this.#committer.sweep();
+  }
+
+  /** Ends the background work that writes. */
+  stopWriting(): Promise<void> {
+    return this.#committer.stop();
+  }
+
+  /** See {@link Committer.plan}. */
+  plan(changes: readonly StateChange[]): Promise<number> {
+    return this.#committer.plan(changes);
+  }
+
+  /** Makes the changes that were planned. `logOffset` is where the log's records after `applied` begin. */
+  async commit(_planned: readonly StateChange[], applied: LogPosition, logOffset: LogOffset): Promise<void> {
+    await this.#committer.commit(applied, logOffset);
     this.#applied = applied;
-    this.#prefetcher.noteCommit();
-    this.#plan = undefined;
-    this.#planner.claimedBytes = 0;
   }
 
   /**
-   * Adds checksums to some of the records from before there were any. Does nothing while a commit is in progress, or
-   * when there is no space. Resolves to whether more such records are left.
+   * Adds checksums to some of the records from before there were any. Does nothing when there is no space. Resolves to
+   * whether more such records are left.
    */
   async addChecksums(): Promise<boolean> {
     if (this.#tables.checksums.all || this.isClosed || !this.#options.hasChecksums()) return false;
-    if (this.#plan !== undefined) return true;
-    this.#migrating = this.#migrate();
-    try {
-      await this.#migrating;
-    } finally {
-      this.#migrating = undefined;
-    }
+    await this.#committer.migrate();
     return !this.#tables.checksums.all;
   }
 
@@ -296,15 +334,13 @@ export class LmdbState implements MediumReader {
   async retire(): Promise<void> {
     this.isClosed = true;
     this.#stalls.close();
-    await this.#migrating?.catch(() => {});
+    await this.#committer.stop();
     if (this.#snapshots.size > 0) {
       await new Promise<void>((resolve) => {
         this.#onLastSnapshot = resolve;
       });
     }
-    this.#readAhead.close();
-    await this.#prefetcher.close();
-    await this.#environment.root.close();
+    await this.#closeFiles();
   }
 
   closeSnapshots(): void {
@@ -313,98 +349,16 @@ export class LmdbState implements MediumReader {
 
   async close(): Promise<void> {
     this.isClosed = true;
-    await this.#migrating?.catch(() => {});
+    await this.#committer.stop();
     this.closeSnapshots();
     this.#stalls.close();
+    await this.#closeFiles();
+  }
+
+  async #closeFiles(): Promise<void> {
     this.#readAhead.close();
     await this.#prefetcher.close();
+    await this.#runs.close();
     await this.#environment.root.close();
   }
-
-  async #migrate(): Promise<void> {
-    const step = nextMigrationStep(this.#tables);
-    if (step === undefined || (await this.#planner.lackOf(needOf(step.rows, this.shapes))) > 0) return;
-    await this.#batch(step.write);
-    this.#tables.checksums = step.checksums;
-  }
-
-  /** One explicit batch over all tables is one transaction with one promise. */
-  readonly #batch = async (act: () => void): Promise<void> => {
-    const tables = this.#tables;
-    tables.version = undefined;
-    try {
-      await committed(this.#environment.root.batch(act));
-    } catch (error) {
-      throw this.#failureOf(error as Error);
-    }
-    if (tables.pinned === undefined) tables.version = ++this.#transactions;
-  };
-
-  /** Until the commit is complete, reads see the state before it. */
-  async #commitInParts(stored: readonly StoredChange[]): Promise<void> {
-    await this.#parts.note(stored, this.#batch);
-    const before = this.#environment.root.useReadTransaction();
-    this.#tables.pinned = before;
-    try {
-      await this.#parts.make(stored, this.#batch);
-    } finally {
-      this.#tables.pinned = undefined;
-      this.#tables.version = ++this.#transactions;
-      before.done();
-    }
-  }
-
-  /** For a disk without space for copies of all pages that the commit changes. */
-  async #commitInSmallParts(
-    changes: readonly StateChange[],
-    stored: readonly StoredChange[],
-    applied: LogPosition,
-    partRows: number,
-  ): Promise<void> {
-    const rows = Overlay.over(this.#tables, this.#options.tables.length);
-    for (let from = 0; from < changes.length; from += OVERLAY_ROWS) {
-      rows.change(changes.slice(from, from + OVERLAY_ROWS));
-      await new Promise(setImmediate);
-    }
-    const batch = async (act: () => void, part: readonly StateChange[] = []): Promise<void> => {
-      // Since the plan, another program may have taken the space, or a new snapshot may hold the pages that the parts
-      // free.
-      const lackOf = () => this.#planner.lackOf(needOf(part, [...this.shapes, shapeOf(this.#environment.control)]));
-      for (let polls = 0; (await lackOf()) > 0; polls++) {
-        if (polls === SPACE_POLLS) throw new Error("the disk space that it began with is gone");
-        if (await this.#options.onShortage?.(lackOf)) break;
-        await new Promise((resolve) => setTimeout(resolve, SPACE_PAUSE_MS));
-      }
-      await this.#batch(act);
-    };
-    await this.#parts.note(stored, batch, partRows);
-    // After a failure the changes stay in front of the tables, which hold only some of them.
-    this.#after = { rows, applied };
-    await this.#parts.make(stored, batch, partRows);
-    this.#after = undefined;
-  }
-
-  #failureOf(cause: Error): StorageError {
-    if (cause instanceof StorageError && cause.code === "FAILED") return cause;
-    const message = `a commit to ${this.#options.path} failed (${cause.message}). The process must be started again to recover.`;
-    return new StorageError("FAILED", message, { cause });
-  }
-}
-
-/** The changes with checksums behind their values. Many are spread over several time slices. */
-async function storedChanges(changes: readonly StateChange[], checksums: Checksums): Promise<StoredChange[]> {
-  const stored: StoredChange[] = [];
-  let bytes = 0;
-  for (const { table, key, value } of changes) {
-    stored.push({
-      table,
-      key: bufferOf(key),
-      value: value && (checksums.has(table, key) ? withChecksum(key, value) : bufferOf(value)),
-    });
-    bytes += value?.length ?? 0;
-    if (stored.length % CHECKSUMS_AT_ONCE.rows !== 0 && bytes < CHECKSUMS_AT_ONCE.bytes) continue;
-    bytes = 0;
-    await new Promise(setImmediate);
-  }
-  return stored;
 }

@@ -13,7 +13,7 @@ import { invariant } from "@rookery/storage/internal";
 import type { RangeOptions, Transaction } from "lmdb";
 import { rootIn } from "../prefetch/pages.ts";
 import type { ScanSource } from "../prefetch/read-ahead.ts";
-import { PAGE_BYTES, type TreeShape } from "../space/commit-space.ts";
+import type { TreeShape } from "../space/commit-space.ts";
 import { Checksums, withoutChecksum } from "./checksums.ts";
 import { APPLIED_KEY, bufferOf, CHECKSUMS_KEY, decodePosition, type Environment, type Table } from "./environment.ts";
 
@@ -30,6 +30,11 @@ export interface Pages {
   readonly freeBytes: number;
 }
 
+export interface Layout {
+  readonly pageBytes: number;
+  readonly rows: number;
+}
+
 export const NO_PAGES: Pages = { usedBytes: 0, freeBytes: 0 };
 
 export interface TablesOptions {
@@ -41,6 +46,8 @@ export interface TablesOptions {
 
 /** The fields of a table's `getStats` that are needed here. */
 interface Stats {
+  readonly pageSize: number;
+  readonly entryCount: number;
   readonly treeDepth: number;
   readonly treeBranchPageCount: number;
   readonly treeLeafPageCount: number;
@@ -55,12 +62,15 @@ export class Tables implements ScanSource {
   checksums: Checksums;
   /** If set, reads see this transaction instead of the newest one. */
   pinned: Transaction | undefined;
+  readonly pageBytes: number;
   readonly #options: TablesOptions;
+  #counted: { readonly version: number | undefined; readonly stats: readonly Stats[] } | undefined;
 
   constructor(options: TablesOptions, environment: Environment, checksums: Checksums) {
     this.#options = options;
     this.environment = environment;
     this.checksums = checksums;
+    this.pageBytes = (environment.root.getStats() as Stats).pageSize;
   }
 
   get(
@@ -77,14 +87,18 @@ export class Tables implements ScanSource {
   }
 
   verified(table: number, key: Uint8Array, stored: Uint8Array, checksums = this.checksumsIn(this.pinned)): Uint8Array {
-    return checksums.has(table, key) ? (withoutChecksum(key, stored) ?? this.#corrupt(table, key)) : stored;
+    return checksums.has(table, key) ? (withoutChecksum(key, stored) ?? this.corrupt(table, key)) : stored;
   }
 
   /** LMDB's main tree has a record for each table, under its name as a C string. */
-  rootOf(table: number, transaction = this.pinned): number {
+  treeOf(table: number, transaction = this.pinned): { readonly root: number; readonly depth: number } {
     const name = Buffer.from(`${this.#options.tables[table]}\0`);
     const tree = (this.environment.root as unknown as Table).getBinaryFast(name, transaction && { transaction });
-    return tree === undefined ? -1 : rootIn(tree, 0);
+    return tree === undefined ? { root: -1, depth: 0 } : { root: rootIn(tree, 0), depth: tree.readUInt16LE(6) };
+  }
+
+  rootOf(table: number, transaction = this.pinned): number {
+    return this.treeOf(table, transaction).root;
   }
 
   scan(
@@ -109,13 +123,35 @@ export class Tables implements ScanSource {
     return this.environment.tables.map(shapeOf);
   }
 
+  /** The shapes for changes that are known to lie in at most so many leaves. */
+  shapesWithin(leavesMax: number): TreeShape[] {
+    return this.shapes.map((shape) => ({ ...shape, leaves: Math.min(shape.leaves, leavesMax) }));
+  }
+
+  get leafBytes(): number {
+    return this.#stats().reduce((sum, { treeLeafPageCount }) => sum + treeLeafPageCount * this.pageBytes, 0);
+  }
+
+  get rows(): number {
+    return this.#stats().reduce((sum, { entryCount }) => sum + entryCount, 0);
+  }
+
+  /** As of the last transaction that has ended. The owner of the engine may ask for each request. */
+  #stats(): readonly Stats[] {
+    const { version } = this;
+    if (this.#counted === undefined || (version !== undefined && version !== this.#counted.version))
+      this.#counted = { version, stats: this.environment.tables.map((table) => table.getStats() as Stats) };
+    return this.#counted.stats;
+  }
+
   get pages(): Pages {
     const { control, tables } = this.environment;
     const stats = control.getStats() as Stats & { root: Stats; free: Stats; lastPageNumber: number };
     // Count the two meta pages, and all pages of the trees.
     let used = 2 + pagesOf(stats.root) + pagesOf(stats.free) + pagesOf(stats);
     for (const table of tables) used += pagesOf(table.getStats() as Stats);
-    return { usedBytes: used * PAGE_BYTES, freeBytes: Math.max(0, stats.lastPageNumber + 1 - used) * PAGE_BYTES };
+    const free = Math.max(0, stats.lastPageNumber + 1 - used);
+    return { usedBytes: used * this.pageBytes, freeBytes: free * this.pageBytes };
   }
 
   /** While some records have no checksum, their set changes from transaction to transaction. */
@@ -131,7 +167,8 @@ export class Tables implements ScanSource {
     return found;
   }
 
-  #corrupt(table: number, key: Uint8Array): never {
+  /** Reports a record that does not match its checksum. */
+  corrupt(table: number, key: Uint8Array): never {
     const hex = Buffer.from(key).toString("hex");
     const error = new StorageError(
       "CORRUPT",
@@ -184,9 +221,13 @@ export class Snapshot implements MediumSnapshot, ScanSource {
     this.#onClose();
   }
 
-  get #open(): Transaction {
+  assertOpen(): void {
     invariant(this.#transaction !== undefined, () => "read from a closed snapshot");
-    return this.#transaction;
+  }
+
+  get #open(): Transaction {
+    this.assertOpen();
+    return this.#transaction as Transaction;
   }
 }
 

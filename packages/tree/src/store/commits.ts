@@ -4,7 +4,6 @@
  */
 import type { StateChange, StateSnapshot } from "@rookery/storage";
 import type { Tally } from "../reads/tallies.ts";
-import { sorting } from "../steps.ts";
 import { TextMap } from "../text-keys.ts";
 import { dueOf } from "../writes/due.ts";
 import { CHANGED_EVEN, CHANGED_ODD, encodeRecord, KIND, RECORDED, type Znode } from "../znode.ts";
@@ -13,13 +12,6 @@ import { ZNODE_COST, type ZnodeCache } from "./cache.ts";
 import { dueKey, ephemeralKey, nodeKey, sessionKey, TABLE } from "./schema.ts";
 
 const BOTH = CHANGED_EVEN | CHANGED_ODD;
-/** The records of up to this many siblings lie in so few pages that a commit's changes share them. */
-const FEW_CHILDREN = 256;
-/**
- * A commit of more znodes is sorted by key. An engine writes it in several transactions, which then do not rewrite each
- * other's pages.
- */
-const UNSORTED_MAX = 16_000;
 
 export class Commits {
   private readonly acls: AclRegister;
@@ -36,13 +28,6 @@ export class Commits {
   private recording: StateChange[] | undefined;
   private dirtyNodes: Znode[] = [];
   private committingNodes: Znode[] = [];
-  /** How many of {@link dirtyNodes} lie in the same pages as others. */
-  private sharingCount = 0;
-  /**
-   * The greatest name that was created, and that was deleted, below each parent with many children since the last
-   * commit.
-   */
-  private readonly greatest = { created: new Map<Znode, string>(), deleted: new Map<Znode, string>() };
   /** Estimated bytes of the records and paths that no commit holds or is writing. */
   private nodeBytes = 0;
   /** The timeouts of the sessions that changed. Undefined for those that ended. */
@@ -59,11 +44,6 @@ export class Commits {
   /** How many changed znodes no commit holds or is writing. */
   get dirtyCount(): number {
     return this.dirtyNodes.length;
-  }
-
-  /** In how many different places of the store those znodes lie, roughly. */
-  get dirtyPlaces(): number {
-    return this.dirtyNodes.length - this.sharingCount;
   }
 
   /** Estimated bytes of the records, paths and ACL lists that no commit holds or is writing. */
@@ -92,21 +72,6 @@ export class Commits {
     node.flags |= this.changed;
     this.dirtyNodes.push(node);
     this.nodeBytes += node.wire.length + 2 * node.path.length + ZNODE_COST;
-  }
-
-  /**
-   * Like {@link mark}, for a znode that was created or deleted. It shares a page with other changes if it has few
-   * siblings, or if names ascend.
-   */
-  markChild(node: Znode, parent: Znode): void {
-    if ((node.flags & this.changed) !== 0) return;
-    this.mark(node);
-    if (parent.numChildren > FEW_CHILDREN) {
-      const greatest = node.exists ? this.greatest.created : this.greatest.deleted;
-      if (node.name < (greatest.get(parent) ?? "")) return;
-      greatest.set(parent, node.name);
-    }
-    this.sharingCount++;
   }
 
   /** A znode has grown by `bytes`. If it is not marked yet, {@link mark} will count them. */
@@ -178,13 +143,10 @@ export class Commits {
     this.dirtyNodes = [];
     this.dirtySessions = new Map();
     this.nodeBytes = 0;
-    this.sharingCount = 0;
-    this.greatest.created.clear();
-    this.greatest.deleted.clear();
     this.changed ^= BOTH;
     this.acls.beginCommit(changes);
     let left = this.step;
-    for (const node of nodes.length > UNSORTED_MAX ? yield* sorting([...nodes], byKey, this.step) : nodes) {
+    for (const node of nodes) {
       if (this.isUnrecorded(node)) this.recordNode(node, changes);
       // A large znode counts for more, since it is copied as a whole.
       left -= 1 + (node.wire.length >>> 12);
@@ -272,9 +234,4 @@ export class Commits {
     node.storedDueMs = dueMs;
     node.storedOwner = id === 0 ? 0n : node.owner;
   }
-}
-
-/** Nearly the order of the znodes' keys, which compares names as UTF-8. */
-function byKey(a: Znode, b: Znode): number {
-  return a.parentId - b.parentId || (a.name < b.name ? -1 : a.name > b.name ? 1 : 0);
 }

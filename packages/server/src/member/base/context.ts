@@ -50,8 +50,8 @@ export class MemberContext {
   /** Installing a snapshot replaces the tree, so no part may keep a reference to it. */
   tree: Tree;
   isStopping = false;
-  /** More changes would make the next state commit too long, at the speed of this disk. */
-  isNextCommitFull = false;
+  /** The share of the limits for uncommitted changes that may be used now. It is below 1 during a state commit. */
+  dirtyShare = 1;
   /** Why the member stopped by itself, if it did. */
   failure: Error | undefined = undefined;
   /** Stops the member's parts after a failure. Called once. */
@@ -101,19 +101,24 @@ export class MemberContext {
     return this.isStopping || this.failure !== undefined;
   }
 
-  /** How many changed znodes may wait for a state commit. The limit is lower on a disk that is nearly full. */
+  /**
+   * How many changed znodes may wait for a state commit. The engine may lower that, as on a disk that is nearly full.
+   */
   get dirtyMax(): number {
     return Math.min(this.bounds.dirtyMax, this.engine.commitRowsMax ?? Number.POSITIVE_INFINITY);
   }
 
   /** Whether uncommitted changes exceed their limit, so that applying must wait for a state commit. */
   get isOverfull(): boolean {
-    const { tree, bounds } = this;
-    const isWithinBounds = tree.dirtyCount <= this.dirtyMax && tree.dirtyBytes <= bounds.dirtyBytesMax;
-    if (isWithinBounds && !this.isNextCommitFull) return false;
+    if (!this.isOverLimits(this.dirtyShare)) return false;
     // Only a commit ends this. With nothing to commit there must be no backpressure, since nothing would
     // release it.
-    return tree.applied.index !== this.engine.state.applied.index;
+    return this.tree.applied.index !== this.engine.state.applied.index;
+  }
+
+  isOverLimits(share: number): boolean {
+    const { dirtyCount, dirtyBytes } = this.tree;
+    return dirtyCount > Math.ceil(share * this.dirtyMax) || dirtyBytes > share * this.bounds.dirtyBytesMax;
   }
 
   fail(error: Error): void {

@@ -1,0 +1,56 @@
+/** When a state commit is due, and how much may change while it is under way, as pure functions. */
+
+/** How long a change waits for a state commit at most, in milliseconds. */
+const COMMIT_DELAY_MS = 5000;
+/** The pause before a commit that found no disk space is tried again, in milliseconds. */
+const RETRY_MS = 1000;
+/**
+ * The estimated CPU time of replaying the log after a crash, in microseconds: for each entry, each operation of a
+ * multi, each byte, and each znode that changes. A commit is due at `max`. A crash may lose the commit in flight too,
+ * and so replay twice as much.
+ */
+const REPLAY_MICROS = { entry: 12, operation: 4, byte: 0.002, znode: 10, max: 300_000 };
+/** A commit is expected to take at least this many milliseconds. */
+const EXPECTED_MS_MIN = 500;
+
+/** What no commit holds yet. */
+export interface CommitFacts {
+  /** Since the first of these changes, or since the last attempt. */
+  readonly waitedMs: number;
+  /** The last commit found no disk space. */
+  readonly isStuck: boolean;
+  readonly znodes: number;
+  readonly znodesMax: number;
+  readonly bytes: number;
+  readonly bytesMax: number;
+  /** The sum of {@link replayMicrosOf} over the entries. */
+  readonly replayMicros: number;
+  /** Entries that only the log holds take disk space that is getting short. */
+  readonly isDiskShort: boolean;
+}
+
+export type CommitReason = "retry" | "memory" | "replay time" | "disk space" | "age";
+
+export function replayMicrosOf(operations: number, bytes: number): number {
+  return REPLAY_MICROS.entry + REPLAY_MICROS.operation * operations + REPLAY_MICROS.byte * bytes;
+}
+
+/** Undefined while no commit is due. */
+export function commitReasonOf(facts: CommitFacts): CommitReason | undefined {
+  if (facts.isStuck) return facts.waitedMs >= RETRY_MS ? "retry" : undefined;
+  if (facts.znodes >= facts.znodesMax || facts.bytes >= facts.bytesMax) return "memory";
+  // mutation: replay-is-bounded
+  if (facts.replayMicros + REPLAY_MICROS.znode * facts.znodes >= REPLAY_MICROS.max) return "replay time";
+  if (facts.isDiskShort) return "disk space";
+  return facts.waitedMs >= COMMIT_DELAY_MS ? "age" : undefined;
+}
+
+/**
+ * The share of the limits for uncommitted changes that may be used while a commit is under way. It begins at a half,
+ * and approaches the whole ever more slowly. So writes that outrun the disk slow down, instead of stopping at the
+ * limit.
+ */
+export function dirtyShareAt(committingMs: number, lastCommitMs: number): number {
+  // mutation: gradual-back-pressure
+  return 0.5 + (0.5 * committingMs) / (committingMs + Math.max(EXPECTED_MS_MIN, lastCommitMs));
+}

@@ -1,0 +1,199 @@
+/**
+ * Compares a state with a plain map, through commits, sweeps, compactions, a disk that fills, restarts and power cuts.
+ * `RUN_SEEDS=200 SEED=7` tries more.
+ */
+import { mkdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { StateChange, StateReader, StateSnapshot } from "@rookery/storage";
+import { Chance } from "@rookery/testkit/chance";
+import { testDirectory } from "@rookery/testkit/vitest";
+import { describe, expect, it } from "vitest";
+import { AMPLE_BYTES, RunRig, TABLES } from "../../test/run-rig.ts";
+import { keyOf, MIB } from "../../test/small-disk.ts";
+import { openLmdbEngine, readLmdbEngine } from "../index.ts";
+import { LARGE_PAGE_BYTES, PAGE_BYTES } from "../space/commit-space.ts";
+import { openEnvironment } from "../state/environment.ts";
+import { END } from "../state/tables.ts";
+
+const FIRST_SEED = Number(process.env.SEED ?? 1);
+const SEEDS = Array.from({ length: Number(process.env.RUN_SEEDS ?? 4) }, (_, at) => FIRST_SEED + at);
+const KEYS = 1500;
+const STEPS = 60;
+
+/** By table, then by key. A value stands for itself by its length and its first bytes. */
+type Rows = readonly ReadonlyMap<string, string>[];
+
+const textOf = (value: Uint8Array) => `${value.length} ${Buffer.from(value.subarray(0, 8)).toString("latin1")}`;
+const sorted = (rows: Rows, table: number) => [...(rows[table] ?? [])].sort(([a], [b]) => (a < b ? -1 : 1));
+
+function rowsOf(reader: StateReader): string {
+  const rows: string[] = [];
+  for (const table of TABLES.keys())
+    reader.scan(table, { from: new Uint8Array(), to: END }, (key, value) => void rows.push(`${key},${textOf(value)}`));
+  return rows.join();
+}
+
+const expectedOf = (rows: Rows) => [...TABLES.keys()].flatMap((table) => sorted(rows, table)).join();
+
+class Model {
+  rows: Rows = TABLES.map(() => new Map());
+  readonly snapshots: { readonly snapshot: StateSnapshot; readonly rows: Rows }[] = [];
+  /** The most runs that the state has had. */
+  runsMax = 0;
+  #values = 0;
+
+  constructor(
+    readonly rig: RunRig,
+    readonly chance: Chance,
+  ) {}
+
+  /** Reads, a snapshot and a power cut during the commit must find all of it, or none. */
+  async commit(): Promise<void> {
+    const { rig, chance } = this;
+    const changes = [...this.#changes(), ...this.#changes()];
+    const after = this.rows.map((rows) => new Map(rows));
+    for (const { table, key, value } of changes) {
+      if (value === undefined) after[table]?.delete(`${key}`);
+      else after[table]?.set(`${key}`, textOf(value));
+    }
+    const before = rig.engine.state.applied.index;
+    const byIndex = new Map([
+      [before, expectedOf(this.rows)],
+      [before + 1, expectedOf(after)],
+    ]);
+    const sample = changes.filter((_, at) => at % 5 === 0);
+    const [sampleBefore, sampleAfter] = [this.rows, after].map((rows) =>
+      sample.map(({ table, key }) => rows[table]?.get(`${key}`)).join(),
+    );
+    const sampleOf = (reader: StateReader) =>
+      sample
+        .map(({ table, key }) => {
+          const value = reader.get(table, key);
+          return value && textOf(value);
+        })
+        .join();
+    const cutAt = chance.happens(0.2) ? chance.below(6) : -1;
+    const cut = `${rig.directory}.cut`;
+    let isDone = false;
+    let isCut = false;
+    const committing = rig.commit(changes).finally(() => {
+      isDone = true;
+    });
+    for (let look = 0; !isDone; look++) {
+      const snapshot = rig.engine.state.snapshot();
+      const wanted = snapshot.applied.index === before ? sampleBefore : sampleAfter;
+      if (sampleOf(snapshot) !== wanted) expect.fail("a snapshot has part of a commit");
+      snapshot.close();
+      if (![sampleBefore, sampleAfter].includes(sampleOf(rig.engine.state))) expect.fail("reads see part of a commit");
+      if (look === cutAt) rig.cutPower(cut);
+      isCut ||= look === cutAt;
+      // lmdb-js renews its read transaction with a timer.
+      await sleep(0);
+    }
+    await committing;
+    this.rows = after;
+    this.runsMax = Math.max(this.runsMax, rig.medium.state.runs.count);
+    if (cutAt < 0) return;
+    if (!isCut) {
+      byIndex.delete(before);
+      rig.cutPower(cut);
+    }
+    for (const open of [readLmdbEngine, openLmdbEngine]) {
+      await using engine = await open({ folder: cut, tables: TABLES, segmentBytes: 65_536 });
+      expect(rowsOf(engine.state) === byIndex.get(engine.state.applied.index), "after a power cut").toBe(true);
+    }
+    rmSync(cut, { recursive: true });
+  }
+
+  /** Gets and short scans. */
+  check(reader: StateReader, rows: Rows): void {
+    const { chance } = this;
+    for (let count = 0; count < 200; count++) {
+      const [table, key] = [chance.below(2), keyOf(chance.below(KEYS))];
+      const value = reader.get(table, Buffer.from(key));
+      if ((value && textOf(value)) !== rows[table]?.get(key)) expect.fail(`get of ${key} in table ${table}`);
+    }
+    const table = chance.below(2);
+    const first = chance.below(KEYS);
+    const [from, to, limit] = [keyOf(first), keyOf(first + chance.below(300)), chance.one([0, 1, 7, 1000])];
+    const range = { from: Buffer.from(from), to: Buffer.from(to), limit };
+    const wanted = sorted(rows, table).filter(([key]) => key >= from && key < to);
+    const keys: string[] = [];
+    reader.scanKeys(table, range, (key) => keys.push(`${key}`) < 20);
+    expect(keys).toEqual(wanted.slice(0, Math.min(limit, 20)).map(([key]) => key));
+    expect(rowsOf(reader) === expectedOf(rows), "a scan of all rows").toBe(true);
+  }
+
+  closeSnapshot(): void {
+    const held = this.snapshots.shift();
+    if (held !== undefined) this.check(held.snapshot, held.rows);
+    held?.snapshot.close();
+  }
+
+  /** Scattered or adjacent rows. A few keys change often, so that runs and changes in place meet. */
+  #changes(): StateChange[] {
+    const { chance } = this;
+    const [table, first, stride] = [chance.below(2), chance.below(KEYS), chance.one([1, 0, 0, 50])];
+    const deleted = chance.one([0, 0.2, 1]);
+    return Array.from({ length: chance.one([1, 20, 60, 200]) }, (_, at) => {
+      const number = stride === 0 ? chance.below(KEYS) : stride === 1 ? (first + at) % KEYS : 50 * chance.below(30);
+      const bytes = chance.happens(0.01) ? chance.one([0, 3000, 16_383, 16_384]) : chance.between(8, 400);
+      const value = chance.happens(deleted) ? undefined : Buffer.alloc(bytes, `${this.#values++} `);
+      return { table, key: Buffer.from(keyOf(number)), value };
+    });
+  }
+}
+
+const ACTIONS: readonly ((model: Model) => unknown)[] = [
+  ({ rig }) => rig.medium.state.sweep(),
+  ({ rig, rows, snapshots }) => snapshots.length < 3 && snapshots.push({ snapshot: rig.engine.state.snapshot(), rows }),
+  (model) => model.closeSnapshot(),
+  (model) => model.closeSnapshot(),
+  ({ rig, chance }) => rig.setFreeBytes(chance.happens(0.25) ? 15 * MIB : AMPLE_BYTES),
+  async (model) => {
+    if (model.chance.happens(0.5)) return;
+    const compacting = model.rig.engine.compact?.();
+    // A power cut in a compaction has its own tests.
+    await model.rig.commit([]);
+    await compacting;
+  },
+  async (model) => {
+    while (model.snapshots.length > 0) model.closeSnapshot();
+    await model.rig.engine.close();
+    await model.rig.open();
+  },
+];
+
+// kills mutation: newest-run-wins
+// kills mutation: mark-changes-in-place
+// kills mutation: sweep-skips-markers
+// kills mutation: pin-until-run-counts
+// kills mutation: sync-run-name
+describe("a state with sorted runs", () => {
+  it.each(SEEDS)("has the rows of a plain map, seed %i", async (seed) => {
+    const chance = Chance.stream(seed, "runs");
+    const directory = join(testDirectory(), "data");
+    mkdirSync(join(directory, "state"), { recursive: true });
+    const pageBytes = seed % 2 === 0 ? LARGE_PAGE_BYTES : PAGE_BYTES;
+    await openEnvironment(join(directory, "state"), TABLES, true, pageBytes).root.close();
+    const runLimits = {
+      runsMax: chance.one([2, 3, 6]),
+      stepLeaves: chance.one([2, 8]),
+      inPlaceLeaves: chance.one([0, 4]),
+    };
+    await using rig = await new RunRig(directory, { runLimits }).open();
+    const model = new Model(rig, chance);
+    for (let step = 0; step < STEPS; step++) {
+      await (chance.happens(0.65) ? model.commit() : chance.one(ACTIONS)(model));
+      model.check(rig.engine.state, model.rows);
+    }
+    while (model.snapshots.length > 0) model.closeSnapshot();
+    expect(model.runsMax).toBeGreaterThan(1);
+    expect(model.runsMax).toBeLessThanOrEqual(2 * runLimits.runsMax);
+    await rig.setFreeBytes(15 * MIB);
+    while (rig.runPaths.length > 0) await rig.medium.state.sweep();
+    model.check(rig.engine.state, model.rows);
+    expect(rig.failure).toBeUndefined();
+  });
+});

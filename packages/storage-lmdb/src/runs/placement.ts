@@ -1,0 +1,75 @@
+/**
+ * Decides which changes of a commit are made in place, and which go to a run. A change in place rewrites its leaf,
+ * which pays only if it shares the leaf with many others.
+ */
+import { setImmediate } from "node:timers/promises";
+import type { StateChange } from "@rookery/storage";
+import type { LeafCursor } from "../prefetch/leaf-cursor.ts";
+import { IN_BASE, LARGE_BYTES } from "./run.ts";
+
+/** A leaf is rewritten at once for one change per KiB, and at least this many. */
+const DENSE = { bytesPerRow: 1024, rowsMin: 8 };
+/** How many changes are looked up in the runs in one time slice. */
+const ROWS_AT_ONCE = 2048;
+
+export interface Placement {
+  readonly inPlace: readonly StateChange[];
+  /** Sorted. It has an {@link IN_BASE} marker for each change in place that an older run would hide. */
+  readonly inRun: readonly StateChange[];
+  /** An upper bound for the leaves of the changes in place. */
+  readonly leaves: number;
+}
+
+export interface Placing {
+  readonly pageBytes: number;
+  /** Positions the cursor of a table at the leaf of a key. */
+  leafOf(table: number, key: Uint8Array): Promise<LeafCursor>;
+}
+
+export function allInPlace(changes: readonly StateChange[]): Placement {
+  return { inPlace: changes, inRun: [], leaves: changes.length };
+}
+
+/** Splits sorted changes. If at most `inPlaceLeaves` are scattered, all stay in place. */
+export async function split(changes: readonly StateChange[], base: Placing, inPlaceLeaves: number): Promise<Placement> {
+  const dense = Math.max(DENSE.rowsMin, base.pageBytes / DENSE.bytesPerRow);
+  const inPlace: StateChange[] = [];
+  const inRun: StateChange[] = [];
+  let leaves = 0;
+  for (let from = 0; from < changes.length; ) {
+    const { table, key } = changes[from] as StateChange;
+    const leaf = await base.leafOf(table, key);
+    let end = from + 1;
+    while (changes[end]?.table === table && leaf.holds((changes[end] as StateChange).key)) end++;
+    const isDense = end - from >= dense;
+    // One look-up stands for the next rows too, so that scattered changes need few of them.
+    if (!isDense) while (end - from < dense && changes[end]?.table === table) end++;
+    if (isDense) leaves++;
+    for (; from < end; from++) {
+      const change = changes[from] as StateChange;
+      const isLarge = change.value !== undefined && change.value.length >= LARGE_BYTES;
+      (isDense || isLarge ? inPlace : inRun).push(change);
+      if (isLarge && !isDense) leaves++;
+    }
+  }
+  if (inRun.length > inPlaceLeaves) return { inPlace, inRun, leaves };
+  return { inPlace: changes, inRun: [], leaves: leaves + inRun.length };
+}
+
+/** Adds the markers. `changes` are all changes of the placement, sorted. */
+export async function withMarkers(
+  { inPlace, inRun, leaves }: Placement,
+  changes: readonly StateChange[],
+  hides: (change: StateChange) => boolean,
+): Promise<Placement> {
+  const marked: StateChange[] = [];
+  let next = 0;
+  for (const [at, change] of changes.entries()) {
+    if (at % ROWS_AT_ONCE === ROWS_AT_ONCE - 1) await setImmediate();
+    const isInRun = change === inRun[next];
+    if (isInRun) marked.push(inRun[next++] as StateChange);
+    // mutation: mark-changes-in-place
+    if (!isInRun && hides(change)) marked.push({ table: change.table, key: change.key, value: IN_BASE });
+  }
+  return { inPlace, inRun: marked, leaves };
+}

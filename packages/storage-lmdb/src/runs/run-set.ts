@@ -1,0 +1,161 @@
+/**
+ * The runs that belong to a state, and the manifest that names them. The manifest is a row of the engine's own table,
+ * so it changes in the same transaction as the base and the applied position.
+ *
+ * **Invariant**: a run's file is durable before the manifest names it, and is removed only after the manifest has
+ * dropped it. Files that the manifest does not name are leftovers of a crash.
+ */
+import { type KeyRange, type StateChange, StorageError } from "@rookery/storage";
+import type { Files } from "../directory/files.ts";
+import { withChecksum, withoutChecksum } from "../state/checksums.ts";
+import { Merge } from "./merge.ts";
+import { Run, type RunHead, runIdOf, runPath } from "./run.ts";
+import { hashOf, KIND } from "./run-index.ts";
+
+export const MANIFEST_KEY = Buffer.from("runs");
+/** How much one prefetch reads of the runs at most. */
+const PREFETCH = { rows: 1024, bytes: 256 * 1024 };
+
+/** A row's place in the order of all tables. */
+export interface Position {
+  readonly table: number;
+  readonly key: Uint8Array;
+}
+
+export const FIRST: Position = { table: 0, key: new Uint8Array() };
+
+interface Manifest {
+  /** Oldest first. */
+  readonly runs: readonly (RunHead & { readonly unswept: number })[];
+  /** Where the sweep continues. The key is in hex. */
+  readonly table: number;
+  readonly key: string;
+}
+
+export interface RunUsage {
+  readonly count: number;
+  readonly fileBytes: number;
+  readonly indexBytes: number;
+  /** What the sweep has yet to move into the base, estimated. */
+  readonly unsweptBytes: number;
+  readonly unsweptRows: number;
+}
+
+export const NO_RUNS: RunUsage = { count: 0, fileBytes: 0, indexBytes: 0, unsweptBytes: 0, unsweptRows: 0 };
+
+export class RunSet {
+  /** Oldest first. A change replaces the list. */
+  list: readonly Run[] = [];
+  /** The first row that the sweep has not passed in this round. */
+  cursor = FIRST;
+  /** Whether a manifest is stored. It precedes the first run, so that a lost manifest does not pass for none. */
+  hasManifest = false;
+  readonly #files: Files;
+  readonly #directory: string;
+  #nextId = 1;
+
+  constructor(files: Files, directory: string) {
+    this.#files = files;
+    this.#directory = directory;
+  }
+
+  /**
+   * Opens the runs of a stored manifest, and removes the others.
+   * @throws {@link StorageError} `CORRUPT`
+   */
+  async load(stored: Buffer | undefined): Promise<void> {
+    const ids = (await this.#files.list(this.#directory)).flatMap((name) => runIdOf(name) ?? []);
+    if (stored === undefined && ids.length === 0) return;
+    const text = stored && withoutChecksum(MANIFEST_KEY, stored);
+    if (text === undefined)
+      throw new StorageError("CORRUPT", `the list of sorted runs in ${this.#directory} is not what was written`);
+    const { runs, table, key } = JSON.parse(Buffer.from(text).toString()) as Manifest;
+    this.hasManifest = true;
+    this.cursor = { table, key: Buffer.from(key, "hex") };
+    this.#nextId = Math.max(0, ...ids) + 1;
+    const opening = runs.map(async ({ unswept, ...head }) =>
+      Object.assign(await Run.open(this.#files, this.#directory, head), { unswept }),
+    );
+    // `close` must find the runs that have opened, even if another has not.
+    const results = await Promise.allSettled(opening);
+    this.list = results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));
+    await Promise.all(opening);
+    for (const id of ids) if (!runs.some((run) => run.id === id)) await this.#remove(runPath(this.#directory, id));
+  }
+
+  get usage(): RunUsage {
+    const usage = { ...NO_RUNS, count: this.list.length };
+    for (const { head, fileBytes, unswept } of this.list) {
+      usage.fileBytes += fileBytes;
+      usage.indexBytes += head.indexBytes;
+      usage.unsweptBytes += Math.ceil((fileBytes * unswept) / head.count);
+      usage.unsweptRows += unswept;
+    }
+    return usage;
+  }
+
+  /** Whether a run would hide a change that is made in the base. */
+  hides({ table, key }: StateChange): boolean {
+    const { list } = this;
+    const hash = hashOf(table, key);
+    for (let at = list.length - 1; at >= 0; at--) {
+      const { index } = list[at] as Run;
+      const row = index.find(hash, table, key);
+      if (row >= 0) return index.kindOf(row) !== KIND.inBase;
+    }
+    return false;
+  }
+
+  /** Writes a run that does not count until the manifest names it. */
+  write(changes: readonly StateChange[]): Promise<Run> {
+    return Run.write(this.#files, this.#directory, this.#nextId++, changes);
+  }
+
+  /** The manifest as it is stored. */
+  manifestOf(runs: readonly Run[], { table, key }: Position = this.cursor): Buffer {
+    const manifest: Manifest = {
+      runs: runs.map(({ head, unswept }) => ({ ...head, unswept })),
+      table,
+      key: Buffer.from(key).toString("hex"),
+    };
+    return withChecksum(MANIFEST_KEY, Buffer.from(JSON.stringify(manifest)));
+  }
+
+  /** Removes runs that the manifest has dropped. Open snapshots still read them. Never rejects. */
+  async discard(runs: readonly Run[]): Promise<void> {
+    for (const run of runs) {
+      await this.#remove(run.path);
+      await run.done();
+    }
+  }
+
+  /**
+   * The reads that bring the first values of a range into the page cache, and the key at which those values end if more
+   * follow.
+   */
+  readsFor(table: number, range: KeyRange): { reads: Map<Run, [number, number]>; next: Uint8Array | undefined } {
+    const reads = new Map<Run, [number, number]>();
+    const merge = Merge.of(this.list, table, range);
+    let rows = 0;
+    let bytes = 0;
+    for (let top = merge.top(); top !== undefined; merge.next(), top = merge.top()) {
+      const { run, row } = top;
+      if (rows++ === PREFETCH.rows || bytes >= PREFETCH.bytes) return { reads, next: run.index.keyOf(row) };
+      const [from, to] = [run.index.valueAt(row), run.index.valueAt(row + 1)];
+      if (to > from) reads.set(run, [reads.get(run)?.[0] ?? from, to]);
+      bytes += to - from;
+    }
+    return { reads, next: undefined };
+  }
+
+  async close(): Promise<void> {
+    const { list } = this;
+    this.list = [];
+    for (const run of list) await run.done();
+  }
+
+  /** If a file stays, the next start removes it. */
+  async #remove(path: string): Promise<void> {
+    await this.#files.remove(path).catch(() => {});
+  }
+}

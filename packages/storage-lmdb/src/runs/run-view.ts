@@ -1,0 +1,91 @@
+/** Reads of runs in front of the base. The newest run that has a key decides. */
+import type { KeyRange, MediumReader } from "@rookery/storage";
+import { CHECKSUM_BYTES } from "../space/commit-space.ts";
+import { withoutChecksum } from "../state/checksums.ts";
+import type { Visit } from "../state/tables.ts";
+import { type Cursor, Merge } from "./merge.ts";
+import { LARGE_BYTES, type Run } from "./run.ts";
+import { hashOf, KIND } from "./run-index.ts";
+
+const NO_VALUE = new Uint8Array();
+/** The result of `get` is valid until the next call. */
+const shared = Buffer.allocUnsafeSlow(LARGE_BYTES + CHECKSUM_BYTES);
+
+/** Both report the fault to the engine, and throw. */
+export interface ReadFaults {
+  corrupt(table: number, key: Uint8Array): never;
+  unreadable(path: string, cause: Error): never;
+}
+
+export class RunView implements MediumReader {
+  /** Oldest first. */
+  readonly #runs: readonly Run[];
+  readonly #base: MediumReader;
+  readonly #faults: ReadFaults;
+
+  /** `base` may be newer than the runs only by rows that the sweep has moved there. */
+  constructor(runs: readonly Run[], base: MediumReader, faults: ReadFaults) {
+    this.#runs = runs;
+    this.#base = base;
+    this.#faults = faults;
+  }
+
+  get(table: number, key: Uint8Array): Uint8Array | undefined {
+    const runs = this.#runs;
+    const hash = hashOf(table, key);
+    for (let at = runs.length - 1; at >= 0; at--) {
+      const run = runs[at] as Run;
+      const row = run.index.find(hash, table, key);
+      if (row < 0) continue;
+      const kind = run.index.kindOf(row);
+      if (kind === KIND.inBase) break;
+      return kind === KIND.value ? this.#valueOf(run, row, key, true) : undefined;
+    }
+    return this.#base.get(table, key);
+  }
+
+  scan(table: number, range: KeyRange, values: boolean, visit: Visit): void {
+    const merge = Merge.of(this.#runs, table, range);
+    if (merge.top() === undefined) {
+      this.#base.scan(table, range, values, visit);
+      return;
+    }
+    let left = range.limit ?? Number.POSITIVE_INFINITY;
+    const give = (key: Uint8Array, value: Uint8Array): void => {
+      left = visit(key, value) === false ? 0 : left - 1;
+    };
+    const giveTop = ({ run, row }: Cursor): void => {
+      merge.next();
+      if (run.index.kindOf(row) !== KIND.value) return;
+      const key = run.index.keyOf(row);
+      give(key, values ? this.#valueOf(run, row, key, false) : NO_VALUE);
+    };
+    if (left <= 0) return;
+    this.#base.scan(table, { from: range.from, to: range.to }, values, (key, value) => {
+      for (let top = merge.top(); top !== undefined; top = merge.top()) {
+        const order = top.run.index.compare(top.row, table, key);
+        if (order > 0) break;
+        const hidesBase = order === 0 && top.run.index.kindOf(top.row) !== KIND.inBase;
+        giveTop(top);
+        if (hidesBase || left <= 0) return left > 0;
+      }
+      give(key, value);
+      return left > 0;
+    });
+    for (let top = merge.top(); top !== undefined && left > 0; top = merge.top()) giveTop(top);
+  }
+
+  #valueOf(run: Run, row: number, key: Uint8Array, isShared: boolean): Uint8Array {
+    const { index } = run;
+    const at = index.valueAt(row);
+    const length = index.valueAt(row + 1) - at;
+    const stored = isShared ? shared.subarray(0, length) : Buffer.allocUnsafe(length);
+    try {
+      run.readSync(stored, at);
+    } catch (error) {
+      this.#faults.unreadable(run.path, error as Error);
+    }
+    // mutation: check-run-values
+    return withoutChecksum(key, stored) ?? this.#faults.corrupt(index.tableOf(row), key);
+  }
+}

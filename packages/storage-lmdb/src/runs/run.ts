@@ -1,0 +1,165 @@
+/**
+ * A sorted run: the scattered changes of one commit, in a file that never changes. The file has the values in the order
+ * of their keys, each with its checksum as in the base, and then the index (`run-index.ts`), which stays in memory.
+ */
+import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
+import { crc32 } from "node:zlib";
+import { type StateChange, StorageError } from "@rookery/storage";
+import type { File, Files } from "../directory/files.ts";
+import { CHECKSUM_BYTES } from "../space/commit-space.ts";
+import { putWithChecksum } from "../state/checksums.ts";
+import { indexBytesFor, KIND, RunIndex } from "./run-index.ts";
+
+/** Values from this size on go to the base at once. They fill pages of their own, so a run would save no write. */
+export const LARGE_BYTES = 16 * 1024;
+/** One write. A flush of the log may have to wait behind it. */
+const CHUNK_BYTES = 1024 * 1024;
+/** How many rows are encoded in one time slice. */
+const ROWS_AT_ONCE = 2048;
+
+/** As the value of a change: the same commit makes the change in the base, and older runs must not hide it. */
+export const IN_BASE = new Uint8Array();
+
+/** What the manifest records of a run's file. */
+export interface RunHead {
+  readonly id: number;
+  readonly count: number;
+  readonly valueBytes: number;
+  readonly indexBytes: number;
+  /** CRC-32 of the index. */
+  readonly checksum: number;
+}
+
+export function runPath(directory: string, id: number): string {
+  return join(directory, `${id}.run`);
+}
+
+/** Undefined for other files. */
+export function runIdOf(name: string): number | undefined {
+  return /^\d+\.run$/.test(name) ? Number.parseInt(name, 10) : undefined;
+}
+
+/** The sizes of the run that would hold these changes. */
+export function sizesOf(changes: readonly StateChange[]): Pick<RunHead, "valueBytes" | "indexBytes"> {
+  let keyBytes = 0;
+  let valueBytes = 0;
+  for (const { key, value } of changes) {
+    keyBytes += key.length;
+    if (value !== undefined && value !== IN_BASE) valueBytes += value.length + CHECKSUM_BYTES;
+  }
+  return { valueBytes, indexBytes: indexBytesFor(changes.length, keyBytes) };
+}
+
+export class Run {
+  readonly head: RunHead;
+  readonly index: RunIndex;
+  readonly path: string;
+  /** How many rows the sweep has yet to pass. */
+  unswept: number;
+  /** When it was written or opened, by `performance.now()`. */
+  readonly sinceMs = performance.now();
+  readonly #file: File;
+  #users = 1;
+
+  private constructor(path: string, file: File, head: RunHead, index: RunIndex) {
+    this.path = path;
+    this.head = head;
+    this.index = index;
+    this.unswept = head.count;
+    this.#file = file;
+  }
+
+  /** Writes sorted changes. Resolves when the file and its name are durable. */
+  static async write(files: Files, directory: string, id: number, changes: readonly StateChange[]): Promise<Run> {
+    const path = runPath(directory, id);
+    const sizes = sizesOf(changes);
+    const index = new RunIndex(changes.length, new ArrayBuffer(sizes.indexBytes));
+    const file = await files.open(path, "create");
+    try {
+      await writeRows(file, changes, index, sizes.valueBytes);
+      // mutation: sync-run-name
+      await files.syncFolder(directory);
+    } catch (error) {
+      await file.close();
+      throw error;
+    }
+    return new Run(path, file, { id, count: changes.length, ...sizes, checksum: crc32(index.bytes) }, index);
+  }
+
+  /** @throws {@link StorageError} `CORRUPT` */
+  static async open(files: Files, directory: string, head: RunHead): Promise<Run> {
+    const path = runPath(directory, head.id);
+    const file = await files.open(path, "existing").catch((error: NodeJS.ErrnoException) => {
+      throw error.code === "ENOENT" ? new StorageError("CORRUPT", `${path} is missing`) : error;
+    });
+    try {
+      const index = new RunIndex(head.count, new ArrayBuffer(head.indexBytes));
+      const got = await file.read(index.bytes, head.valueBytes);
+      // mutation: check-run-index
+      if (got < head.indexBytes || crc32(index.bytes) !== head.checksum)
+        throw new StorageError("CORRUPT", `${path} is corrupt: its index is not what was written`);
+      return new Run(path, file, head, index);
+    } catch (error) {
+      await file.close();
+      throw error;
+    }
+  }
+
+  get fileBytes(): number {
+    return this.head.valueBytes + this.head.indexBytes;
+  }
+
+  /** Fills `into` from an offset on. Where the file was cut, it gets bytes that no checksum matches. */
+  readSync(into: Buffer, at: number): Buffer {
+    const got = this.#file.readSync(into, at);
+    return got < into.length ? into.fill(0xff, got) : into;
+  }
+
+  /** Like {@link readSync}, on the thread pool. */
+  async read(into: Buffer, at: number): Promise<Buffer> {
+    this.use();
+    const got = await this.#file.read(into, at).finally(() => this.done());
+    return got < into.length ? into.fill(0xff, got) : into;
+  }
+
+  /**
+   * Keeps the file open until {@link done}, even if its name is removed. Whoever has opened the run is its first user.
+   */
+  use(): void {
+    this.#users++;
+  }
+
+  /** Never rejects. */
+  async done(): Promise<void> {
+    if (--this.#users === 0) await this.#file.close().catch(() => {});
+  }
+}
+
+async function writeRows(file: File, changes: readonly StateChange[], index: RunIndex, bytes: number): Promise<void> {
+  const chunk = Buffer.allocUnsafeSlow(Math.min(bytes + index.bytes.length, CHUNK_BYTES));
+  let written = 0;
+  let filled = 0;
+  const flush = async (): Promise<void> => {
+    await file.write(chunk.subarray(0, filled), written);
+    written += filled;
+    filled = 0;
+  };
+  for (const [row, { table, key, value }] of changes.entries()) {
+    if (row % ROWS_AT_ONCE === ROWS_AT_ONCE - 1) await setImmediate();
+    if (value === undefined || value === IN_BASE) {
+      index.add(row, table, key, value === undefined ? KIND.deleted : KIND.inBase, 0);
+      continue;
+    }
+    const length = value.length + CHECKSUM_BYTES;
+    if (filled + length > chunk.length) await flush();
+    index.add(row, table, key, KIND.value, length);
+    putWithChecksum(chunk, filled, key, value);
+    filled += length;
+  }
+  for (let copied = 0; copied < index.bytes.length; await flush()) {
+    const length = index.bytes.copy(chunk, filled, copied);
+    copied += length;
+    filled += length;
+  }
+}

@@ -1,0 +1,217 @@
+import { readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { GENESIS, type StateChange } from "@rookery/storage";
+import { testDirectory } from "@rookery/testkit/vitest";
+import { describe, expect, it, vi } from "vitest";
+import { IDLE_SWEEP, RunRig } from "../../test/run-rig.ts";
+import { differences, keyOf, MIB } from "../../test/small-disk.ts";
+import type { LmdbEngineOptions } from "../index.ts";
+import { Prefetcher } from "../prefetch/prefetcher.ts";
+import { LARGE_PAGE_BYTES } from "../space/commit-space.ts";
+
+const ROWS = 4000;
+
+/** Every `stride`-th row. Without a text they are deleted. */
+function rows(stride: number, text: string | undefined, first = 0, count = ROWS, bytes = 300): StateChange[] {
+  const value = text === undefined ? undefined : Buffer.alloc(bytes, text);
+  return Array.from({ length: count / stride }, (_, at) => ({
+    table: 0,
+    key: Buffer.from(keyOf(first + at * stride)),
+    value,
+  }));
+}
+
+async function filled(options: Partial<LmdbEngineOptions> = {}, format?: number): Promise<RunRig> {
+  const runLimits = { ...IDLE_SWEEP, ...options.runLimits };
+  const rig = await new RunRig(join(testDirectory(), "data"), { ...options, runLimits }).open(format);
+  await rig.commit(rows(1, "first"));
+  return rig;
+}
+
+const textAt = ({ engine }: RunRig, number: number) =>
+  engine.state
+    .get(0, Buffer.from(keyOf(number)))
+    ?.toString()
+    .slice(0, 5);
+
+describe("a commit", () => {
+  it("puts scattered changes into a run, and makes adjacent, few and large ones in place", async () => {
+    await using rig = await filled({ runLimits: { inPlaceLeaves: 10 } });
+    await rig.commit(rows(1, undefined, 1, 40));
+    await rig.commit(rows(400, "few"));
+    await rig.commit(rows(100, "large", 0, ROWS, 16_384));
+    expect(rig.runPaths).toEqual([]);
+    await rig.commit(rows(50, "later"));
+    expect(rig.medium.state.runs).toMatchObject({ count: 1, unsweptRows: 80 });
+    expect([textAt(rig, 1), textAt(rig, 50), textAt(rig, 1001)]).toEqual([undefined, "later", "first"]);
+  });
+
+  // kills mutation: no-runs-before-format
+  it("writes no run that the release before could not read", async () => {
+    await using rig = await filled({}, 4);
+    await rig.commit(rows(50, "later"));
+    expect(rig.runPaths).toEqual([]);
+    await rig.engine.useFormat?.(5);
+    await rig.commit(rows(50, "again"));
+    expect(rig.runPaths).toHaveLength(1);
+  });
+
+  // kills mutation: in-place-commits-stay-short
+  it("without runs is limited to what a slow disk writes in two seconds", async () => {
+    await using rig = await filled({}, 4);
+    const now = performance.now.bind(performance);
+    let calls = 0;
+    using _clock = vi.spyOn(performance, "now").mockImplementation(() => now() + 60_000 * calls++);
+    await rig.commit(rows(1, "slow", 0, 4 * ROWS));
+    expect(rig.engine.commitRowsMax).toBe(1024);
+  });
+
+  // kills mutation: commits-wait-for-sweep
+  it("does the sweep's work when the runs near their limit, even beside a snapshot", async () => {
+    await using rig = await filled({ runLimits: { runsMax: 4 } });
+    const snapshot = rig.engine.state.snapshot();
+    const counts: number[] = [];
+    for (let round = 0; round < 20; round++) {
+      await rig.commit(rows(50, "later", round));
+      counts.push(rig.medium.state.runs.count);
+    }
+    snapshot.close();
+    expect(counts.slice(0, 6)).toEqual([1, 2, 3, 4, 5, 6]);
+    expect(Math.max(...counts)).toBeLessThanOrEqual(8);
+  });
+});
+
+describe("the sweep", () => {
+  // kills mutation: snapshots-keep-runs
+  it("empties old runs, whose files a snapshot can still read", async () => {
+    await using rig = await filled({ runLimits: { runsMax: 1 } });
+    await rig.commit(rows(50, "later"));
+    const snapshot = rig.engine.state.snapshot();
+    const [oldest] = rig.runPaths;
+    for (const text of ["again", "third"]) await rig.commit(rows(50, text));
+    expect(rig.runPaths).not.toContain(oldest);
+    expect(snapshot.get(0, Buffer.from(keyOf(50)))?.toString()).toMatch(/^later/);
+    snapshot.close();
+  });
+
+  // kills mutation: drop-oldest-first
+  it("keeps a run that is swept until the older ones are gone", async () => {
+    await using rig = await filled({ runLimits: { runsMax: 2 } });
+    const snapshot = rig.engine.state.snapshot();
+    for (const first of [0, 1]) await rig.commit(rows(50, "older", first));
+    await rig.commit(rows(50, "newer", 0, 100));
+    // This commit owes the sweep one step.
+    await rig.commit(rows(1, "other", ROWS, 1));
+    expect(textAt(rig, 0)).toBe("newer");
+    snapshot.close();
+  });
+
+  // kills mutation: sweep-reads-ahead
+  it("reads whole leaves on the thread pool before it rewrites them, and sweeps runs that have grown old", async () => {
+    await using rig = await filled({ runLimits: { ageMsMax: 0 } });
+    using prefetches = vi.spyOn(Prefetcher.prototype, "prefetchPages");
+    await rig.commit(rows(50, "later"));
+    await rig.medium.state.sweep();
+    expect(prefetches.mock.calls[0]?.[0]).toHaveLength(4);
+    expect([rig.runPaths, textAt(rig, 50)]).toEqual([[], "later"]);
+  });
+});
+
+describe("on a disk that fills", () => {
+  // kills mutation: drain-when-short
+  // kills mutation: runs-end-before-reserve
+  it("the runs are drained, and no further one is written, while new data is still taken", async () => {
+    await using rig = await filled();
+    await rig.commit(rows(50, "later"));
+    await rig.setFreeBytes(15 * MIB);
+    await rig.medium.state.sweep();
+    expect(rig.runPaths).toEqual([]);
+    await rig.commit(rows(50, "again"));
+    expect([rig.runPaths, rig.engine.space, textAt(rig, 50)]).toEqual([[], "ok", "again"]);
+  });
+
+  // kills mutation: runs-owe-space
+  it("rows that only runs hold count as used space", async () => {
+    await using rig = await filled();
+    const snapshot = rig.engine.state.snapshot();
+    await rig.commit(rows(20, "later", 0, ROWS, 15_000));
+    await rig.setFreeBytes(12 * MIB);
+    expect(rig.engine.space).toBe("low");
+    snapshot.close();
+  });
+
+  it("deletes are committed although the sweep has no space, and give it some", async () => {
+    await using rig = await filled();
+    await rig.commit(rows(1, "first", ROWS, 4 * ROWS));
+    await rig.commit(rows(20, "later", 0, ROWS, 9000));
+    await rig.setFreeBytes(2.9 * MIB);
+    await rig.medium.state.sweep();
+    expect(rig.runPaths).toHaveLength(1);
+    await rig.commit(rows(1, undefined, 0, 5 * ROWS));
+    while (rig.runPaths.length > 0) await rig.medium.state.sweep();
+    expect(differences(rig.engine.state, new Map())).toEqual([]);
+  });
+});
+
+describe("corruption in a run", () => {
+  const flip = (path: string, at: number) => {
+    const bytes = readFileSync(path);
+    bytes[(at + bytes.length) % bytes.length] = (bytes.at(at) as number) ^ 4;
+    writeFileSync(path, bytes);
+  };
+
+  // kills mutation: check-run-values
+  it("fails the read and ends the engine, and the next start rebuilds the state from the log", async () => {
+    await using rig = await filled();
+    await rig.commit(rows(50, "later"));
+    flip(rig.runPaths[0] as string, 0);
+    expect(() => textAt(rig, 0)).toThrow(expect.objectContaining({ code: "CORRUPT" }));
+    await vi.waitFor(() => expect(rig.failure).toMatchObject({ code: "CORRUPT" }));
+    await rig.engine.close();
+    expect((await rig.open()).engine.state.applied).toEqual(GENESIS);
+  });
+
+  it("is still found after the sweep has moved the row", async () => {
+    await using rig = await filled();
+    await rig.commit(rows(50, "later"));
+    flip(rig.runPaths[0] as string, 0);
+    await rig.setFreeBytes(15 * MIB);
+    await rig.medium.state.sweep();
+    expect(() => textAt(rig, 0)).toThrow(expect.objectContaining({ code: "CORRUPT" }));
+  });
+
+  // kills mutation: check-run-index
+  it.each<[string, (run: string, rig: RunRig) => void]>([
+    ["a flipped bit in its index", (run) => flip(run, -1)],
+    ["a file that was cut", (run) => truncateSync(run, 100)],
+    ["a missing file", (run) => rmSync(run)],
+    [
+      "a manifest that cannot be found",
+      (_, { medium: { statePath } }) =>
+        writeFileSync(statePath, readFileSync(statePath, "latin1").replaceAll('runs{"runs', 'runt{"runs'), "latin1"),
+    ],
+  ])("is found by the start: %s", async (_, corrupt) => {
+    const warn = vi.fn();
+    await using rig = await filled({ logger: { info: () => {}, warn } });
+    await rig.commit(rows(50, "later"));
+    const [run] = rig.runPaths;
+    await rig.engine.close();
+    corrupt(run as string, rig);
+    expect((await rig.open()).engine.state.applied).toEqual(GENESIS);
+    const damage = expect.stringMatching(`${basename(run as string)}|list of sorted runs`);
+    expect(warn).toHaveBeenCalledWith(expect.objectContaining({ code: "STATE_CORRUPT", damage }), expect.anything());
+  });
+});
+
+it("a large state gets large pages by a compaction, from format 5 on", async () => {
+  await using rig = await filled({ lowBytes: 32 * MIB, spaceIntervalMs: 5 }, 4);
+  const all = rows(1, "many", 0, 9000, 4000);
+  await rig.commit(all);
+  expect(rig.medium.diskSpace.compactions.nextPageBytes()).toBeLessThan(LARGE_PAGE_BYTES);
+  await rig.engine.useFormat?.(5);
+  await expect.poll(() => rig.medium.state.layout.pageBytes).toBe(LARGE_PAGE_BYTES);
+  await rig.engine.close();
+  await rig.open();
+  expect(rig.medium.state.layout.pageBytes).toBe(LARGE_PAGE_BYTES);
+  expect(differences(rig.engine.state, new Map(all.map(({ key, value }) => [`${key}`, value as Buffer])))).toEqual([]);
+});
