@@ -21,6 +21,10 @@ export class LeafCursor {
     this.#depth = depth;
   }
 
+  get isOnlyLeaf(): boolean {
+    return this.#depth <= 1;
+  }
+
   /** Whether a key that is not below the last sought one belongs to the same leaf. */
   holds(key: Uint8Array): boolean {
     return isBefore(key, this.#end);

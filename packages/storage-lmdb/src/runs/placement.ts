@@ -41,7 +41,7 @@ export async function split(changes: readonly StateChange[], base: Placing, inPl
     const leaf = await base.leafOf(table, key);
     let end = from + 1;
     while (changes[end]?.table === table && leaf.holds((changes[end] as StateChange).key)) end++;
-    const isDense = end - from >= dense;
+    const isDense = end - from >= dense || leaf.isOnlyLeaf;
     // One look-up stands for the next rows too, so that scattered changes need few of them.
     if (!isDense) while (end - from < dense && changes[end]?.table === table) end++;
     if (isDense) leaves++;

@@ -85,6 +85,11 @@ export class Sweep {
     }
   }
 
+  /** Sweeps all runs, as far as there is space. The caller must have the turn. */
+  async drain(): Promise<void> {
+    while (this.#runs.list.length > 0 && (await this.#step()) !== undefined);
+  }
+
   /** Resolves when no step is under way, and none will begin. */
   async stop(): Promise<void> {
     this.#isStopped = true;

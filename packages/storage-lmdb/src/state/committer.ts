@@ -11,6 +11,7 @@ import { invariant, Overlay } from "@rookery/storage/internal";
 import type { LogOffset } from "../log/recovery.ts";
 import { placingOf } from "../prefetch/leaves.ts";
 import type { Prefetcher } from "../prefetch/prefetcher.ts";
+import { hasSpareDescriptors } from "../runs/descriptors.ts";
 import { sortedChanges } from "../runs/order.ts";
 import { allInPlace, type Placement, split, withMarkers } from "../runs/placement.ts";
 import { type Run, sizesOf } from "../runs/run.ts";
@@ -201,9 +202,13 @@ export class Committer {
   async #place(changes: readonly StateChange[]): Promise<Placement> {
     const { runs, tables, prefetcher } = this.#state;
     const host = this.#host;
-    await this.#sweep?.catchUp(changes.length);
+    const maySplit = host !== undefined && changes.length > host.limits.inPlaceLeaves && this.takesRun(0);
+    // mutation: runs-leave-descriptors
+    const mayOpenFile = (!maySplit && runs.list.length === 0) || hasSpareDescriptors();
+    // Without runs, no change needs a marker.
+    await (mayOpenFile ? this.#sweep?.catchUp(changes.length) : this.#sweep?.drain());
     let placement = allInPlace(changes);
-    if (host !== undefined && changes.length > host.limits.inPlaceLeaves && this.takesRun(0)) {
+    if (maySplit && mayOpenFile) {
       const both = await split(changes, placingOf(tables, prefetcher), host.limits.inPlaceLeaves);
       // Markers may add all other keys to the run.
       const bytes = sizesOf(both.inRun).valueBytes + sizesOf(changes).indexBytes;

@@ -81,6 +81,7 @@ interface OutgoingTransfer {
    * their way.
    */
   finished: boolean;
+  awaitsReadAhead: boolean;
 }
 
 interface IncomingTransfer {
@@ -185,6 +186,7 @@ export class Snapshots {
       timer: NO_TIMER,
       wanted: true,
       finished: false,
+      awaitsReadAhead: false,
     };
     this.sendings.set(to, sending);
     this.rearm(sending);
@@ -292,13 +294,17 @@ export class Snapshots {
   /** Sends chunks while the receiver has credits. */
   private sendChunks(sending: OutgoingTransfer): void {
     while (sending.credits > 0 && sending.cursor !== undefined && sending.flightBytes < FLIGHT_BYTES) {
+      if (sending.awaitsReadAhead) return;
       sending.credits--;
+      const beganMs = this.base.runtime.monotonicMs();
       const { rows, done } = this.nextChunk(sending);
       sending.flight.push(rows.length);
       sending.flightBytes += rows.length;
       const { rows: count, value: checksum } = sending.checksum;
       const { position, to } = sending;
       this.replication.send(to, { type: "snapshotChunk", position, rows, count, checksum, done });
+      // mutation: transfers-await-read-ahead
+      if (!done && this.base.runtime.monotonicMs() - beganMs > CHUNK_MS) this.awaitReadAhead(sending);
       if (!done) continue;
       this.base.logger.info({ code: "SNAPSHOT_SENT", peer: to, index: position.index, rows: count }, "sent a snapshot");
       sending.finished = true;
@@ -307,6 +313,17 @@ export class Snapshots {
       this.replication.snapshotSent(to, position);
       return;
     }
+  }
+
+  /** A chunk has waited for the disk. Further page faults would only take its IOPS from the engine's long reads. */
+  private awaitReadAhead(sending: OutgoingTransfer): void {
+    sending.awaitsReadAhead = true;
+    void Promise.resolve(sending.snapshot.readAhead?.())
+      .then(() => {
+        sending.awaitsReadAhead = false;
+        if (this.sendings.get(sending.to) === sending && !sending.finished) this.sendChunks(sending);
+      })
+      .catch((error: Error) => this.base.fail(error));
   }
 
   private nextChunk(sending: OutgoingTransfer): { readonly rows: Buffer; readonly done: boolean } {

@@ -1,4 +1,6 @@
-import { readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { closeSync, openSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { devNull } from "node:os";
 import { basename, join } from "node:path";
 import { GENESIS, type StateChange } from "@rookery/storage";
 import { testDirectory } from "@rookery/testkit/vitest";
@@ -79,6 +81,19 @@ describe("a commit", () => {
     expect(counts.slice(0, 6)).toEqual([1, 2, 3, 4, 5, 6]);
     expect(Math.max(...counts)).toBeLessThanOrEqual(8);
   });
+});
+
+// kills mutation: runs-leave-descriptors
+it.runIf(process.platform === "linux")("a process that is short of file descriptors gives up its runs", async () => {
+  await using rig = await filled();
+  await rig.commit(rows(50, "later"));
+  const limit = (...args: string[]) => execFileSync("prlimit", [`--pid=${process.pid}`, ...args], { encoding: "utf8" });
+  const before = limit("--nofile", "--output=SOFT", "--noheadings").trim();
+  const next = openSync(devNull, "r");
+  closeSync(next);
+  limit(`--nofile=${next + 32}:`);
+  await rig.commit(rows(50, "again")).finally(() => limit(`--nofile=${before}:`));
+  expect([rig.runPaths, textAt(rig, 50)]).toEqual([[], "again"]);
 });
 
 describe("the sweep", () => {
