@@ -462,7 +462,7 @@ export class Client implements AsyncDisposable {
       if (!isCoordinationError(error, "NO_NODE")) throw error;
     }
     const above = parentPath(path);
-    await this.ensure(above, { mode: parents === "container" ? "container" : "persistent", acl: options?.acl }, limits);
+    await this.ensure(above, { container: parents === "container", acl: options?.acl }, limits);
     return this.session.call(call, limits);
   }
 
@@ -734,25 +734,33 @@ export class Client implements AsyncDisposable {
     const { container = false, acl } = options;
     const progress = { hasWritten: false };
     try {
-      const mode = container ? "container" : "persistent";
-      await this.ensure(path, { mode, acl }, this.session.sharedLimits(options), progress);
+      await this.ensure(
+        path,
+        { container, acl, containerChroot: container && path === "/" },
+        this.session.sharedLimits(options),
+        progress,
+      );
     } catch (error) {
       throw progress.hasWritten ? afterEarlierWrite(error, "create", path) : error;
     }
   }
 
-  /** Creates an absolute path, including the chroot, which may be missing too. */
+  /**
+   * Creates a path, including the chroot, which may be missing too. The chroot and its ancestors are persistent, unless
+   * the caller asks for the chroot itself as a container: the application's other calls rely on it.
+   */
   private async ensure(
     path: string,
-    options: Pick<CreateOptions, "mode" | "acl">,
+    { container, acl, containerChroot }: Pick<EnsureOptions, "container" | "acl"> & { containerChroot?: boolean },
     limits: CallOptions,
     progress = { hasWritten: false },
   ): Promise<void> {
     const absolute = this.absolute(path);
     const root = this.chroot === "" ? this : new Client(this.session, "", this.acl);
     const createUnlessThere = async (at: string) => {
+      const mode = container && (containerChroot || at.length > this.chroot.length) ? "container" : "persistent";
       try {
-        await root.create(at, undefined, { ...options, ...expecting(limits, "NO_NODE", "NODE_EXISTS", ...REFUSALS) });
+        await root.create(at, undefined, { mode, acl, ...expecting(limits, "NO_NODE", "NODE_EXISTS", ...REFUSALS) });
         progress.hasWritten = true;
       } catch (error) {
         if (isCoordinationError(error, "NODE_EXISTS")) return;

@@ -196,6 +196,22 @@ it("ensurePath accepts a path that exists below a locked parent, even if it may 
   await expect(zk.ensurePath("/locked/new/child")).rejects.toMatchObject({ code: "NO_AUTH", outcome: "not-applied" });
 });
 
+it.each([
+  ["create", (client: Client) => client.create("/a/b", "", { parents: "container" })],
+  ["ensurePath", (client: Client) => client.ensurePath("/a", { container: true })],
+])("%s makes a missing chroot persistent, and only the znodes below it containers", async (name, act) => {
+  const client = zk.namespace(`/chroot-${name}/app`);
+  const create = vi.spyOn(Object.getPrototypeOf(client) as Client, "create");
+  onTestFinished(() => create.mockRestore());
+  await act(client);
+  const modes = Object.fromEntries(create.mock.calls.map(([path, , options]) => [path, options?.mode]));
+  expect(["", "/app", "/app/a"].map((path) => modes[`${zk.chroot}/chroot-${name}${path}`])).toEqual([
+    "persistent",
+    "persistent",
+    "container",
+  ]);
+});
+
 it("deleteRecursive deletes more children than one reply can name", async () => {
   await using small = await connect(server.connectString, { replyBytesMax: 16_000 });
   await zk.create("/wide");
