@@ -143,9 +143,11 @@ export class OnceWriter {
     const { client } = this;
     // The session in which an earlier try was sent whose reply was lost.
     let sentIn: SessionId | undefined;
+    // A missing directory needs no pause: the next try follows its creation.
+    let isDirectoryNew = false;
     for (let attempt = 0; ; attempt++) {
       try {
-        if (attempt > 0)
+        if (attempt > (isDirectoryNew ? 1 : 0))
           await pause(Math.random() * Math.min(PAUSE_MS * 2 ** Math.min(attempt, 10), PAUSE_MS_MAX), signal);
         if (sentIn !== undefined && client.sessionId !== sentIn) throw expired("the session has expired");
         const mark = this.currentMark();
@@ -168,7 +170,8 @@ export class OnceWriter {
           this.mark = undefined;
           if (mark.version >= 0 && sentIn !== undefined) throw expired("the mark of this session has gone");
           sentIn = undefined;
-          if (mark.version < 0) await this.ensureParent(signal);
+          isDirectoryNew = mark.version < 0;
+          if (isDirectoryNew) await this.ensureParent(signal);
         } else if (isInterruption(error) && error !== signal?.reason) {
           if (isCoordinationError(error, "SESSION_EXPIRED")) {
             this.mark = undefined;
