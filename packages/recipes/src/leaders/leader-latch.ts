@@ -10,11 +10,12 @@ import {
   type ContenderOptions,
   contenderOptions,
 } from "../support/contender-options.ts";
+import { limitTurn } from "../support/contenders.ts";
 import { Hold } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
 import { Leftovers } from "../support/leftovers.ts";
 import { throwLater, warn } from "../support/notify.ts";
-import { limitTurn, type Queue, Ticket, waitForPredecessor } from "../support/ticket.ts";
+import { type Queue, Ticket } from "../support/ticket.ts";
 import { aborted, about, checkWait, follow, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import { type Participant, participants } from "./participants.ts";
 
@@ -90,7 +91,7 @@ export class LeaderLatch implements AsyncDisposable {
     this.closeMode = closeMode;
     const { id, acl } = this.options;
     this.id = id;
-    this.queue = { client, path, name: "latch-", id, acl, waitFor: waitForPredecessor, leftovers: this.leftovers };
+    this.queue = { client, path, name: "latch-", id, acl, leftovers: this.leftovers };
   }
 
   /** Whether this participant leads at the moment. */

@@ -57,7 +57,7 @@ describe("a leader selector", () => {
         async () => {
           await untilAborted(everybody.signal);
           order.push(id);
-          if (order.length === 6) enough.abort();
+          if (order.length >= 6) return enough.abort();
           await expect.poll(async () => (await world.children(PATH)).length).toBe(2);
         },
         { id, autoRequeue: true },
@@ -70,7 +70,7 @@ describe("a leader selector", () => {
     everybody.abort();
     await untilAborted(enough.signal);
     expect(order.slice(0, 6)).toEqual(["a", "b", "a", "b", "a", "b"]);
-    // Each waits for the other to queue: neither is kept by a rejection.
+    // Neither is kept by a rejection.
     const closing = [a.close(), b.close()];
     await Promise.allSettled([first, second, ...closing]);
     await world.expectNothingLeft(PATH);

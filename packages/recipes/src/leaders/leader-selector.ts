@@ -20,7 +20,7 @@ import {
 import { Hold } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
 import { Leftovers } from "../support/leftovers.ts";
-import { contend, type Queue, waitForPredecessor } from "../support/ticket.ts";
+import { contend, type Queue } from "../support/ticket.ts";
 import { checkWait, follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { type Participant, participants } from "./participants.ts";
 
@@ -80,7 +80,7 @@ export class LeaderSelector implements AsyncDisposable {
     this.autoRequeue = autoRequeue;
     const { id, acl } = this.options;
     this.id = id;
-    this.queue = { client, path, name: "lock-", id, acl, waitFor: waitForPredecessor, leftovers: this.leftovers };
+    this.queue = { client, path, name: "lock-", id, acl, leftovers: this.leftovers };
   }
 
   /** Whether this participant leads at the moment. */

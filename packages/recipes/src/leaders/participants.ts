@@ -1,7 +1,7 @@
 /** The participants of an election. */
 
 import type { Client } from "@rookery/client";
-import { type Contender, contenders } from "../support/ticket.ts";
+import { type Contender, contenders } from "../support/contenders.ts";
 import { limit, type WaitOptions } from "../support/waiting.ts";
 
 export interface Participant extends Contender {

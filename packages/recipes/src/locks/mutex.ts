@@ -3,8 +3,9 @@
 import { type Client, type OptionRules, rules } from "@rookery/client";
 import { checkRecipe } from "../support/checks.ts";
 import { CONTENDER_RULES } from "../support/contender-options.ts";
+import { contenders } from "../support/contenders.ts";
 import type { LockLease } from "../support/hold.ts";
-import { contenders, type Ticket, waitForPredecessor } from "../support/ticket.ts";
+import type { Ticket } from "../support/ticket.ts";
 import { about, limit, type WaitOptions } from "../support/waiting.ts";
 import { holdOf, type LockOptions, QueueLock, requestRevocation } from "./queue-lock.ts";
 import { Chains } from "./reentry.ts";
@@ -28,6 +29,7 @@ const MUTEX_RULES: OptionRules<MutexOptions> = { ...CONTENDER_RULES, reentrant: 
  * ```
  *
  * - **Fair.** Each waiter waits only for the one before it, and a release wakes one waiter.
+ * - **Many callers** of one client have a znode each, and share their reads: a call costs the same however many wait.
  * - **A connection breaks** while the lock is held: `lease.signal` is aborted, since the servers may give the lock to
  *   another client when the session's time is over (see {@link LossPolicy}). A waiter keeps its place.
  * - **The session expires** while the lock is held: `lease.signal` is aborted. A waiter takes another place, at the
@@ -42,8 +44,8 @@ const MUTEX_RULES: OptionRules<MutexOptions> = { ...CONTENDER_RULES, reentrant: 
  * znode goes when all of these leases have been released. After a loss of the lock, such calls fail with its reason.
  * `acquire` begins no such chain, since nobody could tell where it ends.
  *
- * Layout: `<path>/_c_<uuid>-lock-<digits>`, ephemeral, below containers, as in Curator's InterProcessMutex. Every child
- * that ends in ten digits counts, so this lock also waits for kazoo's Lock and for go-zookeeper's Lock. go-zookeeper's
+ * Layout: `<path>/_c_<uuid>-lock-<digits>`, ephemeral, below containers, as in Curator's InterProcessMutex. Every
+ * ephemeral child that ends in ten digits counts, so this lock also waits for kazoo's Lock and for go-zookeeper's Lock. go-zookeeper's
  * Lock waits for this one, too. kazoo's Lock does so only if it is given `extra_lock_patterns=["-lock-"]`. Create the
  * path as a persistent znode for kazoo, which looks for it only once: a container goes when it is empty. kazoo and
  * Curator do not exclude each other, even with that pattern.
@@ -51,7 +53,7 @@ const MUTEX_RULES: OptionRules<MutexOptions> = { ...CONTENDER_RULES, reentrant: 
 export class Mutex extends QueueLock {
   constructor(client: Client, path: string, options: MutexOptions = {}) {
     checkRecipe("Mutex", client, path, options, MUTEX_RULES);
-    super(client, path, "lock-", waitForPredecessor, options, options.reentrant ? new Chains(client).any() : undefined);
+    super(client, path, "lock-", options, options.reentrant ? new Chains(client).any() : undefined);
   }
 
   /**

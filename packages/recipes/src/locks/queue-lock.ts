@@ -8,9 +8,10 @@ import { expectedCodes, persist } from "../support/calls.ts";
 import { checkRecipe } from "../support/checks.ts";
 import { whileConnected } from "../support/cleaned-up.ts";
 import { type CheckedContender, type ContenderOptions, contenderOptions } from "../support/contender-options.ts";
+import { type Contender, contenders, limitTurn } from "../support/contenders.ts";
 import { Hold, type LockLease } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
-import { type Contender, contend, contenders, limitTurn, type Queue, REVOKE, type Ticket } from "../support/ticket.ts";
+import { contend, type Queue, REVOKE, type Ticket } from "../support/ticket.ts";
 import { about, checkWait, limit, type WaitOptions } from "../support/waiting.ts";
 import type { Reentry } from "./reentry.ts";
 
@@ -49,7 +50,6 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
     client: Client,
     path: string,
     name: string,
-    waitFor: Queue["waitFor"],
     options: ContenderOptions,
     reentry: Reentry<L> | undefined,
   ) {
@@ -58,7 +58,7 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
     this.path = path;
     this.options = contenderOptions(options);
     const { id, acl } = this.options;
-    this.queue = { client, path, name, id, acl, waitFor };
+    this.queue = { client, path, name, id, acl };
   }
 
   /**

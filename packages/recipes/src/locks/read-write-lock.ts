@@ -11,17 +11,15 @@ import {
 import { persist } from "../support/calls.ts";
 import { checkRecipe } from "../support/checks.ts";
 import { CONTENDER_RULES } from "../support/contender-options.ts";
+import { type Contender, contenders } from "../support/contenders.ts";
 import { Hold, isReliable, type LockLease } from "../support/hold.ts";
 import { noteWrite } from "../support/progress.ts";
 import { deleteGuaranteed } from "../support/protected-create.ts";
-import { type Contender, contenders, type Queue, Ticket, waitForPredecessor } from "../support/ticket.ts";
+import { type Queue, Ticket } from "../support/ticket.ts";
+import { isReader, READ, WRITE } from "../support/ticket-names.ts";
 import { about, checkWait, limit, type WaitOptions } from "../support/waiting.ts";
 import { holdOf, type LockOptions, QueueLock } from "./queue-lock.ts";
 import { Chains } from "./reentry.ts";
-
-// Both have the same length, since Curator depends on that.
-const READ = "__READ__";
-const WRITE = "__WRIT__";
 
 export interface ReadWriteLockOptions extends LockOptions {
   /**
@@ -71,7 +69,7 @@ export interface WriteLease extends LockLease {
  *   so does a downgrade while other leases of the chain are held.
  *
  * Layout: `<path>/_c_<uuid>-__READ__<digits>` and `<path>/_c_<uuid>-__WRIT__<digits>`, as in Curator's
- * InterProcessReadWriteLock. A writer that was downgraded keeps its digits. Other children that end in ten digits count
+ * InterProcessReadWriteLock. A writer that was downgraded keeps its digits. Other ephemerals that end in ten digits count
  * as writers.
  * kazoo's locks are safe beside these: WriteLock with `extra_lock_patterns=["-__READ__", "-__WRIT__"]`, ReadLock with
  * `["-__WRIT__"]`.
@@ -104,7 +102,7 @@ export class ReadWriteLock {
 export class ReadLock extends QueueLock {
   /** @internal */
   constructor(client: Client, path: string, options: LockOptions, chains?: Chains) {
-    super(client, path, READ, waitForWriter, options, chains?.any());
+    super(client, path, READ, options, chains?.any());
   }
 
   /** @internal */
@@ -117,7 +115,7 @@ export class ReadLock extends QueueLock {
 export class WriteLock extends QueueLock<WriteLease> {
   /** @internal */
   constructor(client: Client, path: string, options: LockOptions, chains?: Chains) {
-    super(client, path, WRITE, waitForPredecessor, options, chains?.exclusive());
+    super(client, path, WRITE, options, chains?.exclusive());
   }
 
   /** @internal */
@@ -142,7 +140,8 @@ class WriteHold extends Hold implements WriteLease {
     this.end(new CoordinationError("ABORTED", `${path} was downgraded`, { path }));
     // The write lock is released even if the rest of the downgrade fails.
     noteWrite(signal);
-    const queue: Queue = { ...ticket.queue, name: READ, waitFor: waitForWriter };
+    const queue: Queue = { ...ticket.queue, name: READ };
+    ticket.isDowngrading = true;
     const { sessionId } = queue.client;
     try {
       const reader = new Ticket(queue, await this.swap(queue, signal), ticket.token);
@@ -176,14 +175,6 @@ class WriteHold extends Hold implements WriteLease {
     };
     return persist(signal, act);
   }
-}
-
-function waitForWriter(ahead: readonly string[]): string | undefined {
-  return ahead.findLast((name) => !isReader(name));
-}
-
-function isReader(name: string): boolean {
-  return name.includes(READ);
 }
 
 function readerPath(writerPath: string): string {

@@ -17,19 +17,10 @@ import {
   type ContenderOptions,
   contenderOptions,
 } from "../support/contender-options.ts";
+import { type Contender, contenders, limitTurn } from "../support/contenders.ts";
 import { Hold, isReliable, type LockLease } from "../support/hold.ts";
-import {
-  type Contender,
-  childPath,
-  childrenOf,
-  connected,
-  contend,
-  contenders,
-  limitTurn,
-  type Queue,
-  Ticket,
-  waitForPredecessor,
-} from "../support/ticket.ts";
+import { connected, contend, type Queue, Ticket } from "../support/ticket.ts";
+import { childPath } from "../support/ticket-names.ts";
 import { aborted, about, follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { during, type Lock } from "./queue-lock.ts";
 
@@ -95,9 +86,8 @@ export class Semaphore implements Lock {
     this.options = contenderOptions(options);
     this.count = countOption(options.limit);
     const { id, acl } = this.options;
-    const waitFor = waitForPredecessor;
-    this.queue = { client, path: childPath(path, "locks"), name: "lock-", id, acl, waitFor };
-    this.leases = { client, path: childPath(path, "leases"), name: "lease-", id, acl, waitFor };
+    this.queue = { client, path: childPath(path, "locks"), name: "lock-", id, acl };
+    this.leases = { client, path: childPath(path, "leases"), name: "lease-", id, acl };
   }
 
   /**
@@ -162,13 +152,14 @@ export class Semaphore implements Lock {
       } finally {
         turn.release().catch(() => {});
       }
+      // A read-only server would refuse the next ticket.
+      await connected(this.client, signal);
     }
   }
 
   /** Whether too few leases are free. If enough are free, a request that is ahead in the queue will soon leave it. */
   private async isFull(count: number, signal: AbortSignal): Promise<boolean> {
-    const read = async () => (await childrenOf(this.client, this.leases.path, signal)).length;
-    const taken = await persist(signal, read);
+    const taken = (await persist(signal, () => this.client.exists(this.leases.path, { signal })))?.numChildren ?? 0;
     return taken + count > (await this.readLimit(signal));
   }
 
@@ -238,11 +229,18 @@ export class Semaphore implements Lock {
     const { client, leases } = this;
     const read = async () => {
       await connected(client, signal);
-      return client.getChildren(leases.path, watching(watch, signal));
+      // Only a listing can set a watch on the children. Their number is enough otherwise.
+      const [all, ...own] = await Promise.all([
+        watch === undefined
+          ? client.exists(leases.path, { signal })
+          : client.getChildren(leases.path, watching(watch, signal)).then(({ stat }) => stat),
+        ...tickets.map(({ path }) => client.exists(path, { signal })),
+      ]);
+      return own.includes(undefined) ? undefined : all?.numChildren;
     };
-    const { children } = await persist(signal, read);
+    const taken = await persist(signal, read);
     const most = await this.readLimit(signal, watch);
-    return children.length <= most && tickets.every(({ name }) => children.includes(name));
+    return taken !== undefined && taken <= most;
   }
 
   private async readLimit(signal: AbortSignal, watch?: () => void): Promise<number> {

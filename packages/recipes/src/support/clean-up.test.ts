@@ -2,7 +2,7 @@ import type { Client } from "@rookery/client";
 import { expect, it } from "vitest";
 import { OPCODE, type RecipeServer, type World, worldOfTest } from "../../test/world.ts";
 import { protectedCreate } from "./protected-create.ts";
-import { type Queue, Ticket, waitForPredecessor } from "./ticket.ts";
+import { type Queue, Ticket } from "./ticket.ts";
 
 const PATH = "/places";
 const ALL = 31;
@@ -65,7 +65,7 @@ async function start(): Promise<World & { readonly server: RecipeServer; readonl
 }
 
 async function takeTicket(client: Client): Promise<Ticket> {
-  const queue: Queue = { client, path: PATH, name: "a-", id: "", acl: undefined, waitFor: waitForPredecessor };
+  const queue: Queue = { client, path: PATH, name: "a-", id: "", acl: undefined };
   const ticket = await Ticket.take(queue, new AbortController().signal);
   await ticket.watching;
   return ticket;

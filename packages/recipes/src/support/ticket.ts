@@ -3,7 +3,7 @@
  * turn when no ticket that blocks it is ahead. Locks and elections differ only in the names of their znodes and in
  * which tickets block.
  *
- * **Invariant**: a waiting ticket watches only one other znode, so that a change wakes one waiter.
+ * **Invariant**: a waiting ticket watches at most one other znode, so that a change wakes one waiter.
  * **Invariant**: a ticket gets the turn only from a server's reply that came after its own znode was created and
  * watched.
  */
@@ -13,74 +13,48 @@ import {
   type Client,
   CoordinationError,
   type CreateResult,
-  formatSessionId,
   isCoordinationError,
   offAbort,
   onAbort,
-  type SessionId,
   type SessionState,
   type WatchEvent,
   type Zxid,
 } from "@rookery/client";
-import { expectedCodes, ifThere, persist, unwatchAfter } from "./calls.ts";
+import { expectedCodes, persist, unwatchAfter } from "./calls.ts";
 import { Leftovers } from "./leftovers.ts";
 import { deleteGuaranteed, protectedCreate } from "./protected-create.ts";
-import { type About, aborted, follow, limit, type WaitOptions } from "./waiting.ts";
+import { type OwnTicket, type Position, Roster } from "./roster.ts";
+import { childPath, isReader } from "./ticket-names.ts";
+import { abortable, aborted, follow } from "./waiting.ts";
 
 export interface Queue {
   readonly client: Client;
   /** The parent of the tickets. */
   readonly path: string;
-  /** The prefix of the tickets' names, before the sequence number. */
+  /**
+   * The prefix of the tickets' names, before the sequence number. A reader's ticket is blocked by all but readers, and
+   * any other by all.
+   */
   readonly name: string;
   /** The id of the contender, which is the data of its tickets. */
   readonly id: string;
   readonly acl: readonly Acl[] | undefined;
-  /**
-   * Chooses the ticket to wait for among those ahead. The names are in order. Undefined if it is this ticket's turn.
-   */
-  readonly waitFor: (ahead: readonly string[]) => string | undefined;
   /** Collects the background removals of abandoned tickets, for a caller that waits for them. */
   readonly leftovers?: Leftovers | undefined;
-}
-
-/** A holder or a waiter. */
-export interface Contender {
-  readonly path: string;
-  /** The contender's id, from its znode's data. */
-  readonly id: string;
-  /** Its fencing token, once it holds the lock. */
-  readonly token: Zxid;
-  /** The session that it belongs to. */
-  readonly session: SessionId;
 }
 
 /** Curator writes this over a holder's data to request revocation. */
 export const REVOKE = "__REVOKE__";
 
-const DIGITS = /[0-9]{10}$/;
-
-/** For exclusive queues: each ticket waits for the one directly ahead. */
-export function waitForPredecessor(ahead: readonly string[]): string | undefined {
-  return ahead.at(-1);
-}
-
-/** The children of a znode that are tickets, in order. */
-function inOrder(children: readonly string[]): string[] {
-  const digits = (name: string) => name.slice(-10);
-  return children
-    .filter((name) => DIGITS.test(name))
-    .sort((a, b) => (digits(a) === digits(b) ? 0 : digits(a) < digits(b) ? -1 : 1));
-}
-
-export function childPath(parent: string, name: string): string {
-  return parent === "/" ? `/${name}` : `${parent}/${name}`;
-}
-
-export class Ticket {
+export class Ticket implements OwnTicket {
   readonly queue: Queue;
   readonly path: string;
+  readonly name: string;
   readonly token: Zxid;
+  readonly isShared: boolean;
+  /** Set it before the znode is exchanged for a reader's. */
+  isDowngrading = false;
+  private readonly roster: Roster;
   private readonly over = new AbortController();
   private readonly asked = new AbortController();
   /** Resolves when the znode is being watched. Before that, the ticket may be lost without notice. */
@@ -107,19 +81,17 @@ export class Ticket {
   constructor(queue: Queue, { path, stat }: CreateResult, token = stat.czxid) {
     this.queue = queue;
     this.path = path;
+    this.name = path.slice(path.lastIndexOf("/") + 1);
     this.token = token;
+    this.isShared = isReader(queue.name);
     const { client } = queue;
-    client.events.on("state", this.onState);
-    onAbort(this.signal, () => client.events.off("state", this.onState));
+    this.roster = Roster.join(client, queue.path, this);
+    onAbort(this.signal, () => this.roster.remove(this));
     // The znode may have been created in an earlier session.
     if (stat.ephemeralOwner !== client.sessionId) this.end(expired(path));
     this.watching = this.watchOwnZnode();
     // Those who wait for the turn get the error.
     this.watching.catch(() => {});
-  }
-
-  get name(): string {
-    return this.path.slice(this.path.lastIndexOf("/") + 1);
   }
 
   /** Aborted when the ticket is lost permanently, or left; its reason is a CoordinationError. */
@@ -143,11 +115,13 @@ export class Ticket {
     const { signal } = this;
     try {
       for (;;) {
-        const [before] = await Promise.all([this.before(), this.watching]);
+        const ahead = this.roster.ownBlocker(this);
+        const [position] = await Promise.all([ahead === undefined ? this.position() : undefined, this.watching]);
         if (signal.aborted) return "over";
-        if (before === undefined) return "first";
+        if (position === "first") return "first";
         if (!(await stays())) return "behind";
-        await changed(client, childPath(path, before), signal);
+        if (position !== undefined) await changed(client, childPath(path, position.behind), signal);
+        else await eitherAborted(signal, (ahead as OwnTicket).signal);
       }
     } catch (error) {
       if (signal.aborted) return "over";
@@ -187,10 +161,13 @@ export class Ticket {
    * again.
    */
   leave(): Promise<void> {
-    this.left ??= deleteGuaranteed(this.queue.client, this.path).catch((error) => {
-      this.left = undefined;
-      throw error;
-    });
+    this.left ??= deleteGuaranteed(this.queue.client, this.path).then(
+      () => this.roster.onDeleted(this.name),
+      (error) => {
+        this.left = undefined;
+        throw error;
+      },
+    );
     this.end(new CoordinationError("ABORTED", `${this.path} was released`, { path: this.path }));
     return this.left;
   }
@@ -203,20 +180,15 @@ export class Ticket {
     (this.queue.leftovers ?? new Leftovers()).clear(() => this.leave());
   }
 
-  /** The name of the ticket that this one must wait for. */
-  private async before(): Promise<string | undefined> {
-    const { client, path, waitFor } = this.queue;
-    const { signal, name } = this;
-    const read = async () => {
+  private async position(): Promise<Exclude<Position, "gone">> {
+    const { signal } = this;
+    const position = await persist(signal, async () => {
       // A read-only server's list of tickets may be stale.
-      await connected(client, signal);
-      return client.getChildren(path, { signal, expectedCodes });
-    };
-    const { children } = await persist(signal, read).catch(this.onNoNode);
-    const tickets = inOrder(children);
-    const index = tickets.indexOf(name);
-    if (index < 0) throw this.onGone();
-    return waitFor(tickets.slice(0, index));
+      await connected(this.queue.client, signal);
+      return abortable(this.roster.position(this), signal);
+    });
+    if (position === "gone") throw this.onGone();
+    return position;
   }
 
   /** Watches the ticket's own znode for deletion, and for a revocation request in its data. */
@@ -235,11 +207,11 @@ export class Ticket {
     else if (event.type !== "gap" || event.reason !== "closed") this.watchOwnZnode().catch((error) => this.end(error));
   };
 
-  private readonly onState = (state: SessionState): void => {
+  onState(state: SessionState): void {
     if (state === "expired") this.end(expired(this.path));
     else if (state === "closed" || state === "auth-failed")
       this.end(new CoordinationError("CLOSED", `${this.path}: the client is closed`, { path: this.path }));
-  };
+  }
 
   private readonly onNoNode = (error: unknown): never => {
     throw isCoordinationError(error, "NO_NODE") ? this.onGone() : error;
@@ -273,67 +245,9 @@ export async function contend<T extends object>(
     const ticket = await Ticket.take(queue, signal);
     const outcome = await ticket.grant(signal, granted, stays);
     if (outcome !== "over") return outcome === "behind" ? undefined : outcome;
+    // A read-only server would refuse the next ticket.
+    await connected(queue.client, signal);
   }
-}
-
-/** All holders and waiters, in order. Those that go meanwhile are left out. */
-export async function contenders(client: Client, path: string, signal: AbortSignal): Promise<readonly Contender[]> {
-  const names = await persist(signal, () => childrenOf(client, path, signal));
-  const found = await Promise.all(
-    inOrder(names).map((name) => persist(signal, () => contender(client, childPath(path, name), signal))),
-  );
-  return found.filter((each) => each !== undefined);
-}
-
-/** How long the search for the holder's name may take, in milliseconds. */
-const NAMING_MS = 250;
-
-/**
- * Like {@link limit}, for a call that waits for a turn. A `TIMEOUT` names the first contender at `path`, if that can be
- * found out soon.
- */
-export async function limitTurn<T>(
-  what: About,
-  { client, path }: Pick<Queue, "client" | "path">,
-  options: WaitOptions,
-  act: (signal: AbortSignal) => Promise<T>,
-): Promise<T> {
-  try {
-    return await limit(what, options, act);
-  } catch (error) {
-    if (!isCoordinationError(error, "TIMEOUT")) throw error;
-    const { code, message, outcome, operation, cause } = error;
-    const text = `${message}${await describeHolder(client, path)}`;
-    throw new CoordinationError(code, text, { outcome, path: error.path ?? path, operation, cause });
-  }
-}
-
-async function describeHolder(client: Client, path: string): Promise<string> {
-  if (client.state !== "connected") return `: the client is ${client.state}`;
-  try {
-    const first = await limit("naming the holder", { timeoutMs: NAMING_MS }, async (signal) => {
-      const [name] = inOrder(await childrenOf(client, path, signal));
-      return name === undefined ? undefined : contender(client, childPath(path, name), signal);
-    });
-    if (first === undefined) return "";
-    const who = first.id === "" ? "" : `${JSON.stringify(first.id)}, `;
-    return `: it is held by ${who}session ${formatSessionId(first.session)}, ${first.path}`;
-  } catch {
-    // The timeout matters more than the name.
-    return "";
-  }
-}
-
-/** The names of a znode's children; none if there is no such znode. */
-export async function childrenOf(client: Client, path: string, signal: AbortSignal): Promise<readonly string[]> {
-  return (await ifThere(client.getChildren(path, { signal, expectedCodes })))?.children ?? [];
-}
-
-async function contender(client: Client, path: string, signal: AbortSignal): Promise<Contender | undefined> {
-  const found = await ifThere(client.get(path, { signal, expectedCodes }));
-  if (found === undefined) return undefined;
-  const { data, stat } = found;
-  return { path, id: data.toString(), token: stat.czxid, session: stat.ephemeralOwner };
 }
 
 /** Resolves as soon as the client has a server that takes writes. @throws The signal's reason. */
@@ -379,6 +293,13 @@ async function changed(client: Client, path: string, signal: AbortSignal): Promi
     unfollow();
     unwatchAfter(reading, client, path, watch);
   }
+}
+
+async function eitherAborted(...signals: readonly AbortSignal[]): Promise<void> {
+  const woken = new AbortController();
+  const unfollow = follow(woken, signals);
+  await aborted(woken.signal);
+  unfollow();
 }
 
 function expired(path: string): CoordinationError {

@@ -1,0 +1,203 @@
+/**
+ * What one session knows of one queue of tickets. Its tickets share that knowledge, so that the cost of a turn does not
+ * grow with their number: a ticket behind another of its session waits for that one without a request, and one listing
+ * serves all tickets that it contains.
+ */
+import { type Client, isCoordinationError, type SessionState } from "@rookery/client";
+import { expectedCodes, ifThere } from "./calls.ts";
+import { Listing } from "./listing.ts";
+import { isEphemeral } from "./owner.ts";
+import { creationsBelow } from "./same-node.ts";
+import { childPath, isTicketName, sequenceOf } from "./ticket-names.ts";
+
+/** A ticket of this session that is neither lost nor left. */
+export interface OwnTicket {
+  readonly name: string;
+  /** Whether it is a reader's. */
+  readonly isShared: boolean;
+  /** Whether a reader may take its place. */
+  readonly isDowngrading: boolean;
+  readonly signal: AbortSignal;
+  onState(state: SessionState): void;
+}
+
+/** `first`: no ticket blocks this one. `gone`: its own znode does not exist. */
+export type Position = "first" | "gone" | { readonly behind: string };
+
+/** A queue of up to this many tickets is always listed again, which is one small request. */
+const SHORT = 16;
+/** Checking one znode costs about as much as listing this many. */
+const NAMES_PER_CHECK = 8;
+/** How many znodes are checked at a time. */
+const CHECKS_MAX = 128;
+
+/** The rosters of each session, by absolute path. Clients of different namespaces have the same session. */
+const rosters = new WeakMap<Client["events"], Map<string, Roster>>();
+
+export class Roster {
+  private readonly client: Client;
+  private readonly path: string;
+  private readonly onEmpty: () => void;
+  /** In order. */
+  private readonly own: OwnTicket[] = [];
+  /** Those of `own` that are not shared. */
+  private readonly exclusive: OwnTicket[] = [];
+  private listing: Listing | undefined;
+  private listingInFlight: Promise<Listing> | undefined;
+  private readonly checksInFlight = new Map<string, Promise<boolean>>();
+
+  /** Adds a ticket to the roster of its queue. A roster exists for as long as it has a ticket. */
+  static join(client: Client, path: string, ticket: OwnTicket): Roster {
+    const all = rosters.get(client.events) ?? new Map<string, Roster>();
+    rosters.set(client.events, all);
+    const key = path === "/" ? client.chroot : `${client.chroot}${path}`;
+    const roster = all.get(key) ?? new Roster(client, path, () => all.delete(key));
+    all.set(key, roster);
+    roster.add(ticket);
+    return roster;
+  }
+
+  private constructor(client: Client, path: string, onEmpty: () => void) {
+    this.client = client;
+    this.path = path;
+    this.onEmpty = onEmpty;
+    client.events.on("state", this.onState);
+  }
+
+  /** Removes a ticket that is lost or left. Its znode may still exist. */
+  remove(ticket: OwnTicket): void {
+    for (const tickets of this.listsOf(ticket))
+      tickets.splice(tickets.indexOf(ticket, indexOf(tickets, ticket.name)), 1);
+    if (!ticket.isDowngrading) this.listing?.markFinal(ticket.name);
+    if (this.own.length > 0) return;
+    this.client.events.off("state", this.onState);
+    this.onEmpty();
+  }
+
+  /** Records that a ticket of this session has been deleted. */
+  onDeleted(name: string): void {
+    this.listing?.remove(name);
+  }
+
+  /** The nearest ticket of this session that blocks this one. */
+  ownBlocker({ name, isShared }: OwnTicket): OwnTicket | undefined {
+    const tickets = isShared ? this.exclusive : this.own;
+    return tickets[indexOf(tickets, name) - 1];
+  }
+
+  /** Asks the server for the nearest ticket that blocks this one. */
+  async position(ticket: OwnTicket): Promise<Position> {
+    let position = await this.byEarlierListing(ticket);
+    while (position === undefined) position = await this.byNewListing(ticket);
+    return position;
+  }
+
+  /** Undefined if a new listing is cheaper, or necessary. */
+  private async byEarlierListing(ticket: OwnTicket): Promise<Position | undefined> {
+    const { listing, own } = this;
+    listing?.extend(ticket.name, (name) => own[indexOf(own, name)]?.name === name);
+    if (listing === undefined || listing.size <= SHORT || !listing.has(ticket.name)) return undefined;
+    const blockers = listing.blockersOf(ticket.name, ticket.isShared);
+    if (blockers.length > SHORT) {
+      const nearest = blockers.at(-1) as string;
+      if (await this.isTicket(nearest)) return { behind: nearest };
+      if (blockers.length > listing.size / NAMES_PER_CHECK) return undefined;
+    }
+    return this.byChecks(ticket, listing, blockers);
+  }
+
+  private async byNewListing(ticket: OwnTicket): Promise<Position | undefined> {
+    // A listing that is under way may be older than the ticket.
+    const mayBeOlder = this.listingInFlight !== undefined;
+    const listing = await this.list();
+    if (!listing.has(ticket.name)) return mayBeOlder ? undefined : "gone";
+    const blockers = listing.blockersOf(ticket.name, ticket.isShared);
+    const nearest = blockers.at(-1);
+    if (nearest === undefined && !listing.mayLackReaderWithout([])) return "first";
+    if (nearest !== undefined && (isTicketName(nearest) || (await this.isTicket(nearest)))) return { behind: nearest };
+    return this.byChecks(ticket, listing, blockers);
+  }
+
+  /** Checks which of the blockers are left, the nearest first. Undefined if the listing may lack one. */
+  private async byChecks(ticket: OwnTicket, listing: Listing, blockers: string[]): Promise<Position | undefined> {
+    const mayLackReader = !ticket.isShared && listing.mayLackReaderWithout(blockers);
+    do {
+      const names = blockers.splice(-CHECKS_MAX);
+      // The requests are pipelined, in this order.
+      const [found, exists, isComplete] = await Promise.all([
+        Promise.all(names.map((name) => this.isTicket(name))),
+        this.check(ticket.name),
+        mayLackReader ? this.hasNoNewChild(listing) : true,
+      ]);
+      if (!exists) return "gone";
+      for (const [at, name] of names.entries()) if (!found[at]) listing.remove(name);
+      const nearest = names[found.lastIndexOf(true)];
+      if (nearest !== undefined) return { behind: nearest };
+      if (!isComplete) return undefined;
+    } while (blockers.length > 0);
+    return "first";
+  }
+
+  private list(): Promise<Listing> {
+    const read = async () => {
+      try {
+        const found = await ifThere(this.client.getChildren(this.path, { expectedCodes }));
+        this.listing = new Listing(found?.children ?? [], found && creationsBelow(found.stat));
+        return this.listing;
+      } finally {
+        this.listingInFlight = undefined;
+      }
+    };
+    this.listingInFlight ??= read();
+    return this.listingInFlight;
+  }
+
+  /** Like {@link check}. Readers that wake together share the request. */
+  private isTicket(name: string): Promise<boolean> {
+    const checking = this.checksInFlight.get(name) ?? this.check(name).finally(() => this.checksInFlight.delete(name));
+    this.checksInFlight.set(name, checking);
+    return checking;
+  }
+
+  /** Whether a child exists, and is a ticket. */
+  private async check(name: string): Promise<boolean> {
+    try {
+      const stat = await this.client.exists(childPath(this.path, name));
+      return stat !== undefined && (isTicketName(name) || isEphemeral(stat));
+    } catch (error) {
+      // Only a znode that exists has an ACL.
+      if (isCoordinationError(error, "NO_AUTH")) return true;
+      throw error;
+    }
+  }
+
+  private async hasNoNewChild({ creations }: Listing): Promise<boolean> {
+    const stat = await this.client.exists(this.path);
+    return stat !== undefined && creations !== undefined && creationsBelow(stat) === creations;
+  }
+
+  private add(ticket: OwnTicket): void {
+    for (const tickets of this.listsOf(ticket)) tickets.splice(indexOf(tickets, ticket.name), 0, ticket);
+  }
+
+  private listsOf({ isShared }: OwnTicket): OwnTicket[][] {
+    return isShared ? [this.own] : [this.own, this.exclusive];
+  }
+
+  private readonly onState = (state: SessionState): void => {
+    // The last first, so that none is woken by the end of its predecessor.
+    for (const ticket of this.own.toReversed()) ticket.onState(state);
+  };
+}
+
+/** The index of the first ticket whose sequence number is not below that of `name`. */
+function indexOf(tickets: readonly OwnTicket[], name: string): number {
+  const sequence = sequenceOf(name);
+  let [low, high] = [0, tickets.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (sequenceOf((tickets[middle] as OwnTicket).name) < sequence) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
