@@ -182,6 +182,7 @@ export {
   type Schedule,
   type ScheduleOptions,
 } from "./queues/index.ts";
+export type { ProblemEvents } from "./support/recovery.ts";
 export type { JobTrace, WaitTrace } from "./support/tracing.ts";
 export {
   type BeginOptions,

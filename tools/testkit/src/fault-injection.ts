@@ -352,7 +352,7 @@ function changes(before: Tree, after: Tree, expired: ReadonlySet<bigint>): strin
   );
 }
 
-async function treeOf(observer: FaultClient): Promise<Tree> {
+export async function treeOf(observer: FaultClient): Promise<Tree> {
   const tree = new Map<string, Znode>();
   await observer.sync();
   for await (const path of observer.subtree("/")) {
@@ -386,7 +386,7 @@ function parsePlan(text: string): Plan {
 }
 
 /** Rejects with the error of the first item that failed, once nothing runs any more. */
-async function inSlots<Item, Result>(
+export async function inSlots<Item, Result>(
   items: readonly Item[],
   slots: number,
   act: (item: Item, slot: number) => Promise<Result>,

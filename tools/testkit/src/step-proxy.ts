@@ -11,16 +11,24 @@ import { type AddressInfo, connect, createServer, type Socket } from "node:net";
  */
 export interface Step {
   readonly isHandshake: boolean;
+  /** Undefined for a handshake. */
+  readonly opcode: number | undefined;
   /**
    * Sends the request to the server, and resolves when the reply has come. The client gets it when the fault returns.
    */
   forward(): Promise<void>;
+  /** Answers the request with this error number. The server does not get it. */
+  refuse(code: number): Promise<void>;
   /** Closes the connection. What was not delivered is lost. */
   cut(): void;
 }
 
 /** The answer to a handshake that says that the session has expired: its timeout is 0. */
 const EXPIRED = Buffer.concat([Buffer.of(0, 0, 0, 37), Buffer.alloc(19), Buffer.of(16), Buffer.alloc(17)]);
+/** A framed `exists("/")` without a watch. */
+const EXISTS = Buffer.of(0, 0, 0, 14, 0, 0, 0, 0, 0, 0, 0, 3, 0, 0, 0, 1, 0x2f, 0);
+/** A framed reply's header: length, xid, zxid and error. */
+const HEADER_BYTES = 20;
 /** Where a framed handshake has its session id. */
 const SESSION_AT = 20;
 
@@ -97,14 +105,26 @@ export class StepProxy {
       // Pings and credentials have negative xids. They are no steps.
       const fault = xid === undefined || xid > 0 ? this.onStep() : undefined;
       let isSent = false;
-      const forward = () =>
+      const send = (request: Buffer) =>
         new Promise<void>((resolve) => {
           isSent = true;
           awaited = { xid, resolve };
           if (server.destroyed) resolve();
-          else server.write(frame);
+          else server.write(request);
         });
-      await fault?.({ isHandshake, forward, cut });
+      // A read takes the request's place, so that the refusal comes in order and has the server's zxid.
+      const refuse = async (code: number) => {
+        const read = Buffer.from(EXISTS);
+        read.writeInt32BE(xid as number, 4);
+        await send(read);
+        if (withheld?.[0] === undefined) return;
+        const reply = Buffer.from(withheld[0].subarray(0, HEADER_BYTES));
+        reply.writeInt32BE(HEADER_BYTES - 4);
+        reply.writeInt32BE(code, HEADER_BYTES - 4);
+        withheld[0] = reply;
+      };
+      const opcode = isHandshake ? undefined : frame.readInt32BE(8);
+      await fault?.({ isHandshake, opcode, forward: () => send(frame), refuse, cut });
       if (!isSent) server.write(frame);
       for (const reply of withheld ?? []) client.write(reply);
       withheld = undefined;

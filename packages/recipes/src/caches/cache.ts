@@ -21,13 +21,15 @@ import {
   type Watch,
   type WatchEvent,
 } from "@rookery/client";
-import { expectedCodes, persist } from "../support/calls.ts";
+import { pause } from "../support/bell.ts";
+import { expectedCodes, hasEnded, isInterruption, persist } from "../support/calls.ts";
 import { POSITIVE_INTEGER, syncResult } from "../support/checks.ts";
 import { pagedChildren } from "../support/children.ts";
 import { cleanedUp } from "../support/cleaned-up.ts";
 import { Deferred } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { notify, reportProblem } from "../support/notify.ts";
+import { backoffMs, Recovery } from "../support/recovery.ts";
 import { about, type WaitOptions, within } from "../support/waiting.ts";
 
 export interface CachedNode {
@@ -63,8 +65,8 @@ export type CacheChange =
   | { readonly type: "initialized" }
   | { readonly type: "resynchronized"; readonly reason: ResyncReason };
 
-/** The reason of a watch's gap, or `overflow`: more than `nodesMax` znodes changed at a time. */
-export type ResyncReason = Exclude<GapEvent["reason"], "closed">;
+/** The reason of a watch's gap, or `overflow`: more than `nodesMax` znodes changed at a time; or `refused`: a znode that could not be read is readable again. */
+export type ResyncReason = Exclude<GapEvent["reason"], "closed"> | "refused";
 
 /**
  * - `loading`: the first read of everything is not complete.
@@ -97,7 +99,7 @@ export interface CacheOptions {
 export interface CacheEvents {
   /** The changes that the iterators get, emitted synchronously. */
   change: [change: CacheChange];
-  /** A znode could not be read, for example because of its ACL. It stays cached as it was seen last. */
+  /** A znode could not be read, for example because of its ACL. It stays cached as it was seen last, and is tried again after a backoff. */
   problem: [error: CoordinationError];
 }
 
@@ -175,6 +177,9 @@ export abstract class Cache implements AsyncDisposable {
   private dataBytes = 0;
   /** Znodes whose data did not fit, in the order in which they are retried. */
   private readonly leftOut = new Set<string>();
+  /** Znodes whose last read has failed, in the order in which they are retried. */
+  private readonly unread = new Set<string>();
+  private isRetrying = false;
   private copy: ReadonlyMap<string, CachedNode> | undefined;
   private readonly watch: Promise<Watch | undefined>;
   private current: CacheState = "loading";
@@ -356,7 +361,7 @@ export abstract class Cache implements AsyncDisposable {
     const { client, path, scope, closing } = this;
     const set = () => client.watch(path, { recursive: scope.depthMax > 0, onEvent: (event) => this.onEvent(event) });
     try {
-      const watch = await persist(closing.signal, set);
+      const watch = await new Recovery(client, this.reportProblem).run(closing.signal, set);
       // If the cache was closed while the watch was being set, `close` waits for the watch and ends it.
       if (!this.hasEnded) this.startWalk("reconnected");
       return watch;
@@ -445,6 +450,7 @@ export abstract class Cache implements AsyncDisposable {
       read.next = undefined;
     }
     this.pending.clear();
+    this.unread.clear();
     this.order = undefined;
     if (this.current === "live") this.current = "stale";
     this.want(this.path, true);
@@ -504,7 +510,7 @@ export abstract class Cache implements AsyncDisposable {
         if (this.withData) return await this.client.get(path, { gzip: this.gzip, signal, expectedCodes });
       } catch (error) {
         if (!this.gzip || !isCoordinationError(error, "MARSHALLING_ERROR")) throw error;
-        reportProblem(this.events as EventEmitter<{ problem: [unknown] }>, error, error);
+        this.reportProblem(error);
       }
       const stat = await this.client.exists(path, { signal });
       if (stat === undefined) throw new CoordinationError("NO_NODE", `${path}: there is no such znode`, { path });
@@ -541,19 +547,56 @@ export abstract class Cache implements AsyncDisposable {
   }
 
   private onReadFailure(path: string, read: Read, error: unknown): void {
-    // The connection broke. The next connection brings a gap, and then everything is read.
-    if (isCoordinationError(error, "CONNECTION_LOSS", "SESSION_EXPIRED", "CLOSED", "AUTH_FAILED", "PROTOCOL_ERROR"))
-      return;
     if (isCoordinationError(error, "NO_NODE")) this.remove(path);
-    else if (path === this.path && !this.wasInitialized) {
-      this.fail(error);
-      return;
-    } else {
+    else {
+      const isFirst = path === this.path && !this.wasInitialized;
+      try {
+        new Recovery(this.client, this.reportProblem, { isStarted: !isFirst }).onFailure(error, this.closing.signal);
+      } catch {
+        // If the client has ended, a gap follows.
+        if (!hasEnded(this.client, error)) this.fail(error);
+        return;
+      }
       this.keep(path);
-      reportProblem(this.events as EventEmitter<{ problem: [unknown] }>, error, error);
+      this.unread.add(path);
+      if (!this.isRetrying) void this.retryUnread();
+      // The walk stays incomplete. The next connection or the retry starts another.
+      if (isFirst || isInterruption(error)) return;
     }
     if (read.isDeep) this.onWalked();
   }
+
+  /**
+   * Tries the znodes whose read has failed, some at a time, since no event reports the end of a refusal. Once one can
+   * be read, everything is: servers send no events for znodes that a client may not read.
+   */
+  private async retryUnread(): Promise<void> {
+    const { unread, client, closing } = this;
+    this.isRetrying = true;
+    for (let failures = 0; unread.size > 0 && !this.hasEnded; failures++) {
+      await pause(backoffMs(failures), closing.signal).catch(() => {});
+      if (this.hasEnded || (client.state !== "connected" && client.state !== "read-only")) continue;
+      const { walk } = this;
+      const paths = [...unread].slice(0, this.readsMax);
+      for (const path of paths) if (unread.delete(path)) unread.add(path);
+      const results = await Promise.all(paths.map((path) => this.isReadable(path)));
+      if (results.includes(true) && walk === this.walk && !this.hasEnded) this.startWalk("refused");
+    }
+    this.isRetrying = false;
+  }
+
+  private async isReadable(path: string): Promise<boolean> {
+    try {
+      await this.readNode(path);
+      if (this.depthOf(path) < this.scope.depthMax) await this.readChildren(path);
+      return true;
+    } catch (error) {
+      return isCoordinationError(error, "NO_NODE");
+    }
+  }
+
+  private readonly reportProblem = (error: Error): void =>
+    reportProblem(this.events as EventEmitter<{ problem: [unknown] }>, error, error);
 
   /** Marks a znode and all below it as seen. What cannot be read counts as unchanged. */
   private keep(path: string): void {

@@ -16,13 +16,14 @@ import {
   type Zxid,
 } from "@rookery/client";
 import type { CacheState } from "../caches/cache.ts";
-import { persist } from "../support/calls.ts";
+import { isInterruption } from "../support/calls.ts";
 import { checkRecipe, NAME, syncResult, WITHOUT_ACL, withMethods } from "../support/checks.ts";
 import { cleanedUp } from "../support/cleaned-up.ts";
 import { Deferred, RetryableDeferred } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { notify, reportProblem } from "../support/notify.ts";
 import type { AnyTransaction } from "../support/once.ts";
+import { backoffMs, Recovery } from "../support/recovery.ts";
 import { addUnchanged, creationsBelow, isChanged, isUnguarded } from "../support/same-node.ts";
 import { abortable, about, follow, limit, WAIT_RULES, type WaitOptions, within } from "../support/waiting.ts";
 import type { Setting } from "./settings.ts";
@@ -51,6 +52,7 @@ export interface ConfigChange<Schema extends ConfigSchema> {
 /** A stored value that is not used. The last good value stays in force, or the default if there was none. */
 export interface ConfigProblem {
   readonly path: string;
+  /** Empty if the configuration as a whole cannot be read. That is tried again after a backoff. */
   readonly name: string;
   /** What is wrong, human-readable. */
   readonly what: string;
@@ -143,6 +145,10 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
   private isAwaited = false;
   private again = false;
   private running = false;
+  private readonly recovery: Recovery;
+  /** How many reads in a row have found a value that may not be read. No event reports the end of that. */
+  private refusals = 0;
+  private retry: NodeJS.Timeout | undefined;
   /** Why the configuration is not followed any more. */
   private endReason: Error | undefined;
   /** Calls that wait for the next read to begin and complete. */
@@ -162,6 +168,7 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
     this.paths = new Set(this.names.map((name) => this.pathOf(name)));
     this.events.setMaxListeners(0);
     client.events.on("state", this.onState);
+    this.recovery = new Recovery(client, (error) => this.onRefusal(error));
     this.watch = this.open();
   }
 
@@ -403,7 +410,7 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
     const { client, path, closing } = this;
     const set = () => client.watch(path, { recursive: true, onEvent: (event) => this.onEvent(event) });
     try {
-      const watch = await persist(closing.signal, set);
+      const watch = await new Recovery(client, (error) => this.onRefusal(error)).run(closing.signal, set);
       this.scheduleRead();
       return watch;
     } catch (error) {
@@ -450,38 +457,55 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
     this.running = true;
     while (this.again && !this.hasEnded) {
       this.again = false;
+      clearTimeout(this.retry);
       const waiters = this.waiters.splice(0);
       try {
         await this.read();
+        this.recovery.onSuccess();
         for (const waiter of waiters) waiter.resolve();
       } catch (error) {
         this.waiters.unshift(...waiters);
         // If the configuration ended during this read, nothing else would settle these waiters.
         if (this.endReason !== undefined) this.endWaits(this.endReason);
-        // The next connection brings a gap, which causes another read.
-        if (!isCoordinationError(error, "CONNECTION_LOSS", "SESSION_EXPIRED")) this.fail(error);
+        else this.onReadFailure(error);
       }
     }
     this.running = false;
   }
 
+  private onReadFailure(error: unknown): void {
+    if (this.current === "live") this.current = "stale";
+    try {
+      this.readAgainIn(this.recovery.onFailure(error, this.closing.signal));
+      if (!isInterruption(error)) this.endWaits(error as Error);
+    } catch {
+      this.fail(error);
+    }
+  }
+
+  private readAgainIn(ms: number): void {
+    if (!this.hasEnded) this.retry = setTimeout(() => this.scheduleRead(), ms);
+  }
+
+  private onRefusal(error: Error): void {
+    const problem = Object.freeze({ path: this.path, name: "", what: error.message, allowed: "readable" });
+    reportProblem(this.events as EventEmitter<{ problem: [ConfigProblem] }>, problem, error);
+  }
+
   private async read(): Promise<void> {
     const { client, names } = this;
     const { signal } = this.closing;
-    const results = await persist(
-      signal,
-      () => {
-        const batch = client.reads();
-        batch.get(this.path);
-        for (const name of names) batch.get(this.pathOf(name));
-        return batch.commit({ signal }) as Promise<readonly unknown[]>;
-      },
-      (error) => isCoordinationError(error, "TIMEOUT", "THROTTLED", "OVERLOADED"),
-    );
+    const batch = client.reads();
+    batch.get(this.path);
+    for (const name of names) batch.get(this.pathOf(name));
+    const results = (await batch.commit({ signal })) as readonly unknown[];
     if (this.hasEnded) return;
     const [above, ...found] = results as readonly Found[];
     this.creations = above !== undefined && "stat" in above ? creationsBelow(above.stat) : undefined;
     this.take(found);
+    if (found.some((one) => isCoordinationError(one) && one.code !== "NO_NODE"))
+      this.readAgainIn(backoffMs(this.refusals++));
+    else this.refusals = 0;
   }
 
   private take(found: readonly Found[]): void {
@@ -568,6 +592,7 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
     this.client.events.off("state", this.onState);
     const reason = error ?? new CoordinationError("CLOSED", `${this.path} is not followed any more`);
     this.endReason = reason;
+    clearTimeout(this.retry);
     this.closing.abort(reason);
     this.readiness.reject(reason);
     this.endWaits(reason);

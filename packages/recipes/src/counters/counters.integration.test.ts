@@ -384,11 +384,17 @@ describe("a shared value", () => {
     expect(shared.value).toBe(0);
   });
 
-  it("says so where it shows a value when what stands there cannot be decoded", async () => {
+  it("keeps its last value while the stored one cannot be decoded, and reports that once", async () => {
     const client = await newClient();
-    await using shared = await new SharedCount(client, "/v").start();
-    await client.set("/v", "seven");
-    await vi.waitFor(() => expect(() => shared.value).toThrow(/not 4 bytes/));
+    await using shared = await new SharedCount(client, "/v", { initial: 7 }).start();
+    const problems: Error[] = [];
+    shared.events.on("problem", (error) => problems.push(error));
+    await client.set("/v", "eight");
+    await expect.poll(() => problems).toHaveLength(1);
+    expect(shared.value).toBe(7);
+    await expect(shared.trySet(9)).rejects.toThrow(/not 4 bytes/);
+    await shared.set(8);
+    expect([shared.value, problems]).toMatchObject([8, [{ code: "DATA_INCONSISTENCY" }]]);
     expect(() => new SharedCount(client, "/w").value).toThrow(/not started/);
   });
 

@@ -1,7 +1,9 @@
 /** Generates unique ids. */
 
-import { type Client, CoordinationError, type OptionRules } from "@rookery/client";
+import { type Client, isCoordinationError, type OptionRules } from "@rookery/client";
 import { checkRecipe, OWN_PATH, POSITIVE_INTEGER, WITHOUT_CODEC } from "../support/checks.ts";
+import { warn } from "../support/notify.ts";
+import { Recovery } from "../support/recovery.ts";
 import { abortable, about, limit, type WaitOptions } from "../support/waiting.ts";
 import { ATOMIC_RULES, type AtomicValueOptions } from "./atomic-value.ts";
 import { Counter } from "./counter.ts";
@@ -59,17 +61,14 @@ export class IdGenerator {
   }
 
   private async reserveBlock(): Promise<void> {
-    for (;;) {
-      try {
-        const { previous, value } = await this.counter.add(this.blockSize);
-        this.given = previous;
-        this.reserved = value;
-        return;
-      } catch (error) {
-        // The block may have been reserved, but its range is unknown. Skip it.
-        const isOver = this.client.state === "closed" || this.client.state === "auth-failed";
-        if (isOver || !(error instanceof CoordinationError) || error.outcome !== "unknown") throw error;
-      }
-    }
+    const report = (error: Error) => warn(`${this.path} cannot reserve ids yet`, error);
+    const { previous, value } = await new Recovery(this.client, report, { isStarted: true }).run(
+      undefined,
+      () => this.counter.add(this.blockSize),
+      // The block may have been reserved, but its range is unknown. Skip it.
+      (error) => isCoordinationError(error) && error.outcome === "unknown",
+    );
+    this.given = previous;
+    this.reserved = value;
   }
 }

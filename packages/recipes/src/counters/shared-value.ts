@@ -1,21 +1,24 @@
 /** A value that all processes see soon after one of them has changed it. */
 
+import { EventEmitter } from "node:events";
 import {
   type Acl,
   type Client,
   CoordinationError,
   checkOptions,
-  isCoordinationError,
   type OptionRules,
   rules,
   type Stat,
   type WatchEvent,
+  type Zxid,
 } from "@rookery/client";
 import { Bell } from "../support/bell.ts";
-import { createUnlessThere, expectedCodes, persist, unwatch } from "../support/calls.ts";
+import { createUnlessThere, expectedCodes, ifThere, persist, unwatch } from "../support/calls.ts";
 import { CODEC, checkRecipe, OWN_PATH, SIGNAL_RULES, WITHOUT_CODEC } from "../support/checks.ts";
 import { type Codec, encodeWith, int32Codec } from "../support/codec.ts";
+import { problemsTo } from "../support/notify.ts";
 import { noteWrite } from "../support/progress.ts";
+import { type ProblemEvents, Recovery } from "../support/recovery.ts";
 import { about, limit, type WaitOptions } from "../support/waiting.ts";
 import { AtomicValue, type Versioned } from "./atomic-value.ts";
 
@@ -44,13 +47,16 @@ const SHARED_RULES: OptionRules<SharedValueOptions<unknown>> = { ...COUNT_RULES,
  * `current` is the value that was seen last. It may be old while the connection is broken. After that, and after the
  * session has expired, the value is read again. If changes come faster than they are read, or than the loop over
  * `changes` takes them, several show as one. The last change is never missed. If somebody deletes the znode, `current`
- * keeps the last value until there is another.
+ * keeps the last value until there is another. It also does if the znode cannot be read or decoded, which is reported
+ * as a `problem`.
  *
  * Layout: the znode holds the value as `codec` writes it, as in Curator's SharedValue.
  */
 export class SharedValue<T> implements AsyncDisposable {
   readonly client: Client;
   readonly path: string;
+  readonly events: EventEmitter<ProblemEvents> = new EventEmitter<ProblemEvents>();
+  private readonly report: (error: Error) => void;
   private readonly options: SharedValueOptions<T>;
   private readonly stored: AtomicValue<T>;
   private readonly initial: Buffer;
@@ -58,6 +64,8 @@ export class SharedValue<T> implements AsyncDisposable {
   private readonly end = new AbortController();
   private readonly listeners = new Set<() => void>();
   private seen: { readonly value: T; readonly version: number; readonly stat: Stat } | undefined;
+  /** The last change that could not be decoded. */
+  private reportedMzxid: Zxid | undefined;
   private failure: { readonly error: unknown } | undefined;
   private state: "new" | "started" | "closed" = "new";
   private following: Promise<void> = Promise.resolve();
@@ -68,6 +76,7 @@ export class SharedValue<T> implements AsyncDisposable {
     this.client = client;
     this.path = path;
     this.options = options;
+    this.report = problemsTo(this.events, `the shared value ${path} keeps its last value`);
     this.stored = new AtomicValue(client, path, { codec, marksPath, acl });
     this.initial = encodeWith(codec, options.initial);
   }
@@ -76,18 +85,21 @@ export class SharedValue<T> implements AsyncDisposable {
   async start(options?: WaitOptions): Promise<this> {
     if (this.state !== "new") throw badArgument(`The shared value ${this.path} was started before.`);
     this.state = "started";
+    const recovery = new Recovery(this.client, this.report);
     try {
       await limit(about(this.client, "starting", this.path), options, async (signal) => {
-        await this.create(signal);
-        noteWrite(signal);
-        await this.readAndWatch(signal);
+        await recovery.run(signal, async () => {
+          await this.create(signal);
+          noteWrite(signal);
+          await this.readAndWatch(signal);
+        });
       });
     } catch (error) {
       this.state = "new";
       unwatch(this.client, this.path, this.onEvent);
       throw error;
     }
-    this.following = this.follow();
+    this.following = this.follow(recovery);
     return this;
   }
 
@@ -118,6 +130,7 @@ export class SharedValue<T> implements AsyncDisposable {
    * new value, or the value that was there instead.
    *
    * @param version - The version of the value that this one builds on. Default: that of `current`.
+   * @throws The codec's error if the stored value cannot be decoded. `set` replaces such a value.
    */
   async trySet(value: T, version: number = this.current.version, options?: WaitOptions): Promise<boolean> {
     this.mustBeStarted();
@@ -173,13 +186,15 @@ export class SharedValue<T> implements AsyncDisposable {
 
   private readonly onEvent = (_event: WatchEvent) => this.bell.ring();
 
-  private async follow(): Promise<void> {
+  private async follow(recovery: Recovery): Promise<void> {
     const { signal } = this.end;
     try {
       for (;;) {
         await this.bell.wait(signal);
-        this.bell.silence();
-        await this.readAndWatch(signal);
+        await recovery.run(signal, () => {
+          this.bell.silence();
+          return this.readAndWatch(signal, this.onUndecodable);
+        });
       }
     } catch (error) {
       if (signal.aborted) return;
@@ -190,22 +205,32 @@ export class SharedValue<T> implements AsyncDisposable {
     }
   }
 
-  /** Reads the value and watches for the next change. */
-  private async readAndWatch(signal: AbortSignal | undefined): Promise<void> {
+  /** The watch is set, so the next change is the next try. */
+  private readonly onUndecodable = (error: unknown, { mzxid }: Stat): void => {
+    if (this.reportedMzxid !== mzxid) this.report(error as Error);
+    this.reportedMzxid = mzxid;
+  };
+
+  /** Reads the value and watches for the next change. Without `onUndecodable`, it throws the codec's error. */
+  private async readAndWatch(signal: AbortSignal, onUndecodable?: (error: unknown, stat: Stat) => void): Promise<void> {
     const { client, path } = this;
-    await persist(signal, async () => {
-      try {
-        const { data, stat } = await client.get(path, { watch: this.onEvent, signal, expectedCodes });
-        // Several reads may be under way at once, and an older one may end last.
-        if (this.seen !== undefined && this.seen.stat.mzxid >= stat.mzxid) return;
-        this.seen = { value: this.options.codec.decode(data), version: stat.version, stat };
-        this.notify();
-      } catch (error) {
-        if (!isCoordinationError(error, "NO_NODE")) throw error;
-        const stat = await client.exists(path, { watch: this.onEvent, signal });
-        if (stat !== undefined) this.bell.ring();
-      }
+    const found = await persist(signal, async () => {
+      const read = await ifThere(client.get(path, { watch: this.onEvent, signal, expectedCodes }));
+      if (read === undefined && (await client.exists(path, { watch: this.onEvent, signal })) !== undefined)
+        this.bell.ring();
+      return read;
     });
+    if (found === undefined) return;
+    const { data, stat } = found;
+    // Several reads may be under way at once, and an older one may end last.
+    if (this.seen !== undefined && this.seen.stat.mzxid >= stat.mzxid) return;
+    try {
+      this.seen = { value: this.options.codec.decode(data), version: stat.version, stat };
+    } catch (error) {
+      if (onUndecodable === undefined) throw error;
+      return onUndecodable(error, stat);
+    }
+    this.notify();
   }
 
   private create(signal: AbortSignal | undefined): Promise<void> {

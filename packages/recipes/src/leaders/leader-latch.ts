@@ -13,8 +13,9 @@ import {
 import { limitTurn } from "../support/contenders.ts";
 import { Hold } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
-import { Leftovers } from "../support/leftovers.ts";
-import { throwLater, warn } from "../support/notify.ts";
+import type { Leftovers } from "../support/leftovers.ts";
+import { problemsTo, throwLater, warn } from "../support/notify.ts";
+import { insistentLeftovers, type ProblemEvents, Recovery } from "../support/recovery.ts";
 import { type Queue, Ticket } from "../support/ticket.ts";
 import { aborted, about, checkWait, follow, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import { type Participant, participants } from "./participants.ts";
@@ -30,13 +31,13 @@ export interface LeaderLatchOptions extends ContenderOptions {
   readonly closeMode?: CloseMode | undefined;
 }
 
-export interface LeaderLatchEvents {
+export interface LeaderLatchEvents extends ProblemEvents {
   /** This participant leads from now on, for as long as the lease can be relied on. */
   elected: [lease: Lease];
   /** This participant does not lead any more. The event has the reason of the lease's signal. */
   deposed: [reason: CoordinationError];
   /**
-   * This participant has left the election for a reason other than `close`. `start` or {@link LeaderLatch.changes}
+   * This participant has left the election because `start` has failed or the client has ended. `start` or {@link LeaderLatch.changes}
    * throws the same error. Close the latch then.
    */
   failed: [error: unknown];
@@ -58,6 +59,7 @@ const LATCH_RULES: OptionRules<LeaderLatchOptions> = { ...CONTENDER_RULES, close
  * - **A connection breaks:** with `lossPolicy: "connection"`, leadership ends here at once. If the session outlives the
  *   break, leadership begins again with the same token, since nobody else led meanwhile.
  * - **The session expires:** leadership ends, and the latch queues again at the end.
+ * - **A server refuses a request**, as with a full disk: the latch reports a `problem`, and queues again after a backoff.
  * - **Stepping down:** the lease's `release` ends this leadership, and the latch queues again at the end.
  *
  * Layout: `<path>/_c_<uuid>-latch-<digits>`, ephemeral, with the id as data, as in Curator's LeaderLatch.
@@ -70,8 +72,9 @@ export class LeaderLatch implements AsyncDisposable {
   private readonly options: CheckedContender;
   private readonly closeMode: CloseMode;
   private readonly queue: Queue;
-  private readonly leftovers = new Leftovers();
+  private readonly leftovers: Leftovers;
   private readonly closing = new AbortController();
+  private readonly recovery: Recovery;
   private hold: Hold | undefined;
   private currentTicket: Ticket | undefined;
   private started: Promise<void> | undefined;
@@ -91,6 +94,9 @@ export class LeaderLatch implements AsyncDisposable {
     this.closeMode = closeMode;
     const { id, acl } = this.options;
     this.id = id;
+    const report = problemsTo(this.events, `the latch ${path} tries again`);
+    this.recovery = new Recovery(client, report);
+    this.leftovers = insistentLeftovers(client, report, this.closing.signal);
     this.queue = { client, path, name: "latch-", id, acl, leftovers: this.leftovers };
   }
 
@@ -105,7 +111,7 @@ export class LeaderLatch implements AsyncDisposable {
   }
 
   /**
-   * Joins the election. Resolves when this participant is in the queue. Giving up the call closes the latch.
+   * Joins the election. Resolves when this participant is in the queue, which waits for servers that take writes. Giving up the call closes the latch.
    *
    * @throws CoordinationError the error that kept it from the queue: `NO_AUTH`, `TIMEOUT` …; `CLOSED` if the latch was
    *   closed.
@@ -211,7 +217,7 @@ export class LeaderLatch implements AsyncDisposable {
       this.currentTicket = await limit(about(this.client, "starting", this.path), options, async (signal) => {
         const unfollow = follow(ended, [signal, this.closing.signal]);
         try {
-          return await Ticket.take(this.queue, ended.signal);
+          return await this.recovery.run(ended.signal, () => Ticket.take(this.queue, ended.signal));
         } finally {
           unfollow();
         }
@@ -225,16 +231,24 @@ export class LeaderLatch implements AsyncDisposable {
 
   private async run(first: Ticket): Promise<void> {
     const { signal } = this.closing;
-    for (let ticket = first; ; ticket = await Ticket.take(this.queue, signal)) {
-      this.currentTicket = ticket;
-      for (;;) {
-        const hold = await ticket.grant(signal, (each) => Hold.of(each, this.options.lossPolicy));
-        if (typeof hold === "string") break;
-        this.onElected(hold);
-        await aborted(hold.signal);
+    for (let ticket: Ticket | undefined = first; ; ticket = undefined)
+      try {
+        ticket ??= await Ticket.take(this.queue, signal);
+        this.currentTicket = ticket;
+        await this.leadWith(ticket);
+      } catch (error) {
+        await this.recovery.after(error, signal);
       }
-      // The position in the queue may be lost although its znode still exists.
-      ticket.leaveSoon();
+  }
+
+  /** Resolves when the ticket is lost or left. */
+  private async leadWith(ticket: Ticket): Promise<void> {
+    for (;;) {
+      const hold = await ticket.grant(this.closing.signal, (each) => Hold.of(each, this.options.lossPolicy));
+      if (typeof hold === "string") return;
+      this.recovery.onSuccess();
+      this.onElected(hold);
+      await aborted(hold.signal);
     }
   }
 

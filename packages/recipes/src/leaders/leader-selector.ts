@@ -1,5 +1,6 @@
 /** Leadership as a function that runs while the leadership lasts. */
 
+import { EventEmitter } from "node:events";
 import {
   type Client,
   CoordinationError,
@@ -19,7 +20,9 @@ import {
 } from "../support/contender-options.ts";
 import { Hold } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
-import { Leftovers } from "../support/leftovers.ts";
+import type { Leftovers } from "../support/leftovers.ts";
+import { problemsTo } from "../support/notify.ts";
+import { insistentLeftovers, isTemporary, type ProblemEvents, Recovery } from "../support/recovery.ts";
 import { contend, type Queue } from "../support/ticket.ts";
 import { checkWait, follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { type Participant, participants } from "./participants.ts";
@@ -48,18 +51,22 @@ const SELECTOR_RULES: OptionRules<LeaderSelectorOptions> = { ...CONTENDER_RULES,
  *   expired session, `interrupt` and `close`.
  * - **After a loss**, `lead` should return or throw. With `autoRequeue` the selector queues again, whatever `lead`
  *   threw.
+ * - **A server refuses a request**, as with a full disk: the selector reports a `problem`, and queues again after a
+ *   backoff. With `autoRequeue` it also does so if `lead` throws `SYSTEM_ERROR`, `NOT_READ_ONLY` or `QUOTA_EXCEEDED`.
  *
  * Layout: that of a {@link Mutex} with the id as data, as in Curator's LeaderSelector.
  */
 export class LeaderSelector implements AsyncDisposable {
   readonly path: string;
   readonly id: string;
+  readonly events: EventEmitter<ProblemEvents> = new EventEmitter<ProblemEvents>();
   private readonly client: Client;
   private readonly lead: (lease: Lease) => Promise<void>;
   private readonly options: CheckedContender;
   private readonly autoRequeue: boolean;
   private readonly queue: Queue;
-  private readonly leftovers = new Leftovers();
+  private readonly leftovers: Leftovers;
+  private readonly report: (error: Error) => void;
   private readonly closing = new AbortController();
   private hold: Hold | undefined;
   private running: Promise<void> | undefined;
@@ -80,6 +87,8 @@ export class LeaderSelector implements AsyncDisposable {
     this.autoRequeue = autoRequeue;
     const { id, acl } = this.options;
     this.id = id;
+    this.report = problemsTo(this.events, `the selector ${path} tries again`);
+    this.leftovers = insistentLeftovers(client, this.report, this.closing.signal);
     this.queue = { client, path, name: "lock-", id, acl, leftovers: this.leftovers };
   }
 
@@ -99,7 +108,7 @@ export class LeaderSelector implements AsyncDisposable {
    * is aborted, and the call waits for `lead` to return.
    *
    * @throws What `lead` throws, though with `autoRequeue` only while its lease was good. CoordinationError `TIMEOUT`,
-   *   `ABORTED`; `CLOSED` if the selector or the client is closed before it led; `BAD_ARGUMENTS` if the selector runs
+   *   `ABORTED`; `CLOSED` if the selector or the client is closed before it led; `NO_AUTH` … if its first attempt to queue is refused; `BAD_ARGUMENTS` if the selector runs
    *   already.
    */
   run(options: WaitOptions = {}): Promise<void> {
@@ -153,9 +162,10 @@ export class LeaderSelector implements AsyncDisposable {
   private async campaign(signal: AbortSignal): Promise<void> {
     const ended = new AbortController();
     const unfollow = follow(ended, [signal, this.closing.signal]);
+    const recovery = new Recovery(this.client, this.report);
     try {
       let hasLed: boolean;
-      do hasLed = await this.leadOnce(ended.signal);
+      do hasLed = await this.takeTurn(recovery, ended.signal);
       while (!hasLed || (this.autoRequeue && !ended.signal.aborted));
     } catch (error) {
       if (!this.autoRequeue || !this.closing.signal.aborted || error !== ended.signal.reason) throw error;
@@ -165,10 +175,28 @@ export class LeaderSelector implements AsyncDisposable {
     signal.throwIfAborted();
   }
 
+  /** Queues and leads once. Returns false if `lead` could not begin, or has met a refusal. */
+  private async takeTurn(recovery: Recovery, signal: AbortSignal): Promise<boolean> {
+    let hold: Hold | undefined;
+    const stays = async () => {
+      recovery.onStarted();
+      return true;
+    };
+    try {
+      hold = (await contend(this.queue, signal, (ticket) => Hold.of(ticket, this.options.lossPolicy), stays)) as Hold;
+      recovery.onStarted();
+      const hasLed = await this.leadWith(hold, signal);
+      recovery.onSuccess();
+      return hasLed;
+    } catch (error) {
+      if (hold !== undefined && !(this.autoRequeue && isTemporary(error))) throw error;
+      await recovery.after(error, signal);
+      return false;
+    }
+  }
+
   /** Returns false if the lease was lost before `lead` could begin. */
-  private async leadOnce(signal: AbortSignal): Promise<boolean> {
-    const granted = await contend(this.queue, signal, (ticket) => Hold.of(ticket, this.options.lossPolicy));
-    const hold = granted as Hold;
+  private async leadWith(hold: Hold, signal: AbortSignal): Promise<boolean> {
     const end = () => hold.end(signal.reason);
     if (signal.aborted) end();
     else onAbort(signal, end);
@@ -183,7 +211,8 @@ export class LeaderSelector implements AsyncDisposable {
       offAbort(signal, end);
       this.hold = undefined;
       this.leftovers.clear(() => hold.release(NO_TIMEOUT));
-      await whileConnected(this.client, hold.release());
+      // A refused release is retried in the background, so it need not end the turns.
+      await whileConnected(this.client, hold.release()).catch((error) => this.autoRequeue || Promise.reject(error));
     }
     return true;
   }

@@ -33,6 +33,8 @@ import { Bell } from "../support/bell.ts";
 import { persist, unwatch } from "../support/calls.ts";
 import { badArgument, checkRecipe } from "../support/checks.ts";
 import { encodeWith } from "../support/codec.ts";
+import { warn } from "../support/notify.ts";
+import { isRefusal, Recovery } from "../support/recovery.ts";
 import { about, follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { Appender } from "./appender.ts";
 import { LogFencedError, LogTruncatedError } from "./errors.ts";
@@ -265,7 +267,7 @@ export class Log<T = unknown> {
   /**
    * Yields all entries from a position on: those that exist, and then each new one. Each entry comes once and in order,
    * whatever happens to the connection and the session. At the end of the log the iterator waits, also if there is no
-   * log yet. End it by leaving the loop or by `signal`.
+   * log yet. End it by leaving the loop or by `signal`. If an ACL hides the log later on, it warns and tries again.
    *
    * @throws LogTruncatedError if the reader is behind what has been truncated.
    */
@@ -276,20 +278,21 @@ export class Log<T = unknown> {
     const waiting = { signal: options.signal };
     const what = `following ${this.path}`;
     const bell = new Bell();
+    const recovery = new Recovery(this.client, (error) => warn(`${what} tries again`, error));
+    const read = <R>(act: (signal: AbortSignal) => Promise<R>) =>
+      limit(what, waiting, (signal) => recovery.run(signal, () => persist(signal, () => act(signal)), isRefusal));
     let at: LogStart = from;
     try {
       for (;;) {
-        const head = await limit(what, waiting, (signal) =>
-          persist(signal, () => {
-            bell.silence();
-            return this.heads.read(signal, bell.ring);
-          }),
-        );
+        const head = await read((signal) => {
+          bell.silence();
+          return this.heads.read(signal, bell.ring);
+        });
         if (at === "next") at = head?.next ?? 0;
         while (head !== undefined && (typeof at === "number" ? at : head.first) < head.next) {
           const start: LogStart = at;
-          const page: readonly LogEntry<T>[] = await limit(what, waiting, (signal) =>
-            persist(signal, () => this.reader.readFrom(start, readAhead, head, signal)),
+          const page: readonly LogEntry<T>[] = await read((signal) =>
+            this.reader.readFrom(start, readAhead, head, signal),
           );
           for (const entry of page) {
             at = entry.position + 1;

@@ -20,16 +20,16 @@ import {
   type WatchEvent,
   type Zxid,
 } from "@rookery/client";
-import { pause } from "../support/bell.ts";
-import { cleanUp, expectedCodes, ifThere, isInterruption } from "../support/calls.ts";
+import { cleanUp, expectedCodes, ifThere } from "../support/calls.ts";
 import { checkRecipe, PATH } from "../support/checks.ts";
 import { CLEAN_UP_MS, cleanedUp } from "../support/cleaned-up.ts";
 import { Deferred, RetryableDeferred } from "../support/deferred.ts";
 import { Leftovers } from "../support/leftovers.ts";
-import { notify, reportProblem } from "../support/notify.ts";
+import { notify, problemsTo } from "../support/notify.ts";
 import { isEphemeral } from "../support/owner.ts";
 import { withBackgroundWrite, withUnknownOutcome } from "../support/progress.ts";
 import { deleteQuietly, protectedCreate } from "../support/protected-create.ts";
+import { Recovery } from "../support/recovery.ts";
 import { about, checkWait, WAIT_RULES, type WaitOptions, within } from "../support/waiting.ts";
 
 /**
@@ -77,14 +77,6 @@ export interface PersistentNodeEvents {
 
 const TOUCH = "touch";
 const TTL_MS_MAX = 0xff_ffff_ffff;
-/**
- * The first pause before a refused operation is tried again, in milliseconds. It doubles each time, up to
- * `PAUSE_MS_MAX`.
- */
-const PAUSE_MS = 50;
-const PAUSE_MS_MAX = 5000;
-/** The longest pause after a broken connection, in milliseconds. */
-const INTERRUPTION_PAUSE_MS_MAX = 200;
 
 const NODE_RULES: OptionRules<PersistentNodeOptions> = {
   data: rules.bytes,
@@ -126,6 +118,7 @@ export class PersistentNode implements AsyncDisposable {
   private readonly closing = new AbortController();
   private readonly readiness = new RetryableDeferred<void>();
   private readonly leftovers = new Leftovers();
+  private readonly reportProblem = problemsTo(this.events);
   private bytes: Uint8Array;
   /**
    * `wanted` counts the data changes that callers requested. `stored` is the number of the last one that is known to be
@@ -259,26 +252,20 @@ export class PersistentNode implements AsyncDisposable {
   private async run(): Promise<void> {
     // Let the constructor end first.
     await undefined;
-    for (let failures = 0; this.again && this.ended === undefined; ) {
-      this.again = false;
-      try {
-        await this.reconcile();
-        failures = 0;
-      } catch (error) {
-        if (this.ended !== undefined) break;
-        if (isCoordinationError(error, "CLOSED", "AUTH_FAILED", "PROTOCOL_ERROR")) {
-          this.ending ??= this.end(error, false);
-          break;
-        }
-        this.again = true;
-        if (!isInterruption(error)) {
-          this.readiness.reject(error as Error);
-          this.reportProblem(error as Error);
-        }
-        const most = isInterruption(error) ? INTERRUPTION_PAUSE_MS_MAX : PAUSE_MS_MAX;
-        const ms = Math.min(PAUSE_MS * 2 ** Math.min(failures++, 10), most);
-        await pause(ms * (0.5 + Math.random() / 2), this.closing.signal).catch(() => {});
-      }
+    const report = (error: Error) => {
+      this.readiness.reject(error);
+      this.reportProblem(error);
+    };
+    const recovery = new Recovery(this.client, report, { isStarted: true });
+    try {
+      while (this.again && this.ended === undefined)
+        await recovery.run(this.closing.signal, () => {
+          this.again = false;
+          return this.reconcile();
+        });
+    } catch (error) {
+      // The client has ended.
+      if (this.ended === undefined) this.ending ??= this.end(error as CoordinationError, false);
     }
     this.running = undefined;
   }
@@ -390,10 +377,6 @@ export class PersistentNode implements AsyncDisposable {
     const whose = ephemeralOwner === 0n ? "" : ` by session ${formatSessionId(ephemeralOwner)}`;
     const text = `${at} was replaced${whose}: it is created again once that znode is deleted`;
     this.reportProblem(new CoordinationError("NODE_EXISTS", text, { path: at }));
-  }
-
-  private reportProblem(error: Error): void {
-    reportProblem(this.events as EventEmitter<{ problem: [Error] }>, error, error);
   }
 
   /**

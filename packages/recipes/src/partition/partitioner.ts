@@ -1,6 +1,7 @@
 /** Divides a set of items among the members that there are. Each item has one owner at most. */
 
 import { randomUUID } from "node:crypto";
+import { EventEmitter } from "node:events";
 import { hostname } from "node:os";
 import {
   type Client,
@@ -15,20 +16,22 @@ import {
 import { ChildrenCache } from "../caches/caches.ts";
 import { PersistentNode } from "../nodes/persistent-node.ts";
 import { pause } from "../support/bell.ts";
-import { expectedCodes, isInterruption } from "../support/calls.ts";
+import { expectedCodes, unwatch } from "../support/calls.ts";
 import { checkRecipe, ITERABLE, POSITIVE_INTEGER, SIGNAL_RULES, WITHOUT_ACL } from "../support/checks.ts";
 import { cleanedUp, NO_TIMEOUT } from "../support/cleaned-up.ts";
 import { Deferred } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
-import { Leftovers } from "../support/leftovers.ts";
+import type { Leftovers } from "../support/leftovers.ts";
+import { problemsTo } from "../support/notify.ts";
 import { deleteGuaranteed, protectedCreate } from "../support/protected-create.ts";
+import { insistentLeftovers, type ProblemEvents, Recovery } from "../support/recovery.ts";
 import { abortable, aborted, about, checkWait, follow, type WaitOptions, within } from "../support/waiting.ts";
 
 /**
  * - `allocating`: the member waits until the members have settled and the items of its share are free. It owns nothing.
  * - `acquired`: the member owns its share.
  * - `release`: members have come or gone, or the connection broke. End the work on the share, then call `release`.
- * - `failure`: an error ended the member; `acquired` and the iterators throw it. It owns nothing and has left.
+ * - `failure`: `partition` has failed, or the first attempt to join was refused, for example by an ACL; `acquired` and the iterators throw it. It owns nothing and has left.
  * - `closed`: `close` was called, or the client was closed. It owns nothing and has left.
  */
 export type PartitionState = "allocating" | "acquired" | "release" | "failure" | "closed";
@@ -88,7 +91,8 @@ const PARTITIONER_RULES: OptionRules<PartitionerOptions> = {
  * No item is owned by two members at once. A lock guards each item until `release` is called, so the work on a share
  * ends before another member begins. When the connection breaks, the share's signal is aborted at once. The session and
  * its locks live on until the session's timeout has passed, and work that ends within that time is never done twice at
- * a time. After an expiry the member joins again by itself. A share may be empty.
+ * a time. After an expiry the member joins again by itself. A share may be empty. If a server refuses a
+ * request, as with a full disk, the member reports a `problem` and tries again after a backoff.
  *
  * Layout: that of kazoo's SetPartitioner: `party/<uuid>-<identifier>` and `locks/<item>/`, with kazoo's lock names
  * behind Curator's protection prefix. Members of both kinds share the items if they are given the same items.
@@ -98,13 +102,15 @@ export class SetPartitioner implements AsyncDisposable {
   readonly identifier: string;
   /** All of them, sorted. */
   readonly items: readonly string[];
+  readonly events: EventEmitter<ProblemEvents> = new EventEmitter<ProblemEvents>();
+  private readonly recovery: Recovery;
   private readonly client: Client;
   private readonly settleMs: number;
   private readonly partition: Partition;
   private readonly member: PersistentNode;
   private readonly party: ChildrenCache;
   private readonly feed = new Feed<PartitionState>();
-  private readonly leftovers = new Leftovers();
+  private readonly leftovers: Leftovers;
   private readonly closing = new AbortController();
   private readonly running: Promise<void>;
   private current: PartitionState = "allocating";
@@ -138,11 +144,18 @@ export class SetPartitioner implements AsyncDisposable {
     const name = `${randomUUID().replaceAll("-", "")}-${identifier}`;
     this.member = new PersistentNode(client, `${party}/${name}`, { data: "0", parents: true });
     this.party = new ChildrenCache(client, party, { data: false, include: (each) => MEMBER.test(each) });
+    const report = problemsTo(this.events, `the partitioner ${path} tries again`);
+    this.recovery = new Recovery(client, report);
+    this.leftovers = insistentLeftovers(client, report, this.closing.signal);
+    this.member.events.on("problem", report);
+    this.party.events.on("problem", report);
     this.party.events.on("change", ({ type }) => {
       if (type === "created" || type === "deleted") this.onChange();
     });
     client.events.on("state", this.onState);
     this.running = this.live();
+    // `close` gets the error of a refused clean-up.
+    this.running.catch(() => {});
   }
 
   get state(): PartitionState {
@@ -255,21 +268,22 @@ export class SetPartitioner implements AsyncDisposable {
   };
 
   private async live(): Promise<void> {
+    const { signal } = this.closing;
     try {
-      await Promise.all([this.member.ready(), this.party.ready()]);
+      // Both keep trying, and report their own problems.
+      await new Recovery(this.client, () => {}).run(signal, () =>
+        Promise.all([this.member.ready({ signal }), this.party.ready({ signal })]),
+      );
+      this.recovery.onStarted();
       while (!this.hasEnded) {
-        try {
-          await this.turn(await this.settled());
-        } catch (error) {
-          if (this.hasEnded || !isInterruption(error)) throw error;
-        }
+        const items = this.itemsOf(await this.settled());
+        await this.turn(items).catch((error) => this.recovery.after(error, signal));
       }
     } catch (error) {
       if (!this.hasEnded) this.end("failure", asError(error));
     }
     // Other members may wait for locks that this one has left behind, so remove those first.
-    await this.leftovers.gone();
-    await Promise.all([this.party.close(), this.member.close(NO_TIMEOUT)]);
+    await this.leftovers.gone().finally(() => Promise.all([this.party.close(), this.member.close(NO_TIMEOUT)]));
   }
 
   /**
@@ -290,13 +304,14 @@ export class SetPartitioner implements AsyncDisposable {
   }
 
   /** One round: takes the locks of this member's share, and ends when the share has been given up. */
-  private async turn(members: readonly string[]): Promise<void> {
+  private async turn(items: readonly string[]): Promise<void> {
     // The end of this member aborts the round, too.
     const stop = this.round.signal;
-    const items = this.itemsOf(members);
-    const locks = await this.lockAll(items, stop);
+    let locks: Lock[] | undefined;
     try {
+      locks = await this.lockAll(items, stop);
       if (locks === undefined || stop.aborted) return;
+      this.recovery.onSuccess();
       this.ended = new Deferred();
       this.freed = new Deferred();
       const share: Share = Object.freeze({ items, signal: stop });
@@ -307,7 +322,9 @@ export class SetPartitioner implements AsyncDisposable {
       if (!this.hasEnded) this.become("release");
       await this.ended.promise;
     } finally {
-      await Promise.all((locks ?? []).map((lock) => this.unlock(lock)));
+      for (const lock of locks ?? []) this.unlock(lock);
+      // This fails only once the member has ended, and `live` then tries again.
+      await this.leftovers.gone().catch(() => {});
       this.share = undefined;
       if (this.current === "release") this.become("allocating");
       this.freed.resolve();
@@ -343,7 +360,7 @@ export class SetPartitioner implements AsyncDisposable {
     unfollow();
     const failures = results.filter((result) => result.status === "rejected").map(({ reason }) => reason as unknown);
     if (failures.length === 0) return locks;
-    await Promise.all(locks.map((lock) => this.unlock(lock)));
+    for (const lock of locks) this.unlock(lock);
     if (stop.aborted) return undefined;
     throw failures.find((error) => !isCoordinationError(error, "ABORTED")) ?? failures[0];
   }
@@ -369,7 +386,7 @@ export class SetPartitioner implements AsyncDisposable {
         await this.gone(`${queue}/${order[at - 1]}`, signal);
       }
     } catch (error) {
-      await deleteGuaranteed(client, created.path);
+      this.leftovers.clear(() => deleteGuaranteed(client, created.path));
       throw error;
     }
   }
@@ -406,9 +423,9 @@ export class SetPartitioner implements AsyncDisposable {
     return { path, onEvent };
   }
 
-  private async unlock({ path, onEvent }: Lock): Promise<void> {
-    await this.client.unwatch(path, onEvent);
-    await deleteGuaranteed(this.client, path);
+  private unlock({ path, onEvent }: Lock): void {
+    unwatch(this.client, path, onEvent);
+    this.leftovers.clear(() => deleteGuaranteed(this.client, path));
   }
 
   // ── States ─────────────────────────────────────────────────────────────────────────────────────────────────

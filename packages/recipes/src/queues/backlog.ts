@@ -19,6 +19,8 @@ interface Entry {
   pauseEndMs: number;
   /** How many of its runs have lost their locks in this consumer. */
   lossCount: number;
+  /** How often a server has refused this consumer a request about it. */
+  refusalCount: number;
 }
 
 /** The first item that can be taken, or else how long it takes until one can. */
@@ -78,6 +80,12 @@ export class Backlog {
     return entry === undefined ? 0 : ++entry.lossCount;
   }
 
+  /** Counts a refused request. Returns how many there were before. */
+  countRefusal(name: string): number {
+    const entry = this.byName.get(name);
+    return entry === undefined ? 0 : entry.refusalCount++;
+  }
+
   /** Puts an item behind the others of its rank, so that one that fails again and again does not starve them. */
   moveBack(name: string): void {
     const entry = this.byName.get(name);
@@ -109,6 +117,7 @@ export class Backlog {
       notBeforeMs: 0,
       pauseEndMs: 0,
       lossCount: 0,
+      refusalCount: 0,
     };
   }
 

@@ -27,6 +27,8 @@ import {
 import { allChildren } from "../support/children.ts";
 import { bytesCodec, type Codec, encodeWith } from "../support/codec.ts";
 import { inLine } from "../support/line.ts";
+import { problemsTo } from "../support/notify.ts";
+import { isRefusal, Recovery } from "../support/recovery.ts";
 import { about, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import type { ConsumeOptions, Handler, QueueEvents } from "./consume-options.ts";
 import { Consumer } from "./consumer.ts";
@@ -196,12 +198,14 @@ export abstract class BaseQueue<T> {
 
   /**
    * Takes one item after another. The iterator throws `ABORTED` when the signal is aborted. Leaving the loop ends it,
-   * too.
+   * too. If a server refuses a request, as with a full disk, it reports a `problem` and tries again.
    */
   async *items(options: Pick<WaitOptions, "signal"> = {}): AsyncGenerator<T, void, undefined> {
     checkOptions("items", options, SIGNAL_RULES);
     const { signal } = options;
-    for (;;) yield await this.take({ signal });
+    const recovery = new Recovery(this.client, problemsTo(this.events, `taking from ${this.path} tries again`));
+    const take = (limits: AbortSignal) => recovery.run(limits, () => this.take({ signal }), isRefusal);
+    for (;;) yield await limit(`taking from ${this.path}`, { signal }, take);
   }
 
   [Symbol.asyncIterator](): AsyncGenerator<T, void, undefined> {
@@ -221,9 +225,11 @@ export abstract class BaseQueue<T> {
    *
    * Resolves when `signal` has been aborted and all handlers have ended. The items that they finished are deleted. If
    * the servers do not answer for 3 seconds, that goes on in the background, and what is left of it at the end of the
-   * session is handled again. Before the end, `consume` goes on through broken connections and expired sessions.
+   * session is handled again. Before the end, `consume` goes on through broken connections and expired sessions. If a server
+   * refuses a request, as with a full disk, it reports a `problem` and tries again after a backoff.
    *
-   * @throws CoordinationError that is not the fault of the connection or the session: `NO_AUTH`, `CLOSED` …
+   * @throws CoordinationError `CLOSED` if the client is closed; `NO_AUTH` … if the queue cannot be read at the start.
+   *   What `onFailure` or `concurrency` throws.
    */
   async consume(handler: Handler<T>, options: ConsumeOptions<T> = {}): Promise<void> {
     await new Consumer(this.host, handler, options).run();

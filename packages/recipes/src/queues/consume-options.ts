@@ -2,6 +2,7 @@
 import { checkOptions, type OptionRules, rules, type Zxid } from "@rookery/client";
 import { INFINITY, LOSS_POLICY, POSITIVE_INTEGER, SIGNAL_RULES } from "../support/checks.ts";
 import type { LossPolicy } from "../support/lease.ts";
+import type { ProblemEvents } from "../support/recovery.ts";
 
 /** What a handler can know of the item that it works on. */
 export interface ItemContext {
@@ -90,9 +91,9 @@ export type JobEvent = Pick<ItemContext, "path" | "attempt" | "jobId">;
 
 /**
  * What the consumers of one queue object report. Each `started` is followed by `completed`, `failed` or `interrupted`,
- * unless `consume` fails.
+ * unless `consume` fails, or a server refuses to record the failure, which is a `problem`.
  */
-export interface QueueEvents {
+export interface QueueEvents extends ProblemEvents {
   /** A run begins. `crashes` earlier runs have not reported their end. */
   started: [event: JobEvent & { readonly crashes: number }];
   /** The handler has succeeded, and the item is deleted. */

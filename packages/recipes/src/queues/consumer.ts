@@ -5,8 +5,10 @@
 
 import { CoordinationError, checkArgument, offAbort, onAbort, rules, type SessionState } from "@rookery/client";
 import { Bell } from "../support/bell.ts";
+import { hasEnded } from "../support/calls.ts";
 import { cleanedUp } from "../support/cleaned-up.ts";
-import { warn } from "../support/notify.ts";
+import { problemsTo } from "../support/notify.ts";
+import { backoffMs, Recovery } from "../support/recovery.ts";
 import { abortable } from "../support/waiting.ts";
 import { type ConsumeOptions, type ConsumeSettings, consumeSettings, type Handler } from "./consume-options.ts";
 import { Cooldowns } from "./cooldowns.ts";
@@ -21,8 +23,8 @@ const CONCURRENCY_POLL_MS = 1000;
  * An item that was found locked, although no watch event reported that, is tried again after this many milliseconds.
  */
 const LOCKED_PAUSE_MS = 100;
-/** An item that this client may not read is tried again after this many milliseconds. */
-const SKIP_MS = 60_000;
+/** The longest pause of an item that is skipped, in milliseconds. */
+const SKIP_MS_MAX = 60_000;
 /**
  * An item runs again at once after up to this many lost locks. Beyond that it may be causing them, and gets a pause
  * that doubles.
@@ -39,6 +41,7 @@ export class Consumer<T> implements Worker<T> {
   readonly stop: AbortSignal = this.stopping.signal;
   readonly cooldowns = new Cooldowns();
   private readonly backlog: LiveBacklog;
+  private readonly report: (error: Error) => void;
   private failure: { readonly error: unknown } | undefined;
   /** The items in progress, by name, until their clean-up is done. Each takes one of the `concurrency` slots. */
   private readonly running = new Map<string, Promise<unknown>>();
@@ -55,6 +58,7 @@ export class Consumer<T> implements Worker<T> {
     this.handler = handler;
     this.settings = consumeSettings(options);
     this.backlog = new LiveBacklog(host);
+    this.report = problemsTo(host.events, `consuming ${host.path} tries again`);
   }
 
   /** @param background - Runs as long as the consumer does. Its error ends the consumer. */
@@ -99,23 +103,45 @@ export class Consumer<T> implements Worker<T> {
     this.backlog.items.pause(name, endMs);
   }
 
-  /** Leaves an item alone for a while if the error is about this item only. Throws any other error. */
+  fail(error: unknown): void {
+    this.failure ??= { error };
+    this.stopping.abort();
+  }
+
+  insist<R>(step: () => Promise<R>, when?: (error: unknown) => boolean): Promise<R> {
+    // It goes on after the consumer has stopped, since the session may outlive it.
+    return new Recovery(this.host.client, this.report, { isStarted: true }).run(undefined, step, when);
+  }
+
+  /** Reports an error of an item, and leaves that item alone for a backoff, so that the others go on. */
   private skip(name: string, error: unknown): void {
-    if (!isAboutItem(this.host, name, error)) throw error;
-    warn(`${error.path} is skipped`, error);
-    this.pause(name, Date.now() + SKIP_MS);
+    const { client, events, path } = this.host;
+    if (hasEnded(client, error)) throw error;
+    problemsTo(events, `${path}/${name} is skipped`)(error as Error);
+    this.pause(name, Date.now() + backoffMs(this.backlog.items.countRefusal(name), SKIP_MS_MAX));
   }
 
   private async dispatch(): Promise<void> {
     const { backlog, running, stop } = this;
-    await backlog.open(stop);
-    while (!stop.aborted) {
-      if (this.suspect !== undefined || running.size >= this.slots()) {
-        await this.slotFree();
-        continue;
-      }
-      const name = await backlog.next((each) => running.has(each), stop);
-      if (name !== undefined) await this.begin(new Run(this.host, name)).catch((error) => this.skip(name, error));
+    const recovery = new Recovery(this.host.client, this.report);
+    await recovery.run(stop, () => backlog.open(stop));
+    while (!stop.aborted)
+      if (this.suspect !== undefined || running.size >= this.slots()) await this.slotFree();
+      else
+        await this.beginNext().then(
+          () => recovery.onSuccess(),
+          (error) => recovery.after(error, stop),
+        );
+  }
+
+  private async beginNext(): Promise<void> {
+    const name = await this.backlog.next((each) => this.running.has(each), this.stop);
+    if (name === undefined) return;
+    try {
+      await this.begin(new Run(this.host, name));
+    } catch (error) {
+      if (!isAboutItem(this.host, name, error)) throw error;
+      this.skip(name, error);
     }
   }
 
@@ -130,10 +156,13 @@ export class Consumer<T> implements Worker<T> {
       this.stop.throwIfAborted();
     } catch (error) {
       // The request that takes the lock may be in flight.
-      const undo = (refused: Refusal | undefined) => (refused === undefined ? run.release() : undefined);
+      const mayBeLocked = beginning.then(
+        (refused) => refused === undefined,
+        () => run.isInDoubt,
+      );
       this.track(
         name,
-        beginning.then(undo, () => {}),
+        mayBeLocked.then((is) => (is ? this.insist(() => run.release()) : undefined)),
       );
       throw error;
     }
@@ -196,10 +225,5 @@ export class Consumer<T> implements Worker<T> {
       this.backlog.bell.ring();
     };
     this.running.set(name, work.catch((error) => this.fail(error)).then(free));
-  }
-
-  private fail(error: unknown): void {
-    this.failure ??= { error };
-    this.stopping.abort();
   }
 }

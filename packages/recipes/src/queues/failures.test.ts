@@ -38,17 +38,25 @@ describe("an item whose handler throws", () => {
     expect((await other.get(path)).data.toString()).toBe("other");
   });
 
-  it.each([1, 2])("is free for others when an ACL ends its consumer (attemptsMax: %i)", async (attemptsMax) => {
-    const zk = await (await worldOfTest()).client();
-    const acl = [{ scheme: "world", id: "anyone", perms: Permission.READ }];
-    await zk.create("/queue");
-    await zk.create("/queue/qn-", "bad", { sequential: true, acl });
-    await zk.create("/closed", "", { acl });
-    const queue = new Queue(zk, "/queue", { failedPath: "/closed/failed" });
-    const consuming = queue.consume(() => Promise.reject(new Error("no")), { attemptsMax, onFailure: () => "retry" });
-    await expect(consuming).rejects.toMatchObject({ code: "NO_AUTH" });
-    expect(await zk.exists("/queue-locks/qn-0000000000")).toBeUndefined();
-  });
+  it.each([1, 2])(
+    "is free for others when an ACL forbids recording its failure (attemptsMax: %i)",
+    async (attemptsMax) => {
+      const zk = await (await worldOfTest()).client();
+      const acl = [{ scheme: "world", id: "anyone", perms: Permission.READ }];
+      await zk.create("/queue");
+      await zk.create("/queue/qn-", "bad", { sequential: true, acl });
+      await zk.create("/closed", "", { acl });
+      const queue = new Queue(zk, "/queue", { failedPath: "/closed/failed" });
+      await queue.offer("good");
+      const problems: unknown[] = [];
+      queue.events.on("problem", (error) => problems.push(error));
+      const stop = new AbortController();
+      const work = (item: Buffer) => (`${item}` === "good" ? stop.abort() : Promise.reject(new Error("no")));
+      await queue.consume(work, { signal: stop.signal, attemptsMax, onFailure: () => "retry" });
+      expect(problems[0]).toMatchObject({ code: "NO_AUTH" });
+      expect(await zk.exists("/queue-locks/qn-0000000000")).toBeUndefined();
+    },
+  );
 
   it("is tried again by a consumer that may not write to it", async () => {
     const { client } = await worldOfTest();

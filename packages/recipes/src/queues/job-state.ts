@@ -64,7 +64,7 @@ export async function readState(
     const state = item !== undefined && item.czxid < found.stat.czxid ? decodeState(found.data, found.stat) : undefined;
     return { ...(state ?? NO_STATE), version: found.stat.version, isStale: state === undefined };
   } catch (error) {
-    if (isCoordinationError(error, "NO_AUTH")) return { ...NO_STATE, version: -1, isStale: true };
+    if (isCoordinationError(error, "NO_AUTH", "REPLY_TOO_LARGE")) return { ...NO_STATE, version: -1, isStale: true };
     throw error;
   }
 }

@@ -13,7 +13,7 @@ import {
   type SessionState,
   type WatchEvent,
 } from "@rookery/client";
-import { expectedCodes, ifThere, persist, unwatchAfter } from "../support/calls.ts";
+import { expectedCodes, ifThere, isOutage, persist, unwatchAfter } from "../support/calls.ts";
 import { badArgument } from "../support/checks.ts";
 import { withCauses } from "../support/describe-error.ts";
 import { notify, warn } from "../support/notify.ts";
@@ -22,7 +22,7 @@ import { jobs } from "../support/tracing.ts";
 import type { ConsumeSettings, FailureDecision, Handler, ItemContext, JobEvent } from "./consume-options.ts";
 import type { Cooldowns } from "./cooldowns.ts";
 import { failedName, REASON, reasonOf } from "./failed.ts";
-import type { QueueHost, Write } from "./host.ts";
+import { isAboutItem, type QueueHost, type Write } from "./host.ts";
 import { prefixOf } from "./layout.ts";
 import type { Run } from "./run.ts";
 import { StallDetector } from "./stall-detector.ts";
@@ -36,6 +36,10 @@ export interface Worker<T> {
   readonly stop: AbortSignal;
   /** The pauses of the items that were requeued. */
   readonly cooldowns: Cooldowns;
+  /** Ends the consumer, for an error of the program. */
+  fail(error: unknown): void;
+  /** Repeats a step of a run while a server refuses it with an error that `when` accepts. Default: any. */
+  insist<R>(step: () => Promise<R>, when?: (error: unknown) => boolean): Promise<R>;
   onFailed(name: string): void;
   onLockLost(name: string): void;
   /** This consumer does not begin the item before then. */
@@ -88,7 +92,8 @@ export class Job<T> {
       const cooldownEndMs = item && this.worker.cooldowns.endOf(item.data, Date.now());
       if (item === undefined || this.abort.signal.aborted) ending = () => run.release();
       else if (cooldownEndMs !== undefined) ending = () => this.putBack(cooldownEndMs);
-      else if (run.crashes >= this.worker.settings.crashesMax) ending = () => this.giveUpOnCrashes(item);
+      else if (run.crashes >= this.worker.settings.crashesMax)
+        ending = () => this.worker.insist(() => this.giveUpOnCrashes(item), isOutage);
       else ending = await this.attempt(item);
     } catch (error) {
       // If the consumer stopped before the item could be read, the item is no longer needed.
@@ -101,7 +106,7 @@ export class Job<T> {
         await ending();
       } catch (error) {
         // The session may outlive this consumer, and the item must not stay locked for so long.
-        await run.release();
+        await this.worker.insist(() => run.release());
         throw error;
       } finally {
         unwatchAfter(this.watching, client, run.lockPath, this.onLockEvent);
@@ -139,7 +144,7 @@ export class Job<T> {
       if (!this.isInterruption(error)) return this.decide(item, error, context);
       const isCrash = this.abort.signal.aborted && stalls.stop();
       return async () => {
-        await (isCrash ? run.abandon() : run.release());
+        await this.worker.insist(() => (isCrash ? run.abandon() : run.release()));
         this.worker.onLockLost(run.name);
         notify(host.events, "interrupted", { ...event, error });
       };
@@ -148,7 +153,12 @@ export class Job<T> {
     }
     const durationMs = performance.now() - startedAt;
     return async () => {
-      if (await run.remove()) notify(host.events, "completed", { ...event, durationMs });
+      // The job keeps its lock and its slot meanwhile. Otherwise finished jobs would run again and again.
+      const isRemoved = await this.worker.insist(
+        () => run.remove(),
+        (error) => !isAboutItem(host, run.name, error),
+      );
+      if (isRemoved) notify(host.events, "completed", { ...event, durationMs });
       else
         notify(host.events, "interrupted", { ...event, error: this.lossOf("NO_NODE", "another consumer took over") });
     };
@@ -195,13 +205,19 @@ export class Job<T> {
   private async decide(item: Item, error: unknown, context: ItemContext): Promise<Ending> {
     const { host, settings } = this.worker;
     const { onFailure, attemptsMax } = settings;
-    const wanted = (await onFailure?.(error, context)) ?? "retry";
+    let wanted: FailureDecision;
+    try {
+      wanted = checkDecision((await onFailure?.(error, context)) ?? "retry");
+    } catch (thrown) {
+      this.worker.fail(thrown);
+      return () => this.run.release();
+    }
     const decision = wanted === "retry" && context.attempt >= attemptsMax ? "fail" : wanted;
     if (onFailure === undefined && host.events.listenerCount("failed") === 0)
       warn(`${context.path}: attempt ${context.attempt} failed`, error);
     return async () => {
       this.worker.onFailed(this.run.name);
-      await this.carryOut(decision, item, error);
+      await this.worker.insist(() => this.carryOut(decision, item, error), isOutage);
       notify(host.events, "failed", { ...this.eventOf(item), error, decision });
     };
   }
@@ -224,10 +240,6 @@ export class Job<T> {
         return run.remove((all) => all.create(`${path}/${prefixOf(run.name)}`, item.data, { sequential: true, acl }), {
           keepsId: true,
         });
-      default:
-        throw badArgument(
-          `onFailure returned ${String(decision)}: it must be retry, fail, requeue, release or delete, or nothing.`,
-        );
     }
   }
 
@@ -345,6 +357,13 @@ export class Job<T> {
     const jobId = this.host.layout.jobId?.(this.run.name);
     return { path: this.run.itemPath, attempt: version + 1, ...(jobId !== undefined && { jobId }) };
   }
+}
+
+function checkDecision(decision: FailureDecision): FailureDecision {
+  if (["retry", "fail", "requeue", "release", "delete"].includes(decision)) return decision;
+  throw badArgument(
+    `onFailure returned ${String(decision)}: it must be retry, fail, requeue, release or delete, or nothing.`,
+  );
 }
 
 function orIfTooLarge<R>(first: Promise<R>, second: () => Promise<R>): Promise<R> {

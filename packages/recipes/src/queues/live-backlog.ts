@@ -42,9 +42,12 @@ export class LiveBacklog {
   async open(signal: AbortSignal): Promise<void> {
     const { client, path, locksPath } = this.host;
     const options = { recursive: true, onEvent: (event: WatchEvent) => this.onEvent(event), signal };
-    for (const each of [path, locksPath]) this.watches.push(await persist(signal, () => client.watch(each, options)));
+    // An earlier attempt may have set the first watch.
+    for (const each of [path, locksPath].slice(this.watches.length))
+      this.watches.push(await persist(signal, () => client.watch(each, options)));
     if ((await persist(signal, () => client.exists(path, { signal }))) === undefined)
       await ensureQueue(this.host, signal);
+    await this.list(signal);
   }
 
   /** Does not wait for the servers. A watch that cannot be removed ends with the connection. */
@@ -73,6 +76,16 @@ export class LiveBacklog {
   }
 
   private async list(signal: AbortSignal): Promise<void> {
+    try {
+      await this.read(signal);
+    } catch (error) {
+      this.hasGap = true;
+      this.early = undefined;
+      throw error;
+    }
+  }
+
+  private async read(signal: AbortSignal): Promise<void> {
     const { client, path, locksPath } = this.host;
     const early: NodeEvent[] = [];
     this.hasGap = false;

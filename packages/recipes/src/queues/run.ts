@@ -38,6 +38,8 @@ export class Run {
   session: SessionId | undefined;
   /** How many earlier runs have not reported their end. */
   crashes = 0;
+  /** Whether {@link begin} has failed without learning if it took the lock. */
+  isInDoubt = false;
   private readonly host: QueueHost;
   private readonly id = randomUUID();
   /** Undefined if the znodes must be read before the next step. */
@@ -56,7 +58,7 @@ export class Run {
   }
 
   /**
-   * Locks the item and lists this run in its state. If this refuses or throws, nothing of the run is left. So after a
+   * Locks the item and lists this run in its state. If this refuses or throws, nothing of the run is left, unless it {@link isInDoubt}. So after a
    * lost reply it goes on in spite of the signal.
    *
    * @param hasState - A guess, which saves a round trip if it is right.
@@ -141,10 +143,12 @@ export class Run {
 
   /** After a lost reply to {@link lock}: whether the run has begun in this session. If not, nothing is left of it. */
   private async recover(): Promise<boolean> {
+    this.isInDoubt = true;
     this.view = await this.readView();
-    if (this.view.lock === "ours" && this.session === this.host.client.sessionId) return true;
-    await this.release();
-    return false;
+    const hasBegun = this.view.lock === "ours" && this.session === this.host.client.sessionId;
+    if (!hasBegun) await this.release();
+    this.isInDoubt = false;
+    return hasBegun;
   }
 
   private releasing({ lock, state, hasItem }: View, notBeforeMs: number): AnyTransaction | undefined {
@@ -211,7 +215,8 @@ export class Run {
     try {
       const found = await ifThere(this.host.client.get(this.lockPath, { expectedCodes }));
       if (found === undefined) return "free";
-      if (found.data.toString() !== this.id) return "other";
+      // Somebody may have overwritten the id.
+      if (found.data.toString() !== this.id && found.stat.czxid !== this.token) return "other";
       this.token = found.stat.czxid;
       this.session = found.stat.ephemeralOwner;
       return "ours";

@@ -3,13 +3,14 @@
  * One transaction moves a schedule to its next time and creates the job, so a time fires once, whoever is first and
  * whichever replies are lost.
  */
-import { isCoordinationError, type Stat } from "@rookery/client";
+import type { Stat } from "@rookery/client";
 import { ChildrenCache } from "../caches/caches.ts";
 import { Bell } from "../support/bell.ts";
 import { expectedCodes, ifThere, isInterruption, persist } from "../support/calls.ts";
 import { allChildren } from "../support/children.ts";
-import { warn } from "../support/notify.ts";
+import { problemsTo, warn } from "../support/notify.ts";
 import type { AnyTransaction } from "../support/once.ts";
+import { Recovery } from "../support/recovery.ts";
 import { addUnchanged, creationsBelow } from "../support/same-node.ts";
 import { commitOnce, ensureQueue, isConflict, type QueueHost } from "./host.ts";
 import { escapeName, jobIdPath, jobPrefix, PRIORITY_MAX, unescapeName } from "./layout.ts";
@@ -91,6 +92,22 @@ export class Schedules {
     const bell = new Bell();
     const cache = new ChildrenCache(this.host.client, this.path);
     cache.events.on("change", bell.ring);
+    const report = problemsTo(this.host.events, `a schedule of ${this.host.path} cannot fire`);
+    cache.events.on("problem", report);
+    /** The schedules that could not fire, and when each is tried again. One of them stops neither others nor jobs. */
+    const refused = new Map<string, { readonly recovery: Recovery; readonly retryMs: number }>();
+    const fire = async (path: string): Promise<number> => {
+      const last = refused.get(path);
+      if (last !== undefined && last.retryMs > Date.now()) return last.retryMs;
+      refused.delete(path);
+      return this.fireIfDue(path, signal).catch((error) => {
+        const recovery = last?.recovery ?? new Recovery(this.host.client, report, { isStarted: true });
+        const retryMs = Date.now() + recovery.onFailure(error, signal);
+        refused.set(path, { recovery, retryMs });
+        return retryMs;
+      });
+    };
+    cache.events.on("change", (change) => "path" in change && refused.delete(change.path));
     try {
       await cache.ready({ signal });
       for (;;) {
@@ -98,7 +115,7 @@ export class Schedules {
         let soonestMs = Date.now() + SLEEP_MS_MAX;
         for (const { path, data, stat } of cache.snapshot().values()) {
           const nextMs = decode(path, data?.toString() ?? "", stat)?.nextMs ?? soonestMs;
-          soonestMs = Math.min(soonestMs, nextMs > Date.now() ? nextMs : await this.fireIfDue(path, signal));
+          soonestMs = Math.min(soonestMs, nextMs > Date.now() ? nextMs : await fire(path));
         }
         await bell.wait(signal, soonestMs - Date.now());
       }
@@ -128,12 +145,7 @@ export class Schedules {
       await (await this.withJob(all, schedule, signal)).commit({ signal });
       return nextMs ?? Number.POSITIVE_INFINITY;
     };
-    return persist(signal, fire, (error) => isInterruption(error) || isConflict(error)).catch((error) => {
-      if (signal.aborted || isCoordinationError(error, "CLOSED", "AUTH_FAILED")) throw error;
-      // One bad schedule stops neither the others nor the jobs.
-      warn(`the schedule ${path} cannot fire`, error);
-      return Number.POSITIVE_INFINITY;
-    });
+    return persist(signal, fire, (error) => isInterruption(error) || isConflict(error));
   }
 
   /** Adds the job, unless the one before it still has their id. */

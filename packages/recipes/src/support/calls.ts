@@ -53,13 +53,25 @@ const TRANSIENT = [
   "OVERLOADED",
 ] as const;
 
+/** Whether the server takes no writes at present: its disk is full, or it has no quorum. */
+export function isOutage(error: unknown): boolean {
+  return isCoordinationError(error, "SYSTEM_ERROR", "NOT_READ_ONLY");
+}
+
+/** Whether the client takes no more calls. A closing client refuses calls before its state changes. */
+export function hasEnded({ state }: Client, error: unknown): boolean {
+  return state === "closed" || state === "auth-failed" || isCoordinationError(error, "CLOSED");
+}
+
 /**
- * Like {@link persist}, for clean-up that must not be skipped. It also retries after `BAD_VERSION`. Resolves when the
+ * Like {@link persist}, for clean-up that must not be skipped. It also retries after `BAD_VERSION` and in an outage. Resolves when the
  * work is done, or when the client has ended, since the remaining ephemerals are then deleted with the session.
  */
 export async function cleanUp(act: () => Promise<void>): Promise<void> {
+  const when = (error: unknown) =>
+    isInterruption(error) || isOutage(error) || isCoordinationError(error, "BAD_VERSION");
   try {
-    await persist(undefined, act, (error) => isInterruption(error) || isCoordinationError(error, "BAD_VERSION"));
+    await persist(undefined, act, when);
   } catch (error) {
     if (!isCoordinationError(error, "CLOSED", "AUTH_FAILED")) throw error;
   }

@@ -3,10 +3,16 @@
  */
 export class Leftovers {
   private readonly clearing = new Map<() => Promise<unknown>, Promise<unknown>>();
+  private readonly insist: (act: () => Promise<unknown>) => Promise<unknown>;
+
+  /** @param insist - Repeats a removal that a server refuses. A znode that stays would block its queue. */
+  constructor(insist = (act: () => Promise<unknown>) => act()) {
+    this.insist = insist;
+  }
 
   /** Begins `act` at once. If it fails, {@link gone} calls it again. */
   clear(act: () => Promise<unknown>): void {
-    const done = act();
+    const done = this.insist(act);
     this.clearing.set(act, done);
     done.then(
       () => this.clearing.delete(act),

@@ -20,12 +20,28 @@ export function notify<Events extends Record<keyof Events, unknown[]>, Name exte
  * Reports a problem to the listeners of an event. If there are none, the process warns of it.
  *
  * @param error - The problem as an error.
+ * @param about - The beginning of the warning.
  */
-export function reportProblem<Event>(emitter: EventEmitter<{ problem: [Event] }>, event: Event, error: unknown): void {
+export function reportProblem<Event>(
+  emitter: EventEmitter<{ problem: [Event] }>,
+  event: Event,
+  error: unknown,
+  about = "nobody listens to this problem",
+): void {
   if (emitter.listenerCount("problem") > 0) notify(emitter, "problem", event);
-  else warn("nobody listens to this problem", error);
+  else warn(about, error);
 }
 
+/** Returns a function that reports errors as the `problem` events of `emitter`. */
+export function problemsTo<Events extends Record<keyof Events, unknown[]> & { problem: [Error] }>(
+  emitter: EventEmitter<Events>,
+  about?: string,
+): (error: Error) => void {
+  return (error) => reportProblem(emitter as EventEmitter as EventEmitter<{ problem: [Error] }>, error, error, about);
+}
+
+/** Each attempt names its znode by another one of these. */
+const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 /** The same warning is given again after this many milliseconds at the earliest. */
 const WARN_AGAIN_MS = 60_000;
 /** How many warnings are remembered. */
@@ -40,10 +56,11 @@ export function warn(about: string, error: unknown): void {
   // A program that has closed its client needs no warning about that.
   if (isCoordinationError(error, "CLOSED")) return;
   const text = `${about}: ${messageOf(error)}`;
+  const key = text.replace(UUID, "");
   const now = performance.now();
-  if (now - (warnings.get(text) ?? Number.NEGATIVE_INFINITY) < WARN_AGAIN_MS) return;
+  if (now - (warnings.get(key) ?? Number.NEGATIVE_INFINITY) < WARN_AGAIN_MS) return;
   if (warnings.size >= WARNINGS_MAX) warnings.clear();
-  warnings.set(text, now);
+  warnings.set(key, now);
   const detail = typeof error === "object" && error !== null ? { detail: describeError(error) } : {};
   process.emitWarning(text, { type: "CoordinationWarning", code: "ROOKERY_UNHEARD", ...detail });
 }

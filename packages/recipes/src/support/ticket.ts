@@ -20,7 +20,7 @@ import {
   type WatchEvent,
   type Zxid,
 } from "@rookery/client";
-import { expectedCodes, persist, unwatchAfter } from "./calls.ts";
+import { expectedCodes, hasEnded, isInterruption, persist, unwatchAfter } from "./calls.ts";
 import { Leftovers } from "./leftovers.ts";
 import { deleteGuaranteed, protectedCreate } from "./protected-create.ts";
 import { type OwnTicket, type Position, Roster } from "./roster.ts";
@@ -69,8 +69,9 @@ export class Ticket implements OwnTicket {
     const { client, path, name, id, acl, leftovers } = queue;
     const options = { mode: "ephemeral", sequential: true, acl, signal, leftovers } as const;
     const create = () => protectedCreate(client, path, name, id, options);
+    const when = (error: unknown) => isInterruption(error) && !hasEnded(client, error);
     try {
-      return new Ticket(queue, await persist(signal, create));
+      return new Ticket(queue, await persist(signal, create, when));
     } catch (error) {
       signal.throwIfAborted();
       throw error;

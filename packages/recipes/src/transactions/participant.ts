@@ -13,6 +13,7 @@ import { Bell, pause } from "../support/bell.ts";
 import { expectedCodes, ifThere, persist, unwatch } from "../support/calls.ts";
 import { badArgument, checkRecipe, withMethods } from "../support/checks.ts";
 import { throwLater, warn } from "../support/notify.ts";
+import { backoffMs, Recovery } from "../support/recovery.ts";
 import { follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { checkName, type Decision, Ledger, type TransactionRecord } from "./ledger.ts";
 
@@ -47,8 +48,7 @@ export interface TransactionCallbacks {
 
 export interface ParticipantOptions {
   /**
-   * The longest pause before a failed step is tried again, a positive number of milliseconds. The first pause
-   * takes 100. Default 10_000.
+   * The longest pause before a failed step is tried again, a positive number of milliseconds. Default 10_000.
    */
   readonly retryPauseMsMax?: number | undefined;
   /**
@@ -60,7 +60,6 @@ export interface ParticipantOptions {
   readonly acl?: readonly Acl[] | undefined;
 }
 
-const RETRY_PAUSE_MS = 100;
 const RETRY_PAUSE_MS_MAX = 10_000;
 
 const PARTICIPANT_RULES: OptionRules<ParticipantOptions> = {
@@ -134,7 +133,7 @@ export class TransactionParticipant implements AsyncDisposable {
     this.following = Promise.resolve();
     try {
       await limit(`starting the participant ${this.name}`, options, async (signal) => {
-        await this.readWorkList(bell, signal);
+        await this.recoveryOf("", false).run(signal, () => this.readWorkList(bell, signal));
       });
     } catch (error) {
       this.following = undefined;
@@ -158,28 +157,21 @@ export class TransactionParticipant implements AsyncDisposable {
   /** Runs until the participant is stopped or the client ends. */
   private async follow(bell: Bell): Promise<void> {
     const { signal } = this.stopping;
-    let pauseMs = RETRY_PAUSE_MS;
-    for (;;) {
-      try {
+    const recovery = this.recoveryOf("");
+    try {
+      for (;;) {
         await bell.wait(signal);
-        await this.readWorkList(bell, signal);
-        pauseMs = RETRY_PAUSE_MS;
-      } catch (error) {
-        if (!(await this.mayTryAgain(error, "", pauseMs))) break;
-        pauseMs *= 2;
-        bell.ring();
+        await recovery.run(signal, () => this.readWorkList(bell, signal));
       }
+    } catch {
+      unwatch(this.ledger.client, this.ledger.workListOf(this.name), bell.ring);
     }
-    unwatch(this.ledger.client, this.ledger.workListOf(this.name), bell.ring);
   }
 
-  /** Reports an error, and pauses. Returns false if the participant stops or the client has ended. */
-  private async mayTryAgain(error: unknown, id: string, pauseMs: number): Promise<boolean> {
-    const { signal } = this.stopping;
-    if (signal.aborted || isEnd(error)) return false;
-    this.onError(error, id);
-    await pause(Math.min(pauseMs, this.retryPauseMsMax), signal).catch(() => {});
-    return !signal.aborted;
+  /** @param id - The transaction; "" for the list. */
+  private recoveryOf(id: string, isStarted = true): Recovery {
+    const options = { isStarted, pauseMsMax: this.retryPauseMsMax };
+    return new Recovery(this.ledger.client, (error) => this.onError(error, id), options);
   }
 
   /** Reads the participant's list, and starts work on its transactions. */
@@ -207,7 +199,7 @@ export class TransactionParticipant implements AsyncDisposable {
     const { ledger, name } = this;
     const startMs = Date.now();
     let isForgotten = false;
-    for (let pauseMs = RETRY_PAUSE_MS; ; pauseMs *= 2)
+    const attempt = async () => {
       try {
         if (isForgotten) {
           await ledger.dismiss(id, name, signal);
@@ -217,12 +209,16 @@ export class TransactionParticipant implements AsyncDisposable {
         const decision = await this.vote(record, startMs);
         await this.carryOut(decision, { ...record, signal });
         await ledger.acknowledge(id, name, signal);
-        return;
       } catch (error) {
         // The transaction was forgotten by force, so the decision is unknown.
         isForgotten ||= isCoordinationError(error, "NO_NODE");
-        if (!(await this.mayTryAgain(error, id, pauseMs))) return;
+        throw error;
       }
+    };
+    // It fails only when the participant stops or the client has ended.
+    await this.recoveryOf(id)
+      .run(signal, attempt)
+      .catch(() => {});
   }
 
   /** The first phase, as far as it has not been done before. Resolves with the decision. */
@@ -276,7 +272,7 @@ export class TransactionParticipant implements AsyncDisposable {
   /** The second phase. Tries until it succeeds. */
   private async carryOut(decision: Decision, transaction: ParticipantTransaction): Promise<void> {
     const { signal } = transaction;
-    for (let pauseMs = RETRY_PAUSE_MS; ; pauseMs *= 2) {
+    for (let failures = 0; ; failures++) {
       signal.throwIfAborted();
       try {
         if (decision === "commit") await this.callbacks.commit(transaction);
@@ -285,12 +281,7 @@ export class TransactionParticipant implements AsyncDisposable {
       } catch (error) {
         this.onError(error, transaction.id);
       }
-      await pause(Math.min(pauseMs, this.retryPauseMsMax), signal);
+      await pause(backoffMs(failures, this.retryPauseMsMax), signal);
     }
   }
-}
-
-/** Whether the client has ended. */
-function isEnd(error: unknown): boolean {
-  return isCoordinationError(error, "CLOSED", "AUTH_FAILED");
 }
