@@ -52,6 +52,7 @@ export class Recovery {
   private readonly pauseMsMax: number;
   private isStarted: boolean;
   private failures = 0;
+  private hasSeenEnd = false;
 
   constructor(client: Client, report: (error: Error) => void, options: RecoveryOptions = {}) {
     this.client = client;
@@ -77,7 +78,13 @@ export class Recovery {
    * @throws The error, if it ends the recipe.
    */
   onFailure(error: unknown, signal: AbortSignal | undefined): number {
-    if (signal?.aborted === true || hasEnded(this.client, error)) throw error;
+    if (signal?.aborted === true) throw error;
+    if (hasEnded(this.client, error)) {
+      if (this.hasSeenEnd || !isCoordinationError(error, "CONNECTION_LOSS")) throw error;
+      // The call was under way when the client ended. The next one fails with the reason.
+      this.hasSeenEnd = true;
+      return 0;
+    }
     if (isInterruption(error)) return backoffMs(this.failures++, Math.min(INTERRUPTION_PAUSE_MS_MAX, this.pauseMsMax));
     if (!this.isStarted && !isTemporary(error)) throw error;
     this.report(error as Error);
