@@ -13,10 +13,15 @@ export interface AdminServer {
   readonly address: { readonly host: string; readonly port: number };
   /**
    * From now on, the member answers.
+   * @param port - A program's own port may lack `finishUpgrade`. That command is then refused.
    * @param takeSnapshot - Undefined if the program that runs the member takes no snapshots.
    * @param restoreSnapshot - Undefined if the member's data cannot be replaced while it runs.
    */
-  attach(port: AdminPort, takeSnapshot?: Attached["takeSnapshot"], restoreSnapshot?: Attached["restoreSnapshot"]): void;
+  attach(
+    port: Omit<AdminPort, "finishUpgrade"> & Partial<Pick<AdminPort, "finishUpgrade">>,
+    takeSnapshot?: Attached["takeSnapshot"],
+    restoreSnapshot?: Attached["restoreSnapshot"],
+  ): void;
   /** The member has stopped. `stage` gives probes the reason, such as "the server has stopped". */
   detach(stage: string): void;
   /** Until a member is attached, metrics, probes and the console report what this function returns. */
@@ -68,7 +73,7 @@ function withMember({ address, stop }: HttpServer, attached: Mutable<Attached>):
   return {
     address,
     attach(port, takeSnapshot, restoreSnapshot) {
-      attached.port = port;
+      attached.port = port as AdminPort;
       attached.takeSnapshot = takeSnapshot;
       attached.restoreSnapshot = restoreSnapshot;
     },

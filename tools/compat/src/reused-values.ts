@@ -28,6 +28,9 @@ const UPGRADES = {
   ],
 };
 
+/** Null is how Helm removes a default. Each of these values, set to null, takes this text out of the result. */
+const REMOVALS = { "networkPolicy.enabled": "kind: NetworkPolicy", "image.pullPolicy": "IfNotPresent" };
+
 export function reusedValuesChecks(releases: readonly Release[]): Check[] {
   return releases
     .filter(({ hasChart }) => hasChart)
@@ -44,6 +47,11 @@ export function reusedValuesChecks(releases: readonly Release[]): Check[] {
           const upgraded = await render(context, reused, values);
           const at = fresh.findIndex((line, each) => line !== upgraded[each]);
           if (at >= 0) context.report(`renders ${upgraded[at]?.trim()}, and a new installation ${fresh[at]?.trim()}`);
+        }
+        for (const [value, text] of Object.entries(REMOVALS)) {
+          context.step = `${value}=null`;
+          const lines = await render(context, reused, [context.step]);
+          if (lines.some((line) => line.includes(text))) context.report(`still renders ${text}`);
         }
       },
     }));

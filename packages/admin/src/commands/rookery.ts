@@ -139,6 +139,7 @@ async function setLimits({ port, body }: Asked): Promise<Answer> {
 }
 
 function finishUpgrade({ port }: Asked): Answer {
+  if (port.finishUpgrade === undefined) return new Refusal("this server cannot finish an upgrade", 503);
   const rejection = port.finishUpgrade();
   return rejection === undefined ? {} : new Refusal(rejection, 409);
 }

@@ -27,7 +27,10 @@ const LIMITS: OptionRules<CallOptions> = {
   expectedCodes: rules.array,
 };
 
-export const CALL_RULES = { ...LIMITS, watch: unsupported("Only get, exists and getChildren take a watch.") };
+/**
+ * A `watch` is ignored: programs share one object of options between such a call, often `sync`, and a watching read.
+ */
+export const CALL_RULES = LIMITS;
 
 export const READ_RULES: OptionRules<WatchableOptions> = {
   ...LIMITS,

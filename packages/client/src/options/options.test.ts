@@ -67,7 +67,6 @@ describe("a client refuses, as a rejection and before anything is sent,", () => 
     "a misspelt option of a read": (zk) => zk.get("/a", { timeout: 5 } as never),
     "a listener in the place of options": (zk) => zk.exists("/a", (() => {}) as never),
     "a signal in the place of options": (zk) => zk.getChildren("/a", new AbortController().signal as never),
-    "a watch that a call cannot set": (zk) => zk.getAcl("/a", { watch: () => {} } as never),
     "a misspelt ACL of ensurePath": (zk) => zk.ensurePath("/a", { acls: [] } as never),
     "a version that deleteRecursive would not check": (zk) => zk.deleteRecursive("/a", { version: 1 } as never),
     "a delete that would not be recursive": (zk) => zk.delete("/a", { recursive: true } as never),
@@ -130,4 +129,24 @@ describe("a client refuses, as a rejection and before anything is sent,", () => 
     expect(requests).toBe(0);
     zk.detach();
   });
+});
+
+it("lets calls that set no watch share their options with a watching read", async () => {
+  const { startTestServer } = await import("@rookery/server/testing");
+  await using server = await startTestServer();
+  await using zk = await connect(server.connectString);
+  await zk.create("/a", "1");
+  const events: string[] = [];
+  const options = { timeoutMs: 30_000, watch: ({ type }: { readonly type: string }) => void events.push(type) };
+  await zk.sync("/a", options);
+  await zk.getAcl("/a", options);
+  await zk.getAllChildrenNumber("/a", options);
+  await zk.getEphemerals("/a", options);
+  await zk.whoAmI(options);
+  await zk.subtree("/a", options).next();
+  await zk.transaction().set("/a", "2").commit(options);
+  expect(events).toEqual([]);
+  await zk.get("/a", options);
+  await zk.set("/a", "3");
+  expect(events).toEqual(["changed"]);
 });

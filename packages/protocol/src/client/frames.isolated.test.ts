@@ -75,14 +75,25 @@ describe("FrameSplitter", () => {
   });
 
   it("accepts a frame of exactly the bound and refuses one byte more", () => {
-    const splitter = new FrameSplitter();
+    const splitter = new FrameSplitter(FRAME_BYTES_MAX);
     let length = 0;
     splitter.push(frameOf(Buffer.alloc(FRAME_BYTES_MAX)), (_, start, end) => {
       length = end - start;
       return true;
     });
     expect(length).toBe(1_048_575);
-    expect(refusalOf("00100000")).toBe(1_048_576);
+    expect(() => splitter.push(Buffer.from("00100000", "hex"), () => true)).toThrow("a frame of 1048576 bytes");
+  });
+
+  it("takes the reply for the largest znode by default, whole or in parts, and is still bounded", () => {
+    // The reply's header, the data with its length, and the Stat.
+    const reply = frameOf(Buffer.alloc(16 + 4 + FRAME_BYTES_MAX + 68));
+    const splitter = new FrameSplitter();
+    const lengths: number[] = [];
+    for (const chunk of [reply, reply.subarray(0, 100), reply.subarray(100)])
+      splitter.push(chunk, (_, start, end) => lengths.push(end - start) > 0);
+    expect(lengths).toEqual([1_048_663, 1_048_663]);
+    expect(refusalOf("00100400")).toBe(1_049_600);
   });
 
   it.each([

@@ -10,6 +10,12 @@ import { ProtocolError } from "./protocol-error.ts";
 /** The longest frame that a ZooKeeper server accepts, which is the default of `jute.maxbuffer`. Inclusive. */
 export const FRAME_BYTES_MAX = 1_048_575;
 
+/**
+ * The reply with a znode's data is longer than the request that wrote it, by its header and Stat. ZooKeeper allows for
+ * this much between its own servers (`jute.maxbuffer.extrasize`).
+ */
+const REPLY_EXTRA_BYTES = 1024;
+
 const NOTHING = Buffer.alloc(0);
 const HEAD_BYTES = 4;
 /**
@@ -40,14 +46,19 @@ export type OnFrame = (buffer: Buffer, start: number, end: number) => boolean;
  */
 export class FrameSplitter {
   readonly frameBytesMax: number;
+  readonly #acceptedBytesMax: number;
   #held: Buffer = NOTHING;
   #heldStart = 0;
   #heldEnd = 0;
   #stopped = false;
 
-  /** @param frameBytesMax - The longest frame accepted, without its length. At most 2³¹ − 1. */
-  constructor(frameBytesMax: number = FRAME_BYTES_MAX) {
-    this.frameBytesMax = frameBytesMax;
+  /**
+   * @param frameBytesMax - The longest frame accepted, without its length. At most 2³¹ − 1. Without it, the splitter
+   * accepts {@link FRAME_BYTES_MAX} and 1 KiB more, so that the reply for the largest znode fits.
+   */
+  constructor(frameBytesMax?: number) {
+    this.frameBytesMax = frameBytesMax ?? FRAME_BYTES_MAX;
+    this.#acceptedBytesMax = frameBytesMax ?? FRAME_BYTES_MAX + REPLY_EXTRA_BYTES;
   }
 
   /**
@@ -200,10 +211,10 @@ export class FrameSplitter {
       ((buffer[at + 1] as number) << 16) |
       ((buffer[at + 2] as number) << 8) |
       (buffer[at + 3] as number);
-    if (length < 0 || length > this.frameBytesMax) {
+    if (length < 0 || length > this.#acceptedBytesMax) {
       throw new ProtocolError(
         "BAD_FRAME_LENGTH",
-        `a frame of ${length} bytes, where 0 to ${this.frameBytesMax} are allowed`,
+        `a frame of ${length} bytes, where 0 to ${this.#acceptedBytesMax} are allowed`,
         length,
       );
     }

@@ -3,17 +3,19 @@ Adds the defaults that .Values lacks. `helm upgrade --reuse-values` takes the in
 has added. Every template begins with this. files/defaults.yaml is a link to values.yaml, which a template cannot read under its own name.
 
 Only the chart's own sections are completed, and only one that lacks a scalar or a list: a map such as backup.resources is also missing
-where the user has set it to null.
+where the user has set it to null. Every chart has had the values in $removable, and a template works without them. So one that is missing
+from its section was set to null, and stays removed.
 */}}
 {{- define "rookery.addDefaults" -}}
 {{- $passedThrough := list "resources" "podSecurityContext" }}
+{{- $removable := list "networkPolicy.enabled" "image.pullPolicy" }}
 {{- range $name, $defaults := .Files.Get "files/defaults.yaml" | fromYaml }}
 {{- if and (kindIs "map" $defaults) (not (has $name $passedThrough)) }}
 {{- $given := get $.Values $name | default dict }}
 {{- $missing := dict }}
 {{- $isOutdated := false }}
 {{- range $key, $default := $defaults }}
-{{- if not (hasKey $given $key) }}
+{{- if not (or (hasKey $given $key) (and $given (has (printf "%s.%s" $name $key) $removable))) }}
 {{- $_ := set $missing $key $default }}
 {{- $isOutdated = or $isOutdated (not (kindIs "map" $default)) }}
 {{- end }}

@@ -25,6 +25,8 @@ const CHANGES: readonly (readonly [string, string, string, string?])[] = [
   ["a generic type that expands", "class X<T> { a(): X<[T]> }", "class X<T> { a(): X<[T]>; b: T }"],
   ["a renamed type parameter", "function f<A>(a: A): A", "function f<B>(a: B): B"],
   ["a type parameter with a default", "interface X<A> { a: A }", "interface X<A, B = 1> { a: A; b?: B }"],
+  ["a field that is optional and any", `interface X { a: 1 } ${GIVES}`, `interface X { a?: any } ${GIVES}`],
+  ["an optional field", `interface X { a: 1 } ${GIVES}`, `interface X { a?: 1 } ${GIVES}`, "X.a became optional"],
   ["a removed export", "const a: 1, b: 2", "const a: 1", "the export b was removed"],
   ["a class that became a type", "class X {}", "interface X {}", "the export X was removed"],
   ["a changed parameter", "function f(a: string): void", "function f(a: number): void", "f(a) was string, is number"],

@@ -17,7 +17,7 @@ interface Manifest {
 /** @param name - What users import the package as, if that is not its name. */
 export function entriesOfPackage(directory: string, name?: string): Entries {
   const manifest: Manifest = JSON.parse(readFileSync(join(directory, "package.json"), "utf8"));
-  const entries = Object.entries(manifest.exports).filter(([path]) => path !== "./internal");
+  const entries = Object.entries(manifest.exports).filter(([path]) => path !== "./internal" && !path.includes("*"));
   return Object.fromEntries(
     entries.map(([path, files]) => [`${name ?? manifest.name}${path.slice(1)}`, join(directory, files.types)]),
   );
