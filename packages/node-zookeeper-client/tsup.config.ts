@@ -1,12 +1,22 @@
-import { writeFile } from "node:fs/promises";
+import { mkdir, writeFile } from "node:fs/promises";
 import { defineConfig } from "tsup";
 
 const NAMES = "ACL, CreateMode, Event, Exception, Id, Permission, State, createClient";
 
+/** The declarations of each file below `lib/`. `src/bundle.ts` has the values. */
+const LIB = {
+  ...Object.fromEntries(
+    NAMES.split(", ", 7).map((name) => [name, `import { ${name} } from "../index.cjs";\nexport = ${name};`]),
+  ),
+  ConnectionManager: "export declare const STATES: Readonly<Record<string, number>>;",
+  Path: "export declare function validate(path: string): void;",
+  Transaction: 'import type { Transaction } from "../index.cjs";\nexport = Transaction;',
+};
+
 // The package is CommonJS, as the one that it replaces. The ES module only wraps it, so that `State.EXPIRED` is one
 // object in a process.
 export default defineConfig({
-  entry: ["src/index.ts"],
+  entry: { index: "src/bundle.ts" },
   format: "cjs",
   target: "es2022",
   sourcemap: true,
@@ -23,5 +33,10 @@ export default defineConfig({
     ];
     await writeFile("dist/index.js", wrapper.join("\n"));
     await writeFile("dist/index.d.cts", 'export * from "./index.js";\n');
+    await mkdir("dist/lib", { recursive: true });
+    for (const [name, declarations] of Object.entries(LIB)) {
+      await writeFile(`dist/lib/${name}.cjs`, `module.exports = require("../index.cjs").lib.${name};\n`);
+      await writeFile(`dist/lib/${name}.d.cts`, `${declarations}\n`);
+    }
   },
 });

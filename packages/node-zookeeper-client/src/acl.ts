@@ -23,7 +23,12 @@ export class ACL {
   static readonly CREATOR_ALL_ACL = [new ACL(Permission.ALL, Id.AUTH_IDS)];
   static readonly READ_ACL_UNSAFE = [new ACL(Permission.READ, Id.ANYONE_ID_UNSAFE)];
 
-  permission: number;
+  /** A sum of `Permission`'s values. */
+  // biome-ignore lint/suspicious/noExplicitAny: programs read it as a number, and leave it out of literals
+  permission?: any;
+  /** The name that `@types/node-zookeeper-client` has for `permission`. It counts only in a literal without that. */
+  // biome-ignore lint/suspicious/noExplicitAny: as above
+  declare perms?: any;
   id: Id;
 
   constructor(permission: number, id: Id) {
@@ -35,8 +40,8 @@ export class ACL {
   }
 }
 
-export function toAcl({ permission, id: { scheme, id } }: ACL): Acl {
-  return { perms: permission, scheme, id };
+export function toAcl({ permission, perms, id: { scheme, id } }: ACL): Acl {
+  return { perms: permission ?? perms, scheme, id };
 }
 
 /** A server may hold an entry without permissions, which the constructor refuses. */

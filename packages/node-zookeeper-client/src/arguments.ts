@@ -2,12 +2,15 @@
 import assert from "node:assert";
 import type { Acl, TransactionCreateOptions } from "@rookery/client";
 import { ACL, toAcl } from "./acl.ts";
-import type { Exception } from "./exception.ts";
 
 export const CreateMode = { PERSISTENT: 0, PERSISTENT_SEQUENTIAL: 2, EPHEMERAL: 1, EPHEMERAL_SEQUENTIAL: 3 };
 
-/** After an error, the results are missing. */
-export type Callback<Results extends unknown[] = []> = (error: Exception | null, ...results: Results) => void;
+/**
+ * The error is an `Exception` or null. After an error, the results are missing. Some programs narrow the error from
+ * `Error | Exception | null`, as `@types/node-zookeeper-client` declares it, and others use it as an `Exception`.
+ */
+// biome-ignore lint/suspicious/noExplicitAny: no other type lets both compile
+export type Callback<Results extends unknown[] = []> = (error: any, ...results: Results) => void;
 
 /**
  * The data, the ACL or the `CreateMode` of a new znode. They are told apart by their types, and may come in any order.

@@ -15,6 +15,7 @@ import {
   optionalAndCallback,
   versionOf,
 } from "./arguments.ts";
+import { CloseWaiters } from "./close-waiters.ts";
 import { type Call, ConnectionManager, STATES } from "./connection-manager.ts";
 import type { Watcher } from "./event.ts";
 import { Exception } from "./exception.ts";
@@ -33,6 +34,12 @@ const ANNOUNCED = new Map<number, readonly [State, string]>([
 ]);
 const FIRST_RETRY_MS = 1000;
 
+/** The type of `on`, `once` and `addListener`. */
+export interface Listen<This> {
+  (event: "state", listener: (state: State) => void): This;
+  (event: string | symbol, listener: Parameters<EventEmitter["on"]>[1]): This;
+}
+
 /** @param connectionString - `host:port,host:port/chroot`. */
 export function createClient(connectionString: string, options?: Partial<Option> | null): Client {
   assert(typeof connectionString === "string" && connectionString !== "", "The connection string must name a server.");
@@ -40,7 +47,10 @@ export function createClient(connectionString: string, options?: Partial<Option>
   return new Client(connectionString, withDefaults(options || {}));
 }
 
-/** Emits `state` with each new {@link State}, and `connected`, `disconnected`, `expired` and `authenticationFailed`. */
+/**
+ * Emits `state` with each new {@link State}, and `connected`, `disconnected`, `expired` and `authenticationFailed`. A
+ * method's last overload has all its arguments, since types such as `Parameters` are inferred from that one.
+ */
 export class Client extends EventEmitter {
   readonly options: Option;
   /**
@@ -49,19 +59,27 @@ export class Client extends EventEmitter {
    */
   readonly connectionManager: EventEmitter & { readonly state: number };
   state = State.DISCONNECTED;
+  declare on: Listen<this>;
+  declare once: Listen<this>;
+  declare addListener: Listen<this>;
 
   /** @internal */
   constructor(connectionString: string, options: Option) {
     super();
     this.options = options;
     this.connectionManager = new ConnectionManager(connectionString, options);
+    const waiters = new CloseWaiters(this);
     let wasClosing = false;
     this.connectionManager.on("state", (code: number) => {
       const [state, event = ""] = ANNOUNCED.get(code) ?? [];
-      // Programs wait for `disconnected` after `close`, so it comes even if the connection was lost before.
       const endsClose = wasClosing;
       wasClosing = code === STATES.CLOSING;
-      if (state === undefined || (state === this.state && !endsClose)) return;
+      if (wasClosing) waiters.onClosing();
+      if (state === undefined) return;
+      if (state === this.state) {
+        if (endsClose) waiters.onClosed();
+        return;
+      }
       this.state = state;
       this.emit(event);
       this.emit("state", state);
@@ -103,6 +121,14 @@ export class Client extends EventEmitter {
     this.manager.addAuthInfo(scheme, Buffer.from(auth));
   }
 
+  create(path: string, ...rest: [...CreateArgument[], Callback<[path: string]>]): void;
+  create(
+    path: string,
+    a: CreateArgument,
+    b: CreateArgument,
+    c: CreateArgument,
+    callback: Callback<[path: string]>,
+  ): void;
   create(path: string, ...rest: [...CreateArgument[], Callback<[path: string]>]): void {
     checkPath(path);
     const callback = callbackOf(rest.findLast((each) => typeof each === "function"));
@@ -116,6 +142,14 @@ export class Client extends EventEmitter {
   }
 
   /** Creates each missing znode of the path, all with the same data, ACL and mode. */
+  mkdirp(path: string, ...rest: [...CreateArgument[], Callback<[path: string]>]): void;
+  mkdirp(
+    path: string,
+    a: CreateArgument,
+    b: CreateArgument,
+    c: CreateArgument,
+    callback: Callback<[path: string]>,
+  ): void;
   mkdirp(path: string, ...rest: [...CreateArgument[], Callback<[path: string]>]): void {
     checkPath(path);
     const callback = callbackOf(rest.findLast((each) => typeof each === "function"));
@@ -134,6 +168,8 @@ export class Client extends EventEmitter {
     createFrom(0);
   }
 
+  remove(path: string, ...rest: [Callback] | [version: number, callback: Callback]): void;
+  remove(path: string, version: number, callback: Callback): void;
   remove(path: string, ...rest: [Callback] | [version: number, callback: Callback]): void {
     checkPath(path);
     const [version, callback] = optionalAndCallback(rest);
@@ -176,6 +212,12 @@ export class Client extends EventEmitter {
     listFrom(0);
   }
 
+  setData(
+    path: string,
+    data: Buffer | null,
+    ...rest: [Callback<[stat: Stat]>] | [version: number, callback: Callback<[stat: Stat]>]
+  ): void;
+  setData(path: string, data: Buffer | null, version: number, callback: Callback<[stat: Stat]>): void;
   setData(
     path: string,
     data: Buffer | null,
@@ -236,6 +278,12 @@ export class Client extends EventEmitter {
     );
   }
 
+  setACL(
+    path: string,
+    acls: readonly ACL[],
+    ...rest: [Callback<[stat: Stat]>] | [version: number, callback: Callback<[stat: Stat]>]
+  ): void;
+  setACL(path: string, acls: readonly ACL[], version: number, callback: Callback<[stat: Stat]>): void;
   setACL(
     path: string,
     acls: readonly ACL[],

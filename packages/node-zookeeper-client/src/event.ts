@@ -12,10 +12,10 @@ const NAMES = {
 } as const;
 
 export class Event {
-  static readonly NODE_CREATED: number = 1;
-  static readonly NODE_DELETED: number = 2;
-  static readonly NODE_DATA_CHANGED: number = 3;
-  static readonly NODE_CHILDREN_CHANGED: number = 4;
+  static NODE_CREATED: number = 1;
+  static NODE_DELETED: number = 2;
+  static NODE_DATA_CHANGED: number = 3;
+  static NODE_CHILDREN_CHANGED: number = 4;
 
   static create({ type, path }: { readonly type: number; readonly path: string }): Event {
     const name = Object.values(NAMES).find((each) => Event[each] === type);
@@ -23,9 +23,9 @@ export class Event {
     return new Event(type, name, path);
   }
 
-  readonly type: number;
-  readonly name: string;
-  readonly path: string;
+  type: number;
+  name: string;
+  path: string;
 
   constructor(type: number, name: string, path: string) {
     this.type = type;

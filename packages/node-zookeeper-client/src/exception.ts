@@ -5,26 +5,26 @@
 import { type CoordinationErrorCode, isCoordinationError } from "@rookery/client";
 
 export class Exception extends Error {
-  static readonly OK: number = 0;
-  static readonly SYSTEM_ERROR: number = -1;
-  static readonly RUNTIME_INCONSISTENCY: number = -2;
-  static readonly DATA_INCONSISTENCY: number = -3;
-  static readonly CONNECTION_LOSS: number = -4;
-  static readonly MARSHALLING_ERROR: number = -5;
-  static readonly UNIMPLEMENTED: number = -6;
-  static readonly OPERATION_TIMEOUT: number = -7;
-  static readonly BAD_ARGUMENTS: number = -8;
-  static readonly API_ERROR: number = -100;
-  static readonly NO_NODE: number = -101;
-  static readonly NO_AUTH: number = -102;
-  static readonly BAD_VERSION: number = -103;
-  static readonly NO_CHILDREN_FOR_EPHEMERALS: number = -108;
-  static readonly NODE_EXISTS: number = -110;
-  static readonly NOT_EMPTY: number = -111;
-  static readonly SESSION_EXPIRED: number = -112;
-  static readonly INVALID_CALLBACK: number = -113;
-  static readonly INVALID_ACL: number = -114;
-  static readonly AUTH_FAILED: number = -115;
+  static OK: number = 0;
+  static SYSTEM_ERROR: number = -1;
+  static RUNTIME_INCONSISTENCY: number = -2;
+  static DATA_INCONSISTENCY: number = -3;
+  static CONNECTION_LOSS: number = -4;
+  static MARSHALLING_ERROR: number = -5;
+  static UNIMPLEMENTED: number = -6;
+  static OPERATION_TIMEOUT: number = -7;
+  static BAD_ARGUMENTS: number = -8;
+  static API_ERROR: number = -100;
+  static NO_NODE: number = -101;
+  static NO_AUTH: number = -102;
+  static BAD_VERSION: number = -103;
+  static NO_CHILDREN_FOR_EPHEMERALS: number = -108;
+  static NODE_EXISTS: number = -110;
+  static NOT_EMPTY: number = -111;
+  static SESSION_EXPIRED: number = -112;
+  static INVALID_CALLBACK: number = -113;
+  static INVALID_ACL: number = -114;
+  static AUTH_FAILED: number = -115;
 
   static create(code: number, path?: string): Exception {
     const [name] = Object.entries(CODES).find(([, each]) => each === code) ?? [];
@@ -32,9 +32,9 @@ export class Exception extends Error {
     return new Exception(code, name, path);
   }
 
-  readonly code: number;
-  override readonly name: string;
-  readonly path: string | undefined;
+  code: number;
+  override name: string;
+  path: string | undefined;
 
   /** @param path - A function in its place is ignored: node-zookeeper-client takes one last, to cut the stack. */
   constructor(code: number, name: string, path?: unknown, _caller?: unknown) {
@@ -55,8 +55,9 @@ export class Exception extends Error {
     return this.name;
   }
 
-  getPath(): string | undefined {
-    return this.path;
+  /** Undefined if the error has no path, although `@types/node-zookeeper-client` declares a string. */
+  getPath(): string {
+    return this.path as string;
   }
 
   override toString(): string {

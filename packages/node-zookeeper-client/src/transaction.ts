@@ -33,7 +33,9 @@ interface Operation {
 
 /** As in node-zookeeper-client, the version 0 means any version here. */
 export class Transaction {
+  /** @internal */
   private readonly manager: ConnectionManager;
+  /** @internal */
   private readonly operations: Operation[] = [];
 
   /** @internal */
@@ -73,8 +75,12 @@ export class Transaction {
     });
   }
 
-  /** If an operation fails, the callback gets its error, and the results too. The option `retries` does not apply. */
-  commit(callback: Callback<[results: OperationResult[]]>): void {
+  /**
+   * Each result is an {@link OperationResult}. If an operation fails, the callback gets its error, and the results too.
+   * The option `retries` does not apply.
+   */
+  // biome-ignore lint/suspicious/noExplicitAny: programs for @types/node-zookeeper-client use fields without a check
+  commit(callback: Callback<[results: any[]]>): void {
     const done = callbackOf(callback);
     const operations = [...this.operations];
     this.manager.queue({
@@ -101,6 +107,7 @@ export class Transaction {
     });
   }
 
+  /** @internal */
   private add(path: string, operation: Operation): this {
     checkPath(path);
     this.operations.push(operation);

@@ -157,3 +157,17 @@ it("connects with TLS and SASL", async () => {
   });
   expect(await call(client, "create", "/a")).toEqual([null, "/a"]);
 });
+
+it("reports the close of a client that never connected only to the listeners that wait for it", async () => {
+  const server = await serve();
+  server.refuseConnections(true);
+  const client = createClient(server.connectString);
+  const heard: string[] = [];
+  client.on("disconnected", () => heard.push("standing"));
+  client.connect();
+  await new Promise(setImmediate);
+  client.once("disconnected", () => heard.push("before the call"));
+  client.close();
+  await once(client, "state");
+  expect([heard, client.listenerCount("disconnected")]).toEqual([["before the call"], 1]);
+});

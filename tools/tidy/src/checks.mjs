@@ -196,7 +196,8 @@ export function manifests(members, root) {
       'exports must have "./package.json": tools of users read it',
     );
     for (const [entry, conditions] of Object.entries(manifest.exports ?? {})) {
-      if (entry === "./package.json") continue;
+      // A pattern stands for generated files, which have no source.
+      if (entry === "./package.json" || entry.includes("*")) continue;
       must(
         /^@rookery\/source (require )?types default$/.test(Object.keys(conditions).join(" ")),
         `exports["${entry}"] must give @rookery/source, types, default, in that order`,

@@ -29,7 +29,10 @@ export function published() {
 /** The entry points of a package, each with the path of its declarations. @param {Published} one */
 export function entriesOf({ directory, manifest }) {
   return Object.entries(manifest.exports ?? {}).flatMap(([entry, conditions]) =>
-    entry === "./package.json" || typeof conditions === "string" || conditions.types === undefined
+    entry === "./package.json" ||
+    entry.includes("*") ||
+    typeof conditions === "string" ||
+    conditions.types === undefined
       ? []
       : [{ entry, types: join(directory, conditions.types) }],
   );

@@ -1,0 +1,17 @@
+/** The entry point of the build: the package's exports, and the modules that the files in `dist/lib` hand out. */
+import { checkPath } from "./arguments.ts";
+import { ConnectionManager, STATES } from "./connection-manager.ts";
+import zookeeper from "./index.ts";
+import { Transaction } from "./transaction.ts";
+
+const { createClient: _, ...exported } = zookeeper;
+
+/** By the names of node-zookeeper-client's files. Not enumerable, since they are no exports of its main module. */
+const lib = {
+  ...exported,
+  ConnectionManager: Object.assign(ConnectionManager, { STATES }),
+  Path: { validate: checkPath },
+  Transaction,
+};
+
+export default Object.defineProperty(zookeeper, "lib", { value: lib });
