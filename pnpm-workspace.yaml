@@ -9,6 +9,7 @@ catalog:
   "@aws-sdk/credential-provider-node": 3.973.2
   "@microsoft/api-extractor": 7.60.1
   "@types/node": 20.19.43
+  "@types/node-zookeeper-client": 1.1.0
   age-encryption: 0.3.1
   aws4fetch: 1.0.20
   esbuild: 0.27.7
@@ -32,6 +33,7 @@ catalog:
   uplot: 1.6.32
   vite: 8.3.8
   vitest: 4.1.12
+  yaml: 2.9.1
   zod: 4.6.7
 
 saveExact: true

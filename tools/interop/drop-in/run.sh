@@ -6,19 +6,13 @@ trap 'rm -rf "$directory"' EXIT
 install=(npm install --no-audit --no-fund --ignore-scripts --loglevel=error)
 
 pnpm --dir "$repo" --silent build >/dev/null
-pnpm --dir "$repo" --filter-prod @rookery/node-zookeeper-client... --filter-prod @rookery/server... pack --pack-destination "$directory" >/dev/null
+pnpm --dir "$repo" --filter-prod @rookery/server... pack --pack-destination "$directory" >/dev/null
 cp -r "$interop/drop-in/project" "$directory/project"
 cd "$directory/project"
-mv ../rookery-node-zookeeper-client-*.tgz drop-in.tgz
-# As in the package's README, with a file in place of the alias.
-cat >package.json <<JSON
-{
-  "private": true,
-  "dependencies": { "node-zookeeper-client": "file:$PWD/drop-in.tgz", "zookeeper-cluster-client": "3.1.1", "zookeeper-watcher": "1.0.2" },
-  "overrides": { "node-zookeeper-client": "\$node-zookeeper-client" }
-}
-JSON
-download "${install[@]}" ../*.tgz
+# The project is installed with the original first, as a user's is.
+echo '{ "private": true }' >package.json
+download "${install[@]}" ../*.tgz zookeeper-cluster-client@3.1.1 zookeeper-watcher@1.0.2
+pnpm --dir "$repo" install-into "$PWD" --drop-in
 
 heading "zookeeper-cluster-client and zookeeper-watcher, from CommonJS on Node $(node --version)"
 timeout 600 node libraries.cjs

@@ -100,14 +100,16 @@ npm install --no-audit --no-fund --loglevel=error ../rookery/packages/{client,re
 sed 's|"rookery/|"@rookery/|' ../program.js >program.js
 [ "$(node program.js)" = "a lock was held" ]
 
-heading "only the client and the recipes, by the commands of the README"
-mkdir "$directory/small"
-cd "$directory/small"
-echo '{ "type": "module", "private": true }' >package.json
-# shellcheck disable=SC2016 # the backquotes are Markdown
-commands=$(sed -n '/^## The Node client/,/^```js/p' "$repo/README.md" | sed -n '/^```sh/,/^```$/p' | grep -v '^```')
-bash -euc "$commands" >/dev/null
+for manager in npm pnpm; do
+  heading "only the client and the recipes, into a project of $manager"
+  mkdir "$directory/small-$manager"
+  cd "$directory/small-$manager"
+  echo '{ "type": "module", "private": true }' >package.json
+  "$manager" install --loglevel=error
+  pnpm --dir "$repo" install-into "$PWD"
+  [ "$(node -p 'typeof require("@rookery/recipes").Mutex + typeof require("@rookery/client").connect')" = functionfunction ]
+done
+cd "$directory/small-npm"
 packages=$(npm ls --all --parseable | tail -n +2 | wc -l)
 echo "$packages packages, $(du -sm node_modules | cut -f1) MB"
 [ "$packages" = 4 ]
-[ "$(node -p 'typeof require("@rookery/recipes").Mutex')" = function ]

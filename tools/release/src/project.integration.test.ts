@@ -1,0 +1,93 @@
+/**
+ * Installs small stand-ins with the real npm and pnpm, offline. tools/interop/install/run.sh runs the whole command
+ * with the real packages.
+ */
+import { execSync } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { afterAll, beforeAll, expect, it, vi } from "vitest";
+import { findProject, installInto, OLD_NAME } from "./project.mjs";
+
+const scratch = mkdtempSync(join(tmpdir(), "rookery-install-"));
+beforeAll(() => void vi.stubEnv("npm_config_offline", "true").stubEnv("npm_config_loglevel", "error"));
+afterAll(() => {
+  vi.unstubAllEnvs();
+  rmSync(scratch, { recursive: true });
+});
+
+const sh = (cwd: string, command: string): string => execSync(command, { cwd, encoding: "utf8" }).trim();
+
+function directoryWith(files: Record<string, string | object>): string {
+  const directory = mkdtempSync(join(scratch, "a project-"));
+  for (const [name, contents] of Object.entries(files)) {
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
+    writeFileSync(join(directory, name), typeof contents === "string" ? contents : JSON.stringify(contents));
+  }
+  return directory;
+}
+
+/** A package that exports its label, followed by what its dependency exports. */
+function pack(name: string, label: string, [dependency, spec]: readonly string[] = []): string {
+  const directory = directoryWith({
+    "package/package.json": { name, version: "1.0.0", dependencies: dependency ? { [dependency]: spec } : {} },
+    "package/index.js": `module.exports = "${label}"${dependency ? ` + " " + require("${dependency}")` : ""};`,
+  });
+  const archive = join(scratch, `${label}.tgz`);
+  sh(directory, `tar czf "${archive}" package`);
+  return archive;
+}
+
+const client = { name: "@rookery/client", path: pack("@rookery/client", "client") };
+const above = (name: string, label: string) => pack(`@rookery/${name}`, label, [client.name, "^1.0.0"]);
+const recipes = { name: "@rookery/recipes", path: above("recipes", "recipes") };
+const dropIn = { name: OLD_NAME, path: above(OLD_NAME, "drop-in") };
+const library = pack("library", "library", [OLD_NAME, `file:${pack(OLD_NAME, "old")}`]);
+const dependencies = { library: `file:${library}` };
+const FROZEN = { npm: "npm ci --no-audit", pnpm: "pnpm install --frozen-lockfile" };
+const exportOf = (directory: string, name: string) => sh(directory, `node -p "require('${name}')"`);
+
+it.for(["npm", "pnpm"] as const)("installs into a project of %s, which then needs only its own files", (manager) => {
+  const directory = directoryWith({ "package.json": { private: true, dependencies } });
+  sh(directory, `${manager} install`);
+  expect(exportOf(directory, "library")).toBe("library old");
+  const project = findProject(directory);
+  expect(project.manager).toBe(manager);
+  installInto(project, [client, dropIn]);
+  expect(exportOf(directory, "library")).toBe("library drop-in client");
+
+  // A later run brings other contents under the same version.
+  installInto(project, [{ ...client, path: pack(client.name, "newer") }, recipes]);
+  const moved = directoryWith({});
+  cpSync(directory, moved, { recursive: true, filter: (path) => !path.endsWith("node_modules") });
+  rmSync(directory, { recursive: true });
+  sh(moved, FROZEN[manager]);
+  expect([exportOf(moved, "library"), exportOf(moved, recipes.name)]).toEqual([
+    "library drop-in newer",
+    "recipes newer",
+  ]);
+});
+
+it.for([
+  ["npm", { "package.json": { private: true, workspaces: ["apps/*"] } }],
+  ["pnpm", { "package.json": {}, "pnpm-workspace.yaml": "packages: [apps/*]\noverrides:\n  other: 1.0.0 # kept\n" }],
+] as const)("installs into a member of a workspace of %s", ([manager, files]) => {
+  const root = directoryWith({ ...files, "apps/a/package.json": { name: "a", dependencies } });
+  sh(root, `${manager} install`);
+  installInto(findProject(join(root, "apps/a")), [client, dropIn]);
+  expect(exportOf(join(root, "apps/a"), "library")).toBe("library drop-in client");
+  if (manager === "pnpm") expect(readFileSync(join(root, "pnpm-workspace.yaml"), "utf8")).toContain("1.0.0 # kept");
+});
+
+it("restores the project's files when the installation fails", () => {
+  const manifest = '{ "dependencies": { "missing": "file:missing.tgz" } }';
+  const directory = directoryWith({ "package.json": manifest });
+  expect(() => installInto(findProject(directory), [client, dropIn])).toThrow("files are as before");
+  expect(readFileSync(join(directory, "package.json"), "utf8")).toBe(manifest);
+  expect(readdirSync(join(directory, "vendor"))).toEqual([]);
+});
+
+it("refuses a directory that is no project, and a package manager that it does not know", () => {
+  expect(() => findProject(directoryWith({}))).toThrow("has no package.json");
+  expect(() => findProject(directoryWith({ "package.json": {}, "yarn.lock": "" }))).toThrow("uses yarn");
+});
