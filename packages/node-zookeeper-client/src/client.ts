@@ -37,7 +37,8 @@ const FIRST_RETRY_MS = 1000;
 /** The type of `on`, `once` and `addListener`. */
 export interface Listen<This> {
   (event: "state", listener: (state: State) => void): This;
-  (event: string | symbol, listener: Parameters<EventEmitter["on"]>[1]): This;
+  /** Node's own signature has a type parameter, too. */
+  <_Event>(event: string | symbol, listener: Parameters<EventEmitter["on"]>[1]): This;
 }
 
 /** @param connectionString - `host:port,host:port/chroot`. */
