@@ -158,6 +158,7 @@ export {
   type Share,
 } from "./partition/index.ts";
 export {
+  type AttemptContext,
   BaseQueue,
   type BulkOptions,
   type ConsumeOptions,

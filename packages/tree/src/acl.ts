@@ -38,15 +38,17 @@ export class AclList {
   readonly world: number;
   /** How many znodes use the list. */
   uses = 0;
+  // biome-ignore-start lint/suspicious/noExplicitAny: programs leave these out of literals, and read them unchecked
   /** How many znodes in memory use the list. */
-  held = 0;
+  held?: any = 0;
   /** The list has changed since the last commit. */
   dirty = false;
   /** `committing`: the list is part of the commit in flight. `unrecorded`: that commit does not have its record yet. */
-  committing = false;
-  unrecorded = false;
-  private decoded: readonly Acl[] | undefined;
-  private collectable: WeakRef<readonly Acl[]> | undefined;
+  committing?: any = false;
+  unrecorded?: any = false;
+  // biome-ignore-end lint/suspicious/noExplicitAny: as above
+  private decoded?: readonly Acl[] | undefined;
+  private collectable?: WeakRef<readonly Acl[]> | undefined;
 
   constructor(id: number, bytes: Uint8Array) {
     this.id = id;

@@ -19,7 +19,7 @@ import { withCauses } from "../support/describe-error.ts";
 import { notify, warn } from "../support/notify.ts";
 import { deleteGuaranteed } from "../support/protected-create.ts";
 import { jobs } from "../support/tracing.ts";
-import type { ConsumeSettings, FailureDecision, Handler, ItemContext, JobEvent } from "./consume-options.ts";
+import type { AttemptContext, ConsumeSettings, FailureDecision, Handler, JobEvent } from "./consume-options.ts";
 import type { Cooldowns } from "./cooldowns.ts";
 import { failedName, REASON, reasonOf } from "./failed.ts";
 import { isAboutItem, type QueueHost, type Write } from "./host.ts";
@@ -165,7 +165,7 @@ export class Job<T> {
   }
 
   /** Calls the handler, and waits until it ends or times out. */
-  private async call(value: T, context: ItemContext): Promise<void> {
+  private async call(value: T, context: AttemptContext): Promise<void> {
     const { handler, settings } = this.worker;
     const ms = typeof settings.jobTimeoutMs === "function" ? settings.jobTimeoutMs(value) : settings.jobTimeoutMs;
     let timer: NodeJS.Timeout | undefined;
@@ -202,7 +202,7 @@ export class Job<T> {
 
   // ── Failures ───────────────────────────────────────────────────────────────────────────────────────────────
 
-  private async decide(item: Item, error: unknown, context: ItemContext): Promise<Ending> {
+  private async decide(item: Item, error: unknown, context: AttemptContext): Promise<Ending> {
     const { host, settings } = this.worker;
     const { onFailure, attemptsMax } = settings;
     let wanted: FailureDecision;
@@ -370,7 +370,7 @@ function orIfTooLarge<R>(first: Promise<R>, second: () => Promise<R>): Promise<R
   return first.catch((error) => (isCoordinationError(error, "REQUEST_TOO_LARGE") ? second() : Promise.reject(error)));
 }
 
-function contextOf(event: JobEvent, signal: AbortSignal, { token }: Run): ItemContext {
+function contextOf(event: JobEvent, signal: AbortSignal, { token }: Run): AttemptContext {
   const context = { ...event, signal, token };
   return Object.defineProperty(context, "toJSON", { value: () => ({ ...event, token: String(token) }) });
 }
