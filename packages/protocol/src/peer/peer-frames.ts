@@ -55,7 +55,7 @@ export class PeerFrameSplitter {
       at = next;
       if (!onMessage(message)) return;
     }
-    if (at < end) this.keep(chunk, at, end, end - at);
+    if (at < end) this.keep(chunk, at, end, end - at < PEER_HEAD_BYTES ? PEER_HEAD_BYTES : this.frameBytes(chunk, at));
   }
 
   /**

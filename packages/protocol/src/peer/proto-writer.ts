@@ -12,6 +12,8 @@ export const FIXED32 = 5;
 
 const NOTHING = Buffer.alloc(0);
 const SLAB_BYTES = 65_536;
+/** A value of this length or more that does not fit into the slab gets a buffer of its size, and no new slab. */
+const OWN_BUFFER_BYTES_MIN = SLAB_BYTES / 4;
 /** A shorter value is cheaper to copy than to send as a part of its own. */
 export const REFERRED_BYTES_MIN = 8192;
 
@@ -20,6 +22,8 @@ let slab: Buffer = NOTHING;
 let at = 0;
 /** Where the message being written ends. */
 let end = 0;
+/** While `slab` belongs to one large message: what is still free of the shared slab. */
+let parked: Buffer | undefined;
 /** The values that the message refers to, last first. `behind` bytes of the slab follow each. */
 let references: { readonly behind: number; readonly value: Uint8Array }[] = [];
 let referredBytes = 0;
@@ -70,10 +74,11 @@ export function refer(value: Uint8Array): void {
  */
 export function take(): Buffer {
   const message = slab.subarray(at, end);
-  if (slab.length > SLAB_BYTES) {
-    // Later messages get a new slab, so that they do not keep a large message's buffer alive.
-    slab = NOTHING;
-    at = 0;
+  if (parked !== undefined) {
+    // Later messages must not keep a large message's buffer alive.
+    slab = parked;
+    at = slab.length;
+    parked = undefined;
   }
   return message;
 }
@@ -249,7 +254,9 @@ const HEADS_BYTES = 1024;
 
 function grow(bytes: number): void {
   const pending = end - at;
-  const larger = Buffer.allocUnsafeSlow(Math.max(SLAB_BYTES, pending * 2 + bytes + HEADS_BYTES));
+  const wanted = pending * 2 + bytes + HEADS_BYTES;
+  if (bytes >= OWN_BUFFER_BYTES_MIN || wanted > SLAB_BYTES) parked ??= slab.subarray(0, end);
+  const larger = Buffer.allocUnsafeSlow(parked === undefined ? SLAB_BYTES : wanted);
   slab.copy(larger, larger.length - pending, at, end);
   slab = larger;
   end = larger.length;

@@ -41,13 +41,20 @@ describe("encodeTransaction", () => {
   });
 
   it("writes transactions larger than its memory, and small ones beside them", () => {
-    const encoded = [10, 200_000, 10, 65_530, 65_536, 10].map((size) => {
+    const encoded = [10, 200_000, 10, 40_000, 40_000, 10, 16_000, 17_000, 65_530, 65_536, 10].map((size) => {
       const transaction = { setData: { path: "/a", data: new Uint8Array(size).fill(size), version: size } };
       return [encodeTransaction(transaction), rookery.Transaction.encode(transaction).finish()] as const;
     });
     for (const [ours, reference] of encoded) {
       expect(Buffer.compare(ours, reference)).toBe(0);
     }
+  });
+
+  it("takes little more memory than the bytes of large and small transactions in turn", () => {
+    const sizes = Array.from({ length: 50 }, () => [10, 35_000, 10, 70_000]).flat();
+    const encoded = sizes.map((size) => encodeTransaction({ setData: { path: "/a", data: new Uint8Array(size) } }));
+    const buffers = new Set(encoded.map(({ buffer }) => buffer));
+    expect([...buffers].reduce((sum, { byteLength }) => sum + byteLength, 0)).toBeLessThan(1.1 * 50 * 105_000);
   });
 });
 
