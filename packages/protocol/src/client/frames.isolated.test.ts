@@ -116,6 +116,18 @@ describe("FrameSplitter", () => {
     expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(4_000_000);
   });
 
+  it("assembles a frame of two chunks in one buffer, which it fills", () => {
+    const frame = frameOf(Buffer.alloc(70_000, 1));
+    const allocate = vi.spyOn(Buffer, "allocUnsafeSlow");
+    onTestFinished(() => allocate.mockRestore());
+    const splitter = new FrameSplitter();
+    const kept: Buffer[] = [];
+    for (const chunk of [frame.subarray(0, 65_536), frame.subarray(65_536)])
+      splitter.push(chunk, (buffer) => splitter.releasesFrame && kept.push(buffer) > 0);
+    expect(kept.map((buffer) => buffer.equals(frame))).toEqual([true]);
+    expect(allocate).toHaveBeenCalledTimes(1);
+  });
+
   it("allocates at most twice what has come, until it holds more than 64 KiB of a frame", () => {
     const chunks = [Buffer.from("000fffff", "hex"), Buffer.alloc(60_000), Buffer.alloc(65_536)];
     const allocate = vi.spyOn(Buffer, "allocUnsafeSlow");

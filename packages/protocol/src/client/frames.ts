@@ -172,7 +172,7 @@ export class FrameSplitter {
       return at;
     }
     if (at < end) {
-      this.#keep(chunk, at, end);
+      this.#keep(chunk, at, end, end - at < HEAD_BYTES ? undefined : HEAD_BYTES + this.#frameBytes(chunk, at));
     }
     return end;
   }
@@ -221,12 +221,16 @@ export class FrameSplitter {
     return length;
   }
 
-  /** Memory grows with the bytes that have arrived, and not with the length that a frame announces. */
-  #keep(chunk: Buffer, start: number, end: number, frameBytes = 0): void {
+  /**
+   * Memory grows with the bytes that have arrived, and not with the length that a frame announces. It never exceeds
+   * that length, so that the frame fills it and may be kept without a copy.
+   */
+  #keep(chunk: Buffer, start: number, end: number, frameBytes?: number): void {
     const held = this.heldBytes;
     const bytes = held + end - start;
     if (this.#heldEnd + end - start > this.#held.length) {
-      const wanted = frameBytes === 0 || held <= DOUBLED_BYTES ? bytes * 2 : Math.min(frameBytes, bytes * GROWTH);
+      const grown = bytes * (frameBytes === undefined || held <= DOUBLED_BYTES ? 2 : GROWTH);
+      const wanted = Math.min(frameBytes ?? grown, grown);
       const larger = bytes <= this.#held.length ? this.#held : Buffer.allocUnsafeSlow(Math.max(KEPT_BYTES, wanted));
       this.#held.copy(larger, 0, this.#heldStart, this.#heldEnd);
       this.#held = larger;
