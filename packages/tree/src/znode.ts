@@ -5,7 +5,7 @@
 import { intAt } from "@rookery/protocol/internal";
 import type { AclList } from "./acl.ts";
 import { readId, writeId } from "./store/schema.ts";
-import { allocateWire } from "./store/znode-memory.ts";
+import { allocateWire, RECORD_HEADER_BYTES as HEADER_BYTES, withHeadroom } from "./store/znode-memory.ts";
 import type { TextMap, TextSet } from "./text-keys.ts";
 
 /** Layout of Stat, 68 bytes. Source: zookeeper.jute, Stat. */
@@ -93,6 +93,8 @@ export class Znode {
   exists = false;
   /** Data length, data, Stat: the body of a getData reply. */
   wire: Buffer = EMPTY_WIRE;
+  /** A record that was given to the store shares the memory of `wire`. So a change of the Stat needs a copy first. */
+  isWireLent = false;
   /**
    * The hash of the data, once the digest has needed it. So a change of the Stat alone does not hash the data again.
    */
@@ -180,7 +182,7 @@ export class Znode {
   }
 
   writeZxid(field: number, epoch: number, counter: number): void {
-    const at = this.wire.length - STAT.bytes + field;
+    const at = this.ownStat() + field;
     putInt(this.wire, at, epoch);
     putInt(this.wire, at + 4, counter);
   }
@@ -193,13 +195,14 @@ export class Znode {
   }
 
   writeTime(field: number, ms: number): void {
-    const at = this.wire.length - STAT.bytes + field;
+    const at = this.ownStat() + field;
     putInt(this.wire, at, Math.floor(ms / 2 ** 32));
     putInt(this.wire, at + 4, ms | 0);
   }
 
   writeInt(field: number, value: number): void {
-    putInt(this.wire, this.wire.length - STAT.bytes + field, value);
+    const at = this.ownStat() + field;
+    putInt(this.wire, at, value);
   }
 
   /** Replaces the data. The Stat stays, except for dataLength. */
@@ -211,6 +214,7 @@ export class Znode {
       const next = allocateWire(4 + length + STAT.bytes);
       this.wire.copy(next, 4 + length, this.wire.length - STAT.bytes);
       this.wire = next;
+      this.isWireLent = false;
       next.writeInt32BE(length, 4 + length + STAT.dataLength);
     }
     putInt(this.wire, 0, data === null || data === undefined ? -1 : length);
@@ -219,9 +223,20 @@ export class Znode {
 
   /** Sets numChildren and, with `storedCversion`, the visible cversion. */
   writeChildren(numChildren: number): void {
-    const at = this.wire.length - STAT.bytes;
+    const at = this.ownStat();
     putInt(this.wire, at + STAT.numChildren, numChildren);
     putInt(this.wire, at + STAT.cversion, 2 * this.storedCversion - numChildren);
+  }
+
+  /** Where the Stat begins in `wire`, which may be written after this call. */
+  private ownStat(): number {
+    if (this.isWireLent) {
+      const copy = allocateWire(this.wire.length);
+      copy.set(this.wire);
+      this.wire = copy;
+      this.isWireLent = false;
+    }
+    return this.wire.length - STAT.bytes;
   }
 }
 
@@ -242,12 +257,15 @@ export function newWire(data: Uint8Array | null | undefined): Buffer {
  * The stored record: layout version u8, kind u8, id u48, ACL id u48, stored cversion i32, owner i64 or TTL u64,
  * due u48, bytes of a long name u32, the long name, then the wire form.
  */
-const HEADER_BYTES = 36;
 const RECORD_LAYOUT = 1;
 
+/** The record never changes afterwards. That of a large znode shares the znode's memory. */
 export function encodeRecord(node: Znode, aclId: number, dueMs: number, longName: Buffer | undefined): Buffer {
   const nameBytes = longName === undefined ? 0 : longName.length;
-  const out = Buffer.allocUnsafe(HEADER_BYTES + nameBytes + node.wire.length);
+  // Shorter data is overwritten in place.
+  const mayLend = node.dataLength >= SHARED_BYTES_MIN && longName === undefined && !node.isWireLent;
+  const lent = mayLend ? withHeadroom(node.wire) : undefined;
+  const out = lent ?? Buffer.allocUnsafe(HEADER_BYTES + nameBytes + node.wire.length);
   out[0] = RECORD_LAYOUT;
   out[1] = node.kind;
   writeId(out, node.id, 2);
@@ -264,7 +282,8 @@ export function encodeRecord(node: Znode, aclId: number, dueMs: number, longName
   writeId(out, dueMs, 26);
   out.writeUInt32BE(nameBytes, 32);
   if (longName !== undefined) longName.copy(out, HEADER_BYTES);
-  node.wire.copy(out, HEADER_BYTES + nameBytes);
+  if (lent === undefined) node.wire.copy(out, HEADER_BYTES + nameBytes);
+  else node.isWireLent = true;
   return out;
 }
 

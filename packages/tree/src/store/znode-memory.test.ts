@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { Member } from "../../test/member.ts";
-import { decodeRecord, encodeRecord, newWire, Znode } from "../znode.ts";
+import { decodeRecord, encodeRecord, longNameOf, newWire, STAT, Znode } from "../znode.ts";
 
 const { acl } = new Member().tree.find("/") as Znode;
 
@@ -26,4 +26,41 @@ it.each(Object.entries({ created, resized, loaded }))("a %s znode pins at most 1
     expect(node.wire.buffer.byteLength).toBeLessThanOrEqual(Math.max(1024, node.wire.length));
     expect(node.data()?.equals(values[n] as Buffer)).toBe(true);
   }
+});
+
+it.each(Object.entries({ created, resized, loaded }))(
+  "a large %s znode shares its memory with its record",
+  (_, make) => {
+    const data = Buffer.alloc(20_000, 7);
+    const node = make(data);
+    const record = encodeRecord(node, acl.id, 0, undefined);
+    expect(record.buffer).toBe(node.wire.buffer);
+    expect(record.buffer.byteLength).toBe(record.length);
+    const read = new Znode("/a", "a", 1, acl);
+    decodeRecord(read, record);
+    expect(read.data()?.equals(data)).toBe(true);
+  },
+);
+
+it.each<[string, (node: Znode) => unknown]>([
+  ["a zxid", (node) => node.writeZxid(STAT.pzxid, 1, 2)],
+  ["a time", (node) => node.writeTime(STAT.mtime, 3)],
+  ["a version", (node) => node.writeInt(STAT.aversion, 4)],
+  ["a number of children", (node) => node.writeChildren(5)],
+  ["data of the same length", (node) => node.replaceData(Buffer.alloc(node.dataLength, 6))],
+  ["another record", (node) => encodeRecord(node, acl.id + 1, 7, undefined)],
+])("a record stays as it is when its znode gets %s", (_, change) => {
+  for (const bytes of [100, 4050, 4096, 20_000]) {
+    const [recorded, other] = [created(Buffer.alloc(bytes, 1)), created(Buffer.alloc(bytes, 1))];
+    const record = encodeRecord(recorded, acl.id, 0, undefined);
+    const before = Buffer.from(record);
+    for (const node of [recorded, other]) change(node);
+    expect(record.equals(before)).toBe(true);
+    expect(recorded.wire.equals(other.wire)).toBe(true);
+  }
+});
+
+it("a large znode's record has its long name", () => {
+  const record = encodeRecord(created(Buffer.alloc(20_000)), acl.id, 0, Buffer.from("long"));
+  expect(longNameOf(record)).toBe("long");
 });

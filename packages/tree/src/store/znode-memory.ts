@@ -7,11 +7,18 @@
 /** The most that a small znode pins. One allocation per znode would double the time of a young collection. */
 const SLAB_BYTES = 1024;
 
+/** The length of a stored record's header, which precedes the wire form. */
+export const RECORD_HEADER_BYTES = 36;
+/** A wire form of this length or more has space for that header before it, so that its record needs no copy. */
+const HEADROOM_FROM_BYTES = 4096;
+
 let slab = new ArrayBuffer(0);
 let used = 0;
 
 /** The contents are undefined. */
 export function allocateWire(bytes: number): Buffer {
+  if (bytes >= HEADROOM_FROM_BYTES)
+    return Buffer.allocUnsafeSlow(RECORD_HEADER_BYTES + bytes).subarray(RECORD_HEADER_BYTES);
   if (bytes > SLAB_BYTES / 2) return Buffer.allocUnsafeSlow(bytes);
   if (used + bytes > slab.byteLength) {
     slab = new ArrayBuffer(SLAB_BYTES);
@@ -19,4 +26,11 @@ export function allocateWire(bytes: number): Buffer {
   }
   used += bytes;
   return Buffer.from(slab, used - bytes, bytes);
+}
+
+/** The wire form with the space for a record's header before it, or undefined if it has none. */
+export function withHeadroom(wire: Buffer): Buffer | undefined {
+  if (wire.length < HEADROOM_FROM_BYTES || wire.byteOffset !== RECORD_HEADER_BYTES) return undefined;
+  const whole = Buffer.from(wire.buffer);
+  return whole.length === RECORD_HEADER_BYTES + wire.length ? whole : undefined;
 }
