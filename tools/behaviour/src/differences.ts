@@ -14,6 +14,7 @@ const SUBJECTS = {
   limits: "Limits",
   ensembles: "Ensembles",
   configuration: "Configuration",
+  authentication: "Authentication",
   operators: "Admin port and audit log",
   tools: "Tools of operators",
 } as const;
@@ -35,6 +36,8 @@ const CONFIGURATION = "this suite looks at a client's port; the tests of the com
 
 const OPERATORS =
   "this suite looks at a client's port; tools/interop/admin and the tests of the admin port ask the others";
+
+const AUTHENTICATION = "tools/interop/authentication asks both servers";
 
 const TOOLS = "this suite looks at a client's port";
 
@@ -317,21 +320,47 @@ export const DIFFERENCES = {
     untested: "packages/server/src/secure/examiner.integration.test.ts has both",
   },
   "foreign-principals": {
-    subject: "configuration",
+    subject: "authentication",
     title: "Kerberos principals that no rule fits",
     zookeeper:
       "lets a client in by whatever name it wishes for, when no rule of security.auth_to_local fits its principal",
-    rookery: "refuses the authentication",
+    rookery: "lets it in under the full name in its ticket, which is the name that clients usually wish for",
     why: "anybody of another realm that is trusted could be anybody here",
     untested: "packages/credentials/src/kerberos/kerberos-name.test.ts has the rules",
   },
   "peer-principals": {
-    subject: "configuration",
+    subject: "authentication",
     title: "Kerberos principals of servers",
     zookeeper: "takes any principal without a host for a server's, and any realm's",
     rookery: "wants the host of a server.N line, in the server's own realm",
     why: "everybody in a realm has a principal, and the port for servers can do everything",
     untested: "packages/server/src/sasl/peer-login.test.ts has both kinds",
+  },
+  "invalid-security-setting": {
+    subject: "authentication",
+    title: "An invalid security setting",
+    zookeeper:
+      "starts with a misspelt key or value and leaves the protection off. With a malformed rule or without its JAAS section, it starts and admits nobody",
+    rookery: "does not start, and names the setting",
+    why: "a mistake must neither open a server nor let it report ready while no client can pass",
+    untested: AUTHENTICATION,
+  },
+  "java-patterns": {
+    subject: "authentication",
+    title: "Patterns of auth_to_local",
+    zookeeper: "runs every pattern of java.util.regex",
+    rookery:
+      "does not start with one that has no exact translation, such as a flag other than `(?i)` and `(?s)`, or a capturing group inside a repeated group. `\\b` counts only ASCII letters, as from Java 19 on",
+    why: "a pattern that matched differently would give users other identities",
+    untested: AUTHENTICATION,
+  },
+  "unconfirmed-root": {
+    subject: "operators",
+    title: "Operators in the ACL of the root",
+    zookeeper: "takes whomever that ACL names for an operator",
+    rookery: "does so on a server with authentication only if a super user or another operator has set the ACL",
+    why: "any client can replace the ACL of an open root",
+    untested: OPERATORS,
   },
   adminPermission: {
     subject: "operators",
