@@ -8,7 +8,8 @@ import subprocess
 import time
 from pathlib import Path
 
-ROOKERY = ["node", os.environ.pop("ROOKERY_MAIN")]
+MAIN = os.environ.pop("ROOKERY_MAIN")
+ROOKERY = [os.environ.pop("ROOKERY_UNPACKED")] if "ROOKERY_UNPACKED" in os.environ else ["node", MAIN]
 JARS = {
     "3.5": os.environ["INTEROP_CACHE"] + "/zookeeper-3.5.10",
     "3.8": os.environ["INTEROP_CACHE"] + "/zookeeper-3.8.6",
@@ -134,12 +135,16 @@ class Host:
 
 
 class Ensemble:
-    def __init__(self, directory, port, release="3.9", size=3, lines=(), own=lambda host: (), observers=(), flags=(), heap="256m"):
+    def __init__(self, directory, port, release="3.9", size=3, lines=(), own=lambda host: (), observers=(), flags=(), heap="256m",
+                 client_flags=()):
         self.directory, self.release, self.flags, self.heap = directory, release, flags, heap
         self.jvm = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"] if heap == "256m" else []
         self.variables = os.environ | {"ROOKERY_TAKEOVER_CREDENTIALS": CREDENTIALS, "SERVER_JVMFLAGS": " ".join(flags)}
+        if client_flags:
+            # An address then reveals no principal, as on a real host, where 127.0.0.1 resolves to localhost.
+            self.variables["CLIENT_JVMFLAGS"] = " ".join([*client_flags, "-Dzookeeper.sasl.client.canonicalize.hostname=false"])
         self.hosts = [Host(self, id, port + 6 * (id - 1)) for id in range(1, size + 1)]
-        self.addresses = ",".join(f"127.0.0.1:{host.port}" for host in self.hosts)
+        self.addresses = ",".join(f"{'localhost' if client_flags else '127.0.0.1'}:{host.port}" for host in self.hosts)
 
         def line(host):
             role = "observer" if host.id in observers else "participant"

@@ -20,10 +20,10 @@ SESSION = 120
 UNKNOWN = (ConnectionLoss, SessionMovedError)
 
 
-def connect(addresses, timeout=SESSION, login="ann:secret"):
+def connect(addresses, timeout=SESSION, login="ann:secret", **more):
     # By default kazoo doubles its pause between attempts, and the results would be kazoo's.
     retry = partial(KazooRetry, max_tries=-1, delay=0.05, backoff=1, max_jitter=0.2)
-    client = KazooClient(addresses, timeout, connection_retry=retry(), command_retry=retry(), auth_data=[("digest", login)])
+    client = KazooClient(addresses, timeout, connection_retry=retry(), command_retry=retry(), auth_data=[("digest", login)], **more)
     client.start(120)
     return client
 

@@ -7,7 +7,7 @@ import sys
 import time
 from pathlib import Path
 
-from hosts import ROOKERY, Ensemble, Failed
+from hosts import MAIN, ROOKERY, Ensemble, Failed
 
 WORK, PORT = Path(sys.argv[1]), int(sys.argv[2])
 SEED = int(os.environ.get("SEED", "1"))
@@ -49,6 +49,14 @@ def secured(how):
         lines = [f"quorum.auth.{key}=true" for key in ("enableSasl", "learnerRequireSasl", "serverRequireSasl")]
         return {"lines": lines, "flags": [f"-Djava.security.auth.login.config={directory}/jaas.conf",
                                           f"-Djava.security.krb5.conf={os.environ['KRB5_CONFIG']}"]}
+    if how == "kerberos-for-all":
+        peers = secured("kerberos")
+        with open(directory / "jaas.conf", "a") as jaas:
+            for section, name in (("Server", "zookeeper/localhost"), ("Client", "alice")):
+                jaas.write(f'''{section} {{ com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true storeKey=true
+                    keyTab="{WORK}/kdc/{name.replace("/", ".")}.keytab" principal="{name}"; }};\n''')
+        lines = ["authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider", "sessionRequireClientSASLAuth=true"]
+        return {"lines": peers["lines"] + lines, "flags": peers["flags"], "client_flags": peers["flags"]}
     if how == "password":
         directory.mkdir(exist_ok=True)
         module = "org.apache.zookeeper.server.auth.DigestLoginModule required"
@@ -67,7 +75,7 @@ def has_own_network():
 
 def in_own_network(name):
     """Runs a test in a new network namespace. Returns whether it has passed."""
-    env = os.environ | {"NETWORK_LEFT": os.readlink("/proc/self/ns/net"), "ROOKERY_MAIN": ROOKERY[1], "SEED": str(SEED)}
+    env = os.environ | {"NETWORK_LEFT": os.readlink("/proc/self/ns/net"), "ROOKERY_MAIN": MAIN, "SEED": str(SEED)}
     command = [sys.executable, "-u", *sys.argv[:3], name]
     unshare = ["unshare", "--map-root-user", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"]
     return subprocess.run([*unshare, *command], env=env).returncode == 0

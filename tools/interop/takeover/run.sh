@@ -11,7 +11,7 @@ need_kdc
 fetch_jars
 fetch_kazoo
 
-if [[ ! $* =~ ^release-3\.9-[0-9]$ ]]; then
+if [[ ! $* =~ ^(release-3\.9-[0-9]|kerberos)$ ]]; then
   fetch_release 3.5.10
   [ $# = 0 ] || fetch_release 3.8.6
 fi
@@ -27,7 +27,13 @@ for application in kafka solr; do
   fetch_by_maven "$interop/takeover/$application/pom.xml" "$cache/$application-jars"
   javac -nowarn -proc:none --release 17 -cp "$cache/$application-jars/*" -d "$work/$application" "$interop/takeover/$application"/*.java
 done
-start_kdc "$work/kdc" zkquorum/localhost
+if [ -n "${ARCHIVE:-}" ]; then
+  release archive
+  mkdir "$work/release"
+  tar -xzf "$repo"/dist/release/rookery-*-linux-*.tar.gz -C "$work/release" --strip-components 1
+  export ROOKERY_UNPACKED=$work/release/bin/rookery
+fi
+start_kdc "$work/kdc" zkquorum/localhost zookeeper/localhost alice
 trap 'kill $kdc_pid; [ -n "${KEEP:-}" ] || rm -rf "$work"' EXIT
 trap 'exit 130' INT TERM
 INTEROP_CACHE=$cache PYTHONDONTWRITEBYTECODE=1 "$kazoo/python" -u "$interop/takeover/tests.py" "$work" "$(free_ports 50)" "$@"

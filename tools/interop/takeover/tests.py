@@ -15,6 +15,7 @@ import observer  # noqa: F401 (its tests are among these)
 import restarts  # noqa: F401 (its tests are among these)
 import turn_back  # noqa: F401 (its tests are among these)
 from hosts import CREDENTIALS, JARS, ROOKERY, TIMEOUT, expect, until, word
+from kazoo.security import make_acl
 from load import Load, close, connect, everything, fill
 from plan import SEED, WORK, ensemble_of, run, secured, test
 
@@ -122,6 +123,25 @@ def release(how, **arguments):
         with Load(ensemble) as load:
             ensemble.follow()
             there_and_back(ensemble, load)
+
+
+@test("kinds")
+def kerberos():
+    """An ensemble that demands Kerberos of clients and peers is taken over and given back. Rookery has only keytabs."""
+    subprocess.run(["kinit", "-kt", WORK / "kdc/alice.keytab", "alice"], check=True)
+    with ensemble_of(**secured("kerberos-for-all")) as ensemble:
+        ensemble.variables["KRB5CCNAME"] = f"FILE:{WORK}/no-tickets"
+        ensemble.start()
+        client = connect(ensemble.addresses, sasl_options={"mechanism": "GSSAPI"})
+        client.create("/mine", ephemeral=True, acl=[make_acl("sasl", "alice@KAZOOTEST.ORG", all=True)])
+        ensemble[1].takeover("check", code=1, says="takeover.clientConfig", CLIENT_JVMFLAGS="")
+        ensemble.follow()
+        for move in (go, back):
+            move(ensemble)
+            stat = client.retry(client.set, "/mine", b"written")
+            expect(stat.ephemeralOwner == client.client_id[0], "the client has lost its session")
+        close(client)
+        ensemble.finish_back()
 
 
 @test("kinds", observer={"size": 4, "observers": [4]}, two={"size": 2}, alone={"size": 1},
