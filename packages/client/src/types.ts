@@ -86,7 +86,10 @@ export interface CreateOptions extends CallOptions, GzipOptions {
   readonly ttlMs?: number | undefined;
   /** Default: the client's `acl`. */
   readonly acl?: readonly Acl[] | undefined;
-  /** Creates missing znodes above this one, as persistent znodes or as containers. A missing chroot is always persistent. Default false. */
+  /**
+   * Creates missing znodes above this one, as persistent znodes or as containers. A missing chroot is always
+   * persistent. Default false.
+   */
   readonly parents?: boolean | "container" | undefined;
   /**
    * Makes the call safe against lost replies, as Curator's `withProtection` does: the name gets a random prefix,

@@ -65,7 +65,10 @@ export type CacheChange =
   | { readonly type: "initialized" }
   | { readonly type: "resynchronized"; readonly reason: ResyncReason };
 
-/** The reason of a watch's gap, or `overflow`: more than `nodesMax` znodes changed at a time; or `refused`: a znode that could not be read is readable again. */
+/**
+ * The reason of a watch's gap, or `overflow`: more than `nodesMax` znodes changed at a time; or `refused`: a znode that
+ * could not be read is readable again.
+ */
 export type ResyncReason = Exclude<GapEvent["reason"], "closed"> | "refused";
 
 /**
@@ -99,7 +102,10 @@ export interface CacheOptions {
 export interface CacheEvents {
   /** The changes that the iterators get, emitted synchronously. */
   change: [change: CacheChange];
-  /** A znode could not be read, for example because of its ACL. It stays cached as it was seen last, and is tried again after a backoff. */
+  /**
+   * A znode could not be read, for example because of its ACL. It stays cached as it was seen last, and is tried again
+   * after a backoff.
+   */
   problem: [error: CoordinationError];
 }
 

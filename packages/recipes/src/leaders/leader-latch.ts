@@ -37,8 +37,8 @@ export interface LeaderLatchEvents extends ProblemEvents {
   /** This participant does not lead any more. The event has the reason of the lease's signal. */
   deposed: [reason: CoordinationError];
   /**
-   * This participant has left the election because `start` has failed or the client has ended. `start` or {@link LeaderLatch.changes}
-   * throws the same error. Close the latch then.
+   * This participant has left the election because `start` has failed or the client has ended. `start` or
+   * {@link LeaderLatch.changes} throws the same error. Close the latch then.
    */
   failed: [error: unknown];
 }
@@ -59,7 +59,8 @@ const LATCH_RULES: OptionRules<LeaderLatchOptions> = { ...CONTENDER_RULES, close
  * - **A connection breaks:** with `lossPolicy: "connection"`, leadership ends here at once. If the session outlives the
  *   break, leadership begins again with the same token, since nobody else led meanwhile.
  * - **The session expires:** leadership ends, and the latch queues again at the end.
- * - **A server refuses a request**, as with a full disk: the latch reports a `problem`, and queues again after a backoff.
+ * - **A server refuses a request**, as with a full disk: the latch reports a `problem`, and queues again after a
+ *   backoff.
  * - **Stepping down:** the lease's `release` ends this leadership, and the latch queues again at the end.
  *
  * Layout: `<path>/_c_<uuid>-latch-<digits>`, ephemeral, with the id as data, as in Curator's LeaderLatch.
@@ -111,7 +112,8 @@ export class LeaderLatch implements AsyncDisposable {
   }
 
   /**
-   * Joins the election. Resolves when this participant is in the queue, which waits for servers that take writes. Giving up the call closes the latch.
+   * Joins the election. Resolves when this participant is in the queue, which waits for servers that take writes.
+   * Giving up the call closes the latch.
    *
    * @throws CoordinationError the error that kept it from the queue: `NO_AUTH`, `TIMEOUT` …; `CLOSED` if the latch was
    *   closed.

@@ -108,8 +108,8 @@ export class LeaderSelector implements AsyncDisposable {
    * is aborted, and the call waits for `lead` to return.
    *
    * @throws What `lead` throws, though with `autoRequeue` only while its lease was good. CoordinationError `TIMEOUT`,
-   *   `ABORTED`; `CLOSED` if the selector or the client is closed before it led; `NO_AUTH` … if its first attempt to queue is refused; `BAD_ARGUMENTS` if the selector runs
-   *   already.
+   *   `ABORTED`; `CLOSED` if the selector or the client is closed before it led; `NO_AUTH` … if its first attempt to
+   *   queue is refused; `BAD_ARGUMENTS` if the selector runs already.
    */
   run(options: WaitOptions = {}): Promise<void> {
     if (this.running !== undefined)

@@ -45,10 +45,10 @@ const MUTEX_RULES: OptionRules<MutexOptions> = { ...CONTENDER_RULES, reentrant: 
  * `acquire` begins no such chain, since nobody could tell where it ends.
  *
  * Layout: `<path>/_c_<uuid>-lock-<digits>`, ephemeral, below containers, as in Curator's InterProcessMutex. Every
- * ephemeral child that ends in ten digits counts, so this lock also waits for kazoo's Lock and for go-zookeeper's Lock. go-zookeeper's
- * Lock waits for this one, too. kazoo's Lock does so only if it is given `extra_lock_patterns=["-lock-"]`. Create the
- * path as a persistent znode for kazoo, which looks for it only once: a container goes when it is empty. kazoo and
- * Curator do not exclude each other, even with that pattern.
+ * ephemeral child that ends in ten digits counts, so this lock also waits for kazoo's Lock and for go-zookeeper's Lock.
+ * go-zookeeper's Lock waits for this one, too. kazoo's Lock does so only if it is given
+ * `extra_lock_patterns=["-lock-"]`. Create the path as a persistent znode for kazoo, which looks for it only once: a
+ * container goes when it is empty. kazoo and Curator do not exclude each other, even with that pattern.
  */
 export class Mutex extends QueueLock {
   constructor(client: Client, path: string, options: MutexOptions = {}) {

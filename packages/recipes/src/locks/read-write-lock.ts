@@ -69,8 +69,8 @@ export interface WriteLease extends LockLease {
  *   so does a downgrade while other leases of the chain are held.
  *
  * Layout: `<path>/_c_<uuid>-__READ__<digits>` and `<path>/_c_<uuid>-__WRIT__<digits>`, as in Curator's
- * InterProcessReadWriteLock. A writer that was downgraded keeps its digits. Other ephemerals that end in ten digits count
- * as writers.
+ * InterProcessReadWriteLock. A writer that was downgraded keeps its digits. Other ephemerals that end in ten digits
+ * count as writers.
  * kazoo's locks are safe beside these: WriteLock with `extra_lock_patterns=["-__READ__", "-__WRIT__"]`, ReadLock with
  * `["-__WRIT__"]`.
  */

@@ -31,7 +31,8 @@ import { abortable, aborted, about, checkWait, follow, type WaitOptions, within 
  * - `allocating`: the member waits until the members have settled and the items of its share are free. It owns nothing.
  * - `acquired`: the member owns its share.
  * - `release`: members have come or gone, or the connection broke. End the work on the share, then call `release`.
- * - `failure`: `partition` has failed, or the first attempt to join was refused, for example by an ACL; `acquired` and the iterators throw it. It owns nothing and has left.
+ * - `failure`: `partition` has failed, or the first attempt to join was refused, for example by an ACL; `acquired` and
+ *   the iterators throw it. It owns nothing and has left.
  * - `closed`: `close` was called, or the client was closed. It owns nothing and has left.
  */
 export type PartitionState = "allocating" | "acquired" | "release" | "failure" | "closed";

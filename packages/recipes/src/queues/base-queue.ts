@@ -225,8 +225,8 @@ export abstract class BaseQueue<T> {
    *
    * Resolves when `signal` has been aborted and all handlers have ended. The items that they finished are deleted. If
    * the servers do not answer for 3 seconds, that goes on in the background, and what is left of it at the end of the
-   * session is handled again. Before the end, `consume` goes on through broken connections and expired sessions. If a server
-   * refuses a request, as with a full disk, it reports a `problem` and tries again after a backoff.
+   * session is handled again. Before the end, `consume` goes on through broken connections and expired sessions. If a
+   * server refuses a request, as with a full disk, it reports a `problem` and tries again after a backoff.
    *
    * @throws CoordinationError `CLOSED` if the client is closed; `NO_AUTH` … if the queue cannot be read at the start.
    *   What `onFailure` or `concurrency` throws.

@@ -58,8 +58,8 @@ export class Run {
   }
 
   /**
-   * Locks the item and lists this run in its state. If this refuses or throws, nothing of the run is left, unless it {@link isInDoubt}. So after a
-   * lost reply it goes on in spite of the signal.
+   * Locks the item and lists this run in its state. If this refuses or throws, nothing of the run is left, unless it
+   * {@link isInDoubt}. So after a lost reply it goes on in spite of the signal.
    *
    * @param hasState - A guess, which saves a round trip if it is right.
    * @param accepts - Decides by the number of crashes whether the run may begin now.

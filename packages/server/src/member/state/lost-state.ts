@@ -8,7 +8,8 @@ import type { Logger } from "../../logger.ts";
 import type { PeerNetwork } from "../base/peers.ts";
 import type { Runtime } from "../base/ports.ts";
 import { ANY_SNAPSHOT } from "./snapshot-rows.ts";
-import { type Carrier, Snapshots } from "./snapshots.ts";
+import type { Carrier } from "./snapshot-transfer.ts";
+import { Snapshots } from "./snapshots.ts";
 
 /** How long a server may send nothing, in milliseconds, before another one is asked. */
 const SILENCE_MS = 5000;
