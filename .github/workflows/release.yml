@@ -4,10 +4,11 @@ on:
   workflow_dispatch:
     inputs:
       npm:
-        description: Also publish the packages to npm, with the secret NPM_TOKEN
+        description: Also start the workflow Publish for the new tag
         type: boolean
         default: false
 permissions:
+  actions: write
   contents: write
 concurrency: release
 jobs:
@@ -36,6 +37,8 @@ jobs:
       - run: .ci/run
       - run: pnpm release:tag
       - run: pnpm release
+        env:
+          DEBEMAIL: ${{ vars.DEBEMAIL }}
       - name: Push, and attach the files with their checksums and SBOM
         env:
           GH_TOKEN: ${{ github.token }}
@@ -47,9 +50,5 @@ jobs:
       - name: Publish to npm
         if: inputs.npm
         env:
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
-        run: |
-          registry=$(npm config get registry)
-          npm config set "${registry#https:}:_authToken" "$NPM_TOKEN"
-          pnpm build
-          pnpm changeset publish --no-git-tag
+          GH_TOKEN: ${{ github.token }}
+        run: gh workflow run publish.yml --ref "$TAG"

@@ -26,6 +26,7 @@ const repository = fileURLToPath(new URL("../../..", import.meta.url));
 process.chdir(repository);
 process.umask(0o022);
 const { version } = packageIn("apps/rookery");
+const NO_MAINTAINER = "maintainers@example.org";
 const OUT = "dist/release";
 const WORK = "dist/work";
 const DIRECTORY = "dist/rookery";
@@ -143,12 +144,11 @@ function makeDeb(dpkgDeb) {
   run(dpkgDeb, ["--root-owner-group", "-Zgzip", "-z6", "--build", root, OUT], { SOURCE_DATE_EPOCH: commitTime() });
 }
 
-/** From Debian's usual variables, or else the committer of the release. */
+/** From Debian's usual variables. A package for one's own use needs none, and gets a reserved address. */
 function maintainerOfDeb() {
   const { DEBFULLNAME = "Rookery maintainers", DEBEMAIL } = process.env;
-  if (DEBEMAIL !== undefined) return DEBEMAIL.includes("<") ? DEBEMAIL : `${DEBFULLNAME} <${DEBEMAIL}>`;
-  if (existsSync(".git")) return outputOf("git", ["log", "-1", "--format=%cn <%ce>"]);
-  throw new Error("the Debian package needs a maintainer: set DEBEMAIL to an email address");
+  if (!DEBEMAIL) console.warn(`DEBEMAIL is not set, so the Debian package names ${NO_MAINTAINER} as its maintainer`);
+  return DEBEMAIL?.includes("<") ? DEBEMAIL : `${DEBFULLNAME} <${DEBEMAIL || NO_MAINTAINER}>`;
 }
 
 /** @param {string} helm */

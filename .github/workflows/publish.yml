@@ -1,0 +1,27 @@
+# Publishes the packages of a release's tag to npm. Versions that are there already are skipped, so a failed run can be repeated.
+# Each package's trusted publisher on npm names this file, so do not rename it.
+name: Publish
+on:
+  workflow_dispatch:
+permissions:
+  contents: read
+  id-token: write
+concurrency: publish
+jobs:
+  npm:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - name: Refuse anything but a release's tag
+        if: ${{ !startsWith(github.ref, 'refs/tags/v') }}
+        run: echo "::error::run this workflow for a tag vVERSION" && exit 1
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - name: Check that the tag has the released sources
+        run: test "v$(node apps/rookery/print-version.mjs)" = "$GITHUB_REF_NAME"
+      # pnpm publishes through npm, which has trusted publishing from 11.5.1 on.
+      - run: npm install --global npm@11
+      - run: pnpm build
+      - run: pnpm changeset publish --no-git-tag
