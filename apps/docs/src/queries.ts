@@ -151,5 +151,13 @@ export const ANSWERS: Readonly<Record<string, string>> = {
   "upgrade from 1.0": "upgrades.html#from-10",
   "port 3888": "deploy.html#ports",
   "baseline zxid": "takeover.html",
+  "find the leader": "tasks.html#find-the-leader",
+  "delete a subtree": "tasks.html#delete-a-subtree",
+  "find large znodes": "tasks.html#find-large",
+  "set a quota": "tasks.html#set-a-quota",
+  "owner of an ephemeral": "tasks.html#find-the-owner",
+  "rotate a password": "tasks.html#rotate",
+  "compare replicas": "tasks.html#compare",
+  "start over": "tasks.html#start-over",
   vouch: "ensemble.html#an-empty-disk",
 };

@@ -91,10 +91,10 @@ function urlOf(source: string): string {
   return /\.(?:svg|png|yml|json|txt)$/.test(path) ? path : `${path}.txt`;
 }
 
-/** What the search finds. */
+/** What the search finds. Changelogs describe earlier releases, so they would give outdated answers. */
 export function entriesOf({ pages }: Site): readonly Entry[] {
   return pages
-    .filter(({ source }) => source !== INDEX)
+    .filter(({ source }) => source !== INDEX && !source.endsWith("CHANGELOG.md"))
     .flatMap(({ source, url, title, sections }) =>
       sections.map(({ id, depth, heading, text }) => ({
         url: id === "" ? url : `${url}#${id}`,
