@@ -10,7 +10,7 @@ export const WITHOUT_EFFECT: readonly (readonly [keys: string, why: string])[] =
   // ── Threads and memory of the JVM ──
   [
     "nio.numSelectorThreads nio.numWorkerThreads commitProcessor. quorum.cnxn.threads.size watcherCleanThreadsNum",
-    "one thread serves all clients, so there is no number of threads to set",
+    "one thread decides all requests; ioThreads sets the threads for client connections",
   ],
   [
     "nio.directBufferBytes intBufferStartingSizeBytes bitHashCacheSize",
@@ -18,7 +18,7 @@ export const WITHOUT_EFFECT: readonly (readonly [keys: string, why: string])[] =
   ],
   [
     "maxResponseCacheSize maxGetChildrenResponseCacheSize",
-    "responses are not cached; cacheBytesMax bounds the memory for znodes",
+    "the cache of responses is bounded in bytes, by a share of the memory; cacheBytesMax bounds the memory for znodes",
   ],
   ["serverCnxnFactory clientCnxnSocket", "there is one network layer, for plain connections and for TLS"],
   [
