@@ -61,8 +61,16 @@ async function budgetOf(mebibytes: { state: number; log: number; uncommitted?: n
     ...disks,
   });
   await budget.begin();
-  return { budget, log };
+  return { budget, log, compactor: consumers.compactor };
 }
+
+it("commits are small while a compaction repeats them on a large copy", async () => {
+  const { budget, compactor } = await budgetOf({ state: 5000, log: 5000 });
+  expect(budget.commitRowsMax).toBeGreaterThan(65_536);
+  compactor.copiedBytes = 128 * MIB;
+  budget.committed();
+  expect(budget.commitRowsMax).toBe(4096);
+});
 
 describe("with the log on a disk of its own", () => {
   it("a small log disk limits neither a compaction nor the state's commits", async () => {

@@ -36,6 +36,8 @@ import { Reclaimer } from "./reclaimer.ts";
 export const NEW_DIRECTORY_BYTES_MIN = 1024 * 1024;
 /** Each changed row may split a page. Two commits may be waiting, and they should take half of the space at most. */
 const PAGES_PER_CHANGED_ROW = 4;
+/** A compaction repeats each commit in place on its copy. On a large copy, that is one disk write for each row. */
+const WHILE_COMPACTING = { rowsMax: 4096, copiedBytesMin: 128 << 20 };
 
 export class DiskSpace implements SpaceBudget {
   space: Space = "ok";
@@ -133,8 +135,10 @@ export class DiskSpace implements SpaceBudget {
     const bytes = copiesOnWrite
       ? Math.max(this.meter.headroomBytes, floorOf(this.#options))
       : Math.max(this.freeBytes, lowBytes);
-    if (inPlaceRowsMax === undefined) return bytes / (PAGES_PER_CHANGED_ROW * PAGE_BYTES);
-    return Math.min(inPlaceRowsMax, bytes / (PAGES_PER_CHANGED_ROW * this.#medium.state.layout.pageBytes));
+    const pageBytes = inPlaceRowsMax === undefined ? PAGE_BYTES : this.#medium.state.layout.pageBytes;
+    const rows = Math.min(inPlaceRowsMax ?? Number.POSITIVE_INFINITY, bytes / (PAGES_PER_CHANGED_ROW * pageBytes));
+    const isCopyLarge = this.#medium.compactor.copiedBytes >= WHILE_COMPACTING.copiedBytesMin;
+    return isCopyLarge ? Math.min(rows, WHILE_COMPACTING.rowsMax) : rows;
   }
 
   hasSpaceForRun(bytes: number): boolean {

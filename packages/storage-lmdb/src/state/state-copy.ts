@@ -8,7 +8,9 @@ import { END, LEAST } from "./tables.ts";
 
 /** Limits for one step. Rows that are not in the page cache take their time, so the clock counts, too. */
 const STEP = { rows: 1000, bytes: 256 * 1024, ms: 4 };
-/** The copy is flushed after this many bytes. One large flush at its end would hold up those of the log. */
+/**
+ * The copy is flushed after this many bytes. One large flush at its end would hold up the log, and commits wait for it.
+ */
 const FLUSH_BYTES = 16 * 1024 * 1024;
 
 export interface CopyOptions {
@@ -45,17 +47,14 @@ export class StateCopy {
 
   /** Copies the next rows. Resolves to whether more are left. Rejects when there is no space for them. */
   async step(source: MediumReader & Pick<MediumSnapshot, "readAhead">): Promise<boolean> {
-    const { files, stateOptions } = this.#options;
+    const { stateOptions } = this.#options;
     await source.readAhead?.();
     await this.#then(async (draft) => {
       const rows = this.#nextRows(source);
       await this.#assertSpace(rows, 0);
       await draft.put(rows);
     });
-    if (this.#unflushedBytes >= FLUSH_BYTES) {
-      this.#unflushedBytes = 0;
-      await this.#draft?.flush(files);
-    }
+    await this.#flushIfDue();
     return this.#table < stateOptions.tables.length;
   }
 
@@ -66,6 +65,8 @@ export class StateCopy {
         const passed = changes.slice(from, from + STEP.rows).filter((change) => this.#hasPassed(change));
         await this.#assertSpace(passed, 2 * this.#pageBytes);
         await draft.change(passed);
+        this.#unflushedBytes += passed.length * this.#pageBytes;
+        await this.#flushIfDue();
       }
     });
   }
@@ -96,6 +97,12 @@ export class StateCopy {
     await this.#assertSpace([], 0);
     await files.makeFolder(this.path);
     this.#draft = new StateDraft(this.path, stateOptions.tables, stateOptions.hasChecksums(), this.#pageBytes);
+  }
+
+  async #flushIfDue(): Promise<void> {
+    if (this.#unflushedBytes < FLUSH_BYTES) return;
+    this.#unflushedBytes = 0;
+    await this.#draft?.flush(this.#options.files);
   }
 
   #then(act: (draft: StateDraft) => Promise<void>): Promise<void> {
