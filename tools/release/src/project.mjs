@@ -135,8 +135,11 @@ function overrideForPnpm(files, root, archives) {
 
 /** Without the settings that this repository's pnpm hands to its scripts, and with the user's own pnpm first. */
 function usersEnvironment() {
-  const isOurs =
-    /^(npm_(package|lifecycle|command|execpath|node)|p?npm_config_(verify_deps|frozen|pm_on|save_exact|user_agent|local_prefix|call|package$)|PNPM_(SCRIPT|PACKAGE))/;
+  const settings =
+    "verify_deps|frozen|pm_on|save_exact|user_agent|local_prefix|call$|package$|catalog|ignored_built|allow_builds|npm_|_jsr";
+  const isOurs = new RegExp(
+    `^(npm_(package|lifecycle|command|execpath|node)|p?npm_config_(${settings})|PNPM_(SCRIPT|PACKAGE))`,
+  );
   const environment = Object.fromEntries(Object.entries(process.env).filter(([name]) => !isOurs.test(name)));
   const key = Object.keys(environment).find((name) => name.toUpperCase() === "PATH") ?? "PATH";
   const directories = (environment[key] ?? "").split(delimiter);
