@@ -74,7 +74,7 @@ for package in client protocol; do
   mkdir -p "$installed/node_modules/@rookery/$package"
   cp -r "$repo/packages/$package"/{package.json,dist} "$installed/node_modules/@rookery/$package"
 done
-cp "$interop/sasl/logins.mjs" "$installed"
+cp "$interop"/sasl/{logins,outage}.mjs "$installed"
 
 digest=org.apache.zookeeper.server.auth.DigestLoginModule
 kerberos=com.sun.security.auth.module.Krb5LoginModule
@@ -132,6 +132,9 @@ clients DIGEST-MD5 "$port" "$digest required username=alice password=alicesecret
   "$digest required username=bob password=bobsecret" "$digest required username=alice password=wrong"
 kinit -kt "$work/kdc/alice.keytab" alice
 clients GSSAPI $((port + 1)) "$(ticket_of alice)" "$(ticket_of bob)" "$digest required username=alice password=alicesecret"
+# The cache must not have the service's ticket yet.
+kinit -kt "$work/kdc/alice.keytab" alice
+try "GSSAPI: our client outlasts an outage of the KDC" timeout 240 node "$installed/outage.mjs" "localhost:$((port + 1))" "$(free_ports 1)"
 
 # refusals <line of zoo.cfg>: a client that fails to authenticate gets the same reply as from ZooKeeper, and closed or kept as there.
 refusals() {
