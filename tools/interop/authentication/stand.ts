@@ -47,7 +47,7 @@ export function kerberosTool(program: string, words: readonly string[], input = 
   execFileSync(program, words, { env, input, stdio: "pipe" });
 }
 
-export function kadmin(realm: string, ...lines: readonly string[]): void {
+function kadmin(realm: string, ...lines: readonly string[]): void {
   kerberosTool("kadmin.local", ["-r", realm], `${lines.join("\n")}\n`);
 }
 
