@@ -361,7 +361,7 @@ importers:
         specifier: workspace:*
         version: link:../../packages/config
       '@rookery/credentials':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/credentials
       '@rookery/server':
         specifier: workspace:*
@@ -760,7 +760,7 @@ importers:
         specifier: workspace:^
         version: link:../config
       '@rookery/credentials':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../credentials
       '@rookery/protocol':
         specifier: workspace:*
