@@ -95,6 +95,8 @@ export class Replication implements Driver {
   private readonly reads = new Map<number, (index: number | undefined) => void>();
   /** The voters to which a connection has ended, and when it last did, by the wall clock. */
   readonly disconnectedAt = new Map<number, number>();
+  /** The servers that were heard while this member did not serve. Whoever needs a fresh answer clears it. */
+  readonly heardWithoutLeader = new Set<number>();
   private nextRead = 1;
   private drainers: (() => void)[] = [];
   stopped = false;
@@ -398,6 +400,7 @@ export class Replication implements Driver {
 
   private onMessage(from: number, message: PeerMessage): void {
     if (this.stopped) return;
+    if (!this.core.role.canServe) this.heardWithoutLeader.add(from);
     if (isConsensus(message)) {
       if (message.type === "hail" && this.screen?.admits(from, message) === false) return;
       // mutation: stalled-quorum-leaves
@@ -497,9 +500,9 @@ export class Replication implements Driver {
 
   // ── End ────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Transfers leadership, if this member leads. */
-  transfer(): void {
-    this.input((now) => this.core.transfer(now));
+  /** Transfers leadership, if this member leads. With 0, any voter that has caught up gets it. */
+  transfer(to = 0): void {
+    this.input((now) => this.core.transfer(now, to));
   }
 
   /**
@@ -511,10 +514,15 @@ export class Replication implements Driver {
     return new Promise((resolve) => this.drainers.push(resolve));
   }
 
+  /** Whether a write to the log waits for disk space. */
+  get awaitsSpace(): boolean {
+    return this.stores.awaitsSpace;
+  }
+
   private get idle(): boolean {
     const quiet = this.stores.isEmpty && this.isCaughtUp && !this.turnDue;
     const alone = this.core.role.role !== "leading" || this.core.commit === this.core.last.index;
-    return this.stopped || this.stores.awaitsSpace || !this.delivery.machine.mayApply() || (quiet && alone);
+    return this.stopped || this.awaitsSpace || !this.delivery.machine.mayApply() || (quiet && alone);
   }
 
   wake(): void {
