@@ -2,7 +2,7 @@
  * A profile in the shared files of `~/.aws/`. The JavaScript SDK's parser is not used, because it misreads files that
  * release 1.1 reads: it drops `[night backup]`, and adds the keys below `[other]# old` to the profile above.
  */
-import { readFile } from "node:fs/promises";
+import { readFile, stat } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import type { Environment } from "./proxy.ts";
@@ -15,18 +15,22 @@ export interface SharedFiles {
   readonly credentials: string;
 }
 
-/** A missing file is empty. */
+/** A missing file is empty. So is one in a directory that this user may not enter, as for the AWS CLI. */
 export async function readSharedFiles(env: Environment): Promise<SharedFiles> {
-  const home = env.HOME || env.USERPROFILE || homedir();
-  const read = (path: string) =>
-    readFile(path.startsWith("~/") ? join(home, path.slice(2)) : path, "utf8").catch((error: NodeJS.ErrnoException) => {
-      if (error.code === "ENOENT" || error.code === "ENOTDIR") return "";
-      throw error;
-    });
+  const read = async (given: string) => {
+    const path = expanded(given, env);
+    const found = await stat(path).catch(() => undefined);
+    return found === undefined || found.isDirectory() ? "" : readFile(path, "utf8");
+  };
   return {
     config: await read(env.AWS_CONFIG_FILE || "~/.aws/config"),
     credentials: await read(env.AWS_SHARED_CREDENTIALS_FILE || "~/.aws/credentials"),
   };
+}
+
+/** Replaces a leading `~/` by the home directory. */
+export function expanded(path: string, env: Environment): string {
+  return path.startsWith("~/") ? join(env.HOME || env.USERPROFILE || homedir(), path.slice(2)) : path;
 }
 
 /** The profile's settings from both files, with those of its services. Undefined if neither file has it. */

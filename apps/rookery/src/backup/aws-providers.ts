@@ -4,15 +4,13 @@
  */
 import { Readable } from "node:stream";
 import type { S3Credentials } from "@rookery/backup";
-import { type Environment, proxyFor } from "./proxy.ts";
-import { fetchThrough } from "./proxy-fetch.ts";
+import { fetchWith, type Route } from "./proxy-fetch.ts";
 import { Refusal } from "./refusal.ts";
 
-export interface ProviderRequest {
+export interface ProviderRequest extends Route {
   readonly profile: string;
   /** The region of STS. */
   readonly region: string | undefined;
-  readonly env: Environment;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -32,14 +30,14 @@ interface SdkRequest {
 const REQUEST_MS = 20_000;
 
 /** @throws {@link Refusal} */
-export async function fromProviders({ profile, region, env, signal }: ProviderRequest): Promise<S3Credentials> {
+export async function fromProviders({ profile, region, env, ca, signal }: ProviderRequest): Promise<S3Credentials> {
   // The SDK announces on standard error which versions of Node its later releases will drop. cron would mail that after
   // each backup.
   process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED ??= "true";
   const { defaultProvider } = await import("@aws-sdk/credential-provider-node");
   // STS and single sign-on use this handler. The providers for containers and instances have their own, without a
   // proxy.
-  const requestHandler = { handle: (request: SdkRequest) => send(request, env) };
+  const requestHandler = { handle: (request: SdkRequest) => send(request, { env, ca }) };
   const clientConfig = { requestHandler, ...(region !== undefined && { region }) };
   try {
     const provided = defaultProvider({ profile, clientConfig, ignoreCache: true })();
@@ -56,16 +54,12 @@ export async function fromProviders({ profile, region, env, signal }: ProviderRe
   }
 }
 
-async function send({ method, protocol, hostname, port, path, query, headers, body }: SdkRequest, env: Environment) {
+async function send({ method, protocol, hostname, port, path, query, headers, body }: SdkRequest, route: Route) {
   const url = new URL(`${protocol}//${hostname}${port === undefined ? "" : `:${port}`}${path}`);
   url.search = `${new URLSearchParams(query)}`;
   const request = new Request(url, { method, headers, body: body ?? null, redirect: "manual" });
-  const proxy = proxyFor(url, env);
   const signal = AbortSignal.timeout(REQUEST_MS);
-  const response = await (proxy === undefined
-    ? fetch(request, { signal })
-    : fetchThrough(proxy, request, signal)
-  ).catch(
+  const response = await fetchWith(route, request, { signal }).catch(
     // The SDK retries by the error's code, which `fetch` has in the cause.
     (error: Error) => Promise.reject(error.cause ?? error),
   );

@@ -1,5 +1,6 @@
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { s3Bucket } from "@rookery/backup";
 import { temporaryDirectory } from "@rookery/testkit/cleanup";
 import { describe, expect, it } from "vitest";
 import { type AwsSources, bucketAt } from "./aws-settings.ts";
@@ -111,5 +112,65 @@ describe("the place of a bucket", () => {
       expect((error as Error).message).toMatch(/^AWS_ENDPOINT_URL/);
       expect((error as Error).message).not.toContain("hidden");
     }
+  });
+});
+
+describe("the standard settings of AWS", () => {
+  const OWN = { AWS_ENDPOINT_URL: "https://minio.example.com:9000" };
+  /** The URLs of a listing's requests, which never leave the process. */
+  async function requested(env: Record<string, string>, config = "", status = 200): Promise<string[]> {
+    const given = sources({ ...KEYS, AWS_REGION: "us-east-2", ...env }, { ".aws/config": `[default]\n${config}` });
+    const urls: string[] = [];
+    const fetch = async ({ url }: Request) => {
+      urls.push(url.replace(/\/?\?.*/, ""));
+      return new Response("<ListBucketResult></ListBucketResult>", { status });
+    };
+    const bucket = s3Bucket({ ...(await bucketAt("s3://backups", given)), fetch, retryDelayMs: 0 });
+    await bucket.list().catch(() => {});
+    return urls;
+  }
+
+  it.each([
+    [{}, "", "backups.s3.us-east-2.amazonaws.com"],
+    [{ AWS_USE_FIPS_ENDPOINT: "true" }, "", "backups.s3-fips.us-east-2.amazonaws.com"],
+    [{ AWS_USE_FIPS_ENDPOINT: "false" }, "use_fips_endpoint = true", "backups.s3.us-east-2.amazonaws.com"],
+    [
+      { AWS_USE_DUALSTACK_ENDPOINT: "TRUE" },
+      "use_fips_endpoint = true",
+      "backups.s3-fips.dualstack.us-east-2.amazonaws.com",
+    ],
+    [{}, "s3 =\n  use_accelerate_endpoint = true", "backups.s3-accelerate.amazonaws.com"],
+    [{}, "s3 =\n  addressing_style = path", "s3.us-east-2.amazonaws.com/backups"],
+    [OWN, "", "minio.example.com:9000/backups"],
+    [OWN, "s3 =\n  addressing_style = virtual", "backups.minio.example.com:9000"],
+    [{ AWS_ENDPOINT_URL: "https://127.0.0.1" }, "s3 =\n  addressing_style = virtual", "127.0.0.1/backups"],
+    [{ ...OWN, AWS_IGNORE_CONFIGURED_ENDPOINT_URLS: "true" }, "", "backups.s3.us-east-2.amazonaws.com"],
+  ])("%j with %j lead to %s", async (env, config, url) => {
+    expect(await requested(env, config)).toEqual([`https://${url}`]);
+  });
+
+  it.each([
+    [{ ...OWN, AWS_USE_FIPS_ENDPOINT: "true" }, "", "AWS_USE_FIPS_ENDPOINT selects one of Amazon's endpoints"],
+    [{ AWS_USE_FIPS_ENDPOINT: "yes" }, "", "must be true or false"],
+    [{}, "s3 =\n  addressing_style = host", "addressing_style must be"],
+    [{}, "s3 =\n  signature_version = s3", "signature_version must be"],
+    [{ AWS_USE_FIPS_ENDPOINT: "true" }, "s3 =\n  use_accelerate_endpoint = true", "neither with FIPS"],
+    [{ AWS_CA_BUNDLE: "~/none.pem" }, "", "AWS_CA_BUNDLE names ~/none.pem, which cannot be read"],
+    [{}, "ca_bundle = ~/.aws/config", "has no certificate"],
+    [{ AWS_MAX_ATTEMPTS: "0" }, "", "positive integers"],
+  ])("%j with %j are refused", async (env, config, reason) => {
+    await expect(requested(env, config)).rejects.toThrow(reason);
+  });
+
+  it("limit the attempts of a request", async () => {
+    expect(await requested({ AWS_MAX_ATTEMPTS: "2" }, "", 503)).toHaveLength(2);
+    expect(await requested({}, "max_attempts = 8", 503)).toHaveLength(8);
+  });
+
+  it("need no files where the home directory cannot be entered", async () => {
+    // Permissions would not keep root out.
+    const loop = join(temporaryDirectory("rookery-home-"), "loop");
+    symlinkSync(loop, loop);
+    expect(await requested({ HOME: loop })).toHaveLength(1);
   });
 });

@@ -4,10 +4,11 @@
  */
 import { spawn } from "node:child_process";
 import type { S3Credentials, S3Options } from "@rookery/backup";
+import { attemptsOf, caBundleOf, endpointOf } from "./aws-endpoint.ts";
 import { profileOf, readSharedFiles, type Section } from "./aws-files.ts";
 import { fromProviders, type ProviderRequest } from "./aws-providers.ts";
-import { type Environment, proxyFor } from "./proxy.ts";
-import { fetchThrough } from "./proxy-fetch.ts";
+import type { Environment } from "./proxy.ts";
+import { fetchWith } from "./proxy-fetch.ts";
 import { Refusal } from "./refusal.ts";
 
 /** What the settings are read from. */
@@ -40,33 +41,19 @@ export async function bucketAt(
   const prefix = key === "" || key.endsWith("/") ? key : `${key}/`;
   const { env } = sources;
   const settings = await profileIn(env);
-  // Compose files and charts often set a variable to nothing. The SDK takes that for unset.
-  const endpoint =
-    env.AWS_ENDPOINT_URL_S3 || env.AWS_ENDPOINT_URL || settings["s3.endpoint_url"] || settings.endpoint_url;
-  if (endpoint !== undefined) checkEndpoint(endpoint);
+  const endpoint = endpointOf(bucket, settings, env);
+  const ca = await caBundleOf(settings, env);
   const region = env.AWS_REGION || env.AWS_DEFAULT_REGION || settings.region;
-  const request = { profile: settings.profile as string, region, env, signal };
+  const request = { profile: settings.profile as string, region, env, ca, signal };
   return {
     bucket,
     prefix,
     region,
-    endpoint,
+    ...endpoint,
+    attemptsMax: attemptsOf(settings, env),
     credentials: () => credentialsFrom(settings, sources, request),
-    fetch(signed, init) {
-      const proxy = proxyFor(new URL(signed.url), env);
-      return proxy === undefined ? fetch(signed, init) : fetchThrough(proxy, signed, init.signal ?? undefined);
-    },
+    fetch: (signed, init) => fetchWith({ env, ca }, signed, init),
   };
-}
-
-function checkEndpoint(endpoint: string): void {
-  const url = URL.canParse(endpoint) ? new URL(endpoint) : undefined;
-  if (url === undefined || !["http:", "https:"].includes(url.protocol))
-    throw new Refusal("AWS_ENDPOINT_URL must be an address such as https://minio.example.com:9000.");
-  if (url.username !== "" || url.password !== "")
-    throw new Refusal(
-      "AWS_ENDPOINT_URL contains credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY instead.",
-    );
 }
 
 async function credentialsFrom(

@@ -1,42 +1,72 @@
-/** `fetch` through an HTTP proxy, which Node's own lacks before 22.21. It follows no redirects. */
+/**
+ * `fetch` through an HTTP proxy or with other CAs, which Node's own cannot do on all versions. It follows no redirects.
+ */
 import { once } from "node:events";
-import http, { type ClientRequest, type IncomingMessage, type RequestOptions } from "node:http";
-import https from "node:https";
+import http, { type ClientRequest, type IncomingMessage } from "node:http";
+import https, { type RequestOptions } from "node:https";
 import { isIP, type Socket } from "node:net";
 import { unescape as percentDecoded } from "node:querystring";
 import { connect } from "node:tls";
-import { hostOf, portOf } from "./proxy.ts";
+import { type Environment, hostOf, portOf, proxyFor } from "./proxy.ts";
 
 /** How long a connection may be silent. Node's `fetch` allows the same. */
 const IDLE_MS = 300_000;
 const CONNECT_MS = 20_000;
 const WITHOUT_BODY: readonly number[] = [204, 205, 304];
 
+export interface Route {
+  /** Has the proxy's variables. */
+  readonly env: Environment;
+  /** The CA certificates to trust in place of the system's, in PEM format. */
+  readonly ca?: string | undefined;
+}
+
+export function fetchWith(
+  { env, ca }: Route,
+  request: Request,
+  init: Pick<RequestInit, "redirect" | "signal">,
+): Promise<Response> {
+  const proxy = proxyFor(new URL(request.url), env);
+  if (proxy === undefined && ca === undefined) return fetch(request, init);
+  return fetchThrough(proxy, request, init.signal ?? undefined, ca);
+}
+
 /** HTTPS goes through a tunnel, and is verified end to end. Plain HTTP is forwarded by the proxy. */
-export async function fetchThrough(proxy: URL, request: Request, signal?: AbortSignal): Promise<Response> {
+export async function fetchThrough(
+  proxy: URL | undefined,
+  request: Request,
+  signal?: AbortSignal,
+  ca?: string,
+): Promise<Response> {
   const url = new URL(request.url);
   const body = request.body === null ? undefined : Buffer.from(await request.arrayBuffer());
   const options = {
     method: request.method,
     headers: { ...Object.fromEntries(request.headers), host: url.host },
     signal,
+    ca,
   };
-  try {
-    const outgoing =
-      url.protocol === "https:"
-        ? overTls(url, await openTunnel(proxy, url, signal), options)
-        : toProxy(proxy, { ...options, path: url.href });
+  const exchange = async (outgoing: ClientRequest) => {
     const [incoming] = await once(withTimeout(outgoing, IDLE_MS).end(body), "response");
     return responseOf(incoming);
+  };
+  if (proxy === undefined)
+    return exchange((url.protocol === "https:" ? https : http).request(url, { ...options, agent: false }));
+  try {
+    return await exchange(
+      url.protocol === "https:"
+        ? overTls(url, await openTunnel(proxy, url, options), options)
+        : toProxy(proxy, { ...options, path: url.href }),
+    );
   } catch (error) {
     const { message, code } = error as NodeJS.ErrnoException;
     throw new Error(`through the proxy ${proxy.origin}: ${message || code}`);
   }
 }
 
-async function openTunnel(proxy: URL, url: URL, signal: AbortSignal | undefined): Promise<Socket> {
+async function openTunnel(proxy: URL, url: URL, { signal, ca }: RequestOptions): Promise<Socket> {
   const path = `${url.hostname}:${portOf(url)}`;
-  const outgoing = toProxy(proxy, { method: "CONNECT", path, headers: { host: path }, signal });
+  const outgoing = toProxy(proxy, { method: "CONNECT", path, headers: { host: path }, signal, ca });
   const connected = await once(withTimeout(outgoing, CONNECT_MS).end(), "connect");
   const [{ statusCode = 0 }, socket] = connected as [IncomingMessage, Socket];
   if (statusCode >= 200 && statusCode < 300) return socket.setTimeout(0);
@@ -46,7 +76,7 @@ async function openTunnel(proxy: URL, url: URL, signal: AbortSignal | undefined)
 
 function overTls(url: URL, socket: Socket, options: RequestOptions): ClientRequest {
   const host = hostOf(url);
-  const createConnection = () => connect({ socket, host, servername: serverNameOf(host) });
+  const createConnection = () => connect({ socket, host, ca: options.ca, servername: serverNameOf(host) });
   return https.request(url, { ...options, createConnection });
 }
 

@@ -113,6 +113,23 @@ describe("a command that uses a bucket", () => {
     expect(proxy.requests).toEqual([expect.stringMatching(line), expect.stringMatching(line)]);
   });
 
+  it.each([false, true])("trusts AWS_CA_BUNDLE alone, for STS and S3; with a proxy: %s", async (hasProxy) => {
+    const aws = await startAws("https", hasProxy ? REMOTE : "127.0.0.1");
+    const endpoint = hasProxy ? aws.endpoint : `https://127.0.0.1:${aws.port}`;
+    const route = { HTTPS_PROXY: hasProxy ? (await startProxy("http", aws.port)).url : "" };
+    const role = {
+      AWS_ROLE_ARN: "arn:aws:iam::123456789012:role/backup",
+      AWS_WEB_IDENTITY_TOKEN_FILE: file("token", "hidden"),
+    };
+    const bundle = { NODE_EXTRA_CA_CERTS: "", AWS_CA_BUNDLE: file("bundle.pem", toPem(ca.certificate)) };
+    expect(await verify(endpoint, { ...route, ...role, ...bundle })).toContain("contains neither backups");
+    const other = file("other.pem", toPem(createAuthority({ commonName: "other CA", ...validity }).certificate));
+    expect(await verify(endpoint, { ...route, ...KEYS, AWS_CA_BUNDLE: other, AWS_MAX_ATTEMPTS: "1" })).toContain(
+      "certificate",
+    );
+    expect(aws.signers).toEqual(["role"]);
+  });
+
   it("verifies the bucket's certificate inside the tunnel", async () => {
     const aws = await startAws("https", "127.0.0.1");
     const proxy = await startProxy("http", aws.port);

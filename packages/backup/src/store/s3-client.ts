@@ -62,12 +62,20 @@ export class S3Client {
   }
 
   get #base(): string {
-    const { bucket, endpoint } = this.#options;
+    const { bucket, endpoint, addressingStyle, useFips, useDualStack, useAccelerate } = this.#options;
     const region = this.#region;
-    const amazon = `s3.${region}.amazonaws.com${region.startsWith("cn-") ? ".cn" : ""}`;
+    const service = useAccelerate ? "s3-accelerate" : useFips ? "s3-fips" : "s3";
+    const labels = [
+      service,
+      useDualStack && "dualstack",
+      !useAccelerate && region,
+      "amazonaws.com",
+      region.startsWith("cn-") && "cn",
+    ];
+    const server = endpoint?.replace(/\/+$/, "") ?? `https://${labels.filter(Boolean).join(".")}`;
     // A certificate for *.s3.amazonaws.com does not hold for a bucket with dots in its name.
-    if (endpoint !== undefined) return `${endpoint.replace(/\/+$/, "")}/${bucket}`;
-    return bucket.includes(".") ? `https://${amazon}/${bucket}` : `https://${bucket}.${amazon}`;
+    const style = addressingStyle ?? (endpoint !== undefined || bucket.includes(".") ? "path" : "virtual");
+    return style === "path" ? `${server}/${bucket}` : server.replace("//", `//${bucket}.`);
   }
 
   /** @throws {@link BackupError} `REFUSED` or `UNREACHABLE`. */
@@ -79,7 +87,10 @@ export class S3Client {
     let isRenewed = false;
     for (let failures = 0; ; failures++) {
       signal.throwIfAborted();
-      const isLast = failures + 1 >= TRIES;
+      const { attemptsMax = TRIES } = this.#options;
+      const mayRetry = failures + 1 < attemptsMax;
+      // A redirect or another region is no retry, and is followed even with a single attempt.
+      const isLast = !mayRetry && failures + 1 >= TRIES;
       const isConditional = request.onlyNew === true && this.#hasConditions;
       const signed = await this.#sign(url, request, isConditional ? { ...headers, "if-none-match": "*" } : headers);
       let response: S3Response;
@@ -87,7 +98,7 @@ export class S3Client {
         response = await this.#exchange(signed, request, signal);
       } catch (error) {
         signal.throwIfAborted();
-        if (isLast) throw this.unreachable(error);
+        if (!mayRetry) throw this.unreachable(error);
         await this.pause(failures, signal);
         continue;
       }
@@ -99,7 +110,8 @@ export class S3Client {
       const remedy = isSuccess ? "retry" : remedyFor(error, isConditional);
       if (remedy === "none" && request.expected?.includes(status) && error.code !== "NoSuchBucket") return response;
       const moved = status === 307 ? redirectOf(url, response.headers.get("location")) : undefined;
-      if (isLast) throw isSuccess ? this.#incomplete(request) : this.refused(response);
+      if (isLast || (remedy === "retry" && !mayRetry))
+        throw isSuccess ? this.#incomplete(request) : this.refused(response);
       if (moved !== undefined) {
         url = moved;
       } else if (this.#adoptRegion(response)) {
@@ -131,7 +143,7 @@ export class S3Client {
   /** Waits before the next attempt, with exponential backoff. */
   async pause(failures: number, signal = this.#options.signal, askedMs = 0): Promise<void> {
     const ownMs = (this.#options.retryDelayMs ?? RETRY_DELAY_MS) * 2 ** failures * (0.5 + Math.random() / 2);
-    const ms = Math.max(ownMs, Math.min(askedMs, RETRY_AFTER_MS_MAX));
+    const ms = Math.min(Math.max(ownMs, askedMs), RETRY_AFTER_MS_MAX);
     if (ms > 0) await sleep(ms, undefined, { signal }).catch(() => signal?.throwIfAborted());
   }
 

@@ -16,6 +16,17 @@ export interface S3Options {
   readonly region?: string | undefined;
   /** The address of a server that speaks S3, such as `https://minio.example.com:9000`. The default is Amazon's. */
   readonly endpoint?: string | undefined;
+  /**
+   * Where the bucket's name goes: into the path, or into the host name. By default it is in the path with an
+   * `endpoint`, or if it has dots.
+   */
+  readonly addressingStyle?: "path" | "virtual" | undefined;
+  /** Use Amazon's FIPS, dual-stack or Transfer Acceleration endpoints. They have no effect with an `endpoint`. */
+  readonly useFips?: boolean | undefined;
+  readonly useDualStack?: boolean | undefined;
+  readonly useAccelerate?: boolean | undefined;
+  /** How often a request is sent at most. Default 6. */
+  readonly attemptsMax?: number | undefined;
   /** The part size of a multipart upload: at least 5 MiB. An object has at most 10,000 parts. Default 32 MiB. */
   readonly partBytes?: number;
   /** The page size of listings. The default is the server's, usually 1,000. */
