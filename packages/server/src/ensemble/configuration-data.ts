@@ -17,9 +17,25 @@ export type Origin = Omit<Transaction, "change">;
 
 const NO_ORIGIN: Origin = { sessionHigh: 0, sessionLow: 0, xid: 0, timeMs: 0 };
 
-export function dataOf(members: readonly EnsembleMember[], origin: Origin = NO_ORIGIN): Uint8Array {
+/**
+ * @param vacated - The addresses from which reconfigs have moved members. They follow the transaction's path, one on
+ *   each line, since no release reads that path.
+ */
+export function dataOf(
+  members: readonly EnsembleMember[],
+  origin: Origin = NO_ORIGIN,
+  vacated?: readonly string[],
+): Uint8Array {
   const data = Buffer.from(linesOf(members), "utf8");
-  return encodeTransaction({ ...origin, change: { type: "setData", path: CONFIG_PATH, data, version: -1 } });
+  const path = vacated === undefined ? CONFIG_PATH : `${CONFIG_PATH}\n${vacated.join("\n")}`;
+  return encodeTransaction({ ...origin, change: { type: "setData", path, data, version: -1 } });
+}
+
+/** See {@link dataOf}. Undefined if an earlier release has made the configuration. */
+export function vacatedIn({ data }: Configuration): readonly string[] | undefined {
+  const { change } = decodeTransaction(data ?? NO_BYTES);
+  const [, ...lines] = change.type === "setData" ? change.path.split("\n") : [];
+  return lines.length === 0 ? undefined : lines.filter((line) => line !== "");
 }
 
 /** The servers of a configuration, with their addresses. */

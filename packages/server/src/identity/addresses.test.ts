@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { hostsOf as allHostsOf } from "../ensemble/addresses.ts";
 import { membersIn } from "../ensemble/ensemble-text.ts";
 import type { EnsembleMember } from "../options.ts";
 import { Locations } from "./addresses.ts";
@@ -64,5 +65,36 @@ describe("a reconfig that moves a member", () => {
     const locations = started(on("a", "b", line), before);
     locations.follow(after, novelty);
     expect(hostsOf(locations.locate(after))).toBe(`a b ${called}`);
+  });
+});
+
+describe("a restart after reconfigs have moved the members from a, b, c to x, y, z", () => {
+  const logged = on("x", "y", "z");
+  const record = new Locations(1, []).vacatedBy(on("a", "b", "c"), logged);
+  /** The hosts that server 1 tries for each member, and those that it publishes. */
+  function restarted(lines: string, vacated: readonly string[] | undefined) {
+    const locations = new Locations(1, on(...lines.split(" ")));
+    locations.noteVacated(vacated);
+    locations.follow(logged, "history");
+    const called = locations.locate(logged).map((member) => allHostsOf([member]).join("|"));
+    return [called.join(" "), hostsOf(locations.publish(logged))];
+  }
+
+  // kills mutation: vacated-lines-yield
+  it.each(["x b c", "a b c"])("prefers the log to the unchanged lines in %s", (lines) => {
+    expect(restarted(lines, record)).toEqual(["x y|b z|c", "x y z"]);
+  });
+
+  it("does so with a wildcard in its own line, and obeys a line that was changed since", () => {
+    expect(restarted("0.0.0.0 b q", record)).toEqual(["0.0.0.0 y|b q", "x y z"]);
+  });
+
+  // kills mutation: unrecorded-moves
+  it("tries the logged addresses after its lines, if an earlier release has made the moves", () => {
+    expect(restarted("x b c", undefined)[0]).toBe("x b|y c|z");
+  });
+
+  it.each([record, undefined])("never calls the logged addresses from a copy on another host", (vacated) => {
+    expect(restarted("p b c", vacated)[0]).toBe("p b c");
   });
 });

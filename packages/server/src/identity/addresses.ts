@@ -1,6 +1,7 @@
 /**
  * Where the members are. The log decides who is a member, and the server lines decide where (DESIGN.md of the
- * consensus, §13.8). An address in the log is only a hint, for a member that the lines do not name.
+ * consensus, §13.8). An address in the log is only a hint, for a member that the lines do not name, or that a
+ * `reconfig` has moved from the address in its line.
  */
 
 import { addressesOf, isCallable, isWildcard, unknownHost } from "../ensemble/addresses.ts";
@@ -14,6 +15,9 @@ import type { EnsembleMember } from "../options.ts";
  */
 export type Recency = "history" | "missed" | "live";
 
+/** How many addresses the log remembers from which members were moved. */
+const VACATED_MAX = 32;
+
 export class Locations {
   /** The server lines, and the moves by `reconfig` that this process has seen. */
   private readonly lines: Map<number, EnsembleMember>;
@@ -21,12 +25,29 @@ export class Locations {
   private readonly logged = new Map<number, string>();
   /** Hints from before the ensemble was moved or copied. They may lead to the original. */
   private readonly outdated = new Set<string>();
+  /**
+   * The addresses from which reconfigs have moved members. Undefined if the log is of a release without that record.
+   */
+  private vacated: readonly string[] | undefined = [];
 
   constructor(
     private readonly self: number,
     lines: readonly EnsembleMember[],
   ) {
     this.lines = new Map(lines.filter(isCallable).map((line) => [line.sid, line]));
+  }
+
+  /** Takes the record of the newest logged configuration. */
+  noteVacated(vacated: readonly string[] | undefined): void {
+    this.vacated = vacated;
+  }
+
+  /** The record for a reconfig that replaces the addresses `before` by those of `members`. */
+  vacatedBy(before: readonly EnsembleMember[], members: readonly EnsembleMember[]): readonly string[] {
+    const used = members.map(keyOf);
+    const moved = before.filter((one) => isComparable(one) && members.some(({ sid }) => sid === one.sid));
+    const all = new Set([...(this.vacated ?? []), ...moved.map(keyOf)]);
+    return [...all].filter((key) => !used.includes(key)).slice(-VACATED_MAX);
   }
 
   /** Records the addresses of a logged configuration. Call it for each, oldest first. */
@@ -49,6 +70,11 @@ export class Locations {
     return members.map((member) => {
       const line = this.lines.get(member.sid);
       if (line === undefined) return this.withHint(member);
+      // An operator may have moved the member back, so its line is still tried.
+      // mutation: vacated-lines-yield
+      if (this.yields(member, members)) return member.sid === this.self ? member : withFallback(member, line);
+      // mutation: unrecorded-moves
+      if (this.mayHaveMoved(member, members)) return withFallback(withLine(member, line), member);
       // mutation: lines-decide-addresses
       return this.isReplaced(member) ? withLine(member, line) : withAddresses(member, line);
     });
@@ -63,8 +89,32 @@ export class Locations {
     return members.map((member) => {
       const line = this.lines.get(member.sid);
       if (line === undefined) return this.withHint(member);
+      if (this.yields(member, members)) return member;
       return (isRelocated || member.sid === this.self) && this.isReplaced(member) ? withLine(member, line) : member;
     });
+  }
+
+  /** Whether the member's line is as it was before a `reconfig` moved that member, and this disk is no copy. */
+  private yields(member: EnsembleMember, members: readonly EnsembleMember[]): boolean {
+    const own = members.find(({ sid }) => sid === this.self);
+    return this.isVacated(member) && own !== undefined && (!this.isReplaced(own) || this.isVacated(own));
+  }
+
+  private isVacated(member: EnsembleMember): boolean {
+    const line = this.lines.get(member.sid);
+    return (
+      line !== undefined &&
+      isComparable(member) &&
+      this.isReplaced(member) &&
+      this.vacated?.includes(keyOf(line)) === true
+    );
+  }
+
+  /** Without a record of moves, a server that runs at its logged address is no copy, and may try the logged ones. */
+  private mayHaveMoved(member: EnsembleMember, members: readonly EnsembleMember[]): boolean {
+    if (this.vacated !== undefined || !this.isReplaced(member) || !isComparable(member)) return false;
+    const own = members.find(({ sid }) => sid === this.self);
+    return own !== undefined && isComparable(this.lines.get(this.self)) && !this.isReplaced(own);
   }
 
   /** A wildcard is an address only on the machine of its own server, and stays in that server's line. */
@@ -82,7 +132,8 @@ export class Locations {
   /** Whether the server lines have other addresses than the log for most of the members that both locate. */
   private isRelocated(members: readonly EnsembleMember[]): boolean {
     const compared = members.filter((member) => isComparable(member) && isComparable(this.lines.get(member.sid)));
-    return 2 * compared.filter((member) => this.isReplaced(member)).length > compared.length;
+    const moved = compared.filter((member) => this.isReplaced(member) && !this.yields(member, members));
+    return 2 * moved.length > compared.length;
   }
 
   private isReplaced(member: EnsembleMember): boolean {
@@ -103,6 +154,12 @@ function keyOf(member: EnsembleMember): string {
 /** The member with all addresses of the line, including those for clients. */
 function withLine({ role, weight, group }: EnsembleMember, line: EnsembleMember): EnsembleMember {
   return { ...line, role, weight, group };
+}
+
+/** The member, to be called at the addresses of `other` when its own ones fail. */
+function withFallback(member: EnsembleMember, other: EnsembleMember): EnsembleMember {
+  const others = addressesOf(other).map(({ host, peerPort, electionPort }) => ({ host, peerPort, electionPort }));
+  return { ...member, otherAddresses: [...(member.otherAddresses ?? []), ...others] };
 }
 
 function withAddresses(member: EnsembleMember, { host, peerPort }: EnsembleMember): EnsembleMember {

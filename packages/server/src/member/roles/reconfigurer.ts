@@ -88,7 +88,7 @@ export class Reconfigurer {
         may === "noQuorum" ? "too few of the new voters are in line, or a server of an earlier release follows" : may,
       );
     if (!isPermitted()) return ErrorCode.NOAUTH;
-    const data = dataOf(members, { sessionHigh, sessionLow, xid: proposal.xid, timeMs });
+    const data = dataOf(members, { sessionHigh, sessionLow, xid: proposal.xid, timeMs }, membership.vacatedBy(members));
     const result = replication.reconfigure({ members: specs, data });
     if (!result.accepted) return refuse(REFUSALS[result.reason], result.reason);
     // Nothing else is proposed meanwhile, so the entry that ends the change is the next one.

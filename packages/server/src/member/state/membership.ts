@@ -12,7 +12,7 @@ import {
 } from "@rookery/consensus";
 import type { Transaction } from "@rookery/tree";
 import { isCallable } from "../../ensemble/addresses.ts";
-import { configWriteOf, membersOf, newestOf, versionText } from "../../ensemble/configuration-data.ts";
+import { configWriteOf, membersOf, newestOf, vacatedIn, versionText } from "../../ensemble/configuration-data.ts";
 import { FIRST_VERSION, linesOf } from "../../ensemble/ensemble-text.ts";
 import { Locations, type Recency } from "../../identity/addresses.ts";
 import type { EnsembleMember, EnsembleOptions } from "../../options.ts";
@@ -120,12 +120,18 @@ export class Membership {
     });
   }
 
+  /** The addresses that are vacated once a reconfig has made these the members. */
+  vacatedBy(members: readonly EnsembleMember[]): readonly string[] {
+    return this.locations.vacatedBy([...(this.logged ?? []), ...this.current], members);
+  }
+
   private follow(configurations: readonly Configuration[], recency: Recency): void {
     for (const configuration of configurations) {
       const { version } = configuration;
       // An older configuration is seen again as the old half of a joint one, and after a truncation. It must not
       // restore old addresses.
       const isNew = (version.epoch - this.followed.epoch || version.counter - this.followed.counter) > 0;
+      if (isNew) this.locations.noteVacated(vacatedIn(configuration));
       this.locations.follow(membersOf(configuration), isNew ? recency : "history");
       if (isNew) this.followed = version;
     }
