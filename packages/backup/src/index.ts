@@ -82,6 +82,7 @@ export {
 } from "./restore.ts";
 export { ENCRYPTED, type EncryptionKeys, encryptedStore } from "./store/encrypted.ts";
 export { localDirectory } from "./store/local-directory.ts";
+export { memoryStore } from "./store/memory-store.ts";
 export type { ObjectStore, StoredObject } from "./store/object-store.ts";
 export { s3Bucket } from "./store/s3.ts";
 export type { S3Credentials, S3Options } from "./store/s3-options.ts";

@@ -1,5 +1,6 @@
 /** Restores backups into an empty storage engine, and checks backups without an engine. */
-import { rowOfLineage } from "@rookery/server/internal";
+import type { Lineage } from "@rookery/protocol/peer";
+import { type Intent, rowOfLineage } from "@rookery/server/internal";
 import {
   INSTALL_BYTES_MAX,
   type Installation,
@@ -13,6 +14,7 @@ import { decodeTransaction, EPOCH_MEMBERS_KEY, MEMBERS_KEY, TABLE } from "@rooke
 import { BackupError, zxidOf, zxidText } from "@rookery/zookeeper-files";
 import { BLOCK_BYTES, type Block, type End, type Head, readBlocks } from "./format.ts";
 import { beginIncarnation, type Clock, SYSTEM_CLOCK, useNewestFormat } from "./incarnation.ts";
+import { lineageAmong } from "./lineage.ts";
 import { follows, isAfter, positionOf } from "./positions.ts";
 import { replay } from "./replay.ts";
 
@@ -34,11 +36,13 @@ export interface Until {
 }
 
 export interface RestoreOptions {
-  /**
-   * The data is a copy, as for staging. Otherwise servers of the source stop when they find the restored ensemble at
-   * their addresses.
-   */
+  /** The data is a copy, as for staging, and never stops its source. */
   readonly isClone?: boolean | undefined;
+  /**
+   * The data replaces its source, whose servers stop on any contact with it. With neither option, they stop only if it
+   * serves at the address of one of their voters.
+   */
+  readonly replaces?: boolean | undefined;
 }
 
 export interface Restored {
@@ -47,6 +51,8 @@ export interface Restored {
   readonly entries: number;
   /** Whether the parts reach the requested point in time. If not, the data is older. */
   readonly isReached: boolean;
+  /** The ensemble from which the backup was taken, and the time up to which the restored data has its writes. */
+  readonly source?: { readonly clusterId: string; readonly untilMs: number };
 }
 
 /**
@@ -60,8 +66,9 @@ export async function restore(
   until: Until = {},
   onProgress: (bytes: number) => void = () => {},
   clock: Clock = SYSTEM_CLOCK,
-  { isClone = false }: RestoreOptions = {},
+  { isClone = false, replaces = false }: RestoreOptions = {},
 ): Promise<Restored> {
+  if (isClone && replaces) throw new TypeError("a restore is either a clone or a replacement");
   const [first, ...increments] = parts;
   if (first === undefined) throw new BackupError("GAP", "There is no backup to restore.");
   const tail = new Tail(engine, until, onProgress);
@@ -75,8 +82,9 @@ export async function restore(
   await replay(engine, last.index);
   await useNewestFormat(engine);
   await beginIncarnation(engine, last.epoch, clock);
-  await recordSource(engine, head.clusterId, isClone);
-  return { position: positionOf(last), rows, entries: tail.count, isReached: tail.hasAll };
+  await recordSource(engine, head.clusterId, isClone ? "clone" : replaces ? "replace" : "infer");
+  const source = { clusterId: head.clusterId, untilMs: tail.untilMs };
+  return { position: positionOf(last), rows, entries: tail.count, isReached: tail.hasAll, source };
 }
 
 async function restoreIncrement({ name, open }: Part, tail: Tail): Promise<void> {
@@ -111,6 +119,8 @@ class Tail {
   /** Up to when the full backup is complete, with those entries. */
   #heldUntilMs = 0;
   #untilMs = 0;
+  /** The time of the first transaction that was left out. */
+  #excludedMs: number | undefined;
   readonly #onProgress: (bytes: number) => void;
 
   constructor(engine: StorageEngine, until: Until, onProgress: (bytes: number) => void) {
@@ -126,6 +136,11 @@ class Tail {
     return (
       (zxid !== undefined && zxidOf(this.#engine.log.last) >= zxid) || (timeMs !== undefined && this.#untilMs >= timeMs)
     );
+  }
+
+  /** The time up to which the restored data has every write. */
+  get untilMs(): number {
+    return this.#excludedMs ?? Math.max(this.#untilMs, this.#heldUntilMs);
   }
 
   beginFull({ takenMs, untilMs = takenMs }: Head): void {
@@ -177,6 +192,7 @@ class Tail {
       if (entry.index <= last.index) continue;
       if (!follows(last, entry)) throw new BackupError("GAP", `${name} does not continue the preceding backup.`);
       this.isReached ||= this.#isBehind(entry);
+      if (this.isReached && entry.kind === TRANSACTION) this.#excludedMs ??= decodeTransaction(entry.payload).timeMs;
       if (this.isReached) break;
       last = entry;
       wanted.push(entry);
@@ -262,8 +278,8 @@ function checkBegins(
  * Records where the data comes from. The members that its epoch starts name are those of the source, and must not count
  * any more.
  */
-async function recordSource({ state, meta }: StorageEngine, source: string, isClone: boolean): Promise<void> {
-  const lineage = rowOfLineage(state, source, { epoch: meta.acceptedEpoch + 1, isClone });
+async function recordSource({ state, meta }: StorageEngine, source: string, intent: Intent): Promise<void> {
+  const lineage = rowOfLineage(state, source, meta.acceptedEpoch + 1, intent);
   // mutation: record-source
   await state.commit([lineage, { table: TABLE.meta, key: EPOCH_MEMBERS_KEY, value: undefined }], state.applied);
 }
@@ -298,6 +314,8 @@ export async function putRows(installation: Installation, rows: Iterable<StateCh
 export interface Verified extends Head, Pick<End, "rows" | "entries"> {
   /** The position at which the backup ends. */
   readonly end: LogPosition;
+  /** Where the data of a full backup comes from, if its ensemble was restored. */
+  readonly lineage?: Lineage;
 }
 
 /** Reads every byte and every checksum. @throws {@link BackupError} */
@@ -338,6 +356,7 @@ export class Check {
   #rows = 0;
   #entries = 0;
   #end: End | undefined;
+  #lineage: Lineage | undefined;
 
   constructor(name: string) {
     this.name = name;
@@ -354,6 +373,7 @@ export class Check {
       this.#last = block.head.position;
     } else if (block.type === "rows") {
       this.#rows += block.rows.length;
+      this.#lineage ??= lineageAmong(block.rows);
     } else if (block.type === "entries") {
       this.#entries += block.entries.length;
       for (const entry of block.entries) {
@@ -372,7 +392,8 @@ export class Check {
     if (end?.rows !== this.#rows || end.entries !== this.#entries || end.position.index !== this.#last?.index) {
       throw new BackupError("DAMAGED", `${this.name} does not match its end block. Use another backup.`);
     }
-    return { ...(this.#head as Head), rows: this.#rows, entries: this.#entries, end: end.position };
+    const found = { rows: this.#rows, entries: this.#entries, end: end.position };
+    return { ...(this.#head as Head), ...found, ...(this.#lineage && { lineage: this.#lineage }) };
   }
 }
 

@@ -362,9 +362,8 @@ export class Bootstrap {
       context.fail(
         "emptied",
         `This server's data is empty, but server ${from} belongs to an ensemble that does not know this disk. If the data ` +
-          "was lost, a vote of this server could undo what was acknowledged, so it does not take part. Restore its data directory. " +
-          `Or, if server ${context.sid} is new to the ensemble or its data is permanently lost, put an empty file called initialize ` +
-          "into the data directory and start it again: it takes its data from the others, whose data directories must stay as they are.",
+          "was lost, a vote of this server could undo what was acknowledged, so it does not take part. Its own data directory " +
+          `would let it back in. Vouch for this disk only if server ${context.sid} is new to the ensemble or its data is permanently lost.`,
       );
       return;
     }
@@ -387,8 +386,7 @@ export class Bootstrap {
     this.context.fail(
       "rolledBack",
       `This server's data is older than what it had acknowledged: ${evidence}. It was probably restored from a copy, or its disk ` +
-        "loses writes. It does not take part. Restore the newest data; or, if a quorum of the others is certainly intact, empty " +
-        "the data directory but for myid, and put an empty file called initialize into it.",
+        "loses writes. It does not take part without its newest data.",
     );
   }
 }

@@ -11,6 +11,8 @@ export { configWriteOf, membersOf, newestOf } from "./ensemble/configuration-dat
 export { membersIn } from "./ensemble/ensemble-text.ts";
 export { type MemberEntry, membership, sidOf } from "./ensemble/members.ts";
 export { SupersededError } from "./identity/messages.ts";
+export { standaloneGuard } from "./identity/standalone.ts";
+export { ancestorsOf, isSuccessor } from "./identity/succession.ts";
 export { LOG_LEVELS, logLevelOf } from "./log-levels.ts";
 export type { Bounds } from "./member/base/bounds.ts";
 export { IdentityReader } from "./member/base/identities.ts";
@@ -32,7 +34,7 @@ export {
   writeEpochs,
   writeMembers,
 } from "./member/state/boot.ts";
-export { lineageIn, rowOfLineage } from "./member/state/lineage.ts";
+export { type Intent, lineageIn, lineageOfRow, rowOfLineage } from "./member/state/lineage.ts";
 export { fetchState } from "./member/state/lost-state.ts";
 export { isChange, keepsMembers } from "./member/state/membership.ts";
 export { ConsensusError } from "./member/state/replication.ts";
@@ -43,10 +45,11 @@ export { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type Server
 export { Admission, type Caller } from "./peer/admission.ts";
 export type { Rejection } from "./peer/rejection.ts";
 export { type Memory, memoryOfProcess } from "./process-memory.ts";
-export type { Remedy } from "./report/remedy.ts";
+export { type Loss, type Remedy, textOf } from "./report/remedy.ts";
 export { RUNTIME } from "./runtime.ts";
 export { kerberosOf, PeerLogin, serviceAt } from "./sasl/peer-login.ts";
 export { checkTlsSettings, loadMaterial } from "./secure/material.ts";
 export { peerTls } from "./server.ts";
+export { openStandalonePort } from "./standalone-port.ts";
 export { type ReservedPorts, reservePorts } from "./testing/reserved-ports.ts";
 export { beginSlice } from "./time-slice.ts";

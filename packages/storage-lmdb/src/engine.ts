@@ -393,8 +393,7 @@ function beyondRepair(directory: string, damage: string, cause: Error): Error {
   return new StorageError(
     "CORRUPT",
     `the state in ${directory} is corrupt, and its log does not hold everything, so that it cannot be rebuilt from that. ` +
-      "In an ensemble the other members have the data: check the disk, and start this member with an empty directory, as after a " +
-      `change of disks. A member that is alone needs a backup of the whole directory. Nothing was changed. (${damage})`,
+      `Nothing was changed. (${damage})`,
     { cause },
   );
 }

@@ -52,7 +52,7 @@ restore:
   from: ""
   # The point in time to restore. Default: the latest. Example: "2026-01-31T12:00:00Z".
   toTime: ""
-  # The id that `rookery verify` prints, if several ensembles have backups of that time.
+  # The id that `rookery verify` prints, if unrelated ensembles share the backup target.
   ensemble: ""
   # For encrypted backups: a Secret whose `key` entry holds the age identity.
   identitySecret: ""

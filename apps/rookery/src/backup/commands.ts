@@ -80,6 +80,10 @@ function addCopying(program: Command, done: (code: number) => void): void {
     )
     .addOption(new Option("--ensemble <id>", "the ensemble to restore, if the backup directory has backups of several"))
     .addOption(
+      new Option("--replace", "replace the backup's ensemble: its servers stop on any contact").conflicts("clone"),
+    )
+    .addOption(new Option("--clone", "make a copy, as for a drill or staging: the backup's ensemble goes on"))
+    .addOption(
       new Option("--myid <id>", "the server id to write to myid (default: the existing myid)").argParser(count),
     )
     .addOption(identityOption())
@@ -92,6 +96,8 @@ function addCopying(program: Command, done: (code: number) => void): void {
           toZxid?: bigint;
           toTime?: number;
           ensemble?: string;
+          replace?: true;
+          clone?: true;
           identity?: string;
         },
       ) => {
@@ -102,7 +108,20 @@ function addCopying(program: Command, done: (code: number) => void): void {
           const until = { zxid: options.toZxid, timeMs: options.toTime };
           const { ensemble: clusterId, identity } = options;
           const { directory, sid, storageEngine } = server;
-          say(await restore({ directory, from, until, clusterId, sid, signal, storageEngine, keys: { identity } }));
+          const intent = { isClone: options.clone, replaces: options.replace };
+          say(
+            await restore({
+              directory,
+              from,
+              until,
+              clusterId,
+              sid,
+              signal,
+              storageEngine,
+              keys: { identity },
+              intent,
+            }),
+          );
         });
       },
     );
@@ -341,10 +360,13 @@ The data directory must be new or empty, except for myid. No server starts from 
 In an ensemble, restore one server and start it. Then start the others with nothing but myid in their data
 directories: they replicate the data from the first.
 
+Without --replace or --clone, the backup's ensemble is replaced only if the restored one serves at the address
+of one of its voters.
+
 Examples:
-  rookery restore /backups/ --data-dir /var/lib/rookery
-  rookery restore /backups/ --data-dir ./yesterday --to-time 2026-01-31T12:00:00Z
-  rookery restore full.backup more.backup --data-dir ./copy
+  rookery restore /backups/ --replace --data-dir /var/lib/rookery
+  rookery restore /backups/ --clone --data-dir ./yesterday --to-time 2026-01-31T12:00:00Z
+  rookery restore full.backup more.backup --clone --data-dir ./copy
 `;
 
 const RECOVER_NOTES = `

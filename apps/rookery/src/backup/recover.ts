@@ -73,7 +73,7 @@ export async function recover(request: RecoverRequest): Promise<readonly string[
   const progress = new Progress("recovering", signal);
   if (!isRestored(directory)) {
     const fill: Parameters<typeof fillDirectory>[2] = (engine) =>
-      restore(engine, [backup], {}, progress.add, undefined, { isClone });
+      restore(engine, [backup], {}, progress.add, undefined, { isClone, replaces: !isClone });
     await fillDirectory(directory, undefined, fill, ownerOf(aside), { formerSid: head.sid });
   }
   await rename(aside, join(directory, name));

@@ -5,6 +5,8 @@ import {
   BackupDirectory,
   type Part,
   type Range,
+  type Restored,
+  type RestoreOptions,
   readZooKeeper,
   restoreFromDirectory,
   restore as restoreInto,
@@ -28,25 +30,26 @@ export interface RestoreRequest {
   /** Files in order, or one directory of backups. */
   readonly from: readonly string[];
   readonly until: Until;
-  /** The ensemble to restore. Needed only if several write to one backup directory at the same time. */
+  /** The ensemble to restore. Needed if unrelated ones share a backup directory. */
   readonly clusterId: string | undefined;
   /** The member that the directory is for. Undefined means the one that its myid names. */
   readonly sid: number | undefined;
   readonly signal: AbortSignal;
   readonly storageEngine: string | undefined;
   readonly keys?: Keys;
+  readonly intent?: RestoreOptions;
 }
 
-/** Returns one line that says what was done. */
+/** Returns the lines that say what was done, and what that means for the backup's ensemble. */
 export async function restore(request: RestoreRequest): Promise<string> {
-  const { directory, from, until, clusterId, sid, signal, storageEngine, keys } = request;
+  const { directory, from, until, clusterId, sid, signal, storageEngine, keys, intent = {} } = request;
   const progress = new Progress("restoring", signal);
   const fill = (parts: readonly Part[]) =>
     fillDirectory(
       directory,
       sid,
       async (engine) => {
-        const restored = await restoreInto(engine, parts, until, progress.add);
+        const restored = await restoreInto(engine, parts, until, progress.add, undefined, intent);
         if (!restored.isReached) throw new Refusal(notReached(parts));
         return restored;
       },
@@ -55,11 +58,25 @@ export async function restore(request: RestoreRequest): Promise<string> {
   const [first = ""] = from;
   const isOneDirectory = from.length === 1 && isDirectoryName(first);
   if (!isOneDirectory && clusterId !== undefined) throw new Refusal("--ensemble requires a backup directory.");
-  const { position, rows, entries } = isOneDirectory
+  const restored = isOneDirectory
     ? await restoreFromDirectory(new BackupDirectory(await storeAt(first, keys, signal)), fill, until, clusterId)
     : await fill(from.map((path) => partAt(path, keys, signal)));
+  const { position, rows, entries } = restored;
   const changes = entries === 0 ? "" : ` and ${entries} ${entries === 1 ? "change" : "changes"}`;
-  return `Restored ${rows} records${changes} up to zxid ${zxidText(position)} into ${directory} (${progress.end()}).`;
+  return `Restored ${rows} records${changes} up to zxid ${zxidText(position)} into ${directory} (${progress.end()}).\n${effectOf(restored, intent)}`;
+}
+
+function effectOf({ source, position }: Restored, { isClone, replaces }: RestoreOptions): string {
+  const ensemble = `ensemble ${source?.clusterId}`;
+  if (isClone === true) return `This is a clone: ${ensemble} is not affected.`;
+  const when =
+    replaces === true
+      ? "its servers stop when they meet the restored one."
+      : "its servers stop if the restored one serves at a voter's address. To stop them on any contact, restore with --replace. For a copy, use --clone.";
+  return (
+    `This replaces ${ensemble}: ${when}\nIts writes after zxid ${zxidText(position)} (${timeText(source?.untilMs ?? 0)}) are lost. ` +
+    'To keep them, do not start this data while that ensemble serves, and prefer "rookery recover" on a server that has them.'
+  );
 }
 
 function notReached(parts: readonly Part[]): string {
@@ -115,8 +132,12 @@ async function verifyBackups(path: string, say: (line: string) => void, keys: Ke
   }
   say(`${path}: ${files} ${files === 1 ? "file" : "files"}, ${sizeText(bytes)}`);
   for (const { error } of unusable) say(error.message);
-  // A restore uses the newest data, so that must exist and be unambiguous.
-  catalog.plan();
+  // A restore uses the newest data, so that must exist, and no other ensemble may have written at the same time.
+  const newest = histories.at(-1);
+  const isOverlapped = histories.some((one) => newest !== undefined && one !== newest && !one.endedBefore(newest));
+  catalog.plan({}, isOverlapped ? undefined : newest?.clusterId);
+  if (catalog.rivals().length > 0)
+    say("The newest ensemble does not continue all others, so a restore needs --ensemble.");
   if (unusable.length > 0) throw new Refusal(`${unusable.length} of ${files} files cannot be used.`);
 }
 

@@ -19,7 +19,7 @@ import { loadProviders } from "./providers.ts";
 import { exitOnUncaughtError, firstSignal, notifySystemd, type Signal } from "./signals.ts";
 import { whyNotStarted, whyRefused } from "./start-failure.ts";
 import { greet } from "./startup-messages.ts";
-import { recordSuperseded, refuseSuperseded } from "./superseded.ts";
+import { answerOldServers, recordSuperseded, refuseSuperseded } from "./superseded.ts";
 
 /** ZooKeeper's name for the file by which an operator vouches that a server with an empty directory may vote. */
 const VOUCHED_FILE = "initialize";
@@ -85,6 +85,7 @@ export async function serveMember(
     takeover,
     // During a takeover the files are ZooKeeper's.
     sources: takeover === undefined && values.reconfigEnabled === true ? configuration.sources : undefined,
+    alone: ensemble === undefined && takeover === undefined ? configuration.sources : undefined,
     onStarted,
   };
   try {
@@ -112,6 +113,8 @@ interface Surroundings {
   readonly takeover: TakeoverHooks | undefined;
   /** Set if a reconfig is written into the configuration files. */
   readonly sources: ReadSettings["sources"];
+  /** Set for a standalone server. */
+  readonly alone: ReadSettings["sources"];
   readonly onStarted: ((server: RunningServer, engine: StorageEngine) => void) | undefined;
 }
 
@@ -125,13 +128,15 @@ async function runOnce(
   { server: options, engine: engineOptions }: ResolvedOptions,
   ensemble: EnsembleOptions | undefined,
   logger: Logger,
-  { admin, audit, storageEngine, stopping, takeover, sources, onStarted }: Surroundings,
+  { admin, audit, storageEngine, stopping, takeover, sources, alone, onStarted }: Surroundings,
   replacement: Replacement | undefined,
 ): Promise<number | Replacement | undefined> {
   const { DEFAULT_OPTIONS, STATE_TABLES, startServer } = await import("@rookery/server");
   const { BackupService, openControl } = await import("../backup/control.ts");
   const { takeSnapshot, watchCopies } = await import("../backup/snapshots.ts");
   const { restoreSnapshot } = await import("../backup/replacement.ts");
+  const { textOf } = await import("@rookery/server/internal");
+  const stateElsewhere = (ensemble?.members.length ?? 1) > 1;
   let server: RunningServer;
   let control: Control | undefined;
   let onWanted: (replacement: Replacement) => void = () => {};
@@ -142,7 +147,6 @@ async function runOnce(
     // A standalone server is member 1. So its directory can later become that of an ensemble's first server, and of no
     // other.
     const sid = ensemble?.sid ?? 1;
-    const stateElsewhere = (ensemble?.members.length ?? 1) > 1;
     const engine =
       takeover?.engine ??
       (await openEngine(storageEngine, {
@@ -178,6 +182,7 @@ async function runOnce(
     }
     server = started;
     onStarted?.(server, engine);
+    if (alone !== undefined) await answerOldServers(started, engine, alone, logger);
     const backups = new BackupService(engine, (patienceMs) => started.commitConfirmed(patienceMs));
     control = await openControl(directory, backups).catch((error: Error) => {
       logger.warn(
@@ -206,6 +211,7 @@ async function runOnce(
       host: options.clientPortAddress ?? DEFAULT_OPTIONS.clientPortAddress,
       port: options.clientPort ?? DEFAULT_OPTIONS.clientPort,
       own: ownOf(ensemble),
+      corruptionAdvice: textOf({ problem: "", remedies: [{ action: stateElsewhere ? "replaceDisk" : "salvage" }] }),
     });
     if (message === undefined) logger.error({ code: "SERVER_START_FAILED", err: error }, "the server failed to start");
     else complain(message);

@@ -11,6 +11,8 @@ export interface Attempt {
   readonly port: number;
   /** The server's own line of the ensemble. Undefined for a standalone server. */
   readonly own: EnsembleMember | undefined;
+  /** The remedy for corrupt data, which depends on whether other servers have a copy. */
+  readonly corruptionAdvice?: string;
 }
 
 /**
@@ -19,7 +21,7 @@ export interface Attempt {
  */
 export function whyNotStarted(
   error: unknown,
-  { directory, host, port, own }: Attempt,
+  { directory, host, port, own, corruptionAdvice = "" }: Attempt,
 ): { readonly code: number; readonly message: string | undefined } {
   const peer = own !== undefined && portOf(error) === own.peerPort && own.peerPort !== port ? own : undefined;
   const tried = portOf(error) ?? port;
@@ -67,6 +69,7 @@ export function whyNotStarted(
     case "SASL_SETUP":
       return { code: INVALID_INVOCATION, message: sentence(error) };
     case "CORRUPT":
+      return failed(`The server cannot start from its data in ${directory}.\n${sentence(error)}\n${corruptionAdvice}`);
     case "FULL":
     case "FAILED":
       return failed(`The server cannot start from its data in ${directory}.\n${sentence(error)}`);

@@ -1,10 +1,12 @@
 /**
- * The file by which a server remembers that its ensemble has stopped for an older one. Without it, a supervisor would
+ * How an ensemble stops for another. A file records that. Without it, a supervisor would
  * restart the server, and it would serve until the next call of the older ensemble. The file holds the cluster id, and
  * then the message for operators.
  */
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { type ConfigurationInput, configure } from "@rookery/config";
+import type { RunningServer } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
 import type { Logger } from "pino";
 import { codeOf } from "../errors.ts";
@@ -42,4 +44,34 @@ export async function refuseSuperseded(directory: string, engine: StorageEngine,
   if (!isSame || chosen === clusterId) return rm(path);
   await engine.close();
   throw Object.assign(new Error(message), { code: "superseded" });
+}
+
+/**
+ * Opens the peer port of a standalone server's only line while that server runs, if its data replaces an ensemble.
+ * Otherwise the old servers would never learn of that.
+ */
+export async function answerOldServers(
+  { stopped }: RunningServer,
+  engine: StorageEngine,
+  sources: ConfigurationInput,
+  logger: Logger,
+): Promise<void> {
+  const { lineageIn, openStandalonePort } = await import("@rookery/server/internal");
+  if (lineageIn(engine.state)?.replaces === undefined) return;
+  const warn = (reason: string) =>
+    logger.warn(
+      { code: "REPLACEMENT_UNANNOUNCED", reason },
+      "this standalone server has no peer port, so the servers that it replaces do not stop for it; keep them from starting",
+    );
+  // The settings for peers, such as TLS, count only for an ensemble.
+  const outcome = configure({ ...sources, flags: { ...sources.flags, standaloneEnabled: "false" } });
+  if (!outcome.ok || outcome.configuration.ensemble === undefined) return warn("there is no usable server.N line");
+  const { ensemble, logins } = outcome.configuration;
+  try {
+    const port = await openStandalonePort(engine, { ...ensemble, vouched: false, sasl: logins.peers }, logger);
+    const close = () => port?.close();
+    void stopped.then(close, close);
+  } catch (error) {
+    warn((error as Error).message);
+  }
 }

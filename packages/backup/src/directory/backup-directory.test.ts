@@ -26,7 +26,7 @@ async function stand(clusterId = LIFE, objects = new Map<string, Buffer>()) {
     write: (data: string, minute: number) => ensemble.write("/orders", data, BEGIN + minute * MINUTE),
     run: (minute: number, options: { incremental?: boolean; keep?: number; compress?: boolean } = {}, server = 0) =>
       backUp(directory, ensemble.sourceAt(server, BEGIN + minute * MINUTE), options),
-    restored: async (until: Until = {}) =>
+    restored: async (until: Until = {}, ensembleId?: string) =>
       restoreFromDirectory(
         directory,
         async (parts) => {
@@ -35,6 +35,7 @@ async function stand(clusterId = LIFE, objects = new Map<string, Buffer>()) {
           return Object.fromEntries(await seenIn(disk));
         },
         until,
+        ensembleId,
       ),
   };
 }
@@ -164,7 +165,7 @@ describe("a run into a directory", () => {
     expect(await restored()).toEqual({ "/orders": "last" });
   });
 
-  it("of an ensemble that was created again begins a history of its own, and --keep removes the old one first", async () => {
+  it("of an ensemble that was created again begins a history of its own, and leaves the old one alone", async () => {
     const before = await stand();
     for (let night = 0; night < 2; night++) {
       await before.write(`old ${night}`, night);
@@ -175,9 +176,23 @@ describe("a run into a directory", () => {
     const first = await today.run(11, { incremental: true, keep: 2 });
     expect(first.whyFull).toMatch(/another ensemble|earlier backup ends/);
     await today.write("tonight", 12);
-    expect((await today.run(13, { keep: 2 })).removed).toHaveLength(1);
-    expect(today.objects.size).toBe(2);
-    expect(await today.restored()).toEqual({ "/orders": "tonight" });
+    expect((await today.run(13, { keep: 2 })).removed).toEqual([]);
+    await expect(today.restored()).rejects.toThrow("--ensemble");
+    expect(await today.restored({}, LIFE)).toEqual({ "/orders": "old 1" });
+  });
+
+  it("of an ensemble that was restored from it continues its history, also for a reader that has only the files", async () => {
+    const { write, run, objects, folder } = await stand();
+    for (let night = 0; night < 2; night++) {
+      await write(`old ${night}`, night);
+      await run(night);
+    }
+    const disk = newDisk(1, "2".padStart(16, "0"));
+    await restoreFromDirectory(folder, (parts) => restore(disk, parts, {}, () => {}, clockAt(BEGIN)));
+    const { removed } = await backUp(folder, async () => takeFull(disk, BEGIN + 10 * MINUTE), { keep: 1 });
+    expect(removed.map(({ untilMs }) => untilMs)).toEqual([BEGIN]);
+    const catalog = await new BackupDirectory(memoryStore(objects)).catalog();
+    expect(catalog.plan()).toMatchObject([{ clusterId: disk.meta.clusterId }]);
   });
 
   it("goes on when the place adds to the names, as encryption does", async () => {
@@ -299,7 +314,7 @@ describe("a directory of the first version", () => {
   const golden = new URL("../../test/golden/backups/", import.meta.url);
   const read = () => new Map(readdirSync(golden).map((name) => [name, readFileSync(new URL(name, golden))] as const));
 
-  it("leads to the same moments, and its files go when their time is over", async () => {
+  it("leads to the same moments, and another ensemble prunes none of its files", async () => {
     const objects = read();
     const directory = new BackupDirectory(memoryStore(objects));
     const [range, ...more] = (await directory.catalog()).ranges();
@@ -313,7 +328,7 @@ describe("a directory of the first version", () => {
     const { write, run } = await stand("2".padStart(16, "0"), objects);
     await write("today", 0);
     await run(1, { incremental: true, keep: 1 });
-    expect(objects.size).toBe(1);
+    expect([...objects.keys()]).toEqual([...read().keys(), expect.any(String)]);
   });
 
   it("gives no older data when its newest file is cut off", async () => {

@@ -2,9 +2,11 @@
  * A backup directory on any object store: adds, lists and reads backups. `catalog.ts` has the rules. Objects are
  * immutable, so a file's metadata is read once.
  */
+import type { Lineage } from "@rookery/protocol/peer";
 import type { LogPosition } from "@rookery/storage";
 import { BackupError } from "@rookery/zookeeper-files";
 import { endIn, type Head, readBlocks } from "../format.ts";
+import { readLineage } from "../lineage.ts";
 import { Check, checked, type Part, type Verified, verify } from "../restore.ts";
 import type { ObjectStore } from "../store/object-store.ts";
 import { untilAborted } from "../store/until-aborted.ts";
@@ -46,13 +48,20 @@ export class BackupDirectory {
   readonly store: ObjectStore;
   /** The cached metadata, by file name. */
   readonly #known = new Map<string, Backup>();
+  /** By cluster id. Undefined for an ensemble that was not restored. */
+  readonly #lineages = new Map<string, Lineage | undefined>();
+  /** The full backups from which no lineage could be read. */
+  readonly #unreadable = new Set<string>();
   #catalog = new Catalog([]);
 
   constructor(store: ObjectStore) {
     this.store = store;
   }
 
-  /** Lists all backup files. Opens only those whose names lack the metadata. */
+  /**
+   * Lists all backup files. Opens only those whose names lack the metadata, and one of each ensemble if there are
+   * several.
+   */
   async contents(): Promise<Contents> {
     const backups: Backup[] = [];
     const unusable: Unusable[] = [];
@@ -87,7 +96,30 @@ export class BackupDirectory {
       this.#known.set(sure.name, sure);
     }
     if (this.#known.size > backups.length) this.#forget(backups);
+    await this.#addLineages(backups);
     return { backups, unusable };
+  }
+
+  /** Where ensembles share the directory, reads how they are related, from the start of one full backup of each. */
+  async #addLineages(backups: Backup[]): Promise<void> {
+    if (backups.every(({ clusterId }) => clusterId === backups[0]?.clusterId)) return;
+    for (const [at, backup] of backups.entries()) {
+      const { kind, clusterId } = backup;
+      if (kind !== "full" || backup.lineage !== undefined) continue;
+      if (!this.#lineages.has(clusterId) && !this.#unreadable.has(backup.name)) {
+        const { name, open } = this.part(backup);
+        // Without the key, or with a corrupt file, the ensemble counts as unrelated. Nothing is pruned or chosen for
+        // it.
+        await readLineage(open(), name).then(
+          (lineage) => this.#lineages.set(clusterId, lineage),
+          () => this.#unreadable.add(backup.name),
+        );
+      }
+      const lineage = this.#lineages.get(clusterId);
+      if (lineage === undefined) continue;
+      backups[at] = { ...backup, lineage };
+      this.#known.set(backup.name, backups[at]);
+    }
   }
 
   async catalog(): Promise<Catalog> {
@@ -160,6 +192,7 @@ export class BackupDirectory {
       await this.store.write(name, packed, signal);
       const verified = check.finish();
       const { kind, position, end, takenMs } = verified;
+      if (kind === "full") this.#lineages.set(head.clusterId, verified.lineage);
       const known = facts ?? {
         ...{ kind, clusterId: head.clusterId, from: position, to: end },
         ...{ sinceMs: kind === "full" ? takenMs : 0, untilMs: takenMs },

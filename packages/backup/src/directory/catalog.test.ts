@@ -27,6 +27,7 @@ function increment(from: number, to: number, minute: number, more: Partial<Backu
   return { name: `${from}-${to}`, bytes: 1, kind: "increment", ...facts, ...more };
 }
 
+const RESTORED = { clusterId: "b".repeat(16), lineage: { sources: ["a".repeat(16)], epoch: 9, isClone: false } };
 const namesOf = (backups: readonly Backup[]) => backups.map(({ name }) => name);
 const minutesOf = (catalog: Catalog) =>
   catalog.ranges().map(({ sinceMs, untilMs }) => [(sinceMs - MIDNIGHT) / MINUTE, (untilMs - MIDNIGHT) / MINUTE]);
@@ -77,8 +78,33 @@ describe("a backup directory", () => {
     ]);
   });
 
-  it("gives the data of the ensemble that was created again, though it counts from the beginning", () => {
-    const anew = { clusterId: "b".repeat(16) };
+  // kills mutation: restore-follows-lineage
+  it.each([
+    ["bootstrapped", undefined],
+    ["cloned", { ...RESTORED.lineage, isClone: true }],
+    ["restored from another one", { ...RESTORED.lineage, sources: ["c".repeat(16)] }],
+  ])("asks which ensemble is meant if the newest was %s", (_, lineage) => {
+    const catalog = new Catalog([full(900, 0), full(3, 60, { ...RESTORED, lineage })]);
+    expect(() => catalog.plan()).toThrow(/--ensemble: aaaaaaaaaaaaaaaa .*, bbbbbbbbbbbbbbbb /);
+    expect(namesOf(catalog.plan({}, "a".repeat(16)))).toEqual(["full 900"]);
+  });
+
+  it("does not give the source of a restored ensemble whose clock is behind", () => {
+    expect(() => new Catalog([full(900, 60), full(903, 0, RESTORED)]).plan()).toThrow("--ensemble");
+  });
+
+  // kills mutation: retention-follows-lineage
+  it("prunes nothing of an unrelated ensemble, and never the last backup of a source", () => {
+    const surplus = (more: Partial<Backup>) => {
+      const old = [full(900, 0), full(950, 10), increment(950, 960, 20)];
+      return namesOf(new Catalog([...old, full(3, 60, more), full(4, 70, more)]).surplus(1, RESTORED.clusterId));
+    };
+    expect(surplus({ clusterId: RESTORED.clusterId })).toEqual(["full 3"]);
+    expect(surplus(RESTORED)).toEqual(["full 900", "full 3"]);
+  });
+
+  it("gives the data of the ensemble that was restored from the other, whatever its positions", () => {
+    const anew = RESTORED;
     const catalog = new Catalog([full(900, 0), full(3, 60, anew), increment(3, 5, 70, anew)]);
     expect(namesOf(catalog.plan())).toEqual(["full 3", "3-5"]);
     expect(namesOf(catalog.plan(minute(0)))).toEqual(["full 900"]);
@@ -123,8 +149,8 @@ describe("a backup directory", () => {
     expect(catalog.surplus(4, "a".repeat(16))).toEqual([]);
   });
 
-  it("counts an ensemble that has ended as the past of the next one, and leaves one alone that goes on", () => {
-    const anew = { clusterId: "b".repeat(16) };
+  it("counts a source that has ended as the past of the next ensemble, and leaves one alone that goes on", () => {
+    const anew = RESTORED;
     const ended = new Catalog([full(900, 0), full(950, 10), full(3, 60, anew)]);
     expect(namesOf(ended.surplus(2, "b".repeat(16)))).toEqual(["full 900"]);
     const both = new Catalog([full(900, 0), full(950, 61), full(3, 60, anew), full(4, 70, anew)]);

@@ -1,11 +1,13 @@
 /**
  * The rules of a backup directory: which points in time can be restored and from which files, where the next
- * incremental backup begins, and what may be pruned. They use ensembles, positions and times, and ignore the names and
- * the order of files.
+ * incremental backup begins, and what may be pruned. They use ensembles, their lineages, positions and times, and
+ * ignore the names and the order of files.
  *
  * Writers do not coordinate, so backups may overlap. Two backups of one ensemble hold the same entries at the same
  * positions, which a restore verifies by the hash chain. The one exception is the tail of a full backup (`tails.ts`).
  */
+import type { Lineage } from "@rookery/protocol/peer";
+import { ancestorsOf, isSuccessor } from "@rookery/server/internal";
 import type { LogPosition } from "@rookery/storage";
 import { BackupError, zxidOf, zxidText } from "@rookery/zookeeper-files";
 import { isAfter } from "../positions.ts";
@@ -98,9 +100,19 @@ export class Catalog {
     return isNewest ? this.#newest(histories) : this.#at(until, histories);
   }
 
+  /**
+   * The ensembles that the one with the newest backup does not continue. That it began later proves nothing: servers
+   * that have lost their disks may have bootstrapped an empty one.
+   */
+  rivals(): readonly History[] {
+    const newest = this.histories.at(-1) as History;
+    // mutation: restore-follows-lineage
+    return this.histories.filter((one) => one !== newest && !(isSuccessor(newest, one) && one.endedBefore(newest)));
+  }
+
   #newest(histories: readonly History[]): readonly Backup[] {
     const newest = histories.at(-1) as History;
-    const rivals = histories.filter((one) => one !== newest && !one.endedBefore(newest));
+    const rivals = histories.length > 1 ? this.rivals() : [];
     if (rivals.length > 0) throw ambiguous([...rivals, newest]);
     const reach = newest.newest();
     const lost = [...newest.backups, ...(reach === undefined ? this.#unusable : [])].find(
@@ -142,14 +154,18 @@ export class Catalog {
 
   /**
    * The files that may be pruned if this ensemble's last `keep` full backups are retained. Every point in time since
-   * the oldest of those stays restorable. Ensembles that ended before this one began count as its predecessors. Others
-   * are left alone.
+   * the oldest of those stays restorable. The backups of its sources count too, but the last one of each stays. Other
+   * ensembles are left alone.
    * @param mayGo - Whether a file may be removed. Those that may not do not count either.
    */
   surplus(keep: number, clusterId: string, mayGo: (backup: Backup) => boolean = () => true): readonly Backup[] {
     const own = this.history(clusterId);
     if (own === undefined) return [];
-    const line = this.histories.filter((one) => one === own || one.endedBefore(own));
+    const sources = ancestorsOf(own);
+    // mutation: retention-follows-lineage
+    const line = this.histories.filter(
+      (one) => one === own || (sources.includes(one.clusterId) && one.endedBefore(own)),
+    );
     const kept = new Set(
       line
         .flatMap((history) => history.fulls.filter((full) => !history.hasDiscardedTail(full)))
@@ -163,9 +179,9 @@ export class Catalog {
     // Timestamps do not always identify the newest data. And a deposed leader's state may be the only backup that
     // bridges a gap.
     const oldest = Math.min(...own.fulls.filter((full) => kept.has(full)).map(({ from }) => from.index));
-    const newest = own.newest()?.path[0];
-    for (const full of own.fulls)
-      if (full === newest || (own.hasDiscardedTail(full) && full.from.index > oldest)) kept.add(full);
+    for (const full of own.fulls) if (own.hasDiscardedTail(full) && full.from.index > oldest) kept.add(full);
+    // A source may have writes that the restore has left out.
+    for (const history of line) kept.add(history.newest()?.path[0] ?? (history.fulls[0] as Backup));
     return line.flatMap(({ fulls, increments }) => {
       const needed = fulls.filter((full) => kept.has(full));
       const isNeeded = ({ to, untilMs }: Backup) =>
@@ -178,6 +194,8 @@ export class Catalog {
 /** The backups of one ensemble. */
 export class History {
   readonly clusterId: string;
+  /** Undefined unless the ensemble is known to have been restored. */
+  readonly lineage: Lineage | undefined;
   readonly backups: readonly Backup[];
   /** The newest first. */
   readonly fulls: readonly Backup[];
@@ -192,6 +210,7 @@ export class History {
   /** @param unusable - See {@link Catalog}. */
   constructor(clusterId: string, backups: readonly Backup[], unusable: readonly Backup[] = []) {
     this.clusterId = clusterId;
+    this.lineage = backups.find(({ lineage }) => lineage !== undefined)?.lineage;
     this.backups = backups;
     this.fulls = backups.filter(({ kind }) => kind === "full").sort(newestFirst);
     this.increments = backups.filter(({ kind }) => kind === "increment").sort((a, b) => a.from.index - b.from.index);
@@ -408,7 +427,7 @@ function ambiguous(histories: readonly History[]): BackupError {
   const listed = histories.map(({ clusterId, untilMs }) => `${clusterId} (up to ${timeText(untilMs)})`).join(", ");
   return new BackupError(
     "OUT_OF_RANGE",
-    `Several ensembles have backups of that point in time. Choose one with --ensemble: ${listed}.`,
+    `Several ensembles have backups that could be meant. Choose one with --ensemble: ${listed}.`,
   );
 }
 

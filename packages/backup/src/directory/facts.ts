@@ -3,6 +3,7 @@
  * describes a directory, even in a bucket or with encrypted files.
  */
 import { randomBytes } from "node:crypto";
+import type { Lineage } from "@rookery/protocol/peer";
 import type { LogPosition } from "@rookery/storage";
 import type { Head } from "../format.ts";
 
@@ -25,6 +26,8 @@ export interface Backup {
    * are of the same log.
    */
   readonly chains?: ReadonlyMap<number, number>;
+  /** Where the ensemble's data comes from, if it was restored. Known for a full backup whose first rows were read. */
+  readonly lineage?: Lineage | undefined;
 }
 
 const POSITION = "([0-9a-f]{1,14})\\.([0-9a-f]{1,16})\\.([0-9a-f]{1,8})";

@@ -58,5 +58,5 @@ async function read(
   }
   const verified = check.finish();
   // The file's contents take precedence over its name.
-  return { ...backup, ...factsOf(verified), chains };
+  return { ...backup, ...factsOf(verified), chains, lineage: verified.lineage };
 }

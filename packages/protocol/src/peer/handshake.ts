@@ -50,6 +50,10 @@ export interface Hello {
    * disks.
    */
   readonly awaited?: readonly number[] | undefined;
+  /** The ids of {@link members}, if the sender's ensemble began with a restore. */
+  readonly ids?: readonly number[] | undefined;
+  /** The end of the sender's log, and a time after which it has no write. Undefined if it has no data. */
+  readonly writes?: { readonly epoch: number; readonly counter: number; readonly untilMs: number } | undefined;
 }
 
 /** Where the data of a restored ensemble comes from. */
@@ -60,6 +64,12 @@ export interface Lineage {
   readonly epoch: number;
   /** The operator has made a copy, which replaces no ensemble. */
   readonly isClone: boolean;
+  /** The sources that a command has replaced explicitly. For any other, a replacement is only inferred. */
+  readonly replaces?: readonly string[] | undefined;
+  /** The sources from which a clone was made. No descendant of that clone replaces them. */
+  readonly originals?: readonly string[] | undefined;
+  /** A checksum of id, host and port for each member of the last source. */
+  readonly seats?: readonly number[] | undefined;
 }
 
 /**
@@ -102,9 +112,11 @@ export interface Ping {
    * A server of an older ensemble on the same addresses has called the sender, which stops. Releases up to 1.0 do not
    * read it.
    */
-  readonly rival?: Pick<Hello, "fromSid" | "clusterId"> & {
+  readonly rival?: Pick<Hello, "fromSid" | "clusterId" | "missing"> & {
     /** The calling ensemble is not older, but a restore that has replaced the sender's. */
     readonly isSuccessor?: boolean | undefined;
+    /** The replacement is recorded, not inferred. */
+    readonly isRecorded?: boolean | undefined;
   };
   /**
    * The sender's own addresses, and those at which its connected members listen. Releases up to 1.1 neither send nor

@@ -11,6 +11,7 @@ import {
   type Hello,
   type HelloReject,
   type LeaderAddresses,
+  type Lineage,
   type LinkMessage,
   type Ping,
   REJECTION_CODES,
@@ -293,7 +294,7 @@ function envelopeOf(message: Exclude<WireMessage, { type: ByHand }>): peer.Envel
         ping: {
           places: [...places],
           leader: leader ? addressesShapeOf(leader) : null,
-          rival: rival ? { ...senderShapeOf(rival), ...(rival.isSuccessor && { successor: true }) } : null,
+          rival: rival ? rivalShapeOf(rival) : null,
           members: members.map(addressesShapeOf),
         },
       };
@@ -309,8 +310,8 @@ function envelopeOf(message: Exclude<WireMessage, { type: ByHand }>): peer.Envel
 }
 
 function helloShapeOf(hello: Hello): peer.Hello.$Shape {
-  const { protoMin, protoMax, toSid, proof, announces, serving, lineage } = hello;
-  const { members = [], missing = [], awaited = [] } = hello;
+  const { protoMin, protoMax, toSid, proof, announces, serving, lineage, writes } = hello;
+  const { members = [], missing = [], awaited = [], ids = [] } = hello;
   return {
     protoMin,
     protoMax,
@@ -322,12 +323,33 @@ function helloShapeOf(hello: Hello): peer.Hello.$Shape {
     members: [...members],
     missing: [...missing],
     awaited: [...awaited],
+    ids: [...ids],
     ...(proof && { proof }),
     ...(serving && { serving }),
     ...(announces && { announces }),
-    ...(lineage && {
-      lineage: { sources: lineage.sources.map(longOfId), epoch: lineage.epoch, clone: lineage.isClone },
-    }),
+    ...(lineage && { lineage: lineageShapeOf(lineage) }),
+    ...(writes && { writes: { ...writes, untilMs: longOfNumber(writes.untilMs) } }),
+  };
+}
+
+function lineageShapeOf(lineage: Lineage): peer.Lineage.$Shape {
+  const { sources, epoch, isClone, replaces = [], originals = [], seats = [] } = lineage;
+  return {
+    sources: sources.map(longOfId),
+    epoch,
+    clone: isClone,
+    replaces: replaces.map(longOfId),
+    originals: originals.map(longOfId),
+    seats: [...seats],
+  };
+}
+
+function rivalShapeOf(rival: NonNullable<Ping["rival"]>): peer.Rival.$Shape {
+  return {
+    ...senderShapeOf(rival),
+    ...(rival.isSuccessor && { successor: true }),
+    ...(rival.isRecorded && { recorded: true }),
+    missing: [...(rival.missing ?? [])],
   };
 }
 
@@ -469,7 +491,7 @@ function rejectOf({ reason, code, hello }: peer.HelloReject): HelloReject {
 }
 
 function helloOf(hello: peer.Hello): Hello {
-  const { protoMin, protoMax, toSid, plane, lineage } = hello;
+  const { protoMin, protoMax, toSid, plane, lineage, writes } = hello;
   const bootId = safeOf(hello.bootId);
   if (protoMin > protoMax) fail(`versions from ${protoMin} to ${protoMax}`);
   if (bootId === 0) fail("a hello without a boot id");
@@ -488,18 +510,39 @@ function helloOf(hello: peer.Hello): Hello {
     ...(hello.serving && { serving: true }),
     ...(hello.announces && { announces: true }),
     ...(hello.awaited.length > 0 && { awaited: hello.awaited.slice(0, SID_MAX) }),
-    ...(lineage && {
-      lineage: {
-        sources: (lineage.sources ?? []).slice(0, SID_MAX).map(idOfLong),
-        epoch: lineage.epoch ?? 0,
-        isClone: lineage.clone === true,
-      },
-    }),
+    ...(hello.ids.length > 0 && { ids: hello.ids.slice(0, SID_MAX) }),
+    ...(lineage && { lineage: lineageOf(lineage) }),
+    ...(writes && { writes: writesOf(writes) }),
   };
 }
 
 /** The fields of a hello that name the sender and its ensemble. */
 type Sender = Pick<Hello, "fromSid" | "clusterId">;
+
+function lineageOf({ sources, epoch, clone, replaces, originals, seats }: peer.Lineage.$Shape): Lineage {
+  const idsOf = (longs: typeof sources) => (longs ?? []).slice(0, SID_MAX).map(idOfLong);
+  return {
+    sources: idsOf(sources),
+    epoch: epoch ?? 0,
+    isClone: clone === true,
+    ...(replaces?.length && { replaces: idsOf(replaces) }),
+    ...(originals?.length && { originals: idsOf(originals) }),
+    ...(seats?.length && { seats: seats.slice(0, SID_MAX) }),
+  };
+}
+
+function writesOf({ epoch, counter, untilMs }: peer.Writes.$Shape): NonNullable<Hello["writes"]> {
+  return { epoch: epoch ?? 0, counter: counter ?? 0, untilMs: untilMs ? safeOf(untilMs) : 0 };
+}
+
+function rivalOf(rival: peer.Rival.$Shape): NonNullable<Ping["rival"]> {
+  return {
+    ...senderOf(rival),
+    ...(rival.successor === true && { isSuccessor: true }),
+    ...(rival.recorded === true && { isRecorded: true }),
+    ...(rival.missing?.length && { missing: rival.missing.slice(0, SID_MAX) }),
+  };
+}
 
 function senderShapeOf({ fromSid, clusterId }: Sender): peer.Rival.$Shape {
   return { fromSid, clusterId: longOfId(clusterId) };
@@ -551,7 +594,7 @@ function pingOf({ places, leader, rival, members }: peer.Ping): Ping {
     type: "ping",
     ...(found.length > 0 && { places: found }),
     ...(leader && { leader: addressesOf(leader) }),
-    ...(rival && { rival: { ...senderOf(rival), ...(rival.successor === true && { isSuccessor: true }) } }),
+    ...(rival && { rival: rivalOf(rival) }),
     ...(members.length > 0 && { members: members.slice(0, SID_MAX).map(addressesOf) }),
   };
 }

@@ -2,7 +2,7 @@
 import type { Rival } from "../member/base/peers.ts";
 import type { State } from "./state.ts";
 import { coversMost } from "./succession.ts";
-import { seatOf, type View } from "./view.ts";
+import { ownSeat, seatOf, type View } from "./view.ts";
 
 export function mayBootstrap({ isPermitted, witness }: State, { settings, hasListened }: View): boolean {
   const isAutomatic = settings.autocreate !== false || settings.vouched;
@@ -32,4 +32,13 @@ export function mayJoin(
   // Earlier releases do not send their members.
   const isListed = members === undefined || coversMost(members, settings.members.map(seatOf));
   return dialled || isListed || reached.has(clusterId) || clusterId === settings.clusterId;
+}
+
+/**
+ * Whether this machine was a member of a replaced ensemble, and its successor has that id at another address. With an
+ * empty disk, it would take the other machine's vote whenever that one restarts.
+ */
+export function isAbandoned({ settings }: View, { lineage, ids = [], members = [] }: Rival): boolean {
+  const seat = ownSeat(settings);
+  return lineage?.seats?.includes(seat) === true && ids.includes(settings.sid) && !members.includes(seat);
 }

@@ -2,11 +2,12 @@
 import { quorumSystemOf } from "@rookery/consensus";
 import { type Introduction, NO_CLUSTER } from "../member/base/peers.ts";
 import type { EnsembleMember } from "../options.ts";
-import { isUnled, lineageOf, type State } from "./state.ts";
+import { isUnled, lineageOf, type State, writesOf } from "./state.ts";
 import { seatOf, type View } from "./view.ts";
 
 export function introductionOf(state: State, view: View): Introduction {
   const lineage = lineageOf(state, view);
+  const writes = writesOf(view);
   const members = loggedMembers(state, view);
   const missing = members.filter(({ sid }) => view.missing.includes(sid));
   // No disk can have voted under these ids yet.
@@ -16,7 +17,8 @@ export function introductionOf(state: State, view: View): Introduction {
     ...(members.length > 0 && { members: members.map(seatOf) }),
     ...(missing.length > 0 && { missing: missing.map(seatOf) }),
     ...(view.serving && { serving: true }),
-    ...(lineage && { lineage }),
+    ...(lineage && { lineage, ids: members.map(({ sid }) => sid) }),
+    ...(writes && { writes }),
     ...(awaited.length > 0 && { awaited }),
   };
 }

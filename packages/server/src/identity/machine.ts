@@ -4,9 +4,9 @@
  */
 import { WILDCARDS } from "../ensemble/addresses.ts";
 import { NO_CLUSTER, type Older, type Rival } from "../member/base/peers.ts";
-import { exists, mayBootstrap, mayJoin } from "./bootstrap.ts";
+import { exists, isAbandoned, mayBootstrap, mayJoin } from "./bootstrap.ts";
 import { lineageOf, type State } from "./state.ts";
-import { isSuccessor, relationTo } from "./succession.ts";
+import { areKin, isSuccessor, relationTo } from "./succession.ts";
 import { seatOf, type View } from "./view.ts";
 
 export type Event =
@@ -19,6 +19,8 @@ export type Event =
   | { readonly type: "linkDown"; readonly sid: number }
   /** Server `from` reports that it stops for another ensemble. */
   | { readonly type: "stopNotice"; readonly from: number; readonly other: Older }
+  /** Another server has refused this one, because a second process has its id. */
+  | { readonly type: "duplicate" }
   /** The consensus has changed its persistent record. */
   | { readonly type: "promises" }
   /** The operator's one-time permit to bootstrap. It lasts as long as the process. */
@@ -26,7 +28,15 @@ export type Event =
   | { readonly type: "tick" };
 
 /** Why a hello is refused. */
-export type Reason = "notListed" | "foreign" | "successor" | "replaced" | "overlaps" | "overlooked";
+export type Reason =
+  | "notListed"
+  | "abandoned"
+  | "foreign"
+  | "successor"
+  | "related"
+  | "replaced"
+  | "overlaps"
+  | "overlooked";
 
 /** A hello, a hail or a permit is accepted unless an effect refuses it, or disconnects its sender. */
 export type Effect =
@@ -61,6 +71,9 @@ export function step(state: State, view: View, event: Event): readonly Effect[] 
       return [];
     case "stopNotice":
       return onStopNotice(state, view, event.from, event.other);
+    case "duplicate":
+      state.duplicateMs = view.nowMs;
+      return [];
     case "promises":
       return disconnectOthers(state, view);
     case "permit":
@@ -74,8 +87,15 @@ export function step(state: State, view: View, event: Event): readonly Effect[] 
 
 function onHello(state: State, view: View, rival: Rival, dialled: boolean): readonly Effect[] {
   const { fromSid, clusterId, members, lineage, awaited } = rival;
-  if (view.own !== undefined || !view.isNew || (clusterId === NO_CLUSTER && members === undefined)) return [];
+  if (!view.isNew || (clusterId === NO_CLUSTER && members === undefined)) return [];
   if (dialled && state.reached.size < KNOWN_MAX) state.reached.add(clusterId);
+  // A call shows that the caller's lines lead to this machine, whatever name they have for it.
+  // mutation: abandoned-stays-out
+  if (dialled && isAbandoned(view, rival)) {
+    state.abandonedBy = { ...rival, atMs: view.nowMs };
+    return [noteData(state, view, fromSid), refuse("abandoned")];
+  }
+  if (view.own !== undefined) return [];
   // mutation: join-own-ensemble
   if (!mayJoin(state, view, rival, dialled)) return [refuse("notListed")];
   if (lineage !== undefined && state.lineages.size < KNOWN_MAX) state.lineages.set(clusterId, lineage);
@@ -87,38 +107,52 @@ function onHello(state: State, view: View, rival: Rival, dialled: boolean): read
 
 /** Two bootstrapped ensembles are not compared by their ages, since a wrong clock would then stop the wrong one. */
 function onMeet(state: State, view: View, rival: Rival): readonly Effect[] {
-  const { own, members, settings, nowMs } = view;
+  const { own, members, voters, settings } = view;
   if (own === undefined) return [refuse("foreign")];
-  const { fromSid, clusterId } = rival;
   const side = { clusterId: own, lineage: lineageOf(state, view) };
-  const isInSeat = members.some((member) => member.sid === fromSid && rival.members?.includes(seatOf(member)));
-  if (isSuccessor(side, rival)) {
-    // A caller from another address is not the member with its id, whose data must stay.
-    if (isInSeat || rival.isDialled === true) state.leftovers.set(fromSid, nowMs);
-    if (rival.serving === true) state.servingLeftover = { clusterId, atMs: nowMs };
-    return [refuse("successor")];
-  }
+  const isKin = areKin(side, rival);
   // A disk without a log may have joined an ensemble that was replaced before it learned of its lineage.
-  if (isInSeat && (view.last.index === 0 || isSuccessor(rival, side))) state.successors.set(fromSid, nowMs);
-  if (settings.clusterId !== undefined) return [refuse("foreign")];
-  const present = members.filter(({ sid }) => isPresent(state, view, sid));
-  const relation = relationTo(rival, { ...side, seats: members.map(seatOf), presentSeats: present.map(seatOf) });
-  if (relation === "foreign") return [refuse("foreign")];
+  if (isKin || view.last.index === 0) noteOccupant(state, view, rival, isKin);
+  if (isSuccessor(side, rival)) return [refuse("successor")];
+  const seatsOf = (isWanted: (sid: number) => boolean) => members.filter(({ sid }) => isWanted(sid)).map(seatOf);
+  const relation = relationTo(rival, {
+    ...side,
+    seats: members.map(seatOf),
+    voterSeats: seatsOf((sid) => voters.includes(sid)),
+    presentSeats: seatsOf((sid) => isPresent(state, view, sid)),
+  });
+  if (relation === "foreign" || settings.clusterId !== undefined) return [refuse(isKin ? "related" : "foreign")];
+  const other = { fromSid: rival.fromSid, clusterId: rival.clusterId, missing: rival.missing };
   // mutation: leftover-stops
-  if (relation === "replaced")
-    return [...stop(state, own, { fromSid, clusterId, isSuccessor: true }), refuse("replaced")];
+  if (relation !== "overlooked")
+    return [
+      ...stop(state, own, { ...other, isSuccessor: true, isRecorded: relation === "replaced" }),
+      refuse("replaced"),
+    ];
   // mutation: leftovers-stop-nobody
   if (rival.serving !== true || !confirm(state, view, rival)) return [refuse("overlaps")];
-  return [...stop(state, own, { fromSid, clusterId }), refuse("overlooked")];
+  return [...stop(state, own, other), refuse("overlooked")];
+}
+
+function noteOccupant(state: State, { members, nowMs }: View, rival: Rival, isKin: boolean): void {
+  const met = { ...rival, atMs: nowMs };
+  const isInSeat = members.some((member) => member.sid === rival.fromSid && rival.members?.includes(seatOf(member)));
+  // A caller from another address is not the member with its id, whose data must stay.
+  if (isInSeat || (isKin && rival.isDialled === true)) state.occupants.set(rival.fromSid, met);
+  if (isKin && rival.serving === true) state.servingKin = met;
 }
 
 function onStopNotice(state: State, view: View, from: number, other: Older): readonly Effect[] {
   const { own, known, settings } = view;
   // This server may have been empty when the sender connected, and have joined the other ensemble since.
-  if (own === undefined || other.clusterId === own) return [];
+  if (own === undefined || other.clusterId === own || !known.includes(from) || settings.clusterId !== undefined)
+    return [];
   // A member of an earlier release may yield to the source of a restored ensemble.
-  const mayYield = other.isSuccessor === true || lineageOf(state, view) === undefined;
-  return known.includes(from) && mayYield && settings.clusterId === undefined ? stop(state, own, other) : [];
+  if (other.isSuccessor !== true) return lineageOf(state, view) === undefined ? stop(state, own, other) : [];
+  // The sender may miss a voter only because its name leads elsewhere on that machine.
+  const hasAllVoters = view.serving && view.missing.length === 0;
+  // mutation: inferred-notice
+  return other.isRecorded === true || !hasAllVoters ? stop(state, own, other) : [];
 }
 
 function onHail(state: State, view: View, from: number, theirs: string | undefined): readonly Effect[] {
@@ -126,8 +160,7 @@ function onHail(state: State, view: View, from: number, theirs: string | undefin
   else state.linked.set(from, theirs);
   const effects: Effect[] = disconnectOthers(state, view);
   if (effects.some((effect) => effect.type === "disconnect" && effect.sid === from)) return effects;
-  state.leftovers.delete(from);
-  state.successors.delete(from);
+  state.occupants.delete(from);
   if (theirs === undefined) return effects;
   effects.push(noteData(state, view, from));
   // mutation: join-restored
@@ -162,7 +195,7 @@ function withDialledSeat({ members }: View, rival: Rival): Rival {
  * One call proves no quorum: a server that is cut off goes on serving for an election timeout. So another server of
  * that ensemble must report the same, or this one again after that time.
  */
-function confirm(state: State, { electionMs, nowMs }: View, { fromSid, clusterId }: Older): boolean {
+function confirm(state: State, { electionMs, nowMs }: View, { fromSid, clusterId }: Rival): boolean {
   const first = state.unconfirmed;
   const ageMs = nowMs - (first?.atMs ?? 0);
   if (first?.clusterId === clusterId && ageMs <= Math.max(CONFIRMED_WITHIN * electionMs, CONFIRMED_WITHIN_MS))

@@ -1,7 +1,10 @@
 /** What a process remembers of other servers and ensembles. Only `step` in `machine.ts` changes it. */
 import type { Lineage } from "@rookery/protocol/peer";
-import { NO_CLUSTER, type Older } from "../member/base/peers.ts";
+import { NO_CLUSTER, type Older, type Rival } from "../member/base/peers.ts";
 import type { View } from "./view.ts";
+
+/** A server of another ensemble, and when it was met. */
+export type Met = Rival & { readonly atMs: number };
 
 export interface State {
   /** Ensembles that answered at an address in this server's lines. */
@@ -19,12 +22,14 @@ export interface State {
   readonly lineages: Map<string, Lineage>;
   /** The restored servers that wait for this one, with their cluster ids. */
   readonly inviters: Map<number, string>;
-  /** When a server of a replaced ensemble was last met under each id. */
-  readonly leftovers: Map<number, number>;
-  /** When a server of a successor was last met in each member's seat. */
-  readonly successors: Map<number, number>;
-  /** The replaced ensemble that was last met while it served, and when. */
-  servingLeftover: { readonly clusterId: string; readonly atMs: number } | undefined;
+  /** The servers of related ensembles that were last met in the members' seats, by id. */
+  readonly occupants: Map<number, Met>;
+  /** The server of a related ensemble that was last met while it served, in any seat. */
+  servingKin: Met | undefined;
+  /** The ensemble that has given this empty server's id to another machine. */
+  abandonedBy: Met | undefined;
+  /** When this server was last refused, because a second process has its id. */
+  duplicateMs: number;
   isPermitted: boolean;
   isSuperseded: boolean;
 }
@@ -37,9 +42,10 @@ export function initialState(): State {
     unconfirmed: undefined,
     lineages: new Map(),
     inviters: new Map(),
-    leftovers: new Map(),
-    successors: new Map(),
-    servingLeftover: undefined,
+    occupants: new Map(),
+    servingKin: undefined,
+    abandonedBy: undefined,
+    duplicateMs: Number.NEGATIVE_INFINITY,
     isPermitted: false,
     isSuperseded: false,
   };
@@ -53,4 +59,9 @@ export function lineageOf({ lineages }: State, { lineage, own }: View): Lineage 
 /** Whether the data was restored, and has had no leader since. */
 export function isUnled({ last, lineage }: View): boolean {
   return last.epoch < (lineage?.epoch ?? 0);
+}
+
+/** The end of this server's data. Undefined if it has none. */
+export function writesOf({ last: { index, epoch, counter }, untilMs }: View): Rival["writes"] {
+  return index === 0 ? undefined : { epoch, counter, untilMs };
 }

@@ -4,12 +4,12 @@ import { type OwnSide, relationTo } from "./succession.ts";
 const restored = (epoch: number, ...sources: string[]) => ({ sources, epoch, isClone: false });
 
 /** Three of five servers, back from a lost site. */
-const OLD: OwnSide = { clusterId: "old", seats: [1, 2, 3, 4, 5], presentSeats: [3, 4, 5] };
+const OLD: OwnSide = { clusterId: "old", seats: [1, 2, 3, 4, 5], voterSeats: [1, 2, 3, 4, 5], presentSeats: [3, 4, 5] };
 const RECOVERED = { clusterId: "new", lineage: restored(10, "old"), members: [1, 2, 6], serving: true };
 
 describe("an ensemble that meets one that was restored from its data", () => {
   it("is replaced if that one serves in the seat of a missing member", () => {
-    expect(relationTo(RECOVERED, OLD)).toBe("replaced");
+    expect(relationTo(RECOVERED, OLD)).toBe("displaced");
     expect(relationTo({ ...RECOVERED, serving: false }, OLD)).toBe("foreign");
   });
 
@@ -29,7 +29,13 @@ describe("an ensemble that meets one that was restored from its data", () => {
 });
 
 describe("a restored ensemble", () => {
-  const own: OwnSide = { clusterId: "new", lineage: restored(10, "old"), seats: [1, 2, 6], presentSeats: [1, 6] };
+  const own: OwnSide = {
+    clusterId: "new",
+    lineage: restored(10, "old"),
+    seats: [1, 2, 6],
+    voterSeats: [1, 2, 6],
+    presentSeats: [1, 6],
+  };
   const missesIt = { members: [1, 2, 3, 4, 5], missing: [1, 2], serving: true };
 
   // kills mutation: restore-never-yields
@@ -45,6 +51,6 @@ describe("a restored ensemble", () => {
       members: [2],
       serving: true,
     });
-    expect([9, 11].map((epoch) => relationTo(sibling(epoch), own))).toEqual(["foreign", "replaced"]);
+    expect([9, 11].map((epoch) => relationTo(sibling(epoch), own))).toEqual(["foreign", "displaced"]);
   });
 });

@@ -6,24 +6,29 @@ import type { Hello } from "@rookery/protocol/peer";
 
 /** What a server reports of its ensemble. */
 type Side = Pick<Hello, "clusterId" | "lineage" | "members" | "missing" | "serving">;
+type Ancestry = Pick<Hello, "clusterId" | "lineage">;
 
 /** This server's view of its own ensemble. */
-export interface OwnSide extends Pick<Side, "clusterId" | "lineage"> {
+export interface OwnSide extends Ancestry {
   readonly seats: readonly number[];
+  readonly voterSeats: readonly number[];
   /** The seats of this server, and of the members that are connected to it. */
   readonly presentSeats: readonly number[];
 }
 
 /**
- * - `replaced`: the other ensemble was restored from this one's data, and serves in the seats of members that this one
- *   has lost.
+ * - `replaced`: the other ensemble's record says that it replaces this one.
+ * - `displaced`: it was restored from this one's data without such a record, and serves in the seat of a voter that
+ *   this one has lost.
  * - `overlooked`: this ensemble was bootstrapped in the seats of members that the other one has lost.
- * - `foreign`: neither of these.
+ * - `foreign`: none of these.
  */
-export type Relation = "replaced" | "overlooked" | "foreign";
+export type Relation = "replaced" | "displaced" | "overlooked" | "foreign";
 
 export function relationTo(other: Side, own: OwnSide): Relation {
-  if (isSuccessor(other, own)) return hasTakenSeats(other, own) ? "replaced" : "foreign";
+  // mutation: recorded-replacement
+  if (replaces(other, own)) return "replaced";
+  if (isSuccessor(other, own)) return hasTakenSeats(other, own) ? "displaced" : "foreign";
   // A restored ensemble exists by its operator's decision, so it never stops for an older one. Nor does an ensemble
   // stop for a copy of itself.
   // mutation: restore-never-yields
@@ -35,13 +40,31 @@ export function relationTo(other: Side, own: OwnSide): Relation {
   return "overlooked";
 }
 
+/** Whether a command has recorded that `one` replaces `other`. */
+export function replaces({ lineage }: Ancestry, other: Ancestry): boolean {
+  return lineage?.replaces?.includes(other.clusterId) === true;
+}
+
 /** Whether `one` was restored from the data of `other`, or later than `other` from data of a common source. */
-export function isSuccessor({ clusterId, lineage }: Side, other: Pick<Side, "clusterId" | "lineage">): boolean {
-  // mutation: clone-replaces-nobody
-  if (lineage === undefined || lineage.isClone) return false;
-  if (lineage.sources.includes(other.clusterId)) return true;
+export function isSuccessor(one: Ancestry, other: Ancestry): boolean {
+  const ancestors = ancestorsOf(one);
+  if (ancestors.includes(other.clusterId)) return true;
   const { sources = [], epoch = 0 } = other.lineage ?? {};
-  return !sources.includes(clusterId) && lineage.epoch > epoch && sources.some((id) => lineage.sources.includes(id));
+  const isLater = (one.lineage?.epoch ?? 0) > epoch;
+  return isLater && !sources.includes(one.clusterId) && sources.some((id) => ancestors.includes(id));
+}
+
+/** Whether two ensembles continue one history, of which an operator keeps only one. A clone begins its own. */
+export function areKin(one: Ancestry, other: Ancestry): boolean {
+  const theirs = ancestorsOf(other);
+  return isSuccessor(one, other) || isSuccessor(other, one) || ancestorsOf(one).some((id) => theirs.includes(id));
+}
+
+/** The sources since the last clone. */
+export function ancestorsOf({ lineage }: Pick<Ancestry, "lineage">): readonly string[] {
+  // mutation: clone-replaces-nobody
+  if (lineage === undefined || lineage.isClone) return [];
+  return lineage.sources.filter((id) => lineage.originals?.includes(id) !== true);
 }
 
 /** Whether more than half of the seats are among the members. */
@@ -51,10 +74,12 @@ export function coversMost(members: readonly number[], seats: readonly number[])
 
 /**
  * If both ensembles have a running server in one seat, the same names lead to different hosts, and nothing was
- * replaced.
+ * replaced. Only a voter's seat counts, so an ensemble that has all its voters is never displaced.
  */
-function hasTakenSeats({ members = [], missing = [], serving }: Side, { seats, presentSeats }: OwnSide): boolean {
-  const taken = members.filter((seat) => seats.includes(seat) && !missing.includes(seat));
+function hasTakenSeats({ members = [], missing = [], serving }: Side, own: OwnSide): boolean {
+  const taken = members.filter((seat) => own.seats.includes(seat) && !missing.includes(seat));
+  // mutation: drill-stops-nobody
+  const hasVoter = taken.some((seat) => own.voterSeats.includes(seat));
   // mutation: copy-stops-nobody
-  return serving === true && taken.length > 0 && !taken.some((seat) => presentSeats.includes(seat));
+  return serving === true && hasVoter && !taken.some((seat) => own.presentSeats.includes(seat));
 }

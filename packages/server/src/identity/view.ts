@@ -16,7 +16,9 @@ export interface View {
   /** This disk is the first of the initial members, as a restored one is. */
   readonly isFirstDisk: boolean;
   /** The end of the log. */
-  readonly last: { readonly index: number; readonly epoch: number };
+  readonly last: { readonly index: number; readonly epoch: number; readonly counter: number };
+  /** A time on the wall clock after which this server has no write. */
+  readonly untilMs: number;
   /** The record of a restore in the stored state. */
   readonly lineage: Lineage | undefined;
   /** The current members. */
@@ -42,4 +44,9 @@ export interface View {
 /** A member's seat: the checksum of its id, host and port, by which ensembles compare their addresses. */
 export function seatOf({ sid, host, peerPort }: Pick<EnsembleMember, "sid" | "host" | "peerPort">): number {
   return checksumOf(Buffer.from(`${sid} ${host.toLowerCase()} ${peerPort}`, "utf8"));
+}
+
+/** The seat in this server's own line. */
+export function ownSeat({ sid, members }: View["settings"]): number {
+  return seatOf(members.find((line) => line.sid === sid) as EnsembleMember);
 }

@@ -3,7 +3,7 @@
  * (DESIGN.md of the consensus, §13.5). It knows no sockets, so the simulator runs it too.
  */
 import type { Hello } from "@rookery/protocol/peer";
-import { isSuccessor } from "../identity/succession.ts";
+import { areKin, replaces } from "../identity/succession.ts";
 import { type EnsembleGuard, FOREIGN, type Introduction, NO_CLUSTER, type Rival } from "../member/base/peers.ts";
 import type { Runtime } from "../member/base/ports.ts";
 import { type Refusal, type Rejection, rejection } from "./rejection.ts";
@@ -16,6 +16,22 @@ const DUPLICATE_WAITS_MS = 10_000;
 
 /** The part of a hello that identifies a process and its ensemble. */
 export type Caller = Rival & Pick<Hello, "bootId">;
+
+/** What the connection and this server's lines show about a hello. Each text is a reason for a refusal. */
+export interface Findings {
+  /** Whether this server has opened the connection. */
+  readonly dialled: boolean;
+  /** The ids of the hello are not those that the lines give to the two ends. */
+  readonly wrongId?: string | undefined;
+  /** The caller's certificate does not fit the server that it claims to be. */
+  readonly mismatch?: string | undefined;
+  /** The configuration has no connection between the two servers. */
+  readonly stranger?: string | undefined;
+  /** Whether the caller proves that it has this ensemble's data, which outweighs a `mismatch`. */
+  readonly isProven?: () => boolean;
+  /** The boot id of the process that has the control connection under the caller's id, if there is one. */
+  readonly connectedBootId: number | undefined;
+}
 
 export class Admission {
   /** Undefined while no member is attached to the connections. */
@@ -38,6 +54,17 @@ export class Admission {
     return this.clock.monotonicMs() < this.waitsUntilMs;
   }
 
+  /** The checks of a hello that asks for a connection. */
+  check(caller: Caller, findings: Findings): Rejection | undefined {
+    const { dialled, wrongId, mismatch, stranger, isProven, connectedBootId } = findings;
+    // A caller whose certificate could be a client's must not be able to stop this server.
+    const isHeard = mismatch === undefined && (wrongId === undefined || replaces(caller, this.introduction));
+    const foreign = isHeard ? this.checkEnsemble(caller) : undefined;
+    if (foreign !== undefined) return foreign;
+    const reason = wrongId ?? stranger ?? (mismatch !== undefined && isProven?.() !== true ? mismatch : undefined);
+    return reason === undefined ? this.checkProcess(caller, dialled, connectedBootId) : rejection(reason);
+  }
+
   /** Why the caller belongs to another ensemble, if it does. This server's ensemble may have to stop for that one. */
   checkEnsemble(caller: Caller): Rejection | undefined {
     const { fromSid, clusterId } = caller;
@@ -50,9 +77,13 @@ export class Admission {
     );
   }
 
-  /** Whether one of the two ensembles may have replaced the other. Then the refusal must introduce this server. */
-  mayReplace(caller: Caller): boolean {
-    return isSuccessor(this.introduction, caller) || isSuccessor(caller, this.introduction);
+  /**
+   * Whether a refusal must introduce this server, whatever its reason: a restore has separated the two ensembles, and
+   * this server may never call the other.
+   */
+  owesIntroduction(caller: Caller): boolean {
+    const { introduction } = this;
+    return caller.clusterId !== introduction.clusterId && areKin(introduction, caller);
   }
 
   /**
@@ -74,17 +105,17 @@ export class Admission {
     return reason === undefined ? undefined : rejection(reason);
   }
 
-  /** A handshake has ended with this refusal, by either side. */
-  onRefused({
-    code,
-    isRemote,
-    hello,
-  }: Pick<Refusal, "code" | "isRemote"> & { readonly hello?: Caller | undefined }): void {
-    if (!isRemote) return;
+  /**
+   * The other end has refused this server.
+   * @param dialledSid - The server that this one has called. Only such a server was verified, and may stop this one.
+   */
+  onRefused(code: Refusal["code"], hello: Caller | undefined, dialledSid: number | undefined): void {
     // mutation: leftover-calls
-    if (hello !== undefined) this.checkEnsemble({ ...hello, isDialled: true });
+    if (hello !== undefined && dialledSid !== undefined)
+      this.checkEnsemble({ ...hello, isDialled: hello.fromSid === dialledSid });
+    if (code !== "duplicate") return;
+    this.guard?.onDuplicate?.();
     // mutation: duplicate-waits
-    if (this.guard?.isNew === true && code === "duplicate")
-      this.waitsUntilMs = this.clock.monotonicMs() + DUPLICATE_WAITS_MS;
+    if (this.guard?.isNew === true) this.waitsUntilMs = this.clock.monotonicMs() + DUPLICATE_WAITS_MS;
   }
 }

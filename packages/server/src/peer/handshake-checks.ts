@@ -60,35 +60,23 @@ export class HandshakeChecks {
   /** The checks of a hello that asks for a connection. */
   checkHello(hello: Hello, connection: PeerConnection): Rejection | undefined {
     const { dialled, proof } = connection;
-    const { peers, admission } = this;
-    const { sid: self } = this.options;
     const { fromSid } = hello;
-    const wrongId = this.checkIds(hello, connection);
-    if (wrongId !== undefined) return rejection(wrongId);
-    const line = peers.members.find((member) => member.sid === fromSid);
-    const mismatch = dialled || proof === undefined ? undefined : this.certificateMismatch(fromSid, line, proof);
-    // A caller whose certificate could be a client's must not be able to stop this server.
-    const foreign = mismatch === undefined ? admission.checkEnsemble(hello) : undefined;
-    if (foreign !== undefined)
-      return admission.mayReplace(hello)
-        ? { ...foreign, hello: this.helloTo(fromSid, hello.plane, connection) }
-        : foreign;
-    // A server that was down during a reconfig may not know that the other has become a voter.
-    if (peers.areObservers(fromSid) && !peers.isOpen)
-      return rejection(
-        `servers ${fromSid} and ${self} are observers, which do not connect to each other: the server lines differ`,
-      );
-    if (line === undefined && !peers.isOpen)
-      return rejection(
-        `server ${fromSid} is not in the configuration of server ${self}: add its server line, or set reconfigEnabled on both`,
-      );
-    if (mismatch !== undefined && !this.isOfEnsemble(connection, hello)) return rejection(mismatch);
-    return this.checkProcess(hello, dialled);
+    const line = this.peers.members.find((member) => member.sid === fromSid);
+    return this.admission.check(hello, {
+      dialled,
+      wrongId: this.checkIds(hello, connection),
+      mismatch: dialled || proof === undefined ? undefined : this.certificateMismatch(fromSid, line, proof),
+      stranger: this.checkMembership(fromSid, line),
+      isProven: () => this.isOfEnsemble(connection, hello),
+      connectedBootId: this.bootIdOf(fromSid),
+    });
   }
 
   /** Repeats the checks whose outcome another handshake may have changed since this one's hello. */
   checkEstablished(hello: Hello, { dialled }: PeerConnection): Rejection | undefined {
-    return this.admission.checkEnsemble(hello) ?? this.checkProcess(hello, dialled);
+    return (
+      this.admission.checkEnsemble(hello) ?? this.admission.checkProcess(hello, dialled, this.bootIdOf(hello.fromSid))
+    );
   }
 
   /** Why a connection must end now that the configuration has this line for its peer. */
@@ -157,9 +145,19 @@ export class HandshakeChecks {
     return fromSid === self ? `two servers have the id ${self}: every server needs a myid of its own` : undefined;
   }
 
-  private checkProcess(hello: Hello, dialled: boolean): Rejection | undefined {
-    const control = this.peers.get(hello.fromSid)?.connections.control;
-    return this.admission.checkProcess(hello, dialled, control?.ended ? undefined : control?.hello?.bootId);
+  private checkMembership(sid: number, line: EnsembleMember | undefined): string | undefined {
+    const { peers, options } = this;
+    // A server that was down during a reconfig may not know that the other has become a voter.
+    if (peers.isOpen) return undefined;
+    if (peers.areObservers(sid))
+      return `servers ${sid} and ${options.sid} are observers, which do not connect to each other: the server lines differ`;
+    if (line !== undefined) return undefined;
+    return `server ${sid} is not in the configuration of server ${options.sid}: add its server line, or set reconfigEnabled on both`;
+  }
+
+  private bootIdOf(sid: number): number | undefined {
+    const control = this.peers.get(sid)?.connections.control;
+    return control?.ended ? undefined : control?.hello?.bootId;
   }
 
   /**

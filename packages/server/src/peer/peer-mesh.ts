@@ -215,12 +215,16 @@ export class PeerMesh implements PeerNetwork {
 
   private check(hello: Hello, connection: PeerConnection): Rejection | undefined {
     const { checks, discovery } = this;
-    const refused = checks.checkCaller(hello, connection);
-    if (refused !== undefined) return refused;
+    const untrusted = checks.checkCaller(hello, connection);
+    if (untrusted !== undefined) return untrusted;
     if (hello.announces === true) discovery.onAnnounced(hello, connection);
-    if (hello.announces === true || discovery.isAnnouncement(connection))
-      return rejection("an announcement opens no connection", "announcement");
-    return checks.checkHello(hello, connection);
+    const refused =
+      hello.announces === true || discovery.isAnnouncement(connection)
+        ? rejection("an announcement opens no connection", "announcement")
+        : checks.checkHello(hello, connection);
+    // mutation: refusal-introduces
+    if (refused === undefined || !this.admission.owesIntroduction(hello)) return refused;
+    return { ...refused, hello: checks.helloTo(hello.fromSid, hello.plane, connection) };
   }
 
   private onEstablished(connection: PeerConnection, hello: Hello): void {
@@ -248,9 +252,11 @@ export class PeerMesh implements PeerNetwork {
   private onRefused(connection: PeerConnection, refusal: Refusal): void {
     const { hello, sid, address, host } = connection;
     const { code, reason } = refusal;
-    if (code === "announcement" || this.discovery.isAnnouncement(connection)) return;
-    // Only a server that this one has called, and so has verified, may stop it with a refusal.
-    this.admission.onRefused(connection.dialled ? refusal : { ...refusal, hello: undefined });
+    const isAnnouncement = this.discovery.isAnnouncement(connection);
+    // Any member answers at the discovery host.
+    const dialledSid = isAnnouncement ? 0 : sid;
+    if (refusal.isRemote) this.admission.onRefused(code, refusal.hello, connection.dialled ? dialledSid : undefined);
+    if (code === "announcement" || isAnnouncement) return;
     if (this.admission.isWaiting)
       for (const other of this.links.connections)
         if (other.established) other.destroy("another process has this server's id");

@@ -5,6 +5,7 @@ import { afterAll, describe, expect, it, vi } from "vitest";
 import { TestCertificates, validity } from "../../test/certificates.ts";
 import { freePorts, HASTY, member, PATIENCE_MS, runtimeOf, type Station, station } from "../../test/stations.ts";
 import { SILENT } from "../logger.ts";
+import type { Rival } from "../member/base/peers.ts";
 import type { EnsembleMember } from "../options.ts";
 import { TlsIdentity } from "../secure/tls-identity.ts";
 import type { TlsOptions } from "../secure/tls-options.ts";
@@ -58,6 +59,26 @@ describe("TLS between members", () => {
     // This goes over the bulk connection, which the member with the higher id opens here.
     second.mesh.send(1, { type: "snapshotCredit", position: { index: 5, epoch: 1, counter: 4, chain: 3 }, credits: 1 });
     await Promise.all([second.hears("1: readIndex1"), first.hears("2: readIndex2"), first.hears("2: snapshotCredit")]);
+  });
+
+  // kills mutation: refusal-introduces
+  it.each([
+    ["has its id at another host", 2, { ...member(1, 1), host: "localhost" }],
+    ["has another id than it expects", 3, member(1, 1)],
+  ])("tells a replaced server of its successor, if the server that answers %s", async (_, sid, line) => {
+    const [a = 0, b = 0] = await freePorts(2);
+    const old = station(1, [member(1, a), member(2, b)], await security("TLS"));
+    const recovered = station(sid, [{ ...line, peerPort: a }, member(sid, b)], await security("TLS"));
+    const [source, successor] = ["e".repeat(16), "f".repeat(16)] as const;
+    const lineage = { sources: [source], epoch: 9, isClone: false, replaces: [source] };
+    const guard = { isNew: false, rejectionReason: () => undefined, meet: () => "", onStopping: () => {} };
+    recovered.mesh.guardWith({ ...guard, introduction: { clusterId: successor, lineage } });
+    const met = new Promise<Rival>((resolve) => {
+      const meet = (rival: Rival) => `${rival.isDialled === undefined || resolve(rival)}`;
+      old.mesh.guardWith({ ...guard, introduction: { clusterId: source }, meet });
+    });
+    for (const { mesh } of [recovered, old]) await mesh.start();
+    expect(await met).toMatchObject({ clusterId: successor, lineage, isDialled: sid === 2 });
   });
 
   it("refuses a member without it, and tells both why", async () => {

@@ -6,7 +6,7 @@ import type { Hello, HelloReject, RejectionCode } from "@rookery/protocol/peer";
 export interface Rejection<Code = RejectionCode> {
   readonly code: Code;
   readonly reason: string;
-  /** The hello of the refusing server, if one of the two ensembles may have replaced the other. */
+  /** The hello of the refusing server, if a restore has separated the two ensembles. */
   readonly hello?: Hello | undefined;
 }
 

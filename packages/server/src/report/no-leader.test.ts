@@ -10,7 +10,13 @@ const WHOLE: Situation = {
   configurations: [{ version: { epoch: 0, counter: 0 }, members }],
 };
 
-const TIMES = { startedMs: Date.UTC(2030, 0, 2, 3), disconnectedAt: new Map([[2, Date.UTC(2030, 0, 2, 4, 5, 6, 7)]]) };
+const WRITES = { epoch: 1, counter: 10, untilMs: Date.UTC(2030, 0, 2, 4) };
+const TIMES = {
+  sid: 1,
+  writes: WRITES,
+  startedMs: Date.UTC(2030, 0, 2, 3),
+  disconnectedAt: new Map([[2, Date.UTC(2030, 0, 2, 4, 5, 6, 7)]]),
+};
 const why = (situation: Partial<Situation>) => textOf(whyNoLeader({ ...WHOLE, ...situation }, TIMES));
 
 describe("a server without a leader", () => {
@@ -24,7 +30,7 @@ describe("a server without a leader", () => {
       expect.stringMatching(/^If one is running, check/),
       expect.stringMatching(/^If a majority of the disks is permanently lost, .*"rookery recover" on server 1,/),
       expect.stringMatching(/^Then start the others/),
-      "Writes that it lacks are lost.",
+      "Writes that it lacks are lost, and only the old disks can bring them back: this server has those up to zxid 0x10000000a, made until 2030-01-02T04:00:00.000Z.",
     ]);
     expect(why({ belongs: false, missing: [3] })).toMatch(/^A new ensemble begins .* server 3\. .* Start the missing/);
     expect(why({})).toMatch(/not served\. All voters are connected\./);
@@ -62,5 +68,13 @@ describe("a server without a leader", () => {
     const configurations = [{ version: { epoch: 0, counter: 0 }, members: members.slice(0, 1) }];
     const text = why({ configurations, outgoing: WHOLE.configurations, missing: [2, 3] });
     expect(text).toMatch(/no vote to server 2, 3, .* Put the lines of server 1, 2, 3 back/);
+  });
+
+  it("names the command with which one of two voters goes on alone", () => {
+    const of = (from: number, to: number) => [{ version: { epoch: 0, counter: 0 }, members: members.slice(from, to) }];
+    const text = why({ configurations: of(0, 1), outgoing: of(0, 2) });
+    expect(text).toMatch(/To go on without server 2, keep it stopped\. .*"rookery recover"/);
+    expect(text).not.toContain("one voter at a time");
+    expect(why({ configurations: of(1, 2), outgoing: of(0, 2) })).not.toContain("To go on without");
   });
 });

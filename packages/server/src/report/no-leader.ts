@@ -3,6 +3,7 @@
  * every server.
  */
 import { type Configuration, type Core, Membership } from "@rookery/consensus";
+import type { Hello } from "@rookery/protocol/peer";
 import type { Diagnosis, Remedy } from "./remedy.ts";
 
 export type Situation = Pick<Core, "belongs" | "missing" | "configurations"> & {
@@ -22,6 +23,9 @@ export interface Times {
   readonly startedMs: number;
   /** When the connection to each voter ended. A missing voter without an entry was never connected. */
   readonly disconnectedAt: ReadonlyMap<number, number>;
+  /** This server, and the end of its data. */
+  readonly sid?: number;
+  readonly writes?: Hello["writes"];
 }
 
 export function whyNoLeader(situation: Situation, times: Times, isReadOnly = false): Diagnosis {
@@ -53,13 +57,20 @@ function diagnose(situation: Situation, times: Times, isReadOnly: boolean): Diag
   const given = new Membership(configurations);
   const logged = new Membership(outgoing);
   const all = new Membership([...outgoing, ...configurations]);
-  const recover: Remedy = { action: "recover", servers: all.voters.filter(isIntact) };
+  const recover: Remedy = { action: "recover", servers: all.voters.filter(isIntact), writes: times.writes };
   const dropped = logged.voters.filter((sid) => !given.isVoter(sid));
   if (dropped.length > 0 && !logged.isQuorum((sid) => isUsable(sid) && given.isVoter(sid))) {
     const problem =
       `${nobodyLeads} This server's lines give no vote to server ${dropped.join(", ")}, and an edit needs a quorum of the logged ` +
       `voters, which are server ${logged.voters.join(", ")}.`;
-    return { problem, remedies: [{ action: "restoreLines", servers: logged.voters }, recover] };
+    const restoreLines: Remedy = { action: "restoreLines", servers: logged.voters };
+    // Both of two voters acknowledge each write. Neither may drop the other by an edit, since both could do so at once.
+    const [without = 0] = dropped;
+    const isPair = logged.voters.length === 2 && dropped.length === 1 && !logged.isQuorum((sid) => sid === without);
+    const isShrinking =
+      isPair && given.voters.length === 1 && given.voters[0] === times.sid && isIntact(times.sid ?? 0);
+    if (!isShrinking) return { problem, remedies: [restoreLines, recover] };
+    return { problem, remedies: [{ action: "shrink", without }, restoreLines] };
   }
   if (outgoing.length > 0 && logged.isQuorum(isIntact) && !all.isQuorum(isIntact)) {
     const problem = `${nobodyLeads} This server's lines add more empty voters than the logged ones can take in at once.`;
@@ -74,7 +85,7 @@ function diagnose(situation: Situation, times: Times, isReadOnly: boolean): Diag
   const summary = belongs ? nobodyLeads : "A new ensemble begins when all its voters have connected once.";
   if (missing.length === 0) return { problem: `${summary} ${ELECTS}`, remedies: [WAIT, ALIGN] };
   const isDisaster = belongs && !all.isQuorum(isUsable);
-  const survivors: Remedy = { action: "recover", servers: all.voters.filter(isUsable) };
+  const survivors: Remedy = { action: "recover", servers: all.voters.filter(isUsable), writes: times.writes };
   return { problem: `${summary}${absent}`, remedies: isDisaster ? [connect, survivors] : [connect] };
 }
 

@@ -1,7 +1,18 @@
 /**
- * What an operator does about a server that is stuck. The texts of `status` and the log are made from this, and the
- * simulator executes it.
+ * What an operator does about a server that is stuck. This is the only source of such advice: the texts of `status`,
+ * the log and a failed start are made from it, and the simulator executes it.
+ * **Invariant**: a remedy that discards data has a {@link Loss}, and its text names those writes and a way to keep
+ * them.
  */
+import type { Hello } from "@rookery/protocol/peer";
+import { hex64 } from "./text.ts";
+
+/** The data that a remedy discards. */
+export interface Loss {
+  readonly clusterId: string;
+  /** Undefined if the server is of a release that does not report it. */
+  readonly writes: Hello["writes"];
+}
 
 export type Remedy =
   /** The servers resolve it by themselves. */
@@ -15,22 +26,31 @@ export type Remedy =
   /** Give this server a vote in the lines of all servers. */
   | { readonly action: "promote" }
   /** Move the data of these servers aside, and start them empty. */
-  | { readonly action: "empty"; readonly servers: readonly number[] }
+  | { readonly action: "empty"; readonly servers: readonly number[]; readonly loss: Loss }
+  /** Like `empty`, for all servers of an ensemble that serves, at once: a single one would rejoin it. */
+  | { readonly action: "discard"; readonly loss: Loss }
+  /** Like `empty` for this server, which then joins the ensemble with this cluster id, and so keeps its writes. */
+  | { readonly action: "rejoin"; readonly clusterId: string; readonly loss: Loss | undefined }
   /**
-   * Like `empty` for this server, which then joins the serving ensemble with this cluster id. That keeps the ensemble's
-   * writes.
+   * Like `rejoin` for a server that has stopped, if that ensemble's lines lead to it.
+   * `isMissed`: that ensemble waits for a voter at this server's address.
    */
-  | { readonly action: "rejoin"; readonly clusterId: string }
-  /**
-   * Like `empty`, for all servers of the serving ensemble with this cluster id at once: a single one would rejoin it.
-   * Its writes are lost.
-   */
-  | { readonly action: "discard"; readonly clusterId: string }
+  | { readonly action: "join"; readonly clusterId: string; readonly isMissed: boolean; readonly loss: Loss | undefined }
+  /** Stop the ensemble `instead`, and start this one with its cluster id in the settings. */
+  | { readonly action: "keep"; readonly clusterId: string; readonly instead: string }
+  /** Of two machines with this id, stop the one that the lines of the other servers do not lead to. */
+  | { readonly action: "stopTwin"; readonly sid: number }
+  /** Like `empty` for this server, whose data is unusable, once the others serve with all acknowledged writes. */
+  | { readonly action: "replaceDisk" }
+  /** Keep what is readable of a standalone server's data, or restore a backup. */
+  | { readonly action: "salvage" }
   /**
    * Run `rookery recover` on the one of these servers with the highest zxid. If the list is empty, any server with data
-   * will do.
+   * will do. `writes` are those of this server.
    */
-  | { readonly action: "recover"; readonly servers: readonly number[] }
+  | { readonly action: "recover"; readonly servers: readonly number[]; readonly writes?: Hello["writes"] }
+  /** Run `rookery recover` on this server, to go on without the other of two voters. */
+  | { readonly action: "shrink"; readonly without: number }
   /** Run `rookery bootstrap`, if there has never been an ensemble. */
   | { readonly action: "bootstrap" }
   /** Restart this server with a file `initialize`. */
@@ -43,7 +63,7 @@ export interface Diagnosis {
   readonly remedies: readonly Remedy[];
 }
 
-const EMPTY = "move everything but myid out of its data directory, and start it again";
+const EMPTY = "move everything but myid out of its data directory";
 
 export function textOf({ problem, remedies }: Diagnosis): string {
   return [problem, ...remedies.map(instructionOf)].filter((text) => text !== "").join(" ");
@@ -56,22 +76,43 @@ function instructionOf(remedy: Remedy): string {
     case "connect":
       return "Start the missing servers. If one is running, check that the first port of its server line is reachable, and look for PEER_REJECTED in both logs.";
     case "restoreLines":
-      return `Put the lines of server ${remedy.servers.join(", ")} back, and then change one voter at a time.`;
+      return `Put the lines of server ${remedy.servers.join(", ")} back, ${remedy.servers.length === 2 ? "to keep both as voters" : "and then change one voter at a time"}.`;
     case "alignLines":
       return "If this lasts, check that all servers have the same server.N lines, and read their logs.";
     case "promote":
       return "Make it a participant, with a weight above 0, in the lines of all servers, and restart them.";
     case "empty":
-      return `Stop server ${remedy.servers.join(", ")}, ${EMPTY}.`;
-    case "rejoin":
-      return `To keep the writes of ensemble ${remedy.clusterId}, stop this server, ${EMPTY}.`;
+      return `To keep this ensemble, stop server ${remedy.servers.join(", ")} of ensemble ${remedy.loss.clusterId}, ${EMPTY}, and start it again.${lossText(remedy.loss)}`;
     case "discard":
       return (
-        `Only to discard the writes of ensemble ${remedy.clusterId}: stop all its servers, move everything but myid out of ` +
-        "their data directories, and start them again."
+        `To keep this ensemble, stop all servers of ensemble ${remedy.loss.clusterId}, move everything but myid out of ` +
+        `their data directories, and start them again.${lossText(remedy.loss)}`
+      );
+    case "rejoin":
+      return `To keep the writes of ensemble ${remedy.clusterId}, stop this server, ${EMPTY}, and start it again.${lossText(remedy.loss)}`;
+    case "join":
+      return `${joining(remedy)}${lossText(remedy.loss)}`;
+    case "keep":
+      return `To keep this ensemble and its writes, stop the servers of ensemble ${remedy.instead}, and start with clusterId=${remedy.clusterId}.`;
+    case "stopTwin":
+      return `Stop the machine with id ${remedy.sid} that the server.${remedy.sid} line of the other servers does not lead to, and keep it stopped.`;
+    case "replaceDisk":
+      return (
+        'Run "rookery status" against the other servers. If they serve, they have every acknowledged write: check this ' +
+        `server's disk, ${EMPTY}, and start it again. If they do not, keep this directory, and do what they report.`
+      );
+    case "salvage":
+      return (
+        'Keep a copy of this directory. "rookery log" lists the writes that are still readable, with zxid and time, and ' +
+        'its --cut-after keeps those. "rookery verify" shows how far your backups reach. Writes after the point that you choose are lost.'
       );
     case "recover":
-      return recovery(remedy.servers);
+      return recovery(remedy);
+    case "shrink":
+      return (
+        `To go on without server ${remedy.without}, keep it stopped. Stop this server, run "rookery recover" with its ` +
+        "--config or --data-dir, and start it again. It has every write that the two have acknowledged together."
+      );
     case "bootstrap":
       return 'Only if there has never been one, run "rookery bootstrap" with the admin addresses of all servers.';
     case "vouch":
@@ -79,11 +120,38 @@ function instructionOf(remedy: Remedy): string {
   }
 }
 
-function recovery(survivors: readonly number[]): string {
-  const named = survivors.length === 0 ? "a server that has data" : `server ${survivors.join(" or ")}`;
-  const choice = survivors.length === 1 ? "" : " (the one for which --dry-run shows the highest zxid)";
+function joining({ clusterId, isMissed }: Extract<Remedy, { action: "join" }>): string {
+  const steps = `move everything but myid out of the data directory and start with clusterId=${clusterId}.`;
+  const proviso = `Leave this server stopped unless the server lines of ensemble ${clusterId} lead to this machine`;
+  return isMissed
+    ? `${proviso}. To rejoin that ensemble, ${steps}`
+    : `${proviso}: it waits for no voter at this address, and another machine may have this id. Only if they do, ${steps}`;
+}
+
+function recovery({ servers, writes }: Extract<Remedy, { action: "recover" }>): string {
+  const named = servers.length === 0 ? "a server that has data" : `server ${servers.join(" or ")}`;
+  const choice = servers.length === 1 ? "" : " (the one for which --dry-run shows the highest zxid)";
+  const known =
+    writes === undefined ? "--dry-run shows its last zxid and time" : `this server has those ${reach(writes)}`;
   return (
     `If a majority of the disks is permanently lost, stop all servers, run "rookery recover" on ${named}${choice}, and start that ` +
-    "server. Then start the others with nothing but myid in their data directories. Writes that it lacks are lost."
+    "server. Then start the others with nothing but myid in their data directories. Writes that it lacks are lost, " +
+    `and only the old disks can bring them back: ${known}.`
   );
+}
+
+function lossText(loss: Loss | undefined): string {
+  if (loss === undefined) return "";
+  const { clusterId, writes } = loss;
+  const named =
+    writes === undefined ? 'up to the zxid and time that "rookery recover --dry-run" shows there' : reach(writes);
+  return (
+    ` That discards the writes of ensemble ${clusterId} ${named}, as far as the other ensemble lacks them: ` +
+    'to keep a copy, run "rookery backup" there first.'
+  );
+}
+
+function reach({ epoch, counter, untilMs }: NonNullable<Hello["writes"]>): string {
+  // A peer's time may be out of range for a date.
+  return `up to zxid 0x${hex64(epoch, counter)}, made until ${new Date(untilMs).toJSON()}`;
 }

@@ -1,6 +1,7 @@
 /** The four-letter words `srvr` and `stat`. Source: ZooKeeper 3.9, StatCommand and ServerStats; specification §10.2. */
 import type { Client } from "../member/clients/client.ts";
 import { clientLines } from "./connections.ts";
+import { textOf } from "./remedy.ts";
 import type { Report } from "./report.ts";
 import { hex64, javaAverage } from "./text.ts";
 import { VERSION } from "./version.ts";
@@ -32,9 +33,14 @@ function serverLines(report: Report): string {
     // Our own lines come last: go-zookeeper matches ZooKeeper's lines with one expression.
     ...(member.role.health.why === undefined ? [] : [`Not fit: ${member.role.health.why}`]),
     ...formatLine(report),
-    ...(member.identity?.warning === undefined ? [] : [`Warning: ${member.identity.warning}`]),
+    ...warningLines(report),
     "",
   ].join("\n");
+}
+
+function warningLines({ member: { identity } }: Report): string[] {
+  const missing = identity?.whyMissing;
+  return [identity?.warning, missing && textOf(missing)].flatMap((text) => (text ? [`Warning: ${text}`] : []));
 }
 
 /** Only during the rollback window of an upgrade. */

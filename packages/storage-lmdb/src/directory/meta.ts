@@ -150,8 +150,7 @@ export class MetaFile {
       if (newest === undefined) {
         throw new StorageError(
           "CORRUPT",
-          `${path} (${got} bytes): neither of its two slots is whole, so this member no longer knows what it promised. ` +
-            "Restore the directory from a backup; without one, what is in it is lost.",
+          `${path} (${got} bytes): neither of its two slots is whole, so this member no longer knows what it promised.`,
         );
       }
       return new MetaFile(file, newest.body, newest.sequence, newest.version);

@@ -196,7 +196,6 @@ export function corrupt(path: string, offset: number, index: number, what: strin
   return new StorageError(
     "CORRUPT",
     `${path} is corrupt at offset ${offset}, in or before log entry ${index}: ${what}. ` +
-      "Entries there may have been acknowledged, so nothing was cut or changed. Check the disk; then restore the whole " +
-      "directory from a backup.",
+      "Entries there may have been acknowledged, so nothing was cut or changed.",
   );
 }

@@ -128,7 +128,7 @@ describe("a bit that flips on the disk", { timeout: 120_000 }, () => {
     for (let time = 0; time < 2; time++) {
       const error = await openHere().catch((reason: unknown) => reason);
       expect(error).toMatchObject({ code: "CORRUPT" });
-      expect((error as Error).message).toMatch(/the other members have the data.*needs a backup/);
+      expect((error as Error).message).toMatch(/cannot be rebuilt from that\. Nothing was changed/);
     }
     expect((await readdir(directory)).sort()).toEqual(["log", "meta", "state"]);
   });

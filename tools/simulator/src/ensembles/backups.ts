@@ -1,30 +1,62 @@
 /** `rookery backup --data-dir` and `rookery restore`, with the real code on disks in memory. */
-import { replay, restore, takeFull } from "@rookery/backup";
-import { MemoryDisk, openMemoryEngine } from "@rookery/storage";
+import {
+  type BackupDirectory,
+  backUp,
+  type Part,
+  type RestoreOptions,
+  type Run,
+  type RunOptions,
+  replay,
+  restore,
+  takeFull,
+  takeIncremental,
+} from "@rookery/backup";
+import { MemoryDisk, openMemoryEngine, type StorageEngine } from "@rookery/storage";
 import { STATE_TABLES, Tree } from "@rookery/tree";
 
 /** Some day in 2026. The first epoch of the restored data follows from it. */
 const NOW_MS = 1_780_000_000_000;
 
-/**
- * Backs up a disk that no server has open, and restores the backup to a new disk for server `sid`.
- * @param afterMs - The time since the start of the run.
- */
-export async function restoredCopy(
-  source: MemoryDisk,
-  sid: number,
-  nonce: number,
-  { afterMs = 0, isClone = false } = {},
-): Promise<MemoryDisk> {
-  const disk = new MemoryDisk();
-  const from = open(source);
-  const to = openMemoryEngine({ tables: STATE_TABLES, disk, sid, nonce });
-  await replay(from, Math.min(from.recovery.commitHint, from.log.last.index), true);
-  const backup = { name: "backup", open: () => takeFull(from, NOW_MS, true, false) };
-  await restore(to, [backup], {}, () => {}, { nowMs: () => NOW_MS + afterMs, sleep: async () => {} }, { isClone });
+/** @param afterMs - The time since the start of the run. */
+type How = RestoreOptions & { readonly afterMs?: number };
+
+/** Backs up a disk that no server has open, and restores the backup to a new disk for server `sid`. */
+export async function restoredCopy(source: MemoryDisk, sid: number, nonce: number, how: How = {}): Promise<MemoryDisk> {
+  const from = await openStopped(source);
+  const disk = await restored([{ name: "backup", open: () => takeFull(from, NOW_MS, true, false) }], sid, nonce, how);
   await from.close();
+  return disk;
+}
+
+export async function restored(parts: readonly Part[], sid: number, nonce: number, how: How): Promise<MemoryDisk> {
+  const disk = new MemoryDisk();
+  const to = openMemoryEngine({ tables: STATE_TABLES, disk, sid, nonce });
+  await restore(to, parts, {}, () => {}, { nowMs: () => NOW_MS + (how.afterMs ?? 0), sleep: async () => {} }, how);
   await to.close();
   return disk;
+}
+
+/** One run of `rookery backup` into a directory, of a disk whose data a leader has confirmed. */
+export async function backUpTo(
+  directory: BackupDirectory,
+  source: MemoryDisk,
+  options: RunOptions & { readonly nowMs: number },
+): Promise<Run> {
+  const from = await openStopped(source);
+  const { nowMs } = options;
+  const run = await backUp(
+    directory,
+    async (after) => (after === undefined ? takeFull(from, nowMs) : takeIncremental(from, after, nowMs)),
+    options,
+  );
+  await from.close();
+  return run;
+}
+
+async function openStopped(disk: MemoryDisk): Promise<StorageEngine> {
+  const engine = open(disk);
+  await replay(engine, Math.min(engine.recovery.commitHint, engine.log.last.index), true);
+  return engine;
 }
 
 /** Those of these znodes that the state on a disk has. */

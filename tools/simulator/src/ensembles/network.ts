@@ -4,6 +4,7 @@
  */
 import {
   Admission,
+  addressesOf,
   type Caller,
   type EnsembleMember,
   NO_HANDLERS,
@@ -24,6 +25,9 @@ export interface Hosts {
   onRefused(host: number, reason: string): void;
   /** The host to which a name leads, for the server on host `from`. */
   resolve(from: number, name: string): number;
+  /** Whether the certificate of a host is for this name. Without TLS, any name passes. */
+  isFor(host: number, name: string): boolean;
+  readonly hasTls: boolean;
 }
 
 export const hostName = (host: number): string => `host${host}`;
@@ -71,17 +75,19 @@ export class Endpoint implements PeerNetwork {
   /** One of the two calls the other, if it knows where that is. Returns whether both accept. */
   static shakeHands(one: Endpoint, other: Endpoint): boolean {
     for (const [caller, callee] of [[one, other] as const, [other, one] as const]) {
-      if (!caller.calls(callee)) continue;
-      const byCallee = callee.check(caller.hello, caller.self.host, false);
+      const toSid = caller.calls(callee);
+      if (toSid === undefined) continue;
+      const byCallee = callee.check(caller.hello, caller.self.host, false, toSid);
       const refused = byCallee ?? caller.check(callee.hello, callee.self.host, true);
       if (refused === undefined) {
         callee.expect(caller, false);
         caller.expect(callee, true);
         return true;
       }
-      const hello = byCallee && callee.admission.mayReplace(caller.hello) ? callee.hello : undefined;
-      caller.onRefused(refused, byCallee !== undefined, hello);
-      callee.onRefused(refused, byCallee === undefined, undefined);
+      const hello = callee.admission.owesIntroduction(caller.hello) ? callee.hello : undefined;
+      for (const { self } of [caller, callee]) caller.hosts.onRefused(self.host, refused.reason);
+      if (byCallee === undefined) callee.onRefused(refused, undefined, undefined);
+      else caller.onRefused(refused, hello, toSid);
     }
     return false;
   }
@@ -148,12 +154,19 @@ export class Endpoint implements PeerNetwork {
     return { ...this.admission.introduction, fromSid: this.self.sid, bootId: this.self.bootId };
   }
 
-  /** Whether a line leads to the other server, or a member has passed its address on. */
-  private calls({ self }: Endpoint): boolean {
+  /** The id that this server expects on the other's host, if it calls there and accepts the certificate. */
+  private calls(other: Endpoint): number | undefined {
+    const { hosts, self } = this;
+    const leadsThere = ({ host }: { readonly host: string }) =>
+      hosts.resolve(self.host, host) === other.self.host && hosts.isFor(other.self.host, host);
+    const wanted = this.members.filter(({ sid }) => sid !== self.sid && !this.connected.has(sid));
+    const sids = wanted.filter((member) => addressesOf(member).some(leadsThere)).map(({ sid }) => sid);
+    return sids.includes(other.self.sid) || this.wasToldOf(other) ? other.self.sid : sids[0];
+  }
+
+  /** Whether a member has passed the other server's address on. */
+  private wasToldOf({ self }: Endpoint): boolean {
     if (self.sid === this.self.sid || this.connected.has(self.sid)) return false;
-    const isLine = ({ sid, host }: EnsembleMember) =>
-      sid === self.sid && this.hosts.resolve(this.self.host, host) === self.host;
-    if (this.members.some(isLine)) return true;
     return [...this.connected].some(([sid, { host }]) => {
       const peer = this.hosts.endpoints.get(host);
       if (peer === undefined || !this.isOpen || !this.isMember(sid)) return false;
@@ -167,22 +180,39 @@ export class Endpoint implements PeerNetwork {
     return this.members.some((member) => member.sid === sid);
   }
 
-  private check(caller: Caller, host: number, dialled: boolean): Rejection | undefined {
-    const present = this.connected.get(caller.fromSid);
-    // A link has one connection at a time, so an earlier one from the same host has ended.
-    const bootId = present?.host === host ? undefined : present?.bootId;
-    const reason = `server ${caller.fromSid} is not in the configuration of server ${this.self.sid}`;
-    const stranger = this.isOpen || this.isMember(caller.fromSid) ? undefined : ({ code: "other", reason } as const);
-    return this.admission.checkEnsemble(caller) ?? stranger ?? this.admission.checkProcess(caller, dialled, bootId);
+  private check(caller: Caller, host: number, dialled: boolean, toSid = this.self.sid): Rejection | undefined {
+    const { fromSid, clusterId } = caller;
+    const { sid } = this.self;
+    const present = this.connected.get(fromSid);
+    const isKnown = this.isOpen || this.isMember(fromSid);
+    return this.admission.check(caller, {
+      dialled,
+      wrongId:
+        toSid === sid && fromSid !== sid
+          ? undefined
+          : `server ${fromSid} has called server ${toSid}, and reached ${sid}`,
+      mismatch:
+        dialled || this.fitsCertificate(fromSid, host) ? undefined : `the certificate is not that of server ${fromSid}`,
+      stranger: isKnown ? undefined : `server ${fromSid} is not in the configuration of server ${sid}`,
+      isProven: () => this.isOpen && /[^0]/.test(clusterId) && clusterId === this.hello.clusterId,
+      // A link has one connection at a time, so an earlier one from the same host has ended.
+      connectedBootId: present?.host === host ? undefined : present?.bootId,
+    });
+  }
+
+  /** A caller needs a certificate for its line, or without a line for that of any member. */
+  private fitsCertificate(sid: number, host: number): boolean {
+    if (!this.hosts.hasTls) return true;
+    const lines = this.isMember(sid) ? this.members.filter((member) => member.sid === sid) : this.members;
+    return lines.flatMap(addressesOf).some((line) => this.hosts.isFor(host, line.host));
   }
 
   private expect({ self, hello }: Endpoint, dialled: boolean): void {
     this.pending.set(self.host, [...(this.pending.get(self.host) ?? []), { caller: hello, dialled }]);
   }
 
-  private onRefused({ code, reason }: Rejection, isRemote: boolean, hello: Caller | undefined): void {
-    this.hosts.onRefused(this.self.host, reason);
-    this.admission.onRefused({ code, isRemote, hello });
+  private onRefused({ code }: Rejection, hello: Caller | undefined, dialledSid: number | undefined): void {
+    this.admission.onRefused(code, hello, dialledSid);
     if (this.admission.isWaiting) for (const sid of this.connected.keys()) this.disconnect(sid);
   }
 

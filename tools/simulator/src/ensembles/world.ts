@@ -69,6 +69,7 @@ export class World implements Host, Hosts {
     actions: 0,
     restores: 0,
     remedies: 0,
+    backups: 0,
   };
   /** Called whenever a server applies an entry. It may throw a violation. */
   onApply: ((entry: Entry) => void) | undefined;
@@ -85,6 +86,7 @@ export class World implements Host, Hosts {
   readonly hash = new Hash();
   violation: Violation | undefined;
   events = 0;
+  hasTls = false;
   private readonly clock = new Clock<() => void>();
   private readonly processes = new Map<number, Process>();
   private readonly settings = new Map<number, Settings>();
@@ -312,14 +314,22 @@ export class World implements Host, Hosts {
 
   networkOf(process: Process, bootId: number, isAlive: () => boolean): PeerNetwork {
     const host = process.sid;
-    const { ensemble, autoJoin, reconfigEnabled } = this.optionsOf(host);
+    const { ensemble, autoJoin, reconfigEnabled } = this.peerOptionsOf(host);
     const { sid, members } = ensemble as EnsembleOptions;
     return new Endpoint(this, { host, sid, bootId }, members, autoJoin === true || reconfigEnabled, process, isAlive);
+  }
+
+  protected peerOptionsOf(host: number): ServerOptions {
+    return this.optionsOf(host);
   }
 
   resolve(from: number, name: string): number {
     const host = numberIn(name) + (this.settings.get(from)?.namespace ?? 0);
     return this.reusedAddresses.get(host) ?? host;
+  }
+
+  isFor(_host: number, _name: string): boolean {
+    return true;
   }
 
   formatOf(host: number, peer: number): number | undefined {

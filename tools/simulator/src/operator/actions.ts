@@ -10,7 +10,7 @@ import type { Machine } from "./machine.ts";
 import { type Machines, SIDS } from "./machines.ts";
 import { rebuild, restoreOn, survivorsAmong } from "./recovery.ts";
 
-type Action = (world: Machines) => Story | void;
+export type Action = (world: Machines) => Story | void;
 
 /** Each action, with its weight. */
 export const ACTIONS: readonly (readonly [Action, number])[] = [
@@ -109,7 +109,7 @@ function anyEdit(world: Machines): (machine: Machine) => ConfigFile {
   ]);
 }
 
-function addObserver(world: Machines): void {
+export function addObserver(world: Machines): void {
   const observer = world.production.find((machine) => !isListed(world, machine));
   if (observer === undefined) return;
   observer.file = anyRunning(world).file;
@@ -199,7 +199,7 @@ function* rollBack(world: Machines): Story {
   checker.rolledBack = machine;
   world.replaceDisk(machine, copy);
   world.restart(machine);
-  for (let left = NOTICED_MS; left > 0 && !world.serves(host) && machine.exitRemedy === undefined; left -= 100)
+  for (let left = NOTICED_MS; left > 0 && !world.serves(host) && machine.exitRemedies === undefined; left -= 100)
     yield* world.wait(100);
   checker.rolledBack = undefined;
   if (world.serves(host)) return;
@@ -229,7 +229,8 @@ function* clone(world: Machines): Story {
     if (!isRecovered) copy.file = copy.file.withServer(copy.sid, copy.address);
     if (!isRecovered) world.replaceDisk(copy, world.process(original.host).copyDisk());
   }
-  if (isRecovered) yield* restoreOn(world, world.twinOf(survivor), world.process(survivor.host).copyDisk(), true);
+  if (isRecovered)
+    yield* restoreOn(world, world.twinOf(survivor), world.process(survivor.host).copyDisk(), { isClone: true });
   for (const original of production) if (isListed(world, original)) world.restart(world.twinOf(original));
 }
 
@@ -287,7 +288,7 @@ function* recoverTwo(world: Machines): Story {
 }
 
 /** Some machines are lost with their disks intact, and their twins at the second site take their ids. */
-function* failOver(world: Machines): Story {
+export function* failOver(world: Machines, name: (lost: readonly Machine[]) => void = () => {}): Story {
   const { chance } = world;
   if (world.inUse("spare").length < SIDS.length) return;
   const lost = chance.some(world.production, chance.between(2, SIDS.length));
@@ -296,6 +297,7 @@ function* failOver(world: Machines): Story {
     machine.use = "retired";
     Object.assign(world.twinOf(machine), { use: "production", file: machine.file });
   }
+  name(lost);
   const [survivor] = survivorsAmong(world, world.production);
   const voters = [...new Set([survivor?.sid ?? 1, ...chance.some(SIDS, chance.between(0, 4))])];
   for (const machine of world.production)
@@ -315,7 +317,7 @@ function powerUpRetired(world: Machines): void {
 
 // ── Helpers ──────────────────────────────────────────────────────────────────────────────────────────────────
 
-function anyRunning(world: Machines): Machine {
+export function anyRunning(world: Machines): Machine {
   const running = world.production.filter((machine) => world.isUp(machine));
   return world.chance.one(running.length > 0 ? running : world.production);
 }
@@ -327,7 +329,7 @@ function isListed(world: Machines, machine: Machine): boolean {
 }
 
 /** Whether every running server of production serves, and none is paused or cut off. */
-function isCalm(world: Machines): boolean {
+export function isCalm(world: Machines): boolean {
   const running = world.production.filter((machine) => world.isUp(machine));
   const leader = world.leader?.replication.core;
   const isHeard = (sid: number) => sid === leader?.role.leader || leader?.learners.get(sid)?.active === true;

@@ -1,6 +1,6 @@
 /** What must hold whatever the operator does (DESIGN.md of the consensus, I20, I21 and I25 to I27). */
 import { createRequest, OpCode } from "@rookery/protocol/client";
-import { type ConsensusError, type Member, SupersededError } from "@rookery/server/internal";
+import { type ConsensusError, clusterIdOf as idOfDisk, type Member, SupersededError } from "@rookery/server/internal";
 import type { World } from "../ensembles/world.ts";
 import { OPEN } from "../members/model.ts";
 import { askOnce } from "../members/operator.ts";
@@ -14,15 +14,23 @@ interface History {
   readonly writes: Map<string, number>;
 }
 
+export function clusterIdOf({ identity, base }: Member): string | undefined {
+  return identity === undefined ? idOfDisk(base.engine.meta) : identity.own;
+}
+
 export class Checker {
   /** The cluster id of production. */
   clusterId: string | undefined;
   /** The machine whose disk was restored from an old copy, and may be refused. */
   rolledBack: Machine | undefined;
+  /** The operator has let empty servers bootstrap. */
+  mayBootstrap = false;
   /** By cluster id. Copied disks with the same id have a history of their own. */
   private readonly histories = new Map<string, History>();
   /** The cluster ids that a command has made. */
   private readonly made = new Set<string>();
+  /** Those of them that it has made at the second site. */
+  private readonly staged = new Set<string | undefined>();
   /** The cluster ids that a recovery has replaced. */
   private readonly replaced = new Set<string>();
   /** The first epoch of each restore, by cluster id. */
@@ -37,11 +45,23 @@ export class Checker {
     return [...this.historyOf(this.clusterId, false).writes.keys()];
   }
 
+  /** Whether production has acknowledged a write since the command that made it. */
+  get hasOwnWrites(): boolean {
+    return [...this.historyOf(this.clusterId, false).writes.values()].some((epoch) => epoch > 0);
+  }
+
+  isOfStaging(clusterId: string | undefined): boolean {
+    return this.staged.has(clusterId);
+  }
+
   /** A command has made an ensemble, which has these of production's writes. */
   onMade(clusterId: string, kept: readonly string[], isProduction: boolean): void {
     this.made.add(clusterId);
     for (const path of kept) this.historyOf(clusterId, !isProduction).writes.set(path, 0);
-    if (!isProduction) return;
+    if (!isProduction) {
+      this.staged.add(clusterId);
+      return;
+    }
     if (this.clusterId !== undefined) this.replaced.add(this.clusterId);
     this.clusterId = clusterId;
   }
@@ -59,11 +79,12 @@ export class Checker {
 
   /** Compares each entry that this member applies with what the others have applied. */
   watch(machine: Machine, member: Member): void {
-    const { applier, identity } = member;
+    const { applier } = member;
     const apply = applier.apply.bind(applier);
     applier.apply = (entry) => {
-      const { chains } = this.historyOf(identity?.own, machine.use === "staging");
-      if (identity?.own !== undefined && (chains.get(entry.index) ?? entry.chain) !== entry.chain)
+      const id = clusterIdOf(member);
+      const { chains } = this.historyOf(id, machine.use === "staging");
+      if (id !== undefined && (chains.get(entry.index) ?? entry.chain) !== entry.chain)
         throw new Violation(
           "I25",
           `host ${machine.host} applies another entry ${entry.index} than a server of its ensemble`,
@@ -78,7 +99,7 @@ export class Checker {
     const { world } = this;
     const member = world.member(host);
     if (member?.role.serving !== true) return;
-    const { writes } = this.historyOf(member.identity?.own, use === "staging");
+    const { writes } = this.historyOf(clusterIdOf(member), use === "staging");
     const request = { path: `/w${++this.paths}`, data: null, acl: OPEN, flags: 0 };
     askOnce(
       OpCode.create,
@@ -109,7 +130,8 @@ export class Checker {
       const { host, use } = machine;
       const member = world.member(host);
       if (member === undefined) continue;
-      const id = member.identity?.own;
+      const id = clusterIdOf(member);
+      if (id !== undefined && this.mayBootstrap && use === "production") this.made.add(id);
       world.check("I20", id !== undefined && !this.made.has(id) && `host ${host} has bootstrapped a second ensemble`);
       const isStaging = (other: number) => world.all[other - 1]?.use === "staging";
       const across = world.endpoints.get(host)?.connectedHosts.find((other) => use === "staging" && !isStaging(other));
@@ -132,7 +154,7 @@ export class Checker {
     const { canPropose, epoch } = member.replication.role;
     if (!canPropose || member.base.tree.busy || this.checkedEpochs.get(member) === epoch) return;
     this.checkedEpochs.set(member, epoch);
-    const { writes } = this.historyOf(member.identity?.own, use === "staging");
+    const { writes } = this.historyOf(clusterIdOf(member), use === "staging");
     const lost = [...writes].find(([path, before]) => before < epoch && member.base.tree.find(path) === undefined);
     this.world.check(
       "I26",

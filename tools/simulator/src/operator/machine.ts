@@ -8,11 +8,13 @@ export interface Machine {
   /** `retired`: its operator has given it up, and it still has its disk and its file. */
   use: "production" | "staging" | "retired" | "spare";
   address: string;
+  /** The machine's own name table: the host to which a name leads here, whatever DNS says. */
+  readonly names: Map<string, number>;
   file: ConfigFile;
   /** The file as the running process has read it. */
   loaded: ConfigFile;
   /**
-   * The remedy that the server printed when it stopped by itself. It does not start again until its disk is replaced.
+   * The remedies that the server printed when it stopped by itself. It does not start again until its disk is replaced.
    */
-  exitRemedy: Remedy | undefined;
+  exitRemedies: readonly Remedy[] | undefined;
 }

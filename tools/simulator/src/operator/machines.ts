@@ -2,17 +2,21 @@
  * Two sites of five machines. Each machine has a server id, an address, a configuration file and a disk, and runs
  * whatever these say. Production begins at the first site. The second one is for a copy, or for a failover.
  */
+
+import { BackupDirectory, memoryStore } from "@rookery/backup";
 import {
   ConsensusError,
   type EnsembleOptions,
+  lineageIn,
   type Member,
   type ServerOptions,
   SupersededError,
+  standaloneGuard,
 } from "@rookery/server/internal";
 import type { MemoryDisk } from "@rookery/storage";
 import { World } from "../ensembles/world.ts";
 import type { Process } from "../members/process.ts";
-import { Checker } from "./checker.ts";
+import { Checker, clusterIdOf } from "./checker.ts";
 import { ConfigFile, WILDCARD } from "./file.ts";
 import type { Machine } from "./machine.ts";
 
@@ -22,11 +26,22 @@ export class Machines extends World {
   readonly all: readonly Machine[] = [...SIDS, ...SIDS].map((sid, at) => {
     const file = new ConfigFile("");
     const use = at < SIDS.length ? "production" : "spare";
-    return { host: at + 1, sid, use, address: this.newAddress(at + 1), file, loaded: file, exitRemedy: undefined };
+    return {
+      host: at + 1,
+      sid,
+      use,
+      address: this.newAddress(at + 1),
+      names: new Map(),
+      file,
+      loaded: file,
+      exitRemedies: undefined,
+    };
   });
   readonly checker: Checker = new Checker(this);
   /** The newest backup of production. */
   backup: MemoryDisk | undefined;
+  /** Where cron puts the backups of both sites. */
+  readonly backups = new BackupDirectory(memoryStore());
   /** A disk of production was lost since all its members last served. */
   hasLostDisks = false;
 
@@ -52,7 +67,7 @@ export class Machines extends World {
   get leader(): Member | undefined {
     const members = this.production.flatMap(({ host }) => this.member(host) ?? []);
     const leaders = members.filter(
-      ({ role, identity }) => role.leading && role.serving && identity?.own === this.checker.clusterId,
+      (member) => member.role.leading && member.role.serving && clusterIdOf(member) === this.checker.clusterId,
     );
     return leaders.sort((a, b) => a.replication.role.epoch - b.replication.role.epoch).at(-1);
   }
@@ -80,7 +95,7 @@ export class Machines extends World {
     const process = this.process(host);
     process.crash("is killed");
     const isStartable = typeof file.members !== "string" && [address, WILDCARD].includes(file.hostOf(sid) ?? "");
-    if (!isStartable || machine.exitRemedy !== undefined) return;
+    if (!isStartable || machine.exitRemedies !== undefined) return;
     this.say(host, () => `${process.vouched ? "initialize, " : ""}${file.text.replaceAll("\n", " ")}`);
     machine.loaded = file;
     process.start();
@@ -92,10 +107,17 @@ export class Machines extends World {
     if (disk === undefined) process.renew();
     else process.restoreFrom(disk);
     process.vouched = false;
-    machine.exitRemedy = undefined;
+    machine.exitRemedies = undefined;
   }
 
   override optionsOf(host: number): ServerOptions {
+    const options = this.peerOptionsOf(host);
+    const { loaded: file } = this.all[host - 1] as Machine;
+    const isStandalone = file.sids.length === 1 && file.get("standaloneEnabled") === "true";
+    return isStandalone ? { ...options, ensemble: undefined } : options;
+  }
+
+  protected override peerOptionsOf(host: number): ServerOptions {
     const { loaded: file } = this.all[host - 1] as Machine;
     const options = super.optionsOf(host);
     const members = file.members as EnsembleOptions["members"];
@@ -112,13 +134,29 @@ export class Machines extends World {
     };
   }
 
-  override resolve(_from: number, name: string): number {
-    return this.all.find(({ address }) => address === name)?.host ?? 0;
+  /** Where machines share a name, DNS has that of production. */
+  override resolve(from: number, name: string): number {
+    const named = this.all.filter(({ address }) => address === name);
+    const inDns = named.find(({ use }) => use === "production") ?? named[0];
+    return this.all[from - 1]?.names.get(name) ?? inDns?.host ?? 0;
+  }
+
+  /** Each machine has a certificate for its present address. */
+  override isFor(host: number, name: string): boolean {
+    return !this.hasTls || this.all[host - 1]?.address === name;
+  }
+
+  override clusterId(host: number): string | undefined {
+    const member = this.member(host);
+    return member && clusterIdOf(member);
   }
 
   override onOpened(process: Process, member: Member): void {
     const { life } = process;
     this.checker.watch(this.all[process.sid - 1] as Machine, member);
+    const { engine } = member.base;
+    const guard = member.identity ? undefined : standaloneGuard(() => engine.meta.clusterId, lineageIn(engine.state));
+    if (guard !== undefined) this.endpoints.get(process.sid)?.guardWith(guard);
     // The binary removes the file `initialize` at this point.
     void member.roleChanges.firstServing.then(() => {
       if (process.life === life) process.vouched = false;
@@ -128,12 +166,12 @@ export class Machines extends World {
   override onFailed(process: Process, error: Error): void {
     const machine = this.all[process.sid - 1] as Machine;
     const isExpected = error instanceof SupersededError || error instanceof ConsensusError;
-    if (!isExpected || error.remedy === undefined) {
+    if (!isExpected || error.remedies.length === 0) {
       super.onFailed(process, error);
       return;
     }
     this.checker.onStopped(machine, error);
-    machine.exitRemedy = error.remedy;
+    machine.exitRemedies = error.remedies;
     const { life } = process;
     this.after(0, () => process.life === life && process.crash(error.message));
   }

@@ -1,4 +1,5 @@
 /** `rookery recover` and `rookery restore`, as the runbooks use them. */
+import type { RestoreOptions } from "@rookery/backup";
 import { foundersId } from "@rookery/server/internal";
 import type { MemoryDisk } from "@rookery/storage";
 import { restoredCopy, writesIn } from "../ensembles/backups.ts";
@@ -19,6 +20,11 @@ export function survivorsAmong(world: Machines, machines: readonly Machine[]): M
     .map(({ machine }) => machine);
 }
 
+/** A disk to back up and restore, or a function that restores some backup to a disk with this id. */
+type Source =
+  | MemoryDisk
+  | ((sid: number, nonce: number, how: RestoreOptions & { afterMs: number }) => Promise<MemoryDisk>);
+
 /**
  * Restores `source` on a machine, which stays down. The command announces the loss of every write that `source` lacks.
  * Returns the others.
@@ -26,17 +32,24 @@ export function survivorsAmong(world: Machines, machines: readonly Machine[]): M
 export function* restoreOn(
   world: Machines,
   machine: Machine,
-  source: MemoryDisk,
-  isClone = false,
+  source: Source,
+  intent: RestoreOptions = {},
 ): Story<readonly string[]> {
   const { sid, host, use } = machine;
   world.process(host).crash("is stopped");
   // The real command waits until the second in which it began is over.
   yield* world.wait(1000);
   const nonce = 1 + world.chance.below(0xffff_ffff);
-  const disk = yield* world.command(restoredCopy(source, sid, nonce, { afterMs: world.now / 1000, isClone }));
+  const how = { afterMs: world.now / 1000, ...intent };
+  const disk = yield* world.command(
+    typeof source === "function" ? source(sid, nonce, how) : restoredCopy(source, sid, nonce, how),
+  );
   const kept = yield* world.command(writesIn(disk, world.checker.expected));
-  world.say(host, () => `is restored with ${kept.length} of ${world.checker.expected.length} writes`);
+  world.say(
+    host,
+    () =>
+      `is restored ${JSON.stringify(intent)} as ${foundersId([{ sid, nonce }])} with ${kept.length} of ${world.checker.expected.length} writes`,
+  );
   world.replaceDisk(machine, disk);
   const clusterId = foundersId([{ sid, nonce }]);
   world.checker.onMade(clusterId, kept, use !== "staging");
@@ -45,12 +58,17 @@ export function* restoreOn(
   return kept;
 }
 
-/** The runbook for a lost quorum. Without a survivor, it restores the last backup on server 1. */
-export function* rebuild(world: Machines, survivor: Machine | undefined, members: readonly Machine[]): Story {
+/** The runbook for a lost quorum. Without a survivor, it restores a backup on server 1, with or without `--replace`. */
+export function* rebuild(
+  world: Machines,
+  survivor: Machine | undefined,
+  members: readonly Machine[],
+  backup: Source = world.backup as MemoryDisk,
+): Story {
   for (const { host } of members) world.process(host).crash("is stopped");
   const first = survivor ?? world.withId(1);
-  const source = survivor === undefined ? (world.backup as MemoryDisk) : world.process(survivor.host).copyDisk();
-  yield* restoreOn(world, first, source);
+  const source = survivor === undefined ? backup : world.process(survivor.host).copyDisk();
+  yield* restoreOn(world, first, source, { replaces: survivor !== undefined || world.plan.seed % 2 === 1 });
   world.restart(first);
   for (const machine of members.filter((other) => other !== first)) {
     world.replaceDisk(machine);

@@ -2,7 +2,7 @@
  * After the faults, the operator does only what the servers ask for. That must lead to an ensemble that serves the data
  * (L10).
  */
-import type { Member, Remedy } from "@rookery/server/internal";
+import type { Loss, Member, Remedy } from "@rookery/server/internal";
 import type { Story } from "../ensembles/world.ts";
 import { withAddress } from "./actions.ts";
 import type { ConfigFile } from "./file.ts";
@@ -29,11 +29,12 @@ export function* followRemedies(world: Machines): Story {
       if (isHealthy(world)) return;
       yield* world.wait(100);
     }
-    stopDuplicates(world);
-    const advice = world.production.flatMap((machine) =>
-      chosen(world, adviceOf(world, machine)).map((remedy) => ({ machine, remedy })),
+    const advice = [...world.production, ...world.inUse("retired")].flatMap((machine) =>
+      chosen(world, machine, adviceOf(world, machine)).map((remedy) => ({ machine, remedy })),
     );
-    const text = advice.map(({ machine, remedy }) => `${machine.host}: ${JSON.stringify(remedy)}`).join("; ");
+    const text = advice
+      .map(({ machine, remedy }) => `${machine.host}: ${JSON.stringify(remedy, withoutWrites)}`)
+      .join("; ");
     world.say(0, () => text);
     const isAlignment = ({ remedy }: (typeof advice)[number]) => remedy.action === "alignLines";
     const performed = (all: typeof advice) =>
@@ -42,13 +43,26 @@ export function* followRemedies(world: Machines): Story {
     // best remedy is a recovery or an alignment gets its turn. For a recovery, it must have the newest data.
     const best = earlierAdvice.has(text) ? advice.filter(({ machine }, at) => machine !== advice[at - 1]?.machine) : [];
     earlierAdvice.add(text);
-    const newest = best.length > 0 ? survivorsAmong(world, world.production)[0] : undefined;
-    const decisive = best.find(({ machine }) => machine === newest)?.remedy;
+    const [newest] = survivorsAmong(world, world.production);
+    // If production has lost all its disks, the servers' other advice cannot bring its data back.
+    const isAllLost = newest === undefined && round >= 2;
+    const decisive = (
+      isAllLost
+        ? advice.find(({ remedy }) => remedy.action === "recover")
+        : best.find(({ machine }) => machine === newest)
+    )?.remedy;
     if (decisive?.action === "recover" && world.leader === undefined) {
       yield* recover(world, [decisive.servers]);
       idleRounds = 0;
       continue;
     }
+    const shrink = advice.find(({ remedy }) => remedy.action === "shrink");
+    if (
+      shrink?.remedy.action === "shrink" &&
+      world.leader === undefined &&
+      (yield* goOnWithout(world, shrink.machine, shrink.remedy.without))
+    )
+      continue;
     // Otherwise the alignment comes last, because it would hide whether the more precise remedies work.
     const done =
       performed(best.filter(isAlignment)) ||
@@ -80,40 +94,51 @@ function isHealthy(world: Machines): boolean {
   });
 }
 
-/**
- * A retired machine with an empty disk joins like any other. PEER_REJECTED then asks to stop one of the two with that
- * id.
- */
-function stopDuplicates(world: Machines): void {
-  for (const machine of world.inUse("retired")) {
-    if (!/^another process with id/.test(world.refusals.get(world.twinOf(machine).host) ?? "")) continue;
-    world.process(machine.host).crash("is switched off");
-    machine.use = "spare";
-  }
+/** The end of a log may move while the advice stays the same. */
+function withoutWrites(key: string, value: unknown): unknown {
+  return key === "writes" ? undefined : value;
 }
 
-/** What `rookery status`, the log or the last message of a server say. */
+/** What `rookery status` or the last message of a server say. */
 function adviceOf(world: Machines, machine: Machine): readonly Remedy[] {
-  if (machine.exitRemedy !== undefined) return [machine.exitRemedy];
+  if (machine.exitRemedies !== undefined) return machine.exitRemedies;
   const member = world.member(machine.host);
   if (member === undefined) return [];
   const { role, leaderless, voteless, identity } = member;
-  return (
-    (role.serving
-      ? (voteless.diagnosis ?? (identity?.own === world.checker.clusterId ? identity?.whyMissing : undefined))
-      : leaderless.diagnosis
-    )?.remedies ?? []
-  );
+  return (role.serving ? (voteless.diagnosis ?? identity?.whyMissing) : leaderless.diagnosis)?.remedies ?? [];
 }
 
 /**
- * The operator keeps the writes of a serving ensemble, unless it runs on machines that were given up with their site.
+ * Where a server offers a choice between two ensembles, the operator keeps production. The exception is a restore that
+ * has acknowledged nothing, and whose first advice is to keep an ensemble that serves on machines of production.
  */
-function chosen(world: Machines, remedies: readonly Remedy[]): readonly Remedy[] {
-  const rejoin = remedies.find((remedy) => remedy.action === "rejoin");
-  if (rejoin === undefined) return remedies;
-  const isGivenUp = world.inUse("retired").some(({ host }) => world.clusterId(host) === rejoin.clusterId);
-  return isGivenUp ? remedies.filter((remedy) => remedy !== rejoin) : [rejoin];
+function chosen(world: Machines, machine: Machine, remedies: readonly Remedy[]): readonly Remedy[] {
+  // The lines of production do not lead to a machine that was given up, and nobody wants it to serve again.
+  if (machine.use === "retired") return remedies.filter(({ action }) => action === "stopTwin");
+  const { clusterId, hasOwnWrites } = world.checker;
+  const [first] = remedies;
+  const isServing = (id: string) =>
+    world.production.some(({ host }) => world.serves(host) && world.clusterId(host) === id);
+  const isGivenUp = (id: string) => world.inUse("retired").some(({ host }) => world.clusterId(host) === id);
+  if (first?.action === "rejoin" && !hasOwnWrites && isServing(first.clusterId) && !isGivenUp(first.clusterId))
+    return [first];
+  const keepsProduction = remedies.filter((remedy) => !("loss" in remedy) || remedy.loss?.clusterId !== clusterId);
+  const choice = keepsProduction.find((remedy) => "loss" in remedy);
+  return choice === undefined ? keepsProduction : [choice];
+}
+
+/** `rookery recover` on one of two voters. It announces no loss, so there must be none. Returns whether it was run. */
+function* goOnWithout(world: Machines, machine: Machine, without: number): Story<boolean> {
+  const { checker } = world;
+  // The other remedy puts the lines back.
+  if (world.chance.happens(0.5) || survivorsAmong(world, [machine]).length === 0) return false;
+  world.process(world.withId(without).host).crash("is stopped");
+  const { expected } = checker;
+  yield* rebuild(world, machine, []);
+  const lost = expected.find((path) => !checker.expected.includes(path));
+  world.check("I26", lost !== undefined && `going on without server ${without} loses ${lost}`);
+  world.counts.remedies++;
+  return true;
 }
 
 /** Returns whether anything had to be done. A recovery is the last resort, and is left to {@link recover}. */
@@ -133,28 +158,64 @@ function perform(world: Machines, machine: Machine, remedy: Remedy): boolean {
     case "alignLines":
       return alignLines(world);
     case "empty":
-      for (const sid of remedy.servers) empty(world, world.withId(sid));
-      return true;
-    case "discard": {
-      const servers = world.production.filter(({ host }) => world.clusterId(host) === remedy.clusterId);
-      for (const { host } of servers) world.process(host).crash("is stopped");
-      for (const server of servers) empty(world, server);
-      return servers.length > 0;
-    }
+      return discard(
+        world,
+        remedy.servers.map((sid) => world.withId(sid)),
+        remedy.loss,
+      );
+    case "discard":
+      return discard(world, world.production, remedy.loss);
     case "rejoin":
-      if (survivorsAmong(world, [machine]).length > 0) world.checker.onRejoined(remedy.clusterId);
+    case "join":
+      return rejoin(world, machine, remedy.clusterId, remedy.loss);
+    case "replaceDisk":
       empty(world, machine);
       return true;
+    case "stopTwin": {
+      const twins = world.inUse("retired").filter((twin) => twin.sid === remedy.sid && world.isUp(twin));
+      for (const twin of twins) {
+        world.process(twin.host).crash("is switched off");
+        twin.use = "spare";
+      }
+      return twins.length > 0;
+    }
     case "vouch":
       world.process(machine.host).vouched = true;
       world.restart(machine);
       return true;
     // There has been an ensemble, so the condition for a bootstrap does not hold.
     case "bootstrap":
+    case "keep":
+    case "salvage":
+    case "shrink":
     case "recover":
     case "wait":
       return false;
   }
+}
+
+/** Empties those of these machines that belong to the ensemble which the remedy names. */
+function discard(world: Machines, machines: readonly Machine[], { clusterId }: Loss): boolean {
+  // An earlier remedy of this round may have made that ensemble production.
+  if (clusterId === world.checker.clusterId) return false;
+  const servers = machines.filter(({ host }) => world.clusterId(host) === clusterId);
+  for (const { host } of servers) world.process(host).crash("is stopped");
+  for (const server of servers) empty(world, server);
+  return servers.length > 0;
+}
+
+function rejoin(world: Machines, machine: Machine, clusterId: string, loss: Loss | undefined): boolean {
+  const disk = world.process(machine.host).copyDisk();
+  const last = disk.entries.at(-1) ?? disk.base;
+  const { epoch = 0, counter = 0 } = loss?.writes ?? {};
+  const isNamed = (epoch - last.epoch || counter - last.counter) >= 0;
+  world.check("I26", !isNamed && `host ${machine.host} advises to discard writes that it does not name`);
+  if (survivorsAmong(world, [machine]).length > 0) {
+    if (clusterId === world.checker.clusterId) return false;
+    world.checker.onRejoined(clusterId);
+  }
+  empty(world, machine);
+  return true;
 }
 
 function empty(world: Machines, machine: Machine): void {

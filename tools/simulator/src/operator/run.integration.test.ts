@@ -29,11 +29,19 @@ describe("a random operator", { timeout: RUN_MS }, () => {
     [643170415, "a leftover guest without a log serves nothing"],
     [643170597, "a leftover stops, although it has not applied the removal of a member"],
     [643170911, "the remedy that discards a serving ensemble empties all its servers"],
+    [612340100, "two recoveries with the same first epoch name each other"],
     [643170931, "of two recoveries, the one with the lower epoch stops before it serves"],
   ])("breaks no rule with seed %i: %s", async (seed) => {
-    const { violation, counts } = await runOperator(seed);
+    const { violation, counts } = await runOperator(seed, { isMild: true });
     expect(violation).toBeUndefined();
     expect(counts.writes).toBeGreaterThan(0);
+  });
+
+  it.each([
+    [260, "the only disk of a recovery is lost, and a server of its source remains"],
+    [713, "the same, while emptied machines of the lost site hold two ids"],
+  ])("breaks no rule in the harsh world with seed %i: %s", async (seed) => {
+    expect((await runOperator(seed)).violation).toBeUndefined();
   });
 
   // kills mutation: keep-serving-ensemble

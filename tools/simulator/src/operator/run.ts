@@ -1,27 +1,34 @@
 /**
  * The swarm `operator` of tier 2: a random operator, the usual faults, and then the remedies that the servers print.
  */
+import { lineageIn, type Member } from "@rookery/server/internal";
 import { type EnsemblesResult, runStory } from "../ensembles/run.ts";
 import type { Story } from "../ensembles/world.ts";
 import { ACTIONS, MORE_ACTIONS, SETTLE_MS } from "./actions.ts";
 import { ConfigFile } from "./file.ts";
+import { callsInVain, cron, HARSH_ACTIONS } from "./harsh-actions.ts";
+import type { Machine } from "./machine.ts";
 import { Machines, SIDS } from "./machines.ts";
 import { followRemedies } from "./remedies.ts";
 
 /** How often a client writes through some server, in milliseconds. */
 const WRITE_MS = 400;
 
-/** Runs a seed to its end or to the first violation. Never rejects. */
+/**
+ * Runs a seed to its end or to the first violation. Never rejects.
+ * @param isMild - Without TLS, cron and {@link HARSH_ACTIONS}, so that the seeds which guard fixes keep their actions.
+ */
 export function runOperator(
   seed: number,
-  { trace }: { readonly trace?: (line: string) => void } = {},
+  { trace, isMild = false }: { readonly trace?: (line: string) => void; readonly isMild?: boolean } = {},
 ): Promise<EnsemblesResult> {
   const world = new Machines(seed, trace);
-  return runStory(world, () => operate(world));
+  return runStory(world, () => operate(world, isMild));
 }
 
-function* operate(world: Machines): Story {
+function* operate(world: Machines, isMild: boolean): Story {
   const { chance, checker } = world;
+  world.hasTls = !isMild && chance.happens(0.5);
   yield* bootstrap(world);
   world.invariants.set("operator", () => {
     checker.check();
@@ -36,7 +43,7 @@ function* operate(world: Machines): Story {
   write();
   // Each seed leaves out some kinds of action, so that the others meet more often.
   const actions = world.plan.seed % 10 < 3 ? [...ACTIONS, ...MORE_ACTIONS] : ACTIONS;
-  const deck = actions
+  const deck = [...actions, ...(isMild ? [] : HARSH_ACTIONS)]
     .filter(() => chance.happens(0.7))
     .flatMap(([action, weight]) => Array.from({ length: weight }, () => action));
   for (let left = deck.length === 0 ? 0 : chance.between(3, 12); left > 0; left--) {
@@ -45,6 +52,7 @@ function* operate(world: Machines): Story {
     world.counts.actions++;
     yield* action(world) ?? [];
     yield* world.wait(chance.one([25, 100, 500, 1500, 3000]));
+    if (!isMild) yield* cron(world);
   }
   isWriting = false;
   yield* followRemedies(world);
@@ -74,33 +82,32 @@ export function* bootstrap(world: Machines, size?: number): Story {
   world.backup = world.process(1).copyDisk();
 }
 
-/** A retired server stops once it calls a member of production at the address that it knows for that member (I21). */
+/**
+ * A retired server stops once it calls a server of production: any, if that has the record of its replacement, and
+ * otherwise a voter that it misses (I21).
+ */
 function* leftoversStop(world: Machines): Story {
   const retired = world.inUse("retired");
   if (retired.length === 0) return;
   for (const machine of retired) if (!world.isUp(machine)) world.restart(machine);
-  const isIn = (members: readonly { sid: number; host: string }[] | undefined, sid: number, address: string) =>
-    members?.some((member) => member.sid === sid && member.host === address) === true;
-  const isExposed = (host: number) => {
-    const old = world.member(host);
-    if (old?.identity?.own === undefined || old.identity.own === world.checker.clusterId) return false;
+  const isExposed = (machine: Machine) => {
+    const old = world.member(machine.host);
+    const id = old?.identity?.own;
+    if (old === undefined || id === undefined || id === world.checker.clusterId) return false;
     // A guest without a log has no record of a restore, so it cannot tell which ensemble is the later one.
-    if (old.replication.core.last.index === 0) return world.serves(host);
-    return world.production.some(({ host: other, sid, address }) => {
-      const views = [
-        old.membership.located,
-        old.membership.ensemble?.members,
-        world.member(other)?.membership.ensemble?.members,
-      ];
-      return (
-        sid !== old.base.sid &&
-        world.serves(other) &&
-        views.every((members) => isIn(members, sid, address)) &&
-        old.replication.core.missing.includes(sid)
-      );
+    if (old.replication.core.last.index === 0) return world.serves(machine.host);
+    return world.production.some((other) => {
+      const member = world.member(other.host);
+      if (member?.role.serving !== true || !callsInVain(world, machine, other)) return false;
+      if (lineageIn(member.base.engine.state)?.replaces?.includes(id) === true) return true;
+      const seatsOf = ({ membership }: Member) =>
+        membership.ensemble?.members.map(({ sid, host }) => `${sid} ${host}`) ?? [];
+      const shared = seatsOf(old).filter((seat) => seatsOf(member).includes(seat));
+      const isMissed = (seat: string) => old.replication.core.missing.includes(Number.parseInt(seat, 10));
+      return shared.includes(`${other.sid} ${other.address}`) && shared.every(isMissed);
     });
   };
   yield* world.wait(500);
-  yield* world.until("I21", "the leftovers stop", SETTLE_MS, () => !retired.some(({ host }) => isExposed(host)));
+  yield* world.until("I21", "the leftovers stop", SETTLE_MS, () => !retired.some(isExposed));
   yield* followRemedies(world);
 }

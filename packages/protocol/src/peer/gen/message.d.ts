@@ -346,6 +346,12 @@ export namespace peer {
         /** Hello awaited. */
         awaited: number[];
 
+        /** Hello ids. */
+        ids: number[];
+
+        /** Hello writes. */
+        writes?: (peer.Writes.$Properties|null);
+
         /**
          * Creates a new Hello instance using the specified properties.
          * @param [properties] Properties to set
@@ -423,12 +429,95 @@ export namespace peer {
             /** Hello awaited */
             awaited?: (number[]|null);
 
+            /** Hello ids */
+            ids?: (number[]|null);
+
+            /** Hello writes */
+            writes?: (peer.Writes.$Properties|null);
+
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
         }
 
         /** Shape of a Hello. */
         type $Shape = peer.Hello.$Properties;
+    }
+
+    /**
+     * Properties of a Writes.
+     * @deprecated Use peer.Writes.$Properties instead.
+     */
+    interface IWrites extends peer.Writes.$Properties {
+    }
+
+    /** Represents a Writes. */
+    class Writes {
+
+        /**
+         * Constructs a new Writes.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: peer.Writes.$Properties);
+
+        /** Unknown fields preserved while decoding when enabled */
+        $unknowns?: Uint8Array[];
+
+        /** Writes epoch. */
+        epoch: number;
+
+        /** Writes counter. */
+        counter: number;
+
+        /** Writes untilMs. */
+        untilMs: Long;
+
+        /**
+         * Creates a new Writes instance using the specified properties.
+         * @param [properties] Properties to set
+         * @returns Writes instance
+         */
+        static create(properties: peer.Writes.$Shape): peer.Writes & peer.Writes.$Shape;
+        static create(properties?: peer.Writes.$Properties): peer.Writes;
+
+        /**
+         * Encodes the specified Writes message. Does not implicitly {@link peer.Writes.verify|verify} messages.
+         * @param message Writes message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        static encode(message: peer.Writes.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a Writes message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns {peer.Writes & peer.Writes.$Shape} Writes
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): peer.Writes & peer.Writes.$Shape;
+    }
+
+    namespace Writes {
+
+        /** Properties of a Writes. */
+        interface $Properties {
+
+            /** Writes epoch */
+            epoch?: (number|null);
+
+            /** Writes counter */
+            counter?: (number|null);
+
+            /** Writes untilMs */
+            untilMs?: (Long|null);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+        }
+
+        /** Shape of a Writes. */
+        type $Shape = peer.Writes.$Properties;
     }
 
     /**
@@ -458,6 +547,15 @@ export namespace peer {
 
         /** Lineage clone. */
         clone: boolean;
+
+        /** Lineage replaces. */
+        replaces: Long[];
+
+        /** Lineage originals. */
+        originals: Long[];
+
+        /** Lineage seats. */
+        seats: number[];
 
         /**
          * Creates a new Lineage instance using the specified properties.
@@ -499,6 +597,15 @@ export namespace peer {
 
             /** Lineage clone */
             clone?: (boolean|null);
+
+            /** Lineage replaces */
+            replaces?: (Long[]|null);
+
+            /** Lineage originals */
+            originals?: (Long[]|null);
+
+            /** Lineage seats */
+            seats?: (number[]|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
@@ -761,6 +868,12 @@ export namespace peer {
         /** Rival successor. */
         successor: boolean;
 
+        /** Rival recorded. */
+        recorded: boolean;
+
+        /** Rival missing. */
+        missing: number[];
+
         /**
          * Creates a new Rival instance using the specified properties.
          * @param [properties] Properties to set
@@ -801,6 +914,12 @@ export namespace peer {
 
             /** Rival successor */
             successor?: (boolean|null);
+
+            /** Rival recorded */
+            recorded?: (boolean|null);
+
+            /** Rival missing */
+            missing?: (number[]|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];

@@ -385,6 +385,7 @@ export const peer = $root.peer = (() => {
             this.members = [];
             this.missing = [];
             this.awaited = [];
+            this.ids = [];
             if (properties)
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -406,6 +407,8 @@ export const peer = $root.peer = (() => {
         Hello.prototype.missing = $util.emptyArray;
         Hello.prototype.lineage = null;
         Hello.prototype.awaited = $util.emptyArray;
+        Hello.prototype.ids = $util.emptyArray;
+        Hello.prototype.writes = null;
 
         Hello.create = function(properties) {
             return new Hello(properties);
@@ -448,6 +451,10 @@ export const peer = $root.peer = (() => {
                 $root.peer.Lineage.encode(message.lineage, writer.uint32(114).fork(), _depth + 1).ldelim();
             if (message.awaited != null && message.awaited.length)
                 writer.uint32(122).uint32s(message.awaited);
+            if (message.ids != null && message.ids.length)
+                writer.uint32(130).uint32s(message.ids);
+            if (message.writes != null && $Object.hasOwnProperty.call(message, "writes"))
+                $root.peer.Writes.encode(message.writes, writer.uint32(138).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -628,6 +635,26 @@ export const peer = $root.peer = (() => {
                         message.awaited.push(reader.uint32());
                         continue;
                     }
+                case 16: {
+                        if (wireType === 2) {
+                            if (!(message.ids && message.ids.length))
+                                message.ids = [];
+                            reader.uint32s(message.ids);
+                            continue;
+                        }
+                        if (wireType !== 0)
+                            break;
+                        if (!(message.ids && message.ids.length))
+                            message.ids = [];
+                        message.ids.push(reader.uint32());
+                        continue;
+                    }
+                case 17: {
+                        if (wireType !== 2)
+                            break;
+                        message.writes = $root.peer.Writes.decode(reader, reader.size(), $undefined, _depth + 1, message.writes);
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -648,10 +675,123 @@ export const peer = $root.peer = (() => {
         return Hello;
     })();
 
+    peer.Writes = (function() {
+
+        const Writes = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        Writes.prototype.epoch = 0;
+        Writes.prototype.counter = 0;
+        Writes.prototype.untilMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+        Writes.create = function(properties) {
+            return new Writes(properties);
+        };
+
+        Writes.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.epoch != null && $Object.hasOwnProperty.call(message, "epoch") && message.epoch !== 0)
+                writer.uint32(8).uint32(message.epoch);
+            if (message.counter != null && $Object.hasOwnProperty.call(message, "counter") && message.counter !== 0)
+                writer.uint32(16).uint32(message.counter);
+            if (message.untilMs != null && $Object.hasOwnProperty.call(message, "untilMs") && (typeof message.untilMs === "object" ? message.untilMs.low || message.untilMs.high : message.untilMs !== 0))
+                writer.uint32(24).uint64(message.untilMs);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        Writes.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.peer.Writes();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.uint32())
+                            message.epoch = value;
+                        else
+                            delete message.epoch;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.uint32())
+                            message.counter = value;
+                        else
+                            delete message.counter;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            message.untilMs = value;
+                        else
+                            delete message.untilMs;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return Writes;
+    })();
+
     peer.Lineage = (function() {
 
         const Lineage = function (properties) {
             this.sources = [];
+            this.replaces = [];
+            this.originals = [];
+            this.seats = [];
             if (properties)
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -661,6 +801,9 @@ export const peer = $root.peer = (() => {
         Lineage.prototype.sources = $util.emptyArray;
         Lineage.prototype.epoch = 0;
         Lineage.prototype.clone = false;
+        Lineage.prototype.replaces = $util.emptyArray;
+        Lineage.prototype.originals = $util.emptyArray;
+        Lineage.prototype.seats = $util.emptyArray;
 
         Lineage.create = function(properties) {
             return new Lineage(properties);
@@ -679,6 +822,12 @@ export const peer = $root.peer = (() => {
                 writer.uint32(16).uint32(message.epoch);
             if (message.clone != null && $Object.hasOwnProperty.call(message, "clone") && message.clone !== false)
                 writer.uint32(24).bool(message.clone);
+            if (message.replaces != null && message.replaces.length)
+                writer.uint32(34).fixed64s(message.replaces);
+            if (message.originals != null && message.originals.length)
+                writer.uint32(42).fixed64s(message.originals);
+            if (message.seats != null && message.seats.length)
+                writer.uint32(50).fixed32s(message.seats);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -742,6 +891,48 @@ export const peer = $root.peer = (() => {
                             message.clone = value;
                         else
                             delete message.clone;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType === 2) {
+                            if (!(message.replaces && message.replaces.length))
+                                message.replaces = [];
+                            reader.fixed64s(message.replaces);
+                            continue;
+                        }
+                        if (wireType !== 1)
+                            break;
+                        if (!(message.replaces && message.replaces.length))
+                            message.replaces = [];
+                        message.replaces.push(reader.fixed64());
+                        continue;
+                    }
+                case 5: {
+                        if (wireType === 2) {
+                            if (!(message.originals && message.originals.length))
+                                message.originals = [];
+                            reader.fixed64s(message.originals);
+                            continue;
+                        }
+                        if (wireType !== 1)
+                            break;
+                        if (!(message.originals && message.originals.length))
+                            message.originals = [];
+                        message.originals.push(reader.fixed64());
+                        continue;
+                    }
+                case 6: {
+                        if (wireType === 2) {
+                            if (!(message.seats && message.seats.length))
+                                message.seats = [];
+                            reader.fixed32s(message.seats);
+                            continue;
+                        }
+                        if (wireType !== 5)
+                            break;
+                        if (!(message.seats && message.seats.length))
+                            message.seats = [];
+                        message.seats.push(reader.fixed32());
                         continue;
                     }
                 }
@@ -1078,6 +1269,7 @@ export const peer = $root.peer = (() => {
     peer.Rival = (function() {
 
         const Rival = function (properties) {
+            this.missing = [];
             if (properties)
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -1087,6 +1279,8 @@ export const peer = $root.peer = (() => {
         Rival.prototype.fromSid = 0;
         Rival.prototype.clusterId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Rival.prototype.successor = false;
+        Rival.prototype.recorded = false;
+        Rival.prototype.missing = $util.emptyArray;
 
         Rival.create = function(properties) {
             return new Rival(properties);
@@ -1105,6 +1299,10 @@ export const peer = $root.peer = (() => {
                 writer.uint32(17).fixed64(message.clusterId);
             if (message.successor != null && $Object.hasOwnProperty.call(message, "successor") && message.successor !== false)
                 writer.uint32(24).bool(message.successor);
+            if (message.recorded != null && $Object.hasOwnProperty.call(message, "recorded") && message.recorded !== false)
+                writer.uint32(32).bool(message.recorded);
+            if (message.missing != null && message.missing.length)
+                writer.uint32(42).fixed32s(message.missing);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -1163,6 +1361,29 @@ export const peer = $root.peer = (() => {
                             message.successor = value;
                         else
                             delete message.successor;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.recorded = value;
+                        else
+                            delete message.recorded;
+                        continue;
+                    }
+                case 5: {
+                        if (wireType === 2) {
+                            if (!(message.missing && message.missing.length))
+                                message.missing = [];
+                            reader.fixed32s(message.missing);
+                            continue;
+                        }
+                        if (wireType !== 5)
+                            break;
+                        if (!(message.missing && message.missing.length))
+                            message.missing = [];
+                        message.missing.push(reader.fixed32());
                         continue;
                     }
                 }

@@ -8,7 +8,10 @@ export const NO_CLUSTER = "0".repeat(16);
 export const FOREIGN = "a server line or a data directory is another ensemble's";
 
 /** What a server reports of its ensemble in a handshake. */
-export type Introduction = Pick<Hello, "clusterId" | "members" | "missing" | "serving" | "lineage" | "awaited">;
+export type Introduction = Pick<
+  Hello,
+  "clusterId" | "members" | "missing" | "serving" | "lineage" | "awaited" | "ids" | "writes"
+>;
 /** The introduction of another server, which may belong to a different ensemble. */
 export type Rival = Introduction &
   Pick<Hello, "fromSid"> & {
@@ -32,6 +35,8 @@ export interface EnsembleGuard {
   meet(rival: Rival): string;
   /** Server `from` reports that it stops for an older ensemble. */
   onStopping(from: number, older: Older): void;
+  /** Another server has refused this one, because a second process has its id. */
+  onDuplicate?(): void;
 }
 
 export interface PeerNetwork {

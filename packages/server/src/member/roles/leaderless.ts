@@ -40,10 +40,11 @@ export class Leaderless {
   /** {@link why} as data. */
   get diagnosis(): Diagnosis {
     const { core, disconnectedAt } = this.replication;
+    const { identity } = this;
     // Where disks are known to be lost, the remedy for that is more precise.
-    const waiting = core.lostDisks.length === 0 ? this.identity?.whyNoBootstrap : undefined;
-    const times = { startedMs: this.base.startedMs, disconnectedAt };
-    return waiting ?? this.identity?.whyMissing ?? whyNoLeader(core, times, this.role.isReadOnly);
+    const waiting = core.lostDisks.length === 0 ? identity?.whyNoBootstrap : undefined;
+    const times = { startedMs: this.base.startedMs, disconnectedAt, sid: this.base.sid, writes: identity?.writes };
+    return identity?.whyRefused ?? waiting ?? identity?.whyMissing ?? whyNoLeader(core, times, this.role.isReadOnly);
   }
 
   /** Counts elections, and how long they take. */

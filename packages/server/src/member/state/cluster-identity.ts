@@ -6,15 +6,23 @@ import { CONFIG_PATH } from "../../ensemble/configuration-data.ts";
 import { exists } from "../../identity/bootstrap.ts";
 import { introductionOf } from "../../identity/introduction.ts";
 import { type Effect, type Event, step } from "../../identity/machine.ts";
-import { refusalText, SupersededError, whyMissing, whyNoBootstrap } from "../../identity/messages.ts";
-import { initialState } from "../../identity/state.ts";
+import {
+  refusalText,
+  SupersededError,
+  whyMismatched,
+  whyMissing,
+  whyNoBootstrap,
+  whyRefused,
+} from "../../identity/messages.ts";
+import { initialState, writesOf } from "../../identity/state.ts";
 import type { View } from "../../identity/view.ts";
 import type { EnsembleMember, EnsembleOptions } from "../../options.ts";
-import type { Diagnosis } from "../../report/remedy.ts";
+import { type Diagnosis, textOf } from "../../report/remedy.ts";
 import type { MemberContext } from "../base/context.ts";
 import { type EnsembleGuard, FOREIGN, type Introduction, NO_CLUSTER, type Older, type Rival } from "../base/peers.ts";
 import { recordedMembers } from "./belonging.ts";
 import { clusterIdOf } from "./boot.ts";
+import { LastWrite } from "./last-write.ts";
 import { lineageIn } from "./lineage.ts";
 import type { Membership } from "./membership.ts";
 import type { Replication } from "./replication.ts";
@@ -24,6 +32,8 @@ import type { Replication } from "./replication.ts";
  * default that is 2.5 s, and the members of an existing ensemble call a missing server at least every 2 s.
  */
 const LISTENS_FOR = 1.25;
+/** How long a server that stops waits for its log, to name the time of its last write, in milliseconds. */
+const LOOK_UP_MS = 250;
 const UNGUARDED =
   "emptied servers could bootstrap a second ensemble, since this one can outgrow its server.N lines; set db.autocreate=false or clusterId on all servers";
 
@@ -39,6 +49,7 @@ export class ClusterIdentity implements EnsembleGuard {
    * A warning if the servers of the lines could bootstrap a second ensemble while the other members are unreachable.
    */
   readonly warning: string | undefined;
+  private readonly lastWrite: LastWrite;
   private readonly wasEmpty: boolean;
   private readonly listensUntilMs: number;
 
@@ -49,6 +60,7 @@ export class ClusterIdentity implements EnsembleGuard {
     private readonly replication: Replication,
     private readonly membership: Membership,
   ) {
+    this.lastWrite = new LastWrite(base);
     this.wasEmpty = replication.core.last.index === 0 && !replication.core.promises.belongs;
     const canGrow = base.options.reconfigEnabled || base.options.autoJoin === true;
     this.listensUntilMs = base.turn.nowMs + (canGrow ? LISTENS_FOR * replication.timeouts.electionMs : 0);
@@ -92,6 +104,14 @@ export class ClusterIdentity implements EnsembleGuard {
     return whyMissing(this.state, this.view());
   }
 
+  get whyRefused(): Diagnosis | undefined {
+    return whyRefused(this.state, this.view());
+  }
+
+  get writes(): Introduction["writes"] {
+    return writesOf(this.view());
+  }
+
   /** The operator's one-time permit to bootstrap. Returns false if an ensemble exists. */
   permit(): boolean {
     return this.run({ type: "permit" }).length > 0;
@@ -99,7 +119,10 @@ export class ClusterIdentity implements EnsembleGuard {
 
   /** Must be called periodically. */
   tick(): void {
+    const { base, replication } = this;
     this.readRecorded();
+    if (replication.role.canServe) this.lastWrite.onServing();
+    else if (base.runtime.wallMs() - base.startedMs > replication.timeouts.electionMs) void this.lastWrite.lookUp();
     this.run({ type: "tick" });
   }
 
@@ -108,11 +131,16 @@ export class ClusterIdentity implements EnsembleGuard {
   }
 
   meet(rival: Rival): string {
+    void this.lastWrite.lookUp();
     return this.refusalIn(this.run({ type: "meet", rival }), rival) ?? FOREIGN;
   }
 
   onStopping(from: number, other: Older): void {
     this.run({ type: "stopNotice", from, other });
+  }
+
+  onDuplicate(): void {
+    this.run({ type: "duplicate" });
   }
 
   /** Returns whether to pass this hail to the consensus. */
@@ -156,9 +184,14 @@ export class ClusterIdentity implements EnsembleGuard {
     const { base } = this;
     // mutation: pass-rival-on
     base.peers?.passOn?.(other);
+    const timer = base.runtime.after(LOOK_UP_MS, () => fail());
+    const fail = () => {
+      timer.stop();
+      // mutation: younger-stops
+      base.fail(new SupersededError(own, other, this.view()));
+    };
     // Deferred, so that the messages above and the refusal are sent first.
-    // mutation: younger-stops
-    base.runtime.defer(() => base.fail(new SupersededError(own, other, this.settings.sid)));
+    void this.lastWrite.lookUp().then(() => base.runtime.defer(fail));
   }
 
   private view(): View {
@@ -178,6 +211,7 @@ export class ClusterIdentity implements EnsembleGuard {
       hasBegun: core.belongs || promises.founders.length > 0,
       isFirstDisk: promises.founders[0]?.nonce === base.engine.meta.nonce,
       last: core.last,
+      untilMs: role.canServe ? base.runtime.wallMs() : this.lastWrite.untilMs,
       lineage: this.stored?.lineage,
       members: membership.ensemble?.members ?? [],
       // This parses the lines, and only a handshake needs it.
@@ -196,14 +230,8 @@ export class ClusterIdentity implements EnsembleGuard {
   }
 
   private mismatch(): StorageError | undefined {
-    const { own } = this;
-    const given = this.settings.clusterId;
-    if (given === undefined || own === undefined || own === given) return undefined;
-    return new StorageError(
-      "UNUSABLE",
-      `the data belongs to ensemble ${own}, and clusterId is ${given}. Correct clusterId, or start with an empty data directory to join ` +
-        `ensemble ${given}. A restore gives an ensemble a new id.`,
-    );
+    const diagnosis = whyMismatched(this.view());
+    return diagnosis && new StorageError("UNUSABLE", textOf(diagnosis));
   }
 
   private readRecorded(): void {

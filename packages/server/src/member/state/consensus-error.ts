@@ -1,17 +1,22 @@
 import type { Fatal } from "@rookery/consensus";
-import type { Remedy } from "../../report/remedy.ts";
+import { type Remedy, textOf } from "../../report/remedy.ts";
+
+const REMEDIES: Partial<Record<Fatal["code"], readonly Remedy[]>> = {
+  emptied: [{ action: "vouch" }],
+  rolledBack: [{ action: "replaceDisk" }],
+};
 
 /** Why consensus stopped this member. The message is for operators. */
 export class ConsensusError extends Error {
   override readonly name = "ConsensusError";
   readonly code: Fatal["code"];
-  /** What the message asks for. Undefined if only an analysis can help. */
-  readonly remedy: Remedy | undefined;
+  /** What the message asks for. Empty if only an analysis can help. */
+  readonly remedies: readonly Remedy[];
 
-  constructor({ code, message }: Fatal, sid?: number) {
-    super(message);
+  constructor({ code, message }: Fatal) {
+    const remedies = REMEDIES[code] ?? [];
+    super(textOf({ problem: message, remedies }));
     this.code = code;
-    const empty: Remedy | undefined = sid === undefined ? undefined : { action: "empty", servers: [sid] };
-    this.remedy = code === "emptied" ? { action: "vouch" } : code === "rolledBack" ? empty : undefined;
+    this.remedies = remedies;
   }
 }

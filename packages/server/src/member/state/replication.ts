@@ -344,7 +344,7 @@ export class Replication implements Driver {
       }
     }
     if (fatal !== undefined) {
-      this.fail(new ConsensusError(fatal, this.ports.engine.meta.sid));
+      this.fail(new ConsensusError(fatal));
       return;
     }
     this.delivery.onCommitted(effects.deliverTo);

@@ -1,0 +1,210 @@
+import type { Lineage } from "@rookery/protocol/peer";
+import { openMemoryEngine } from "@rookery/storage";
+import { STATE_TABLES } from "@rookery/tree";
+import { describe, expect, it } from "vitest";
+import { membersIn } from "../ensemble/ensemble-text.ts";
+import type { Rival } from "../member/base/peers.ts";
+import { type Intent, lineageIn, rowOfLineage } from "../member/state/lineage.ts";
+import { textOf } from "../report/remedy.ts";
+import { introductionOf } from "./introduction.ts";
+import { type Effect, step } from "./machine.ts";
+import { SupersededError, whyMissing, whyRefused } from "./messages.ts";
+import { initialState } from "./state.ts";
+import { seatOf, type View } from "./view.ts";
+
+/** The lineage after these restores, each from the ensemble that it names, one second apart. */
+async function lineageAfter(firstEpoch: number, ...restores: readonly (readonly [string, Intent])[]) {
+  const engine = openMemoryEngine({ tables: STATE_TABLES });
+  const { state } = engine;
+  for (const [at, [source, intent]] of restores.entries())
+    await state.commit([rowOfLineage(state, source, firstEpoch + at, intent)], state.applied);
+  const lineage = lineageIn(state);
+  await engine.close();
+  return lineage;
+}
+
+/** The ensembles by their ids. All but `stranger` descend from `source`, in this order in time. */
+const LINEAGES = {
+  source: undefined,
+  stranger: undefined,
+  restored: await lineageAfter(10, ["source", "infer"]),
+  recovered: await lineageAfter(20, ["source", "replace"]),
+  cloned: await lineageAfter(30, ["source", "clone"]),
+  "recovered again": await lineageAfter(40, ["source", "replace"], ["recovered", "replace"]),
+  "recovered clone": await lineageAfter(50, ["source", "clone"], ["cloned", "replace"]),
+} satisfies Record<string, Lineage | undefined>;
+type Kind = keyof typeof LINEAGES;
+const KINDS = Object.keys(LINEAGES) as Kind[];
+
+/** `server.1` is on the first host, and so on. Server 4 is an observer, and "" leaves a line out. */
+function on(...hosts: string[]) {
+  const lineOf = (host: string, at: number) => `server.${at + 1}=${host}:2888:3888${at === 3 ? ":observer" : ""}`;
+  const lines = hosts.flatMap((host, at) => (host === "" ? [] : [lineOf(host, at)]));
+  return membersIn(["server.9=x:1:2", ...lines].join("\n")).filter(({ sid }) => sid !== 9);
+}
+const HOME = on("a", "b", "c", "d");
+const UNTIL_MS = Date.UTC(2030, 0, 2, 3);
+
+function viewOf(kind: Kind | undefined, sid: number, members = HOME, more: Partial<View> = {}): View {
+  return {
+    settings: { sid, members, vouched: false },
+    own: kind,
+    joined: kind,
+    isNew: kind === undefined,
+    hasBegun: kind !== undefined,
+    isFirstDisk: false,
+    last: kind === undefined ? { index: 0, epoch: 0, counter: 0 } : { index: 9, epoch: 100, counter: sid },
+    untilMs: UNTIL_MS,
+    lineage: kind && LINEAGES[kind],
+    members,
+    reconfigured: undefined,
+    published: kind === undefined ? [] : members,
+    known: members.map((member) => member.sid),
+    voters: members.filter(({ role }) => role === "participant").map((member) => member.sid),
+    missing: [],
+    serving: kind !== undefined,
+    hasListened: true,
+    electionMs: 1000,
+    nowMs: 0,
+    ...more,
+  };
+}
+
+const helloOf = (view: View): Rival => ({ ...introductionOf(initialState(), view), fromSid: view.settings.sid });
+const stops = (effects: readonly Effect[]) => effects.some(({ type }) => type === "stop");
+
+/** For each ensemble, those for which its server 1 stops, when they call again and again. */
+function meetings(own: Partial<View>, other: (kind: Kind) => View): Partial<Record<Kind, string>> {
+  const rows = KINDS.map((kind) => {
+    const winners = KINDS.filter((rival) => {
+      const state = initialState();
+      const meet = (nowMs: number) =>
+        step(state, viewOf(kind, 1, HOME, { ...own, nowMs }), { type: "meet", rival: helloOf(other(rival)) });
+      return rival !== kind && [0, 2000, 4000].map(meet).some(stops);
+    });
+    return [kind, winners.join(", ")];
+  });
+  return Object.fromEntries(rows.filter(([, winners]) => winners !== ""));
+}
+
+describe("an ensemble that meets another", () => {
+  const RECORDED = {
+    source: "recovered, recovered again",
+    recovered: "recovered again",
+    cloned: "recovered clone",
+  };
+
+  // kills mutation: recorded-replacement, drill-stops-nobody
+  it.each<[string, Partial<View>, (kind: Kind) => View]>([
+    ["at other addresses", { missing: [2, 3], serving: false }, (kind) => viewOf(kind, 3, on("x", "y", "z"))],
+    ["at an observer's address", {}, (kind) => viewOf(kind, 4, on("", "", "", "d"))],
+    ["there, while a voter is down", { missing: [3] }, (kind) => viewOf(kind, 4, on("", "", "", "d"))],
+    ["under its names, in another namespace", { missing: [3] }, (kind) => viewOf(kind, 3)],
+    ["that has no leader", { missing: [3] }, (kind) => viewOf(kind, 3, HOME, { missing: [1, 2], serving: false })],
+  ])("stops only for a recorded replacement, if that one runs %s", (_, own, other) => {
+    expect(meetings(own, other)).toEqual(RECORDED);
+  });
+
+  it("also stops for a later restore that is no clone, if that serves in the seat of a missing voter", () => {
+    expect(meetings({ missing: [3] }, (kind) => viewOf(kind, 3, on("x", "y", "c")))).toEqual({
+      source: "restored, recovered, recovered again",
+      restored: "recovered, recovered again",
+      recovered: "recovered again",
+      cloned: "recovered again, recovered clone",
+    });
+  });
+
+  it("also stops for one that it has overlooked, if it was bootstrapped and that one is no copy of it", () => {
+    const grown = (kind: Kind) => viewOf(kind, 5, on("a", "b", "c", "", "e", "f", "g", "h"), { missing: [1, 2, 3] });
+    expect(meetings({}, grown)).toEqual({
+      ...RECORDED,
+      source: "stranger, recovered, recovered again",
+      stranger: KINDS.filter((kind) => kind !== "stranger").join(", "),
+    });
+  });
+
+  it("stops for none with a clusterId in its settings", () => {
+    const settings = { sid: 1, members: HOME, vouched: false, clusterId: "kept" };
+    expect(meetings({ settings, missing: [3] }, (kind) => viewOf(kind, 3, on("x", "y", "c")))).toEqual({});
+  });
+
+  // kills mutation: inferred-notice
+  it.each([
+    { isRecorded: false, missing: [], isStopped: false },
+    { isRecorded: false, missing: [3], isStopped: true },
+    { isRecorded: true, missing: [], isStopped: true },
+  ])("follows a member that stops, unless it has all voters and the intent is inferred: %j", (row) => {
+    const other = { fromSid: 3, clusterId: "restored", isSuccessor: true, isRecorded: row.isRecorded };
+    const view = viewOf("source", 1, HOME, { missing: row.missing });
+    expect(stops(step(initialState(), view, { type: "stopNotice", from: 2, other }))).toBe(row.isStopped);
+  });
+});
+
+describe("an empty server", () => {
+  const empty = viewOf(undefined, 2);
+  const meet = (rival: Rival, dialled: boolean, state = initialState()) =>
+    step(state, empty, { type: "hello", rival, dialled });
+  const JOINS = [{ type: "allowBootstrap", isAllowed: false }];
+
+  it("may still bootstrap after it has met another empty one", () => {
+    const state = initialState();
+    expect(meet(helloOf(viewOf(undefined, 1)), false, state)).toEqual([]);
+    expect(step(state, empty, { type: "tick" })).toEqual([{ type: "allowBootstrap", isAllowed: true }]);
+  });
+
+  it.each(KINDS)("joins the ensemble %s only if its lines lead there, and then bootstraps nothing", (kind) => {
+    const elsewhere = helloOf(viewOf(kind, 1, on("x", "y", "z")));
+    expect(meet(helloOf(viewOf(kind, 1)), false)).toEqual(JOINS);
+    expect(meet(elsewhere, true)).toEqual(JOINS);
+    expect(meet(elsewhere, false)).toEqual([{ type: "refuse", reason: "notListed" }]);
+  });
+
+  // kills mutation: abandoned-stays-out
+  it("stays out of an ensemble that has given its id to another machine at a failover, until that calls it", () => {
+    const lineage = { ...(LINEAGES.recovered as Lineage), seats: HOME.map(seatOf) };
+    const survivor = (...hosts: string[]) => helloOf(viewOf("recovered", 1, on(...hosts), { lineage }));
+    const state = initialState();
+    expect(meet(survivor("a", "y", "z"), true, state)).toEqual([...JOINS, { type: "refuse", reason: "abandoned" }]);
+    expect(whyRefused(state, empty)?.remedies).toEqual([{ action: "stopTwin", sid: 2 }]);
+    expect(meet(survivor("a", "another-name-for-b", "z"), false, state)).toEqual(JOINS);
+    expect(meet(survivor("a", "b", "z"), true)).toEqual(JOINS);
+    expect(meet(survivor("a"), true)).toEqual(JOINS);
+  });
+});
+
+describe("the advice after a meeting", () => {
+  function adviceOf(own: View, other: View) {
+    const state = initialState();
+    step(state, own, { type: "meet", rival: helloOf(other) });
+    return whyMissing(state, own);
+  }
+  const pairs = KINDS.flatMap((own) => KINDS.filter((other) => other !== own).map((other) => [own, other] as const));
+
+  // kills mutation: serving-server-stays
+  it("never asks a server that serves to erase itself", () => {
+    const remedies = pairs.flatMap(([own, other]) => adviceOf(viewOf(own, 1), viewOf(other, 3))?.remedies ?? []);
+    expect(new Set(remedies.map(({ action }) => action))).toEqual(new Set(["discard"]));
+  });
+
+  it("offers a server without a leader both ensembles, and names the writes that each choice discards", () => {
+    const stuck = (kind: Kind, sid: number) => viewOf(kind, sid, HOME, { serving: false });
+    const texts = pairs.flatMap(([own, other]) => adviceOf(stuck(own, 1), stuck(other, 3)) ?? []).map(textOf);
+    expect(texts).toHaveLength(16);
+    for (const text of texts)
+      for (const zxid of ["0x6400000001", "0x6400000003"])
+        expect(text).toMatch(new RegExp(`zxid ${zxid}, made until 2030-01-02T03:00:00.000Z[^.]*"rookery backup"`));
+  });
+
+  it("touches neither a stranger nor a clone that a wrong line leads to", () => {
+    for (const other of ["stranger", "cloned", "recovered clone"] as const)
+      expect(adviceOf(viewOf("source", 1), viewOf(other, 3))).toBeUndefined();
+  });
+
+  it("asks a replaced server to rejoin only if the successor waits for it", () => {
+    const messageOf = (missing: number[]) =>
+      new SupersededError("source", { fromSid: 1, clusterId: "new", isSuccessor: true, missing }, viewOf("source", 2))
+        .message;
+    expect(messageOf(HOME.map(seatOf))).toMatch(/To rejoin.*clusterId=new\..*zxid 0x6400000002.*clusterId=source/);
+    expect(messageOf(on("x", "y", "z").map(seatOf))).not.toContain("To rejoin");
+  });
+});

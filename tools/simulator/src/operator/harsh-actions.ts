@@ -1,0 +1,207 @@
+/** What the random operator does with names, standalone servers, drills and a backup directory. */
+import { BackupError, type Part, restoreFromDirectory } from "@rookery/backup";
+import { backUpTo, restored, writesIn } from "../ensembles/backups.ts";
+import type { Story } from "../ensembles/world.ts";
+import { type Action, addObserver, anyRunning, failOver, isCalm, SETTLE_MS } from "./actions.ts";
+import { ConfigFile } from "./file.ts";
+import type { Machine } from "./machine.ts";
+import { type Machines, SIDS } from "./machines.ts";
+import { rebuild, restoreOn, survivorsAmong } from "./recovery.ts";
+
+export const HARSH_ACTIONS: readonly (readonly [Action, number])[] = [
+  [failOverByName, 2],
+  [emptyRetired, 2],
+  [goOnStandalone, 1],
+  [drill, 2],
+  [copyInNamespace, 1],
+  [loseAllDisks, 1],
+];
+
+/** How many full backups cron keeps. */
+const KEEP = 2;
+/** How long two ensembles run beside each other, in milliseconds. Their servers call each other several times. */
+const BESIDE_MS = 2500;
+
+/** The new machines get the names of the lost ones, perhaps under other ids. The old site has its own name tables. */
+function* failOverByName(world: Machines): Story {
+  const { chance } = world;
+  yield* failOver(world, (lost) => {
+    const heirs = chance.happens(0.5) ? lost : chance.some(lost, lost.length);
+    for (const [at, { address, host }] of lost.entries()) {
+      world.twinOf(heirs[at] as Machine).address = address;
+      for (const old of lost) if (chance.happens(0.7)) old.names.set(address, host);
+    }
+  });
+}
+
+/** The machines of a lost site are emptied and started with their old files. */
+function emptyRetired(world: Machines): void {
+  for (const machine of world.inUse("retired")) {
+    if (!world.chance.happens(0.7)) continue;
+    world.replaceDisk(machine);
+    world.restart(machine);
+  }
+}
+
+/** Server 1 is recovered, and serves standalone while the others return. Then it becomes an ensemble of one. */
+function* goOnStandalone(world: Machines): Story {
+  const { production, checker } = world;
+  const [survivor] = survivorsAmong(world, [world.withId(1)]);
+  if (survivor === undefined) return;
+  const source = checker.clusterId;
+  const others = production.filter((machine) => machine !== survivor && world.isUp(machine));
+  for (const { host } of production) world.process(host).crash("is stopped");
+  world.hasLostDisks = true;
+  const alone = world.withLines(survivor.file, [1]);
+  survivor.file = alone.with("standaloneEnabled", "true");
+  yield* rebuild(world, survivor, []);
+  for (const machine of others) world.restart(machine);
+  yield* world.wait(500);
+  const goesOn = (old: Machine) => world.clusterId(old.host) === source && callsInVain(world, old, survivor);
+  yield* world.until("I21", "the old servers stop for the standalone one", SETTLE_MS, () => !others.some(goesOn));
+  survivor.file = alone;
+  world.restart(survivor);
+}
+
+/** Whether a running server misses a member, and calls `other` at that member's address. */
+export function callsInVain(world: Machines, { host, sid }: Machine, other: Machine): boolean {
+  const member = world.member(host);
+  const leadsThere = (name: string) => world.resolve(host, name) === other.host && world.isFor(other.host, name);
+  const isMissed = (one: number) => one !== sid && member?.replication.core.missing.includes(one) === true;
+  return member?.membership.located.some((line) => isMissed(line.sid) && leadsThere(line.host)) === true;
+}
+
+/**
+ * A backup is restored and served on a member's machine, with its id and its peer port, while voters restart. On a
+ * voter's machine that takes `--clone`. The checker allows no server of production to stop.
+ */
+function* drill(world: Machines): Story {
+  const { chance } = world;
+  if (world.inUse("spare").length < SIDS.length) return;
+  if (chance.happens(0.5)) addObserver(world);
+  yield* world.wait(BESIDE_MS);
+  const [source] = survivorsAmong(world, [anyRunning(world)]);
+  if (source === undefined) return;
+  const observers = world.production.filter((machine) => isObserver(world, machine));
+  const lender = observers.length > 0 ? chance.one(observers) : anyRunning(world);
+  const { address } = lender;
+  const wasUp = world.isUp(lender);
+  const backup = world.process(source.host).copyDisk();
+  const copy = world.twinOf(lender);
+  world.process(lender.host).crash("is stopped");
+  [lender.address, copy.address] = [copy.address, address];
+  Object.assign(copy, { use: "staging", file: new ConfigFile("").withServer(copy.sid, address) });
+  yield* restoreOn(world, copy, backup, { isClone: observers.length === 0 });
+  world.restart(copy);
+  yield* world.wait(BESIDE_MS);
+  for (const machine of world.production) if (world.isUp(machine) && chance.happens(0.5)) world.restart(machine);
+  yield* world.wait(BESIDE_MS);
+  release(world, [copy]);
+  lender.address = address;
+  if (wasUp) world.restart(lender);
+}
+
+/** Whether the server is a member, and no file, log or running server of production gives it a vote. */
+function isObserver(world: Machines, { sid }: Machine): boolean {
+  const members = world.leader?.membership.ensemble?.members ?? [];
+  const hasNoVote = ({ host, file }: Machine) =>
+    (file.isObserver(sid) || !file.sids.includes(sid)) &&
+    (world.member(host)?.replication.core.configurations ?? []).every((one) =>
+      one.members.every((member) => member.sid !== sid || member.role === "observer"),
+    );
+  return isCalm(world) && members.some((member) => member.sid === sid) && world.production.every(hasNoVote);
+}
+
+/** A plain restore runs under production's names in another namespace, and one stale answer leads production there. */
+function* copyInNamespace(world: Machines): Story {
+  const { chance } = world;
+  const [source] = survivorsAmong(world, [anyRunning(world)]);
+  if (world.inUse("spare").length < SIDS.length || source === undefined) return;
+  const copies = world.inUse("spare");
+  for (const copy of copies) copy.address = world.twinOf(copy).address;
+  const file = copies.reduce((next, { sid, address }) => next.withServer(sid, address), new ConfigFile(""));
+  for (const copy of copies) {
+    Object.assign(copy, { use: "staging", file });
+    for (const { address, host } of copies) copy.names.set(address, host);
+  }
+  yield* restoreOn(world, chance.one(copies), world.process(source.host).copyDisk());
+  for (const copy of copies) world.restart(copy);
+  yield* world.until("L2", "the copy serves", SETTLE_MS, () => copies.every(({ host }) => world.serves(host)));
+  const misled = anyRunning(world);
+  const { address, host } = chance.one(copies);
+  // A copy that misses this server's twin looks like a failover: "A backup is restored without `--clone`".
+  if (isCalm(world) && copies.every((copy) => world.member(copy.host)?.replication.core.missing.length === 0)) {
+    misled.names.set(address, host);
+    world.restart(misled);
+    yield* world.wait(BESIDE_MS);
+    misled.names.clear();
+  }
+  release(world, copies);
+}
+
+function release(world: Machines, copies: readonly Machine[]): void {
+  for (const copy of copies) {
+    world.replaceDisk(copy);
+    copy.names.clear();
+    world.refusals.delete(copy.host);
+    Object.assign(copy, { use: "spare", address: world.newAddress(copy.host) });
+  }
+}
+
+/** Cron backs a serving server up, of either site, unless its disks are copies with the id of production. */
+export function* cron(
+  world: Machines,
+  machine = world.chance.one(world.all),
+  isFull = world.chance.happens(0.4),
+): Story<readonly string[]> {
+  const { host, use } = machine;
+  const member = world.member(host);
+  const id = world.clusterId(host);
+  const isCopy = use === "staging" && !world.checker.isOfStaging(id);
+  if (member?.role.serving !== true || isCopy) return [];
+  const disk = world.process(host).copyDisk();
+  if (disk.applied.index === 0 || disk.meta?.clusterId !== id) return [];
+  const others = (yield* world.command(world.backups.catalog())).histories.filter((one) => one.newest() !== undefined);
+  const nowMs = Math.floor(member.base.runtime.wallMs());
+  yield* world.command(backUpTo(world.backups, disk, { nowMs, incremental: !isFull, keep: KEEP }));
+  world.counts.backups++;
+  const after = yield* world.command(world.backups.catalog());
+  const pruned = others.find(({ clusterId }) => after.history(clusterId)?.newest() === undefined);
+  world.check("I28", pruned !== undefined && `retention has deleted the last backup of ensemble ${pruned.clusterId}`);
+  return yield* world.command(writesIn(disk, world.checker.expected));
+}
+
+/**
+ * All disks are lost. The empty servers are bootstrapped, and cron backs them up before the operator restores. That
+ * must yield the lost data, with `--ensemble` if the command asks for it.
+ */
+function* loseAllDisks(world: Machines): Story {
+  const { checker, production } = world;
+  const leader = production.find(({ sid }) => sid === world.leader?.base.sid);
+  if (leader === undefined || world.inUse("spare").length < SIDS.length) return;
+  const saved = yield* cron(world, leader, true);
+  if (saved.length === 0) return;
+  const lost = checker.clusterId;
+  const voters = production.slice(0, 3);
+  world.hasLostDisks = true;
+  for (const machine of production) world.replaceDisk(machine);
+  for (const machine of production) machine.file = world.withLines(machine.file, [...new Set([1, 2, 3, machine.sid])]);
+  checker.mayBootstrap = true;
+  for (const machine of voters) world.restart(machine);
+  yield* world.until("L1", "the empty servers bootstrap", 2 * SETTLE_MS, () => {
+    for (const { host } of voters) world.member(host)?.identity?.permit();
+    return voters.every(({ host }) => world.votes(host));
+  });
+  yield* world.wait(1500);
+  for (const machine of voters) yield* cron(world, machine, true);
+  checker.mayBootstrap = false;
+  yield* rebuild(world, undefined, voters, (sid, nonce, how) => {
+    const attempt = (parts: readonly Part[]) => restored(parts, sid, nonce, how);
+    return restoreFromDirectory(world.backups, attempt).catch((error: unknown) => {
+      if (!(error instanceof BackupError && error.message.includes("--ensemble"))) throw error;
+      return restoreFromDirectory(world.backups, attempt, {}, lost);
+    });
+  });
+  const missing = saved.find((path) => !checker.expected.includes(path));
+  world.check("I28", missing !== undefined && `the restore lacks ${missing}, which was backed up`);
+}
