@@ -141,7 +141,7 @@ describe("a disk that was emptied (D11)", () => {
     const lone = fresh();
     lone.hear(2, { type: "refuse", reason: "emptied", epoch: 0, leader: 0, index: 0 });
     expect(lone.fatal?.code).toBe("emptied");
-    expect(lone.fatal?.message).toContain("initialize");
+    expect(lone.fatal?.message).toContain("Vouch for this disk only if");
   });
 
   it("is recognised by who has written down another identity in its place, and told so", () => {

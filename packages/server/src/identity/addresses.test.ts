@@ -70,7 +70,7 @@ describe("a reconfig that moves a member", () => {
 
 describe("a restart after reconfigs have moved the members from a, b, c to x, y, z", () => {
   const logged = on("x", "y", "z");
-  const record = new Locations(1, []).vacatedBy(on("a", "b", "c"), logged);
+  const record = new Locations(1, []).vacatedBy([], on("a", "b", "c"), logged);
   /** The hosts that server 1 tries for each member, and those that it publishes. */
   function restarted(lines: string, vacated: readonly string[] | undefined) {
     const locations = new Locations(1, on(...lines.split(" ")));
@@ -87,6 +87,10 @@ describe("a restart after reconfigs have moved the members from a, b, c to x, y,
 
   it("does so with a wildcard in its own line, and obeys a line that was changed since", () => {
     expect(restarted("0.0.0.0 b q", record)).toEqual(["0.0.0.0 y|b q", "x y z"]);
+  });
+
+  it("has no record of a move that was made by editing the lines", () => {
+    expect(new Locations(1, logged).vacatedBy(on("a", "b", "c"), logged, logged)).toEqual([]);
   });
 
   // kills mutation: unrecorded-moves

@@ -42,8 +42,14 @@ export class Locations {
     this.vacated = vacated;
   }
 
-  /** The record for a reconfig that replaces the addresses `before` by those of `members`. */
-  vacatedBy(before: readonly EnsembleMember[], members: readonly EnsembleMember[]): readonly string[] {
+  /** The record for a reconfig that replaces the `current` addresses by those of `members`. */
+  vacatedBy(
+    logged: readonly EnsembleMember[],
+    current: readonly EnsembleMember[],
+    members: readonly EnsembleMember[],
+  ): readonly string[] {
+    // Addresses that an edit of the lines has left may come back by another edit, or be those of a copy.
+    const before = this.isRelocated(logged) ? current : [...logged, ...current];
     const used = members.map(keyOf);
     const moved = before.filter((one) => isComparable(one) && members.some(({ sid }) => sid === one.sid));
     const all = new Set([...(this.vacated ?? []), ...moved.map(keyOf)]);

@@ -122,7 +122,7 @@ export class Membership {
 
   /** The addresses that are vacated once a reconfig has made these the members. */
   vacatedBy(members: readonly EnsembleMember[]): readonly string[] {
-    return this.locations.vacatedBy([...(this.logged ?? []), ...this.current], members);
+    return this.locations.vacatedBy(this.logged ?? [], this.current, members);
   }
 
   private follow(configurations: readonly Configuration[], recency: Recency): void {
