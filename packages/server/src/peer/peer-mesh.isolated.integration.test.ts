@@ -521,10 +521,10 @@ describe("a member that cannot be a peer", () => {
   it.each<[string, Hello, RegExp]>([
     [
       "speaks only newer versions",
-      hello(1, 2, { protoMin: 4, protoMax: 5 }),
-      /version 4 to 5 .* version 1 to 3: upgrade/,
+      hello(1, 2, { protoMin: 8, protoMax: 9 }),
+      /version 8 to 9 .* version 1 to 4: upgrade/,
     ],
-    ["speaks only older versions", hello(1, 2, { protoMin: 0, protoMax: 0 }), /version 0 .* version 1 to 3: upgrade/],
+    ["speaks only older versions", hello(1, 2, { protoMin: 0, protoMax: 0 }), /version 0 .* version 1 to 4: upgrade/],
     ["means another server", hello(1, 3), /this is server 2, not server 3/],
     ["is not in the configuration", hello(9, 2), /server 9 is not in the configuration of server 2/],
     ["has the same id", hello(2, 2), /two servers have the id 2/],
