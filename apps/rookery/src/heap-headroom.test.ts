@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { growthPercent } from "./heap-headroom.ts";
+import { bufferGrowthPercent, growthPercent } from "./heap-headroom.ts";
 
 const MIB = 2 ** 20;
 
@@ -19,4 +19,27 @@ test("the garbage allowed is at most a twentieth of the memory, and at most 96 M
       expect((oldBytes * growthPercent(oldBytes, processBytes)) / 100).toBeLessThanOrEqual(
         Math.min(96 * MIB, processBytes / 20),
       );
+});
+
+test("large values on a large machine may leave more garbage than V8 allows", () => {
+  expect(bufferGrowthPercent(20 * MIB, 100 * MIB, 8192 * MIB)).toBe(150);
+  expect(bufferGrowthPercent(20 * MIB, 400 * MIB, 8192 * MIB)).toBe(50);
+});
+
+test("V8's rule for buffers stays in a small container, for small values, and for a large cache", () => {
+  expect(bufferGrowthPercent(20 * MIB, 70 * MIB, 2048 * MIB)).toBe(0);
+  expect(bufferGrowthPercent(20 * MIB, 50 * MIB, 8192 * MIB)).toBe(0);
+  expect(bufferGrowthPercent(100 * MIB, 150 * MIB, 8192 * MIB)).toBe(0);
+  expect(bufferGrowthPercent(20 * MIB, 1000 * MIB, 65_536 * MIB)).toBe(0);
+});
+
+test("the garbage allowed with buffers is at most a sixteenth of the memory, and at most 256 MiB", () => {
+  let excessMax = Number.NEGATIVE_INFINITY;
+  for (let processBytes = 64 * MIB; processBytes < 2 ** 40; processBytes *= 1.3)
+    for (let oldBytes = MIB; oldBytes < processBytes; oldBytes *= 2)
+      for (let bufferBytes = MIB; bufferBytes < processBytes; bufferBytes *= 1.3) {
+        const garbage = ((oldBytes + bufferBytes) * bufferGrowthPercent(oldBytes, bufferBytes, processBytes)) / 100;
+        excessMax = Math.max(excessMax, garbage - Math.min(256 * MIB, processBytes / 16));
+      }
+  expect(excessMax).toBeLessThanOrEqual(0);
 });

@@ -2,7 +2,7 @@
  * Keeps V8's full collections rare. V8 lets a small heap grow by about 15 MiB before the next one, and counts new
  * buffers against that. A server that takes large writes would then collect ten times a second.
  */
-import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from "node:v8";
 import { memoryOfProcess } from "@rookery/server/internal";
 import { isHeapTooLarge } from "./heap-limit.ts";
 
@@ -22,11 +22,28 @@ const SAMPLE_MS = 500;
 /** A container can be resized while it runs. */
 const LIMIT_SAMPLE_MS = 2000;
 
+/** Whatever the percentage, V8 starts a full collection for every 64 MiB of buffers. This flag ends that rule. */
+const BUFFERS_FLAG = "external-memory-accounted-in-global-limit";
+/** Node 24's V8, which has that flag and leaves it off. Earlier ones lack it. */
+const HAS_BUFFERS_FLAG = process.versions.v8.startsWith("13.6.");
+const BUFFERS = { bytesMin: 64 * MIB, headroomBytesMax: 256 * MIB, share: 0.06, percentMin: 50, percentMax: 150 };
+
 /** By how much the old generation may grow between two full collections. 0 leaves that to V8. */
 export function growthPercent(oldBytes: number, processBytes: number): number {
   const headroom = Math.min(HEADROOM_BYTES_MAX, HEADROOM_SHARE * (processBytes - BASE_BYTES));
   const percent = Math.floor((100 * headroom) / Math.max(oldBytes, 16 * MIB) / STEP_PERCENT) * STEP_PERCENT;
   return percent < PERCENT_MIN ? 0 : percent;
+}
+
+/**
+ * By how much the old generation and the buffers together may grow, while large values make up most of them. 0 leaves
+ * the buffers to V8's own rule.
+ */
+export function bufferGrowthPercent(oldBytes: number, bufferBytes: number, processBytes: number): number {
+  if (bufferBytes < Math.max(BUFFERS.bytesMin, 2 * oldBytes)) return 0;
+  const headroom = Math.min(BUFFERS.headroomBytesMax, BUFFERS.share * (processBytes - BASE_BYTES));
+  const percent = Math.floor((100 * headroom) / (oldBytes + bufferBytes) / STEP_PERCENT) * STEP_PERCENT;
+  return headroom < 2 * BUFFERS.bytesMin || percent < BUFFERS.percentMin ? 0 : Math.min(percent, BUFFERS.percentMax);
 }
 
 /**
@@ -48,12 +65,21 @@ export function keepHeapHeadroom(): void {
   };
   fit();
   setInterval(fit, LIMIT_SAMPLE_MS).unref();
+  const mayCountBuffers =
+    HAS_BUFFERS_FLAG && !process.execArgv.some((flag) => /external[-_]memory[-_]accounted/.test(flag));
   let current = 0;
+  let countsBuffers = false;
   const adjust = () => {
     let oldBytes = 0;
     for (const { space_name: name, space_used_size: bytes } of getHeapSpaceStatistics())
       if (!name.startsWith("new_")) oldBytes += bytes;
-    const percent = growthPercent(oldBytes, processBytes) || (isTight ? PERCENT_SMALL : 0);
+    const withBuffers = mayCountBuffers
+      ? bufferGrowthPercent(oldBytes, getHeapStatistics().external_memory, processBytes)
+      : 0;
+    const shouldCount = withBuffers > 0;
+    if (shouldCount !== countsBuffers) setFlagsFromString(`--${shouldCount ? "" : "no-"}${BUFFERS_FLAG}`);
+    countsBuffers = shouldCount;
+    const percent = withBuffers || growthPercent(oldBytes, processBytes) || (isTight ? PERCENT_SMALL : 0);
     if (percent !== current) setFlagsFromString(`--heap-growing-percent=${percent}`);
     current = percent;
   };
