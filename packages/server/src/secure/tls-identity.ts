@@ -56,7 +56,7 @@ export class TlsIdentity {
     this.checkExpiry();
     this.timers.push(runtime.every(12 * HOUR_MS, () => this.checkExpiry()));
     if (options.reload || Number.isFinite(material.nextChoiceMs))
-      this.timers.push(runtime.every(POLL_MS, () => void this.poll()));
+      this.timers.push(runtime.every(POLL_MS, () => void this.poll(options.reload)));
   }
 
   /**
@@ -86,11 +86,11 @@ export class TlsIdentity {
    * Reads the files again if they have changed. Their version is noted before reading begins, so a change during the
    * reading is noticed the next time. In a store with several keys, it also chooses again when one expires.
    */
-  async poll(): Promise<void> {
+  async poll(readsFiles = true): Promise<void> {
     if (this.isPolling || this.closed) return;
     this.isPolling = true;
     try {
-      const version = this.options.reload ? await versionOf(this.options) : this.version;
+      const version = readsFiles ? await versionOf(this.options) : this.version;
       const hasChanged = version !== this.version;
       const nowMs = this.runtime.wallMs();
       if (!hasChanged && nowMs < this.material.nextChoiceMs) return;
