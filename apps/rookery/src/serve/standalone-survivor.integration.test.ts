@@ -9,7 +9,7 @@ describe("a survivor that is recovered as a standalone server", { timeout: 300_0
     const line = (sid: number) =>
       `--server=${sid}=127.0.0.1:${first + sid}:${first + 2 + sid};127.0.0.1:${first + 4 + sid}`;
     const serve = (sid: number, ...sids: number[]) =>
-      start("serve", `--data-dir=data${sid}`, `--myid=${sid}`, ELECTION_TIMEOUT, ...sids.map(line));
+      start(`--data-dir=data${sid}`, `--myid=${sid}`, ELECTION_TIMEOUT, ...sids.map(line));
     const both = await Promise.all([serve(1, 1, 2), serve(2, 1, 2)]);
     await expect.poll(() => ask(first + 5, "srvr"), { timeout: 120_000 }).toContain("Mode: ");
     await createZnode(first + 5, "/kept", "yes");
