@@ -1,9 +1,10 @@
 import { describe, expect, it, vi } from "vitest";
 import { Cluster, requests } from "../../test/cluster.ts";
+import type { Bounds } from "./base/bounds.ts";
 
 /** A server whose state holds these znodes. */
-async function serverWith(paths: readonly string[]) {
-  const cluster = await Cluster.start({ voters: 1 });
+async function serverWith(paths: readonly string[], bounds: Partial<Bounds> = {}) {
+  const cluster = await Cluster.start({ voters: 1, ports: { bounds } });
   const client = await cluster.open(cluster.leader, { timeoutMs: 20_000 });
   const engine = cluster.engine(cluster.leader);
   let xid = 0;
@@ -14,8 +15,8 @@ async function serverWith(paths: readonly string[]) {
 }
 
 /** Sends `multis` of 500 creates below /p0, each after the one before, and at most one in `everyMs`. */
-async function flood(multis: number, msOfCommit: (rows: number) => number, everyMs = 20) {
-  const { cluster, client, engine } = await serverWith(["/p0"]);
+async function flood(multis: number, msOfCommit: (rows: number) => number, everyMs = 20, bounds: Partial<Bounds> = {}) {
+  const { cluster, client, engine } = await serverWith(["/p0"], bounds);
   const { runtime, tree } = cluster.member(cluster.leader).base;
   const commit = engine.state.commit.bind(engine.state);
   const durations: number[] = [];
@@ -43,12 +44,18 @@ describe("state commits", () => {
   const parents = Array.from({ length: 30 }, (_, at) => `/p${at}`);
 
   // kills mutation: gradual-back-pressure
-  // kills mutation: resume-after-take
   it("slow down a flood that outruns the disk, and no write waits for one of them", async () => {
     const { durations, waitedMsMax } = await flood(320, (rows) => 0.1 * rows);
     expect(Math.max(...durations)).toBeGreaterThan(4000);
     expect(waitedMsMax).toBeGreaterThan(20);
     expect(waitedMsMax).toBeLessThan(500);
+  });
+
+  // kills mutation: resume-after-take
+  it("let a write that waits at the limit through as soon as the next one begins", async () => {
+    const { waitedMsMax } = await flood(5, () => 3000, 20, { dirtyCommit: 400, dirtyMax: 400 });
+    expect(waitedMsMax).toBeGreaterThan(2000);
+    expect(waitedMsMax).toBeLessThan(4000);
   });
 
   it("hold nothing back while one stalls under a light load", async () => {
