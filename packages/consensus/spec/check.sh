@@ -4,7 +4,6 @@ set -euo pipefail
 
 spec=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 cache=$spec/temp
-properties=(oneLeader durability oneEnsemble availability stableVote)
 memory_mb_max=3000
 cpu_seconds_max=120
 
@@ -12,7 +11,8 @@ usage() {
   cat <<TEXT
 Usage: pnpm model [--deep] [--list] [NAME...]
 
-Model-checks election, replication, reconfiguration, disk replacement, bootstrap and the format change.
+Model-checks election, replication, reconfiguration, disk replacement, bootstrap, the format change,
+and connections that outlive their leader.
 The configurations and their expected verdicts are in packages/consensus/spec/configurations.txt.
 
   (no argument)  run the default configurations
@@ -62,11 +62,10 @@ main() {
     return
   fi
 
-  # The search is breadth-first, so each counterexample is a shortest one. It stores whole states, so none is skipped.
-  build membership.pml -O1 -DBFS -DMEMLIM=$memory_mb_max
-
+  prepare
   local row passed=0 failed=0
   while read -r -a row; do
+    use_model "${row[0]}"
     if check ${#names[@]} "${row[@]}"; then passed=$((passed + 1)); else failed=$((failed + 1)); fi
   done <<<"$selected"
   printf '\n%s passed, %s failed. To replay a counterexample step by step: pnpm model NAME\n' "$passed" "$failed"
@@ -93,6 +92,7 @@ validator() {
   local program
   program=$cache/validator-$(cat "$spec"/*.pml | cksum | cut -d ' ' -f 1)
   if [ ! -x "$program" ]; then
+    prepare >&2
     build trace.pml -O0 >&2
     cp pan "$program.$$"
     mv "$program.$$" "$program"
@@ -100,8 +100,20 @@ validator() {
   echo "$program"
 }
 
-# build <model> <compiler flag>...: changes to a temporary directory, and builds the verifier ./pan there.
-build() {
+# use_model <name of a configuration>: builds the verifier of its model, unless that is the current one.
+use_model() {
+  local before=${model:-}
+  if [[ $1 == *sessions* ]]; then
+    model=sessions.pml settings_file=sessions.pml properties=(writtenOnce rightReply reconnectOrder)
+  else
+    model=membership.pml settings_file=settings.pml properties=(oneLeader durability oneEnsemble availability stableVote)
+  fi
+  # The search is breadth-first, so each counterexample is a shortest one. It stores whole states, so none is skipped.
+  [ "$model" = "$before" ] || build "$model" -O1 -DBFS -DMEMLIM=$memory_mb_max
+}
+
+# Changes to a temporary directory with the models.
+prepare() {
   mkdir -p "$cache"
   work=$(mktemp -d)
   trap 'rm -rf "$work"' EXIT
@@ -110,6 +122,10 @@ build() {
   PATH=$PATH:$cache/spin/usr/bin
   command -v spin >/dev/null || unpack_spin
   cp "$spec"/*.pml .
+}
+
+# build <model> <compiler flag>...: builds the verifier ./pan.
+build() {
   spin -a "$1" >&2 || die "spin rejected the model"
   gcc "${@:2}" -w -DSAFETY -DNOREDUCE -o pan pan.c || die "cannot compile the verifier"
 }
@@ -139,13 +155,13 @@ check() {
   if [ "$expected" = holds ]; then set -- "${properties[@]}" "$@"; else set -- "$expected" "$@"; fi
   for setting in "$@"; do
     [[ $setting == *=* ]] || setting=$setting=1
-    if ! [[ $setting =~ ^[A-Za-z0-9]+=[0-7]$ ]] || ! grep -qF "READ(${setting%=*});" settings.pml; then
-      die "$name: $setting is no setting of settings.pml with a value from 0 to 7"
+    if ! [[ $setting =~ ^[A-Za-z0-9]+=[0-7]$ ]] || ! grep -qF "READ(${setting%=*});" "$settings_file"; then
+      die "$name: $setting is no setting of $settings_file with a value from 0 to 7"
     fi
     settings+=("$setting")
   done
 
-  rm -f membership.pml.trail
+  rm -f "$model.trail"
   local status=0 actual states
   (ulimit -t $cpu_seconds_max && exec env -i "${settings[@]}" ./pan -E -w22) >report 2>&1 || status=$?
   actual=$(verdict "$status")
@@ -165,7 +181,7 @@ check() {
 # verdict <pan's exit status>: prints holds, incomplete, or the property or goal whose assertion failed.
 verdict() {
   local violated
-  violated=$(sed -nE 's/^pan:1: assertion violated \( *!\(([A-Za-z]+)\).*/\1/p' report)
+  violated=$(sed -nE 's/^pan:1: assertion violated \(? *!\(([A-Za-z]+)\).*/\1/p' report)
   if [ -n "$violated" ]; then
     echo "$violated"
   elif [ "$1" -eq 0 ] && grep -q 'errors: 0$' report && ! grep -Eq 'not completed|too small|MEMLIM|out of memory' report; then
@@ -186,7 +202,7 @@ describe() {
 
 # replay <setting>...: runs the verifier along the last counterexample, and prints what the model says at each step.
 replay() {
-  [ -e membership.pml.trail ] || return 0
+  [ -e "$model.trail" ] || return 0
   env -i "$@" ./pan -r -S -w10 | awk '/^(pan|spin):/ { ended = 1 } !ended { print "        " $0 }'
 }
 
