@@ -76,9 +76,9 @@ export class Audit {
     this.pending.delete(proposal);
   }
 
-  /** Drops the pending writes after a role change, since this server will never learn their outcome. */
-  forget(): void {
-    this.pending.clear();
+  /** Drops the pending writes whose outcome this server will never learn. */
+  forget(isLost: (proposal: Proposal) => boolean): void {
+    for (const proposal of this.pending.keys()) if (isLost(proposal)) this.pending.delete(proposal);
   }
 
   /** Logs the deletion of an ended session's ephemerals. */

@@ -23,7 +23,9 @@ import { BUDGET } from "./base/turn.ts";
 import type { Client, Proposal, ServerSession } from "./clients/client.ts";
 import type { Connections } from "./clients/connections.ts";
 import type { Replies } from "./clients/replies.ts";
+import type { Failover } from "./failover.ts";
 import type { Handshakes } from "./handshakes.ts";
+import { isMove } from "./roles/ownership.ts";
 import type { Role } from "./roles/role.ts";
 import type { Syncs } from "./roles/syncs.ts";
 import type { Sessions } from "./sessions.ts";
@@ -55,6 +57,7 @@ export interface ApplierParts {
   readonly syncs: Syncs;
   readonly sessions: Sessions;
   readonly handshakes: Handshakes;
+  readonly failover: Failover;
   readonly replies: Replies;
   readonly inFlight: Fifo<Proposal>;
   readonly commits: StateCommits;
@@ -140,7 +143,7 @@ export class Applier implements StateMachine {
   prepareFor({ index, kind, payload }: Entry, committedAt: CommittedAt): boolean {
     // mutation: entry-awaits-prefetch
     if (this.parts.base.tree.isCold && this.prefetches(index, committedAt)) return false;
-    const first = this.parts.inFlight.peek();
+    let first = this.parts.inFlight.peek();
     if (kind === ENTRY.transaction && index !== this.preparedIndex) {
       this.prepared = (first?.index === index ? first.transaction : undefined) ?? decodeTransaction(payload);
       this.preparedIndex = index;
@@ -150,6 +153,11 @@ export class Applier implements StateMachine {
         this.fetchRest(rest);
         return false;
       }
+    }
+    // mutation: recognise-held-writes
+    if (this.parts.failover.isHolding && kind === ENTRY.transaction && first?.index !== index) {
+      this.parts.failover.recognise(index, this.prepared as Transaction);
+      first = this.parts.inFlight.peek();
     }
     if (first?.index !== index || first.client === undefined || first.client.state === "closed") return true;
     if (this.parts.replies.answerAhead(first.client, first)) return true;
@@ -355,9 +363,16 @@ export class Applier implements StateMachine {
     if (this.parts.base.insight.shouldSample) this.parts.base.insight.wrote(transaction);
     if (change.type === "multi") this.operationsInRun += change.operations.length;
     else if (change.type === "closeSession") this.operationsInRun += change.paths.length;
-    if (change.type === "createSession") this.parts.sessions.created(sessionIdOf(transaction), change.timeoutMs);
+    if (change.type === "createSession") this.sessionCreated(sessionIdOf(transaction), change.timeoutMs);
     else if (change.type === "closeSession") this.parts.sessions.closed(sessionIdOf(transaction), client);
     else if (change.type === "format") this.parts.formats.changed(change);
+    else if (isMove(transaction))
+      this.parts.sessions.moved(sessionIdOf(transaction), this.parts.base.tree.applied.index);
+  }
+
+  private sessionCreated(id: bigint, timeoutMs: number): void {
+    const { base, sessions, handshakes } = this.parts;
+    sessions.created(id, timeoutMs, { index: base.tree.applied.index, isLogged: handshakes.areMovesLogged });
   }
 
   /**

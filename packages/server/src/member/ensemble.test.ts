@@ -491,14 +491,14 @@ describe("sessions in an ensemble (specification §2)", () => {
 });
 
 describe("when the leader dies (specification §12)", () => {
-  it("every server drops its clients, and their sessions go on with their ephemerals", async () => {
+  it("only its own clients are dropped, and all sessions go on with their ephemerals", async () => {
     const cluster = await Cluster.start();
     const clients = await everywhere(cluster);
     for (const client of clients) await cluster.ask(client, requests.create(1, `/e${client.sid}`, "", EPHEMERAL));
     const dead = cluster.leader;
     cluster.crash(dead);
     await cluster.untilAllServe();
-    expect(clients.map(({ closed }) => closed)).toEqual(["destroyed", "destroyed", "destroyed"]);
+    expect(clients.map(({ closed }) => closed)).toEqual(clients.map(({ sid }) => (sid === dead ? "destroyed" : "")));
     for (const [at, client] of clients.entries()) {
       const sid = cluster.others(dead)[at % 2] as number;
       const again = await cluster.open(sid, { session: client, lastZxidSeen: client.lastZxid });
@@ -566,7 +566,7 @@ describe("when the leader dies (specification §12)", () => {
     }
     const gaveUpMs = await cluster.until(() => !cluster.serves(old));
     expect(gaveUpMs).toBeLessThanOrEqual(2500);
-    expect(client.closed).toBe("destroyed");
+    await cluster.until(() => client.closed === "destroyed", 700);
     const late = await cluster.connect(old);
     expect(late.take()).toEqual([]);
     expect(late.closed).toBe("destroyed");
@@ -590,7 +590,7 @@ describe("when the leader dies (specification §12)", () => {
     cluster.runtime.stall(10_000);
     client.send(requests.ping(), requests.exists(1, "/"));
     const back = await cluster.connect(old, { session });
-    await cluster.until(() => !cluster.serves(old));
+    await cluster.until(() => !cluster.serves(old) && client.closed !== "");
     expect([client.take(), back.take()]).toEqual([[], []]);
     expect([client.closed, back.closed]).toEqual(["destroyed", "destroyed"]);
   });
@@ -605,7 +605,7 @@ describe("when the leader dies (specification §12)", () => {
     expect(client.take()).toEqual([]);
   });
 
-  it("requests on their way are answered by nobody, or once, and done at most once", async () => {
+  it("requests on their way are answered once, and done once", async () => {
     const cluster = await Cluster.start();
     const [follower, other] = two(cluster.followers);
     const client = await cluster.open(follower);
@@ -616,8 +616,7 @@ describe("when the leader dies (specification §12)", () => {
     await cluster.settle();
     cluster.crash(dead);
     await cluster.untilAllServe();
-    expect(client.take()).toEqual([]);
-    expect(client.closed).toBe("destroyed");
+    expect([client.take().length, client.closed]).toEqual([10, ""]);
     const reader = await cluster.open(other);
     // The other follower has all of the writes. They were committed, whoever leads now.
     const [line] = await cluster.ask(reader, requests.children(1, "/queue"));
@@ -850,9 +849,7 @@ describe("observers", () => {
     const client = await cluster.open(4);
     cluster.crash(cluster.leader);
     await cluster.untilAllServe();
-    expect(client.closed).toBe("destroyed");
-    const again = await cluster.open(4, { session: client });
-    expect(await cluster.ask(again, requests.create(1, "/a"))).toEqual(["1: /a"]);
+    expect(await cluster.ask(client, requests.create(1, "/a"))).toEqual(["1: /a"]);
   });
 
   it("are not missed when they are gone", async () => {

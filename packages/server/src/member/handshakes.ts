@@ -11,15 +11,17 @@ import { JuteReader, OpCode, ProtocolError, sessionPassword } from "@rookery/pro
 import type { PeerMessage } from "@rookery/protocol/peer";
 import { DEFAULT_OPTIONS } from "../options.ts";
 import type { MemberContext } from "./base/context.ts";
-import { type Client, type ClientState, proposalOf, ServerSession } from "./clients/client.ts";
+import { type Client, type ClientState, proposalOf, ServerSession, type Tenure } from "./clients/client.ts";
 import { ConnectionThrottle } from "./clients/connection-throttle.ts";
 import type { Connections } from "./clients/connections.ts";
 import { reportRefusal } from "./clients/refusing.ts";
 import type { Forwarder } from "./roles/forwarder.ts";
 import type { LeaderRole } from "./roles/leader-role.ts";
+import { OWNERSHIP_SINCE_FORMAT } from "./roles/ownership.ts";
 import type { Role } from "./roles/role.ts";
 import type { Syncs } from "./roles/syncs.ts";
 import type { Sessions } from "./sessions.ts";
+import type { Formats } from "./state/formats.ts";
 import type { Replication } from "./state/replication.ts";
 import type { Writes } from "./writes.ts";
 
@@ -41,6 +43,7 @@ export class Handshakes {
     private readonly sessions: Sessions,
     private readonly syncs: Syncs,
     private readonly writes: Writes,
+    private readonly formats: Formats,
   ) {
     const options = { ...DEFAULT_OPTIONS, ...base.options };
     this.minTimeoutMs = options.minSessionTimeoutMs ?? 2 * options.tickTimeMs;
@@ -163,7 +166,7 @@ export class Handshakes {
       known.timeoutMs = timeoutMs;
       known.heardMs = this.base.turn.nowMs;
       this.sessions.localClock.add(known);
-      this.resume(client, known, timeoutMs, 0);
+      this.resume(client, known, timeoutMs, { index: 0, isLogged: false });
     } else if (this.role.leading !== undefined) {
       this.resumeHere(client, id, timeoutMs, this.role.leading);
     } else if (this.role.forwarding !== undefined) {
@@ -173,25 +176,32 @@ export class Handshakes {
     }
   }
 
+  /** Whether every move of a session that the leader decides from now on is an entry of the log. */
+  get areMovesLogged(): boolean {
+    const { options, peers } = this.base;
+    // Peers without formats are not Rookery servers: the leader may be ZooKeeper.
+    return (
+      options.ensemble !== undefined && peers?.formatOf !== undefined && this.formats.inUse >= OWNERSHIP_SINCE_FORMAT
+    );
+  }
+
   private resumeHere(client: Client, id: bigint, timeoutMs: number, leading: LeaderRole): void {
-    const known = this.sessions.all.get(id);
-    if (
-      !this.base.turn.isLeadershipUnconfirmed &&
-      known?.tree !== undefined &&
-      leading.revalidate(this.base.sid, id, timeoutMs)
-    ) {
-      this.resume(client, known, timeoutMs, 0);
-      return;
-    }
+    const { base, sessions, areMovesLogged: isLogged } = this;
     client.state = "opening";
+    const reopen = (valid: boolean | undefined) =>
+      this.reopen(client, valid, sessions.all.get(id), timeoutMs, { index: 0, isLogged });
+    const revalidate = () => leading.revalidate(base.sid, id, timeoutMs, (isGranted) => reopen(isGranted || undefined));
+    if (!base.turn.isLeadershipUnconfirmed && sessions.all.get(id)?.tree !== undefined && revalidate()) return;
     this.whenDecided(leading, id, (decided) => {
-      const session = this.sessions.all.get(id);
-      const valid = decided ? leading.revalidate(this.base.sid, id, timeoutMs) : undefined;
-      this.reopen(client, valid, session, timeoutMs, 0);
+      if (!decided) reopen(undefined);
+      else if (!revalidate()) reopen(false);
     });
   }
 
-  /** Answers a follower that asks whether its client's session is still valid. */
+  /**
+   * Answers a follower that asks whether its client's session is still valid. Without a verdict, the follower gets no
+   * answer, and its request times out.
+   */
   revalidate(leading: LeaderRole, from: number, message: Revalidate): void {
     const { replication } = this;
     const { id: question, sessionHigh, sessionLow, timeoutMs } = message;
@@ -200,13 +210,10 @@ export class Handshakes {
       const index = this.sessions.all.get(id)?.lastIndex ?? 0;
       replication.send(from, { type: "revalidateReply", id: question, valid, index });
     };
-    if (!this.base.turn.isLeadershipUnconfirmed && leading.revalidate(from, id, timeoutMs)) {
-      answer(true);
-      return;
-    }
+    const revalidate = () => leading.revalidate(from, id, timeoutMs, (isGranted) => isGranted && answer(true));
+    if (!this.base.turn.isLeadershipUnconfirmed && revalidate()) return;
     this.whenDecided(leading, id, (decided) => {
-      // Without a verdict, the follower gets no answer, and its request times out.
-      if (decided) answer(leading.revalidate(from, id, timeoutMs));
+      if (decided && !revalidate()) answer(false);
     });
   }
 
@@ -233,10 +240,11 @@ export class Handshakes {
 
   private askLeader(client: Client, id: bigint, timeoutMs: number, forwarding: Forwarder): void {
     const asked = new ServerSession(id, timeoutMs, this.base.turn.nowMs);
+    const { areMovesLogged: isLogged } = this;
     client.state = "opening";
     forwarding.revalidate(asked, timeoutMs, (valid, index) => {
       // The entry that creates the session may still be on its way to this server.
-      this.reopen(client, valid, this.sessions.all.get(id) ?? asked, timeoutMs, index);
+      this.reopen(client, valid, this.sessions.all.get(id) ?? asked, timeoutMs, { index, isLogged });
     });
   }
 
@@ -246,7 +254,7 @@ export class Handshakes {
     valid: boolean | undefined,
     session: ServerSession | undefined,
     timeoutMs: number,
-    index: number,
+    tenure: Tenure,
   ): void {
     if (client.state === "closed") return;
     if (valid === undefined) {
@@ -261,16 +269,18 @@ export class Handshakes {
     if (session.client !== undefined) this.connections.drop(session.client, "the session moved to another connection");
     session.timeoutMs = timeoutMs;
     session.heardMs = this.base.turn.nowMs;
-    this.resume(client, session, timeoutMs, index);
+    this.resume(client, session, timeoutMs, tenure);
   }
 
   /**
    * Grants the session, and reads the client's requests once the session's earlier writes are applied here. The leader
    * has discarded those that it had not proposed. A leader of release 1.0 has not, and no leader is asked about a local
    * session, so a follower also awaits the answers to what it has forwarded.
-   * @param index - The session's last log entry, if the leader has named it.
+   * @param tenure - Its index is the session's last log entry, if the leader has named it.
    */
-  private resume(client: Client, session: ServerSession, timeoutMs: number, index: number): void {
+  private resume(client: Client, session: ServerSession, timeoutMs: number, tenure: Tenure): void {
+    const { index } = tenure;
+    if (!session.local) client.tenure = { ...tenure, index: Math.max(index, session.lastIndex) };
     // mutation: resume-behind-writes
     if (session.undecided === 0 && this.base.tree.applied.index >= Math.max(index, session.lastIndex)) {
       this.admit(client, session, timeoutMs);

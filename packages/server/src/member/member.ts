@@ -30,6 +30,7 @@ import { Connections } from "./clients/connections.ts";
 import { InFlight } from "./clients/in-flight.ts";
 import { LiveLimits } from "./clients/live-limits.ts";
 import { Replies } from "./clients/replies.ts";
+import { Failover } from "./failover.ts";
 import { Handshakes } from "./handshakes.ts";
 import { Requests } from "./requests.ts";
 import { RoleChanges } from "./role-changes.ts";
@@ -57,6 +58,7 @@ import { Writes } from "./writes.ts";
 
 /** The pause before a write that found the disk full is tried again, in milliseconds. */
 const RETRY_MS = 1000;
+const REPLACED = "a snapshot replaces the log that would show what became of its requests";
 /**
  * How many log entries are kept although the durable state contains them. A member that missed fewer entries is sent
  * these instead of the whole state. They cover ten seconds at 10,000 writes per second, which is as long as a restart
@@ -97,6 +99,7 @@ export class Member {
   readonly liveLimits: LiveLimits;
   readonly commits: StateCommits;
   readonly applier: Applier;
+  readonly failover: Failover;
   readonly roleChanges: RoleChanges;
   readonly leaderless: Leaderless;
   readonly voteless: Voteless;
@@ -180,13 +183,15 @@ export class Member {
     const { formats, snapshots, throttle, syncs, autoJoin, sessions } = this;
     const audit = ports.audit && new Audit(ports.audit, base.longWork);
     this.writes = new Writes(base, role, connections, replies, sessions, throttle, audit);
-    this.handshakes = new Handshakes(base, role, replication, connections, sessions, syncs, this.writes);
+    this.handshakes = new Handshakes(base, role, replication, connections, sessions, syncs, this.writes, formats);
     this.commits = new StateCommits(base, replication, syncs, ports.logEntriesKept ?? LOG_ENTRIES_KEPT);
     const { writes, handshakes, commits } = this;
     this.clientLimits = new ClientLimits(base, connections, replies);
     this.liveLimits = new LiveLimits(base, this.clientLimits);
     this.pump = this.makePump(inFlight);
-    const parts = { base, role, replication, membership, formats, connections, syncs, sessions, handshakes };
+    this.failover = new Failover({ base, role, replication, connections, sessions, syncs, writes, inFlight });
+    const { failover } = this;
+    const parts = { base, role, replication, membership, formats, connections, syncs, sessions, handshakes, failover };
     this.applier = new Applier({ ...parts, replies, inFlight: inFlight.proposed, commits, throttle, audit });
     this.roleChanges = new RoleChanges({
       ...parts,
@@ -294,6 +299,7 @@ export class Member {
       cancelSnapshot: (to) => snapshots.cancel(to),
       beforeReplace: async () => {
         base.longWork.finishApplying();
+        this.failover.giveUp(REPLACED);
         await commits.suspend();
       },
       replaced: () => this.replaced(),
@@ -323,6 +329,8 @@ export class Member {
     this.pollLimits();
     checkHealth(base, role, replication, connections, commits.committingMs);
     this.leaderless.tick();
+    this.failover.tick();
+    this.syncs.tick();
     this.identity?.tick();
     this.autoJoin.tick();
     this.voteless.tick();
@@ -347,6 +355,7 @@ export class Member {
     const { base } = this;
     if (this.role.hasLeader) throw new Error("the state was replaced under clients");
     this.roleChanges.leave();
+    this.failover.giveUp(REPLACED);
     this.endRecount();
     this.spaceReports.stop();
     base.tree = base.openTree();
@@ -363,15 +372,16 @@ export class Member {
 
   /**
    * Closes every client and commits the state.
-   * @param isGentle - Whether to transfer leadership first, and to let proposals in flight finish.
+   * @param isGentle - Whether to answer the requests that were dispatched, and then to transfer leadership.
    */
   async stop(isGentle = true): Promise<void> {
     const { base, role, connections, commits } = this;
+    if (isGentle && base.failure === undefined) await this.drain();
     base.isStopping = true;
     this.stopTimers();
     if (base.failure === undefined) {
       if (isGentle && role.leading !== undefined) await this.roleChanges.handOver.begin();
-      if (isGentle) await this.settled();
+      if (isGentle) await this.within(2 * base.options.tickTimeMs, this.replication.drained());
       base.longWork.finishApplying();
     }
     for (const client of [...connections.clients]) connections.finish(client);
@@ -386,13 +396,24 @@ export class Member {
     await commits.finish();
   }
 
+  /** Stops reading, and answers the requests that were dispatched. */
+  private drain(): Promise<void> {
+    this.base.isDraining = true;
+    const { connections, replication } = this;
+    const answered = new Promise<void>((resolve) => {
+      connections.whenAnswered(resolve);
+      void replication.drained().then(() => replication.awaitsSpace && resolve());
+    });
+    return this.within(replication.timeouts.electionMs, answered);
+  }
+
   /** Lets work in flight finish, but does not wait long for a disk or a quorum that does not answer. */
-  private async settled(): Promise<void> {
+  private async within(ms: number, work: Promise<void>): Promise<void> {
     let timer: Timer | undefined;
     const timeout = new Promise<void>((resolve) => {
-      timer = this.base.runtime.after(2 * this.base.options.tickTimeMs, resolve);
+      timer = this.base.runtime.after(ms, resolve);
     });
-    await Promise.race([this.replication.drained(), timeout]);
+    await Promise.race([work, timeout]);
     timer?.stop();
   }
 

@@ -1,14 +1,15 @@
 /**
  * Switches this member to the role that the consensus reports, and routes each peer message to the role that handles
  * it.
- * **Invariant**: when a role ends, all its work in flight is dropped.
+ * **Invariant**: when a role ends, all its work in flight is dropped. `failover.ts` sends the clients' part again.
  */
 import type { RoleState } from "@rookery/consensus";
 import type { PeerMessage } from "@rookery/protocol/peer";
 import type { MemberContext } from "./base/context.ts";
-import type { Proposal } from "./clients/client.ts";
+import type { Client, Proposal } from "./clients/client.ts";
 import type { Connections } from "./clients/connections.ts";
 import type { InFlight } from "./clients/in-flight.ts";
+import type { Failover } from "./failover.ts";
 import type { Handshakes } from "./handshakes.ts";
 import type { AutoJoin } from "./roles/auto-join.ts";
 import { EarlyMessages } from "./roles/early-messages.ts";
@@ -16,6 +17,7 @@ import { Forwarder, type SequenceNumbers } from "./roles/forwarder.ts";
 import { HandOver } from "./roles/hand-over.ts";
 import { LeaderRole } from "./roles/leader-role.ts";
 import type { Leaderless } from "./roles/leaderless.ts";
+import { RECLAIM } from "./roles/ownership.ts";
 import type { Role } from "./roles/role.ts";
 import type { Syncs } from "./roles/syncs.ts";
 import type { Sessions } from "./sessions.ts";
@@ -40,6 +42,7 @@ export interface RoleChangeParts {
   readonly writes: Writes;
   readonly autoJoin: AutoJoin;
   readonly leaderless: Leaderless;
+  readonly failover: Failover;
 }
 
 export class RoleChanges {
@@ -75,7 +78,10 @@ export class RoleChanges {
       else if (follows) this.follow(leader);
       // mutation: name-leader
       base.peers?.follow?.(follows ? leader : 0);
-      if (leads || follows) this.parts.sessions.allKnown();
+      if (leads || follows) {
+        this.parts.sessions.allKnown();
+        this.parts.failover.reclaim();
+      }
       if (follows) this.handOver.end();
       if (leads) for (const { from, message } of early) this.onPeerMessage(from, message);
     }
@@ -110,10 +116,7 @@ export class RoleChanges {
     role.sinceMs = base.runtime.wallMs();
   }
 
-  /**
-   * Ends the current role. The outcome of requests in flight is unknown, so the clients' connections are closed, which
-   * reports a connection loss to them.
-   */
+  /** Ends the current role. The clients' connections are held until there is a leader again, or closed. */
   leave(): void {
     const { role } = this.parts;
     if (role.hasLeader || role.isReadOnly) role.leaderlessSinceMs = this.parts.base.turn.nowMs;
@@ -125,10 +128,10 @@ export class RoleChanges {
     role.isReadOnly = false;
     role.sinceMs = 0;
     this.early.forget();
+    this.parts.failover.hold();
     this.parts.inFlight.forget();
     this.parts.writes.forget();
     this.parts.syncs.forget();
-    this.parts.connections.dropAll("this server's part in the ensemble changed");
     this.parts.sessions.forgetUncreated();
   }
 
@@ -146,9 +149,10 @@ export class RoleChanges {
         break;
       case "forwardReply":
         if (forwarding?.leader !== from) break;
-        if (forwarding.replied(message, this.refused)) break;
+        if (forwarding.replied(message, this.answered)) break;
         // Answers of the leader were lost, so this member will never know what became of the requests.
         this.leave();
+        this.parts.failover.giveUp("answers of the leader were lost");
         this.follow(from);
         break;
       case "revalidate":
@@ -167,9 +171,10 @@ export class RoleChanges {
     this.parts.base.turn.end();
   }
 
-  private readonly refused = (proposal: Proposal, code: number): void => {
-    if (proposal.session === undefined) this.parts.autoJoin.answered(code);
-    else this.parts.writes.refused(proposal, code);
+  private readonly answered = (proposal: Proposal, outcome: number): void => {
+    if (proposal.opcode === RECLAIM) this.parts.failover.reclaimed(proposal.client as Client, outcome);
+    else if (proposal.session === undefined) this.parts.autoJoin.answered(outcome);
+    else this.parts.writes.refused(proposal, outcome);
   };
 
   onLinkDown(sid: number): void {

@@ -2,7 +2,7 @@
 import { firstSessionId } from "@rookery/protocol/client";
 import type { MemberContext } from "./base/context.ts";
 import { SessionClock } from "./base/session-clock.ts";
-import { type Client, ServerSession } from "./clients/client.ts";
+import { type Client, ServerSession, type Tenure } from "./clients/client.ts";
 import type { Connections } from "./clients/connections.ts";
 import type { Role } from "./roles/role.ts";
 
@@ -64,7 +64,8 @@ export class Sessions {
 
   // ── From creation to end ───────────────────────────────────────────────────────────────────────────────────
 
-  created(id: bigint, timeoutMs: number): void {
+  /** @param tenure - Of the connection that has asked for the session. */
+  created(id: bigint, timeoutMs: number, tenure: Tenure): void {
     let session = this.all.get(id);
     if (session === undefined) {
       session = new ServerSession(id, timeoutMs, this.base.turn.nowMs);
@@ -73,6 +74,7 @@ export class Sessions {
     }
     session.tree = this.base.tree.sessions.get(id);
     session.heardMs = this.base.turn.nowMs;
+    if (session.client?.tenure.index === 0) session.client.tenure = tenure;
     // mutation: upgrade-session
     if (session.local) {
       this.localClock.remove(session);
@@ -80,6 +82,18 @@ export class Sessions {
       session.upgrading = false;
     }
     this.role.leading?.expiry.retime(session, session.timeoutMs);
+  }
+
+  /**
+   * The entry at `index` shows that the session was resumed. A connection from before that is stale. As in ZooKeeper,
+   * it may still read, but only until this member loses its leader.
+   */
+  moved(id: bigint, index: number): void {
+    const client = this.all.get(id)?.client;
+    // mutation: close-stale-connection
+    if (client === undefined || client.tenure.index >= index) return;
+    if (client.outbox.isHeld) this.connections.drop(client, "the session has moved");
+    else client.tenure = { index, isLogged: false };
   }
 
   closed(id: bigint, client: Client | undefined): void {

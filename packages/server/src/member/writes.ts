@@ -43,7 +43,6 @@ export class Writes {
       return;
     }
     if (session.local && !this.mayWriteLocally(client, session, xid, opcode, buffer, start, end)) return;
-    const { leading, forwarding } = this.role;
     const { nowMs } = this.base.turn;
     const proposal = proposalOf(
       client,
@@ -55,10 +54,31 @@ export class Writes {
     client.waiting.push(proposal);
     client.waiting.writeBytes = end - start;
     if (isKeeperWrite(opcode)) this.replies.remember(proposal, buffer.subarray(start + 8, end));
-    this.throttle?.began(proposal, end - start);
+    proposal.buffer = buffer;
+    proposal.start = start;
+    proposal.end = end;
     this.audit?.request(proposal, client, buffer, start, end);
+    this.send(proposal, client, session, buffer);
+  }
+
+  private send(proposal: Proposal, client: Client, session: ServerSession, buffer: Buffer): void {
+    const { leading, forwarding } = this.role;
+    const { start, end, identities } = proposal;
+    this.throttle?.began(proposal, end - start);
     if (leading !== undefined) leading.write(client, proposal, buffer, start, end);
-    else (forwarding as Forwarder).write(proposal, session, client.identities, buffer.subarray(start + 8, end));
+    else (forwarding as Forwarder).write(proposal, session, identities, buffer.subarray(start + 8, end));
+  }
+
+  /** Sends a client's write, or the close of its session, that no earlier leader has put into the log. */
+  sendAgain(proposal: Proposal): void {
+    const { client, buffer } = proposal;
+    const session = proposal.session as ServerSession;
+    if (buffer !== undefined) {
+      this.send(proposal, client as Client, session, buffer);
+      return;
+    }
+    session.closing = true;
+    this.sendCommand(proposal, session);
   }
 
   /** Takes a client's request to close its session. */
@@ -84,6 +104,10 @@ export class Writes {
   /** Asks the leader to create or to close a session. */
   command(proposal: Proposal, session: ServerSession): void {
     proposal.client?.waiting.push(proposal);
+    this.sendCommand(proposal, session);
+  }
+
+  private sendCommand(proposal: Proposal, session: ServerSession): void {
     const { leading, forwarding } = this.role;
     if (leading !== undefined) {
       leading.command(proposal);
@@ -91,7 +115,7 @@ export class Writes {
     }
     const body = Buffer.alloc(proposal.opcode === OpCode.createSession ? 4 : 0);
     if (body.length > 0) body.writeInt32BE(session.timeoutMs);
-    (forwarding as Forwarder).write(proposal, session, proposal.client?.identities ?? [], body);
+    (forwarding as Forwarder).write(proposal, session, proposal.identities, body);
   }
 
   /** Ends a session as if it had expired. Does nothing while this member cannot write, or if the session is ending. */
@@ -151,10 +175,15 @@ export class Writes {
     this.audit?.refused(proposal);
   }
 
-  /** Drops the writes in flight after a role change, since this member will never learn their outcome. */
+  /** No write is in flight after a role change. */
   forget(): void {
     this.throttle?.clear();
-    this.audit?.forget();
+    this.forgetOf(({ state }) => state === "closed");
+  }
+
+  /** This member does not learn the outcome of these clients' writes. */
+  forgetOf(isLost: (client: Client) => boolean): void {
+    this.audit?.forget(({ client }) => isLost(client as Client));
   }
 
   // ── Local sessions ─────────────────────────────────────────────────────────────────────────────────────────

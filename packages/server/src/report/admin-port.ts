@@ -14,7 +14,7 @@ import type { Member } from "../member/member.ts";
 import type { EnsembleOptions } from "../options.ts";
 import { letters } from "./connections.ts";
 import { type ConsolePort, consolePortOf } from "./console-port.ts";
-import { closeConnection, type Ended, endSession, finishUpgrade, shedConnections } from "./control.ts";
+import { closeConnection, type Ended, endSession, finishUpgrade, shedConnections, transferLeadership } from "./control.ts";
 import { type Asker, type Check, checksOf } from "./health.ts";
 import { type Metric, metrics } from "./metrics.ts";
 import { type AdminScope, type Permit, permitOf } from "./permit.ts";
@@ -225,6 +225,11 @@ export interface AdminPort {
    * leader can do this.
    */
   finishUpgrade(): string | undefined;
+  /**
+   * Hands the leadership to voter `to`, or to any. Resolves to the id of the next leader, or to the obstacle. Only the
+   * leader can do this.
+   */
+  transferLeadership?(to?: number): Promise<number | string>;
   /** The run-time limits that are in force on this server. */
   limits?(): LimitsDocument;
   /** Changes them on all servers, as `changeLimits` does. Rejects with a `LimitsError` if the change is not allowed. */
@@ -458,6 +463,10 @@ class ReportingPort implements AdminPort {
 
   finishUpgrade(): string | undefined {
     return finishUpgrade(this.member);
+  }
+
+  transferLeadership(to = 0): Promise<number | string> {
+    return transferLeadership(this.member, to);
   }
 
   limits(): LimitsDocument {

@@ -1,6 +1,6 @@
 /**
- * What an operator may do to clients of this server: end a session, close a connection, or send some of the clients
- * elsewhere.
+ * What an operator may do: end a session, close a connection, send some of the clients elsewhere, finish an upgrade,
+ * or move the leader.
  */
 import type { Client } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
@@ -22,13 +22,32 @@ export function endSession(member: Member, id: bigint): Ended {
 
 export function finishUpgrade(member: Member): string | undefined {
   const { leading } = member.role;
-  if (leading === undefined) {
-    const { leader } = member.replication.role;
-    return leader === 0 ? "there is no leader" : `server ${leader} is the leader: send the command to it`;
-  }
+  if (leading === undefined) return whoLeads(member);
   const rejection = member.formats.ask();
   if (rejection === undefined) leading.announcements.announceFormat();
   return rejection;
+}
+
+/**
+ * Hands the leadership to voter `to`, or with 0 to any. Resolves to the id of the next leader, or to the obstacle.
+ */
+export async function transferLeadership(member: Member, to: number): Promise<number | string> {
+  const { base, role, replication } = member;
+  if (role.leading === undefined) return whoLeads(member);
+  if (to === base.sid) return to;
+  // A transfer holds up all writes until it succeeds or times out.
+  const voters = [...replication.core.learners.values()].filter(({ voter, active }) => voter && active);
+  if (!voters.some(({ sid }) => to === 0 || sid === to))
+    return to === 0 ? "no other voter is connected" : `server ${to} is not a connected voter`;
+  await member.roleChanges.handOver.begin(to);
+  const leader = role.forwarding?.leader;
+  if (leader === undefined) return "no other server took over within the election timeout";
+  return to === 0 || leader === to ? leader : `server ${leader} became the leader instead`;
+}
+
+function whoLeads({ replication }: Member): string {
+  const { leader } = replication.role;
+  return leader === 0 ? "there is no leader" : `server ${leader} is the leader: send the command to it`;
 }
 
 /**

@@ -228,7 +228,7 @@ describe("four-letter words of a server in use", () => {
 
   it("wchc, wchp and dump tell of more than one turn can print", async () => {
     const { port } = await start();
-    const client = await open(port);
+    const client = await open(port, 40_000);
     const names = Array.from({ length: 2500 }, (_, n) => `/${n}`);
     // One after the other, they would take a busy machine half a minute.
     await Promise.all(names.map((name) => client.create(name, EPHEMERAL)));

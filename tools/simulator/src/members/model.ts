@@ -114,7 +114,9 @@ export class Model {
     const session = sessionIdOf(transaction);
     if (change.type === "createSession") this.createSession(session, change.timeoutMs);
     else if (change.type === "closeSession") this.closeSession(session, xid, change.paths);
-    else if (session !== 0n) this.write(session, xid, change, timeMs);
+    // The move of a session to another server is a failure that no client has asked for.
+    else if (session !== 0n && !(change.type === "failure" && change.code === ErrorCode.SESSIONMOVED))
+      this.write(session, xid, change, timeMs);
   }
 
   /** The znode at a path as it was at a zxid. */

@@ -111,7 +111,8 @@ export class Pump {
     const { inbox } = client;
     this.parts.connections.liveness.heard(client, turn.nowMs);
     const request = this.arriving.set(buffer, start, end, inbox.arrivedMs || turn.nowMs);
-    const isPing = request.opcode === OpCode.ping && client.state === "open" && !this.hasPinged;
+    const isPing =
+      request.opcode === OpCode.ping && (client.state === "open" || client.tenure.index > 0) && !this.hasPinged;
     this.hasPinged ||= isPing;
     // mutation: ping-passes-cold-write
     if (isPing && client.waiting.length > 0 && this.answersPing(client)) return true;
@@ -141,8 +142,8 @@ export class Pump {
   private answersPing(client: Client): boolean {
     const { base, authentication } = this.parts;
     const { inbox, waiting } = client;
-    // A leader that may have been replaced answers nobody.
-    if (base.turn.isLeadershipUnconfirmed || !authentication.isSatisfied(client)) return false;
+    // A server without a leader answers nobody, and neither does a leader that may have been replaced.
+    if (client.outbox.isHeld || base.turn.isLeadershipUnconfirmed || !authentication.isSatisfied(client)) return false;
     const oldestMs = waiting.peek()?.receivedMs ?? inbox.at(0)?.arrivedMs ?? Number.NEGATIVE_INFINITY;
     const mayWaitLong = (inbox.length > 0 && inbox.isBlocked) || base.tree.isCold;
     if (!mayWaitLong && base.turn.nowMs - oldestMs < OVERTAKEN_AFTER_MS) return false;
@@ -153,8 +154,13 @@ export class Pump {
 
   /** Whether the connection's further requests are discarded. */
   private isOver(client: Client): boolean {
+    const { base } = this.parts;
     return (
-      client.state === "closed" || client.inbox.isEnding || client.session?.closing === true || this.parts.base.isEnding
+      base.isDraining ||
+      client.state === "closed" ||
+      client.inbox.isEnding ||
+      client.session?.closing === true ||
+      base.isEnding
     );
   }
 

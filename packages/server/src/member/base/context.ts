@@ -49,6 +49,8 @@ export class MemberContext {
   readonly syncMs: number;
   /** Installing a snapshot replaces the tree, so no part may keep a reference to it. */
   tree: Tree;
+  /** An orderly stop has begun. No more requests are dispatched, and those that were are still answered. */
+  isDraining = false;
   isStopping = false;
   /** The share of the limits for uncommitted changes that may be used now. It is below 1 during a state commit. */
   dirtyShare = 1;

@@ -28,7 +28,14 @@ export interface Proposal {
   readonly xid: number;
   readonly opcode: number;
   readonly receivedMs: number;
+  /** A client's request, and its identities at the time. They are kept, since another leader may have to decide it. */
+  buffer: Buffer | undefined;
+  start: number;
+  end: number;
+  readonly identities: readonly Identity[];
 }
+
+const NO_IDENTITIES: readonly Identity[] = [];
 
 /** Creates every proposal, so that all have one hidden class in V8. The hot path reads them. */
 export function proposalOf(
@@ -38,7 +45,20 @@ export function proposalOf(
   opcode: number,
   receivedMs: number,
 ): Proposal {
-  return { isWrite: true, index: 0, transaction: undefined, client, session, xid, opcode, receivedMs };
+  return {
+    isWrite: true,
+    index: 0,
+    transaction: undefined,
+    client,
+    session,
+    xid,
+    opcode,
+    receivedMs,
+    buffer: undefined,
+    start: 0,
+    end: 0,
+    identities: client?.identities ?? NO_IDENTITIES,
+  };
 }
 
 /**
@@ -98,6 +118,8 @@ export class ServerSession implements Timed {
    * unknown.
    */
   owner = 0;
+  /** On the leader: the only server on which a connection of the session can outlive this leader. 0 if unknown. */
+  loggedOwner = 0;
   /** The session lives on this member alone. */
   local = false;
   /** The session is being upgraded from local to global. */
@@ -122,6 +144,16 @@ export interface Metered {
   closed(): void;
 }
 
+/** How a connection has come by its session. */
+export interface Tenure {
+  /** The session's entries up to this index are those of earlier connections. */
+  readonly index: number;
+  /** The log will show it if the session moves to another server, so the connection can outlive its leader. */
+  readonly isLogged: boolean;
+}
+
+const NO_TENURE: Tenure = { index: 0, isLogged: false };
+
 export type ClientState = "new" | "opening" | "open" | "closed";
 
 export class Client implements KeeperReader {
@@ -134,6 +166,7 @@ export class Client implements KeeperReader {
   readonly acceptedMs: number;
   identities: readonly Identity[];
   session: ServerSession | undefined = undefined;
+  tenure = NO_TENURE;
   state: ClientState = "new";
   readonly dialect = new Dialect();
   readonly inbox: Inbox;

@@ -52,6 +52,7 @@ export class Connections {
   private readonly overdue = new Fifo<Client>();
   /** How many watches were forgotten in this turn. */
   private forgotten = 0;
+  private afterTurn: (() => void) | undefined;
   /** How many bytes a client may leave unread however tight the memory is. */
   private readonly backlogBytesMin: number;
 
@@ -115,9 +116,9 @@ export class Connections {
     client.transport.destroy();
   }
 
-  /** Drops every client that has asked for a session. From now on none of them is answered. */
-  dropAll(reason: string): void {
-    const clients = [...this.clients].filter(({ state }) => state !== "new");
+  /** Drops the clients that have asked for a session. From now on none of them is answered. */
+  dropAll(reason: string, isAffected: (client: Client) => boolean = () => true): void {
+    const clients = [...this.clients].filter((client) => client.state !== "new" && isAffected(client));
     for (const client of clients) this.leave(client, reason);
     for (const { transport } of clients.slice(0, CLOSED_AT_ONCE)) transport.destroy();
     for (const { transport } of clients.slice(CLOSED_AT_ONCE)) this.closeSoon(() => transport.destroy());
@@ -151,6 +152,21 @@ export class Connections {
     client.transport.end();
   }
 
+  /** Calls back at the end of the first turn in which every dispatched request has been answered. */
+  whenAnswered(then: () => void): void {
+    // The replies of a client that does not read are no reason to wait, unless they include a write's.
+    const isAnswered = ({ waiting, outbox }: Client) =>
+      waiting.length === 0 || (outbox.awaitsReader && ![...waiting].some(({ isWrite }) => isWrite));
+    const left = [...this.clients];
+    this.afterTurn = () => {
+      while (left.length > 0 && isAnswered(left.at(-1) as Client)) left.pop();
+      if (left.length > 0) return;
+      this.afterTurn = undefined;
+      then();
+    };
+    this.afterTurn();
+  }
+
   // ── Sending ────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Sends the replies and events of the turn. One write can bring events for more clients than a turn has time for. */
@@ -168,6 +184,7 @@ export class Connections {
     // Setting the length would call into V8's runtime, and drop the array's memory in every turn.
     while (unflushed.length > 0) unflushed.pop();
     this.forgotten = 0;
+    this.afterTurn?.();
   }
 
   /** Queues the overdue clients for {@link endTurn}. */

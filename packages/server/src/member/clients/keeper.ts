@@ -3,8 +3,8 @@
  * gets an offer where `clickhouseExtensions` is set. A connection that begins in any other way speaks ZooKeeper's
  * protocol to its end: the two differ in the answer to a multiRead.
  *
- * **Invariant**: what was offered to a connection holds as long as it lives, since connections end when another member
- * leads.
+ * **Invariant**: what was offered to a connection holds as long as it lives, since a connection goes on only under a
+ * leader of this release or a later one.
  */
 import {
   isKeeperWrite,

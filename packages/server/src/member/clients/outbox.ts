@@ -45,6 +45,8 @@ export class Outbox implements ReplyParts {
   progressMs = 0;
   /** The client's requests wait until it has read more of its replies. */
   awaitsReader = false;
+  /** The server has no leader. Output is queued, and no request is dispatched. */
+  isHeld = false;
   /** `out` has replies, and a flush is scheduled. */
   isFlushDue = false;
   /** How many bytes may collect within a turn before they are flushed. `Connections` sets it. */
@@ -89,7 +91,7 @@ export class Outbox implements ReplyParts {
    * Whether {@link send} has more to do. If bytes are queued otherwise, the transport will report when it has drained.
    */
   get canSend(): boolean {
-    return this.queuedBytes > 0 && this.transport.pendingBytes() === 0;
+    return !this.isHeld && this.queuedBytes > 0 && this.transport.pendingBytes() === 0;
   }
 
   share(bytes: Buffer): void {
@@ -169,7 +171,7 @@ export class Outbox implements ReplyParts {
     if (bytes === 0) return;
     this.flushedBytes += bytes;
     const isSmall = bytes + transport.pendingBytes() <= Math.min(CHUNK_BYTES, pendingBytesMax);
-    if (isSmall && this.splicedBytes === 0 && this.queuedBytes === 0) {
+    if (isSmall && this.splicedBytes === 0 && this.queuedBytes === 0 && !this.isHeld) {
       this.isLent = !transport.write(out.take());
       this.pendingBytes = this.isLent ? transport.pendingBytes() : 0;
     } else {

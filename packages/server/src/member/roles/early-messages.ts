@@ -5,6 +5,7 @@
 import type { PeerMessage } from "@rookery/protocol/peer";
 import type { MemberContext } from "../base/context.ts";
 import type { Replication } from "../state/replication.ts";
+import { RECLAIM } from "./ownership.ts";
 
 interface Early {
   readonly from: number;
@@ -27,7 +28,9 @@ export class EarlyMessages {
   hold(from: number, message: PeerMessage): void {
     const { bounds, logger } = this.base;
     if (this.replication.role.role !== "leading") return;
-    if (this.held.length < bounds.earlyMax) {
+    // A server sends one reclaim for each of its connections, and then waits.
+    const isReclaim = message.type === "forward" && message.requests.every(({ opcode }) => opcode === RECLAIM);
+    if (this.held.length < bounds.earlyMax || isReclaim) {
       this.held.push({ from, message });
       return;
     }

@@ -8,11 +8,13 @@ import type { ForwardedRequest, PeerMessage } from "@rookery/protocol/peer";
 import type { Identity } from "@rookery/tree";
 import type { MemberContext } from "../base/context.ts";
 import { encodeIdentities } from "../base/identities.ts";
-import type { Proposal, ServerSession } from "../clients/client.ts";
+import { type Client, type Proposal, proposalOf, type ServerSession } from "../clients/client.ts";
 import type { Connections } from "../clients/connections.ts";
 import type { InFlight } from "../clients/in-flight.ts";
 import type { Replication } from "../state/replication.ts";
+import { RECLAIM } from "./ownership.ts";
 
+const NO_IDENTITIES: readonly Identity[] = [];
 /** How many requests, and how many bytes of them, go into one message. */
 const BATCH_MAX = 1024;
 const BATCH_BYTES_MAX = 1 << 20;
@@ -28,8 +30,8 @@ type Answer = (valid: boolean | undefined, index: number) => void;
 
 type ForwardReply = Extract<PeerMessage, { type: "forwardReply" }>;
 
-/** Receives a request that the leader has rejected, and the error code. */
-type Refused = (proposal: Proposal, code: number) => void;
+/** Receives a request that gets no log entry, and its outcome: an error code, or the index that answers a reclaim. */
+type Answered = (proposal: Proposal, outcome: number) => void;
 
 /**
  * The number of the next request, and of the last revalidation (question). They continue across leaders, so that a late
@@ -100,6 +102,14 @@ export class Forwarder {
     this.inFlight.forwardedBytes += body.length;
   }
 
+  /** Asks the leader to let a connection from before its election go on (`../failover.ts`). */
+  reclaim(client: Client, epoch: number): void {
+    const session = client.session as ServerSession;
+    const body = Buffer.alloc(4);
+    body.writeUInt32BE(epoch);
+    this.write(proposalOf(client, session, 0, RECLAIM, this.base.turn.nowMs), session, NO_IDENTITIES, body);
+  }
+
   /**
    * Sends the collected requests. All that arrive in one event-loop iteration share a message, whichever sockets they
    * come from.
@@ -147,7 +157,6 @@ export class Forwarder {
   /** Stops forwarding to this leader. Returns the numbers with which the next forwarder continues. */
   stop(): SequenceNumbers {
     this.connections.left = undefined;
-    // Their clients are disconnected, so requests that were not sent never will be.
     this.requests = [];
     return { request: this.first, question: this.question };
   }
@@ -155,14 +164,14 @@ export class Forwarder {
   /**
    * The leader has given these requests their log indexes. Returns false if earlier requests or their answers are lost.
    */
-  replied({ first, indexes, codes, mayOvertake }: ForwardReply, refused: Refused): boolean {
+  replied({ first, indexes, codes, mayOvertake }: ForwardReply, answered: Answered): boolean {
     const { waiting, waitingSizes, inFlight } = this;
     if (first > this.answered && mayOvertake !== true) return false;
     let offset = first - this.answered - 1;
     let refusals = 0;
     for (const index of indexes) {
       const code = index > 0 ? 0 : (codes[refusals++] ?? 0);
-      // The reply is to a request from an earlier period as a follower, whose client is gone.
+      // The reply is to a request from an earlier period as a follower, which the log or a reclaim settles.
       if (++offset < 0) continue;
       const proposal = waiting.at(offset);
       if (proposal?.index !== 0) return false;
@@ -171,8 +180,8 @@ export class Forwarder {
       inFlight.forwardedBytes -= bytes;
       this.sentBytes -= bytes;
       proposal.index = index > 0 ? index : -1;
-      if (index > 0) inFlight.proposed.push(proposal);
-      else refused(proposal, code);
+      if (index > 0 && proposal.opcode !== RECLAIM) inFlight.proposed.push(proposal);
+      else answered(proposal, index > 0 ? index : code);
       if (proposal.session !== undefined) this.noteAnswer(proposal.session, index);
     }
     for (; waiting.length > 0 && waiting.peek()?.index !== 0; this.answered++) {
@@ -233,8 +242,8 @@ export class Forwarder {
     const since = this.touchedMs;
     this.touchedMs = this.base.turn.nowMs;
     const heard: ServerSession[] = [];
-    for (const { state, session } of this.connections.clients) {
-      if (state === "open" && session !== undefined && !session.local && session.heardMs >= since) heard.push(session);
+    for (const { session } of this.connections.clients) {
+      if (session !== undefined && !session.local && session.heardMs >= since) heard.push(session);
     }
     for (const session of this.connections.left?.splice(0) ?? []) if (session.heardMs >= since) heard.push(session);
     for (let at = 0; at < heard.length; at += TOUCHES_MAX) {

@@ -1,6 +1,6 @@
 /**
  * The leader's role. It chooses which request is decided next, among those of its own clients, those that other members
- * forward, and its own chores. It also decides which server may write for each session (§12 of the consensus design).
+ * forward, and its own chores. `ownership.ts` decides which server may write for each session.
  *
  * **Invariant**: whatever cannot be decided at once waits in one scheduler. A request that is not proposed when its
  * session reconnects or expires is never proposed.
@@ -12,13 +12,13 @@ import { IdentityReader } from "../base/identities.ts";
 import { Scheduler } from "../base/scheduler.ts";
 import { BUDGET } from "../base/turn.ts";
 import type { Client, Proposal, ServerSession } from "../clients/client.ts";
-import type { Connections } from "../clients/connections.ts";
 import type { InFlight } from "../clients/in-flight.ts";
 import type { Replication } from "../state/replication.ts";
 import { type AnnouncementParts, Announcements } from "./announcements.ts";
 import { ColdWork } from "./cold-work.ts";
 import { ContainerCleanup } from "./container-cleanup.ts";
 import { type Forward, ForwardReplies } from "./forward-replies.ts";
+import { Ownership, type OwnershipParts, RECLAIM } from "./ownership.ts";
 import { Proposer } from "./proposer.ts";
 import { type ExpiryParts, SessionExpiry } from "./session-expiry.ts";
 import {
@@ -37,19 +37,18 @@ import {
 const LONG_EPHEMERALS = 64;
 const NO_IDENTITIES: readonly Identity[] = [];
 
-export interface LeaderParts extends AnnouncementParts, ExpiryParts {
-  readonly connections: Connections;
+export interface LeaderParts extends AnnouncementParts, ExpiryParts, OwnershipParts {
   readonly writes: { discarded(proposal: Proposal): void };
 }
 
 export class LeaderRole implements Chores {
   readonly proposer: Proposer;
   readonly expiry: SessionExpiry;
+  readonly ownership: Ownership;
   readonly announcements: Announcements;
   private readonly cleanup: ContainerCleanup;
   private readonly base: MemberContext;
   private readonly replication: Replication;
-  private readonly connections: Connections;
   private readonly inFlight: InFlight;
   private readonly sessions: Map<bigint, ServerSession>;
   private readonly writes: LeaderParts["writes"];
@@ -70,7 +69,6 @@ export class LeaderRole implements Chores {
     const { base, replication, sessions } = parts;
     this.base = base;
     this.replication = replication;
-    this.connections = parts.connections;
     this.inFlight = parts.inFlight;
     this.sessions = sessions;
     this.writes = parts.writes;
@@ -79,12 +77,14 @@ export class LeaderRole implements Chores {
     this.replies = new ForwardReplies((to, message) => replication.sendAhead(to, message));
     for (const session of sessions.values()) {
       session.owner = 0;
+      session.loggedOwner = 0;
       session.generation = 0;
       session.closing = false;
       session.lastIndex = replication.core.last.index;
     }
     this.proposer = new Proposer(parts, () => this.mayBeLate());
-    this.expiry = new SessionExpiry(parts, this.proposer, this, (session) => this.voidRequests(session));
+    this.expiry = new SessionExpiry(parts, this.proposer, this, (session) => this.ownership.voidRequests(session));
+    this.ownership = new Ownership(parts, this.proposer, this, (session) => this.voidQueued(session));
     this.cleanup = new ContainerCleanup(base, replication, this.proposer, this);
     this.announcements = new Announcements(parts, this.proposer, this);
   }
@@ -266,6 +266,11 @@ export class LeaderRole implements Chores {
       const { sessionHigh, sessionLow, opcode, body } = request;
       const identities = decoded[request.identity] ?? NO_IDENTITIES;
       const session = this.proposer.sessionOf(from, sessionHigh, sessionLow);
+      if (opcode === RECLAIM) {
+        const epoch = body.length === 4 ? Buffer.from(body).readUInt32BE() : 0;
+        replies.add(from, number, this.ownership.reclaim(from, session, epoch));
+        continue;
+      }
       const flow = acceptsAnyOrder ? flowOfSession(sessionHigh, sessionLow) : flowOfServer(from);
       const isNext = !isCold && scheduler.admits(flow) && this.proposer.hasCapacity(body.length) && !this.isTurnSpent();
       const outcome = isNext ? this.proposer.decideForwarded(from, request, identities) : undefined;
@@ -304,18 +309,14 @@ export class LeaderRole implements Chores {
 
   /**
    * Resumes a session on server `from`, which becomes its owner and may write for it. Returns false if the session is
-   * not valid.
+   * not valid. Otherwise `then` is called as by `Ownership.move`.
    */
-  revalidate(from: number, id: bigint, timeoutMs: number): boolean {
+  revalidate(from: number, id: bigint, timeoutMs: number, then: (isGranted: boolean) => void): boolean {
     const session = this.sessions.get(id);
     if (session === undefined || session.closing || session.local) return false;
-    if (from !== this.base.sid && session.client !== undefined)
-      this.connections.drop(session.client, "the session moved to another server");
-    session.owner = from;
     session.heardMs = this.base.turn.nowMs;
     this.expiry.retime(session, timeoutMs);
-    // mutation: void-on-reconnect
-    this.voidRequests(session);
+    this.ownership.move(session, from, then);
     return true;
   }
 
@@ -323,8 +324,7 @@ export class LeaderRole implements Chores {
    * Rejects the session's queued requests. Those from a server that needs its replies in order are rejected when they
    * reach the head of the queue.
    */
-  private voidRequests(session: ServerSession): void {
-    session.generation++;
+  private voidQueued(session: ServerSession): void {
     const flow = flowOfSession(session.high, session.low);
     const removed = this.scheduler.remove((work) => sessionOfWork(work) === session, flow);
     if (removed.length === 0) return;

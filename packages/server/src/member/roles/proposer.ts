@@ -32,6 +32,8 @@ export interface ProposerParts {
 export class Proposer {
   readonly sequences: Sequences;
   readonly preparer: Preparer;
+  /** The last format whose activation this leader has proposed, or 0. */
+  proposedFormat = 0;
   private readonly base: MemberContext;
   private readonly replication: Replication;
   private readonly membership: Membership;
@@ -113,7 +115,11 @@ export class Proposer {
 
   decide(proposal: Proposal, client: Client, buffer: Buffer, start: number, end: number): boolean {
     this.input.reset(buffer, start + 8, end);
-    return this.decideRequest(proposal, proposal, client, end - start);
+    const { identities } = proposal;
+    const { sessionHigh, sessionLow } = client;
+    // Credentials that were sent after the request do not count for it.
+    const who = identities === client.identities ? client : { sessionHigh, sessionLow, identities };
+    return this.decideRequest(proposal, proposal, who, end - start);
   }
 
   /**
@@ -145,8 +151,8 @@ export class Proposer {
         return ErrorCode.SESSIONEXPIRED;
     } else {
       if (session.closing) return ErrorCode.SESSIONEXPIRED;
-      // In generation 0, the request is from a connection that is older than this leader. Later requests may have been
-      // answered elsewhere.
+      // In generation 0, the request was meant for an earlier leader. It may have been sent again, and later requests
+      // may have been answered elsewhere.
       if (session.generation === 0 || session.owner !== from) return ErrorCode.SESSIONMOVED;
     }
     const proposal = proposalOf(undefined, session, xid, opcode, this.base.turn.nowMs);
@@ -253,6 +259,7 @@ export class Proposer {
     const who = { sessionHigh: session.high, sessionLow: session.low, identities: NO_IDENTITIES };
     const { nextIndex } = this.replication;
     if (session.owner === 0) session.owner = this.base.sid;
+    session.loggedOwner = session.owner;
     return this.preparer.prepareSession(session.id, who, timeoutMs, xid, nextIndex, this.base.runtime.wallMs());
   }
 
@@ -291,11 +298,12 @@ export class Proposer {
 
   /** Proposes a change that no session has asked for. */
   proposeOwn(change: Transaction["change"], timeMs: number): void {
+    if (change.type === "format" && change.fromMs === undefined) this.proposedFormat = change.format;
     this.proposeUnasked({ sessionHigh: 0, sessionLow: 0, xid: 0, timeMs, change }, OpCode.setData);
   }
 
-  proposeUnasked(transaction: Transaction, opcode: number): void {
-    this.propose(transaction, proposalOf(undefined, undefined, 0, opcode, this.base.turn.nowMs), 1);
+  proposeUnasked(transaction: Transaction, opcode: number, session?: ServerSession): void {
+    this.propose(transaction, proposalOf(undefined, session, 0, opcode, this.base.turn.nowMs), 1);
   }
 
   /**

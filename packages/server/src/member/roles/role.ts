@@ -55,7 +55,7 @@ export class Role {
 
   /** Whether clients are answered, which includes read-only mode. */
   get serving(): boolean {
-    return !this.base.isEnding && ((this.hasLeader && !this.isBehind) || this.isReadOnly);
+    return !this.base.isEnding && !this.base.isDraining && ((this.hasLeader && !this.isBehind) || this.isReadOnly);
   }
 
   /** The member's mode, as ZooKeeper names it in reports. */

@@ -2,8 +2,9 @@
  * Waits until an index is applied on this member: for its clients' syncs, and for session revalidations.
  * **Invariant**: a callback is called at most once, and never after a role change.
  */
+import { kindOf } from "@rookery/protocol/client";
 import type { MemberContext } from "../base/context.ts";
-import type { Client, Held } from "../clients/client.ts";
+import type { Client, Held, Proposal } from "../clients/client.ts";
 import type { Connections } from "../clients/connections.ts";
 import type { InFlight } from "../clients/in-flight.ts";
 import type { Replies } from "../clients/replies.ts";
@@ -12,6 +13,8 @@ import type { Role } from "./role.ts";
 
 export class Syncs {
   private waiters: { readonly index: number; readonly then: () => void }[] = [];
+  /** The clients with a sync that has failed, and must be asked again. */
+  private readonly unanswered = new Set<Client>();
 
   constructor(
     private readonly base: MemberContext,
@@ -37,22 +40,43 @@ export class Syncs {
       this.replies.answer(client, xid, opcode, buffer, start, end, turn.nowMs);
       return;
     }
-    const held = this.replies.hold(client, xid, opcode, buffer.subarray(start, end), false);
+    this.ask(client, [this.replies.hold(client, xid, opcode, buffer.subarray(start, end), false)]);
+  }
+
+  /** Asks the present leader for the client's syncs that an earlier one has not answered. */
+  askAgain(client: Client): void {
+    const isOpen = (one: Proposal | Held): one is Held => !one.isWrite && !one.ready && kindOf(one.opcode) === "sync";
+    const syncs = [...client.waiting].filter(isOpen);
+    this.unanswered.delete(client);
+    if (syncs.length > 0) this.ask(client, syncs);
+  }
+
+  /** Must be called periodically. */
+  tick(): void {
+    const clients = [...this.unanswered];
+    this.unanswered.clear();
+    for (const client of clients) if (!client.outbox.isHeld) this.askAgain(client);
+  }
+
+  private ask(client: Client, syncs: readonly Held[]): void {
+    const { turn } = this.base;
     // The client's earlier writes must reach the leader before the read index request does.
     this.role.forwarding?.flush();
     this.replication.readIndex((index) => {
       if (client.state === "closed") return;
       turn.begin();
-      if (index === undefined) this.connections.drop(client, "no leader answers a sync");
-      else this.whenApplied(index, () => this.synced(client, held));
+      if (index !== undefined) this.whenApplied(index, () => this.synced(client, syncs));
+      // A leader that steps down fails its reads before its followers notice the change.
+      else if (client.tenure.isLogged) this.unanswered.add(client);
+      else this.connections.drop(client, "no leader answers a sync");
       turn.end();
     });
   }
 
-  private synced(client: Client, held: Held): void {
+  private synced(client: Client, syncs: readonly Held[]): void {
     if (client.state === "closed") return;
-    held.ready = true;
-    if (client.waiting.peek() === held) this.replies.answerWaiting(client);
+    for (const held of syncs) held.ready = true;
+    if (syncs.includes(client.waiting.peek() as Held)) this.replies.answerWaiting(client);
   }
 
   /** Calls back when the index is applied, unless the member's role changes first. */

@@ -39,7 +39,7 @@ const PARTS = 4;
  * After so many milliseconds without a write to log or state, waiting is given up. A state commit is due after half of
  * that.
  */
-const STALLED_MS = 10_000;
+export const STALLED_MS = 10_000;
 /**
  * The pause between two requests for a snapshot, in milliseconds. The leader drops an unused offer in between, so the
  * next one is new.

@@ -16,6 +16,7 @@ export class ConnectionGate implements Gate {
   check(client: Client): Verdict {
     // mutation: request-awaits-authentication
     if (client.state === "opening" || client.isAuthenticating) return "wait";
+    if (client.outbox.isHeld) return "wait";
     // A write behind a long read could not be applied before the read is answered, and all later writes would wait with
     // it.
     if (client.waiting.longRead !== undefined || client.waiting.isParked) return "wait";

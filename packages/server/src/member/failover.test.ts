@@ -1,0 +1,215 @@
+/** What clients see of a change of leader. */
+import { describe, expect, it } from "vitest";
+import { Cluster, type ClusterClient, type ClusterOptions, requests } from "../../test/cluster.ts";
+import { transferLeadership } from "../report/control.ts";
+
+const SEQUENTIAL = 2;
+/** Clients may give all requests one xid. */
+const push = () => requests.create(1, "/q/", "", SEQUENTIAL);
+const pushed = (n: number) => `1: /q/${String(n).padStart(10, "0")}`;
+
+async function start(options: ClusterOptions = {}) {
+  const cluster = await Cluster.start(options);
+  const [follower, other] = cluster.followers as [number, number];
+  const client = await cluster.open(follower);
+  await cluster.ask(client, requests.create(1, "/q"));
+  const replies = async (of: ClusterClient, count: number) => {
+    await cluster.until(() => of.lines.length >= count || of.closed !== "");
+    return of.take();
+  };
+  return { cluster, old: cluster.leader, follower, other, client, replies };
+}
+
+describe("a client of a server that keeps running", () => {
+  // kills mutation: recognise-held-writes
+  // kills mutation: resend-writes
+  it("gets each reply once and in order, whether or not the old leader has logged the write", async () => {
+    const { cluster, old, follower, client, replies } = await start();
+    cluster.hold(old, follower);
+    await cluster.ask(client, push(), push(), requests.children(2, "/q"));
+    cluster.hold(follower, old);
+    await cluster.ask(client, requests.sync(3), push());
+    cluster.crash(old);
+    client.send(push());
+    const names = "2: 0000000000 0000000001";
+    expect(await replies(client, 6)).toEqual([pushed(0), pushed(1), names, "3: ok", pushed(2), pushed(3)]);
+    expect(client.closed).toBe("");
+  });
+
+  // kills mutation: resend-syncs
+  it("has its sync asked again as soon as there is a leader", async () => {
+    const { cluster, old, follower, client } = await start();
+    cluster.hold(follower, old);
+    await cluster.ask(client, requests.sync(1));
+    cluster.crash(old);
+    await cluster.untilAllServe();
+    expect(client.take()).toEqual(["1: ok"]);
+  });
+
+  it("keeps its watches, also on an observer", async () => {
+    const { cluster, old, client, replies } = await start({ observers: 1 });
+    const watcher = await cluster.open(4);
+    await cluster.ask(watcher, requests.children(1, "/q", true));
+    cluster.hold(old, 4);
+    await cluster.ask(client, push());
+    cluster.crash(old);
+    watcher.send(requests.sync(2));
+    expect([await replies(watcher, 2), watcher.closed]).toEqual([["event 4 /q", "2: ok"], ""]);
+  });
+
+  it("gets the reply to the close of its session", async () => {
+    const { cluster, old, follower, client, replies } = await start();
+    cluster.hold(follower, old);
+    await cluster.ask(client, push(), requests.close(2));
+    cluster.crash(old);
+    expect([await replies(client, 2), client.closed]).toEqual([[pushed(0), "2: ok"], "ended"]);
+  });
+
+  it("has its writes decided with the identities that it had when it sent them", async () => {
+    const { cluster, old, follower, client, replies } = await start();
+    cluster.hold(follower, old);
+    await cluster.ask(client, requests.createPrivate(1, "/a"), requests.auth(-4, "digest", "ann:secret"));
+    cluster.crash(old);
+    expect(await replies(client, 2)).toEqual(["1: error -114", "-4: ok"]);
+  });
+
+  // kills mutation: resend-behind-index
+  it("goes on when its server finds the same leader again", async () => {
+    const { cluster, old, follower, other, client, replies } = await start();
+    // The first write is in the leader's log, and not committed before the follower is back.
+    for (const sid of [old, other]) cluster.engine(sid).hold();
+    await cluster.ask(client, push());
+    cluster.cut([old, follower]);
+    await cluster.ask(client, push());
+    cluster.heal();
+    await cluster.untilAllServe();
+    for (const sid of [old, other]) cluster.engine(sid).release();
+    expect([await replies(client, 2), cluster.leader]).toEqual([[pushed(0), pushed(1)], old]);
+  });
+
+  it("notices nothing of a transfer, on the old leader or on the new one", async () => {
+    const { cluster, old, follower, client, replies } = await start();
+    const atLeader = await cluster.open(old);
+    const transfer = transferLeadership(cluster.member(old), follower);
+    client.send(push());
+    atLeader.send(requests.create(1, "/a"), requests.sync(2));
+    expect([await replies(client, 1), await replies(atLeader, 2)]).toEqual([[pushed(0)], ["1: /a", "2: ok"]]);
+    expect([await transfer, cluster.leader]).toEqual([follower, follower]);
+  });
+});
+
+it("a transfer is refused by a follower, and for a server that cannot lead", async () => {
+  const { cluster, old, follower } = await start({ observers: 1 });
+  expect(await transferLeadership(cluster.member(follower), 0)).toMatch(`server ${old} is the leader`);
+  expect(await transferLeadership(cluster.member(old), 4)).toBe("server 4 is not a connected voter");
+});
+
+describe("a server without a leader", () => {
+  // kills mutation: hold-ends
+  it("answers nothing, and closes each connection while its client has time to move", async () => {
+    const { cluster, old, follower, other } = await start();
+    const client = await cluster.open(follower, { timeoutMs: 3000 });
+    cluster.engine(other).hold();
+    cluster.crash(old);
+    await cluster.settle();
+    expect(await cluster.ask(client, requests.ping(), requests.exists(1, "/"))).toEqual([]);
+    const waitedMs = await cluster.until(() => client.closed !== "", 1200);
+    expect([client.take(), waitedMs > 900]).toEqual([[], true]);
+  });
+
+  it("does not wait if it is connected to no other voter", async () => {
+    const { cluster, old, follower, other, client } = await start();
+    cluster.cut([follower, other], [follower, old]);
+    await cluster.settle();
+    expect(client.closed).toBe("destroyed");
+  });
+
+  it("waits only for one answer if its links are silent", async () => {
+    const { cluster, follower, client } = await start();
+    for (const sid of cluster.others(follower)) cluster.hold(sid, follower);
+    await cluster.until(() => !cluster.serves(follower));
+    const { electionMs } = cluster.member(follower).replication.timeouts;
+    expect(await cluster.until(() => client.closed !== "")).toBeLessThan(electionMs / 2);
+  });
+
+  it("closes its connections under a leader of an earlier release", async () => {
+    const { cluster, old, follower, other, client } = await start();
+    const atOther = await cluster.open(other);
+    for (const sid of [follower, other]) cluster.network.formats.set(sid, 4);
+    cluster.crash(old);
+    await cluster.untilAllServe();
+    expect((cluster.leader === other ? client : atOther).closed).toBe("destroyed");
+  });
+});
+
+describe("the write of a connection whose session has moved is never applied", () => {
+  // kills mutation: log-moves
+  // kills mutation: close-stale-connection
+  it.each([1, 2])("after %i elections", async (elections) => {
+    const { cluster, old, follower, other, client } = await start({ voters: 5 });
+    for (const sid of cluster.others(follower)) cluster.hold(sid, follower);
+    cluster.hold(follower, old);
+    await cluster.ask(client, push());
+    const moved = await cluster.open(old, { session: client });
+    expect(await cluster.ask(moved, requests.children(2, "/q"))).toEqual(["2: "]);
+    moved.disconnect();
+    for (let left = elections; left > 0; left--) {
+      const [from, to] = left === elections ? [old, other] : [other, old];
+      void transferLeadership(cluster.member(from), to);
+      await cluster.until(() => cluster.leader === to);
+    }
+    for (const sid of cluster.others(follower)) cluster.release(sid, follower);
+    cluster.release(follower, old);
+    await cluster.untilAllServe();
+    await cluster.advance(100);
+    expect([client.closed, cluster.member(cluster.leader).base.tree.find("/q")?.numChildren]).toEqual(["destroyed", 0]);
+  });
+
+  // kills mutation: reclaim-by-owner
+  it("if it moves under the new leader, before its server has reclaimed it", async () => {
+    const { cluster, old, follower, other, client } = await start();
+    cluster.hold(follower, old);
+    await cluster.ask(client, push());
+    cluster.network.pass = (message, from, to) => {
+      if (from === follower && message.type === "forward") cluster.hold(from, to);
+      return message;
+    };
+    void transferLeadership(cluster.member(old), other);
+    await cluster.until(() => cluster.leader === other && cluster.serves(follower));
+    cluster.hold(other, follower);
+    const moved = await cluster.open(other, { session: client });
+    cluster.network.pass = (message) => message;
+    cluster.release(follower, other);
+    await cluster.settle();
+    expect(await cluster.ask(moved, requests.children(2, "/q"))).toEqual(["2: "]);
+    expect(cluster.member(other).sessions.all.get(client.sessionId)?.owner).toBe(other);
+  });
+});
+
+// kills mutation: reclaim-of-this-leader
+it("a leader refuses a reclaim that was meant for its earlier term", async () => {
+  const { cluster, old, follower, client } = await start();
+  const member = cluster.member(old);
+  const { epoch } = member.replication.role;
+  const reclaim = (of: number) =>
+    member.role.leading?.ownership.reclaim(follower, member.sessions.all.get(client.sessionId), of);
+  expect(reclaim(epoch - 1)).toBeLessThan(0);
+  expect(reclaim(epoch)).toBeGreaterThan(0);
+});
+
+it.each(["leader", "follower"])("an orderly stop of the %s answers every write that is applied", async (role) => {
+  const { cluster, old, follower, other } = await start();
+  const sid = role === "leader" ? old : follower;
+  const client = await cluster.open(sid);
+  for (const each of cluster.sids) cluster.engine(each).hold();
+  await cluster.ask(client, push(), push());
+  const stopped = cluster.stop(sid);
+  client.send(push());
+  cluster.runtime.after(50, () => {
+    for (const each of cluster.sids) cluster.engine(each).release();
+  });
+  await stopped;
+  await cluster.untilAllServe();
+  expect([client.take(), client.closed]).toEqual([[pushed(0), pushed(1)], "ended"]);
+  expect(cluster.member(other).base.tree.find("/q")?.numChildren).toBe(2);
+});

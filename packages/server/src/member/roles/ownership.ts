@@ -1,0 +1,121 @@
+/**
+ * Which server may write for each session, as the leader decides it. A connection can outlive a leader
+ * (`../failover.ts`), so a move of a session to another server is an entry of the log (K1). A server that catches up
+ * with the log thereby learns that its connection is stale.
+ *
+ * **Invariant**: a session's requests are proposed only after its server has created, resumed or reclaimed it under
+ * this leader. So a message for an earlier leader is never proposed.
+ */
+import { ErrorCode, OpCode } from "@rookery/protocol/client";
+import type { Transaction } from "@rookery/tree";
+import type { MemberContext } from "../base/context.ts";
+import type { ServerSession } from "../clients/client.ts";
+import type { Connections } from "../clients/connections.ts";
+import type { Formats } from "../state/formats.ts";
+import type { Replication } from "../state/replication.ts";
+import type { Proposer } from "./proposer.ts";
+import type { Chores } from "./work.ts";
+
+/** From this format on, moves are logged, and leaders understand {@link RECLAIM}. */
+export const OWNERSHIP_SINCE_FORMAT = 5;
+/** The opcode of a forwarded request that reclaims a session. Its body is the sender's epoch, in four bytes. */
+export const RECLAIM = -12;
+/** The entry of a move is this failure. It changes no data, so every reader of logs can skip it. */
+const MOVE = { type: "failure", code: ErrorCode.SESSIONMOVED } as const;
+
+export function isMove({ change }: Transaction): boolean {
+  return change.type === MOVE.type && change.code === MOVE.code;
+}
+
+export interface OwnershipParts {
+  readonly base: MemberContext;
+  readonly replication: Replication;
+  readonly connections: Connections;
+  readonly formats: Formats;
+}
+
+export class Ownership {
+  /** The epoch in which this leader began to serve. */
+  private readonly firstEpoch: number;
+  /** The moves that wait for the log, each with its callback unless it is void. */
+  private readonly moving = new Map<ServerSession, ((isGranted: boolean) => void) | undefined>();
+
+  /** @param voidQueued - Rejects the session's requests that wait in the scheduler. */
+  constructor(
+    private readonly parts: OwnershipParts,
+    private readonly proposer: Proposer,
+    private readonly chores: Chores,
+    private readonly voidQueued: (session: ServerSession) => void,
+  ) {
+    this.firstEpoch = parts.base.tree.applied.epoch;
+  }
+
+  /**
+   * Gives the session to server `to`, where its client has reconnected. `then` is called once `session.lastIndex`
+   * covers the move, or with false if the session has moved on or ended before.
+   */
+  move(session: ServerSession, to: number, then: (isGranted: boolean) => void): void {
+    const { base, connections, formats } = this.parts;
+    if (to !== base.sid && session.client !== undefined)
+      connections.drop(session.client, "the session moved to another server");
+    const isQueued = this.moving.has(session);
+    this.assign(session, to);
+    // A follower may have applied the change of format before this leader has.
+    const isLogged = Math.max(formats.inUse, this.proposer.proposedFormat) >= OWNERSHIP_SINCE_FORMAT;
+    if (!isLogged) session.loggedOwner = 0;
+    // mutation: log-moves
+    if (!isLogged || session.loggedOwner === to || base.options.ensemble === undefined) {
+      then(true);
+      return;
+    }
+    this.moving.set(session, then);
+    if (!isQueued) this.chores.push(() => this.logMove(session));
+    this.chores.resume();
+  }
+
+  private logMove(session: ServerSession): void {
+    const then = this.moving.get(session);
+    this.moving.delete(session);
+    if (then === undefined) return;
+    const isAlive = !session.closing && !session.gone;
+    if (isAlive) {
+      const { high: sessionHigh, low: sessionLow } = session;
+      const timeMs = this.parts.base.turn.wallMs;
+      this.proposer.proposeUnasked({ sessionHigh, sessionLow, xid: 0, timeMs, change: MOVE }, OpCode.ping, session);
+      session.loggedOwner = session.owner;
+    }
+    then(isAlive);
+  }
+
+  /**
+   * Server `from` still has the session's connection, and has applied the start of `epoch` (K4). Returns an index
+   * behind all of the session's entries, or an error code.
+   */
+  reclaim(from: number, session: ServerSession | undefined, epoch: number): number {
+    if (session === undefined || session.closing) return ErrorCode.SESSIONEXPIRED;
+    // mutation: reclaim-of-this-leader
+    if (epoch < this.firstEpoch) return ErrorCode.SESSIONMOVED;
+    // mutation: reclaim-by-owner
+    if (session.generation > 0 && session.owner !== from) return ErrorCode.SESSIONMOVED;
+    this.assign(session, from);
+    session.loggedOwner = from;
+    return session.lastIndex;
+  }
+
+  private assign(session: ServerSession, owner: number): void {
+    session.owner = owner;
+    session.heardMs = this.parts.base.turn.nowMs;
+    // mutation: void-on-reconnect
+    this.voidRequests(session);
+  }
+
+  /** What the session has asked for so far is not proposed any more. */
+  voidRequests(session: ServerSession): void {
+    session.generation++;
+    this.voidQueued(session);
+    const then = this.moving.get(session);
+    if (then === undefined) return;
+    this.moving.set(session, undefined);
+    then(false);
+  }
+}
