@@ -29,6 +29,8 @@ interface Session {
   lastZxid: number;
   /** The client has asked for the end of the session, whether or not the session has ended. */
   ending: boolean;
+  /** The zxid of its expiry, once that is committed. */
+  expiredZxid?: number;
 }
 
 interface Watch {
@@ -147,6 +149,8 @@ export class Checker {
     if (transaction.change.type === "closeSession") {
       if (transaction.xid > 0) this.counts.closed++;
       else this.counts.expired++;
+      const session = this.sessions.get(sessionIdOf(transaction));
+      if (session !== undefined && transaction.xid === 0) session.expiredZxid = zxid;
     }
     const key = `${sessionIdOf(transaction)}/${transaction.xid}`;
     if (this.refused.has(key)) throw new Violation("integrity", `${key} was answered as not done, and is done`);
@@ -223,6 +227,8 @@ export class Checker {
           "I14",
           `session ${hex(session.id)} saw ${text(session.lastZxid)} and now sees ${text(zxid)}`,
         );
+      if (zxid >= (session.expiredZxid ?? Number.POSITIVE_INFINITY))
+        throw new Violation("I14", `session ${hex(session.id)} is answered at ${text(zxid)}, after its expiry`);
       if (showsData) session.lastZxid = zxid;
     }
     if (zxid > this.floor) this.floor = zxid;

@@ -68,7 +68,7 @@ export interface Observer {
   /** The newest zxid that any client has seen. */
   floor(): number;
   /** Opens a connection to some member. */
-  open(client: SimulatedClient): { send(frame: Buffer): void; close(): void; cut(): void; readonly port: number };
+  open(client: SimulatedClient): { send(frame: Buffer): void; close(): void; cut(): void; abandon(): void; readonly port: number };
   onSession(client: SimulatedClient, session: bigint, timeoutMs: number, isNew: boolean, sentUs: number): void;
   onExpired(client: SimulatedClient): void;
   onInvoked(operation: Operation): void;
@@ -168,6 +168,13 @@ export class SimulatedClient {
       this.connection.close();
       this.disconnected();
     }
+  }
+
+  /** Leaves its connection without a word, and reconnects. */
+  move(): void {
+    if (this.state !== "connected") return;
+    this.connection?.abandon();
+    this.disconnected();
   }
 
   ask(what: Ask): void {

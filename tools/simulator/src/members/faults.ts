@@ -166,6 +166,12 @@ export class Faults {
       case "rollBack":
         this.rollBack(victim, fault.backMs, fault.downMs);
         return;
+      case "transfer":
+        world.inProcess(sid, world.now, () => victim.serving?.replication.transfer());
+        return;
+      case "clientsMove":
+        for (const client of world.clients) if (world.wires.get(client.number)?.process === victim) client.move();
+        return;
       case "clockJump":
         victim.jumpClock(fault.ms);
     }

@@ -42,6 +42,11 @@ export type MemberFault = { readonly atMs: number } & (
   | { readonly kind: "clockJump"; readonly member: number; readonly ms: number }
   /** An operator asks any member for these voters and observers. */
   | { readonly kind: "reconfigure"; readonly voters: readonly number[]; readonly observers: readonly number[] }
+  | { readonly kind: "transfer"; readonly member: number }
+  /**
+   * The member's clients resume their sessions elsewhere. Their old connections stay open, and deliver what was sent.
+   */
+  | { readonly kind: "clientsMove"; readonly member: number }
   | { readonly kind: "clientCrash"; readonly client: number; readonly silent: boolean }
   | { readonly kind: "clientSever"; readonly client: number; readonly silent: boolean }
 );
@@ -91,6 +96,8 @@ export interface MembersPlan {
   readonly overload?: OverloadPlan;
   /** A herd of clients reads large replies, through the admission gates. */
   readonly fleet?: FleetPlan;
+  /** Only the leader changes, so no client of a running server may lose its connection. */
+  readonly keepsClients?: boolean;
   /** The one server has no server lines. */
   readonly isStandalone?: boolean;
   readonly tickMs: number;

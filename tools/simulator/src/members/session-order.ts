@@ -31,7 +31,7 @@ export class SessionOrder {
     const session = sessionIdOf(transaction);
     const { writes, answered } = this.historyOf(session);
     const last = writes.at(-1);
-    if (last !== undefined && last.xid > xid)
+    if (last !== undefined && last.xid >= xid)
       throw new Violation("session-order", `${hex(session)}/${xid} is committed after ${hex(session)}/${last.xid}`);
     if (answered !== undefined && answered.xid > xid)
       throw new Violation(

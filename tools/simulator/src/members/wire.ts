@@ -3,6 +3,7 @@
  */
 import type { Client, Member, Transport } from "@rookery/server/internal";
 import { type Stream, stream } from "@rookery/stage";
+import { Violation } from "../violation.ts";
 import type { Link } from "./link.ts";
 import type { Process } from "./process.ts";
 
@@ -93,6 +94,16 @@ export class Wire implements Transport {
     this.silent = true;
   }
 
+  /** The client stops reading. What it has sent still arrives, and the member is not notified. */
+  abandon(): void {
+    this.clientClosed = true;
+  }
+
+  /** Whether the member that accepted the connection still runs, and has not been asked to stop. */
+  get isMemberRunning(): boolean {
+    return this.member !== undefined && !this.member.base.isDraining;
+  }
+
   get isCut(): boolean {
     return this.silent;
   }
@@ -109,6 +120,7 @@ export class Wire implements Transport {
 
   write(bytes: Buffer): boolean {
     if (this.memberClosed) return false;
+    this.checkLeader();
     const leftUs = this.link?.send(this.host.now, bytes.length);
     this.toClient(() => this.received(bytes), leftUs);
     if (leftUs === undefined) return false;
@@ -116,6 +128,15 @@ export class Wire implements Transport {
     // A connection that is cut sends nothing, and so never drains.
     this.inMember(leftUs, () => this.silent || this.left(bytes.length));
     return false;
+  }
+
+  /** Any byte would keep the client from timing out, while another leader may expire its session. */
+  private checkLeader(): void {
+    const { member, client } = this;
+    if (member === undefined || member.role.hasLeader || member.role.isReadOnly) return;
+    // The last replies of a connection that ends are harmless.
+    if (member.base.isEnding || client?.session?.gone === true) return;
+    throw new Violation("I14", `${this.process.sid} has no leader, and answers the client at ${this.address}`);
   }
 
   private take(parts: Buffer[]): number {

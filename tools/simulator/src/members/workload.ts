@@ -98,7 +98,12 @@ export class Workload {
       onTouched: (session, sentUs) => world.checker.onTouched(session, sentUs),
       onZxid: (client, zxid, showsData) => world.checker.onZxid(client, zxid, showsData),
       onEvent: (client, type, path, zxid) => world.checker.onEvent(client, type, path, zxid),
-      onLost: (client) => world.fleet?.onLost(client),
+      onLost: (client) => {
+        world.fleet?.onLost(client);
+        const { wire, process } = world.wires.get(client.number) ?? {};
+        if (world.plan.keepsClients === true && !world.quiet && wire?.isMemberRunning === true)
+          throw new Violation("kept", `client ${client.number} lost its connection to ${process?.sid}, which runs`);
+      },
       onDisconnected: (client) => {
         world.say(0, () => `client ${client.number} is disconnected`);
         world.checker.onDisconnected(client);
