@@ -1,6 +1,7 @@
 /**
- * `failover`: how long an ensemble takes no writes when its leader is killed, and how long writers pause when a killed
- * follower comes back. One ensemble runs at a time, under a small and steady load: a writer for each server.
+ * `failover`: how long an ensemble takes no writes when its leader is killed, whom that disconnects, and how long
+ * writers pause when a killed follower comes back. One ensemble runs at a time, under a small and steady load: a writer
+ * for each server.
  */
 
 import { createRequest, ErrorCode, OPEN_ACL, OpCode, requestHeader } from "@rookery/protocol/client";
@@ -52,6 +53,8 @@ export interface Round {
   readonly firstWrite: number;
   /** The same, until every writer has had such an acknowledgement. */
   readonly everyWriter: number;
+  /** How many writers lost their connection to a server that kept running. */
+  readonly disconnected: number;
   /** The longest any writer waited from one acknowledgement to the next, with nothing amiss. */
   readonly steadyPause: number;
   /** The same from the start of the killed follower's process until it had served for a second. */
@@ -156,7 +159,7 @@ async function oneRound(ensemble: Ensemble, options: Failover): Promise<Round> {
   await whileWriting(sleep(options.steady * 1000));
   const steadyPause = longestPause(writers);
 
-  const { firstWrite, everyWriter, killedAt } = await whileWriting(killLeader(ensemble, writers));
+  const { firstWrite, everyWriter, disconnected, killedAt } = await whileWriting(killLeader(ensemble, writers));
   await whileWriting(sleep(Math.max(options.steady * 1000, killedAt + ACKS_TO_MS - performance.now())));
   const acks = writers
     .flatMap((writer) => writer.acks.map((at) => at - killedAt))
@@ -171,7 +174,7 @@ async function oneRound(ensemble: Ensemble, options: Failover): Promise<Round> {
   const rejoinPause = longestPause(writers);
 
   await Promise.all(writers.map((writer) => writer.stop()));
-  return { acks, firstWrite, everyWriter, steadyPause, rejoinPause, rejoined };
+  return { acks, firstWrite, everyWriter, disconnected, steadyPause, rejoinPause, rejoined };
 }
 
 async function killLeader(ensemble: Ensemble, writers: readonly Writer[]) {
@@ -181,9 +184,11 @@ async function killLeader(ensemble: Ensemble, writers: readonly Writer[]) {
   const killedAt = performance.now();
   await (ensemble.servers[leader] as Server).process.kill();
   const times = await inTime("a failover", Promise.all(acks));
+  const { port } = (ensemble.servers[leader] as Server).address;
+  const disconnected = writers.filter(({ lost }) => lost.some((host) => host.port !== port)).length;
   await bringBack(ensemble, leader);
   await untilLed(ensemble.servers);
-  return { firstWrite: Math.min(...times) - killedAt, everyWriter: Math.max(...times) - killedAt, killedAt };
+  return { firstWrite: Math.min(...times) - killedAt, everyWriter: Math.max(...times) - killedAt, disconnected, killedAt };
 }
 
 async function indexOf(servers: readonly Server[], mode: string): Promise<number> {
@@ -216,6 +221,7 @@ export function failoverFigures(rounds: Readonly<Record<"reference" | "ours", re
   return [
     figure("leader killed", "first write acknowledged after, ms", (round) => round.firstWrite),
     figure("leader killed", "every writer's next write after, ms", (round) => round.everyWriter),
+    figure("leader killed", "writers of other servers disconnected", (round) => round.disconnected),
     figure("follower back", "longest pause of a writer, ms", (round) => round.rejoinPause),
     figure("follower back", "answers after, ms", (round) => round.rejoined),
     figure("nothing amiss", "longest pause of a writer, ms", (round) => round.steadyPause),

@@ -36,6 +36,8 @@ export class Writer {
   readonly acks: number[] = [];
   /** In which the last acknowledged write was committed. */
   epoch = 0;
+  /** The server of each connection that it has lost. */
+  readonly lost: Address[] = [];
   /** Resolves when the writer was stopped; rejects if its session expired or a write failed. */
   readonly ended: Promise<void>;
 
@@ -71,13 +73,17 @@ export class Writer {
     const { hosts } = this.#options;
     let session: Session | undefined;
     for (let next = 0; !this.#stopping; next = (next + 1) % hosts.length) {
-      const connection = new Connection(hosts[next] as Address);
+      const host = hosts[next] as Address;
+      const connection = new Connection(host);
+      let isOpen = false;
       try {
         await connection.open({ session, waitMs: CONNECT_TIMEOUT_MS });
+        isOpen = true;
         await this.#writeOn(connection);
         await connection.close();
       } catch (error) {
         if (error instanceof SessionExpired || error instanceof WriteFailed) throw error;
+        if (isOpen) this.lost.push(host);
         session = connection.session;
         await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
       }
