@@ -7,6 +7,7 @@ import { Command, CommanderError, type Help, InvalidArgumentError, Option } from
 import { addBackupCommands } from "./backup/commands.ts";
 import { addBootstrap } from "./commands/bootstrap.ts";
 import { CERTS_DAYS_MAX, certs } from "./commands/certs.ts";
+import { addTransferLeadership } from "./commands/transfer-leadership.ts";
 import { addCompact } from "./commands/compact.ts";
 import { completion, SHELLS } from "./commands/completion.ts";
 import { addDigest } from "./commands/digest.ts";
@@ -53,6 +54,7 @@ function makeProgram(done: (code: number) => void): Command {
   addStatus(program, done);
   addBootstrap(program, done);
   addCompact(program, done);
+  addTransferLeadership(program, done);
   addDigest(program, done);
   addCerts(program, done);
   program
