@@ -7,13 +7,13 @@ import { Command, CommanderError, type Help, InvalidArgumentError, Option } from
 import { addBackupCommands } from "./backup/commands.ts";
 import { addBootstrap } from "./commands/bootstrap.ts";
 import { CERTS_DAYS_MAX, certs } from "./commands/certs.ts";
-import { addTransferLeadership } from "./commands/transfer-leadership.ts";
 import { addCompact } from "./commands/compact.ts";
 import { completion, SHELLS } from "./commands/completion.ts";
 import { addDigest } from "./commands/digest.ts";
 import { type ServeRequest, serve } from "./commands/serve.ts";
 import { addShell } from "./commands/shell.ts";
 import { addStatus } from "./commands/status.ts";
+import { addTransferLeadership } from "./commands/transfer-leadership.ts";
 import { CLIENT_PORT_MAX, dev, SERVERS_MAX } from "./dev/dev.ts";
 import { INVALID_INVOCATION } from "./exit-codes.ts";
 import { addTakeover } from "./takeover/program.ts";

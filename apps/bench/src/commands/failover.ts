@@ -188,7 +188,12 @@ async function killLeader(ensemble: Ensemble, writers: readonly Writer[]) {
   const disconnected = writers.filter(({ lost }) => lost.some((host) => host.port !== port)).length;
   await bringBack(ensemble, leader);
   await untilLed(ensemble.servers);
-  return { firstWrite: Math.min(...times) - killedAt, everyWriter: Math.max(...times) - killedAt, disconnected, killedAt };
+  return {
+    firstWrite: Math.min(...times) - killedAt,
+    everyWriter: Math.max(...times) - killedAt,
+    disconnected,
+    killedAt,
+  };
 }
 
 async function indexOf(servers: readonly Server[], mode: string): Promise<number> {

@@ -20,7 +20,11 @@ async function compact(servers: readonly URL[], authorization: string): Promise<
   let code = OK;
   for (const server of servers) {
     try {
-      const { state_file_bytes_before: before = 0, state_file_bytes: after = 0 } = await post(server, "compact", authorization);
+      const { state_file_bytes_before: before = 0, state_file_bytes: after = 0 } = await post(
+        server,
+        "compact",
+        authorization,
+      );
       process.stdout.write(`${server.host}: compacted from ${megabytes(before)} to ${megabytes(after)}\n`);
     } catch (error) {
       process.stderr.write(`${server.host}: not compacted: ${reasonOf(error)}\n`);

@@ -62,7 +62,10 @@ export class Failover {
     // Another leader may give their indexes to other entries.
     for (const proposal of inFlight.proposed) Object.assign(proposal, { index: 0, transaction: undefined });
     const mayWait = !replication.installing && this.otherVoters.some((sid) => !replication.core.missing.includes(sid));
-    connections.dropAll("this server's part in the ensemble changed", (client) => !mayWait || !canBeHeld(client, base.turn.nowMs));
+    connections.dropAll(
+      "this server's part in the ensemble changed",
+      (client) => !mayWait || !canBeHeld(client, base.turn.nowMs),
+    );
     for (const client of connections.clients) {
       if (client.state !== "open" || this.held.has(client)) continue;
       this.held.set(client, base.turn.nowMs);

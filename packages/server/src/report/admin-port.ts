@@ -14,7 +14,14 @@ import type { Member } from "../member/member.ts";
 import type { EnsembleOptions } from "../options.ts";
 import { letters } from "./connections.ts";
 import { type ConsolePort, consolePortOf } from "./console-port.ts";
-import { closeConnection, type Ended, endSession, finishUpgrade, shedConnections, transferLeadership } from "./control.ts";
+import {
+  closeConnection,
+  type Ended,
+  endSession,
+  finishUpgrade,
+  shedConnections,
+  transferLeadership,
+} from "./control.ts";
 import { type Asker, type Check, checksOf } from "./health.ts";
 import { type Metric, metrics } from "./metrics.ts";
 import { type AdminScope, type Permit, permitOf } from "./permit.ts";

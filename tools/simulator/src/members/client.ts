@@ -68,7 +68,13 @@ export interface Observer {
   /** The newest zxid that any client has seen. */
   floor(): number;
   /** Opens a connection to some member. */
-  open(client: SimulatedClient): { send(frame: Buffer): void; close(): void; cut(): void; abandon(): void; readonly port: number };
+  open(client: SimulatedClient): {
+    send(frame: Buffer): void;
+    close(): void;
+    cut(): void;
+    abandon(): void;
+    readonly port: number;
+  };
   onSession(client: SimulatedClient, session: bigint, timeoutMs: number, isNew: boolean, sentUs: number): void;
   onExpired(client: SimulatedClient): void;
   onInvoked(operation: Operation): void;
