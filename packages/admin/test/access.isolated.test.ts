@@ -67,6 +67,7 @@ const ROUTES: Readonly<Record<string, Route>> = {
   [`POST ${API}/login`]: ["open", { body: { user: "a", password: "b" } }],
   [`POST ${API}/logout`]: ["open"],
 
+  "POST /commands/transfer_leadership": ["control"],
   "POST /commands/compact": ["maintenance"],
   [`POST ${API}/compact`]: ["maintenance"],
   "POST /commands/set_limits": ["control", LIMITS],

@@ -20,6 +20,7 @@ export const ROOKERY_COMMANDS: readonly Command[] = [
   changing(["end_session"], endSession),
   changing(["close_connection"], closeConnection),
   changing(["finish_upgrade"], finishUpgrade),
+  changing(["transfer_leadership"], transferLeadership),
   { ...changing(["compact"], compact), scope: "maintenance" },
   { ...queryCommand(["cluster"], cluster), whileServing: false },
   // No scope is needed: an empty server has no ACL to check, and any other server refuses the command.
@@ -142,6 +143,15 @@ function finishUpgrade({ port }: Asked): Answer {
   if (port.finishUpgrade === undefined) return new Refusal("this server cannot finish an upgrade", 503);
   const rejection = port.finishUpgrade();
   return rejection === undefined ? {} : new Refusal(rejection, 409);
+}
+
+/** Answers when the next leader serves. */
+async function transferLeadership({ port, body }: Asked): Promise<Answer> {
+  const to = fieldOf(body, "server_id");
+  if (to !== undefined && (typeof to !== "number" || !Number.isSafeInteger(to) || to < 1))
+    return new Refusal('the body must be empty, or {"server_id": 2}', 400);
+  const leader = (await port.transferLeadership?.(to)) ?? "this server cannot transfer the leadership";
+  return typeof leader === "string" ? new Refusal(leader, 409) : { leader_id: leader };
 }
 
 /** Answers when the compaction has ended. */
