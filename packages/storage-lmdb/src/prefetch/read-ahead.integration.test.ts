@@ -35,10 +35,11 @@ function tableOf(numbers: readonly number[], bytesOf: (number: number) => number
     const counting = (key: Uint8Array, value: Uint8Array) => ++counts.faults > 0 && visit(key, value);
     scan(table, range, values, counting, ...rest);
   });
-  const file = { bytes: readFileSync(join(path, "data.mdb")) };
+  const file = { bytes: readFileSync(join(path, "data.mdb")), isHung: false };
   const readAhead = new ReadAhead({
     readPages: async (into, page) => {
       counts.reads++;
+      if (file.isHung) await new Promise(() => {});
       file.bytes.copy(into, 0, page * 4096);
     },
     pageBytes: 4096,
@@ -151,4 +152,11 @@ it("a scan without page faults reads nothing ahead", async () => {
   const table = tableOf(upTo(2000), () => 200, false);
   expect(await sliced(table, table.tables, ALL)).toHaveLength(2000);
   expect(table.counts.reads).toBe(0);
+});
+
+it("a scan goes on in slices while its window takes very long", async () => {
+  const table = tableOf([...Array(50).keys()], () => 100);
+  table.file.isHung = true;
+  expect(await sliced(table, table.tables, ALL)).toHaveLength(50);
+  expect(table.counts.reads).toBe(1);
 });

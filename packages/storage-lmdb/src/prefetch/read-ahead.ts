@@ -23,6 +23,11 @@ const BUDGET = { share: 1 / 8, bytes: 128 * MIB, unusedShare: 1 / 3 };
 /** How many scans are followed, and after how many milliseconds without a slice one is forgotten. */
 const SCANS_MAX = 16;
 const IDLE_MS = 10_000;
+/**
+ * How long a scan waits for its window before its next slice, in milliseconds. A scattered window can take a slow disk
+ * a minute, and a transfer that is silent for so long is cancelled.
+ */
+const WAIT_MS_MAX = 1000;
 
 type Visit = Parameters<MediumReader["scan"]>[3];
 
@@ -101,9 +106,16 @@ export class ReadAhead {
     if (faults !== undefined && this.#options.majorFaults() > faults) this.#fill(next);
   }
 
-  /** Resolves when no window is being filled: of this source, or of any. */
+  /** Resolves when no window is being filled, of this source or of any, and after {@link WAIT_MS_MAX} at the latest. */
   async settled(source?: ScanSource): Promise<void> {
-    await Promise.all(this.#scans.map((scan) => (scan.source === (source ?? scan.source) ? scan.filling : undefined)));
+    const fills = this.#scans.flatMap((scan) => (scan.source === (source ?? scan.source) ? (scan.filling ?? []) : []));
+    if (fills.length === 0) return;
+    let timer: NodeJS.Timeout | undefined;
+    const late = new Promise((resolve) => {
+      timer = setTimeout(resolve, WAIT_MS_MAX);
+    });
+    await Promise.race([Promise.all(fills), late]);
+    clearTimeout(timer);
   }
 
   /** Drops the windows of a source that is closed. */
