@@ -43,7 +43,7 @@ const SLICE_MS = 1;
 const MISS_MS = 0.05;
 
 export class Prefetcher {
-  /** How many calls of {@link readPageSync} have waited for the disk. */
+  /** How many reads of the event loop have waited for the disk without a page fault. */
   syncMisses = 0;
   readonly #path: string;
   readonly #pageBytes: number;
@@ -122,11 +122,16 @@ export class Prefetcher {
     this.#syncPages[buffer] = into;
     const beganMs = performance.now();
     readSync(this.#syncFile, into, 0, into.length, page * this.#pageBytes);
-    if (performance.now() - beganMs < MISS_MS) return into;
+    this.noteSyncRead(beganMs);
+    return into;
+  }
+
+  /** The event loop has just read from a file of the state. */
+  noteSyncRead(beganMs: number): void {
+    if (performance.now() - beganMs < MISS_MS) return;
     const { fsRead } = process.resourceUsage();
     if (fsRead > this.#blocksRead) this.syncMisses++;
     this.#blocksRead = fsRead;
-    return into;
   }
 
   async close(): Promise<void> {

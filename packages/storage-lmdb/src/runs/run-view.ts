@@ -11,23 +11,24 @@ const NO_VALUE = new Uint8Array();
 /** The result of `get` is valid until the next call. */
 const shared = Buffer.allocUnsafeSlow(LARGE_BYTES + CHECKSUM_BYTES);
 
-/** Both report the fault to the engine, and throw. */
-export interface ReadFaults {
+/** Both report a fault to the engine, and throw it. */
+export interface RunReads {
+  /** See {@link Run.readSync}. */
+  readSync(run: Run, into: Buffer, at: number): void;
   corrupt(table: number, key: Uint8Array): never;
-  unreadable(path: string, cause: Error): never;
 }
 
 export class RunView implements MediumReader {
   /** Oldest first. */
   readonly #runs: readonly Run[];
   readonly #base: MediumReader;
-  readonly #faults: ReadFaults;
+  readonly #reads: RunReads;
 
   /** `base` may be newer than the runs only by rows that the sweep has moved there. */
-  constructor(runs: readonly Run[], base: MediumReader, faults: ReadFaults) {
+  constructor(runs: readonly Run[], base: MediumReader, reads: RunReads) {
     this.#runs = runs;
     this.#base = base;
-    this.#faults = faults;
+    this.#reads = reads;
   }
 
   get(table: number, key: Uint8Array): Uint8Array | undefined {
@@ -80,12 +81,8 @@ export class RunView implements MediumReader {
     const at = index.valueAt(row);
     const length = index.valueAt(row + 1) - at;
     const stored = isShared ? shared.subarray(0, length) : Buffer.allocUnsafe(length);
-    try {
-      run.readSync(stored, at);
-    } catch (error) {
-      this.#faults.unreadable(run.path, error as Error);
-    }
+    this.#reads.readSync(run, stored, at);
     // mutation: check-run-values
-    return withoutChecksum(key, stored) ?? this.#faults.corrupt(index.tableOf(row), key);
+    return withoutChecksum(key, stored) ?? this.#reads.corrupt(index.tableOf(row), key);
   }
 }

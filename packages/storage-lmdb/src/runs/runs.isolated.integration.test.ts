@@ -6,10 +6,12 @@ import { GENESIS, type StateChange } from "@rookery/storage";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it, vi } from "vitest";
 import { IDLE_SWEEP, RunRig } from "../../test/run-rig.ts";
-import { differences, keyOf, MIB } from "../../test/small-disk.ts";
+import { differences, keyOf, MIB, SmallDisk } from "../../test/small-disk.ts";
 import type { LmdbEngineOptions } from "../index.ts";
 import { Prefetcher } from "../prefetch/prefetcher.ts";
 import { LARGE_PAGE_BYTES } from "../space/commit-space.ts";
+import { Exclusive } from "../state/exclusive.ts";
+import { Run } from "./run.ts";
 
 const ROWS = 4000;
 
@@ -58,6 +60,19 @@ describe("a commit", () => {
     expect(rig.runPaths).toHaveLength(1);
   });
 
+  it("keeps its rows if runs are allowed while it waits for its turn", async () => {
+    await using rig = await filled({}, 4);
+    using acquire = vi.spyOn(Exclusive.prototype, "acquire");
+    acquire.mockImplementationOnce(async function (this: Exclusive) {
+      await rig.engine.useFormat?.(5);
+      return this.acquire();
+    });
+    const changes = [...rows(100, "later"), ...rows(100, "again", 50)];
+    await rig.commit(changes);
+    const wanted = new Map([...rows(1, "first"), ...changes].map(({ key, value }) => [`${key}`, value as Buffer]));
+    expect(differences(rig.engine.state, wanted)).toEqual([]);
+  });
+
   // kills mutation: in-place-commits-stay-short
   it("without runs is limited to what a slow disk writes in two seconds", async () => {
     await using rig = await filled({}, 4);
@@ -94,6 +109,20 @@ it.runIf(process.platform === "linux")("a process that is short of file descript
   limit(`--nofile=${next + 32}:`);
   await rig.commit(rows(50, "again")).finally(() => limit(`--nofile=${before}:`));
   expect([rig.runPaths, textAt(rig, 50)]).toEqual([[], "again"]);
+});
+
+it("a state is cold when the reads of its runs wait for the disk", async () => {
+  await using rig = await filled();
+  await rig.commit(rows(50, "later"));
+  const usage = process.resourceUsage();
+  using _usage = vi.spyOn(process, "resourceUsage").mockReturnValue(usage);
+  const { readSync } = Run.prototype;
+  using _disk = vi.spyOn(Run.prototype, "readSync").mockImplementation(function (this: Run, into, at) {
+    usage.fsRead += 8;
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60);
+    return readSync.call(this, into, at);
+  });
+  await expect.poll(() => textAt(rig, 50) === "later" && rig.engine.state.isCold).toBe(true);
 });
 
 describe("the sweep", () => {
@@ -165,6 +194,33 @@ describe("on a disk that fills", () => {
     await rig.commit(rows(1, undefined, 0, 5 * ROWS));
     while (rig.runPaths.length > 0) await rig.medium.state.sweep();
     expect(differences(rig.engine.state, new Map())).toEqual([]);
+  });
+
+  it("new data is taken again after deletes, although another program took the space for the sweep", async () => {
+    const options = { segmentBytes: 8 * MIB, spaceIntervalMs: 0, runLimits: IDLE_SWEEP };
+    await using disk = await new SmallDisk(join(testDirectory(), "data"), 256 * MIB).open(options);
+    const { medium } = disk.engine as unknown as Pick<RunRig, "medium">;
+    // Short entries leave the log nothing to trim.
+    const commit = (changes: readonly StateChange[]) => disk.append([]).then(() => disk.commit(changes));
+    await disk.engine.useFormat?.(5);
+    await commit(rows(1, "first", 0, 2 * ROWS, 1000));
+    // These values need adjacent pages, so free ones do not count for them.
+    await commit(rows(20, "later", 0, ROWS / 2, 9000));
+    await medium.log.prepare();
+    disk.takenBytes = disk.freeBytes;
+    medium.diskSpace.measureSoon();
+    await expect.poll(() => disk.engine.space).toBe("low");
+    for (let first = ROWS; first < 2 * ROWS; first += 100) await commit(rows(1, undefined, first, 100));
+    await expect.poll(() => disk.engine.space).toBe("ok");
+    expect(differences(disk.engine.state, disk.rows)).toEqual([]);
+  });
+
+  it("the sweep takes the reserve before deletes are refused for the number of runs", async () => {
+    await using rig = await filled({ runLimits: { runsMax: 1 } });
+    await rig.commit(rows(20, "later", 0, ROWS, 9000));
+    await rig.setFreeBytes(2.9 * MIB);
+    for (let last = 1; last <= 6; last++) await rig.commit(rows(1, undefined, ROWS - 20 * last, 1));
+    expect([textAt(rig, 0), textAt(rig, ROWS - 120)]).toEqual(["later", undefined]);
   });
 });
 

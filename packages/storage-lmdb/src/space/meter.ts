@@ -43,7 +43,7 @@ export class Meter {
       freeBytes: this.stateDisk.freeBytes,
       reusableBytes: this.#options.copiesOnWrite ? 0 : this.pages.freeBytes,
       // mutation: log-owes-space
-      owedBytes: Math.max(0, STATE_BYTES_PER_NEW_BYTE * this.uncommittedBytes - this.#coveredBytes) + this.#owedForRuns,
+      owedBytes: Math.max(0, STATE_BYTES_PER_NEW_BYTE * this.uncommittedBytes - this.#coveredBytes) + this.owedForRuns,
       copyBytes: this.copyBytes,
     };
   }
@@ -114,7 +114,7 @@ export class Meter {
     this.stateDisk.freeBytes -= Math.max(0, sizeOf() - before);
   }
 
-  get #owedForRuns(): number {
+  get owedForRuns(): number {
     // mutation: runs-owe-space
     return STATE_BYTES_PER_NEW_BYTE * this.runs.unsweptBytes;
   }

@@ -78,10 +78,12 @@ export class Reclaimer {
     if (meter.headroomBytes < 0 && !this.isStopped) readers.enforce(meter.headroomBytes);
     if (log.usage.pool.spareBytes > 0 && wantsNewSegment(log.usage.active, meter.logUsage, this.#options))
       await log.endActiveSegment();
-    // Deletes have freed pages, and only the file system's own share of the reserve is missing.
+    // Deletes have freed pages, and only the file system's own share of the reserve is missing, and what the sweep
+    // waits for.
     const { freeBytes, reusableBytes, owedBytes } = meter.usage;
     const lack = floorOf(this.#options) + owedBytes - freeBytes;
-    if (lack > 0 && owedBytes === 0 && meter.headroomBytes + reusableBytes >= 0) await this.#release(lack);
+    const isCommitted = owedBytes === meter.owedForRuns;
+    if (lack > 0 && isCommitted && meter.headroomBytes + reusableBytes >= 0) await this.#release(lack);
   }
 
   /** Has the log's owner trim every entry that the state holds. */

@@ -143,12 +143,14 @@ export class Committer {
    * the end of the engine. Otherwise it resolves to the bytes of disk space that are missing.
    */
   async plan(changes: readonly StateChange[]): Promise<number> {
+    // Runs may be allowed while this waits for its turn. Changes that are not sorted must stay out of them.
+    const host = this.#host;
     // Sorted parts do not rewrite each other's pages.
-    const isSorted = this.#host !== undefined || this.#state.runs.list.length > 0 || changes.length > WHOLE_ROWS_MAX;
+    const isSorted = host !== undefined || this.#state.runs.list.length > 0 || changes.length > WHOLE_ROWS_MAX;
     const ordered = isSorted ? await sortedChanges(changes) : changes;
     const release = await this.#turns.acquire();
     try {
-      const placement = await this.#place(ordered);
+      const placement = await this.#place(ordered, host);
       const plan = await this.#planFor(placement);
       if (plan.way === "none") return plan.lackBytes;
       this.#planned = { placement, plan, release };
@@ -199,9 +201,8 @@ export class Committer {
     await this.#migrating?.catch(() => {});
   }
 
-  async #place(changes: readonly StateChange[]): Promise<Placement> {
+  async #place(changes: readonly StateChange[], host: RunHost | undefined): Promise<Placement> {
     const { runs, tables, prefetcher } = this.#state;
-    const host = this.#host;
     const maySplit = host !== undefined && changes.length > host.limits.inPlaceLeaves && this.takesRun(0);
     // mutation: runs-leave-descriptors
     const mayOpenFile = (!maySplit && runs.list.length === 0) || hasSpareDescriptors();
@@ -218,14 +219,18 @@ export class Committer {
   }
 
   async #planFor({ inPlace, inRun, leaves }: Placement): Promise<Plan> {
-    const { runs, tables } = this.#state;
+    const { tables } = this.#state;
     const host = this.#host;
-    if (host !== undefined && inRun.length > 0 && runs.list.length >= RUNS_MAX_WITHOUT_SWEEP * host.limits.runsMax)
+    if (host !== undefined && inRun.length > 0 && this.#hasMostRuns(host))
       return { way: "none", lackBytes: host.keptBytes };
     const shapes = tables.shapesWithin(leaves);
     await this.#beforeWrite(inPlace, leaves);
     const { valueBytes, indexBytes } = sizesOf(inRun);
     return this.planner.plan(inPlace, shapes, inRun.length === 0 ? 0 : valueBytes + indexBytes);
+  }
+
+  #hasMostRuns({ limits }: RunHost): boolean {
+    return this.#state.runs.list.length >= RUNS_MAX_WITHOUT_SWEEP * limits.runsMax;
   }
 
   async #beforeWrite(changes: readonly StateChange[], leaves: number): Promise<void> {
@@ -330,7 +335,8 @@ export class Committer {
       claim: async (changes, leaves) => {
         await this.#beforeWrite(changes, leaves);
         const need = needOf(changes, tables.shapesWithin(leaves), tables.pageBytes);
-        return (await this.planner.claim(need, host.keptBytes)) === 0;
+        // The kept space is for deletes, and now these wait for the sweep.
+        return (await this.planner.claim(need, this.#hasMostRuns(host) ? 0 : host.keptBytes)) === 0;
       },
       write: async (changes, manifest) => {
         await this.#batch(() => {

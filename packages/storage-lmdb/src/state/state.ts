@@ -22,7 +22,7 @@ import { ReadAhead } from "../prefetch/read-ahead.ts";
 import { gaugesWith, ReadStalls } from "../prefetch/read-stalls.ts";
 import type { Run } from "../runs/run.ts";
 import { MANIFEST_KEY, RunSet, type RunUsage } from "../runs/run-set.ts";
-import { type ReadFaults, RunView } from "../runs/run-view.ts";
+import { type RunReads, RunView } from "../runs/run-view.ts";
 import { PAGE_BYTES, type TreeShape } from "../space/commit-space.ts";
 import { Checksums, withoutChecksum } from "./checksums.ts";
 import { Committer, type CommitterOptions, type RunHost } from "./committer.ts";
@@ -63,7 +63,7 @@ export class LmdbState implements MediumReader {
   readonly #prefetcher: Prefetcher;
   readonly #readAhead: ReadAhead;
   readonly #stalls: ReadStalls;
-  readonly #faults: ReadFaults;
+  readonly #runReads: RunReads;
   /** The base as clients read it. */
   readonly #base: MediumReader;
   #applied: LogPosition = GENESIS;
@@ -85,14 +85,9 @@ export class LmdbState implements MediumReader {
       pageBytes: tables.pageBytes,
       readPages: (into, page) => prefetcher.readPages(into, page),
     });
-    this.#faults = {
+    this.#runReads = {
       corrupt: (table, key) => tables.corrupt(table, key),
-      unreadable: (path, cause) => {
-        const message = `cannot read ${path} (${cause.message}). Check the disk, and start the process again.`;
-        const error = new StorageError("FAILED", message, { cause });
-        options.onFailure?.(error);
-        throw error;
-      },
+      readSync: (run, into, at) => this.#readRun(run, into, at),
     };
     this.#base = {
       get: (table, key) => {
@@ -205,7 +200,21 @@ export class LmdbState implements MediumReader {
   }
 
   #before(base: MediumReader, runs: readonly Run[] = this.#runs.list): MediumReader {
-    return runs.length === 0 ? base : new RunView(runs, base, this.#faults);
+    return runs.length === 0 ? base : new RunView(runs, base, this.#runReads);
+  }
+
+  /** A run is not mapped, so no page fault shows that it has left the page cache. */
+  #readRun(run: Run, into: Buffer, at: number): void {
+    const beganMs = performance.now();
+    try {
+      run.readSync(into, at);
+    } catch (cause) {
+      const message = `cannot read ${run.path} (${(cause as Error).message}). Check the disk, and start the process again.`;
+      const error = new StorageError("FAILED", message, { cause });
+      this.#options.onFailure?.(error);
+      throw error;
+    }
+    this.#prefetcher.noteSyncRead(beganMs);
   }
 
   #readLeaf(table: number, key: Uint8Array): void {
