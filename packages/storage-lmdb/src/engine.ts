@@ -354,13 +354,9 @@ async function renewRecord(file: MetaFile, identity: Meta, state: number, damage
   const { meta, start, clean } = file;
   const isSame = meta.nonce === identity.nonce && start?.begun !== false && file.state === state;
   // The clean-shutdown marker must be removed before the log is written to. A new nonce must be stored, so that no
-  // second one is drawn.
-  if (!clean && isSame && file.damage === damage) return;
-  const renewed = { meta: identity, state, start: start && { ...start, begun: true }, damage };
-  // Write both slots. If one of them is corrupt later, the other must not name an old state, or an old end of the log.
-  // mutation: renew-both-slots
-  await file.write(renewed);
-  await file.write(renewed);
+  // second one is drawn. The member acts on the record from now on, so one corrupt slot must not lose it.
+  if (!clean && isSame && file.damage === damage && file.wasInBothSlots) return;
+  await file.write({ meta: identity, state, start: start && { ...start, begun: true }, damage });
 }
 
 /**

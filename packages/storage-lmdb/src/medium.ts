@@ -210,9 +210,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
   async #putCopyInForce(): Promise<void> {
     const number = this.#meta.state + 1;
     try {
-      // Both slots must name the copy before the state is removed that the older slot named.
       await this.#meta.write({ state: number });
-      await this.#meta.write({});
       this.#switchTo(new LmdbState({ ...this.#parts.stateOptions, path: stateDirectory(this.name, number) }), number);
     } catch (error) {
       this.engine?.fail(error as Error);
@@ -360,7 +358,6 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     if (!this.#parts.stateElsewhere || this.#lacksState || this.format < FORMAT_WITH_CHECKSUMS) return false;
     if (!(await this.diskSpace.fitsInPlaceOfState(incomingBytes)) || this.#isOver) return false;
     await this.#meta.write({ damage: DISCARDED });
-    await this.#meta.write({});
     return true;
   }
 
@@ -430,11 +427,8 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     await files.syncFolder(this.name);
     const next = new LmdbState({ ...stateOptions, path: stateDirectory(this.name, number) });
     try {
-      // Write the record twice. Both of its slots must name the new state before anything is removed that the older
-      // slot named.
       if (keepsLog) {
         await this.#meta.write({ state: number, damage: undefined });
-        await this.#meta.write({});
       } else {
         const start = this.#start as LogStart;
         await this.#meta.write({ state: number, start, damage: undefined });

@@ -158,7 +158,6 @@ describe("a directory", () => {
       torn.fill(0xff, slot + 40, slot + 60);
       await writeFile(path, torn);
       await using engine = await openLmdbEngine({ directory, tables, segmentBytes });
-      // The last write was that of the close. The slot of the write before it has the same promise.
       expect(engine.meta.acceptedEpoch).toBe(3);
       await engine.close();
       await writeFile(path, whole);
@@ -181,6 +180,30 @@ describe("a directory", () => {
       expect(again.log.last.index).toBe(5);
     }
   });
+
+  it.for(["acknowledged", "found in one slot alone"])(
+    "keeps an epoch that was %s when a slot is corrupt",
+    async (how) => {
+      const path = join(directory, "meta");
+      let engine = await openLmdbEngine({ directory, tables, segmentBytes });
+      await engine.writeMeta({ ...engine.meta, acceptedEpoch: 1 });
+      const earlier = await readFile(path);
+      await engine.writeMeta({ ...engine.meta, acceptedEpoch: 2 });
+      let atTheCrash = await readFile(path);
+      await engine.close();
+      if (how !== "acknowledged") {
+        await writeFile(path, Buffer.concat([earlier.subarray(0, 4096), atTheCrash.subarray(4096)]));
+        engine = await openLmdbEngine({ directory, tables, segmentBytes });
+        atTheCrash = await readFile(path);
+        await engine.close();
+      }
+      for (const slot of [0, 4096]) {
+        await writeFile(path, Buffer.from(atTheCrash).fill(0xff, slot + 40, slot + 41));
+        await using again = await openLmdbEngine({ directory, tables, segmentBytes });
+        expect(again.meta.acceptedEpoch).toBe(2);
+      }
+    },
+  );
 
   it("writes no slot of its meta record after the write of the other has failed", async () => {
     const files = new SteppingFiles();

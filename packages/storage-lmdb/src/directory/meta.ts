@@ -1,8 +1,11 @@
 /**
- * The member's small meta record, in two slots that are written alternately. So a torn write can only corrupt the older
- * slot. A slot has 4096 bytes: magic, format version u32, body length u32, sequence u64, checksum u32, body (JSON). The
- * first twelve bytes keep their meaning in all later versions, so that an older program can refuse a newer directory.
+ * The member's small meta record, in two slots. Each change goes to the older slot first, and then to the other. So a
+ * torn write leaves one slot intact, and a slot that is corrupt later does not bring back an earlier record.
+ *
+ * A slot has 4096 bytes: magic, format version u32, body length u32, sequence u64, checksum u32, body (JSON). The first
+ * twelve bytes keep their meaning in all later versions, so that an older program can refuse a newer directory.
  */
+import { isDeepStrictEqual } from "node:util";
 import { type LogPosition, type Meta, StorageError } from "@rookery/storage";
 import { checksumOf, invariant } from "@rookery/storage/internal";
 import { isZero } from "../log/record.ts";
@@ -67,6 +70,8 @@ interface Body {
 }
 
 export class MetaFile {
+  /** Whether the record was found in both slots. After a crash, corruption or an earlier release, it may not be. */
+  readonly wasInBothSlots: boolean;
   readonly #file: File;
   #body: Body;
   #sequence: number;
@@ -78,7 +83,8 @@ export class MetaFile {
    */
   #writes: Promise<void> = Promise.resolve();
 
-  private constructor(file: File, body: Body, sequence: number, format = FORMAT_WITH_CHECKSUMS) {
+  private constructor(file: File, body: Body, sequence: number, format: number, wasInBothSlots: boolean) {
+    this.wasInBothSlots = wasInBothSlots;
     this.#file = file;
     this.#format = Math.max(format, FORMAT_WITHOUT_CHECKSUMS);
     this.#durableFormat = this.#format;
@@ -128,7 +134,7 @@ export class MetaFile {
     if (format <= this.#format) return;
     const raised = Math.min(format, FORMAT_VERSION);
     this.#format = raised;
-    await Promise.all([this.write({}), this.write({})]);
+    await this.write({});
     this.#durableFormat = Math.max(this.#durableFormat, raised);
   }
 
@@ -153,7 +159,8 @@ export class MetaFile {
           `${path} (${got} bytes): neither of its two slots is whole, so this member no longer knows what it promised.`,
         );
       }
-      return new MetaFile(file, newest.body, newest.sequence, newest.version);
+      const isInBoth = a?.version === b?.version && isDeepStrictEqual(a?.body, b?.body);
+      return new MetaFile(file, newest.body, newest.sequence, newest.version, isInBoth);
     } catch (error) {
       await file.close();
       throw error;
@@ -169,7 +176,7 @@ export class MetaFile {
     await file.write(Buffer.concat([encode(body, 1, FORMAT_WITH_CHECKSUMS), Buffer.alloc(SLOT_BYTES)]), 0);
     await files.rename(draft, path);
     await files.syncFolder(directory);
-    return new MetaFile(file, body, 1);
+    return new MetaFile(file, body, 1, FORMAT_WITH_CHECKSUMS, false);
   }
 
   /**
@@ -180,9 +187,18 @@ export class MetaFile {
     encode({ ...this.#body, meta }, this.#sequence, this.#format);
   }
 
-  /** Writes the record with these changes. This removes the clean-shutdown marker, unless `changes` has a new one. */
+  /**
+   * Writes the record with these changes, and resolves when both slots have it. This removes the clean-shutdown marker,
+   * unless `changes` has a new one.
+   */
   write(changes: Partial<Body>): Promise<void> {
     const body = { ...this.#body, clean: undefined, ...changes };
+    // mutation: renew-both-slots
+    void this.#writeSlot(body);
+    return this.#writeSlot(body);
+  }
+
+  #writeSlot(body: Body): Promise<void> {
     const sequence = this.#sequence + 1;
     const slot = encode(body, sequence, this.#format);
     this.#body = body;

@@ -97,8 +97,7 @@ export async function cutStoredLog(directory: string, index: number): Promise<vo
   }
   await realFiles.syncFolder(join(directory, "log"));
   const meta = (await MetaFile.read(realFiles, join(directory, "meta"))) as MetaFile;
-  // Remove the clean-shutdown marker, which names the old end of the log. Write twice, once for each slot.
-  await meta.write({});
+  // Remove the clean-shutdown marker, which names the old end of the log.
   await meta.write({});
   await meta.close();
 }
