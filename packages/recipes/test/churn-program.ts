@@ -9,7 +9,7 @@ import { growth } from "@rookery/stage/heap";
 import * as recipes from "../src/index.ts";
 import { watches } from "./watches.ts";
 
-const [port = "", chroot = "", count = ""] = process.argv.slice(2);
+const [port = "", chroot = "", count = "", bytesMax = ""] = process.argv.slice(2);
 const zk = await connect(`127.0.0.1:${port}${chroot}`);
 /** It lives as long as the program, so each recipe must remove its listeners. */
 const limits = { signal: new AbortController().signal };
@@ -113,8 +113,18 @@ await USES.Mutex?.("", "/first");
 const storagesAtFirst = storageCount();
 const grown: Record<string, number> = {};
 let serial = 0;
-for (const [name, use] of Object.entries(USES))
-  grown[name] = await growth(300, Number(count), async () => void (await use(`/${name}`, `/own/${serial++}`)));
+const measure = (name: string, use: (path: string, own: string) => Promise<unknown>) =>
+  growth(100, Number(count), async () => void (await use(`/${name}`, `/own/${serial++}`)), {
+    suspectBytes: Number(bytesMax),
+    measurementsMax: 5,
+  });
+for (const [name, use] of Object.entries(USES)) grown[name] = await measure(name, use);
+/** The planted leak: a table with a small record for each path. */
+const table = new Map<string, unknown>();
+const planted = await measure("planted", (path, own) => {
+  table.set(own, { path, sinceMs: performance.now() });
+  return USES.Barrier?.(path, own) as Promise<unknown>;
+});
 // The removals of watches are sent before this.
 await zk.sync("/");
 const left = {
@@ -125,4 +135,4 @@ const left = {
   ephemerals: (await zk.getEphemerals()).filter((path) => !path.endsWith("-mark")),
 };
 await zk.close();
-console.log(JSON.stringify({ grown, left }));
+console.log(JSON.stringify({ grown, planted, left }));

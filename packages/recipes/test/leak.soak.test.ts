@@ -22,19 +22,42 @@ it("memory is flat over thousands of locks, caches and waits, and nothing is lef
   expect(left).toEqual({ listeners: [], watches: [], ephemerals: [] });
 });
 
-it("10,000 of each recipe leave no memory, listener, timer or watch", { timeout: 3_600_000 }, async () => {
+/** Enough for the planted leak to stand out. `RECIPES_CHURN` sets another number. */
+const ROUNDS = Number(process.env.RECIPES_CHURN ?? 400);
+/** Half of the planted leak, which takes 80 bytes a round. */
+const ROUND_BYTES_MAX = 40;
+/** Code that V8 compiles or drops meanwhile would outweigh a small leak. */
+const STEADY_HEAP = ["--no-opt", "--no-maglev", "--no-sparkplug", "--no-flush-bytecode"];
+
+it("each recipe leaves no memory, listener, timer or watch, and a planted leak is found", {
+  timeout: 3_600_000,
+}, async () => {
   const { server } = await worldOfTest();
   const program = await compile(new URL("churn-program.ts", import.meta.url));
-  const count = process.env.RECIPES_CHURN ?? "10000";
-  const command = [process.execPath, "--expose-gc", program, `${server.port}`, server.chroot, count] as const;
+  const bytesMax = ROUNDS * ROUND_BYTES_MAX;
+  const command = [
+    process.execPath,
+    "--expose-gc",
+    ...STEADY_HEAP,
+    program,
+    `${server.port}`,
+    server.chroot,
+    `${ROUNDS}`,
+    `${bytesMax}`,
+  ] as const;
   const { stdout, stderr } = await run(command, { timeoutMs: 3_600_000 });
   expect(stderr).toBe("");
-  const { grown, left } = JSON.parse(stdout) as { grown: Record<string, number>; left: { timers: number } };
+  const { grown, planted, left } = JSON.parse(stdout) as {
+    grown: Record<string, number>;
+    planted: number;
+    left: { timers: number };
+  };
+  expect(planted, "the planted leak").toBeGreaterThanOrEqual(bytesMax);
   // Other recipes make these, or they hold nothing of a client.
   const others = /^(Base|QueueLock|ReadLock|WriteLock|ServiceCache|ServiceProvider|HashRing)|Error$/;
   const classes = Object.keys(recipes).filter((name) => /^[A-Z]/.test(name) && !others.test(name));
   expect(Object.keys(grown).sort()).toEqual(classes.sort());
-  expect(Object.entries(grown).filter(([, bytes]) => bytes >= GROWN_BYTES_MAX)).toEqual([]);
+  expect(Object.entries(grown).filter(([, bytes]) => bytes >= bytesMax)).toEqual([]);
   expect(left).toMatchObject({ listeners: [], storages: 0, watches: [], ephemerals: [] });
   expect(left.timers, "only the client's own").toBeLessThanOrEqual(2);
 });

@@ -1,16 +1,28 @@
 /** Finds leaks, in a program that runs with --expose-gc. */
+import { JuteReader } from "@rookery/protocol/client";
 
-/** Growth above this many bytes is measured a second time. */
-const MUCH = 300_000;
+export interface GrowthOptions {
+  /** Growth of this many bytes is measured again. Default 300_000. */
+  readonly suspectBytes?: number;
+  /** How often it is measured at most. Default 2. */
+  readonly measurementsMax?: number;
+}
 
 /**
  * The heap's growth between `warm` runs and `count` more. Large growth is measured again with as many runs: a leak
  * repeats, and late JIT compilation does not.
  */
-export async function growth(warm: number, count: number, act: () => Promise<void>): Promise<number> {
+export async function growth(
+  warm: number,
+  count: number,
+  act: () => Promise<void>,
+  { suspectBytes = 300_000, measurementsMax = 2 }: GrowthOptions = {},
+): Promise<number> {
   for (let at = 0; at < warm; at++) await act();
-  const first = await grownBy(count, act);
-  return first < MUCH ? first : Math.min(first, await grownBy(count, act));
+  let least = Number.POSITIVE_INFINITY;
+  for (let at = 0; at < measurementsMax && least >= suspectBytes; at++)
+    least = Math.min(least, await grownBy(count, act));
+  return least;
 }
 
 async function grownBy(count: number, act: () => Promise<void>): Promise<number> {
@@ -19,7 +31,18 @@ async function grownBy(count: number, act: () => Promise<void>): Promise<number>
   return (await settledHeap()) - before;
 }
 
+/** The protocol caches recent strings. While that cache fills up, it would look like a leak. */
+function overwriteKnownStrings(): void {
+  const bytes = Buffer.alloc(20, "a");
+  bytes.writeInt32BE(16);
+  for (let at = 0; at < 30_000; at++) {
+    bytes.write(at.toString(36).padStart(4, "0"), 16);
+    new JuteReader(bytes).string();
+  }
+}
+
 async function settledHeap(): Promise<number> {
+  overwriteKnownStrings();
   for (let at = 0; at < 4; at++) {
     await new Promise((resolve) => setTimeout(resolve, 20));
     globalThis.gc?.();
