@@ -51,12 +51,25 @@ describe("the cost of a call does not grow with the number of callers", () => {
     expect(await costRatio([zk], run)).toBeLessThan(1.5);
   });
 
-  it("of a read lock, who come one by one and stay", async () => {
-    const zk = await (await worldOfTest()).client();
+  // kills mutation: roster-follows
+  it("of a write lock, when each is followed by another, in two sessions", async () => {
+    const { client, expectNothingLeft } = await worldOfTest();
+    const clients = [await client(), await client()];
     const run = async (path: string, count: number) => {
-      for (let at = 0; at < count; at++) await new ReadWriteLock(zk, path).read.acquire();
+      const call = (at: number) => new ReadWriteLock(clients[at % 2] as Client, path).write.withLock(() => {});
+      await Promise.all(times(count, (at) => call(at).then(() => call(at))));
+      await expectNothingLeft(path);
     };
-    expect(await costRatio([zk], run)).toBeLessThan(1.5);
+    expect(await costRatio(clients, run)).toBeLessThan(1.5);
+  });
+
+  it.each([1, 2])("of a read lock, who come one by one and stay (sessions: %i)", async (sessions) => {
+    const { client } = await worldOfTest();
+    const clients = await Promise.all(times(sessions, () => client()));
+    const run = async (path: string, count: number) => {
+      for (let at = 0; at < count; at++) await new ReadWriteLock(clients[at % sessions] as Client, path).read.acquire();
+    };
+    expect(await costRatio(clients, run)).toBeLessThan(1.5);
   });
 
   it("who time out", async () => {
@@ -107,6 +120,65 @@ describe("in a long queue", () => {
     expect(held).toEqual(held.toSorted((a, b) => a - b));
     expect(held).toHaveLength(72);
     await expectNothingLeft("/l");
+  });
+
+  it("readers, writers and downgrades of three sessions exclude each other while connections break", async () => {
+    const { server, client, expectNothingLeft } = await worldOfTest();
+    const clients = await Promise.all(times(3, () => client({ sessionTimeoutMs: 40_000 })));
+    let [readers, writers, turns] = [0, 0, 0];
+    const work = async (zk: Client) => {
+      if (++turns % 50 === 0) await server.dropConnections({ session: zk.sessionId });
+      for (let trip = 0; trip < 3; trip++) await zk.exists("/").catch(() => {});
+    };
+    const call = async (zk: Client, kind: number) => {
+      const lock = new ReadWriteLock(zk, "/l", { lossPolicy: "session" });
+      const writer = kind < 3 ? undefined : await lock.write.acquire();
+      if (writer !== undefined) {
+        expect([readers, writers++]).toEqual([0, 0]);
+        await work(zk);
+        writers--;
+        if (kind < 6) return writer.release();
+      }
+      const reader = await (writer?.downgrade() ?? lock.read.acquire());
+      readers++;
+      expect(writers).toBe(0);
+      await work(zk);
+      readers--;
+      await reader.release();
+    };
+    const caller = async (at: number) => {
+      for (const kind of [at % 7, (at * 3) % 7]) await call(clients[at % 3] as Client, kind);
+    };
+    await Promise.all(times(75, caller));
+    await expectNothingLeft("/l");
+  });
+
+  // kills mutation: roster-downgrade
+  it("a writer waits for the reader that Curator's downgrade leaves, which has a name of its own", async () => {
+    const { client, children } = await worldOfTest();
+    const [zk, curator] = [await client(), await client()];
+    const writer = await new ReadWriteLock(curator, "/l").write.acquire();
+    const lock = new ReadWriteLock(zk, "/l");
+    const stop = new AbortController();
+    const quitter = lock.write.acquire(stop).catch(() => {});
+    await expect.poll(() => children("/l")).toHaveLength(2);
+    let turns = 0;
+    const calls = times(30, () => lock.write.withLock(() => turns++));
+    await expect.poll(() => children("/l")).toHaveLength(32);
+    const settle = async () => {
+      for (let trip = 0; trip < 10; trip++) await zk.sync("/");
+    };
+    await settle();
+    // Its successor lists the long queue.
+    stop.abort();
+    await quitter;
+    await settle();
+    const reader = await curator.create(`/l/__READ__${writer.path.slice(-10)}`, "", { mode: "ephemeral" });
+    await writer.release();
+    await settle();
+    expect(turns).toBe(0);
+    await curator.delete(reader.path);
+    await Promise.all(calls);
   });
 
   it.each(["its own", "another"])(

@@ -1,5 +1,6 @@
 /**
- * The tickets of a queue as one reply has listed them, less those that are known to be gone. It does no I/O.
+ * The tickets of a queue as one reply has listed them, less those that are known to be gone, and with those
+ * that are known to have joined. It does no I/O.
  *
  * **Invariant**: a listing has every ticket that is ahead of one of its tickets, since new tickets join at the end. The
  * one exception is the reader that a downgrade leaves in a writer's place.
@@ -7,8 +8,8 @@
 import { inOrder, isReader, isWriter, sequenceOf } from "./ticket-names.ts";
 
 export class Listing {
-  /** How many children had ever been created below the queue when it was listed. */
-  readonly creations: number | undefined;
+  /** How many children had ever been created below the queue, as far as this listing knows of them. */
+  creations: number | undefined;
   private readonly all: Set<string>;
   private readonly exclusive: Set<string>;
   /** The writers that are known to leave no reader in their place. */
@@ -42,9 +43,19 @@ export class Listing {
   extend(name: string, exists: (name: string) => boolean): void {
     const { last } = this;
     if (last === undefined || sequenceOf(name) !== sequenceOf(last) + 1 || !exists(last)) return;
-    this.all.add(name);
-    if (!isReader(name)) this.exclusive.add(name);
-    this.last = name;
+    this.append(name);
+  }
+
+  /**
+   * Adds a child that a watch has reported. A sequence number counts the creations before it. So after a creation that
+   * was missed, or that has no number of its own like a downgrade, nothing more is added.
+   */
+  onCreated(name: string): void {
+    // mutation: listing-skips
+    if (sequenceOf(name) !== this.creations) return;
+    if (this.last !== undefined && sequenceOf(this.last) >= this.creations) return;
+    this.append(name);
+    this.creations++;
   }
 
   /** Records that a ticket will not be downgraded. */
@@ -72,6 +83,12 @@ export class Listing {
       blockers.push(each);
     }
     return blockers;
+  }
+
+  private append(name: string): void {
+    this.all.add(name);
+    if (!isReader(name)) this.exclusive.add(name);
+    this.last = name;
   }
 
   private mayBeDowngraded(name: string): boolean {

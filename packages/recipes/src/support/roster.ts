@@ -2,13 +2,17 @@
  * What one session knows of one queue of tickets. Its tickets share that knowledge, so that the cost of a turn does not
  * grow with their number: a ticket behind another of its session waits for that one without a request, and one listing
  * serves all tickets that it contains.
+ *
+ * That is not enough for a read-write lock: a new reader may have the turn at once, and a writer must know that no
+ * downgrade has left a reader. With many such tickets, a watch keeps the listing up to date. Events only save listings.
+ * One that is missed causes a new listing, and never a wrong turn.
  */
-import { type Client, isCoordinationError, type SessionState } from "@rookery/client";
+import { type Client, isCoordinationError, type SessionState, type Watch, type WatchEvent } from "@rookery/client";
 import { expectedCodes, ifThere } from "./calls.ts";
 import { Listing } from "./listing.ts";
 import { isEphemeral } from "./owner.ts";
 import { creationsBelow } from "./same-node.ts";
-import { childPath, isTicketName, sequenceOf } from "./ticket-names.ts";
+import { childPath, isTicketName, isWriter, sequenceOf } from "./ticket-names.ts";
 
 /** A ticket of this session that is neither lost nor left. */
 export interface OwnTicket {
@@ -44,6 +48,9 @@ export class Roster {
   private readonly exclusive: OwnTicket[] = [];
   private listing: Listing | undefined;
   private listingInFlight: Promise<Listing> | undefined;
+  /** The events since the listing in flight was requested. They may overtake the code that waits for its reply. */
+  private eventsInFlight: WatchEvent[] = [];
+  private watch: Promise<Watch | undefined> | undefined;
   private readonly checksInFlight = new Map<string, Promise<boolean>>();
 
   /** Adds a ticket to the roster of its queue. A roster exists for as long as it has a ticket. */
@@ -69,6 +76,7 @@ export class Roster {
     for (const tickets of this.listsOf(ticket))
       tickets.splice(tickets.indexOf(ticket, indexOf(tickets, ticket.name)), 1);
     if (!ticket.isDowngrading) this.listing?.markFinal(ticket.name);
+    if (this.own.length <= SHORT / 2) this.unfollow();
     if (this.own.length > 0) return;
     this.client.events.off("state", this.onState);
     this.onEmpty();
@@ -109,6 +117,8 @@ export class Roster {
   private async byNewListing(ticket: OwnTicket): Promise<Position | undefined> {
     // A listing that is under way may be older than the ticket.
     const mayBeOlder = this.listingInFlight !== undefined;
+    // mutation: roster-follows
+    if (!mayBeOlder && this.own.length > SHORT && (ticket.isShared || isWriter(ticket.name))) this.follow();
     const listing = await this.list();
     if (!listing.has(ticket.name)) return mayBeOlder ? undefined : "gone";
     const blockers = listing.blockersOf(ticket.name, ticket.isShared);
@@ -142,14 +152,47 @@ export class Roster {
     const read = async () => {
       try {
         const found = await ifThere(this.client.getChildren(this.path, { expectedCodes }));
-        this.listing = new Listing(found?.children ?? [], found && creationsBelow(found.stat));
-        return this.listing;
+        const listing = new Listing(found?.children ?? [], found && creationsBelow(found.stat));
+        this.listing = listing;
+        for (const event of this.eventsInFlight) this.apply(event);
+        return listing;
       } finally {
+        this.eventsInFlight = [];
         this.listingInFlight = undefined;
       }
     };
     this.listingInFlight ??= read();
     return this.listingInFlight;
+  }
+
+  private follow(): void {
+    const onEvent = (event: WatchEvent) => {
+      if (this.isReset(event)) this.eventsInFlight = [];
+      if (this.listingInFlight !== undefined) this.eventsInFlight.push(event);
+      this.apply(event);
+    };
+    // If the watch is refused, the queue is listed more often.
+    this.watch ??= this.client.watch(this.path, { recursive: true, onEvent }).catch(() => undefined);
+  }
+
+  private unfollow(): void {
+    // A watch that cannot be removed ends with the connection.
+    this.watch?.then((watch) => watch?.close()).catch(() => {});
+    this.watch = undefined;
+  }
+
+  /** Whether the queue may have been deleted, and its numbers begun again. */
+  private isReset({ type, path }: WatchEvent): boolean {
+    return type === "gap" || (type === "deleted" && path === this.path);
+  }
+
+  private apply(event: WatchEvent): void {
+    const { type, path } = event;
+    const name = path.slice(path.lastIndexOf("/") + 1);
+    if (this.isReset(event)) this.listing = undefined;
+    else if (path !== childPath(this.path, name)) return;
+    else if (type === "created") this.listing?.onCreated(name);
+    else if (type === "deleted") this.listing?.remove(name);
   }
 
   /** Like {@link check}. Readers that wake together share the request. */
@@ -171,9 +214,12 @@ export class Roster {
     }
   }
 
-  private async hasNoNewChild({ creations }: Listing): Promise<boolean> {
+  private async hasNoNewChild(listing: Listing): Promise<boolean> {
     const stat = await this.client.exists(this.path);
-    return stat !== undefined && creations !== undefined && creationsBelow(stat) === creations;
+    const creations = stat && creationsBelow(stat);
+    // Events may have brought the listing beyond the reply.
+    // mutation: roster-downgrade
+    return creations !== undefined && listing.creations !== undefined && creations <= listing.creations;
   }
 
   private add(ticket: OwnTicket): void {
