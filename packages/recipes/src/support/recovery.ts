@@ -86,8 +86,11 @@ export class Recovery {
       return 0;
     }
     if (isInterruption(error)) return backoffMs(this.failures++, Math.min(INTERRUPTION_PAUSE_MS_MAX, this.pauseMsMax));
+    // mutation: recovery-retries, recovery-first-attempt
     if (!this.isStarted && !isTemporary(error)) throw error;
+    // mutation: recovery-reports
     this.report(error as Error);
+    // mutation: recovery-backoff
     return backoffMs(this.failures++, this.pauseMsMax);
   }
 
