@@ -479,6 +479,7 @@ export class Client implements AsyncDisposable {
     const limits = this.session.sharedLimits({ signal, timeoutMs, expectedCodes });
     const creator: Creator = {
       sessionId: () => this.sessionId,
+      isClosed: () => this.state === "closed",
       create: (named) => this.create(named, request.data, { ...how, ...limits }),
       delete: (named) => this.delete(named),
       exists: (named, options) => this.exists(named, options),

@@ -5,6 +5,7 @@ import {
   Barrier,
   ChildrenCache,
   Config,
+  Counter,
   DelayQueue,
   DoubleBarrier,
   Group,
@@ -167,6 +168,39 @@ describe.each(Object.keys(WAITING))("after its client was closed, nothing waits:
     );
     expect(ends.filter((end) => end !== "done" && end !== "CLOSED")).toEqual([]);
     await expect.poll(() => zk.events.listenerCount("state")).toBe(0);
+  });
+});
+
+describe("after the session of a client that does not renew it has expired", () => {
+  it.each(Object.keys(WAITING))("nothing waits: %s", async (name) => {
+    await using world = await startWorld();
+    const [zk, blocker] = [await world.client({ renewSession: false }), await world.client()];
+    const waiting = (await WAITING[name]?.(zk, blocker)) ?? [];
+    const ends = Promise.all(waiting.map((each) => each.then(() => "done").catch(({ code }) => code)));
+    await zk.sync("/");
+    await world.server.expireSession(zk.sessionId);
+    expect((await ends).filter((end) => !["done", "CLOSED", "SESSION_EXPIRED"].includes(end))).toEqual([]);
+    await expect.poll(() => zk.events.listenerCount("state")).toBe(0);
+  });
+
+  // kills mutation: persist-ends
+  it("new calls fail with the reason", async () => {
+    await using world = await startWorld();
+    const zk = await world.client({ renewSession: false });
+    await world.server.expireSession(zk.sessionId);
+    await expect.poll(() => zk.state).toBe("closed");
+    const limits = { timeoutMs: 10_000 };
+    const ends = await Promise.allSettled([
+      new Barrier(zk, "/gate").wait(limits),
+      new DoubleBarrier(zk, "/party", 2).enter(limits),
+      new Counter(zk, "/counter").increment(limits),
+      new Mutex(zk, "/lock").acquire(limits),
+      new Queue(zk, "/queue").offer("a", limits),
+      new Queue(zk, "/queue").take(limits),
+      new Log(zk, "/log", { codec: textCodec }).append("a", limits),
+      new TransactionCoordinator(zk, "/transactions").begin(["a"], limits),
+    ]);
+    expect(ends).toMatchObject(ends.map(() => ({ reason: { code: "SESSION_EXPIRED" } })));
   });
 });
 

@@ -12,6 +12,7 @@ import { retry } from "./retry.ts";
 /** The client methods that {@link createOnce} uses. */
 export interface Creator {
   sessionId(): bigint;
+  isClosed(): boolean;
   create(path: string): Promise<CreateResult>;
   delete(path: string): Promise<void>;
   exists(path: string, options?: CallOptions): Promise<Stat | undefined>;
@@ -114,6 +115,8 @@ async function find(
  */
 async function remove(client: Creator, parent: string, id: string): Promise<void> {
   const act = async () => {
+    // A client that does not renew its session answers `SESSION_EXPIRED` for ever.
+    if (client.isClosed()) return;
     const found = await find(client, parent, id);
     if (found === undefined) return;
     try {

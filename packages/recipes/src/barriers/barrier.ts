@@ -43,7 +43,7 @@ export class Barrier {
   /** Removes the barrier. Does nothing if it is not set. */
   remove(options?: WaitOptions): Promise<void> {
     return limit(about(this.client, "removing the barrier", this.path), options, (signal) =>
-      persist(signal, async () => {
+      persist(this.client, signal, async () => {
         try {
           await this.client.delete(this.path, { signal, expectedCodes });
         } catch (error) {
@@ -55,7 +55,7 @@ export class Barrier {
 
   isSet(options?: WaitOptions): Promise<boolean> {
     return limit(about(this.client, "looking at the barrier", this.path), options, (signal) =>
-      persist(signal, async () => (await this.client.exists(this.path, { signal })) !== undefined),
+      persist(this.client, signal, async () => (await this.client.exists(this.path, { signal })) !== undefined),
     );
   }
 

@@ -147,7 +147,7 @@ export class DoubleBarrier {
           wasCreated = false;
         }
         const path = member.path as unknown as string;
-        const [ready, own, others] = await persist(signal, () =>
+        const [ready, own, others] = await persist(client, signal, () =>
           Promise.all([
             client.exists(readyPath, { watch: onReady, signal }),
             client.exists(path, { signal }),
@@ -167,7 +167,7 @@ export class DoubleBarrier {
         } else if (ready !== undefined || wasCreated) {
           // `ready` may have been created just after the read. Get its zxid: without that, nobody would recognise and
           // delete it later.
-          const seen = ready ?? (await persist(signal, () => client.exists(readyPath, { signal })));
+          const seen = ready ?? (await persist(client, signal, () => client.exists(readyPath, { signal })));
           member.ready = seen?.czxid;
           return;
         } else if (others.length >= this.count) await this.begin(path, others, signal);
@@ -183,7 +183,7 @@ export class DoubleBarrier {
     const { client, acl } = this;
     const readyPath = this.pathOf(READY);
     for (;;) {
-      const [ready, others] = await persist(signal, () =>
+      const [ready, others] = await persist(client, signal, () =>
         Promise.all([client.exists(readyPath, { signal }), this.members(signal)]),
       );
       const path = this.pathOf(randomUUID());
@@ -239,7 +239,7 @@ export class DoubleBarrier {
     for (;;) {
       // The order matters: a member that is listed before the round's `ready` is seen entered while `ready` existed,
       // and has passed.
-      const [others, ready] = await persist(signal, () =>
+      const [others, ready] = await persist(client, signal, () =>
         Promise.all([this.members(signal), client.exists(readyPath, { signal })]),
       );
       const isSame = ready !== undefined && ready.czxid === member.ready;
@@ -264,6 +264,7 @@ export class DoubleBarrier {
     const { client } = this;
     const path = this.pathOf(READY);
     await persist(
+      client,
       signal,
       async () => {
         const ready = await ifThere(client.exists(path, { signal }));
@@ -288,7 +289,7 @@ export class DoubleBarrier {
 
   /** The name belongs to this member alone, so a znode that exists already is its own. */
   private createOwn(path: string, signal: AbortSignal): Promise<void> {
-    return persist(signal, async () => {
+    return persist(this.client, signal, async () => {
       try {
         await this.client.create(path, undefined, {
           mode: "ephemeral",

@@ -532,7 +532,7 @@ export abstract class Cache implements AsyncDisposable {
 
   /** Retries a call while the server is overloaded. After a broken connection, everything is read again anyway. */
   private retryOverloaded<T>(act: () => Promise<T>): Promise<T> {
-    return persist(this.closing.signal, act, (error) =>
+    return persist(this.client, this.closing.signal, act, (error) =>
       isCoordinationError(error, "TIMEOUT", "THROTTLED", "OVERLOADED"),
     );
   }

@@ -225,7 +225,7 @@ export class AtomicValue<T = Buffer> {
     return inLine(client, `${parent} young`, signal, async () => {
       const read = () =>
         Promise.all([client.exists(parent, { signal }), ifThere(client.get(path, { signal, expectedCodes }))]);
-      const [above, found] = await persist(signal, read);
+      const [above, found] = await persist(client, signal, read);
       if (found === undefined) return act(undefined);
       return act({ data: found.data, version: found.stat.version, creations: above && creationsBelow(above) });
     });
@@ -263,7 +263,7 @@ export class AtomicValue<T = Buffer> {
   }
 
   private readData(signal: AbortSignal | undefined): Promise<Current | undefined> {
-    return persist(signal, async () => {
+    return persist(this.client, signal, async () => {
       try {
         const { data, stat } = await this.client.get(this.path, { signal, expectedCodes });
         return { data, version: stat.version };
@@ -290,7 +290,9 @@ export class AtomicValue<T = Buffer> {
         if (error.operation !== "create") return false;
         const { parent } = this;
         if (parent === "/") throw error;
-        await persist(signal, () => this.client.ensurePath(parent, { container: true, acl: this.acl, signal }));
+        await persist(this.client, signal, () =>
+          this.client.ensurePath(parent, { container: true, acl: this.acl, signal }),
+        );
       }
     }
   }

@@ -214,7 +214,7 @@ export class SharedValue<T> implements AsyncDisposable {
   /** Reads the value and watches for the next change. Without `onUndecodable`, it throws the codec's error. */
   private async readAndWatch(signal: AbortSignal, onUndecodable?: (error: unknown, stat: Stat) => void): Promise<void> {
     const { client, path } = this;
-    const found = await persist(signal, async () => {
+    const found = await persist(client, signal, async () => {
       const read = await ifThere(client.get(path, { watch: this.onEvent, signal, expectedCodes }));
       if (read === undefined && (await client.exists(path, { watch: this.onEvent, signal })) !== undefined)
         this.bell.ring();

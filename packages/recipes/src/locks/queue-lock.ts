@@ -171,7 +171,7 @@ export async function requestRevocation(client: Client, path: string, options: W
 /** Sends the revocation request, and retries if the reply was lost: the request is idempotent. */
 async function ask(client: Client, path: string, signal: AbortSignal): Promise<boolean> {
   let mayHaveAsked = false;
-  return persist(signal, async () => {
+  return persist(client, signal, async () => {
     try {
       await client.set(path, REVOKE, { signal, expectedCodes });
       return true;

@@ -173,7 +173,7 @@ class WriteHold extends Hold implements WriteLease {
       const swap = client.transaction().create(path, id, { mode: "ephemeral", acl }).delete(this.path);
       return (await swap.commit({ signal }))[0];
     };
-    return persist(signal, act);
+    return persist(client, signal, act);
   }
 }
 

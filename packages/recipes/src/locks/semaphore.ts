@@ -159,7 +159,8 @@ export class Semaphore implements Lock {
 
   /** Whether too few leases are free. If enough are free, a request that is ahead in the queue will soon leave it. */
   private async isFull(count: number, signal: AbortSignal): Promise<boolean> {
-    const taken = (await persist(signal, () => this.client.exists(this.leases.path, { signal })))?.numChildren ?? 0;
+    const taken =
+      (await persist(this.client, signal, () => this.client.exists(this.leases.path, { signal })))?.numChildren ?? 0;
     return taken + count > (await this.readLimit(signal));
   }
 
@@ -238,7 +239,7 @@ export class Semaphore implements Lock {
       ]);
       return own.includes(undefined) ? undefined : all?.numChildren;
     };
-    const taken = await persist(signal, read);
+    const taken = await persist(client, signal, read);
     const most = await this.readLimit(signal, watch);
     return taken !== undefined && taken <= most;
   }
@@ -247,7 +248,7 @@ export class Semaphore implements Lock {
     const { client, count } = this;
     if (typeof count === "number") return count;
     const read = () => client.get(count.path, watching(watch, signal));
-    const { data } = await persist(signal, read);
+    const { data } = await persist(client, signal, read);
     const value = count.format === "int32" ? (data.length === 4 ? data.readInt32BE() : Number.NaN) : digits(data);
     if (!Number.isNaN(value)) return value;
     const text = `${count.path} holds no count in the format ${count.format}: ${JSON.stringify(data.toString("latin1"))}.`;

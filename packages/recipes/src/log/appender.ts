@@ -8,7 +8,7 @@ import {
   TransactionError,
   type Zxid,
 } from "@rookery/client";
-import { expectedCodes, ifThere, isInterruption } from "../support/calls.ts";
+import { expectedCodes, hasEnded, ifThere, isInterruption } from "../support/calls.ts";
 import { LogFencedError } from "./errors.ts";
 import { conflictPause, type HeadStore } from "./head.ts";
 import {
@@ -153,6 +153,7 @@ export class Appender {
     let missed = false;
     for (let tries = 0; ; tries++) {
       let head: Head | undefined;
+      const isLastTry = hasEnded(this.client);
       try {
         if (tries > 1) await conflictPause(tries, signal);
         head = this.heads.known ?? (await this.heads.open(signal));
@@ -175,7 +176,7 @@ export class Appender {
           continue;
         }
         if (head !== undefined && isCoordinationError(error) && error.outcome === "unknown") uncertain = head;
-        if (isInterruption(error) && error !== signal.reason && !isFinal(error)) continue;
+        if (isInterruption(error) && error !== signal.reason && !isFinal(error) && !isLastTry) continue;
         if (uncertain === undefined) throw error;
         throw new CoordinationError(isCoordinationError(error) ? error.code : "ABORTED", messageOf(error), {
           outcome: "unknown",

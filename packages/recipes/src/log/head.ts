@@ -96,7 +96,7 @@ export class HeadStore {
    * nothing to do.
    */
   change(signal: AbortSignal, update: (head: Head) => Head | undefined): Promise<Head> {
-    return persist(signal, async () => {
+    return persist(this.client, signal, async () => {
       for (let tries = 0; ; tries++) {
         if (tries > 0) await conflictPause(tries, signal);
         const head = await this.open(signal);

@@ -462,7 +462,7 @@ export class PersistentNode implements AsyncDisposable {
   /** Deletes the znode, unless another owner has created its own at the path meanwhile. */
   private remove(at: string): Promise<void> {
     const { client } = this;
-    return cleanUp(async () => {
+    return cleanUp(client, async () => {
       // A create whose answer was lost may not have reached the server that answers now.
       await client.sync(at);
       const stat = await client.exists(at);

@@ -147,7 +147,7 @@ export abstract class BaseQueue<T> {
       const [names, lockChildren, failed] = await Promise.all([
         this.names(signal),
         allChildren(client, locksPath, signal),
-        persist(signal, () => client.exists(failedPath, { signal })),
+        persist(client, signal, () => client.exists(failedPath, { signal })),
       ]);
       return { ...countItems(this.host.layout, names, lockChildren, Date.now()), failed: failed?.numChildren ?? 0 };
     });
@@ -330,7 +330,7 @@ export abstract class BaseQueue<T> {
   private async waitForCapacity(count: number, signal: AbortSignal): Promise<void> {
     const { client, path, maxItems } = this;
     if (maxItems === Number.POSITIVE_INFINITY) return;
-    const stat = await persist(signal, () => client.exists(path, { signal }));
+    const stat = await persist(client, signal, () => client.exists(path, { signal }));
     if (stat === undefined || stat.numChildren + count <= maxItems) return;
     const bell = new Bell();
     try {

@@ -63,7 +63,7 @@ export class DeadLetters<T> {
    */
   async changeAll(change: "restore" | "delete", where: Selection<T>, signal: AbortSignal): Promise<number> {
     const { client, failedPath } = this.host;
-    const start = await persist(signal, () => client.exists(failedPath, { signal }));
+    const start = await persist(client, signal, () => client.exists(failedPath, { signal }));
     if (start === undefined) return 0;
     const isChosen = (failure: FailedItem<T>) =>
       where === undefined || syncResult("The result of where", where(failure));
@@ -121,7 +121,7 @@ export class DeadLetters<T> {
   private async read(letterName: string, signal: AbortSignal): Promise<Letter<T> | undefined> {
     const { client, failedPath, layout } = this.host;
     const path = `${failedPath}/${letterName}`;
-    const get = (at: string) => persist(signal, () => ifThere(client.get(at, { signal, expectedCodes })));
+    const get = (at: string) => persist(client, signal, () => ifThere(client.get(at, { signal, expectedCodes })));
     const [found, reason] = await Promise.all([get(path), get(`${path}/${REASON}`)]);
     if (found === undefined) return undefined;
     const { data, stat } = found;

@@ -103,7 +103,7 @@ export class JobQueue<T = Buffer> extends BaseQueue<T> {
     const { client, path } = this;
     return limit(about(client, "looking into", path), options, async (signal) => {
       checkArgument("jobId", jobId, ID, path);
-      return (await persist(signal, () => client.exists(jobIdPath(path, jobId), { signal }))) !== undefined;
+      return (await persist(client, signal, () => client.exists(jobIdPath(path, jobId), { signal }))) !== undefined;
     });
   }
 
@@ -118,7 +118,7 @@ export class JobQueue<T = Buffer> extends BaseQueue<T> {
       const idPath = jobIdPath(path, jobId);
       const idsPath = idPath.slice(0, idPath.lastIndexOf("/"));
       for (;;) {
-        const ids = await persist(signal, () => client.exists(idsPath, { signal }));
+        const ids = await persist(client, signal, () => client.exists(idsPath, { signal }));
         if (ids === undefined || !(await this.has(jobId, { signal }))) return false;
         const name = (await this.names(signal)).find((each) => JOBS.jobId?.(each) === jobId);
         if (name !== undefined) return this.taker.remove(name, signal);

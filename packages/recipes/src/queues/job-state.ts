@@ -55,7 +55,7 @@ export async function readState(
   signal: AbortSignal | undefined,
 ): Promise<StoredState | undefined> {
   try {
-    const found = await persist(signal, () =>
+    const found = await persist(host.client, signal, () =>
       ifThere(host.client.get(statePath(host, name), { signal, expectedCodes })),
     );
     if (found === undefined) return undefined;

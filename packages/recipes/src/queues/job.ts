@@ -252,7 +252,7 @@ export class Job<T> {
   /** Counts the attempt, and stores the end of the backoff. */
   private async retry({ data, version }: Item): Promise<void> {
     const { attemptsMax, failurePauseMs, failurePauseMsMax } = this.worker.settings;
-    await persist(undefined, async () => {
+    await persist(this.worker.host.client, undefined, async () => {
       try {
         await this.host.client.set(this.run.itemPath, data, { version, expectedCodes });
       } catch (error) {
@@ -280,14 +280,14 @@ export class Job<T> {
     const path = `${failedPath}/${failedName(run.name, run.token)}`;
     const withItem: Write = (all) => all.create(path, item.data, { acl });
     const withReason: Write = (all) => all.create(`${path}/${REASON}`, reasonOf(error, attempts, run.crashes), { acl });
-    await persist(undefined, () => client.ensurePath(failedPath, { acl }));
+    await persist(client, undefined, () => client.ensurePath(failedPath, { acl }));
     let isMoved: boolean;
     try {
       isMoved = await orIfTooLarge(
         run.remove((all) => withReason(withItem(all))),
         async () => {
           // The item is copied first. A crash in between leaves it in both places, never in neither.
-          await persist(undefined, () => withItem(client.transaction()).commit()).catch((failure) => {
+          await persist(client, undefined, () => withItem(client.transaction()).commit()).catch((failure) => {
             if (!isCoordinationError(failure, "NODE_EXISTS")) throw failure;
           });
           const isRemoved = await run.remove(withReason);
@@ -307,7 +307,7 @@ export class Job<T> {
 
   private async read(): Promise<Item | undefined> {
     const signal = this.worker.stop;
-    const found = await persist(signal, () =>
+    const found = await persist(this.worker.host.client, signal, () =>
       ifThere(this.host.client.get(this.run.itemPath, { signal, expectedCodes })),
     );
     return found && { data: found.data, version: found.stat.version };
@@ -317,7 +317,7 @@ export class Job<T> {
   private async watchLock(signal: AbortSignal | undefined = this.worker.stop): Promise<void> {
     const { lockPath, token } = this.run;
     const readLock = () => this.host.client.exists(lockPath, { watch: this.onLockEvent, signal });
-    const reading = persist(signal, readLock);
+    const reading = persist(this.worker.host.client, signal, readLock);
     this.watching = reading;
     if ((await reading)?.czxid !== token) this.lose("NO_NODE", "it was deleted");
   }

@@ -44,8 +44,8 @@ export class LiveBacklog {
     const options = { recursive: true, onEvent: (event: WatchEvent) => this.onEvent(event), signal };
     // An earlier attempt may have set the first watch.
     for (const each of [path, locksPath].slice(this.watches.length))
-      this.watches.push(await persist(signal, () => client.watch(each, options)));
-    if ((await persist(signal, () => client.exists(path, { signal }))) === undefined)
+      this.watches.push(await persist(client, signal, () => client.watch(each, options)));
+    if ((await persist(client, signal, () => client.exists(path, { signal }))) === undefined)
       await ensureQueue(this.host, signal);
     await this.list(signal);
   }
@@ -91,7 +91,7 @@ export class LiveBacklog {
     this.hasGap = false;
     this.early = early;
     // Sequence numbers restart when a queue is deleted, so a name may now belong to another item.
-    const czxid = (await persist(signal, () => client.exists(path, { signal })))?.czxid;
+    const czxid = (await persist(client, signal, () => client.exists(path, { signal })))?.czxid;
     if (czxid !== this.czxid) this.items.reset([]);
     this.czxid = czxid;
     // An item is created before its state. Because states are listed first, a state without a listed item is an orphan.

@@ -199,7 +199,7 @@ export class Run {
   private readView(): Promise<View> {
     const { client } = this.host;
     const idPath = idPathOf(this.host, this.name);
-    return persist(undefined, async () => {
+    return persist(client, undefined, async () => {
       // This server may not have applied a write whose reply was lost.
       await client.sync(this.host.path);
       // The state is read first: whoever takes the lock after that changes its version.
@@ -227,7 +227,7 @@ export class Run {
   }
 
   private async readState(signal: AbortSignal): Promise<StoredState | undefined> {
-    const item = await persist(signal, () => this.host.client.exists(this.itemPath, { signal }));
+    const item = await persist(this.host.client, signal, () => this.host.client.exists(this.itemPath, { signal }));
     return readState(this.host, this.name, item, signal);
   }
 
@@ -246,7 +246,7 @@ export class Run {
 
   private ensureLocks(signal?: AbortSignal): Promise<void> {
     const { client, locksPath, acl } = this.host;
-    return persist(signal, () => client.ensurePath(locksPath, { container: true, acl, signal }));
+    return persist(client, signal, () => client.ensurePath(locksPath, { container: true, acl, signal }));
   }
 }
 

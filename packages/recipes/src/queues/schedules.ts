@@ -145,7 +145,7 @@ export class Schedules {
       await (await this.withJob(all, schedule, signal)).commit({ signal });
       return nextMs ?? Number.POSITIVE_INFINITY;
     };
-    return persist(signal, fire, (error) => isInterruption(error) || isConflict(error));
+    return persist(client, signal, fire, (error) => isInterruption(error) || isConflict(error));
   }
 
   /** Adds the job, unless the one before it still has their id. */
@@ -177,7 +177,9 @@ export class Schedules {
     path: string,
     signal: AbortSignal,
   ): Promise<{ text: string; schedule: StoredSchedule | undefined; stat: Stat } | undefined> {
-    const found = await persist(signal, () => ifThere(this.host.client.get(path, { signal, expectedCodes })));
+    const found = await persist(this.host.client, signal, () =>
+      ifThere(this.host.client.get(path, { signal, expectedCodes })),
+    );
     const text = found?.data.toString() ?? "";
     return found && { text, schedule: decode(path, text, found.stat), stat: found.stat };
   }

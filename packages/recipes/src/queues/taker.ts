@@ -188,7 +188,7 @@ export class Taker<T> {
   private async read(name: string, signal: AbortSignal): Promise<Found | undefined> {
     const { client, path } = this.host;
     const [item, hasState] = await Promise.all([
-      persist(signal, () => ifThere(client.get(`${path}/${name}`, { signal, expectedCodes }))),
+      persist(client, signal, () => ifThere(client.get(`${path}/${name}`, { signal, expectedCodes }))),
       this.stat(statePath(this.host, name), signal),
     ]);
     if (item === undefined) return undefined;
@@ -231,6 +231,6 @@ export class Taker<T> {
   }
 
   private stat(path: string, signal: AbortSignal): Promise<Stat | undefined> {
-    return persist(signal, () => this.host.client.exists(path, { signal }));
+    return persist(this.host.client, signal, () => this.host.client.exists(path, { signal }));
   }
 }

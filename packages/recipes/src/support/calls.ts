@@ -16,23 +16,32 @@ import { noteWrite } from "./progress.ts";
 const GRACE_MS = 250;
 
 /**
- * Retries `act` after transient failures until it succeeds. `act` must be safe to run again even if it may have been
- * applied.
+ * Retries `act` after transient failures until it succeeds, or the client has ended. `act` must be safe to run again
+ * even if it may have been applied.
  *
  * @param when - Decides which failures are worth another try.
  * @throws The error with which `act` failed permanently; the signal's reason.
  */
 export function persist<T>(
+  client: Client,
   signal: AbortSignal | undefined,
   act: (attempt: number) => Promise<T>,
   when: (error: unknown) => boolean = isInterruption,
 ): Promise<T> {
+  // A try that the end of the client cuts off is followed by one more, which fails with the reason.
+  let isLastTry = false;
+  const attempt = (count: number) => {
+    // mutation: persist-ends
+    isLastTry = hasEnded(client);
+    return act(count);
+  };
   const isRepeated = (error: unknown) => {
     if (isCoordinationError(error) && error.outcome === "unknown") noteWrite(signal);
+    if (isLastTry) return false;
     // The signal's reason may be a `TIMEOUT`, too. It is the caller's timeout then, and ends the tries.
     return (signal?.aborted !== true || error !== signal.reason) && when(error);
   };
-  return retry(act, { retries: Number.POSITIVE_INFINITY, pauseMsMax: 1000, when: isRepeated, signal });
+  return retry(attempt, { retries: Number.POSITIVE_INFINITY, pauseMsMax: 1000, when: isRepeated, signal });
 }
 
 /**
@@ -58,8 +67,11 @@ export function isOutage(error: unknown): boolean {
   return isCoordinationError(error, "SYSTEM_ERROR", "NOT_READ_ONLY");
 }
 
-/** Whether the client takes no more calls. A closing client refuses calls before its state changes. */
-export function hasEnded({ state }: Client, error: unknown): boolean {
+/**
+ * Whether the client takes no more calls. A closing client refuses calls before its state changes. One that does not
+ * renew its session refuses them with `SESSION_EXPIRED`, which is transient otherwise.
+ */
+export function hasEnded({ state }: Client, error?: unknown): boolean {
   return state === "closed" || state === "auth-failed" || isCoordinationError(error, "CLOSED");
 }
 
@@ -68,13 +80,13 @@ export function hasEnded({ state }: Client, error: unknown): boolean {
  * Resolves when the work is done, or when the client has ended, since the remaining ephemerals are then deleted with
  * the session.
  */
-export async function cleanUp(act: () => Promise<void>): Promise<void> {
+export async function cleanUp(client: Client, act: () => Promise<void>): Promise<void> {
   const when = (error: unknown) =>
     isInterruption(error) || isOutage(error) || isCoordinationError(error, "BAD_VERSION");
   try {
-    await persist(undefined, act, when);
+    await persist(client, undefined, act, when);
   } catch (error) {
-    if (!isCoordinationError(error, "CLOSED", "AUTH_FAILED")) throw error;
+    if (!hasEnded(client, error)) throw error;
   }
 }
 
@@ -98,7 +110,7 @@ export function createUnlessThere(
 ): Promise<void> {
   const { signal } = options;
   const isRefusal = (error: unknown) => isCoordinationError(error, "NO_AUTH");
-  return persist(signal, async () => {
+  return persist(client, signal, async () => {
     try {
       await client.create(path, data, { ...options, expectedCodes: ["NODE_EXISTS", "NO_AUTH"] });
     } catch (error) {

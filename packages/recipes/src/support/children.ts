@@ -22,7 +22,7 @@ export function watchedChildren(
   watch: WatchListener | undefined,
   signal: AbortSignal,
 ): Promise<readonly string[] | undefined> {
-  return persist(signal, () => ifThere(pagedChildren(client, path, watch, signal)));
+  return persist(client, signal, () => ifThere(pagedChildren(client, path, watch, signal)));
 }
 
 /** One attempt to read all pages. */
@@ -61,7 +61,7 @@ export async function* childrenAfter(
     }
   };
   for (;;) {
-    const name = await persist(signal, next);
+    const name = await persist(client, signal, next);
     if (name === undefined) return;
     last = name;
     yield name;

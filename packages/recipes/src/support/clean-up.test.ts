@@ -46,6 +46,22 @@ it("deletes what a lost reply leaves behind although no more calls could wait", 
   await expect.poll(() => children(PATH)).toEqual([]);
 });
 
+it("ends the removal of what a lost reply leaves behind when the client does not renew its session", async () => {
+  const { server, client } = await worldOfTest();
+  const zk = await client({ renewSession: false });
+  const removals: (() => Promise<void>)[] = [];
+  const stop = new AbortController();
+  zk.events.once("state", () => stop.abort());
+  const lost = server.loseNextReply({ opcode: OPCODE.create, session: zk.sessionId });
+  const protect = { onGivenUp: (remove: () => Promise<void>) => void removals.push(remove) };
+  const { sessionId } = zk;
+  await expect(zk.create("/a-", "", { mode: "ephemeral", protect, signal: stop.signal })).rejects.toThrow();
+  await lost;
+  await server.expireSession(sessionId);
+  await expect.poll(() => zk.state).toBe("closed");
+  expect(await Promise.all(removals.map((remove) => remove()))).toHaveLength(1);
+});
+
 it("reports nothing as unhandled of what cannot be cleaned up", async () => {
   const { server, zk } = await start();
   await zk.create(PATH, "", { acl: aclWithout(READ) });

@@ -35,8 +35,10 @@ const searches = new WeakMap<Client["events"], Map<string, Promise<string>>>();
 
 /** All holders and waiters, in order. Those that go meanwhile are left out. */
 export async function contenders(client: Client, path: string, signal: AbortSignal): Promise<readonly Contender[]> {
-  const names = await persist(signal, () => namesAt(client, path, signal));
-  const found = await Promise.all(names.map((name) => persist(signal, () => contender(client, path, name, signal))));
+  const names = await persist(client, signal, () => namesAt(client, path, signal));
+  const found = await Promise.all(
+    names.map((name) => persist(client, signal, () => contender(client, path, name, signal))),
+  );
   return found.filter((each) => each !== undefined);
 }
 

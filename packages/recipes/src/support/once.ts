@@ -20,7 +20,7 @@ import {
 } from "@rookery/client";
 import { deleteGuaranteed } from "../support/protected-create.ts";
 import { pause } from "./bell.ts";
-import { isInterruption, withGrace } from "./calls.ts";
+import { hasEnded, isInterruption, withGrace } from "./calls.ts";
 import { abortable } from "./waiting.ts";
 
 export type AnyTransaction = Transaction<readonly unknown[]>;
@@ -146,6 +146,7 @@ export class OnceWriter {
     // A missing directory needs no pause: the next try follows its creation.
     let isDirectoryNew = false;
     for (let attempt = 0; ; attempt++) {
+      const isLastTry = hasEnded(client);
       try {
         if (attempt > (isDirectoryNew ? 1 : 0))
           await pause(Math.random() * Math.min(PAUSE_MS * 2 ** Math.min(attempt, 10), PAUSE_MS_MAX), signal);
@@ -177,6 +178,7 @@ export class OnceWriter {
             this.mark = undefined;
             if (sentIn !== undefined) throw uncertain(error);
           }
+          if (isLastTry) throw sentIn === undefined ? error : uncertain(error);
           if (error.outcome === "unknown") sentIn = client.sessionId;
         } else {
           const isOpen = sentIn !== undefined || (isCoordinationError(error) && error.outcome === "unknown");

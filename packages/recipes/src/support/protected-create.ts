@@ -41,7 +41,7 @@ export function protectedCreate(
   return client.create(`${parent === "/" ? "" : parent}/${name}`, data, {
     ...rest,
     parents: parents ? "container" : false,
-    protect: { onGivenUp: (remove) => leftovers.clear(() => cleanUp(remove)) },
+    protect: { onGivenUp: (remove) => leftovers.clear(() => cleanUp(client, remove)) },
   });
 }
 
@@ -55,6 +55,5 @@ export async function deleteQuietly(client: Client, path: string): Promise<void>
  * has ended, so that it is deleted with the session.
  */
 export function deleteGuaranteed(client: Client, path: string): Promise<void> {
-  // A client that does not renew its session answers `SESSION_EXPIRED` for ever.
-  return cleanUp(async () => (client.state === "closed" ? undefined : deleteQuietly(client, path)));
+  return cleanUp(client, () => deleteQuietly(client, path));
 }

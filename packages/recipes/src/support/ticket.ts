@@ -20,7 +20,7 @@ import {
   type WatchEvent,
   type Zxid,
 } from "@rookery/client";
-import { expectedCodes, hasEnded, isInterruption, persist, unwatchAfter } from "./calls.ts";
+import { expectedCodes, persist, unwatchAfter } from "./calls.ts";
 import { Leftovers } from "./leftovers.ts";
 import { deleteGuaranteed, protectedCreate } from "./protected-create.ts";
 import { type OwnTicket, type Position, Roster } from "./roster.ts";
@@ -69,9 +69,8 @@ export class Ticket implements OwnTicket {
     const { client, path, name, id, acl, leftovers } = queue;
     const options = { mode: "ephemeral", sequential: true, acl, signal, leftovers } as const;
     const create = () => protectedCreate(client, path, name, id, options);
-    const when = (error: unknown) => isInterruption(error) && !hasEnded(client, error);
     try {
-      return new Ticket(queue, await persist(signal, create, when));
+      return new Ticket(queue, await persist(client, signal, create));
     } catch (error) {
       signal.throwIfAborted();
       throw error;
@@ -183,7 +182,7 @@ export class Ticket implements OwnTicket {
 
   private async position(): Promise<Exclude<Position, "gone">> {
     const { signal } = this;
-    const position = await persist(signal, async () => {
+    const position = await persist(this.queue.client, signal, async () => {
       // A read-only server's list of tickets may be stale.
       await connected(this.queue.client, signal);
       return abortable(this.roster.position(this), signal);
@@ -196,7 +195,7 @@ export class Ticket implements OwnTicket {
   private async watchOwnZnode(): Promise<void> {
     const { signal, path } = this;
     const read = () => this.queue.client.get(path, { watch: this.onEvent, signal, expectedCodes });
-    const { data } = await persist(signal, read).catch(this.onNoNode);
+    const { data } = await persist(this.queue.client, signal, read).catch(this.onNoNode);
     if (data.equals(REVOKE_BYTES))
       this.asked.abort(new CoordinationError("ABORTED", `${path} was asked to release its lease`, { path }));
   }
@@ -287,7 +286,7 @@ async function changed(client: Client, path: string, signal: AbortSignal): Promi
   const change = aborted(woken.signal);
   // This call is not aborted once it was sent. The watch can only be removed after the reply, and a watch on a missing
   // znode would otherwise stay.
-  const reading = persist(signal, () => client.exists(path, { watch }));
+  const reading = persist(client, signal, () => client.exists(path, { watch }));
   try {
     await Promise.race([reading.then((stat) => (stat === undefined ? undefined : change)), change]);
   } finally {

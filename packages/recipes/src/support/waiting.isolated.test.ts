@@ -1,11 +1,12 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { CoordinationError } from "@rookery/client";
+import { type Client, CoordinationError } from "@rookery/client";
 import { describe, expect, it } from "vitest";
 import { Bell, pause } from "./bell.ts";
 import { isInterruption, persist } from "./calls.ts";
 import { abortable, aborted, limit, within } from "./waiting.ts";
 
 const never = new Promise<never>(() => {});
+const client = { state: "connected" } as Client;
 
 function whenAborted(error: (reason: unknown) => unknown = (reason) => reason) {
   return (signal: AbortSignal) =>
@@ -154,14 +155,14 @@ describe("persistence", () => {
       if (code !== undefined) throw new CoordinationError(code, code);
       return "done";
     };
-    expect(await persist(undefined, act)).toBe("done");
+    expect(await persist(client, undefined, act)).toBe("done");
     expect(codes.map((code) => isInterruption(new CoordinationError(code, code)))).not.toContain(false);
   });
 
   it("does not go on after the end of a limit, which may be a timeout", async () => {
     let calls = 0;
     const waiting = limit("baking", { timeoutMs: 5 }, (signal) =>
-      persist(signal, () => {
+      persist(client, signal, () => {
         calls++;
         return abortable(never, signal);
       }),
@@ -172,6 +173,6 @@ describe("persistence", () => {
 
   it("is over at the first error that does not pass", async () => {
     const error = new CoordinationError("NO_AUTH", "no");
-    await expect(persist(undefined, () => Promise.reject(error))).rejects.toBe(error);
+    await expect(persist(client, undefined, () => Promise.reject(error))).rejects.toBe(error);
   });
 });

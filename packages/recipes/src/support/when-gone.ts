@@ -8,7 +8,7 @@ export async function whenGone(client: Client, path: string, signal: AbortSignal
   try {
     for (;;) {
       bell.silence();
-      const stat = await persist(signal, () => client.exists(path, { watch: bell.ring, signal }));
+      const stat = await persist(client, signal, () => client.exists(path, { watch: bell.ring, signal }));
       if (stat === undefined) return;
       await bell.wait(signal);
     }

@@ -188,7 +188,7 @@ export class TransactionCoordinator {
       try {
         for (;;) {
           bell.silence();
-          const acks = await persist(signal, () =>
+          const acks = await persist(this.ledger.client, signal, () =>
             ifThere(ledger.client.getChildren(ledger.acks(id), { signal, watch: bell.ring, expectedCodes })),
           );
           const record = acks && (await ifThere(ledger.record(id, signal)));

@@ -125,7 +125,9 @@ export class Ledger {
   }
 
   async ensureWorkList(participant: string, signal: AbortSignal): Promise<void> {
-    await persist(signal, () => this.client.ensurePath(this.workListOf(participant), { acl: this.acl, signal }));
+    await persist(this.client, signal, () =>
+      this.client.ensurePath(this.workListOf(participant), { acl: this.acl, signal }),
+    );
   }
 
   /**
@@ -155,7 +157,7 @@ export class Ledger {
       } catch (error) {
         if (!(error instanceof TransactionError && error.code === "NO_NODE")) throw error;
       }
-      await persist(signal, () => client.ensurePath(this.transactions, { acl, signal }));
+      await persist(client, signal, () => client.ensurePath(this.transactions, { acl, signal }));
       for (const name of participants) await this.ensureWorkList(name, signal);
     }
   }
@@ -163,14 +165,14 @@ export class Ledger {
   /** @throws CoordinationError `NO_NODE` if the transaction is forgotten. */
   async record(id: string, signal: AbortSignal): Promise<TransactionRecord> {
     const path = this.transaction(id);
-    const found = await persist(signal, () => ifThere(this.client.get(path, { signal, expectedCodes })));
+    const found = await persist(this.client, signal, () => ifThere(this.client.get(path, { signal, expectedCodes })));
     if (found === undefined) throw this.forgotten(id);
     return decodeRecord(id, path, found.data, found.stat.ctimeMs, found.stat.czxid);
   }
 
   async status(id: string, signal: AbortSignal): Promise<TransactionStatus> {
     const record = await this.record(id, signal);
-    return persist(signal, async () => {
+    return persist(this.client, signal, async () => {
       const [votes, acks, decision, stat] = await Promise.all([
         this.readVotes(id, signal),
         ifThere(this.client.getChildren(this.acks(id), { signal, expectedCodes })),
@@ -196,13 +198,13 @@ export class Ledger {
 
   async vote(id: string, participant: string, signal: AbortSignal): Promise<Decision | undefined> {
     const path = `${this.votes(id)}/${participant}`;
-    const found = await persist(signal, () => ifThere(this.client.get(path, { signal, expectedCodes })));
+    const found = await persist(this.client, signal, () => ifThere(this.client.get(path, { signal, expectedCodes })));
     return found && this.decodeDecision(path, found.data);
   }
 
   /** Casts a vote, exactly once. Resolves with the vote that counts, which is the first. */
   async cast(id: string, participant: string, vote: Decision, signal: AbortSignal): Promise<Decision> {
-    return persist(signal, async () => {
+    return persist(this.client, signal, async () => {
       try {
         await this.client.create(`${this.votes(id)}/${participant}`, vote, { acl: this.acl, signal, expectedCodes });
         return vote;
@@ -226,7 +228,7 @@ export class Ledger {
   ): Promise<Decision | undefined> {
     const { client, acl } = this;
     const path = this.decisionPath(id);
-    return persist(signal, async () => {
+    return persist(client, signal, async () => {
       for (;;) {
         const made = await this.decision(id, signal);
         if (made !== undefined) return made;
@@ -255,7 +257,7 @@ export class Ledger {
 
   async decision(id: string, signal: AbortSignal): Promise<Decision | undefined> {
     const path = this.decisionPath(id);
-    const found = await persist(signal, () => ifThere(this.client.get(path, { signal, expectedCodes })));
+    const found = await persist(this.client, signal, () => ifThere(this.client.get(path, { signal, expectedCodes })));
     return found && this.decodeDecision(path, found.data);
   }
 
@@ -275,7 +277,7 @@ export class Ledger {
     try {
       for (;;) {
         bell.silence();
-        const found = await persist(signal, () =>
+        const found = await persist(client, signal, () =>
           Promise.all([
             ifThere(client.getChildren(this.transaction(id), { signal, watch, expectedCodes })),
             countVotes ? ifThere(client.getChildren(this.votes(id), { signal, watch, expectedCodes })) : undefined,
@@ -296,7 +298,7 @@ export class Ledger {
 
   /** Removes the transaction from the participant's list, and acknowledges it. */
   async acknowledge(id: string, participant: string, signal: AbortSignal): Promise<void> {
-    await persist(signal, async () => {
+    await persist(this.client, signal, async () => {
       try {
         await this.client
           .transaction()
@@ -313,13 +315,13 @@ export class Ledger {
   /** Removes a transaction that was forgotten by force from the participant's list. */
   async dismiss(id: string, participant: string, signal: AbortSignal): Promise<void> {
     const path = `${this.workListOf(participant)}/${id}`;
-    await persist(signal, () => ifThere(this.client.delete(path, { signal, expectedCodes })));
+    await persist(this.client, signal, () => ifThere(this.client.delete(path, { signal, expectedCodes })));
   }
 
   /** Deletes all of a transaction in one request, including its entries on the participants' lists. */
   async forget(id: string, signal: AbortSignal): Promise<void> {
     const { client } = this;
-    await persist(signal, async () => {
+    await persist(client, signal, async () => {
       for (let tries = 1; ; tries++) {
         await client.sync(this.path, { signal });
         const found = await ifThere(this.status(id, signal));
@@ -345,7 +347,7 @@ export class Ledger {
 
   /** The time on the leader's clock, by a write that changes nothing. Undefined if there was no transaction yet. */
   async nowMs(signal: AbortSignal): Promise<number | undefined> {
-    const stat = await persist(signal, () =>
+    const stat = await persist(this.client, signal, () =>
       ifThere(this.client.set(this.transactions, "", { signal, expectedCodes })),
     );
     return stat?.mtimeMs;

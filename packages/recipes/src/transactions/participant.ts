@@ -181,10 +181,10 @@ export class TransactionParticipant implements AsyncDisposable {
       bell.silence();
       return ifThere(this.ledger.client.getChildren(path, { signal, watch: bell.ring, expectedCodes }));
     };
-    let found = await persist(signal, read);
+    let found = await persist(this.ledger.client, signal, read);
     while (found === undefined) {
       await this.ledger.ensureWorkList(this.name, signal);
-      found = await persist(signal, read);
+      found = await persist(this.ledger.client, signal, read);
     }
     for (const id of found.children)
       if (!this.work.has(id)) {
