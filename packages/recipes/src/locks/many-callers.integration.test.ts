@@ -57,7 +57,15 @@ describe("the cost of a call does not grow with the number of callers", () => {
     const clients = [await client(), await client()];
     const run = async (path: string, count: number) => {
       const call = (at: number) => new ReadWriteLock(clients[at % 2] as Client, path).write.withLock(() => {});
-      await Promise.all(times(count, (at) => call(at).then(() => call(at))));
+      const first = await new ReadWriteLock(await client(), path).write.acquire();
+      const calls: Promise<void>[] = [];
+      // The sessions take turns in the queue.
+      for (let at = 0; at < count; at++) {
+        calls.push(call(at).then(() => call(at)));
+        await clients[at % 2]?.sync("/");
+      }
+      await first.release();
+      await Promise.all(calls);
       await expectNothingLeft(path);
     };
     expect(await costRatio(clients, run)).toBeLessThan(1.5);

@@ -11,7 +11,7 @@ function start() {
   return { recovery, problems, fail: (error: Error) => recovery.onFailure(error, undefined) };
 }
 
-// kills mutation: recovery-first-attempt
+// kills mutation: recovery-final
 it("gives a mistake in the set-up to the first caller", () => {
   expect(() => start().fail(NO_AUTH)).toThrow(NO_AUTH);
 });

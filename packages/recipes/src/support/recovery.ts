@@ -79,6 +79,7 @@ export class Recovery {
    */
   onFailure(error: unknown, signal: AbortSignal | undefined): number {
     if (signal?.aborted === true) throw error;
+    // mutation: recovery-retries
     if (hasEnded(this.client, error)) {
       if (this.hasSeenEnd || !isCoordinationError(error, "CONNECTION_LOSS")) throw error;
       // The call was under way when the client ended. The next one fails with the reason.
@@ -86,7 +87,7 @@ export class Recovery {
       return 0;
     }
     if (isInterruption(error)) return backoffMs(this.failures++, Math.min(INTERRUPTION_PAUSE_MS_MAX, this.pauseMsMax));
-    // mutation: recovery-retries, recovery-first-attempt
+    // mutation: recovery-final
     if (!this.isStarted && !isTemporary(error)) throw error;
     // mutation: recovery-reports
     this.report(error as Error);
