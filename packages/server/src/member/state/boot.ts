@@ -200,12 +200,12 @@ export function writeEpochMembers({ index, payload }: Pick<ConfigurationRow, "in
 }
 
 /** The index of the epoch start from which {@link writeEpochMembers} has made these bytes. */
-function startOfEpochMembers(bytes: Uint8Array | undefined): number | undefined {
+export function startOfEpochMembers(bytes: Uint8Array | undefined): number | undefined {
   return bytes && Buffer.from(bytes.buffer, bytes.byteOffset, 8).readDoubleLE(0);
 }
 
 /** Adds the stored members to the epoch whose start recorded them. */
-export function withEpochMembers(rows: readonly EpochRow[], bytes: Uint8Array | undefined): EpochRow[] {
+function withEpochMembers(rows: readonly EpochRow[], bytes: Uint8Array | undefined): EpochRow[] {
   if (bytes === undefined) return [...rows];
   const startIndex = startOfEpochMembers(bytes);
   return rows.map((row) => (row.startIndex === startIndex ? { ...row, members: bytes.subarray(8) } : row));

@@ -9,7 +9,7 @@ import { FORMAT } from "@rookery/protocol/peer";
 import type { FormatChange, Tree } from "@rookery/tree";
 import { DEFAULT_OPTIONS } from "../../options.ts";
 import type { MemberContext } from "../base/context.ts";
-import { readEpochs, withEpochMembers, writeEpochMembers } from "./boot.ts";
+import { readEpochs, startOfEpochMembers, writeEpochMembers } from "./boot.ts";
 import type { Membership } from "./membership.ts";
 import type { Replication } from "./replication.ts";
 import { RollbackWindow } from "./rollback-window.ts";
@@ -160,23 +160,16 @@ export class Formats {
 /**
  * Undoes a rollback by restore. The earlier release has copied the rows in which a later one had recorded its format
  * and its members, and these describe the ensemble of the backup. Two things show that: the engine has an earlier
- * format, and the last leader did not record the later one. Before format 4, it named no members either.
+ * format, and the last leader named no members.
  */
 export function forgetLaterRelease({ tree, engine }: Pick<MemberContext, "tree" | "engine">): void {
   const stored = engine.format ?? FORMAT;
-  const allowed = tree.formats?.allowed ?? 0;
-  const { epochMembers } = tree;
-  if (allowed < FORMAT_OF_FOUNDERS || stored >= allowed) return;
-  const isEarly = stored < FORMAT_OF_FOUNDERS;
+  if ((tree.formats?.allowed ?? 0) < FORMAT_OF_FOUNDERS || stored >= FORMAT_OF_FOUNDERS) return;
   // A restore or import of this release names no members, and its engine gets the format at the first start.
-  if (isEarly && epochMembers === undefined) return;
-  const last = withEpochMembers(readEpochs(tree.consensus), epochMembers).at(-1);
-  const recorded = (last && formatOfEpoch(last)) ?? FORMAT_OF_FOUNDERS;
+  if (tree.epochMembers === undefined) return;
+  const isNamed = startOfEpochMembers(tree.epochMembers) === readEpochs(tree.consensus).at(-1)?.startIndex;
   // mutation: rollback-by-restore
-  if (!isEarly || (last?.members !== undefined && engine.meta.founders.length > 0)) {
-    if (recorded < allowed) tree.setFormat(Math.max(recorded, stored), undefined);
-    return;
-  }
+  if (isNamed && engine.meta.founders.length > 0) return;
   tree.setFormat(FORMAT_BEFORE, undefined);
   tree.setEpochMembers(writeEpochMembers({ index: NO_INDEX, payload: new Uint8Array(1) }));
 }
