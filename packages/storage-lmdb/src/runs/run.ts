@@ -91,7 +91,7 @@ export class Run {
   static async open(files: Files, directory: string, head: RunHead): Promise<Run> {
     const path = runPath(directory, head.id);
     const file = await files.open(path, "existing").catch((error: NodeJS.ErrnoException) => {
-      throw error.code === "ENOENT" ? new StorageError("CORRUPT", `${path} is missing`) : error;
+      throw error.code === "ENOENT" ? new StorageError("CORRUPT", `the sorted run ${path} is missing`) : error;
     });
     try {
       const index = new RunIndex(head.count, new ArrayBuffer(head.indexBytes));
