@@ -105,6 +105,21 @@ describe("a protection", () => {
     expect(refused(inputOf("ssl.crl=false", {}, files))).toEqual([]);
   });
 
+  it.each(["no", "Off", "0"])("that is switched off with %s stays off, as in ZooKeeper", (value) => {
+    const outcome = configure(inputOf(`enforce.auth.enabled=${value}`));
+    expect(outcome.ok && outcome.configuration.values["enforce.auth.enabled"]).toBe(false);
+  });
+
+  it.each([
+    ["-Dzookeeper.ssl.hostnameVerification=false", "", []],
+    ["-Dzookeeper.ssl.keyStore.password=0", "", ["ssl.keyStore.password"]],
+    ["-Djava.security.krb5.conf=/k", "", []],
+    ["-Djava.security.krb5.conf=/k", "java.security.auth.login.config=/jaas", ["java.security.krb5.conf"]],
+  ])("under a condition stops the start only if the server needs it: %s %j", (flag, text, keys) => {
+    const files = { "/conf/java.env": `[ -e /k ] && JVMFLAGS=${flag}`, "/jaas": "" };
+    expect(refused(inputOf(text, {}, files))).toEqual(keys);
+  });
+
   it("that this server lacks is not dropped from a JVM's flags", () => {
     const key = "ssl.x509.clientCertIdType";
     expect(refused(inputOf("", { JVMFLAGS: flagOf(key, "SAN") }))).toEqual([key]);
@@ -114,4 +129,17 @@ describe("a protection", () => {
     const input = inputOf("", { JVMFLAGS: flagOf("admin.forceHttps", "yes") });
     expect(configureSome(input, ["admin.forceHttps"]).problems).toHaveLength(1);
   });
+});
+
+it.each([
+  ["/etc/krb5.conf", ["java.security.auth.login.config"]],
+  ["/included", []],
+])("of the Kerberos configuration, only the main file must be readable: %s", (closed, keys) => {
+  const input = inputOf("java.security.auth.login.config=/jaas", undefined, {
+    "/jaas": 'Server { a.Krb5LoginModule required useKeyTab=true keyTab="/k" principal="zookeeper/h"; };',
+    "/etc/krb5.conf": "include /included\n[libdefaults]\ndefault_realm = R",
+  });
+  const read: ConfigurationInput["read"] = (path) =>
+    path === closed ? { text: undefined, missing: false, reason: "permission is denied" } : input.read(path);
+  expect(refused({ ...input, read })).toEqual(keys);
 });

@@ -63,10 +63,16 @@ export function asJavaReads(key: SettingKey, text: string): { readonly value: st
   if (ours === true || (isParsed(key) && key !== "metricsProvider.exportJvmInfo")) return undefined;
   // Java reads "yes" as false. A typo must not disable certificate verification.
   if (/hostnameVerification$/i.test(key)) return { value: "true" };
-  if (bare !== undefined) return security === "restricts" ? undefined : { value: OTHERWISE[key] ?? "false" };
+  if (bare !== undefined)
+    return security === "restricts" && !meansOff(text) ? undefined : { value: OTHERWISE[key] ?? "false" };
   if (text === "") return { value: undefined };
   if (numeric !== true || security !== undefined || /^[+-]?\d+$/.test(text)) return undefined;
   return { value: /^0x[\da-f]+$/i.test(text) ? `${Number(text)}` : undefined };
+}
+
+/** Whether the author of a switch's value clearly wanted it off. */
+export function meansOff(text: string): boolean {
+  return /^(false|no|off|0)$/i.test(text);
 }
 
 function isParsed(key: string): boolean {

@@ -6,10 +6,10 @@ import { dirname, join, resolve } from "node:path";
 import { closest } from "@rookery/protocol/internal";
 import { KERBEROS_PROPERTIES } from "@rookery/server/internal";
 import { type Assignment, type ConfigurationInput, note, problem, type SourceItem, warning } from "../input.ts";
-import { isSetting, securityOf, typed, wouldProtect } from "../keys.ts";
+import { isSetting, isSwitch, securityOf, typed, wouldProtect } from "../keys.ts";
 import { listOfKey } from "../settings/sasl.ts";
 import { SETTING_KEYS } from "../settings.ts";
-import { checkIgnoredName, isPropertyName } from "../system-properties.ts";
+import { checkIgnoredName, isPropertyName, meansOff } from "../system-properties.ts";
 import { jaasFilePath, propertyOf, wordsOf } from "../text/jvm-flags.ts";
 import { classifyZookeeperKey } from "../zookeeper-keys.ts";
 import { gathered } from "./file.ts";
@@ -36,6 +36,7 @@ interface Flag {
 }
 
 const JAAS_FILE = "java.security.auth.login.config";
+const KRB5_CONF = "java.security.krb5.conf";
 
 /** The system properties that a JVM would have, as far as they can be known. The JAAS file may refer to them. */
 export function jvmProperties(input: ConfigurationInput): ReadonlyMap<string, string> {
@@ -85,14 +86,16 @@ export function* fromJvm(input: ConfigurationInput, stronger: readonly SourceIte
   const certain = new Set(flags.map(({ word }) => word));
   const uncertain = uncertainFlags(assignments).filter(({ word }) => !certain.has(word));
   const needShell = [...unused.filter(({ word }) => word.includes(UNKNOWN)), ...uncertain]
-    .map((flag) => ({ ...flag, word: flag.word.replace(/=.*/s, "") }))
+    .map((flag) => ({ ...flag, word: flag.word.replace(/=.*/s, ""), value: propertyOf(flag.word)?.[1] ?? "" }))
     .filter(({ word }) => (word.includes(UNKNOWN) ? !word.startsWith("-X") : isMissed(word)))
     .filter(({ word }) => !given.get(word.replace(/^-D(zookeeper\.)?/, ""))?.place.startsWith("variable "));
-  for (const { word, place } of needShell) {
+  for (const { word, value, place } of needShell) {
     const name = word.slice("-D".length);
     const bare = name.replace(/^zookeeper\./, "");
     const key = listOfKey(bare) ?? bare;
-    if (securityOf(key) === "restricts" && isPropertyName(name) && !overriding.has(key))
+    // No protection is lost with a flag that turns one off, or that only a JAAS file would use.
+    const isSpare = (isSwitch(key) && meansOff(value)) || (key === KRB5_CONF && jaasFile === undefined);
+    if (securityOf(key) === "restricts" && isPropertyName(name) && !overriding.has(key) && !isSpare)
       yield problem({ key, value: "…", place, source: "jvm" }, NEEDS_SHELL);
   }
   if (needShell.length + unread.length > 0) {

@@ -57,7 +57,12 @@ export class JavaLogins {
 
   get conf(): Krb5Conf {
     const { files } = this;
-    this.read ??= readKrb5Conf(this.confPaths, { ...files, read: (path) => files.read(resolve(path)) });
+    // An included file may be for another program, and readable only by that one's user.
+    const read = (path: string) => {
+      const file = files.read(resolve(path));
+      return this.confPaths.split(":").includes(path) ? file : { text: file.text };
+    };
+    this.read ??= readKrb5Conf(this.confPaths, { ...files, read });
     return this.read;
   }
 
