@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import { applyTransaction, Tree } from "@rookery/tree";
+import { applyTransaction, Tree, unconfirmedRootIn } from "@rookery/tree";
 import {
   contentsOfState,
   contentsOfZooKeeper,
@@ -17,7 +17,7 @@ import {
 import { describe, expect, it } from "vitest";
 import { bytesOf, everything, openEngine, partOf, startWorld } from "../test/world.ts";
 import { describeZnode } from "./describe.ts";
-import { importTree, installTree } from "./import.ts";
+import { importTree, installTree, replaceTree } from "./import.ts";
 
 /** Data of ZooKeeper 3.9.5, with its digests. The zxids go from 1 to 14. */
 const GOLDEN = fileURLToPath(new URL("../../zookeeper-files/test/golden/version-2", import.meta.url));
@@ -78,6 +78,35 @@ describe("the imported data of a ZooKeeper server", () => {
     expect(await describe(written)).toEqual(expected);
     expect(await describe(withoutDigest)).toEqual(expected);
     expect(await describe(await read(writeTree(tree)))).toEqual(expected);
+  });
+});
+
+describe("a root's ACL that no operator has set", () => {
+  async function snapshotWith(unconfirmedRoot: number): Promise<ZkTree> {
+    const { tree, epoch } = await readZooKeeper({ dataDir: GOLDEN });
+    expect(tree.unconfirmedRoot).toBeUndefined();
+    tree.unconfirmedRoot = unconfirmedRoot;
+    const engine = openEngine();
+    await importTree(engine, await readSnapshot(writeTree(tree), "exported"), epoch);
+    const snapshot = engine.state.snapshot();
+    const written = await readSnapshot(writeSnapshot(snapshot), "downloaded");
+    snapshot.close();
+    await engine.close();
+    return written;
+  }
+
+  it.each([1, -1])("stays unconfirmed through an export, an import, a snapshot and a restore: %i", async (aversion) => {
+    const engine = openEngine();
+    await replaceTree(engine, await snapshotWith(aversion));
+    expect(unconfirmedRootIn(engine.state)).toBe(aversion);
+    await engine.close();
+  });
+
+  it("is ZooKeeper's own in a takeover, where all servers must agree", async () => {
+    const engine = openEngine();
+    await installTree(engine, await snapshotWith(1));
+    expect(unconfirmedRootIn(engine.state)).toBeUndefined();
+    await engine.close();
   });
 });
 

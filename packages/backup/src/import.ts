@@ -20,7 +20,7 @@ export async function importTree(
   onProgress: (bytes: number) => void = () => {},
   clock: Clock = SYSTEM_CLOCK,
 ): Promise<LogPosition> {
-  const position = await installTree(engine, tree, onProgress);
+  const position = await installAtItsZxid(engine, tree, onProgress);
   await beginIncarnation(engine, Math.max(epoch, position.epoch), clock);
   return position;
 }
@@ -31,8 +31,19 @@ export async function importTree(
  */
 export async function installTree(
   engine: StorageEngine,
-  tree: ZkTree,
+  { root, sessions, zxid }: ZkTree,
   onProgress: (bytes: number) => void = () => {},
+): Promise<LogPosition> {
+  // ZooKeeper does not keep `unconfirmedRoot`, so the files of its servers may disagree about it.
+  return installAtItsZxid(engine, { root, sessions, zxid, unconfirmedRoot: undefined }, onProgress);
+}
+
+type Imported = Pick<ZkTree, "root" | "sessions" | "zxid" | "unconfirmedRoot">;
+
+async function installAtItsZxid(
+  engine: StorageEngine,
+  tree: Imported,
+  onProgress: (bytes: number) => void,
 ): Promise<LogPosition> {
   const { zxid } = tree;
   const last = { epoch: Number(zxid >> 32n), counter: Number(zxid & 0xffff_ffffn) };
@@ -66,7 +77,7 @@ function positionAt(index: number, epoch: number, counter: number): LogPosition 
 
 async function install(
   engine: StorageEngine,
-  { root, sessions }: ZkTree,
+  { root, sessions, unconfirmedRoot }: Imported,
   position: LogPosition,
   epochs: Parameters<typeof writeEpochs>[0],
   onProgress: (bytes: number) => void,
@@ -76,7 +87,7 @@ async function install(
     // Installs the rows in chunks, so that a large tree is never all in memory.
     let chunk = [];
     let bytes = 0;
-    for (const row of rowsOfState({ root, sessions, consensus: writeEpochs(epochs) })) {
+    for (const row of rowsOfState({ root, sessions, unconfirmedRoot, consensus: writeEpochs(epochs) })) {
       chunk.push(row);
       bytes += row.key.length + (row.value?.length ?? 0);
       if (bytes < PIECE_BYTES) continue;

@@ -31,7 +31,15 @@ export type { Size, Weight } from "./reads/weights.ts";
 export { fetchInTurns } from "./store/fetching.ts";
 export type { Formats } from "./store/formats.ts";
 export type { Prefetch, Wanted } from "./store/prefetch.ts";
-export { EPOCH_MEMBERS_KEY, LINEAGE_KEY, MEMBERS_KEY, rowOfFormat, STATE_TABLES, TABLE } from "./store/schema.ts";
+export {
+  EPOCH_MEMBERS_KEY,
+  LINEAGE_KEY,
+  MEMBERS_KEY,
+  rowOfFormat,
+  STATE_TABLES,
+  TABLE,
+  unconfirmedRootIn,
+} from "./store/schema.ts";
 export type { RecordedDigest } from "./store/state-digest.ts";
 export { type NewState, type NewZnode, rowsOfState, StoredState, type StoredZnode } from "./store/stored.ts";
 export { Tree, type TreeCommit, type TreeOptions, type TreeSession } from "./tree.ts";

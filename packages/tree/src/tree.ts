@@ -29,9 +29,10 @@ import {
   MEMBERS_KEY,
   META_KEY,
   nodeKey,
+  rowOfUnconfirmedRoot,
   TABLE,
   TREE_FORMAT,
-  UNCONFIRMED_ROOT_KEY,
+  unconfirmedRootIn,
 } from "./store/schema.ts";
 import { type RecordedDigest, StateDigest } from "./store/state-digest.ts";
 import { TextSet } from "./text-keys.ts";
@@ -780,8 +781,7 @@ export class Tree {
       meta.push({ table: TABLE.meta, key: FORMATS_KEY, value: encodeFormats(this.formatsHeld, applied.index) });
     this.formatsDirty = false;
     if (this.epochMembersDirty) meta.push({ table: TABLE.meta, key: EPOCH_MEMBERS_KEY, value: this.epochMembersBytes });
-    if (this.unconfirmedDirty)
-      meta.push({ table: TABLE.meta, key: UNCONFIRMED_ROOT_KEY, value: Buffer.from(`${this.unconfirmedAversion}`) });
+    if (this.unconfirmedDirty) meta.push(rowOfUnconfirmedRoot(this.unconfirmedAversion as number));
     this.unconfirmedDirty = false;
     this.consensusDirty = false;
     this.membersDirty = false;
@@ -872,8 +872,7 @@ export class Tree {
     if (formats !== undefined) this.formatsHeld = decodeFormats(formats, this.applied.index);
     const epochMembers = this.store.get(TABLE.meta, EPOCH_MEMBERS_KEY);
     if (epochMembers !== undefined) this.epochMembersBytes = Uint8Array.from(epochMembers);
-    const unconfirmed = this.store.get(TABLE.meta, UNCONFIRMED_ROOT_KEY);
-    if (unconfirmed !== undefined) this.unconfirmedAversion = Number(Buffer.from(unconfirmed).toString());
+    this.unconfirmedAversion = unconfirmedRootIn(this.store);
     const root = this.store.get(TABLE.node, nodeKey(0, "").key);
     if (root === undefined) throw new Error("the state has no root");
     const { aclId } = decodeRecord(this.cache.root, root);

@@ -14,6 +14,11 @@ import { aclIn, OPEN_ACL, STORED, ZkNode, ZkTree } from "./tree.ts";
 
 export const MAGIC = 0x5a4b_534e;
 export const VERSION = 2;
+/**
+ * ZooKeeper writes -1 as the header's database id, and never looks at it. With this upper half, "ROOT", the lower one is
+ * {@link ZkTree.unconfirmedRoot}. Without it, a restore would make an operator of a client that has claimed the root.
+ */
+export const UNCONFIRMED_ROOT = 0x524f_4f54;
 const OPEN_ACL_ID = -1n;
 
 /**
@@ -28,11 +33,12 @@ export async function readSnapshot(
 ): Promise<ZkTree> {
   const input = new Records(await plain(bytes, name), name, onProgress);
   try {
-    const magic = await input.take((r) => ({ magic: r.int(), version: r.int(), database: r.long() }));
+    const magic = await input.take((r) => ({ magic: r.int(), version: r.int(), database: r.int(), aversion: r.int() }));
     if (magic?.magic !== MAGIC || magic.version !== VERSION) {
       throw new BackupError("UNKNOWN_FORMAT", `${name} is not a ZooKeeper snapshot (version ${VERSION}).`);
     }
     const tree = await readState(input);
+    if (magic.database === UNCONFIRMED_ROOT) tree.unconfirmedRoot = magic.aversion;
     await input.seal();
     for (let part = await input.take(partIn); part !== undefined; part = await input.take(partIn)) {
       await input.seal();

@@ -108,6 +108,8 @@ export class ZkTree {
   snapshotReach = 0n;
   /** The digest that ZooKeeper has written for the tree as of a zxid. Undefined if it has written none. */
   written: { readonly zxid: bigint; readonly digest: bigint } | undefined;
+  /** An aversion of the root whose ACL no operator has set. Only a snapshot of Rookery's has one. */
+  unconfirmedRoot: number | undefined;
   /** The ephemeral znodes of each session. A closeSession without a list of paths deletes them all. */
   readonly #ephemerals = new Map<bigint, Set<string>>();
 

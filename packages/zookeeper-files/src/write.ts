@@ -4,11 +4,11 @@
  */
 import { JuteWriter } from "@rookery/protocol/client";
 import type { StateSnapshot } from "@rookery/storage";
-import { type StoredZnode, TABLE } from "@rookery/tree";
+import { type StoredZnode, TABLE, unconfirmedRootIn } from "@rookery/tree";
 import { adler32 } from "./adler.ts";
 import { type Contents, contentsOfState, contentsOfZooKeeper } from "./contents.ts";
 import { storedOf, ZkDigest } from "./digest.ts";
-import { MAGIC, VERSION } from "./snapshot.ts";
+import { MAGIC, UNCONFIRMED_ROOT, VERSION } from "./snapshot.ts";
 import { OPEN_ACL, STORED, type ZkTree } from "./tree.ts";
 import { zxidOf } from "./zxid.ts";
 
@@ -41,7 +41,7 @@ export async function* writeSnapshot(snapshot: StateSnapshot, parts: SnapshotPar
   snapshot.scan(TABLE.acl, { from: Buffer.alloc(1), to: Buffer.of(1) }, (_key, value) => {
     lists.push(Uint8Array.from(value.subarray(4)));
   });
-  yield* write(contentsOfState(snapshot), lists, zxidOf(snapshot.applied), parts);
+  yield* write(contentsOfState(snapshot), lists, zxidOf(snapshot.applied), unconfirmedRootIn(snapshot), parts);
 }
 
 /** As {@link writeSnapshot}, of a tree in memory. */
@@ -49,13 +49,14 @@ export async function* writeTree(tree: ZkTree, parts: SnapshotParts = {}): Async
   const contents = contentsOfZooKeeper(tree);
   const lists = new Map<string, Uint8Array>();
   for await (const { acl } of contents.znodes()) lists.set(keyOf(acl), acl);
-  yield* write(contents, [...lists.values()], tree.zxid, parts);
+  yield* write(contents, [...lists.values()], tree.zxid, tree.unconfirmedRoot, parts);
 }
 
 async function* write(
   { sessions, znodes }: Contents,
   lists: readonly Uint8Array[],
   zxid: bigint,
+  unconfirmedRoot: number | undefined,
   { digest: hasDigest = true, anyCharset = false, onZnode }: SnapshotParts,
 ): AsyncGenerator<Buffer, void> {
   const ids = new Map([[keyOf(OPEN_ACL), -1n]]);
@@ -77,7 +78,8 @@ async function* write(
 
   out.int(MAGIC);
   out.int(VERSION);
-  out.long(-1n);
+  out.int(unconfirmedRoot === undefined ? -1 : UNCONFIRMED_ROOT);
+  out.int(unconfirmedRoot ?? -1);
   out.int(sessions.size);
   for (const [id, timeoutMs] of sessions) {
     out.long(id);

@@ -40,7 +40,20 @@ export const LINEAGE_KEY: Uint8Array = Buffer.from("lineage");
  * The last aversion of the root whose ACL was not set by an operator. Earlier releases leave it alone, and an ACL that
  * they set has another aversion.
  */
-export const UNCONFIRMED_ROOT_KEY: Uint8Array = Buffer.from("unconfirmedRoot");
+const UNCONFIRMED_ROOT_KEY: Uint8Array = Buffer.from("unconfirmedRoot");
+
+/** The row that says that no operator has set the root's ACL of this aversion. */
+export function rowOfUnconfirmedRoot(aversion: number): StateChange {
+  return { table: TABLE.meta, key: UNCONFIRMED_ROOT_KEY, value: Buffer.from(`${aversion}`) };
+}
+
+/** The aversion in a state's {@link rowOfUnconfirmedRoot}, if it has one. */
+export function unconfirmedRootIn(state: {
+  get(table: number, key: Uint8Array): Uint8Array | undefined;
+}): number | undefined {
+  const value = state.get(TABLE.meta, UNCONFIRMED_ROOT_KEY);
+  return value === undefined ? undefined : Number(Buffer.from(value).toString());
+}
 
 /** The row of a state that may use this format from now on. */
 export function rowOfFormat(format: number): StateChange {

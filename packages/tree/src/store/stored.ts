@@ -19,6 +19,7 @@ import {
   nodeKey,
   parentInKey,
   readId,
+  rowOfUnconfirmedRoot,
   sessionKey,
   TABLE,
 } from "./schema.ts";
@@ -99,6 +100,8 @@ export interface NewState {
   readonly sessions: ReadonlyMap<bigint, number>;
   /** What consensus keeps with the state. */
   readonly consensus: Uint8Array;
+  /** An aversion of the root whose ACL no operator has set. */
+  readonly unconfirmedRoot?: number | undefined;
 }
 
 interface Numbered {
@@ -111,7 +114,7 @@ interface Numbered {
  * The rows of a state, in the order in which an installation takes them. They contain no digest; the tree finds it
  * later.
  */
-export function* rowsOfState({ root, sessions, consensus }: NewState): Generator<StateChange, void> {
+export function* rowsOfState({ root, sessions, consensus, unconfirmedRoot }: NewState): Generator<StateChange, void> {
   const lists = new Map<string, AclList>();
   // Most neighbours share one list, and its text takes longer than the rest of a row.
   let lastAcl: Uint8Array | undefined;
@@ -152,6 +155,7 @@ export function* rowsOfState({ root, sessions, consensus }: NewState): Generator
   meta.writeUIntBE(dataBytes, 28, 6);
   meta.writeBigInt64BE(newestOf(sessions.keys()), 34);
   yield { table: TABLE.meta, key: META_KEY, value: meta };
+  if (unconfirmedRoot !== undefined) yield rowOfUnconfirmedRoot(unconfirmedRoot);
 
   const ephemerals: StateChange[] = [];
   const due: StateChange[] = [];
