@@ -15,8 +15,9 @@ import { aclIn, OPEN_ACL, STORED, ZkNode, ZkTree } from "./tree.ts";
 export const MAGIC = 0x5a4b_534e;
 export const VERSION = 2;
 /**
- * ZooKeeper writes -1 as the header's database id, and never looks at it. With this upper half, "ROOT", the lower one is
- * {@link ZkTree.unconfirmedRoot}. Without it, a restore would make an operator of a client that has claimed the root.
+ * ZooKeeper writes -1 as the header's database id, and never looks at it. With this upper half, "ROOT", the lower one
+ * is {@link ZkTree.unconfirmedRoot}. Without it, a restore would make an operator of a client that has claimed the
+ * root.
  */
 export const UNCONFIRMED_ROOT = 0x524f_4f54;
 const OPEN_ACL_ID = -1n;
