@@ -10,24 +10,32 @@ import { openLmdbEngine } from "./index.ts";
 // cannot hold many at once. It has format 5, with a run for every commit.
 for (const segmentBytes of [1024 * 1024, 16 * 1024]) {
   const files = new WeakMap<StorageEngine, FaultyFiles>();
+  const format = segmentBytes > 100_000 ? FORMAT_WITH_SIDES : FORMAT_WITH_RUNS;
+  const settings = { segmentBytes, lowBytes: 1024 * 1024, overlapMs: 0, runLimits: { inPlaceLeaves: 0, runsMax: 3 } };
+  const module = `
+    import { openLmdbEngine } from ${JSON.stringify(new URL("../dist/index.js", import.meta.url))};
+    export async function openEngine(options) {
+      const engine = await openLmdbEngine({ ...options, ...${JSON.stringify(settings)} });
+      await engine.useFormat(${format});
+      return engine;
+    }`;
   const subject: Subject = {
     name: `lmdb, segments of ${segmentBytes / 1024} KiB`,
     supports: { durability: true, lock: true, logBound: segmentBytes < 100_000, overlap: true },
+    // The kills start many processes, which is too slow for the gate.
+    module: process.env.ENGINE_KILLS ? new URL(`data:text/javascript,${encodeURIComponent(module)}`) : undefined,
     async open({ folder: directory, tables, identity, logBytesMax = 512 * 1024 * 1024 }) {
       const faulty = new FaultyFiles();
       const engine = await openLmdbEngine({
         folder: directory,
         tables,
-        segmentBytes,
         logBytesMax,
-        lowBytes: 1024 * 1024,
         spaceIntervalMs: 5,
-        overlapMs: 0,
         files: faulty,
-        runLimits: { inPlaceLeaves: 0, runsMax: 3 },
+        ...settings,
         ...identity,
       });
-      await engine.useFormat?.(segmentBytes > 100_000 ? FORMAT_WITH_SIDES : FORMAT_WITH_RUNS);
+      await engine.useFormat?.(format);
       files.set(engine, faulty);
       return engine;
     },
