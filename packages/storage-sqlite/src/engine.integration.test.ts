@@ -42,6 +42,21 @@ describe.runIf(here)("a directory of SQLite's", () => {
     await expect(openEngine(options)).rejects.toMatchObject({ code: "NEWER_FORMAT" });
   });
 
+  it.for(["meta", "applied"])("is corrupt when the name of the record %s has changed", async (name) => {
+    const options = { folder: testDirectory(), tables: ["t"] };
+    {
+      await using engine = await openEngine(options);
+      await engine.writeMeta({ ...engine.meta, acceptedEpoch: 7 });
+      await engine.log.append(entriesAfter(engine.log.last, 3), 0);
+      await engine.state.commit([], engine.log.last);
+    }
+    const { DatabaseSync } = findSqlite() as NonNullable<ReturnType<typeof findSqlite>>;
+    const database = new DatabaseSync(join(options.folder, "rookery.sqlite"));
+    database.prepare("UPDATE record SET name = upper(name) WHERE name = ?").run(name);
+    database.close();
+    await expect(openEngine(options)).rejects.toMatchObject({ code: "CORRUPT" });
+  });
+
   it("keeps a record that an earlier release wrote without a checksum, and refuses a changed epoch", async () => {
     const options = { folder: testDirectory(), tables: ["t"] };
     const first = await openEngine(options);

@@ -27,12 +27,13 @@ export class Records {
 
   get<T>(name: string): T | undefined {
     const select = this.#database.prepare(
-      "SELECT value, sum FROM record LEFT JOIN record_sum USING (name) WHERE name = ?",
+      "SELECT (SELECT value FROM record WHERE name = ?) AS value, (SELECT sum FROM record_sum WHERE name = ?) AS sum",
     );
-    const row = select.get(name) as { readonly value: string; readonly sum: number | null } | undefined;
-    if (row === undefined) return undefined;
-    if (row.sum !== null && row.sum !== crc32(row.value)) throw corruptError(`the record "${name}"`, this.#path);
-    return JSON.parse(row.value) as T;
+    const { value, sum } = select.get(name, name) as { readonly value: string | null; readonly sum: number | null };
+    // No record is ever removed. So a checksum without one shows that the record's name has changed.
+    if (sum !== null && (value === null || sum !== crc32(value)))
+      throw corruptError(`the record "${name}"`, this.#path);
+    return value === null ? undefined : (JSON.parse(value) as T);
   }
 
   set(name: string, value: unknown): void {
