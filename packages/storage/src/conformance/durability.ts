@@ -6,7 +6,7 @@ import { mkdtemp } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { describe, it } from "vitest";
-import { type StorageEngine, StorageError } from "../engine.ts";
+import type { StorageEngine, StorageError } from "../engine.ts";
 import { GENESIS } from "../log.ts";
 import { corruptFiles, flipInFiles } from "./corruption.ts";
 import { everyWrite, History, META, type Model, newEpoch, noise, type Step } from "./history.ts";
@@ -191,7 +191,7 @@ async function corrupt(subject: Subject, directory: string, what: Marked, end: "
     await using engine = await openIn(subject, directory);
     await replay(engine, steps);
   }
-  if (!(await damage(subject, directory, what))) return `the suite cannot find ${what} in this engine's files`;
+  if (!(await damage(subject, directory, what, end))) return `the suite cannot find ${what} in this engine's files`;
   const when = `after a bit of ${what} has flipped, with no CORRUPT`;
   // A lookup cannot notice that its key has become another.
   for (const read of what === "a key" ? [READS.scan, READS.snapshot] : Object.values(READS)) {
@@ -204,18 +204,20 @@ async function corrupt(subject: Subject, directory: string, what: Marked, end: "
       const earlier = steps.find(({ after }) => after.applied.index === index && index >= engine.log.firstIndex - 1);
       expectState(engine, earlier?.after ?? model, when, read);
     } catch (error) {
-      if (!(error instanceof StorageError && error.code === "CORRUPT")) throw error;
+      // Not `instanceof`: the engine may use another copy of this package.
+      if ((error as StorageError).code !== "CORRUPT") throw error;
     }
   }
   return;
 }
 
 /**
- * Resolves with whether the mark was found. `subject.damage` must find a committed value, and may fail for the rest.
+ * Resolves with whether the mark was found. `subject.damage` must find a committed value of a closed engine, and may
+ * fail for the rest.
  */
-async function damage(subject: Subject, directory: string, what: Marked): Promise<boolean> {
+async function damage(subject: Subject, directory: string, what: Marked, end: "close" | "kill"): Promise<boolean> {
   const text = MARKS[what];
-  if (what === "a committed value") {
+  if (what === "a committed value" && end === "close") {
     if (subject.damage === undefined) return corruptFiles(directory, text);
     await subject.damage(directory, text);
     return true;
