@@ -94,6 +94,17 @@ describe("a rate", () => {
   });
 
   // kills mutation: backlog-closes
+  it("closes a connection whose request has waited for its session timeout", async () => {
+    const { open, send, runtime } = await start({ "address:*": { requestsPerSecond: 1 } });
+    const client = await open();
+    send(client, ...times(30, (n) => ask.exists(n, "/")));
+    for (let second = 0; second < 12; second++) {
+      await runtime.advance(1000);
+      send(client, ask.ping());
+    }
+    expect(client.closed).toBe("destroyed");
+  });
+
   it("does not keep the session of a dead client alive with its backlog", async () => {
     const { open, send, runtime, member } = await start({ "address:*": { requestsPerSecond: 1 } });
     const client = await open();
