@@ -132,6 +132,16 @@ describe("a server without a leader", () => {
     expect(await cluster.until(() => client.closed !== "")).toBeLessThan(electionMs / 2);
   });
 
+  it("waits for a voter that is slow to answer after the leader was killed", async () => {
+    const { cluster, old, follower, other, client, replies } = await start();
+    cluster.hold(other, follower);
+    cluster.crash(old);
+    await cluster.advance(1200);
+    client.send(push());
+    cluster.release(other, follower);
+    expect(await replies(client, 1)).toEqual([pushed(0)]);
+  });
+
   it("closes its connections under a leader of an earlier release", async () => {
     const { cluster, old, follower, other, client } = await start();
     const atOther = await cluster.open(other);

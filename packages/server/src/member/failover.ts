@@ -28,8 +28,11 @@ import type { Writes } from "./writes.ts";
 
 /** A connection is held for at most this share of its session timeout, and for at most so many election timeouts. */
 const TIMEOUT_SHARE = 1 / 3;
-const ELECTIONS_MAX = 2;
-/** A server is isolated if no voter has answered within this share of the election timeout. */
+const ELECTIONS_MAX = 5;
+/**
+ * A server is isolated if no voter answers for an election timeout. If it has lost its leader to silence, that time has
+ * passed already, and the others get only this share of it.
+ */
 const ANSWER_SHARE = 1 / 4;
 
 export interface FailoverParts {
@@ -46,7 +49,7 @@ export interface FailoverParts {
 export class Failover {
   /** The connections that are held, and since when. */
   private readonly held = new Map<Client, number>();
-  private lostLeaderMs = 0;
+  private answerDueMs = 0;
 
   constructor(private readonly parts: FailoverParts) {}
 
@@ -56,8 +59,11 @@ export class Failover {
 
   // ── Without a leader ───────────────────────────────────────────────────────────────────────────────────────
 
-  /** The member has lost its leader. Must be called before the writes in flight are forgotten. */
-  hold(): void {
+  /**
+   * The member has lost its leader. Must be called before the writes in flight are forgotten.
+   * @param followed - That leader, unless it was this member.
+   */
+  hold(followed: number | undefined): void {
     const { base, replication, connections, inFlight } = this.parts;
     // Another leader may give their indexes to other entries.
     for (const proposal of inFlight.proposed) Object.assign(proposal, { index: 0, transaction: undefined });
@@ -73,7 +79,8 @@ export class Failover {
       // The session's own flag ends with the role.
       client.inbox.isEnding ||= client.session?.closing === true;
     }
-    this.lostLeaderMs = base.turn.nowMs;
+    const wasSilent = replication.role.role === "looking" && !replication.core.missing.includes(followed ?? base.sid);
+    this.answerDueMs = base.turn.nowMs + (wasSilent ? ANSWER_SHARE : 1) * replication.timeouts.electionMs;
     replication.heardWithoutLeader.clear();
   }
 
@@ -96,7 +103,7 @@ export class Failover {
     const { base, role, replication } = this.parts;
     const { nowMs } = base.turn;
     const { electionMs } = replication.timeouts;
-    const isUnanswered = !role.hasLeader && nowMs - this.lostLeaderMs > ANSWER_SHARE * electionMs;
+    const isUnanswered = !role.hasLeader && nowMs > this.answerDueMs;
     if (role.isReadOnly || (isUnanswered && !this.otherVoters.some((sid) => replication.heardWithoutLeader.has(sid))))
       this.giveUp("this server is not part of a quorum now");
     // mutation: hold-ends
