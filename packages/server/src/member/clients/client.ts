@@ -11,9 +11,9 @@ import type { Stats } from "../base/stats.ts";
 import { ConnectionStats } from "./connection-stats.ts";
 import { Dialect } from "./dialect.ts";
 import type { Inbox } from "./inbox.ts";
-import { Vitals } from "./liveness.ts";
 import type { Outbox } from "./outbox.ts";
 import { ReplyQueue } from "./reply-queue.ts";
+import { Vitals } from "./vitals.ts";
 
 /** A write in flight. The member that answers the client has one, and so has the leader that proposed the write. */
 export interface Proposal {

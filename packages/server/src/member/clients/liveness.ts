@@ -22,17 +22,6 @@ const SILENT_TICKS = 2;
 /** No request waits at the head of its connection for longer than two session timeouts, or this if it is more. */
 const STUCK_MS_MIN = 60_000;
 
-/** What {@link Liveness} has observed of one connection. The times exclude pauses of this process. */
-export class Vitals {
-  /** How long no bytes have come. */
-  silentMs = 0;
-  /** How long the server has been unable to read all that the client has sent. */
-  behindMs = 0;
-  /** The oldest unanswered request, and how long it has been that. */
-  oldest: object | undefined = undefined;
-  oldestMs = 0;
-}
-
 interface Host {
   readonly clients: ReadonlySet<Client>;
   readonly memory: { readonly isTight: boolean };
