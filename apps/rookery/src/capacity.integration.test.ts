@@ -47,19 +47,27 @@ describe("the capacity page", { timeout: 300_000 }, () => {
     const ratios: Record<string, number> = {};
     // The worst cases: half-empty leaves, one row in a leaf that two would nearly fill, and values just too large for a
     // leaf or a page.
-    for (const [bytes, order] of [
+    const cases = [
       [0, "descending"],
       [1250, "descending"],
       [1900, "random"],
       [4000, "ascending"],
-    ] as const) {
+    ] as const;
+    // A commit is sorted, and would fill the leaves at the table's end. In front of a later row, they split in halves.
+    const parents = [...cases.map(([bytes, order]) => `/${bytes}-${order}`), "/last", "/last/row"];
+    await commit(
+      server,
+      parents.map((path) => create(path, 0)),
+      parents.length,
+    );
+    for (const [bytes, order] of cases) {
       const count = Math.ceil(600_000 / (bytes + 200));
       const numbers = Array.from({ length: count }, (_, at) => at);
       const ordered = { ascending: numbers, descending: numbers.toReversed(), random: chance.shuffled(numbers) }[order];
       const parent = `/${bytes}-${order}`;
       const children = ordered.map((number) => create(`${parent}/${`${number}`.padStart(NAME_BYTES, "0")}`, bytes));
       const before = await metric(server, "state_used_bytes");
-      await commit(server, [create(parent, 0), ...children], Math.ceil(count / 2));
+      await commit(server, children, Math.ceil(count / 2));
       const used = (await metric(server, "state_used_bytes")) - before;
       ratios[parent] = used / (count * (bytes + NAME_BYTES + (overhead as number)));
     }

@@ -32,7 +32,14 @@ function openShell(servers: string, timeoutMs = 10_000) {
     await shell.execute(line);
     return stream.read() ?? "";
   };
-  return { shell, says, [Symbol.asyncDispose]: () => shell.close() };
+  const hasSaid = (text: string): Promise<void> => {
+    let said = "";
+    return vi.waitFor(() => {
+      said += stream.read() ?? "";
+      expect(said).toContain(text);
+    });
+  };
+  return { shell, says, hasSaid, [Symbol.asyncDispose]: () => shell.close() };
 }
 
 it("status finds the server by its configuration, as zkServer.sh does, and ends with 1 when it does not answer", async () => {
@@ -80,6 +87,7 @@ it("status and the shell say of a server that runs why it serves nobody, as its 
   );
   expect(Date.parse(/Server 3 has been missing since (\S+Z)/.exec(why)?.[1] ?? "")).toBeGreaterThanOrEqual(killedMs);
 
+  await open.hasSaid("state:Disconnected");
   const waiting = open.says("ls /");
   await using heard = openShell(`${one?.connectString},${two?.connectString}`, 6000);
   const reason = `${one?.connectString} is running, and says: ${why}`;

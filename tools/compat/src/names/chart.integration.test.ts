@@ -18,7 +18,7 @@ async function rendered(values: string): Promise<string> {
 describe("the chart", { timeout: 700_000 }, () => {
   it("keeps the meaning of scalars that YAML reads as numbers and booleans", async () => {
     const settings = readFileSync(join(REPOSITORY, "apps/rookery/CONFIGURATION.md"), "utf8");
-    const yesOrNo = [...settings.matchAll(/^\| `([\w.]+)`<br>.*`(ROOKERY_\w+)` \|.*\| Yes or no \|/gm)];
+    const yesOrNo = [...settings.matchAll(/^\| `([\w.]+)`(?: ▲)?<br>.*`(ROOKERY_\w+)` \|.*\| Yes or no \|/gm)];
     expect(yesOrNo.length).toBeGreaterThan(2);
     const text = await rendered(`
       image: { tag: 20261226 }
