@@ -1,4 +1,4 @@
-/** The troubleshooting page lists every log code and error of the server, and nothing else. */
+/** The reference of log codes lists every log code and error of the server, and nothing else. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest";
 import { ANYTHING, codeProblems, messagesOf } from "./messages.ts";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
-const PAGE = readFileSync(new URL("../pages/troubleshooting.md", import.meta.url), "utf8");
+const PAGE = readFileSync(new URL("../pages/log-codes.md", import.meta.url), "utf8");
 
 /** These packages do not run in a server. */
 const CLIENT_SIDE = new Set(["client", "node-zookeeper-client", "recipes", "shell"]);
@@ -31,7 +31,7 @@ function rowsOf(page: string) {
   });
 }
 
-describe("the troubleshooting page", () => {
+describe("the reference of log codes", () => {
   const rows = rowsOf(PAGE);
   const packages = readdirSync(join(ROOT, "packages")).filter((name) => !CLIENT_SIDE.has(name));
   const sources = [...packages.map((name) => `packages/${name}`), "apps/rookery"].flatMap((directory) =>
