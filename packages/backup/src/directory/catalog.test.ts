@@ -89,6 +89,17 @@ describe("a backup directory", () => {
     expect(namesOf(catalog.plan({}, "a".repeat(16)))).toEqual(["full 900"]);
   });
 
+  it("asks for a point in time too, unless that is before the first backup of the unrelated ensemble", () => {
+    const backups = (more: Partial<Backup>) =>
+      new Catalog([full(900, 0), increment(900, 950, 30), full(3, 60, more), increment(3, 5, 90, more)]);
+    const catalog = backups({ clusterId: RESTORED.clusterId });
+    expect(() => catalog.plan(minute(70))).toThrow("--ensemble");
+    expect(() => catalog.plan({ zxid: (1n << 32n) + 3n })).toThrow("--ensemble");
+    expect(namesOf(catalog.plan(minute(70), RESTORED.clusterId))).toEqual(["full 3", "3-5"]);
+    expect(namesOf(catalog.plan(minute(20)))).toEqual(["full 900", "900-950"]);
+    expect(namesOf(backups(RESTORED).plan(minute(70)))).toEqual(["full 3", "3-5"]);
+  });
+
   it("does not give the source of a restored ensemble whose clock is behind", () => {
     expect(() => new Catalog([full(900, 60), full(903, 0, RESTORED)]).plan()).toThrow("--ensemble");
   });

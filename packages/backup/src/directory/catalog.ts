@@ -106,8 +106,7 @@ export class Catalog {
    */
   rivals(): readonly History[] {
     const newest = this.histories.at(-1) as History;
-    // mutation: restore-follows-lineage
-    return this.histories.filter((one) => one !== newest && !(isSuccessor(newest, one) && one.endedBefore(newest)));
+    return this.histories.filter((one) => one !== newest && !(newest.continues(one) && one.endedBefore(newest)));
   }
 
   #newest(histories: readonly History[]): readonly Backup[] {
@@ -142,7 +141,14 @@ export class Catalog {
     });
     if (found.length > 1) throw ambiguous(found.map(({ history }) => history));
     const [only] = found;
-    if (only !== undefined) return only.path;
+    if (only !== undefined) {
+      // That only one ensemble covers the point in time proves nothing if an unrelated one had existed by then.
+      const atMs = until.timeMs ?? (only.path.at(-1) as Backup).untilMs;
+      const { history, path } = only;
+      const rivals = histories.filter((one) => one !== history && one.firstMs <= atMs && !history.continues(one));
+      if (rivals.length > 0) throw ambiguous([...rivals, history]);
+      return path;
+    }
     const ranges = histories.flatMap((history) => history.ranges());
     const listed = ranges.slice(-RANGES_LISTED).map(rangeText).join("; ");
     const more = ranges.length > RANGES_LISTED ? `, and ${ranges.length - RANGES_LISTED} earlier ranges` : "";
@@ -224,6 +230,11 @@ export class History {
     }
     this.firstMs = firstMs;
     this.untilMs = untilMs;
+  }
+
+  continues(other: History): boolean {
+    // mutation: restore-follows-lineage
+    return isSuccessor(this, other);
   }
 
   endedBefore({ firstMs }: History): boolean {
