@@ -9,11 +9,20 @@ import type { Machines } from "./machines.ts";
 
 /** The machines with data of production that a backup can be taken from, the one with the highest zxid first. */
 export function survivorsAmong(world: Machines, machines: readonly Machine[]): Machine[] {
+  return withData(world, machines, (clusterId) => clusterId === world.checker.clusterId);
+}
+
+/** The survivors. Without any, the machines of production that still have data of an earlier ensemble. */
+export function recoverable(world: Machines): Machine[] {
+  const survivors = survivorsAmong(world, world.production);
+  return survivors.length > 0 ? survivors : withData(world, world.production, () => true);
+}
+
+function withData(world: Machines, machines: readonly Machine[], isWanted: (clusterId?: string) => boolean): Machine[] {
   const found = machines.flatMap((machine) => {
     const disk = world.process(machine.host).copyDisk();
     const hasData = Math.max(disk.applied.index, Math.min(disk.commitHint, disk.base.index + disk.entries.length)) > 0;
-    const isOurs = disk.meta?.clusterId === world.checker.clusterId;
-    return hasData && isOurs ? [{ machine, last: disk.entries.at(-1) ?? disk.base }] : [];
+    return hasData && isWanted(disk.meta?.clusterId) ? [{ machine, last: disk.entries.at(-1) ?? disk.base }] : [];
   });
   return found
     .sort((a, b) => b.last.epoch - a.last.epoch || b.last.counter - a.last.counter)

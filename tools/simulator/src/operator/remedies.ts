@@ -8,7 +8,7 @@ import { withAddress } from "./actions.ts";
 import type { ConfigFile } from "./file.ts";
 import type { Machine } from "./machine.ts";
 import type { Machines } from "./machines.ts";
-import { rebuild, survivorsAmong } from "./recovery.ts";
+import { rebuild, recoverable, survivorsAmong } from "./recovery.ts";
 
 /**
  * How long the operator gives the servers before asking them again, in milliseconds. It is longer than an election
@@ -43,14 +43,11 @@ export function* followRemedies(world: Machines): Story {
     // best remedy is a recovery or an alignment gets its turn. For a recovery, it must have the newest data.
     const best = earlierAdvice.has(text) ? advice.filter(({ machine }, at) => machine !== advice[at - 1]?.machine) : [];
     earlierAdvice.add(text);
-    const [newest] = survivorsAmong(world, world.production);
+    const [newest] = recoverable(world);
     // If production has lost all its disks, the servers' other advice cannot bring its data back.
-    const isAllLost = newest === undefined && round >= 2;
-    const decisive = (
-      isAllLost
-        ? advice.find(({ remedy }) => remedy.action === "recover")
-        : best.find(({ machine }) => machine === newest)
-    )?.remedy;
+    const isAllLost = survivorsAmong(world, world.production).length === 0 && round >= 2;
+    const offers = isAllLost ? advice.filter(({ remedy }) => remedy.action === "recover") : best;
+    const decisive = (offers.find(({ machine }) => machine === newest) ?? (isAllLost ? offers[0] : undefined))?.remedy;
     if (decisive?.action === "recover" && world.leader === undefined) {
       yield* recover(world, [decisive.servers]);
       idleRounds = 0;
@@ -253,7 +250,7 @@ function* recover(world: Machines, advised: readonly (readonly number[])[]): Sto
   // With no data left, only disaster-recovery.md can help.
   world.check("L10", advised.length === 0 && survivors.length > 0 && "there is no leader, and no server has a remedy");
   world.check("L10", !world.hasLostDisks && "only a recovery helps, although no disk was lost");
-  const named = survivors.filter(({ sid }) => advised.some((sids) => sids.length === 0 || sids.includes(sid)));
+  const named = recoverable(world).filter(({ sid }) => advised.some((sids) => sids.length === 0 || sids.includes(sid)));
   world.check("L10", named.length === 0 && survivors.length > 0 && "the recovery names no server with data");
   world.counts.remedies++;
   yield* rebuild(world, named[0], production);
