@@ -87,6 +87,32 @@ describe("a client of a server that keeps running", () => {
     expect([await replies(client, 2), cluster.leader]).toEqual([[pushed(0), pushed(1)], old]);
   });
 
+  // kills mutation: reclaim-timeout
+  it("keeps the session timeout that it has negotiated last", async () => {
+    const { cluster, old, follower, other } = await start();
+    const session = await cluster.open(follower, { timeoutMs: 2000 });
+    const client = await cluster.open(follower, { session, timeoutMs: 20_000 });
+    void transferLeadership(cluster.member(old), other);
+    await cluster.advance(6000);
+    expect([cluster.leader, await cluster.ask(client, push())]).toEqual([other, [pushed(0)]]);
+  });
+
+  // kills mutation: local-writes-close
+  it("keeps a local session, unless it has a write in flight", async () => {
+    const { cluster, old, follower, client, replies } = await start({ ensemble: { localSessions: true } });
+    const writer = await cluster.open(follower);
+    await cluster.ask(client, requests.children(1, "/q", true));
+    cluster.hold(follower, old);
+    await cluster.ask(client, requests.sync(2));
+    await cluster.ask(writer, push());
+    cluster.crash(old);
+    await cluster.settle();
+    client.send(push());
+    expect([await replies(client, 3), writer.closed]).toEqual([["2: ok", "event 4 /q", pushed(0)], "destroyed"]);
+    await cluster.advance(12_000);
+    expect(cluster.member(follower).sessions.all.size).toBe(0);
+  });
+
   it("notices nothing of a transfer, on the old leader or on the new one", async () => {
     const { cluster, old, follower, client, replies } = await start();
     const atLeader = await cluster.open(old);
@@ -124,12 +150,58 @@ describe("a server without a leader", () => {
     expect(client.closed).toBe("destroyed");
   });
 
-  it("waits only for one answer if its links are silent", async () => {
-    const { cluster, follower, client } = await start();
-    for (const sid of cluster.others(follower)) cluster.hold(sid, follower);
-    await cluster.until(() => !cluster.serves(follower));
+  it("stops waiting when its last link ends", async () => {
+    const { cluster, old, follower, other, client } = await start();
+    cluster.engine(other).hold();
+    cluster.crash(old);
+    await cluster.advance(100);
+    expect(client.closed).toBe("");
+    cluster.crash(other);
+    await cluster.settle();
+    expect([client.closed, cluster.serves(follower)]).toEqual(["destroyed", false]);
+  });
+
+  it("stops waiting when its last link falls silent", async () => {
+    const { cluster, old, follower, other } = await start();
+    const client = await cluster.open(follower, { timeoutMs: 20_000 });
+    cluster.engine(other).hold();
+    cluster.crash(old);
+    await cluster.advance(100);
+    cluster.hold(other, follower);
     const { electionMs } = cluster.member(follower).replication.timeouts;
-    expect(await cluster.until(() => client.closed !== "")).toBeLessThan(electionMs / 2);
+    expect(await cluster.until(() => client.closed !== "")).toBeLessThan(1.25 * electionMs);
+  });
+
+  describe.each([100, 500, 2000])("with ticks of %i ms and the shortest session timeout", (tickTimeMs) => {
+    it.each(["follower", "leader", "observer"])(
+      "does not wait if it was the %s, and its links are silent",
+      async (role) => {
+        const { cluster, old, follower } = await start({ observers: 1, options: { tickTimeMs } });
+        const sid = { follower, leader: old, observer: 4 }[role] as number;
+        const client = await cluster.open(sid, { timeoutMs: 2 * tickTimeMs });
+        for (const peer of cluster.others(sid)) {
+          cluster.hold(peer, sid);
+          cluster.hold(sid, peer);
+        }
+        await cluster.until(() => {
+          if (cluster.serves(sid)) client.send(requests.ping());
+          return !cluster.serves(sid);
+        });
+        expect(client.closed).toBe("destroyed");
+      },
+    );
+  });
+
+  // kills mutation: ask-silent-voters
+  it("waits if only its leader is silent", async () => {
+    const { cluster, old, follower, other, client, replies } = await start();
+    cluster.hold(old, follower);
+    cluster.hold(follower, old);
+    // The other follower is still silent when this one gives up its leader.
+    await cluster.advance(500);
+    cluster.hold(old, other);
+    client.send(push());
+    expect([await replies(client, 1), client.closed]).toEqual([[pushed(0)], ""]);
   });
 
   it("waits for a voter that is slow to answer after the leader was killed", async () => {

@@ -18,6 +18,7 @@ import type { MemberContext } from "./base/context.ts";
 import type { Client, Proposal, ServerSession } from "./clients/client.ts";
 import type { Connections } from "./clients/connections.ts";
 import type { InFlight } from "./clients/in-flight.ts";
+import { Isolation } from "./roles/isolation.ts";
 import { isMove, OWNERSHIP_SINCE_FORMAT } from "./roles/ownership.ts";
 import type { Role } from "./roles/role.ts";
 import type { Syncs } from "./roles/syncs.ts";
@@ -30,10 +31,10 @@ import type { Writes } from "./writes.ts";
 const TIMEOUT_SHARE = 1 / 3;
 const ELECTIONS_MAX = 5;
 /**
- * A server is isolated if no voter answers for an election timeout. If it has lost its leader to silence, that time has
- * passed already, and the others get only this share of it.
+ * How long the voters have to answer, as a share of the election timeout: when the leader is lost, which must not delay
+ * the clients of an isolated server, and later.
  */
-const ANSWER_SHARE = 1 / 4;
+const ANSWER_SHARE = { atLoss: 1 / 4, later: 1 / 2 };
 
 export interface FailoverParts {
   readonly base: MemberContext;
@@ -44,14 +45,17 @@ export interface FailoverParts {
   readonly syncs: Syncs;
   readonly writes: Writes;
   readonly inFlight: InFlight;
+  readonly handshakes: { readonly areMovesLogged: boolean };
 }
 
 export class Failover {
   /** The connections that are held, and since when. */
   private readonly held = new Map<Client, number>();
-  private answerDueMs = 0;
+  private readonly isolation: Isolation;
 
-  constructor(private readonly parts: FailoverParts) {}
+  constructor(private readonly parts: FailoverParts) {
+    this.isolation = new Isolation(parts.base, parts.replication);
+  }
 
   get isHolding(): boolean {
     return this.held.size > 0;
@@ -59,15 +63,12 @@ export class Failover {
 
   // ── Without a leader ───────────────────────────────────────────────────────────────────────────────────────
 
-  /**
-   * The member has lost its leader. Must be called before the writes in flight are forgotten.
-   * @param followed - That leader, unless it was this member.
-   */
-  hold(followed: number | undefined): void {
+  /** The member has lost its leader. Must be called before the writes in flight are forgotten. */
+  hold(): void {
     const { base, replication, connections, inFlight } = this.parts;
     // Another leader may give their indexes to other entries.
     for (const proposal of inFlight.proposed) Object.assign(proposal, { index: 0, transaction: undefined });
-    const mayWait = !replication.installing && this.otherVoters.some((sid) => !replication.core.missing.includes(sid));
+    const mayWait = !replication.installing && !this.isolation.lastsFor(ANSWER_SHARE.atLoss);
     connections.dropAll(
       "this server's part in the ensemble changed",
       (client) => !mayWait || !canBeHeld(client, base.turn.nowMs),
@@ -79,9 +80,6 @@ export class Failover {
       // The session's own flag ends with the role.
       client.inbox.isEnding ||= client.session?.closing === true;
     }
-    const wasSilent = replication.role.role === "looking" && !replication.core.missing.includes(followed ?? base.sid);
-    this.answerDueMs = base.turn.nowMs + (wasSilent ? ANSWER_SHARE : 1) * replication.timeouts.electionMs;
-    replication.heardWithoutLeader.clear();
   }
 
   /** Closes the held connections. Their clients learn of a connection loss. */
@@ -99,24 +97,29 @@ export class Failover {
 
   /** Must be called periodically. */
   tick(): void {
+    const { base, role, replication, handshakes } = this.parts;
+    this.isolation.tick(handshakes.areMovesLogged && (role.hasLeader || this.isHolding));
     if (!this.isHolding) return;
-    const { base, role, replication } = this.parts;
     const { nowMs } = base.turn;
     const { electionMs } = replication.timeouts;
-    const isUnanswered = !role.hasLeader && nowMs > this.answerDueMs;
-    if (role.isReadOnly || (isUnanswered && !this.otherVoters.some((sid) => replication.heardWithoutLeader.has(sid))))
-      this.giveUp("this server is not part of a quorum now");
+    this.giveUpIfIsolated();
     // mutation: hold-ends
     this.giveUp("no leader was found in time", (client) => {
-      const waitMs = Math.min(ELECTIONS_MAX * electionMs, TIMEOUT_SHARE * sessionOf(client).timeoutMs);
+      const { timeoutMs, tree } = sessionOf(client);
+      // Until the reclaim, a new leader knows only the timeout with which the session was created.
+      const waitMs = Math.min(
+        ELECTIONS_MAX * electionMs,
+        TIMEOUT_SHARE * Math.min(timeoutMs, tree?.timeoutMs ?? timeoutMs),
+      );
       return nowMs - (this.held.get(client) as number) > waitMs;
     });
   }
 
-  private get otherVoters(): number[] {
-    const { base, replication } = this.parts;
-    const members = replication.core.configurations.flatMap((configuration) => configuration.members);
-    return members.filter(({ sid, role }) => role === "participant" && sid !== base.sid).map(({ sid }) => sid);
+  /** Must also be called when a peer's connection has ended. */
+  giveUpIfIsolated(): void {
+    const { role } = this.parts;
+    if (role.isReadOnly || (!role.hasLeader && this.isolation.lastsFor(ANSWER_SHARE.later)))
+      this.giveUp("this server is not part of a quorum now");
   }
 
   /** Called before an entry is applied that no write in flight claims. If it is a held write, that claims it now. */
@@ -146,8 +149,10 @@ export class Failover {
     const { epoch } = replication.role;
     this.forgetClosed();
     for (const client of this.held.keys()) {
-      if (leading === undefined) forwarding?.reclaim(client, epoch);
-      else this.reclaimed(client, leading.ownership.reclaim(base.sid, sessionOf(client), epoch));
+      const session = sessionOf(client);
+      if (session.local) this.release(client);
+      else if (leading === undefined) forwarding?.reclaim(client, epoch);
+      else this.reclaimed(client, leading.reclaim(base.sid, session, epoch, session.timeoutMs));
     }
   }
 
@@ -179,8 +184,12 @@ export class Failover {
 function canBeHeld(client: Client, nowMs: number): boolean {
   if (client.state !== "open" || !client.tenure.isLogged) return false;
   const writes = [...client.waiting].filter((one) => one.isWrite);
+  const { local, upgrading, closing } = sessionOf(client);
+  // No leader knows a local session, so none can tell its earlier requests from those that are sent again.
+  // mutation: local-writes-close
+  if (local && (upgrading || writes.length > 0)) return false;
   // The requests of a session that others were ending have been discarded.
-  if (sessionOf(client).closing && writes.at(-1)?.opcode !== OpCode.closeSession) return false;
+  if (closing && writes.at(-1)?.opcode !== OpCode.closeSession) return false;
   // A leader is replaced if no quorum has disk space for its entries. They must not stall the next one too.
   return writes.every(({ opcode, receivedMs }) => opcode !== OpCode.reconfig && nowMs - receivedMs < STALLED_MS);
 }

@@ -126,6 +126,7 @@ export class Handshakes {
       this.sessions.all.set(session.id, session);
       session.local = true;
       this.sessions.localClock.add(session);
+      client.tenure = this.localTenure;
       this.admit(client, session, timeoutMs);
       this.base.stats.sessionsOpened++;
       return;
@@ -166,7 +167,7 @@ export class Handshakes {
       known.timeoutMs = timeoutMs;
       known.heardMs = this.base.turn.nowMs;
       this.sessions.localClock.add(known);
-      this.resume(client, known, timeoutMs, { index: 0, isLogged: false });
+      this.resume(client, known, timeoutMs, this.localTenure);
     } else if (this.role.leading !== undefined) {
       this.resumeHere(client, id, timeoutMs, this.role.leading);
     } else if (this.role.forwarding !== undefined) {
@@ -183,6 +184,11 @@ export class Handshakes {
     return (
       options.ensemble !== undefined && peers?.formatOf !== undefined && this.formats.inUse >= OWNERSHIP_SINCE_FORMAT
     );
+  }
+
+  /** A local session cannot move. Read-only mode must end with its connections, so that their clients may write. */
+  private get localTenure(): Tenure {
+    return { index: 0, isLogged: this.areMovesLogged && !this.role.isReadOnly };
   }
 
   private resumeHere(client: Client, id: bigint, timeoutMs: number, leading: LeaderRole): void {
@@ -280,7 +286,7 @@ export class Handshakes {
    */
   private resume(client: Client, session: ServerSession, timeoutMs: number, tenure: Tenure): void {
     const { index } = tenure;
-    if (!session.local) client.tenure = { ...tenure, index: Math.max(index, session.lastIndex) };
+    client.tenure = session.local ? tenure : { ...tenure, index: Math.max(index, session.lastIndex) };
     // mutation: resume-behind-writes
     if (session.undecided === 0 && this.base.tree.applied.index >= Math.max(index, session.lastIndex)) {
       this.admit(client, session, timeoutMs);

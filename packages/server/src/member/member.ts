@@ -189,9 +189,9 @@ export class Member {
     this.clientLimits = new ClientLimits(base, connections, replies);
     this.liveLimits = new LiveLimits(base, this.clientLimits);
     this.pump = this.makePump(inFlight);
-    this.failover = new Failover({ base, role, replication, connections, sessions, syncs, writes, inFlight });
-    const { failover } = this;
-    const parts = { base, role, replication, membership, formats, connections, syncs, sessions, handshakes, failover };
+    const lower = { base, role, replication, membership, formats, connections, syncs, sessions, handshakes };
+    this.failover = new Failover({ ...lower, writes, inFlight });
+    const parts = { ...lower, failover: this.failover };
     this.applier = new Applier({ ...parts, replies, inFlight: inFlight.proposed, commits, throttle, audit });
     this.roleChanges = new RoleChanges({
       ...parts,

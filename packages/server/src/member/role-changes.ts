@@ -120,7 +120,6 @@ export class RoleChanges {
   leave(): void {
     const { role } = this.parts;
     if (role.hasLeader || role.isReadOnly) role.leaderlessSinceMs = this.parts.base.turn.nowMs;
-    const followed = role.forwarding?.leader;
     role.leading?.stop();
     this.numbers = role.forwarding?.stop() ?? this.numbers;
     role.leading = undefined;
@@ -129,7 +128,7 @@ export class RoleChanges {
     role.isReadOnly = false;
     role.sinceMs = 0;
     this.early.forget();
-    this.parts.failover.hold(followed);
+    this.parts.failover.hold();
     this.parts.inFlight.forget();
     this.parts.writes.forget();
     this.parts.syncs.forget();
@@ -182,5 +181,6 @@ export class RoleChanges {
     this.early.forgetFrom(sid);
     this.parts.role.leading?.linkDown(sid);
     this.parts.snapshots.cancel(sid);
+    this.parts.failover.giveUpIfIsolated();
   }
 }

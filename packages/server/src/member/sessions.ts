@@ -106,14 +106,17 @@ export class Sessions {
     if (gone.client !== undefined && gone.client !== client) this.connections.drop(gone.client, "session expired");
   }
 
-  /** Called when a role ends. Drops the sessions whose creation was not applied, and the local sessions. */
+  /**
+   * Called when a role ends. Drops the sessions whose creation was not applied, and the local ones without a held
+   * connection.
+   */
   forgetUncreated(): void {
     for (const session of [...this.all.values()]) {
       session.inFlight = 0;
       session.lastIndex = 0;
       session.undecided = 0;
       session.closing = false;
-      if (session.tree !== undefined) continue;
+      if (session.tree !== undefined || session.client?.outbox.isHeld === true) continue;
       if (session.upgrading) this.undecided.add(session.id);
       this.localClock.remove(session);
       this.forget(session);

@@ -171,7 +171,6 @@ export class Authentication {
       timer = undefined;
       if (client.state !== "open") return;
       this.base.turn.begin();
-      if (client.session !== undefined) client.session.heardMs = this.base.turn.nowMs;
       client.isAuthenticating = false;
       this.answer(client, xid, identityOf(scheme, id));
       this.connections.wakeups.wake(client);

@@ -85,9 +85,11 @@ describe("local sessions (specification §2.6)", () => {
     expect(client.closed).toBe("");
   });
 
-  it("end with their server's role", async () => {
+  it("end when their server is cut off", async () => {
     const { cluster, sid, client } = await atFollower(LOCAL);
-    cluster.crash(cluster.leader);
+    cluster.isolate(sid);
+    await cluster.settle();
+    cluster.heal();
     await cluster.untilAllServe();
     expect(client.closed).toBe("destroyed");
     const again = await cluster.connect(sid, { session: client });

@@ -271,7 +271,9 @@ export class Outbox implements ReplyParts {
     const { queue } = this;
     this.unreadBytes += bytes.length;
     const last = queue.length === 0 ? undefined : queue.at(queue.length - 1);
-    if (last?.bytes.buffer !== bytes.buffer || last.bytes.byteOffset + last.bytes.length !== bytes.byteOffset) {
+    // Buffers of different kinds can be neighbours in Node's pool.
+    const isSameMemory = last?.kind === kind && last.bytes.buffer === bytes.buffer;
+    if (!isSameMemory || last.bytes.byteOffset + last.bytes.length !== bytes.byteOffset) {
       queue.push({ bytes, kind });
       return;
     }

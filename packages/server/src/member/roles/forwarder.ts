@@ -105,8 +105,9 @@ export class Forwarder {
   /** Asks the leader to let a connection from before its election go on (`../failover.ts`). */
   reclaim(client: Client, epoch: number): void {
     const session = client.session as ServerSession;
-    const body = Buffer.alloc(4);
+    const body = Buffer.alloc(8);
     body.writeUInt32BE(epoch);
+    body.writeUInt32BE(session.timeoutMs, 4);
     this.write(proposalOf(client, session, 0, RECLAIM, this.base.turn.nowMs), session, NO_IDENTITIES, body);
   }
 

@@ -267,8 +267,8 @@ export class LeaderRole implements Chores {
       const identities = decoded[request.identity] ?? NO_IDENTITIES;
       const session = this.proposer.sessionOf(from, sessionHigh, sessionLow);
       if (opcode === RECLAIM) {
-        const epoch = body.length === 4 ? Buffer.from(body).readUInt32BE() : 0;
-        replies.add(from, number, this.ownership.reclaim(from, session, epoch));
+        const fields = body.length === 8 ? Buffer.from(body) : Buffer.alloc(8);
+        replies.add(from, number, this.reclaim(from, session, fields.readUInt32BE(0), fields.readUInt32BE(4)));
         continue;
       }
       const flow = acceptsAnyOrder ? flowOfSession(sessionHigh, sessionLow) : flowOfServer(from);
@@ -318,6 +318,14 @@ export class LeaderRole implements Chores {
     this.expiry.retime(session, timeoutMs);
     this.ownership.move(session, from, then);
     return true;
+  }
+
+  /** Like `Ownership.reclaim`. The log lacks the timeout that a session has negotiated when it was resumed. */
+  reclaim(from: number, session: ServerSession | undefined, epoch: number, timeoutMs: number): number {
+    const outcome = this.ownership.reclaim(from, session, epoch);
+    // mutation: reclaim-timeout
+    if (session !== undefined && outcome > 0) this.expiry.retime(session, timeoutMs);
+    return outcome;
   }
 
   /**

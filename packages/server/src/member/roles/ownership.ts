@@ -18,7 +18,10 @@ import type { Chores } from "./work.ts";
 
 /** From this format on, moves are logged, and leaders understand {@link RECLAIM}. */
 export const OWNERSHIP_SINCE_FORMAT = 5;
-/** The opcode of a forwarded request that reclaims a session. Its body is the sender's epoch, in four bytes. */
+/**
+ * The opcode of a forwarded request that reclaims a session. Its body is the sender's epoch and the connection's
+ * session timeout, in four bytes each.
+ */
 export const RECLAIM = -12;
 /** The entry of a move is this failure. It changes no data, so every reader of logs can skip it. */
 const MOVE = { type: "failure", code: ErrorCode.SESSIONMOVED } as const;

@@ -95,8 +95,8 @@ export class Replication implements Driver {
   private readonly reads = new Map<number, (index: number | undefined) => void>();
   /** The voters to which a connection has ended, and when it last did, by the wall clock. */
   readonly disconnectedAt = new Map<number, number>();
-  /** The servers that were heard while this member did not serve. Whoever needs a fresh answer clears it. */
-  readonly heardWithoutLeader = new Set<number>();
+  /** The servers that were heard since `Isolation` last cleared this set. */
+  readonly heard = new Set<number>();
   private nextRead = 1;
   private drainers: (() => void)[] = [];
   stopped = false;
@@ -400,7 +400,7 @@ export class Replication implements Driver {
 
   private onMessage(from: number, message: PeerMessage): void {
     if (this.stopped) return;
-    if (!this.core.role.canServe) this.heardWithoutLeader.add(from);
+    this.heard.add(from);
     if (isConsensus(message)) {
       if (message.type === "hail" && this.screen?.admits(from, message) === false) return;
       // mutation: stalled-quorum-leaves
