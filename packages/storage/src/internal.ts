@@ -3,6 +3,7 @@
  * time.
  */
 export { chainWith, checksumOf, word } from "./chain.ts";
+export { DESCRIPTORS_LEFT_FREE, descriptorLimit, hasSpareDescriptors, nextDescriptor } from "./descriptors.ts";
 export { makeDirectory, replaceFile, syncDirectory, syncTree } from "./durable-files.ts";
 export type { EngineHost, EngineMedium, EngineWrite } from "./engine-host.ts";
 export { EngineOn } from "./engine-on.ts";

@@ -6,14 +6,14 @@
  * time, and ends the server if it cannot.
  */
 import type { Socket } from "node:net";
-import { THIS_HOST } from "../report/host.ts";
-import { descriptorOf, nextDescriptor } from "./descriptors.ts";
+import { DESCRIPTORS_LEFT_FREE, descriptorLimit, nextDescriptor } from "@rookery/storage/internal";
+import { descriptorOf } from "./descriptors.ts";
 
 /**
  * How many descriptors each consumer must leave. Operators can still connect when clients cannot, and other servers
  * when operators cannot.
  */
-const LEFT_BY = { client: 48, idleOperator: 40, operator: 32, peer: 16 };
+const LEFT_BY = { client: DESCRIPTORS_LEFT_FREE, idleOperator: 40, operator: 32, peer: 16 };
 
 export type DescriptorConsumer = keyof typeof LEFT_BY;
 
@@ -22,7 +22,7 @@ export class DescriptorBudget {
    * @param limit - The process's limit, or −1 if it is unknown. By default it is read now, which takes a descriptor
    *   itself.
    */
-  constructor(readonly limit = THIS_HOST.maxFiles()) {}
+  constructor(readonly limit = descriptorLimit()) {}
 
   allows(consumer: DescriptorConsumer, descriptor: number): boolean {
     return this.limit < 0 || descriptor < this.limit - LEFT_BY[consumer];

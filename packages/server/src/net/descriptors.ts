@@ -2,16 +2,9 @@
  * The descriptors of the process: whether it may open another file or socket, how many are left, and writes past Node's
  * streams.
  */
-import { closeSync, openSync, writeSync, writevSync } from "node:fs";
+import { writeSync, writevSync } from "node:fs";
 import type { Socket } from "node:net";
-import { devNull } from "node:os";
-
-/** The number that the next file or socket gets. Throws the system's error if there is none. */
-export function nextDescriptor(): number {
-  const descriptor = openSync(devNull, "r");
-  closeSync(descriptor);
-  return descriptor;
-}
+import { nextDescriptor } from "@rookery/storage/internal";
 
 /** False only when the limit of the process or of the system is reached. */
 export function canOpenFile(): boolean {

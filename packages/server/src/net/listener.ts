@@ -3,6 +3,7 @@
  * I/O thread, and close connections that never open a session.
  */
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
+import { nextDescriptor } from "@rookery/storage/internal";
 import type { Logger } from "../logger.ts";
 import type { Runtime, Timer } from "../member/base/ports.ts";
 import { reportRefusal } from "../member/clients/refusing.ts";
@@ -16,7 +17,7 @@ import { certificateIdentities } from "../secure/x509-scheme.ts";
 import { type AnswerWord, ClientLink } from "./client-link.ts";
 import { type ClientTransport, Connection, type Framing, plainAddress } from "./connection.ts";
 import { DescriptorBudget } from "./descriptor-budget.ts";
-import { canOpenFile, nextDescriptor } from "./descriptors.ts";
+import { canOpenFile } from "./descriptors.ts";
 import type { LargeFrames } from "./large-frames.ts";
 import { isEveryAddress, type ListenAddress, listen } from "./listen.ts";
 import { MovedPort } from "./moved-port.ts";

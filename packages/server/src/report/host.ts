@@ -1,8 +1,9 @@
 /** What the four-letter words report about the process and its machine. No other report reads the system directly. */
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { arch, homedir, hostname, release, tmpdir, type, userInfo } from "node:os";
 import { dirname } from "node:path";
 import { getHeapStatistics } from "node:v8";
+import { descriptorLimit } from "@rookery/storage/internal";
 
 export interface Host {
   /** The lines of `envi` behind the version, in order. */
@@ -45,14 +46,7 @@ export const THIS_HOST: Host = {
     }
   },
 
-  maxFiles() {
-    try {
-      const [, soft] = /^Max open files\s+(\d+)/m.exec(readFileSync("/proc/self/limits", "latin1")) ?? [];
-      return soft === undefined ? -1 : Number(soft);
-    } catch {
-      return -1;
-    }
-  },
+  maxFiles: descriptorLimit,
 };
 
 const UNKNOWN = "<NA>";

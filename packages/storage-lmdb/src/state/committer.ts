@@ -7,11 +7,10 @@
  */
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import { type LogPosition, type MediumReader, type StateChange, StorageError } from "@rookery/storage";
-import { invariant, Overlay } from "@rookery/storage/internal";
+import { hasSpareDescriptors, invariant, Overlay } from "@rookery/storage/internal";
 import type { LogOffset } from "../log/recovery.ts";
 import { placingOf } from "../prefetch/leaves.ts";
 import type { Prefetcher } from "../prefetch/prefetcher.ts";
-import { hasSpareDescriptors } from "../runs/descriptors.ts";
 import { sortedChanges } from "../runs/order.ts";
 import { allInPlace, type Placement, split, withMarkers } from "../runs/placement.ts";
 import { type Run, sizesOf } from "../runs/run.ts";
@@ -204,6 +203,7 @@ export class Committer {
   async #place(changes: readonly StateChange[], host: RunHost | undefined): Promise<Placement> {
     const { runs, tables, prefetcher } = this.#state;
     const maySplit = host !== undefined && changes.length > host.limits.inPlaceLeaves && this.takesRun(0);
+    // Each run keeps its file open, and a server with nearly all its connections must still open other files.
     // mutation: runs-leave-descriptors
     const mayOpenFile = (!maySplit && runs.list.length === 0) || hasSpareDescriptors();
     // Without runs, no change needs a marker.

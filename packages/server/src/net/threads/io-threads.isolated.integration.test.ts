@@ -12,6 +12,7 @@ import type { Worker } from "node:worker_threads";
 import { pemPair, toPem } from "@rookery/credentials";
 import { OpCode } from "@rookery/protocol/client";
 import { openMemoryEngine } from "@rookery/storage";
+import { nextDescriptor } from "@rookery/storage/internal";
 import { Chance } from "@rookery/testkit/chance";
 import { RawClient } from "@rookery/testkit/client";
 import fc from "fast-check";
@@ -19,7 +20,6 @@ import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { TestCertificates } from "../../../test/certificates.ts";
 import { type ServerOptions, SILENT, STATE_TABLES, startServer } from "../../index.ts";
 import { THIS_HOST } from "../../report/host.ts";
-import { nextDescriptor } from "../descriptors.ts";
 import { canTransferSockets } from "./io-threads.ts";
 
 const certificates = new TestCertificates();
