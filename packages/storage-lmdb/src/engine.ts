@@ -93,9 +93,9 @@ export interface LmdbEngineOptions {
 
 /**
  * How long the engine checks records of the state before it is open, in milliseconds. It checks the rest in the
- * background.
+ * background. A state of more than `rows` cannot be checked whole in that time, so its start does not wait for long.
  */
-const CHECK_MS = 200;
+const CHECK = { ms: 200, rows: 250_000, largeMs: 20 };
 
 /**
  * Opens, or creates, the storage of one member, and recovers what the last run left. The time depends on how much must
@@ -254,7 +254,7 @@ async function openLocked(
       found?.damage ??
       broken ??
       (await corruptionIn(() => opened?.recover())) ??
-      (await corruptionWithin(CHECK_MS, check as Check));
+      (await corruptionWithin((opened?.layout.rows ?? 0) > CHECK.rows ? CHECK.largeMs : CHECK.ms, check as Check));
     const applied = damage === undefined && opened !== undefined ? opened.applied : GENESIS;
     if (found === undefined && applied.index > 0) {
       throw new StorageError(

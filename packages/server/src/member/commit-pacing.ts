@@ -9,7 +9,7 @@ const RETRY_MS = 1000;
  * multi, each byte, and each znode that changes. A commit is due at `max`. A crash may lose the commit in flight too,
  * and so replay twice as much.
  */
-const REPLAY_MICROS = { entry: 12, operation: 4, byte: 0.002, znode: 10, max: 300_000 };
+const REPLAY_MICROS = { entry: 12, operation: 4, byte: 0.002, znode: 20, max: 300_000 };
 /** A commit is expected to take at least this many milliseconds. */
 const EXPECTED_MS_MIN = 500;
 

@@ -2,9 +2,8 @@
 import { setImmediate } from "node:timers/promises";
 import type { StateChange } from "@rookery/storage";
 
-/** How many rows are sorted, or merged, in one time slice. */
-const SORTED_AT_ONCE = 1024;
-const MERGED_AT_ONCE = 8192;
+/** How many rows are copied, or merged, in one time slice. */
+const ROWS_AT_ONCE = { copied: 8192, merged: 32_768 };
 
 /** Compares two ranges of bytes. For keys this is quicker than `Buffer.compare`, and needs no views. */
 export function compareBytes(a: Uint8Array, at: number, end: number, b: Uint8Array, bAt: number, bEnd: number): number {
@@ -16,35 +15,80 @@ export function compareBytes(a: Uint8Array, at: number, end: number, b: Uint8Arr
   return end - at - (bEnd - bAt);
 }
 
-function order(a: StateChange, b: StateChange): number {
-  return a.table - b.table || compareBytes(a.key, 0, a.key.length, b.key, 0, b.key.length);
-}
-
-/** The last change of each row, in order. Many are sorted over several time slices. */
+/**
+ * The last change of each row, in order. Many are sorted over several time slices. It sorts copies of the keys that lie
+ * side by side, since the changes are scattered over the heap, and each look at one would miss the processor's cache.
+ */
 export async function sortedChanges(changes: readonly StateChange[]): Promise<StateChange[]> {
-  let lists: StateChange[][] = [];
-  for (let from = 0; from < changes.length; from += SORTED_AT_ONCE) {
-    if (from > 0) await setImmediate();
-    const list = changes.slice(from, from + SORTED_AT_ONCE).sort(order);
-    lists.push(list.filter((change, at) => at + 1 === list.length || order(change, list[at + 1] as StateChange) < 0));
+  const count = changes.length;
+  const keys = new Keys(changes);
+  let rows = new Uint32Array(count);
+  for (let row = 0; row < count; row++) {
+    if (row % ROWS_AT_ONCE.copied === ROWS_AT_ONCE.copied - 1) await setImmediate();
+    keys.add(row, changes[row] as StateChange);
+    rows[row] = row;
   }
-  while (lists.length > 1) {
-    const merged: StateChange[][] = [];
-    for (let at = 0; at < lists.length; at += 2) merged.push(await merge(lists[at] ?? [], lists[at + 1] ?? []));
-    lists = merged;
+  let merged = new Uint32Array(count);
+  let left = ROWS_AT_ONCE.merged;
+  for (let width = 1; width < count; width *= 2) {
+    for (let from = 0; from < count; from += 2 * width) {
+      const end = Math.min(count, from + 2 * width);
+      merge(keys, rows, merged, from, Math.min(count, from + width), end);
+      left -= end - from;
+      if (left > 0) continue;
+      left = ROWS_AT_ONCE.merged;
+      await setImmediate();
+    }
+    [rows, merged] = [merged, rows];
   }
-  return lists[0] ?? [];
+  const sorted: StateChange[] = [];
+  for (let at = 0; at < count; at++) {
+    const row = rows[at] as number;
+    if (at + 1 === count || keys.compare(row, rows[at + 1] as number) < 0) sorted.push(changes[row] as StateChange);
+  }
+  return sorted;
 }
 
-async function merge(older: readonly StateChange[], newer: readonly StateChange[]): Promise<StateChange[]> {
-  if (newer.length === 0 || order(older.at(-1) as StateChange, newer[0] as StateChange) < 0) return older.concat(newer);
-  const merged: StateChange[] = [];
-  let [a, b] = [0, 0];
-  while (a < older.length && b < newer.length) {
-    if (merged.length % MERGED_AT_ONCE === 0) await setImmediate();
-    const difference = order(older[a] as StateChange, newer[b] as StateChange);
-    merged.push((difference < 0 ? older[a] : newer[b++]) as StateChange);
-    if (difference <= 0) a++;
+/** Merges two neighbouring sorted ranges of `rows` into the same place of `into`. Equal rows keep their order. */
+function merge(keys: Keys, rows: Uint32Array, into: Uint32Array, from: number, middle: number, end: number): void {
+  let a = from;
+  let b = middle;
+  let at = from;
+  if (b < end && keys.compare(rows[b - 1] as number, rows[b] as number) > 0) {
+    while (a < middle && b < end)
+      into[at++] = rows[keys.compare(rows[a] as number, rows[b] as number) <= 0 ? a++ : b++] as number;
   }
-  return merged.concat(older.slice(a), newer.slice(b));
+  while (a < middle) into[at++] = rows[a++] as number;
+  while (b < end) into[at++] = rows[b++] as number;
+}
+
+/** Each key behind the number of its table. */
+class Keys {
+  readonly #bytes: Uint8Array;
+  readonly #words: DataView;
+  readonly #at: Uint32Array;
+
+  constructor(changes: readonly StateChange[]) {
+    this.#bytes = Buffer.allocUnsafeSlow(changes.reduce((sum, { key }) => sum + 1 + key.length, 0));
+    this.#words = new DataView(this.#bytes.buffer);
+    this.#at = new Uint32Array(changes.length + 1);
+  }
+
+  /** Rows must be added in the order of their numbers. */
+  add(row: number, { table, key }: StateChange): void {
+    const at = this.#at[row] as number;
+    this.#bytes[at] = table;
+    this.#bytes.set(key, at + 1);
+    this.#at[row + 1] = at + 1 + key.length;
+  }
+
+  compare(row: number, other: number): number {
+    const words = this.#words;
+    let a = this.#at[row] as number;
+    let b = this.#at[other] as number;
+    const aEnd = this.#at[row + 1] as number;
+    const bEnd = this.#at[other + 1] as number;
+    for (; a + 4 <= aEnd && b + 4 <= bEnd && words.getInt32(a) === words.getInt32(b); a += 4) b += 4;
+    return compareBytes(this.#bytes, a, aEnd, this.#bytes, b, bEnd);
+  }
 }

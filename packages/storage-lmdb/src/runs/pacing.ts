@@ -6,7 +6,7 @@ export interface RunLimits {
   readonly baseShare: number;
   readonly unsweptBytesMin: number;
   readonly unsweptRowsMin: number;
-  /** Each run costs every read a probe, and an open file. */
+  /** Each run costs every scan a search, and an open file. */
   readonly runsMax: number;
   readonly indexBytesMax: number;
   /** Older runs are swept in any case, so that a state that is rarely written is read without them. */
@@ -22,7 +22,7 @@ export function runLimitsFor(memoryBytes: number): RunLimits {
     baseShare: 1 / 4,
     unsweptBytesMin: 16 << 20,
     unsweptRowsMin: 65_536,
-    runsMax: 48,
+    runsMax: 64,
     indexBytesMax: Math.min(64 << 20, memoryBytes / 32),
     ageMsMax: 300_000,
     stepLeaves: 64,

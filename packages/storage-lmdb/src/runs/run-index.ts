@@ -12,9 +12,9 @@ import { compareBytes } from "./order.ts";
 export const KIND = { value: 0, deleted: 1, inBase: 2 } as const;
 export type Kind = (typeof KIND)[keyof typeof KIND];
 
-export function hashOf(table: number, key: Uint8Array): number {
+export function hashOf(table: number, bytes: Uint8Array, from = 0, to: number = bytes.length): number {
   let hash = 0x811c9dc5 ^ table;
-  for (let at = 0; at < key.length; at++) hash = Math.imul(hash ^ (key[at] as number), 0x01000193);
+  for (let at = from; at < to; at++) hash = Math.imul(hash ^ (bytes[at] as number), 0x01000193);
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
   return hash ^ (hash >>> 13);
 }
@@ -108,6 +108,10 @@ export class RunIndex {
       theirs[otherRow] as number,
       theirs[otherRow + 1] as number,
     );
+  }
+
+  hashAt(row: number): number {
+    return hashOf(this.tableOf(row), this.#keys, (this.#keyAt[row] as number) + 1, this.#keyAt[row + 1]);
   }
 
   tableOf(row: number): number {

@@ -9,8 +9,8 @@ import { type KeyRange, type StateChange, StorageError } from "@rookery/storage"
 import type { Files } from "../directory/files.ts";
 import { withChecksum, withoutChecksum } from "../state/checksums.ts";
 import { Merge } from "./merge.ts";
-import { Run, type RunHead, runIdOf, runPath } from "./run.ts";
-import { hashOf, KIND } from "./run-index.ts";
+import { newestRowOf, Run, type RunHead, runIdOf, runPath } from "./run.ts";
+import { KIND } from "./run-index.ts";
 
 export const MANIFEST_KEY = Buffer.from("runs");
 /** How much one prefetch reads of the runs at most. */
@@ -40,6 +40,9 @@ export interface RunUsage {
   readonly unsweptBytes: number;
   readonly unsweptRows: number;
 }
+
+/** For each run, where a read begins and ends. */
+export type Reads = Map<Run, [number, number]>;
 
 export const NO_RUNS: RunUsage = { count: 0, fileBytes: 0, indexBytes: 0, unsweptBytes: 0, unsweptRows: 0 };
 
@@ -80,6 +83,7 @@ export class RunSet {
     const results = await Promise.allSettled(opening);
     this.list = results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));
     await Promise.all(opening);
+    for (const [at, run] of this.list.entries()) run.addToFilter(this.list[at - 1]);
     for (const id of ids) if (!runs.some((run) => run.id === id)) await this.#remove(runPath(this.#directory, id));
   }
 
@@ -96,19 +100,15 @@ export class RunSet {
 
   /** Whether a run would hide a change that is made in the base. */
   hides({ table, key }: StateChange): boolean {
-    const { list } = this;
-    const hash = hashOf(table, key);
-    for (let at = list.length - 1; at >= 0; at--) {
-      const { index } = list[at] as Run;
-      const row = index.find(hash, table, key);
-      if (row >= 0) return index.kindOf(row) !== KIND.inBase;
-    }
-    return false;
+    const found = newestRowOf(this.list, table, key);
+    return found !== undefined && found.run.index.kindOf(found.row) !== KIND.inBase;
   }
 
   /** Writes a run that does not count until the manifest names it. */
-  write(changes: readonly StateChange[]): Promise<Run> {
-    return Run.write(this.#files, this.#directory, this.#nextId++, changes);
+  async write(changes: readonly StateChange[]): Promise<Run> {
+    const run = await Run.write(this.#files, this.#directory, this.#nextId++, changes);
+    run.addToFilter(this.list.at(-1));
+    return run;
   }
 
   /** The manifest as it is stored. */
@@ -129,12 +129,21 @@ export class RunSet {
     }
   }
 
+  /** The read that brings a key's value into the page cache. Undefined unless a run has that value. */
+  readsForKey(table: number, key: Uint8Array): Reads | undefined {
+    const found = newestRowOf(this.list, table, key);
+    if (found === undefined) return undefined;
+    const { run, row } = found;
+    if (run.index.kindOf(row) !== KIND.value) return undefined;
+    return new Map([[run, [run.index.valueAt(row), run.index.valueAt(row + 1)]]]);
+  }
+
   /**
    * The reads that bring the first values of a range into the page cache, and the key at which those values end if more
    * follow.
    */
-  readsFor(table: number, range: KeyRange): { reads: Map<Run, [number, number]>; next: Uint8Array | undefined } {
-    const reads = new Map<Run, [number, number]>();
+  readsFor(table: number, range: KeyRange): { reads: Reads; next: Uint8Array | undefined } {
+    const reads: Reads = new Map();
     const merge = Merge.of(this.list, table, range);
     let rows = 0;
     let bytes = 0;

@@ -4,8 +4,8 @@ import { CHECKSUM_BYTES } from "../space/commit-space.ts";
 import { withoutChecksum } from "../state/checksums.ts";
 import type { Visit } from "../state/tables.ts";
 import { type Cursor, Merge } from "./merge.ts";
-import { LARGE_BYTES, type Run } from "./run.ts";
-import { hashOf, KIND } from "./run-index.ts";
+import { LARGE_BYTES, newestRowOf, type Run } from "./run.ts";
+import { KIND } from "./run-index.ts";
 
 const NO_VALUE = new Uint8Array();
 /** The result of `get` is valid until the next call. */
@@ -32,17 +32,10 @@ export class RunView implements MediumReader {
   }
 
   get(table: number, key: Uint8Array): Uint8Array | undefined {
-    const runs = this.#runs;
-    const hash = hashOf(table, key);
-    for (let at = runs.length - 1; at >= 0; at--) {
-      const run = runs[at] as Run;
-      const row = run.index.find(hash, table, key);
-      if (row < 0) continue;
-      const kind = run.index.kindOf(row);
-      if (kind === KIND.inBase) break;
-      return kind === KIND.value ? this.#valueOf(run, row, key, true) : undefined;
-    }
-    return this.#base.get(table, key);
+    const found = newestRowOf(this.#runs, table, key);
+    const kind = found?.run.index.kindOf(found.row);
+    if (found === undefined || kind === KIND.inBase) return this.#base.get(table, key);
+    return kind === KIND.value ? this.#valueOf(found.run, found.row, key, true) : undefined;
   }
 
   scan(table: number, range: KeyRange, values: boolean, visit: Visit): void {

@@ -9,7 +9,8 @@ import { type StateChange, StorageError } from "@rookery/storage";
 import type { File, Files } from "../directory/files.ts";
 import { CHECKSUM_BYTES } from "../space/commit-space.ts";
 import { putWithChecksum } from "../state/checksums.ts";
-import { indexBytesFor, KIND, RunIndex } from "./run-index.ts";
+import { RunFilter } from "./run-filter.ts";
+import { hashOf, indexBytesFor, KIND, RunIndex } from "./run-index.ts";
 
 /** Values from this size on go to the base at once. They fill pages of their own, so a run would save no write. */
 export const LARGE_BYTES = 16 * 1024;
@@ -59,6 +60,9 @@ export class Run {
   unswept: number;
   /** When it was written or opened, by `performance.now()`. */
   readonly sinceMs = performance.now();
+  /** Undefined until {@link addToFilter}. */
+  filter: RunFilter | undefined;
+  filterBit = 0;
   readonly #file: File;
   #users = 1;
 
@@ -106,6 +110,13 @@ export class Run {
     }
   }
 
+  /** Shares the filter of the run before it, if that has space. */
+  addToFilter(before: Run | undefined): void {
+    const { filter, bit } = RunFilter.add(this.index, before?.filter);
+    this.filter = filter;
+    this.filterBit = bit;
+  }
+
   get fileBytes(): number {
     return this.head.valueBytes + this.head.indexBytes;
   }
@@ -136,6 +147,26 @@ export class Run {
   }
 }
 
+/** The row of a key in the newest run that has it. `runs` has the oldest first. */
+export function newestRowOf(
+  runs: readonly Run[],
+  table: number,
+  key: Uint8Array,
+): { run: Run; row: number } | undefined {
+  const hash = hashOf(table, key);
+  let filter: RunFilter | undefined;
+  let candidates = 0;
+  for (let at = runs.length - 1; at >= 0; at--) {
+    const run = runs[at] as Run;
+    // mutation: each-filter-is-asked
+    if (run.filter !== filter) candidates = (run.filter as RunFilter).candidates(hash);
+    filter = run.filter;
+    const row = (candidates & run.filterBit) === 0 ? -1 : run.index.find(hash, table, key);
+    if (row >= 0) return { run, row };
+  }
+  return undefined;
+}
+
 async function writeRows(file: File, changes: readonly StateChange[], index: RunIndex, bytes: number): Promise<void> {
   const chunk = Buffer.allocUnsafeSlow(Math.min(bytes + index.bytes.length, CHUNK_BYTES));
   let written = 0;
@@ -145,7 +176,8 @@ async function writeRows(file: File, changes: readonly StateChange[], index: Run
     written += filled;
     filled = 0;
   };
-  for (const [row, { table, key, value }] of changes.entries()) {
+  for (let row = 0; row < changes.length; row++) {
+    const { table, key, value } = changes[row] as StateChange;
     if (row % ROWS_AT_ONCE === ROWS_AT_ONCE - 1) await setImmediate();
     if (value === undefined || value === IN_BASE) {
       index.add(row, table, key, value === undefined ? KIND.deleted : KIND.inBase, 0);

@@ -161,6 +161,36 @@ describe("the sweep", () => {
   });
 });
 
+describe("a read", () => {
+  // kills mutation: each-filter-is-asked
+  it("finds the newest row among more runs than one filter takes, also after a start", async () => {
+    await using rig = await filled();
+    for (let run = 1; run <= 40; run++) await rig.commit(rows(100, `run${run}.`, run % 35, run === 3 ? ROWS : 200));
+    expect(rig.runPaths).toHaveLength(40);
+    const texts = () => [1, 3, 3903, 6, 34, 35].map((number) => textAt(rig, number));
+    expect(texts()).toEqual(["run36", "run38", "run3.", "run6.", "run34", "first"]);
+    await rig.engine.close();
+    await rig.open();
+    expect(texts()).toEqual(["run36", "run38", "run3.", "run6.", "run34", "first"]);
+  });
+
+  it("that is prefetched takes the run or the leaf, and not both", async () => {
+    await using rig = await filled();
+    await rig.commit(rows(50, "later"));
+    using leaves = vi.spyOn(Prefetcher.prototype, "prefetch");
+    using values = vi.spyOn(Run.prototype, "read");
+    const readsOf = async (number: number) => {
+      const from = Buffer.from(keyOf(number));
+      await rig.engine.state.prefetch?.(0, { from, to: Buffer.concat([from, Buffer.of(0)]) }, { withValues: true });
+      return [leaves.mock.calls.splice(0).length, values.mock.calls.splice(0).length];
+    };
+    expect([await readsOf(50), await readsOf(51)]).toEqual([
+      [0, 1],
+      [1, 0],
+    ]);
+  });
+});
+
 describe("on a disk that fills", () => {
   // kills mutation: drain-when-short
   // kills mutation: runs-end-before-reserve

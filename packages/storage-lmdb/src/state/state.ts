@@ -21,7 +21,7 @@ import { Prefetcher } from "../prefetch/prefetcher.ts";
 import { ReadAhead } from "../prefetch/read-ahead.ts";
 import { gaugesWith, ReadStalls } from "../prefetch/read-stalls.ts";
 import type { Run } from "../runs/run.ts";
-import { MANIFEST_KEY, RunSet, type RunUsage } from "../runs/run-set.ts";
+import { MANIFEST_KEY, type Reads, RunSet, type RunUsage } from "../runs/run-set.ts";
 import { type RunReads, RunView } from "../runs/run-view.ts";
 import { PAGE_BYTES, type TreeShape } from "../space/commit-space.ts";
 import { Checksums, withoutChecksum } from "./checksums.ts";
@@ -164,16 +164,27 @@ export class LmdbState implements MediumReader {
   }
 
   async prefetch(table: number, range: KeyRange, options: PrefetchOptions): Promise<Uint8Array | undefined> {
+    const { from, to } = range;
+    const isOneKey = to.length === from.length + 1 && to.at(-1) === 0 && from.every((byte, at) => byte === to[at]);
+    const ofKey = isOneKey && options.withValues === true ? this.#runs.readsForKey(table, from) : undefined;
+    if (ofKey !== undefined) {
+      await this.#prefetchRuns(ofKey, options);
+      return undefined;
+    }
     const end = await this.#prefetcher.prefetch(this.#options.tables[table] as string, range, options);
-    if (options.withValues !== true) return end;
-    const { reads, next } = this.#runs.readsFor(table, { from: range.from, to: end ?? range.to });
+    if (isOneKey || options.withValues !== true) return end;
+    const { reads, next } = this.#runs.readsFor(table, { from, to: end ?? to });
+    await this.#prefetchRuns(reads, options);
+    return next ?? end;
+  }
+
+  async #prefetchRuns(reads: Reads, options: PrefetchOptions): Promise<void> {
     const reading = [...reads].map(([run, [from, to]]) => {
       run.use();
       const read = () => run.read(Buffer.allocUnsafe(to - from), from);
       return this.#prefetcher.inSlot(options.isUrgent === true, read).finally(() => run.done());
     });
     await Promise.allSettled(reading);
-    return next ?? end;
   }
 
   get(table: number, key: Uint8Array): Uint8Array | undefined {
