@@ -45,6 +45,7 @@ export { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type Server
 export { Admission, type Caller } from "./peer/admission.ts";
 export type { Rejection } from "./peer/rejection.ts";
 export { type Memory, memoryOfProcess } from "./process-memory.ts";
+export { runProgram, startProgram } from "./programs.ts";
 export { type Loss, type Remedy, textOf } from "./report/remedy.ts";
 export { RUNTIME } from "./runtime.ts";
 export { kerberosOf, PeerLogin, serviceAt } from "./sasl/peer-login.ts";

@@ -2,7 +2,6 @@
  * The location and the credentials of a bucket, from `s3://BUCKET/PREFIX`, the `AWS_` environment variables and the
  * shared files in `~/.aws/`. Credentials are never printed. Roles and single sign-on are in `aws-providers.ts`.
  */
-import { spawn } from "node:child_process";
 import type { S3Credentials, S3Options } from "@rookery/backup";
 import { attemptsOf, caBundleOf, endpointOf } from "./aws-endpoint.ts";
 import { profileOf, readSharedFiles, type Section } from "./aws-files.ts";
@@ -110,11 +109,12 @@ async function profileIn(env: Environment): Promise<Section> {
 }
 
 /** Runs a command in a shell, as Amazon's tools do. It inherits standard error. */
-function run(command: string): Promise<string> {
+async function run(command: string): Promise<string> {
+  const { startProgram } = await import("@rookery/server/internal");
   return new Promise((resolve, reject) => {
-    const child = spawn(command, { shell: true, stdio: ["ignore", "pipe", "inherit"] });
+    const child = startProgram(command, [], { shell: true, stdio: ["ignore", "pipe", "inherit"] });
     let text = "";
-    child.stdout.on("data", (chunk) => {
+    child.stdout?.on("data", (chunk) => {
       text += chunk;
     });
     child.on("error", reject);

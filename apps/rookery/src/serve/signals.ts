@@ -2,7 +2,7 @@
  * Signals and notifications between a server's process and its supervisor. `launcher/main.js` handles the signals until
  * this file is loaded.
  */
-import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { DEV_VARIABLE } from "@rookery/config/internal";
 import type { Logger } from "pino";
 import { FAILED } from "../exit-codes.ts";
@@ -53,8 +53,11 @@ export function notifySystemd(state: "READY=1" | "STOPPING=1"): void {
   if (process.env.NOTIFY_SOCKET === undefined) return;
   // The program waits until systemd has read the message. Without that wait, systemd may not see the message of a
   // server with User=.
-  const child = spawn("systemd-notify", [state], { stdio: "ignore" });
+  const notified = import("@rookery/server/internal").then(({ startProgram }) => {
+    const child = startProgram("systemd-notify", [state], { stdio: ["ignore", "ignore", "ignore"] });
+    child.unref();
+    return once(child, "spawn");
+  });
   // If the program is missing, nobody waits for the message either.
-  child.on("error", () => {});
-  child.unref();
+  notified.catch(() => {});
 }

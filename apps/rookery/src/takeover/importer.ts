@@ -2,9 +2,9 @@
  * Reads ZooKeeper's data in a process of its own. The full tree is in memory meanwhile, and that memory goes with the
  * process.
  */
-import { fork } from "node:child_process";
+
 import { once } from "node:events";
-import { memoryOfProcess } from "@rookery/server/internal";
+import { memoryOfProcess, startProgram } from "@rookery/server/internal";
 import type { EngineOptions } from "@rookery/storage";
 import { type Base, type Cutover, importBase, type Settings, TakeoverError } from "@rookery/takeover";
 import { SEGMENT_BYTES } from "../backup/new-directory.ts";
@@ -25,8 +25,7 @@ export async function importElsewhere(request: Request, signal: AbortSignal): Pr
   // Node's own limit is too low for some million znodes. NODE_OPTIONS may name another.
   const megabytes = Math.floor((0.6 * memoryOfProcess().processBytes) / 2 ** 20);
   const heap = process.env.NODE_OPTIONS?.includes("--max-old-space-size") ? [] : [`--max-old-space-size=${megabytes}`];
-  const child = fork(process.argv[1] as string, ["takeover", IMPORTER], {
-    execArgv: heap,
+  const child = startProgram(process.execPath, [...heap, process.argv[1] as string, "takeover", IMPORTER], {
     stdio: ["ignore", "ignore", "inherit", "ipc"],
     signal,
     killSignal: "SIGKILL",

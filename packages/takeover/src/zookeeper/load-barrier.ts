@@ -3,12 +3,11 @@
  * file, so the server waits for the bytes of that file. The barrier carries no transactions: a crash could truncate
  * them.
  */
-import { execFile } from "node:child_process";
 import { constants, existsSync } from "node:fs";
 import { type FileHandle, open, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { promisify } from "node:util";
+import { runProgram } from "@rookery/server/internal";
 import { writeLog } from "@rookery/zookeeper-files";
 import type { Disks } from "../host.ts";
 import { codeOf } from "../takeover-error.ts";
@@ -21,14 +20,14 @@ export class LoadBarrier {
 
   /** Whether this system can create named pipes. Node cannot, so `mkfifo` is needed. */
   static isPossible(): Promise<boolean> {
-    return promisify(execFile)("mkfifo", []).then(
+    return runProgram("mkfifo", []).then(
       () => true,
       (error) => codeOf(error) !== "ENOENT",
     );
   }
 
   static async make(path: string): Promise<LoadBarrier> {
-    await promisify(execFile)("mkfifo", [path]);
+    await runProgram("mkfifo", [path]);
     return new LoadBarrier(path);
   }
 

@@ -1,10 +1,9 @@
 /**
  * Finds the process of a ZooKeeper server by its data directory, through Linux's /proc. On other systems it finds none.
  */
-import { execFile } from "node:child_process";
 import { readdir, readFile, readlink, stat } from "node:fs/promises";
 import { basename, isAbsolute, join } from "node:path";
-import { promisify } from "node:util";
+import { runProgram } from "@rookery/server/internal";
 import type { OldProcess } from "../host.ts";
 import { missingFiles } from "./installation.ts";
 import { MAIN_CLASSES } from "./launch.ts";
@@ -103,10 +102,8 @@ function maySignal(pid: number): boolean {
 async function unitOf(pid: number, parent: number): Promise<{ name: string; restarts: boolean } | undefined> {
   const name = /\/([^/\s]+\.service)$/m.exec(await textOf(`/proc/${pid}/cgroup`))?.[1];
   if (name === undefined) return undefined;
-  const asked = promisify(execFile)("systemctl", ["show", "-p", "Restart", "-p", "MainPID", "--", name], {
-    timeout: 5000,
-  });
-  const { stdout } = await asked.catch(() => ({ stdout: "" }));
+  const asked = runProgram("systemctl", ["show", "-p", "Restart", "-p", "MainPID", "--", name], 5000);
+  const stdout = await asked.catch(() => "");
   const main = Number(/^MainPID=(\d+)$/m.exec(stdout)?.[1]);
   if (main !== pid && main !== parent) return undefined;
   return { name, restarts: !/^Restart=no$/m.test(stdout) };

@@ -1,5 +1,5 @@
 /** Stops and starts the ZooKeeper server of this host: by the operator's commands, or else by its process. */
-import { type ChildProcess, type ChildProcessByStdio, type SpawnOptions, spawn } from "node:child_process";
+import type { ChildProcess, ChildProcessByStdio, SpawnOptions } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { closeSync, existsSync, fstatSync, openSync, readSync, unlinkSync, writeFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
@@ -8,6 +8,7 @@ import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { finished } from "node:stream/promises";
 import { setTimeout as sleep } from "node:timers/promises";
+import { startProgram } from "@rookery/server/internal";
 import { type Launch, TAKEOVER_DIRECTORY } from "../agent/stage-file.ts";
 import type { OldServer } from "../host.ts";
 import { formatHostPort, type HostPort, isEveryAddress, ownLine, type Settings } from "../settings.ts";
@@ -15,7 +16,6 @@ import { codeOf, messageOf, refusal } from "../takeover-error.ts";
 import { logDirectory } from "./fence.ts";
 import { withInstalledJava } from "./installation.ts";
 import { withFlags } from "./launch.ts";
-import { withoutOwnFiles } from "./own-files.ts";
 import { describeProcess, isAlive, isOpenInJava, serversOn } from "./processes.ts";
 import { sidecarRunner } from "./sidecar.ts";
 import { processRunner, testLoad } from "./test-load.ts";
@@ -166,9 +166,12 @@ type Quoter = (output: string) => string;
 /** Resolves to how the command has failed, with the end of its output. */
 function run(command: string, quote: Quoter): Promise<string | undefined> {
   return new Promise((resolve, reject) => {
-    const child = withoutOwnFiles(["ignore", "ignore", "pipe"], (stdio) =>
-      spawn(command, { shell: true, stdio, timeout: STOP_MS, env: ownVariables() }),
-    ) as ChildProcessByStdio<null, null, Readable>;
+    const child = startProgram(command, [], {
+      shell: true,
+      stdio: ["ignore", "ignore", "pipe"],
+      timeout: STOP_MS,
+      env: ownVariables(),
+    }) as ChildProcessByStdio<null, null, Readable>;
     let [output, isCut] = ["", false];
     child.stderr.setEncoding("utf8").on("data", (text: string) => {
       isCut ||= output.length + text.length > OUTPUT_BYTES_MAX;
@@ -265,9 +268,7 @@ type Output = number | "ignore";
 
 /** Starts a program that outlives this process. */
 function detached(program: string, quote: readonly string[], options: SpawnOptions, output: Output, errors: Output) {
-  return withoutOwnFiles(["ignore", output, errors], (stdio) =>
-    spawn(program, quote, { ...options, detached: true, stdio }),
-  );
+  return startProgram(program, quote, { ...options, detached: true, stdio: ["ignore", output, errors] });
 }
 
 function watch(child: ChildProcess, name: string, onFailure: (why: string) => void): void {

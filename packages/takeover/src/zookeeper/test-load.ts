@@ -1,5 +1,5 @@
 /** Lets a real ZooKeeper load a copy of a snapshot, as a standalone server, and reports what it holds then. */
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { constants, createReadStream } from "node:fs";
 import { copyFile, mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
@@ -8,6 +8,7 @@ import { basename, join } from "node:path";
 import type { Writable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@rookery/client";
+import { startProgram } from "@rookery/server/internal";
 import { fromZooKeeper, readLog, zooKeeperFiles } from "@rookery/zookeeper-files";
 import type { Launch } from "../agent/stage-file.ts";
 import type { Loaded, TestClient } from "../host.ts";
@@ -122,7 +123,7 @@ class Jvm implements TestLoadServer {
   #output = "";
 
   constructor({ command, folder: directory, variables }: Launch) {
-    const child = spawn("/bin/sh", ["-c", GUARDED, "sh", ...command], {
+    const child = startProgram("/bin/sh", ["-c", GUARDED, "sh", ...command], {
       cwd: directory,
       env: variables,
       stdio: ["ignore", "pipe", "pipe", "pipe"],

@@ -1,5 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { expect, it } from "vitest";
+import { runProgram } from "./programs.ts";
 
 const IS_LINUX = process.platform === "linux";
 
@@ -11,13 +12,17 @@ it.runIf(IS_LINUX)("a started program does not inherit a socket that lacks close
     const { transpileModule } = (await import("typescript")).default;
     const source = readFileSync(process.argv[1], "utf8");
     const { outputText } = transpileModule(source, { compilerOptions: { module: "esnext", target: "esnext" } });
-    const { withoutOwnFiles } = await import("data:text/javascript," + encodeURIComponent(outputText));
-    const seen = (stdio) => spawnSync("readlink", ["/proc/self/fd/99"], { stdio }).stdout.toString().split(":")[0].trim();
-    const stdio = ["ignore", "pipe", "ignore"];
-    console.log(seen(stdio), withoutOwnFiles(stdio, seen));`;
+    const { runProgram } = await import("data:text/javascript," + encodeURIComponent(outputText));
+    const command = ["readlink", ["/proc/self/fd/99"]];
+    console.log(String(spawnSync(...command).stdout).split(":")[0], (await runProgram(...command)).trim());`;
   const command = 'exec "$0" --input-type=module -e "$1" "$2" 99<&1';
-  const subject = new URL("own-files.ts", import.meta.url).pathname;
+  const subject = new URL("programs.ts", import.meta.url).pathname;
   expect(execFileSync("bash", ["-c", command, process.execPath, script, subject], { encoding: "utf8" })).toBe(
     "socket /dev/null\n",
   );
+});
+
+it("a program that fails or is missing is reported", async () => {
+  await expect(runProgram("sh", ["-c", "echo no >&2; exit 3"])).rejects.toThrow("sh failed with code 3: no");
+  await expect(runProgram("no-such-program", [])).rejects.toMatchObject({ code: "ENOENT" });
 });
