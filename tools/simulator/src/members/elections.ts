@@ -14,8 +14,9 @@ export function electionsPlanOf(seed: number): MembersPlan {
   const drawn = membersPlanOf(1 + (seed % 1000));
   const keepsClients = seed % 2 === 0;
   const faults: MemberFault[] = [];
+  const leaveBehind = seed % 4 === 3 ? strandedWrites : staleConnections;
   for (let atMs = 1000; atMs < FAULTS_MS; atMs += keepsClients ? 1200 : chance.between(100, 600))
-    faults.push(...(keepsClients ? [changeOfLeader(chance, atMs, true)] : staleConnections(chance, atMs, drawn)));
+    faults.push(...(keepsClients ? [changeOfLeader(chance, atMs, true)] : leaveBehind(chance, atMs, drawn)));
   return {
     ...drawn,
     seed,
@@ -39,6 +40,21 @@ function changeOfLeader(chance: Stream, atMs: number, mayPause: boolean): Member
   const kind = chance.one(["crash", "restart", "transfer", mayPause ? "pause" : "transfer"] as const);
   if (kind === "transfer") return { atMs, kind, member: 0 };
   return kind === "pause" ? { atMs, kind, member: 0, ms: 1.75 * ELECTION_MS } : { atMs, kind, member: 0, downMs: 50 };
+}
+
+/**
+ * Writes are stuck on their way to the leader. Their clients move and go on, and the leader dies before it sees them.
+ */
+function strandedWrites(chance: Stream, atMs: number, { voters, observers }: MembersPlan): MemberFault[] {
+  const member = chance.between(1, voters + observers);
+  const moveMs = chance.between(40, 80);
+  const crashMs = moveMs + chance.between(60, 150);
+  const peers = Array.from({ length: voters }, (_, at) => at + 1).filter((peer) => peer !== member);
+  return [
+    ...peers.map((peer): MemberFault => ({ atMs, kind: "clog", member, peer, ms: crashMs + 1 })),
+    { atMs: atMs + moveMs, kind: "clientsMove", member },
+    { atMs: atMs + crashMs, kind: "crash", member: 0, downMs: 50 },
+  ];
 }
 
 function staleConnections(chance: Stream, atMs: number, { voters, observers }: MembersPlan): MemberFault[] {
