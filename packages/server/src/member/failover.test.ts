@@ -128,6 +128,9 @@ it("a transfer is refused by a follower, and for a server that cannot lead", asy
   const { cluster, old, follower } = await start({ observers: 1 });
   expect(await transferLeadership(cluster.member(follower), 0)).toMatch(`server ${old} is the leader`);
   expect(await transferLeadership(cluster.member(old), 4)).toBe("server 4 is not a connected voter");
+  cluster.engine(follower).setSpace("low");
+  await cluster.advance(1000);
+  expect(await transferLeadership(cluster.member(old), follower)).toBe(`server ${follower} is unhealthy`);
 });
 
 describe("a server without a leader", () => {

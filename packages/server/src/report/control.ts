@@ -37,8 +37,11 @@ export async function transferLeadership(member: Member, to: number): Promise<nu
   if (to === base.sid) return to;
   // A transfer holds up all writes until it succeeds or times out.
   const voters = [...replication.core.learners.values()].filter(({ voter, active }) => voter && active);
-  if (!voters.some(({ sid }) => to === 0 || sid === to))
+  const candidates = voters.filter(({ sid }) => to === 0 || sid === to);
+  if (candidates.length === 0)
     return to === 0 ? "no other voter is connected" : `server ${to} is not a connected voter`;
+  if (!candidates.some(({ isHealthy }) => isHealthy))
+    return to === 0 ? "no other voter is healthy" : `server ${to} is unhealthy`;
   await member.roleChanges.handOver.begin(to);
   const leader = role.forwarding?.leader;
   if (leader === undefined) return "no other server took over within the election timeout";
