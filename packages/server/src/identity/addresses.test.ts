@@ -98,6 +98,14 @@ describe("a restart after reconfigs have moved the members from a, b, c to x, y,
     expect(restarted("x b c", undefined)[0]).toBe("x b|y c|z");
   });
 
+  it("still tries them after this release has made further reconfigs", () => {
+    const leader = new Locations(1, on("x", "b", "c"));
+    leader.noteVacated(undefined);
+    for (let move = 0; move < 40; move++)
+      leader.noteVacated(leader.vacatedBy(logged, on("x", "y", `host${move}`), logged));
+    expect(restarted("x b c", leader.vacatedBy(logged, logged, logged))[0]).toBe("x b|y c|z");
+  });
+
   it.each([record, undefined])("never calls the logged addresses from a copy on another host", (vacated) => {
     expect(restarted("p b c", vacated)[0]).toBe("p b c");
   });

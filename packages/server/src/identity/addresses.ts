@@ -17,6 +17,8 @@ export type Recency = "history" | "missed" | "live";
 
 /** How many addresses the log remembers from which members were moved. */
 const VACATED_MAX = 32;
+/** Stands in that record for the moves that a release without it may have made. */
+const UNRECORDED = "*";
 
 export class Locations {
   /** The server lines, and the moves by `reconfig` that this process has seen. */
@@ -25,10 +27,8 @@ export class Locations {
   private readonly logged = new Map<number, string>();
   /** Hints from before the ensemble was moved or copied. They may lead to the original. */
   private readonly outdated = new Set<string>();
-  /**
-   * The addresses from which reconfigs have moved members. Undefined if the log is of a release without that record.
-   */
-  private vacated: readonly string[] | undefined = [];
+  /** The addresses from which reconfigs have moved members. */
+  private vacated: readonly string[] = [];
 
   constructor(
     private readonly self: number,
@@ -37,9 +37,9 @@ export class Locations {
     this.lines = new Map(lines.filter(isCallable).map((line) => [line.sid, line]));
   }
 
-  /** Takes the record of the newest logged configuration. */
+  /** Takes the record of the newest logged configuration. Undefined if an earlier release has made that. */
   noteVacated(vacated: readonly string[] | undefined): void {
-    this.vacated = vacated;
+    this.vacated = vacated ?? [UNRECORDED];
   }
 
   /** The record for a reconfig that replaces the `current` addresses by those of `members`. */
@@ -52,8 +52,8 @@ export class Locations {
     const before = this.isRelocated(logged) ? current : [...logged, ...current];
     const used = members.map(keyOf);
     const moved = before.filter((one) => isComparable(one) && members.some(({ sid }) => sid === one.sid));
-    const all = new Set([...(this.vacated ?? []), ...moved.map(keyOf)]);
-    return [...all].filter((key) => !used.includes(key)).slice(-VACATED_MAX);
+    const all = [...new Set([...this.vacated, ...moved.map(keyOf)])].filter((key) => !used.includes(key));
+    return all.filter((key, at) => key === UNRECORDED || at >= all.length - VACATED_MAX);
   }
 
   /** Records the addresses of a logged configuration. Call it for each, oldest first. */
@@ -108,17 +108,12 @@ export class Locations {
 
   private isVacated(member: EnsembleMember): boolean {
     const line = this.lines.get(member.sid);
-    return (
-      line !== undefined &&
-      isComparable(member) &&
-      this.isReplaced(member) &&
-      this.vacated?.includes(keyOf(line)) === true
-    );
+    return line !== undefined && isComparable(member) && this.isReplaced(member) && this.vacated.includes(keyOf(line));
   }
 
-  /** Without a record of moves, a server that runs at its logged address is no copy, and may try the logged ones. */
+  /** Without a full record of moves, a server at its logged address is no copy, and may try the logged ones. */
   private mayHaveMoved(member: EnsembleMember, members: readonly EnsembleMember[]): boolean {
-    if (this.vacated !== undefined || !this.isReplaced(member) || !isComparable(member)) return false;
+    if (!this.vacated.includes(UNRECORDED) || !this.isReplaced(member) || !isComparable(member)) return false;
     const own = members.find(({ sid }) => sid === this.self);
     return own !== undefined && isComparable(this.lines.get(this.self)) && !this.isReplaced(own);
   }
