@@ -43,6 +43,11 @@ export function firstEpoch(known: number, nowMs: number): number {
   return second > known ? second : known + EPOCHS_SKIPPED;
 }
 
+/** The time by which an incarnation with this {@link firstEpoch} had begun. */
+export function beganBy(epoch: number): number {
+  return BEGINNING_MS + 1000 * epoch;
+}
+
 /**
  * Lets the next leader open a {@link firstEpoch}. Resolves when the second is over, so that no later incarnation begins
  * with the same epoch.

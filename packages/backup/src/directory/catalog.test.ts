@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { firstEpoch } from "../incarnation.ts";
 import { Catalog } from "./catalog.ts";
 import { type Backup, factsIn, nameOf } from "./facts.ts";
 
@@ -27,7 +28,11 @@ function increment(from: number, to: number, minute: number, more: Partial<Backu
   return { name: `${from}-${to}`, bytes: 1, kind: "increment", ...facts, ...more };
 }
 
-const RESTORED = { clusterId: "b".repeat(16), lineage: { sources: ["a".repeat(16)], epoch: 9, isClone: false } };
+/** An ensemble that was restored from the other one in minute 55. */
+const RESTORED = {
+  clusterId: "b".repeat(16),
+  lineage: { sources: ["a".repeat(16)], epoch: firstEpoch(1, MIDNIGHT + 55 * MINUTE), isClone: false },
+};
 const namesOf = (backups: readonly Backup[]) => backups.map(({ name }) => name);
 const minutesOf = (catalog: Catalog) =>
   catalog.ranges().map(({ sinceMs, untilMs }) => [(sinceMs - MIDNIGHT) / MINUTE, (untilMs - MIDNIGHT) / MINUTE]);
@@ -98,6 +103,15 @@ describe("a backup directory", () => {
     expect(namesOf(catalog.plan(minute(70), RESTORED.clusterId))).toEqual(["full 3", "3-5"]);
     expect(namesOf(catalog.plan(minute(20)))).toEqual(["full 900", "900-950"]);
     expect(namesOf(backups(RESTORED).plan(minute(70)))).toEqual(["full 3", "3-5"]);
+  });
+
+  it("neither prefers a plain restore to a source that was backed up after it, nor prunes that source", () => {
+    const old = [full(900, 0), full(950, 58)];
+    const beside = (more: Partial<Backup>) => new Catalog([...old, full(903, 60, more), full(904, 70, more)]);
+    expect(() => beside(RESTORED).plan()).toThrow("--ensemble");
+    expect(namesOf(beside(RESTORED).surplus(1, RESTORED.clusterId))).toEqual(["full 903"]);
+    const replaced = beside({ ...RESTORED, lineage: { ...RESTORED.lineage, replaces: RESTORED.lineage.sources } });
+    expect(namesOf(replaced.plan())).toEqual(["full 904"]);
   });
 
   it("does not give the source of a restored ensemble whose clock is behind", () => {

@@ -10,6 +10,7 @@ import type { Lineage } from "@rookery/protocol/peer";
 import { ancestorsOf, isSuccessor } from "@rookery/server/internal";
 import type { LogPosition } from "@rookery/storage";
 import { BackupError, zxidOf, zxidText } from "@rookery/zookeeper-files";
+import { beganBy } from "../incarnation.ts";
 import { isAfter } from "../positions.ts";
 import type { Until } from "../restore.ts";
 import type { Backup } from "./facts.ts";
@@ -106,7 +107,7 @@ export class Catalog {
    */
   rivals(): readonly History[] {
     const newest = this.histories.at(-1) as History;
-    return this.histories.filter((one) => one !== newest && !(newest.continues(one) && one.endedBefore(newest)));
+    return this.histories.filter((one) => one !== newest && !newest.continues(one));
   }
 
   #newest(histories: readonly History[]): readonly Backup[] {
@@ -169,9 +170,7 @@ export class Catalog {
     if (own === undefined) return [];
     const sources = ancestorsOf(own);
     // mutation: retention-follows-lineage
-    const line = this.histories.filter(
-      (one) => one === own || (sources.includes(one.clusterId) && one.endedBefore(own)),
-    );
+    const line = this.histories.filter((one) => one === own || (sources.includes(one.clusterId) && one.gaveWayTo(own)));
     const kept = new Set(
       line
         .flatMap((history) => history.fulls.filter((full) => !history.hasDiscardedTail(full)))
@@ -232,9 +231,20 @@ export class History {
     this.untilMs = untilMs;
   }
 
+  /** Whether this ensemble has taken the place of the other one. */
   continues(other: History): boolean {
     // mutation: restore-follows-lineage
-    return isSuccessor(this, other);
+    return isSuccessor(this, other) && other.gaveWayTo(this);
+  }
+
+  /**
+   * Whether these backups end before the restored ensemble began. A source that was backed up after a plain restore
+   * goes on beside a copy, however often that copy was backed up since.
+   */
+  gaveWayTo(restored: History): boolean {
+    const { lineage } = restored;
+    const wentOn = lineage !== undefined && lineage.replaces === undefined && this.untilMs > beganBy(lineage.epoch);
+    return this.endedBefore(restored) && !wentOn;
   }
 
   endedBefore({ firstMs }: History): boolean {
