@@ -160,7 +160,9 @@ export function* cron(
   const isCopy = use === "staging" && !world.checker.isOfStaging(id);
   if (member?.role.serving !== true || isCopy) return [];
   const disk = world.process(host).copyDisk();
-  if (disk.applied.index === 0 || disk.meta?.clusterId !== id) return [];
+  // A running server's backup has all that it has applied, although the state on its disk may be far behind.
+  disk.commitHint = Math.min(member.base.tree.applied.index, disk.base.index + disk.entries.length);
+  if (disk.commitHint === 0 || disk.meta?.clusterId !== id) return [];
   const others = (yield* world.command(world.backups.catalog())).histories.filter((one) => one.newest() !== undefined);
   const nowMs = Math.floor(member.base.runtime.wallMs());
   yield* world.command(backUpTo(world.backups, disk, { nowMs, incremental: !isFull, keep: KEEP }));
