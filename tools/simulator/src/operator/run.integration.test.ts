@@ -37,11 +37,25 @@ describe("a random operator", { timeout: RUN_MS }, () => {
     expect(counts.writes).toBeGreaterThan(0);
   });
 
-  it.each([
-    [260, "the only disk of a recovery is lost, and a server of its source remains"],
-    [713, "the same, while emptied machines of the lost site hold two ids"],
-  ])("breaks no rule in the harsh world with seed %i: %s", async (seed) => {
+  it.each([260, 713])("breaks no rule in the harsh world with seed %i", async (seed) => {
     expect((await runOperator(seed)).violation).toBeUndefined();
+  });
+
+  it("recovers the remaining server of the source, if the only disk of a recovery is lost", async () => {
+    const world = new Machines(1, undefined);
+    const { violation } = await runStory(world, function* () {
+      yield* bootstrap(world, 3);
+      const [first, second, third] = world.production as [Machine, Machine, Machine];
+      yield* world.write(second.host, "/after-the-backup");
+      yield* world.wait(1000);
+      for (const { host } of world.production) world.process(host).crash("is stopped");
+      yield* rebuild(world, first, []);
+      for (const machine of [first, third]) world.replaceDisk(machine);
+      world.hasLostDisks = true;
+      yield* followRemedies(world);
+    });
+    expect(violation).toBeUndefined();
+    expect([1, 2, 3].filter((host) => world.has(host, ["/after-the-backup"]))).toEqual([1, 2, 3]);
   });
 
   // kills mutation: keep-serving-ensemble
