@@ -188,7 +188,7 @@ describe("a run into a directory", () => {
       await run(night);
     }
     const disk = newDisk(1, "2".padStart(16, "0"));
-    await restoreFromDirectory(folder, (parts) => restore(disk, parts, {}, () => {}, clockAt(BEGIN)));
+    await restoreFromDirectory(folder, (parts) => restore(disk, parts, {}, () => {}, clockAt(BEGIN + 5 * MINUTE)));
     const { removed } = await backUp(folder, async () => takeFull(disk, BEGIN + 10 * MINUTE), { keep: 1 });
     expect(removed.map(({ untilMs }) => untilMs)).toEqual([BEGIN]);
     const catalog = await new BackupDirectory(memoryStore(objects)).catalog();
