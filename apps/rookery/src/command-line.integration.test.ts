@@ -16,6 +16,14 @@ describe("rookery", { timeout: 120_000 }, () => {
     expect(run("serve", "--help")).toMatchObject({ code: 0, problem: "" });
   });
 
+  it("groups its commands within one block, from which scripts read their names", () => {
+    const [block = ""] = run("--help").out.split("\nCommands:\n")[1]?.split("\n\n") ?? [];
+    const outline = block.replace(/^( {2}[\w-]+) .*/gm, "$1");
+    expect(outline).toMatch(/^ Run a server:\n {2}serve\n {2}dev\n Operate:\n/);
+    expect(outline).toMatch(/\n Other:\n {2}digest\n {2}certs\n {2}settings\n {2}completion\n {2}help$/);
+    expect(run("takeover", "--help").out).toContain("\nCommands:\n  ");
+  });
+
   it("ends with 2 for a command, a flag or a word it does not know", () => {
     expect(run("srve")).toMatchObject({ code: 2, problem: expect.stringContaining("Did you mean serve?") });
     expect(run("serve", "--tick-tim=1")).toMatchObject({ code: 2, problem: expect.stringContaining("--tick-time") });

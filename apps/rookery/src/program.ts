@@ -5,6 +5,7 @@ import type { Setting } from "@rookery/config/internal";
 import { flagOf, NUMBERED, NUMBERED_KEYS, reference, SETTING_KEYS, SETTINGS } from "@rookery/config/internal";
 import { Command, CommanderError, type Help, InvalidArgumentError, Option } from "commander";
 import { addBackupCommands } from "./backup/commands.ts";
+import { groupedHelp } from "./command-groups.ts";
 import { addBootstrap } from "./commands/bootstrap.ts";
 import { CERTS_DAYS_MAX, certs } from "./commands/certs.ts";
 import { addCompact } from "./commands/compact.ts";
@@ -73,7 +74,8 @@ function makeProgram(done: (code: number) => void): Command {
       if (script === undefined) command.error(`error: no completion for '${shell}': choose ${SHELLS.join(", ")}`);
       process.stdout.write(script);
     });
-  return program;
+  // Last, because commands that are added later would inherit it.
+  return program.configureHelp(groupedHelp(program));
 }
 
 function addServe(program: Command, done: (code: number) => void): void {
