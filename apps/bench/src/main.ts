@@ -14,12 +14,11 @@ import { GOALS_FLAGS, goals } from "./commands/goals.ts";
 import { LOAD_FLAGS, load } from "./commands/load.ts";
 import { LOCKS_FLAGS, locks } from "./commands/locks.ts";
 import { MEMORY_FLAGS, memory } from "./commands/memory.ts";
-import { REPORT_FLAGS, report } from "./commands/report.ts";
 import { SOAK_FLAGS, soak } from "./commands/soak.ts";
 import { VERSUS_FLAGS, versus } from "./commands/versus.ts";
 import { DISK_FLAGS, disk } from "./disk/command.ts";
-import { ALIASES, resolveAlias } from "./fleet/aliases.ts";
 import { FLEET_FLAGS, fleet } from "./fleet/command.ts";
+import { RESULTS_FLAGS, results } from "./results/command.ts";
 
 interface Command {
   readonly about: string;
@@ -45,7 +44,11 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   goals: { about: "how far Rookery is ahead where it has a goal, beside the floor", flags: GOALS_FLAGS, run: goals },
   disk: { about: "a large tree on a disk like a cloud volume", flags: DISK_FLAGS, run: disk },
   locks: { about: "lock handovers and watch latency, beside ZooKeeper and etcd", flags: LOCKS_FLAGS, run: locks },
-  report: { about: "the curves of both, as a page that opens from disk", flags: REPORT_FLAGS, run: report },
+  results: {
+    about: "measure all that the manual publishes, and rewrite its tables",
+    flags: RESULTS_FLAGS,
+    run: results,
+  },
   failover: { about: "writes while the leader of an ensemble is killed", flags: FAILOVER_FLAGS, run: failover },
   clients: { about: "our client beside the others of npm, on one server", flags: CLIENTS_FLAGS, run: clients },
   memory: { about: "memory and restarts of both with many znodes", flags: MEMORY_FLAGS, run: memory },
@@ -57,7 +60,7 @@ const INVALID_INVOCATION = 2;
 const NOT_RUN = 77; // As the suites in tools/interop.
 
 exitOnSignals();
-process.exit(await main(resolveAlias(process.argv.slice(2))));
+process.exit(await main(process.argv.slice(2)));
 
 async function main([name = "", ...words]: readonly string[]): Promise<number> {
   // `pnpm bench` alone, and with flags for turbo: what the packages measure of themselves.
@@ -65,7 +68,6 @@ async function main([name = "", ...words]: readonly string[]): Promise<number> {
   const command = COMMANDS[name];
   if (command === undefined) {
     const list = Object.entries(COMMANDS).map(([name, { about }]) => `  ${name.padEnd(10)}${about}\n`);
-    for (const [name, group] of ALIASES) list.push(`  ${name.padEnd(10)}fleet --scenarios ${group}\n`);
     process.stderr.write(
       `pnpm bench COMMAND --help\n\n${list.join("")}\nWithout a command: the packages' own benchmarks.\n`,
     );

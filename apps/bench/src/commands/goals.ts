@@ -1,6 +1,6 @@
 /** `goals`: how far Rookery is ahead of Apache ZooKeeper in the cases that have a goal, on one server and on three. */
 import { readFlags, seconds, someOf, text, UsageError, whether, wholeNumber } from "@rookery/testkit/flags";
-import { CASES, type Case, ONE_WRITER } from "../load/cases.ts";
+import { CASES, type Case, ONE_WRITER, WORKLOADS } from "../load/cases.ts";
 import type { Percentiles } from "../measure/tally.ts";
 import { type Run, type Side, STEADY_SECONDS_MAX, takeTurns } from "../measure/turns.ts";
 import { type WarmUp, warmUpCell } from "../measure/warm-up.ts";
@@ -42,6 +42,7 @@ export const GOALS_FLAGS = {
   loads: someOf("small requests on a small tree, and large trees and values on one server", ["requests", "storage"]),
   znodes: wholeNumber("znodes of the large tree; the other storage loads scale with it", 1_000_000, 1000, 100_000_000),
   servers: someOf("sizes of the ensembles", ["1", "3"]),
+  cases: someOf("cases of small requests, as for versus", ["writes", "single", "one", "mixed", "reads"]),
   delay: DELAY_FLAG,
   rounds: wholeNumber("runs of each case on each server", 3, 1, 99),
   seconds: seconds("seconds that count in each run", 4, 1),
@@ -49,6 +50,7 @@ export const GOALS_FLAGS = {
   generator: text("another generator to use, as for versus", "path"),
   data: text("directory for all servers' data (the system's temporary directory)", "directory"),
   tls: whether("clients over TLS, as for versus; without the floor, and with goals for latency only"),
+  "without-floor": whether("leave out the floor, which saves a third of the time"),
   json: whether("print one JSON line instead of a table"),
 };
 
@@ -59,7 +61,7 @@ const HEADING = ["", "ops/s", "times more", "goal", "floor", "CPU, µs", "floor"
 
 type Sides<T> = Readonly<Record<Side, T>> & { readonly floor: T | undefined };
 
-interface Measured {
+export interface Measured {
   readonly name: string;
   readonly operations: Sides<number>;
   readonly cpuUs: Sides<number>;
@@ -84,11 +86,15 @@ function readGoalsFlags(words: readonly string[]) {
 }
 
 async function compare(options: Options, reference: Peer, ours: Peer, floor: Peer): Promise<number> {
-  const sides: Record<string, Peer> = options.tls ? { reference, ours } : { reference, ours, floor };
+  const hasFloor = !options.tls && !options["without-floor"];
+  const sides: Record<string, Peer> = hasFloor ? { reference, ours, floor } : { reference, ours };
+  const chosen = options.cases.flatMap((name) => WORKLOADS[name] ?? []);
   const rows: Measured[] = [];
   let hasErrors = false;
   for (const servers of options.loads.includes("requests") ? options.servers.map(Number) : []) {
-    const wanted = (options.delay > 0 ? DELAYED_GOALS : GOALS).filter((goal) => goal.servers === servers);
+    const wanted = (options.delay > 0 ? DELAYED_GOALS : GOALS).filter(
+      (goal) => goal.servers === servers && chosen.includes(goal.what),
+    );
     if (wanted.length === 0) continue;
     const cases = wanted.map(({ what }) => what);
     const runs = await takeTurns({ ...options, ...TURNS, servers }, cases, sides);
@@ -107,7 +113,7 @@ async function compare(options: Options, reference: Peer, ours: Peer, floor: Pee
       : `\n${tables.join("\n\n")}\n` +
           `${reference.name} → ${ours.name}: medians of ${options.rounds}. CPU time is for an operation, over all servers.\n` +
           `Percentiles are the worse of reads and writes.\n${describeDelay(options.delay)}` +
-          `${options.tls ? "Clients use TLS." : "The floor has only sockets and flushes."} A + marks a warm-up that ended while throughput still rose.\n${describeMachine()}\n`,
+          `${options.tls ? "Clients use TLS. " : ""}${hasFloor ? "The floor has only sockets and flushes. " : ""}A + marks a warm-up that ended while throughput still rose.\n${describeMachine()}\n`,
   );
   return hasErrors ? 1 : 0;
 }

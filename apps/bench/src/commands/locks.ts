@@ -54,7 +54,7 @@ interface Result {
   readonly runs: LockRun[];
 }
 
-interface CaseResults extends LockCase {
+export interface CaseResults extends LockCase {
   readonly results: readonly Result[];
 }
 

@@ -29,7 +29,7 @@ export const MEMORY_FLAGS = {
   json: whether("print one JSON line instead of a table"),
 };
 
-interface Measured {
+export interface Measured {
   readonly name: string;
   readonly createsPerSecond: number;
   readonly filled: Resident;

@@ -123,7 +123,7 @@ function cpuFigures(name: string, runs: readonly Run[]): readonly Figure[] {
   ];
 }
 
-export function figuresOfAll(runs: readonly Run[]): readonly Figure[] {
+function figuresOfAll(runs: readonly Run[]): readonly Figure[] {
   const names = [...new Set(runs.map((run) => run.case))];
   return names.flatMap((name) =>
     figuresOf(

@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { resolveAlias } from "./aliases.ts";
 import { NAMES, namedScenarios } from "./named.ts";
 import { describeStep, scaled, type Topic } from "./scenario.ts";
 import { drawScenario, readSeeds } from "./seeds.ts";
@@ -48,21 +47,4 @@ it("runs a scenario once, whether its name or its group selects it", () => {
 it("scales the clients, and leaves at least one of each kind", () => {
   const [small] = namedScenarios(["many-sessions"]).map((scenario) => scaled(scenario, 10));
   expect(small).toMatchObject({ watchers: [{ clients: 1000 }], loads: [{ clients: 1 }] });
-});
-
-describe("resolveAlias", () => {
-  it.each([
-    ["noisy -- --json", "fleet --scenarios floods --json"],
-    ["scale --percent 10", "fleet --scenarios sizes --percent 10"],
-    ["versus --json --cases watch,storm", "fleet --scenarios many-watches,many-sessions --json"],
-    ["versus --cases=idle --data /d", "fleet --scenarios many-sessions --data /d"],
-  ])("turns %s into %s", (line, resolved) => {
-    const words = resolveAlias(line.split(" "));
-    expect(words.join(" ")).toBe(resolved);
-    expect(NAMES).toEqual(expect.arrayContaining(words[2]?.split(",") ?? []));
-  });
-
-  it.each(["versus", "versus --cases reads,watch", "versus watch", "load --mode storm"])("leaves %s alone", (line) => {
-    expect(resolveAlias(line.split(" ")).join(" ")).toBe(line);
-  });
 });

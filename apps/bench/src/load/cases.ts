@@ -28,9 +28,9 @@ export const CASES = {
 export const ONE_WRITER: Case = { name: "one writer", connections: 1, depth: 1, reads: 0 };
 
 /** Of 100 requests, how many read, at each point of the curve. */
-export const READ_SHARES = [0, 25, 50, 75, 90, 100] as const;
+const READ_SHARES = [0, 25, 50, 75, 90, 100] as const;
 /** Connections and unanswered requests on each, from next to no load to more than anybody has. */
-export const LOADS = [
+const LOADS = [
   [1, 1],
   [4, 1],
   [16, 1],

@@ -1,0 +1,82 @@
+/** `results`: measures all that the manual publishes, records it, and rewrites the pages. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { fileURLToPath } from "node:url";
+import { atExit } from "@rookery/testkit/cleanup";
+import { readFlags, someOf, whether } from "@rookery/testkit/flags";
+import { outputOf } from "@rookery/testkit/process";
+import { rookeryCommand } from "@rookery/testkit/server";
+import { progress } from "../report/progress.ts";
+import { pagesOf, RESULTS_FILE } from "./pages.ts";
+import { PARTS } from "./parts.ts";
+import { type Measurement, type PartName, type Results, serialize } from "./results.ts";
+
+const NAMES = Object.keys(PARTS) as PartName[];
+/** Both are relative to the bundle. */
+const MAIN = fileURLToPath(new URL("main.js", import.meta.url));
+const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
+
+export const RESULTS_FLAGS = {
+  parts: {
+    ...someOf("", NAMES, []),
+    help: `what to measure, of ${NAMES.join(", ")} (all that this build lacks)`,
+  },
+  pages: whether("measure nothing, and only rewrite the pages from the recorded results"),
+};
+
+export async function results(words: readonly string[]): Promise<number> {
+  const options = readFlags(words, RESULTS_FLAGS);
+  const failed = options.pages ? [] : await measureAll(options.parts as readonly PartName[]);
+  for (const [path, content] of pagesOf(recorded(), read)) writeFileSync(join(ROOT, path), content);
+  if (failed.length > 0) progress(`failed, and not recorded: ${failed.join(", ")}`);
+  return failed.length > 0 ? 1 : 0;
+}
+
+/** Records each part when it ends, so that an interrupted run resumes. Resolves to the parts that failed. */
+async function measureAll(chosen: readonly PartName[]): Promise<readonly PartName[]> {
+  const build = (await outputOf(rookeryCommand(["--version"]))).trim();
+  const names = chosen.length > 0 ? chosen : NAMES.filter((name) => recorded()[name]?.build !== build);
+  const failed: PartName[] = [];
+  for (const [at, name] of names.entries()) {
+    const minutes = names.slice(at).reduce((sum, later) => sum + PARTS[later].minutes, 0);
+    progress(`part ${name} of ${build}; about ${minutes} min left`);
+    try {
+      const measurement = await measure(name, build);
+      writeFileSync(join(ROOT, RESULTS_FILE), serialize({ ...recorded(), [name]: measurement }));
+    } catch (error) {
+      progress(`part ${name}: ${(error as Error).message}`);
+      failed.push(name);
+    }
+  }
+  return failed;
+}
+
+/** A part has its own process, since some enter a network namespace or switch all clients to TLS. */
+async function measure(name: PartName, build: string): Promise<Measurement> {
+  const { command, figuresOf } = PARTS[name];
+  const child = spawn(process.execPath, [MAIN, ...command.split(" "), "--json"], {
+    stdio: ["ignore", "pipe", "inherit"],
+  });
+  const stop = atExit(() => child.kill());
+  const [stdout, [code]] = await Promise.all([text(child.stdout), once(child, "exit")]).finally(stop);
+  try {
+    if (code !== 0) throw new Error(`ended with ${code}`);
+    const output = JSON.parse(stdout);
+    return { command, build, machine: output.machine, figures: figuresOf(output) };
+  } catch (error) {
+    // The output is all that is left of some minutes of measuring.
+    process.stderr.write(stdout);
+    throw error;
+  }
+}
+
+function recorded(): Results {
+  return JSON.parse(read(RESULTS_FILE));
+}
+
+function read(path: string): string {
+  return readFileSync(join(ROOT, path), "utf8");
+}

@@ -1,0 +1,173 @@
+/** The generated parts of the benchmarks page and of the README. */
+import { amount, median, type Samples, spread, timesBetter } from "../report/comparison.ts";
+import { chartOf, ratioText } from "./chart.ts";
+import {
+  CPU_SECONDS,
+  INCIDENTS,
+  type Measurement,
+  OPERATIONS,
+  outcomeOf,
+  type PartName,
+  type Recorded,
+  type Results,
+} from "./results.ts";
+
+/** Paths are relative to the repository's root. */
+export const RESULTS_FILE = "apps/docs/results.json";
+
+/** The content that each file must have for these results, by its path. */
+export function pagesOf(results: Results, read: (path: string) => string): ReadonlyMap<string, string> {
+  const pages = ["apps/docs/pages/benchmarks.md", "README.md"];
+  return new Map([
+    ...pages.map((path) => [path, withResults(read(path), results)] as const),
+    ["apps/docs/pages/benchmarks.svg", chartOf(results)],
+  ]);
+}
+
+const LAYOUTS: Readonly<Record<PartName, (figures: readonly Recorded[]) => string>> = {
+  throughput: grid,
+  tls: grid,
+  zones: grid,
+  disk: grid,
+  fleet: grid,
+  failover: list,
+  memory: list,
+  locks: list,
+};
+
+/** Replaces what stands between each `<!-- results: NAME -->` and the next `<!-- end -->`. */
+export function withResults(page: string, results: Results): string {
+  const section = (name: string): string => {
+    if (name === "summary") return summary(results);
+    if (name === "method") return method(results);
+    if (!Object.hasOwn(LAYOUTS, name)) throw new Error(`unknown results "${name}"`);
+    const part = results[name as PartName];
+    if (part === undefined) return "Not measured yet.";
+    return `${LAYOUTS[name as PartName](part.figures)}\n\n\`pnpm bench ${part.command}\``;
+  };
+  return page.replace(
+    /<!-- results: (\w+) -->\n[\s\S]*?<!-- end -->/g,
+    (_, name: string) => `<!-- results: ${name} -->\n\n${section(name)}\n\n<!-- end -->`,
+  );
+}
+
+/** A row for each load, and a column for each unit. */
+function grid(figures: readonly Recorded[]): string {
+  const units = unique(figures.map(({ unit }) => unit));
+  const rows = unique(figures.map(({ name }) => name)).map((name) => {
+    const row = figures.filter((figure) => figure.name === name);
+    const cells = units.map((unit) => row.find((figure) => figure.unit === unit));
+    return [labelOf(name, row), ...cells.map((figure) => (figure ? marked(change(figure), figure) : ""))];
+  });
+  return table(["", ...units], rows);
+}
+
+/** A row for each figure, and a column for each system. */
+function list(figures: readonly Recorded[]): string {
+  const hasEtcd = figures.some(({ etcd }) => etcd);
+  const cell = (samples: Samples) => withoutZeroDecimals(spread(samples));
+  return table(
+    ["", "ZooKeeper", ...(hasEtcd ? ["etcd"] : []), "Rookery"],
+    figures.map((figure) => [
+      labelOf(`${figure.name}: ${figure.unit}`, [figure]),
+      cell(figure.reference),
+      ...(hasEtcd ? [figure.etcd ? cell(figure.etcd) : ""] : []),
+      marked(cell(figure.ours), figure),
+    ]),
+  );
+}
+
+type Headline = readonly [text: string, part: PartName, name: string, unit: string];
+
+/** They are chosen before the measurement, and each appears in the summary whatever its result. */
+const HEADLINES: readonly Headline[] = [
+  ["pipelined writes on three servers", "throughput", "three servers, pipelined writes", OPERATIONS],
+  ["a load of 90 % reads", "throughput", "one server, mixed, 90 % reads", OPERATIONS],
+  ["one writer on three servers", "throughput", "three servers, one writer", OPERATIONS],
+  ["one writer between availability zones", "zones", "three servers, one writer", OPERATIONS],
+  ["a million znodes on a slow disk", "disk", "writes, full speed", OPERATIONS],
+  ["a flood of large values", "fleet", "flood-large", "Load, requests/s"],
+  ["a contended lock", "locks", "16 contenders", "handovers/s"],
+  ["failover", "failover", "leader killed", "first write acknowledged after, ms"],
+  ["a restart with a million znodes", "memory", "restart", "first reply after, s"],
+  ["the latency of a watch event", "locks", "write to watch event", "p50, ms"],
+  ["CPU time for 1,000 Solr clients", "fleet", "solr", CPU_SECONDS],
+  ["CPU time for a reconnect storm on busy servers", "fleet", "busy-storm", CPU_SECONDS],
+];
+
+/** The wins and the losses, in five lines. */
+function summary(results: Results): string {
+  const headlines = HEADLINES.flatMap(([text, part, name, unit]) => {
+    const figures = results[part]?.figures;
+    const figure = figures?.find((one) => one.name === name && one.unit === unit);
+    if (figures !== undefined && figure === undefined) throw new Error(`${part} has no figure "${name}: ${unit}"`);
+    return figure ? [{ text, figure, outcome: outcomeOf(figure) }] : [];
+  });
+  const line = (title: string, outcome: string, better?: Recorded["better"]) => {
+    const chosen = headlines.filter(
+      (one) => one.outcome === outcome && (better ?? one.figure.better) === one.figure.better,
+    );
+    const texts = chosen.map(({ text, figure }) => (outcome === "unclear" ? text : `${text} (${quoted(figure)})`));
+    return `- **${title}:** ${texts.join(", ") || "nothing"}.`;
+  };
+  return [
+    line("Higher throughput", "win", "more"),
+    line("Less time", "win", "less"),
+    line("No clear difference", "unclear"),
+    line("Worse", "loss"),
+    `- **Thousands of clients:** ${incidentsText(results.fleet)}.`,
+  ].join("\n");
+}
+
+function quoted(figure: Recorded): string {
+  if (figure.better === "more") return `${ratioText(timesBetter(figure) ?? 0)} times`;
+  return `${amount(median(figure.ours))} instead of ${amount(median(figure.reference))} ${figure.unit.split(", ").at(-1)}`;
+}
+
+function incidentsText(fleet: Measurement | undefined): string {
+  if (fleet === undefined) return "not measured yet";
+  const counts = fleet.figures.filter(({ unit }) => unit === INCIDENTS);
+  const sum = (side: "reference" | "ours") => counts.reduce((total, figure) => total + median(figure[side]), 0);
+  return `${sum("ours")} unexpected elections, lost sessions, disconnects or errors in ${counts.length} scenarios; ZooKeeper had ${sum("reference")}`;
+}
+
+/** One line for each combination of build and machine, so results of different runs never pass for one set. */
+function method(results: Results): string {
+  const parts = Object.entries(results).map(([name, { build, machine }]) => {
+    const { date, cores, processor, memoryGib, system, node, java } = machine;
+    const details = [memoryGib && `${memoryGib} GiB`, system, node && `Node ${node}`, java].filter(Boolean);
+    return { name, build, text: `on ${date}, with ${[`${cores} cores (${processor})`, ...details].join(", ")}` };
+  });
+  const runs = unique(parts.map(({ build, text }) => `${build}\n${text}`)).map((run) =>
+    parts.filter(({ build, text }) => run === `${build}\n${text}`),
+  );
+  if (runs.length === 1) return `All results are from one build, and were measured ${parts[0]?.text}.`;
+  const lines = runs.map((run) => `- ${run.map(({ name }) => name).join(", ")}: ${run[0]?.text}`);
+  return `These results are from different builds or runs:\n\n${lines.join("\n")}`;
+}
+
+function change({ reference, ours }: Recorded): string {
+  return withoutZeroDecimals(`${amount(median(reference))} → ${amount(median(ours))}`);
+}
+
+/** Counts are small integers. */
+function withoutZeroDecimals(text: string): string {
+  return text.replace(/\.00?\b/g, "");
+}
+
+function labelOf(text: string, figures: readonly Recorded[]): string {
+  return figures.some(({ isCold }) => isCold) ? `${text} †` : text;
+}
+
+function marked(text: string, figure: Recorded): string {
+  return outcomeOf(figure) === "loss" ? `**${text}**` : text;
+}
+
+function table(heading: readonly string[], rows: readonly (readonly string[])[]): string {
+  const rule = heading.map((_, column) => (column === 0 ? "---" : "---:"));
+  return [heading, rule, ...rows].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
+}
+
+function unique(texts: readonly string[]): readonly string[] {
+  return [...new Set(texts)];
+}
