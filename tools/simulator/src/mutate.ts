@@ -9,13 +9,14 @@ import { findMarkers, markerOf, mutantOf, testsOf } from "./mutation/markers.ts"
 import { Simulations } from "./mutation/simulations.ts";
 import { Tests } from "./mutation/tests.ts";
 
-const HELP = `Usage: pnpm mutate [core|members] [words] [--remake]
+const HELP = `Usage: pnpm mutate [core|members] [words] [--part I/N] [--remake]
 
 Applies each mutation in tools/simulator/mutations.txt, and checks that its seeds, script or test kill it.
 
   core       only the mutations of packages/consensus
   members    only the others: server, storage, backup, takeover and recipes
   words      only those with one of the words in their name or markers
+  --part     only every Nth of them, beginning with the Ith
   --remake   regenerate scripts that no longer fail with their mutation
 `;
 
@@ -35,13 +36,19 @@ process.exitCode = await main().catch((error: Error) => {
 async function main(): Promise<number> {
   const { values, positionals } = parseArgs({
     allowPositionals: true,
-    options: { remake: { type: "boolean", default: false }, help: { type: "boolean", default: false } },
+    options: {
+      part: { type: "string", default: "1/1" },
+      remake: { type: "boolean", default: false },
+      help: { type: "boolean", default: false },
+    },
   });
   if (values.help) {
     console.log(HELP);
     return 0;
   }
-  const queue = select(positionals);
+  const [part = 0, parts = 0] = /^(\d+)\/(\d+)$/.exec(values.part)?.slice(1).map(Number) ?? [];
+  if (part < 1 || part > parts) throw new Error(`--part must be I/N, with I from 1 to N, not "${values.part}"`);
+  const queue = select(positionals).filter((_, at) => at % parts === part - 1);
   const total = queue.length;
   if (total === 0) throw new Error(`No mutation matches: ${positionals.join(" ")}`);
 

@@ -49,6 +49,13 @@ it("splits the steps into jobs that end in time, each with its build, and runs n
   expect(await ci(steps, "--split", "10")).toMatchObject({ code: 2, stderr });
 });
 
+it("gives no step of .ci/full more than 30 minutes, unless SCALE asks for more", async () => {
+  // A job has 15 minutes for its build.
+  const split = (SCALE: string) => run([join(root, ".ci/full"), "--split", "45"], { env: { SCALE } });
+  expect(await split("1")).toMatchObject({ code: 0, stderr: "" });
+  expect(await split("2")).toMatchObject({ code: 2, stderr: expect.stringContaining("may take more than 45") });
+});
+
 it("stops after a failed build, which every selection includes", async () => {
   expect(await ci(`stage; step 1 build 9 false; ${STEPS}`, "b")).toMatchObject({ code: 1, ran: [] });
 });
