@@ -66,14 +66,15 @@ describe("the pages", () => {
 describe("the case of five", () => {
   const transcript = readFileSync(TRANSCRIPT, "utf8");
 
-  it("shows every step of the transcript, as the test has it", () => {
+  it("explains every step of the transcript, and shows the first failover as the test has it", () => {
     const written = readFileSync(CASE, "utf8");
     const steps = stepsOf(transcript);
     const embedded = embed(written, steps);
     if (UPDATE) writeFileSync(CASE, embedded);
     else expect(written).toBe(embedded);
     const shown = [...embedded.matchAll(/<!-- transcript: (\d+) -->/g)].map(([, number]) => number);
-    expect(shown).toEqual([...steps.keys()]);
+    expect(shown).toEqual([...steps.keys()].slice(0, 7));
+    expect([...embedded.matchAll(/^## (\d+)\. /gm)].map(([, number]) => number)).toEqual([...steps.keys()]);
   });
 
   it("draws and tells the times of the transcript", () => {

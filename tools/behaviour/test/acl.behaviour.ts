@@ -1,4 +1,4 @@
-/** Authentication and ACLs. Specification §4.13, §8 and §15.7, cases A. */
+/** Authentication and ACLs. Specification §4.13, §8 and §15, cases A. */
 
 import { describe, expect } from "vitest";
 import { Client } from "../src/client.ts";

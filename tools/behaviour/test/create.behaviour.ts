@@ -1,4 +1,4 @@
-/** create, create2, createContainer and createTTL. Specification §4.3, §7.1, §7.2 and §15.2, cases C. */
+/** create, create2, createContainer and createTTL. Specification §4.3, §7.1, §7.2 and §15, cases C. */
 
 import { describe, expect } from "vitest";
 import { Client } from "../src/client.ts";

@@ -1,5 +1,5 @@
 /**
- * Frames and bodies that are too long, too short or not what they claim to be. Specification §1.4 and §15.1, cases F.
+ * Frames and bodies that are too long, too short or not what they claim to be. Specification §1.4 and §15, cases F.
  */
 
 import { describe, expect } from "vitest";

@@ -1,4 +1,4 @@
-/** How a session begins, is resumed, and ends. Specification §2 and §15.1, cases H. */
+/** How a session begins, is resumed, and ends. Specification §2 and §15, cases H. */
 
 import { describe, expect } from "vitest";
 import { Client, connectRequest, NO_SESSION, readConnectResponse } from "../src/client.ts";

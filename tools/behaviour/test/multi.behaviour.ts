@@ -1,4 +1,4 @@
-/** multi and multiRead. Specification §5 and §15.5, cases M. */
+/** multi and multiRead. Specification §5 and §15, cases M. */
 
 import { describe, expect } from "vitest";
 import { Client } from "../src/client.ts";

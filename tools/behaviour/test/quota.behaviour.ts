@@ -1,4 +1,4 @@
-/** Quotas. Specification §7.6 and §15.7, cases Q. */
+/** Quotas. Specification §7.6 and §15, cases Q. */
 
 import { describe, expect } from "vitest";
 import { Client } from "../src/client.ts";

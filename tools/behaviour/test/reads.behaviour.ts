@@ -1,4 +1,4 @@
-/** What reads answer. Specification §4.8 to §4.12 and §15.4, cases R. */
+/** What reads answer. Specification §4.8 to §4.12 and §15, cases R. */
 
 import { describe, expect } from "vitest";
 import { Client } from "../src/client.ts";

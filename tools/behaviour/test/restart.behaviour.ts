@@ -1,4 +1,4 @@
-/** What survives the end of the process. Specification §12 and §15.7, cases P. */
+/** What survives the end of the process. Specification §12 and §15, cases P. */
 
 import { checkRealTime } from "@rookery/testkit/real-time";
 import { describe, expect } from "vitest";

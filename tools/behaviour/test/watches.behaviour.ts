@@ -1,5 +1,5 @@
 /**
- * Watches: what triggers them, in which order, and how they are restored after a reconnect. Specification §6 and §15.6,
+ * Watches: what triggers them, in which order, and how they are restored after a reconnect. Specification §6 and §15,
  * cases W.
  */
 

@@ -1,4 +1,4 @@
-/** delete, setData, setACL and what they do to a Stat. Specification §4.2, §4.4, §4.5 and §15.3, cases D and S. */
+/** delete, setData, setACL and what they do to a Stat. Specification §4.2, §4.4, §4.5 and §15, cases D and S. */
 
 import { describe, expect } from "vitest";
 import { Client } from "../src/client.ts";
