@@ -1,10 +1,13 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { ask, createZnode, ELECTION_TIMEOUT, freePorts, readZnode, useRookery } from "../../test/processes.ts";
 
-const { run, start } = useRookery();
+const rookery = useRookery();
+const { run, start } = rookery;
 
 describe("a survivor that is recovered as a standalone server", { timeout: 300_000 }, () => {
-  it("stops the old server that calls it, which names its writes", async () => {
+  it("stops the old server that calls it, which names its writes and stays stopped", async () => {
     const first = await freePorts();
     const line = (sid: number) =>
       `--server=${sid}=127.0.0.1:${first + sid}:${first + 2 + sid};127.0.0.1:${first + 4 + sid}`;
@@ -25,5 +28,11 @@ describe("a survivor that is recovered as a standalone server", { timeout: 300_0
     );
     expect(await ask(survivor.port, "srvr")).toContain("Mode: standalone");
     expect(await readZnode(survivor.port, "/kept")).toBe("yes");
+
+    // A full disk leaves the record of that stop empty.
+    survivor.child.kill("SIGKILL");
+    writeFileSync(join(rookery.directory, "data2/superseded"), "");
+    const again = run("serve", "--data-dir=data2", "--myid=2", line(1), line(2));
+    expect(again).toMatchObject({ code: 1, problem: expect.stringContaining("Two ensembles have met") });
   });
 });

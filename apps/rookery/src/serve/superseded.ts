@@ -38,12 +38,18 @@ export async function refuseSuperseded(directory: string, engine: StorageEngine,
     if (codeOf(error) !== "ENOENT") throw error;
   });
   if (text === undefined) return;
-  const [clusterId, message] = text.split("\n");
+  const [clusterId, message] = (/^.+\n.+\n/.test(text) ? text : cutShort(engine)).split("\n");
   // A server without a vote has no cluster id in its metadata.
   const isSame = engine.meta.clusterId === clusterId || (!engine.meta.belongs && engine.meta.founders.length > 0);
   if (!isSame || chosen === clusterId) return rm(path);
   await engine.close();
   throw Object.assign(new Error(message), { code: "superseded" });
+}
+
+/** What counts if a full disk or a crash has left the file incomplete. It is about whatever data the server has. */
+function cutShort({ meta }: StorageEngine): string {
+  if (meta.founders.length === 0) return "";
+  return `${meta.clusterId}\nTwo ensembles have met. This server belongs to ensemble ${meta.clusterId}, which has stopped for the other one. Its log of that time has the remedies.`;
 }
 
 /**
