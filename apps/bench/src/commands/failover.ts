@@ -43,12 +43,10 @@ export const FAILOVER_FLAGS = {
 };
 
 type Options = ReturnType<typeof readFailoverFlags>;
-export type Failover = Pick<Options, "rounds" | "servers" | "interval" | "size" | "steady" | "down" | "data">;
+type Failover = Pick<Options, "rounds" | "servers" | "interval" | "size" | "steady" | "down" | "data">;
 
 /** One round, in milliseconds. */
-export interface Round {
-  /** When writes were acknowledged, of all writers, from ACKS_FROM_MS to ACKS_TO_MS after the kill of the leader. */
-  readonly acks: readonly number[];
+interface Round {
   /** From the kill of the leader to the first write that the next leader committed and a client saw acknowledged. */
   readonly firstWrite: number;
   /** The same, until every writer has had such an acknowledgement. */
@@ -69,8 +67,6 @@ interface Ensemble {
   readonly servers: Server[];
 }
 
-export const ACKS_FROM_MS = -1000;
-export const ACKS_TO_MS = 2000;
 const ROOT = "/failover";
 /** No failover may take longer: the servers' own time limits are 20 s with this configuration. */
 const FAILOVER_TIMEOUT_MS = 60_000;
@@ -92,7 +88,7 @@ function readFailoverFlags(words: readonly string[]) {
   return readFlags(words, FAILOVER_FLAGS);
 }
 
-export async function measureFailover(subject: Subject, options: Failover): Promise<readonly Round[]> {
+async function measureFailover(subject: Subject, options: Failover): Promise<readonly Round[]> {
   const directory = makeDirectory(options.data);
   if (isInMemory(directory)) progress(IN_MEMORY);
   const servers: Server[] = [];
@@ -159,11 +155,8 @@ async function oneRound(ensemble: Ensemble, options: Failover): Promise<Round> {
   await whileWriting(sleep(options.steady * 1000));
   const steadyPause = longestPause(writers);
 
-  const { firstWrite, everyWriter, disconnected, killedAt } = await whileWriting(killLeader(ensemble, writers));
-  await whileWriting(sleep(Math.max(options.steady * 1000, killedAt + ACKS_TO_MS - performance.now())));
-  const acks = writers
-    .flatMap((writer) => writer.acks.map((at) => at - killedAt))
-    .filter((at) => at >= ACKS_FROM_MS && at < ACKS_TO_MS);
+  const { firstWrite, everyWriter, disconnected } = await whileWriting(killLeader(ensemble, writers));
+  await whileWriting(sleep(options.steady * 1000));
 
   const follower = await indexOf(servers, "follower");
   await (servers[follower] as Server).process.kill();
@@ -174,7 +167,7 @@ async function oneRound(ensemble: Ensemble, options: Failover): Promise<Round> {
   const rejoinPause = longestPause(writers);
 
   await Promise.all(writers.map((writer) => writer.stop()));
-  return { acks, firstWrite, everyWriter, disconnected, steadyPause, rejoinPause, rejoined };
+  return { firstWrite, everyWriter, disconnected, steadyPause, rejoinPause, rejoined };
 }
 
 async function killLeader(ensemble: Ensemble, writers: readonly Writer[]) {
@@ -192,7 +185,6 @@ async function killLeader(ensemble: Ensemble, writers: readonly Writer[]) {
     firstWrite: Math.min(...times) - killedAt,
     everyWriter: Math.max(...times) - killedAt,
     disconnected,
-    killedAt,
   };
 }
 
@@ -219,7 +211,7 @@ function longestPause(writers: readonly Writer[]): number {
   return Math.max(...writers.map((writer) => writer.pauses.longest(performance.now())));
 }
 
-export function failoverFigures(rounds: Readonly<Record<"reference" | "ours", readonly Round[]>>): readonly Figure[] {
+function failoverFigures(rounds: Readonly<Record<"reference" | "ours", readonly Round[]>>): readonly Figure[] {
   const figure = (name: string, unit: string, read: (round: Round) => number): Figure => {
     return { name, unit, better: "less", reference: rounds.reference.map(read), ours: rounds.ours.map(read) };
   };

@@ -32,8 +32,6 @@ class WriteFailed extends Error {
 export class Writer {
   /** When writes were acknowledged. To watch another stretch of time, put a new one here. */
   pauses = new Pauses(performance.now());
-  /** When each write was acknowledged, by `performance.now()`. */
-  readonly acks: number[] = [];
   /** In which the last acknowledged write was committed. */
   epoch = 0;
   /** The server of each connection that it has lost. */
@@ -116,7 +114,6 @@ export class Writer {
 
   #acknowledged(at: number, epoch: number): void {
     this.pauses.mark(at);
-    this.acks.push(at);
     this.epoch = epoch;
     if (this.#awaited === undefined || epoch <= this.#awaited.epoch) return;
     this.#awaited.acknowledged(at);
