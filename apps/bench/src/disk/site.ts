@@ -2,10 +2,10 @@
 import { appendFileSync, mkdirSync, statfsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { createCgroup } from "@rookery/testkit/cgroups";
 import { freePort } from "@rookery/testkit/ports";
 import { Server as Plan, type Program } from "@rookery/testkit/server";
 import { launch, planEnsemble, type Server, type Subject, untilAnswered, untilLed } from "../peers/servers.ts";
-import { createCgroup } from "../system/cgroups.ts";
 import { makeDirectory } from "../system/processes.ts";
 import { NO_LIMITS, SlowDisk } from "../system/slow-disk.ts";
 

@@ -2,13 +2,13 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { createCgroup } from "@rookery/testkit/cgroups";
 import { removeDirectory, temporaryDirectory } from "@rookery/testkit/cleanup";
 import { UsageError } from "@rookery/testkit/flags";
 import { type Command, NotRun, outputOf, run, succeeds } from "@rookery/testkit/process";
 import { ROOKERY_MAIN, rookeryCommand } from "@rookery/testkit/server";
 import { zookeeper } from "@rookery/testkit/zookeeper";
 import { curatorJars } from "../load/lock-client.ts";
-import { createCgroup } from "../system/cgroups.ts";
 import { runWithLibrary } from "../system/interop.ts";
 import { fromCaller, makeDirectory } from "../system/processes.ts";
 import type { Job, Result, System } from "./job.ts";
