@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { succeeds } from "@rookery/testkit/process";
 import { PoweredDisk } from "./power.ts";
-import { FAULT_KINDS, type FaultKind, type KindRules } from "./schedule.ts";
+import { FAULT_KINDS, type FaultKind, type KindRules, STANDALONE_KINDS } from "./schedule.ts";
 import type { Target } from "./targets.ts";
 
 const TRACED_KINDS = [
@@ -34,6 +34,7 @@ export function abilities(
   { realTime, slowNames, oldDisks }: Pick<Target, "realTime" | "slowNames" | "oldDisks">,
   voters: number,
 ): Abilities {
+  if (voters === 1) return { kinds: STANDALONE_KINDS, missing: [], fakeTime: undefined };
   const missing: string[] = [];
   const without = new Set<FaultKind>();
   const lack = (kinds: readonly FaultKind[], why: string) => {

@@ -8,6 +8,7 @@ import {
   readFlags,
   someOf,
   text,
+  UsageError,
   whether,
   wholeNumber,
 } from "@rookery/testkit/flags";
@@ -26,7 +27,7 @@ const faults: Flag<readonly FaultKind[]> = {
 const FLAGS = {
   target: oneOf("whose servers", ["rookery", "zookeeper"], "rookery"),
   "storage-engine": text("or a file: Rookery's engine, as @rookery/storage-sqlite, which needs Node 22.13", "package"),
-  servers: oneOf("voters", ["3", "5"], "3"),
+  servers: oneOf("voters; 1 is a standalone server", ["1", "3", "5"], "3"),
   observer: whether("and an observer"),
   minutes: decimal("of load, from 0.2", 10, 0.2, 24 * 60),
   seed: {
@@ -66,5 +67,6 @@ export function readArguments(words: readonly string[]) {
     "no-kazoo": noKazoo,
     ...values
   } = readFlags(words, FLAGS);
-  return { ...values, storageEngine, faultVariable, kazoo: !noKazoo, servers: Number(values.servers) as 3 | 5 };
+  if (values.servers === "1" && values.observer) throw new UsageError("--observer needs --servers 3 or 5");
+  return { ...values, storageEngine, faultVariable, kazoo: !noKazoo, servers: Number(values.servers) as 1 | 3 | 5 };
 }

@@ -86,7 +86,7 @@ export async function begin(fault: Fault, context: FaultContext): Promise<Active
   const voters = ensemble.members.filter(({ observer }) => !observer).map(({ server }) => server);
   const all = ensemble.members.map(({ server }) => server);
   const leader = (await ensemble.leader()) ?? chance.one(voters);
-  const follower = chance.one(all.filter((server) => server !== leader));
+  const follower = all.length === 1 ? leader : chance.one(all.filter((server) => server !== leader));
   const lastsMs = fault.lasts * 1000;
   /** What must happen while the fault is on. */
   let awaited: Promise<void> | undefined;
@@ -140,6 +140,11 @@ export async function begin(fault: Fault, context: FaultContext): Promise<Active
       return pause(follower);
     case "pause-all":
       return pauseAll();
+    case "pause-all-short":
+      for (const server of all) ensemble.pause(server);
+      return on("", () => {
+        for (const server of all) ensemble.resume(server);
+      });
     case "stutter": {
       const server = chance.one(all);
       return { detail: `${fault.kind} ${server}`, healed: stutter(ensemble, server, lastsMs) };

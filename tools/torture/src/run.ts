@@ -61,7 +61,9 @@ export async function run(options: RunOptions): Promise<boolean> {
   const able = abilities(options.faultVariable !== undefined, target, options.servers);
   const kinds = options.faults.filter((kind) => able.kinds.includes(kind));
   const faults = kinds.length === 0 ? [] : schedule(seed, kinds, minutes * 60);
-  process.stdout.write(`${target.name}: ${options.servers} servers${options.observer ? " and an observer" : ""}, `);
+  const isStandalone = options.servers === 1;
+  const servers = isStandalone ? "a standalone server" : `${options.servers} servers`;
+  process.stdout.write(`${target.name}: ${servers}${options.observer ? " and an observer" : ""}, `);
   process.stdout.write(`${minutes} minutes, --seed ${seed}\n${describeSchedule(faults)}`);
   for (const reason of able.missing) process.stdout.write(`  not run: ${reason}\n`);
 
@@ -140,7 +142,8 @@ export async function run(options: RunOptions): Promise<boolean> {
     onIncident,
   };
   try {
-    const grows = target.growth === undefined && Chance.stream(seed, "growth").happens(0.5);
+    ensemble.setAlone(1, isStandalone);
+    const grows = !isStandalone && target.growth === undefined && Chance.stream(seed, "growth").happens(0.5);
     if (grows) await grow(ensemble, seed);
     else for (const { server } of ensemble.members) ensemble.start(server);
     await recovered(ensemble, seed);
@@ -165,7 +168,7 @@ export async function run(options: RunOptions): Promise<boolean> {
     const status = new Status(ensemble, recorder, workload);
     workload.start();
     const until = loadBegan + loadMs;
-    const spans = await doFaults(faults, { context, recorder, began: loadBegan, until, status });
+    const spans = await doFaults(faults, { context, recorder, workload, began: loadBegan, until, status });
     await sleep(Math.max(0, until - recorder.now()));
     const ended = recorder.now();
     progress("no more load; waiting for all servers and sessions");
@@ -209,6 +212,7 @@ function fakeTimeVariables(library: string, file: string): Readonly<Record<strin
 interface FaultRun {
   readonly context: FaultContext;
   readonly recorder: Recorder;
+  readonly workload: Workload;
   /** When the load began and when it ends, on the recorder's clock. */
   readonly began: number;
   readonly until: number;
@@ -220,7 +224,7 @@ interface FaultRun {
  * that would then outlast the load is skipped.
  */
 async function doFaults(faults: readonly Fault[], run: FaultRun): Promise<readonly FaultSpan[]> {
-  const { context, recorder, began, until, status } = run;
+  const { context, recorder, workload, began, until, status } = run;
   const spans: FaultSpan[] = [];
   const active = new Map<Fault, Promise<void>>();
   let lateMs = 0;
@@ -232,9 +236,13 @@ async function doFaults(faults: readonly Fault[], run: FaultRun): Promise<readon
       await Promise.all(inTheWay.map(([, over]) => over));
       await sleep(RECOVERY_PAUSE_MS);
     }
-    // Some faults use up the ensemble's whole fault tolerance, so the servers that the last one hit must be serving
-    // again.
-    if (active.size === 0) for (const { server } of context.ensemble.members) await serves(context.ensemble, server);
+    if (active.size === 0) {
+      // Some faults use up the ensemble's whole fault tolerance, so the servers that the last one hit must be serving
+      // again.
+      for (const { server } of context.ensemble.members) await serves(context.ensemble, server);
+      // The next fault may close connections, and so hide a request that would never be answered.
+      await workload.answered();
+    }
     lateMs += Math.max(0, recorder.now() - due);
     if (recorder.now() + fault.lasts * 1000 > until) {
       progress(`no time left for ${fault.kind}`);

@@ -48,6 +48,11 @@ export const FAULT_KINDS = {
   "pause-leader": { about: "SIGSTOP, longer than an election takes", area: "process", lasts: [3.5, 4.5] },
   "pause-leader-long": { about: "SIGSTOP, longer than sessions live", area: "process", lasts: [9, 10] },
   "pause-all": { about: "SIGSTOP to all, longer than sessions live", area: "process", lasts: [9, 10], alone: true },
+  "pause-all-short": {
+    about: "SIGSTOP to all, so briefly that clients keep their connections",
+    area: "process",
+    lasts: [2.2, 2.6],
+  },
   "pause-follower": { about: "SIGSTOP, longer than an election takes", area: "process", lasts: [3.5, 4.5] },
   "pause-follower-long": { about: "SIGSTOP, longer than sessions live", area: "process", lasts: [9, 10] },
   stutter: { about: "one server runs a tenth of the time", area: "process", lasts: [4, 6] },
@@ -153,6 +158,15 @@ export type FaultKind = keyof typeof FAULT_KINDS;
 
 /** The faults that an ensemble has to survive: all kinds except those that exist only to demonstrate a failed run. */
 export const SURVIVABLE_KINDS = (Object.keys(FAULT_KINDS) as FaultKind[]).filter((kind) => kind !== "wipe-majority");
+
+/** The faults that a standalone server gets. */
+export const STANDALONE_KINDS: readonly FaultKind[] = [
+  "kill-all",
+  "pause-all",
+  "pause-all-short",
+  "stutter",
+  "rolling-restart",
+];
 
 export interface Fault {
   readonly kind: FaultKind;

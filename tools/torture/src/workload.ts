@@ -71,6 +71,8 @@ export class Workload {
   readonly #options: WorkloadOptions;
   readonly #workers: Worker[] = [];
   #loops: Promise<void>[] = [];
+  /** What each worker did last, or is doing. */
+  readonly #operations = new Map<Worker, Promise<unknown>>();
   #stopped = false;
 
   constructor(options: WorkloadOptions) {
@@ -98,13 +100,21 @@ export class Workload {
     this.#stopped = true;
     const loops = this.#loops;
     this.#loops = [];
-    const ended = Promise.all(loops);
+    await this.#demand(loops);
+  }
+
+  /** Resolves when the requests that are now in flight are answered or lost. No fault may be on. */
+  async answered(): Promise<void> {
+    await this.#demand([...this.#operations.values()]);
+  }
+
+  async #demand(work: readonly Promise<unknown>[]): Promise<void> {
     // Pings overtake a request that the server has forgotten, so its client would wait for ever.
     const timer = setTimeout(() => {
-      this.#options.onIncident(`a request is unanswered ${ANSWERED_MS / 1000} s after the faults and the load ended`);
+      this.#options.onIncident(`a request is unanswered ${ANSWERED_MS / 1000} s after the faults ended`);
       for (const { client } of this.#workers) client.drop();
     }, ANSWERED_MS);
-    await ended.finally(() => clearTimeout(timer));
+    await Promise.all(work).finally(() => clearTimeout(timer));
   }
 
   /** Resolves when every session is connected. */
@@ -126,13 +136,18 @@ export class Workload {
       due = Math.max(due, performance.now() - intervalMs) + intervalMs;
       await Promise.race([worker.client.ready(), sleep(1000)]);
       if (worker.client.server === undefined) continue;
-      if (worker.chance.happens(DROP_PROBABILITY)) worker.client.drop();
-      else due += ((await role(worker, paths)) === PIPELINED ? PIPELINE - 1 : 0) * intervalMs;
+      if (worker.chance.happens(DROP_PROBABILITY)) {
+        worker.client.drop();
+        continue;
+      }
+      const operation = role(worker, paths);
+      this.#operations.set(worker, operation);
+      if ((await operation) === PIPELINED) due += (PIPELINE - 1) * intervalMs;
     }
   }
 }
 
-/** How long the last requests may take once nothing is wrong, in milliseconds. */
+/** How long a request may take once nothing is wrong, in milliseconds. */
 const ANSWERED_MS = 30_000;
 const PIPELINED = "pipelined";
 
