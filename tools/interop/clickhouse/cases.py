@@ -3,8 +3,9 @@ import atexit
 import os
 import subprocess
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
-from stand import Stand, srvr, until
+from stand import OBSERVER, Stand, until, with_mode
 from tap import Tap
 
 ON = "clickhouseExtensions=true"
@@ -23,10 +24,6 @@ def replica(table, name):
 def shell(port, *words):
     command = ["node", os.environ["ROOKERY_MAIN"], "shell", "-q", "-server", f"127.0.0.1:{port}", *words]
     return subprocess.run(command, check=True, capture_output=True, text=True).stdout.strip()
-
-
-def with_mode(ports, mode):
-    return next(port for port in ports if srvr(port)["Mode"] == mode)
 
 
 class ClickHouse(unittest.TestCase):
@@ -164,6 +161,27 @@ class ClickHouse(unittest.TestCase):
                 until(lambda query=query, n=n: query(f"INSERT INTO d.t VALUES ({n})") == "")
         for query in servers:
             until(lambda query=query: query("SELECT count(), sum(x) FROM d.t") == "20\t190")
+
+    def test_fails_no_insert_on_a_follower_or_an_observer_in_an_election(self):
+        ports = self.stand.keepers(ON, ON, ON, f"{ON}\n{OBSERVER}")
+        leader = self.stand.processes[with_mode(ports, "leader")]
+        servers = [self.stand.server([with_mode(ports, mode)]) for mode in ("follower", "observer")]
+        for name, query in enumerate(servers):
+            query(replica("t", name))
+        session = "SELECT client_id FROM system.zookeeper_connection"
+        sessions = [query(session) for query in servers]
+
+        def insert_once(n):
+            if n == 40:
+                leader.kill()
+            servers[n % 2](f"INSERT INTO d.t SETTINGS insert_keeper_max_retries = 0 VALUES ({n})")
+
+        with ThreadPoolExecutor(6) as pool:
+            list(pool.map(insert_once, range(80)))
+        # ClickHouse opens a new session after any disconnect.
+        self.assertEqual([query(session) for query in servers], sessions)
+        for query in servers:
+            until(lambda query=query: query("SELECT count(), sum(x) FROM d.t") == "80\t3160")
 
 
 unittest.main()

@@ -13,6 +13,7 @@ import tempfile
 import time
 
 HERE = pathlib.Path(__file__).parent
+OBSERVER = "peerType=observer"
 signal.signal(signal.SIGTERM, signal.default_int_handler)
 
 
@@ -34,6 +35,10 @@ def srvr(port):
     with socket.create_connection(("127.0.0.1", port), 2) as server:
         server.sendall(b"srvr")
         return dict(line.strip().split(": ", 1) for line in server.makefile() if ": " in line)
+
+
+def with_mode(ports, mode):
+    return next(port for port in ports if srvr(port)["Mode"] == mode)
 
 
 def request(port, method, path, body=""):
@@ -70,7 +75,8 @@ class Stand(contextlib.ExitStack):
     def keepers(self, *settings, target="rookery"):
         """A server for each text of settings. Returns their ports for clients."""
         ports = [next(self.ports) for _ in settings]
-        members = [f"server.{at + 1}=127.0.0.1:{next(self.ports)}:{next(self.ports)}" for at in range(len(ports))]
+        roles = [":observer" if OBSERVER in text else "" for text in settings]
+        members = [f"server.{at + 1}=127.0.0.1:{next(self.ports)}:{next(self.ports)}{role}" for at, role in enumerate(roles)]
         for at, port in enumerate(ports):
             directory = self.directory()
             (directory / "data").mkdir()

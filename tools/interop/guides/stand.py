@@ -211,12 +211,12 @@ class GuideTest(unittest.TestCase):
 
     @contextlib.contextmanager
     def leader_killed(self, ephemerals: Sequence[str]) -> Iterator[None]:
-        """Runs the body on the two other servers. The owners of `ephemerals` must reconnect and keep them. Then the server returns."""
+        """Runs the body on the two other servers. The owners of `ephemerals` must keep them. Then the server returns."""
         before = self.owners(ephemerals)
         [leader] = self.until("there is a leader", lambda: [port for port in self.client_ports if "Mode: leader" in word(port, "srvr")])
         self.kill(f"server-{leader}")
         self.until("the killed leader is replaced", lambda: any("Mode: leader" in word(port, "srvr") for port in self.client_ports))
-        self.until("the sessions have reconnected", lambda: {session for session, _ in before} <= self.sessions().keys())
+        self.until("the sessions are connected", lambda: {session for session, _ in before} <= self.sessions().keys())
         yield
         self.assertEqual(self.owners(ephemerals), before, f"one of {ephemerals} was created again")
         self.start_server(leader)

@@ -2,8 +2,15 @@
 # kazoo's own test suite, unchanged, against one server of TARGET, or against an ensemble of three: KAZOO_CLUSTER=3.
 # See ../README.md.
 # Arguments are handed to pytest, to run a part: kazoo/run.sh -k test_lock (then nothing is compared with the list).
+# `run.sh election` runs a case of our own instead: kazoo stays connected when Rookery's leader is killed.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$interop/sasl/kdc.sh"
+if [ "${1:-}" = election ]; then
+  heading "kazoo through an election"
+  need_target
+  fetch_kazoo
+  FIRST_PORT=$(free_ports 12) PYTHONDONTWRITEBYTECODE=1 PYTHONPATH=$interop/clickhouse exec "$kazoo/python" "$interop/kazoo/election.py" -v
+fi
 servers=${KAZOO_CLUSTER:-$SERVERS}
 case $servers in
   1) list=left-out.txt ;;

@@ -41,7 +41,7 @@ final class Recipes {
     check.run("Curator: transaction, and idempotent protected create", () -> framework(target));
   }
 
-  private static CuratorFramework connect(String address) throws Exception {
+  static CuratorFramework connect(String address) throws Exception {
     CuratorFramework client = CuratorFrameworkFactory.builder()
         .connectString(address).namespace("curator").sessionTimeoutMs(15_000).connectionTimeoutMs(15_000)
         .retryPolicy(new RetryOneTime(200)).build();

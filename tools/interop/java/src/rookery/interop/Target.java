@@ -36,13 +36,18 @@ final class Target implements AutoCloseable {
   private final Path directory = Files.createTempDirectory("interop-java-");
 
   Target() throws Exception {
+    this(0);
+  }
+
+  Target(int observers) throws Exception {
     if (SERVERS > 1) {
-      for (int id = 1; id <= SERVERS; id++) {
-        configuration.add("server." + id + "=127.0.0.1:" + freePort() + ":" + freePort() + ":participant");
+      for (int id = 1; id <= SERVERS + observers; id++) {
+        String role = id > SERVERS ? "observer" : "participant";
+        configuration.add("server." + id + "=127.0.0.1:" + freePort() + ":" + freePort() + ":" + role);
       }
       configuration.add("version=0");
     }
-    for (int id = 1; id <= SERVERS; id++) {
+    for (int id = 1; id <= SERVERS + observers; id++) {
       Path own = Files.createDirectory(directory.resolve("" + id));
       Path data = Files.createDirectory(own.resolve("data"));
       int clients = freePort();
