@@ -64,7 +64,8 @@ async function measure(name: PartName, build: string): Promise<Measurement> {
   const [stdout, [code]] = await Promise.all([text(child.stdout), once(child, "exit")]).finally(stop);
   try {
     if (code !== 0) throw new Error(`ended with ${code}`);
-    const output = JSON.parse(stdout);
+    // An installation of system packages may have printed earlier lines.
+    const output = JSON.parse(stdout.trimEnd().split("\n").at(-1) ?? "");
     return { command, build, machine: output.machine, figures: figuresOf(output) };
   } catch (error) {
     // The output is all that is left of some minutes of measuring.
