@@ -30,7 +30,7 @@ function withoutSettings(help: string): string {
 
 /** The first column of a list of commands. */
 function namesIn(list: string): readonly string[] {
-  return [...list.matchAll(/^ {2}(\w+)/gm)].map(([, name = ""]) => name);
+  return [...list.matchAll(/^ {2}(\w[\w-]*)/gm)].map(([, name = ""]) => name);
 }
 
 function fenced(text: string): string {

@@ -6,8 +6,9 @@ import { settingsAsSections } from "./settings.ts";
 describe("the command reference", () => {
   const HELP: Readonly<Record<string, string>> = {
     "--help":
-      "Commands:\n  serve [options]  run\n                   a server\n  takeover\n  help [command]\n\nExamples:\n  rookery dev\n",
+      "Commands:\n  serve [options]  run\n                   a server\n Other:\n  hand-over\n  takeover\n  help [command]\n\nExamples:\n  rookery dev\n",
     "serve --help": "General:\n  -c, --config\n\nWhere:\n  --client-port\n\nExamples:\n  rookery serve\n",
+    "hand-over --help": "Usage: rookery hand-over\n",
     "takeover --help": "Commands:\n  go [options]  take all votes\n",
     "takeover go --help": "Usage: rookery takeover go\n",
     "shell -q help": "  ls  list\n\nhelp COMMAND has options.\n",
@@ -19,6 +20,7 @@ describe("the command reference", () => {
     expect((await reference).match(/^#+ .*/gm)).toEqual([
       "## rookery",
       "## rookery serve",
+      "## rookery hand-over",
       "## rookery takeover",
       "### rookery takeover go",
       "## Shell commands",
