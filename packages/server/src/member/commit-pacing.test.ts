@@ -9,6 +9,7 @@ const FEW: CommitFacts = {
   bytes: 999,
   bytesMax: 1000,
   replayMicros: 0,
+  isReplaying: false,
   isDiskShort: false,
 };
 
@@ -17,8 +18,10 @@ it.each([
   [{ waitedMs: 5000 }, "age"],
   [{ znodes: 100 }, "memory"],
   [{ bytes: 1000 }, "memory"],
-  [{ replayMicros: 298_000 }, undefined],
-  [{ replayMicros: 298_020 }, "replay time"],
+  [{ replayMicros: 296_400 }, undefined],
+  [{ replayMicros: 296_436 }, "replay time"],
+  [{ replayMicros: 296_436, isReplaying: true }, undefined],
+  [{ znodes: 100, isReplaying: true }, "memory"],
   [{ isDiskShort: true }, "disk space"],
   [{ isStuck: true, isDiskShort: true, waitedMs: 999 }, undefined],
   [{ isStuck: true, waitedMs: 1000 }, "retry"],

@@ -6,10 +6,12 @@ const COMMIT_DELAY_MS = 5000;
 const RETRY_MS = 1000;
 /**
  * The estimated CPU time of replaying the log after a crash, in microseconds: for each entry, each operation of a
- * multi, each byte, and each znode that changes. A commit is due at `max`. A crash may lose the commit in flight too,
+ * multi, each byte, and each znode that changes, which the empty cache must read. A commit is due at `max`. A crash may lose the commit in flight too,
  * and so replay twice as much.
  */
-const REPLAY_MICROS = { entry: 12, operation: 4, byte: 0.002, znode: 20, max: 300_000 };
+const REPLAY_MICROS = { entry: 12, operation: 4, byte: 0.002, znode: 36, max: 300_000 };
+/** While a commit is under way, this many more znodes may change in each millisecond. */
+const ZNODES_PER_MS = 6;
 /** A commit is expected to take at least this many milliseconds. */
 const EXPECTED_MS_MIN = 500;
 
@@ -25,6 +27,8 @@ export interface CommitFacts {
   readonly bytesMax: number;
   /** The sum of {@link replayMicrosOf} over the entries. */
   readonly replayMicros: number;
+  /** The entries that the log had at the start are being applied. A commit would only delay the end of that. */
+  readonly isReplaying: boolean;
   /** Entries that only the log holds take disk space that is getting short. */
   readonly isDiskShort: boolean;
 }
@@ -39,10 +43,20 @@ export function replayMicrosOf(operations: number, bytes: number): number {
 export function commitReasonOf(facts: CommitFacts): CommitReason | undefined {
   if (facts.isStuck) return facts.waitedMs >= RETRY_MS ? "retry" : undefined;
   if (facts.znodes >= facts.znodesMax || facts.bytes >= facts.bytesMax) return "memory";
+  const replayMicros = facts.isReplaying ? 0 : facts.replayMicros + REPLAY_MICROS.znode * facts.znodes;
   // mutation: replay-is-bounded
-  if (facts.replayMicros + REPLAY_MICROS.znode * facts.znodes >= REPLAY_MICROS.max) return "replay time";
+  if (replayMicros >= REPLAY_MICROS.max) return "replay time";
   if (facts.isDiskShort) return "disk space";
   return facts.waitedMs >= COMMIT_DELAY_MS ? "age" : undefined;
+}
+
+/**
+ * How many znodes may have changed since a commit began: at first as many as make the next one due. So commits stay
+ * short when writes outrun them, and so does the replay after a crash. A slow commit holds back only heavy loads.
+ */
+export function replayZnodesAt(committingMs: number): number {
+  // mutation: replay-is-bounded-in-commits
+  return REPLAY_MICROS.max / (REPLAY_MICROS.entry + REPLAY_MICROS.znode) + ZNODES_PER_MS * committingMs;
 }
 
 /**

@@ -45,10 +45,16 @@ describe("state commits", () => {
 
   // kills mutation: gradual-back-pressure
   it("slow down a flood that outruns the disk, and no write waits for one of them", async () => {
-    const { durations, waitedMsMax } = await flood(320, (rows) => 0.1 * rows);
+    const { durations, waitedMsMax } = await flood(320, (rows) => 0.15 * rows);
     expect(Math.max(...durations)).toBeGreaterThan(4000);
     expect(waitedMsMax).toBeGreaterThan(20);
     expect(waitedMsMax).toBeLessThan(500);
+  });
+
+  // kills mutation: replay-is-bounded-in-commits
+  it("stay short under a flood that outruns a disk of 20,000 rows a second, so that a restart replays little", async () => {
+    const { durations } = await flood(200, (rows) => 0.05 * rows, 10);
+    expect(Math.max(...durations)).toBeLessThan(550);
   });
 
   // kills mutation: resume-after-take

@@ -8,7 +8,7 @@ import type { Transaction, TreeCommit } from "@rookery/tree";
 import type { MemberContext } from "./base/context.ts";
 import type { Timer } from "./base/ports.ts";
 import { BUDGET } from "./base/turn.ts";
-import { commitReasonOf, dirtyShareAt, replayMicrosOf } from "./commit-pacing.ts";
+import { commitReasonOf, dirtyShareAt, replayMicrosOf, replayZnodesAt } from "./commit-pacing.ts";
 import type { Syncs } from "./roles/syncs.ts";
 import type { Replication } from "./state/replication.ts";
 
@@ -35,13 +35,17 @@ export class StateCommits {
   private paceTimer: Timer | undefined;
   /** A snapshot is about to replace the state. */
   private isSuspended = false;
+  /** The last entry that the log had at the start. */
+  private readonly replayedIndex: number;
 
   constructor(
     private readonly base: MemberContext,
     private readonly replication: Replication,
     private readonly syncs: Syncs,
     private readonly logEntriesKept: number,
-  ) {}
+  ) {
+    this.replayedIndex = base.engine.log.last.index;
+  }
 
   private get mayCommit(): boolean {
     return !this.base.isEnding && !this.isSuspended;
@@ -161,6 +165,7 @@ export class StateCommits {
       bytes: tree.dirtyBytes,
       bytesMax: bounds.dirtyBytesCommit,
       replayMicros: this.replayMicros,
+      isReplaying: tree.applied.index < this.replayedIndex,
       isDiskShort: engine.wantsCommit === true || this.replication.logSpace.isShort,
     });
     if (reason !== undefined) this.commitState();
@@ -172,16 +177,22 @@ export class StateCommits {
     if (this.paceTimer !== undefined || base.dirtyShare === 1 || !base.isOverfull || base.isOverLimits(1)) return;
     this.paceTimer = base.runtime.after(PACE_MS, () => {
       this.paceTimer = undefined;
-      base.dirtyShare = dirtyShareAt(base.runtime.monotonicMs() - this.begunMs, this.lastCommitMs);
+      this.setLimits(base.runtime.monotonicMs() - this.begunMs);
       if (base.isOverfull) this.pace();
       else if (!base.isEnding) this.replication.resume();
     });
+  }
+
+  private setLimits(committingMs: number): void {
+    this.base.dirtyShare = dirtyShareAt(committingMs, this.lastCommitMs);
+    this.base.replayZnodesMax = replayZnodesAt(committingMs);
   }
 
   private endPacing(): void {
     this.paceTimer?.stop();
     this.paceTimer = undefined;
     this.base.dirtyShare = 1;
+    this.base.replayZnodesMax = Number.POSITIVE_INFINITY;
     this.lastCommitMs = this.base.runtime.monotonicMs() - this.begunMs;
   }
 
@@ -212,7 +223,7 @@ export class StateCommits {
     // mutation: resume-after-take
     if (isOverfull) runtime.defer(() => this.replication.resume());
     this.replayMicros = 0;
-    this.base.dirtyShare = dirtyShareAt(0, this.lastCommitMs);
+    this.setLimits(0);
     // When a member stops, its last commit need not leave time to anything else.
     const isLong = tree.dirtyCount > LONG * tree.step || tree.dirtyBytes > LONG_BYTES;
     if (!isLong || !this.mayCommit) return this.commit(tree.takeCommit());

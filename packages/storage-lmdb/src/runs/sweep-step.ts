@@ -12,8 +12,8 @@ import { FIRST, type Position } from "./run-set.ts";
 
 /** Bounds the main thread's work for a step, and what it adds to its leaves. */
 const STEP = { rows: 2048, bytes: 1024 * 1024 };
-/** The least that is read of a run at a time. */
-const WINDOW_BYTES = 64 * 1024;
+/** How much is read of a run at a time, and how much of that must be left at the start of a step. */
+const WINDOW = { bytes: 64 * 1024, leftMin: 16 * 1024 };
 
 export interface Step {
   readonly changes: readonly StoredChange[];
@@ -43,6 +43,8 @@ export class StepReader {
       const row = firsts[at] as number;
       return { run, row, end: Math.min(run.head.count, row + run.unswept) };
     });
+    // Under load, each wait for a read takes a whole event-loop iteration.
+    await Promise.all(cursors.filter((cursor) => this.#isShort(cursor)).map(({ run, row }) => this.#read(run, row)));
     const merge = new Merge(cursors);
     const changes: StoredChange[] = [];
     const leaves: number[] = [];
@@ -77,6 +79,13 @@ export class StepReader {
     return { changes, leaves, passed, cursor };
   }
 
+  #isShort({ run, row, end }: Cursor): boolean {
+    const from = run.index.valueAt(row);
+    const to = Math.min(run.index.valueAt(end), from + WINDOW.leftMin);
+    const window = this.#windows.get(run);
+    return from < to && (window === undefined || from < window.at || to > window.at + window.bytes.length);
+  }
+
   /** The value keeps its checksum, so corruption moves to the base with it, and is found by the next read. */
   #valueOf(run: Run, row: number): Buffer | undefined {
     const window = this.#windows.get(run);
@@ -88,7 +97,7 @@ export class StepReader {
 
   async #read(run: Run, row: number): Promise<Buffer> {
     const at = run.index.valueAt(row);
-    const bytes = await run.read(Buffer.allocUnsafeSlow(Math.min(WINDOW_BYTES, run.head.valueBytes - at)), at);
+    const bytes = await run.read(Buffer.allocUnsafeSlow(Math.min(WINDOW.bytes, run.head.valueBytes - at)), at);
     this.#windows.set(run, { at, bytes });
     return this.#valueOf(run, row) as Buffer;
   }

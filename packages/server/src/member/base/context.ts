@@ -54,6 +54,8 @@ export class MemberContext {
   isStopping = false;
   /** The share of the limits for uncommitted changes that may be used now. It is below 1 during a state commit. */
   dirtyShare = 1;
+  /** A further limit for changed znodes during a state commit, which bounds the replay after a crash. */
+  replayZnodesMax = Number.POSITIVE_INFINITY;
   /** Why the member stopped by itself, if it did. */
   failure: Error | undefined = undefined;
   /** Stops the member's parts after a failure. Called once. */
@@ -112,7 +114,7 @@ export class MemberContext {
 
   /** Whether uncommitted changes exceed their limit, so that applying must wait for a state commit. */
   get isOverfull(): boolean {
-    if (!this.isOverLimits(this.dirtyShare)) return false;
+    if (!this.isOverLimits(this.dirtyShare) && this.tree.dirtyCount <= this.replayZnodesMax) return false;
     // Only a commit ends this. With nothing to commit there must be no backpressure, since nothing would
     // release it.
     return this.tree.applied.index !== this.engine.state.applied.index;
