@@ -49,6 +49,7 @@ export class Prefetcher {
   readonly #pageBytes: number;
   #syncFile: number | undefined;
   readonly #syncPages: Buffer[] = [];
+  #discarded: Buffer | undefined;
   #blocksRead = 0;
   #file: Promise<FileHandle> | undefined;
   #roots: Promise<ReadonlyMap<string, number>> | undefined;
@@ -112,7 +113,7 @@ export class Prefetcher {
   async prefetchPages(pages: readonly number[]): Promise<void> {
     const extents = pages.filter((page) => page >= 0).map((page) => ({ page, count: 1 }));
     const reads = readsOf(extents, 1, this.#pageBytes);
-    await Promise.allSettled(reads.map(({ page, count }) => this.inSlot(false, () => this.#read(page, count))));
+    await Promise.allSettled(reads.map(({ page, count }) => this.inSlot(false, () => this.#touch(page, count))));
   }
 
   /** Reads a page into one of several buffers, which the next call with that number overwrites. */
@@ -196,7 +197,7 @@ export class Prefetcher {
       values.push(overflowOf(node, this.#pageBytes));
     }
     for (const { page: first, count } of readsOf(values, 1, this.#pageBytes))
-      for (let at = 0; at < count; at += readPages) await this.#read(first + at, Math.min(readPages, count - at));
+      for (let at = 0; at < count; at += readPages) await this.#touch(first + at, Math.min(readPages, count - at));
     return next;
   }
 
@@ -223,6 +224,12 @@ export class Prefetcher {
     const into = Buffer.allocUnsafe(count * this.#pageBytes);
     await this.#readInto(into, page);
     return into;
+  }
+
+  /** Reads at most {@link READ_BYTES_MAX} for the page cache alone. Nobody looks at the bytes, so reads share them. */
+  #touch(page: number, count: number): Promise<void> {
+    this.#discarded ??= Buffer.allocUnsafeSlow(READ_BYTES_MAX);
+    return this.#readInto(this.#discarded.subarray(0, count * this.#pageBytes), page);
   }
 
   async #readInto(into: Buffer, page: number): Promise<void> {

@@ -22,6 +22,9 @@ const ROWS_AT_ONCE = 2048;
 /** As the value of a change: the same commit makes the change in the base, and older runs must not hide it. */
 export const IN_BASE = new Uint8Array();
 
+/** The buffer of the last write, for the next one. */
+let idleChunk: Buffer | undefined;
+
 /** What the manifest records of a run's file. */
 export interface RunHead {
   readonly id: number;
@@ -81,7 +84,10 @@ export class Run {
     const index = new RunIndex(changes.length, new ArrayBuffer(sizes.indexBytes));
     const file = await files.open(path, "create");
     try {
-      await writeRows(file, changes, index, sizes.valueBytes);
+      const chunk = idleChunk ?? Buffer.allocUnsafeSlow(CHUNK_BYTES);
+      idleChunk = undefined;
+      await writeRows(file, changes, index, chunk);
+      idleChunk = chunk;
       // mutation: sync-run-name
       await files.syncFolder(directory);
     } catch (error) {
@@ -167,8 +173,7 @@ export function newestRowOf(
   return undefined;
 }
 
-async function writeRows(file: File, changes: readonly StateChange[], index: RunIndex, bytes: number): Promise<void> {
-  const chunk = Buffer.allocUnsafeSlow(Math.min(bytes + index.bytes.length, CHUNK_BYTES));
+async function writeRows(file: File, changes: readonly StateChange[], index: RunIndex, chunk: Buffer): Promise<void> {
   let written = 0;
   let filled = 0;
   const flush = async (): Promise<void> => {

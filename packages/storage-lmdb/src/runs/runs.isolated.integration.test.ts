@@ -150,6 +150,16 @@ describe("the sweep", () => {
     snapshot.close();
   });
 
+  // kills mutation: windows-outlive-their-step
+  it("keeps the values of a step that reads a run several times", async () => {
+    await using rig = await filled({ runLimits: { ageMsMax: 0, stepLeaves: 1000 } });
+    const changes = rows(20, "later").map((change, at) => ({ ...change, value: Buffer.alloc(3000, `${at} `) }));
+    await rig.commit(changes);
+    await rig.medium.state.sweep();
+    expect(rig.runPaths).toEqual([]);
+    expect(changes.filter(({ key, value }) => !value.equals(rig.engine.state.get(0, key) as Buffer))).toEqual([]);
+  });
+
   // kills mutation: sweep-reads-ahead
   it("reads whole leaves on the thread pool before it rewrites them, and sweeps runs that have grown old", async () => {
     await using rig = await filled({ runLimits: { ageMsMax: 0 } });

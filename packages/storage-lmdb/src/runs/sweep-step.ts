@@ -14,6 +14,8 @@ import { FIRST, type Position } from "./run-set.ts";
 const STEP = { rows: 2048, bytes: 1024 * 1024 };
 /** How much is read of a run at a time, and how much of that must be left at the start of a step. */
 const WINDOW = { bytes: 64 * 1024, leftMin: 16 * 1024 };
+/** Enough for the bytes of one step. */
+const FREE_WINDOWS_MAX = 32;
 
 export interface Step {
   readonly changes: readonly StoredChange[];
@@ -27,10 +29,18 @@ export interface Step {
 
 type LeafOf = (table: number, key: Uint8Array) => Promise<LeafCursor>;
 
+/**
+ * Its buffers are reused. They outlive V8's young generation, and for each 64 MiB of such buffers V8 collects the whole
+ * heap, which takes most of a second with a million cached znodes.
+ */
 export class StepReader {
   /** The bytes that were read last of each run. The sweep reads a run from its first value to its last. */
   readonly #windows = new WeakMap<Run, { readonly at: number; readonly bytes: Buffer }>();
+  /** The memory of replaced windows. Changes of the current step may still refer to those in `#replaced`. */
+  #free: ArrayBufferLike[] = [];
+  #replaced: ArrayBufferLike[] = [];
 
+  /** The step's values are valid until the next call. */
   async next(
     runs: readonly Run[],
     from: Position,
@@ -38,6 +48,7 @@ export class StepReader {
     leavesMax: number,
     rowsMax = STEP.rows,
   ): Promise<Step> {
+    this.#free = [...this.#free, ...this.#replaced.splice(0)].slice(-FREE_WINDOWS_MAX);
     const firsts = runs.map((run) => run.index.seek(from.table, from.key));
     const cursors = runs.map((run, at): Cursor => {
       const row = firsts[at] as number;
@@ -97,7 +108,11 @@ export class StepReader {
 
   async #read(run: Run, row: number): Promise<Buffer> {
     const at = run.index.valueAt(row);
-    const bytes = await run.read(Buffer.allocUnsafeSlow(Math.min(WINDOW.bytes, run.head.valueBytes - at)), at);
+    const memory = this.#free.pop() ?? new ArrayBuffer(WINDOW.bytes);
+    const bytes = await run.read(Buffer.from(memory, 0, Math.min(WINDOW.bytes, run.head.valueBytes - at)), at);
+    const before = this.#windows.get(run);
+    // mutation: windows-outlive-their-step
+    if (before !== undefined) this.#replaced.push(before.bytes.buffer);
     this.#windows.set(run, { at, bytes });
     return this.#valueOf(run, row) as Buffer;
   }
