@@ -25,7 +25,7 @@ const LONG_BYTES = 16 << 20;
 
 export class StateCommits {
   private committing: Promise<void> | undefined;
-  private begunMs = 0;
+  private begunMs = Number.NaN;
   /** A commit that the disk had no space for. */
   private stuckCommit: TreeCommit | undefined;
   private dirtySinceMs = -1;
@@ -174,7 +174,7 @@ export class StateCommits {
   /** While entries wait for the commit under way, its share of the limits grows, and lets some of them through. */
   private pace(): void {
     const { base } = this;
-    if (this.paceTimer !== undefined || base.dirtyShare === 1 || !base.isOverfull || base.isOverLimits(1)) return;
+    if (this.paceTimer !== undefined || base.pacing.share === 1 || !base.isOverfull || base.isOverLimits(1)) return;
     this.paceTimer = base.runtime.after(PACE_MS, () => {
       this.paceTimer = undefined;
       this.setLimits(base.runtime.monotonicMs() - this.begunMs);
@@ -184,16 +184,16 @@ export class StateCommits {
   }
 
   private setLimits(committingMs: number): void {
-    this.base.dirtyShare = dirtyShareAt(committingMs, this.lastCommitMs);
-    this.base.replayZnodesMax = replayZnodesAt(committingMs);
+    this.base.pacing.share = dirtyShareAt(committingMs, this.lastCommitMs);
+    this.base.pacing.znodesMax = replayZnodesAt(committingMs);
   }
 
   private endPacing(): void {
     this.paceTimer?.stop();
     this.paceTimer = undefined;
-    this.base.dirtyShare = 1;
-    this.base.replayZnodesMax = Number.POSITIVE_INFINITY;
-    this.lastCommitMs = this.base.runtime.monotonicMs() - this.begunMs;
+    this.base.pacing.share = 1;
+    this.base.pacing.znodesMax = Number.POSITIVE_INFINITY;
+    this.lastCommitMs = Math.round(this.base.runtime.monotonicMs() - this.begunMs);
   }
 
   /**

@@ -50,6 +50,8 @@ const OVERLAY_ROWS = 1000;
 const IN_PLACE = { ms: 2000, rowsMin: 1024, rowsMax: 16_384, measuredMin: 512 };
 /** While the sweep has no space, markers still add runs, up to this multiple of their usual limit. */
 const RUNS_MAX_WITHOUT_SWEEP = 4;
+/** A state is small while its leaves are fewer than this many times `inPlaceLeaves`. */
+const SMALL_STATE_FACTOR = 4;
 /** A run's offsets have 32 bits. */
 const RUN_BYTES_MAX = 2 ** 31;
 
@@ -143,7 +145,7 @@ export class Committer {
    */
   async plan(changes: readonly StateChange[]): Promise<number> {
     // Runs may be allowed while this waits for its turn. Changes that are not sorted must stay out of them.
-    const host = this.#host;
+    const host = this.#isSmall() ? undefined : this.#host;
     // Sorted parts do not rewrite each other's pages.
     const isSorted = host !== undefined || this.#state.runs.list.length > 0 || changes.length > WHOLE_ROWS_MAX;
     const ordered = isSorted ? await sortedChanges(changes) : changes;
@@ -198,6 +200,13 @@ export class Committer {
     this.#isStopped = true;
     await this.#sweep?.stop();
     await this.#migrating?.catch(() => {});
+  }
+
+  /** Whether rewriting all leaves costs too little to look for the scattered changes. */
+  #isSmall(): boolean {
+    const { runs, tables } = this.#state;
+    const leavesMax = SMALL_STATE_FACTOR * (this.#host?.limits.inPlaceLeaves ?? 0);
+    return runs.list.length === 0 && tables.leafBytes < leavesMax * tables.pageBytes;
   }
 
   async #place(changes: readonly StateChange[], host: RunHost | undefined): Promise<Placement> {

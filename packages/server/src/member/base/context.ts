@@ -52,10 +52,12 @@ export class MemberContext {
   /** An orderly stop has begun. No more requests are dispatched, and those that were are still answered. */
   isDraining = false;
   isStopping = false;
-  /** The share of the limits for uncommitted changes that may be used now. It is below 1 during a state commit. */
-  dirtyShare = 1;
-  /** A further limit for changed znodes during a state commit, which bounds the replay after a crash. */
-  replayZnodesMax = Number.POSITIVE_INFINITY;
+  /**
+   * What may change during a state commit: a share of the limits for uncommitted changes, and a number of znodes, which
+   * bounds the replay after a crash. A fraction in a field of this class would make V8 recompile all code that reads
+   * it.
+   */
+  readonly pacing = { share: 1, znodesMax: Number.POSITIVE_INFINITY };
   /** Why the member stopped by itself, if it did. */
   failure: Error | undefined = undefined;
   /** Stops the member's parts after a failure. Called once. */
@@ -114,7 +116,7 @@ export class MemberContext {
 
   /** Whether uncommitted changes exceed their limit, so that applying must wait for a state commit. */
   get isOverfull(): boolean {
-    if (!this.isOverLimits(this.dirtyShare) && this.tree.dirtyCount <= this.replayZnodesMax) return false;
+    if (!this.isOverLimits(this.pacing.share) && this.tree.dirtyCount <= this.pacing.znodesMax) return false;
     // Only a commit ends this. With nothing to commit there must be no backpressure, since nothing would
     // release it.
     return this.tree.applied.index !== this.engine.state.applied.index;

@@ -91,7 +91,8 @@ export class Connections {
     inbox.clear();
     inbox.moveTo(undefined)?.delete(client);
     client.waiting.clear();
-    this.held(client, -client.waiting.heldBytes);
+    // Not a negation, for the reason in `Inbox.clear`.
+    this.held(client, 0 - client.waiting.heldBytes);
     this.memory.dispatched.delete(client);
     this.memory.reservedBytes -= client.waiting.reservedBytes;
     client.waiting.reservedBytes = 0;

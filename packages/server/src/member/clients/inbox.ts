@@ -187,9 +187,10 @@ export class Inbox {
 
   clear(): void {
     this.requests.clear();
-    this.count(-this.bytes);
     this.ahead.clear();
-    this.countAhead(-this.aheadFrames, -this.aheadBytes);
+    // A negated zero is no integer to V8, which would then recompile all code that reads these counters.
+    this.count(0 - this.bytes);
+    this.countAhead(0 - this.aheadFrames, 0 - this.aheadBytes);
   }
 
   private enqueue(buffer: Buffer, start: number, end: number, arrivedMs: number): void {

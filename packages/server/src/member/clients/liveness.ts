@@ -36,7 +36,7 @@ export class Liveness {
     private readonly base: MemberContext,
     private readonly connections: Host,
   ) {
-    this.checkedMs = base.turn.nowMs;
+    this.checkedMs = Math.floor(base.turn.nowMs);
   }
 
   /** Bytes have come from the client. */
@@ -53,8 +53,9 @@ export class Liveness {
   /** Must be called every `checkMs`. */
   tick(): void {
     const { turn, checkMs } = this.base;
-    const elapsedMs = Math.min(turn.nowMs - this.checkedMs, 2 * checkMs);
-    this.checkedMs = turn.nowMs;
+    const nowMs = Math.floor(turn.nowMs);
+    const elapsedMs = Math.min(nowMs - this.checkedMs, 2 * checkMs);
+    this.checkedMs = nowMs;
     for (const client of this.connections.clients) {
       // The listener and the handshake bound the time until there is a session.
       if (client.session === undefined) continue;

@@ -42,7 +42,7 @@ export class Outbox implements ReplyParts {
   queuedBytes = 0;
   unreadBytes = 0;
   /** When the transport last took queued bytes, or the queue was last empty. */
-  progressMs = 0;
+  progressMs = Number.NEGATIVE_INFINITY;
   /** The client's requests wait until it has read more of its replies. */
   awaitsReader = false;
   /** The server has no leader. Output is queued, and no request is dispatched. */
