@@ -49,7 +49,7 @@ async function help(context: Context, names: Names, ...command: string[]): Promi
     if (short !== undefined) names.add(section, `${short} for ${long}`);
   }
   if (!/^(|takeover)$/.test(`${command}`)) return;
-  for (const [, name = ""] of (/\nCommands:\n(.*?)(\n\n|$)/s.exec(text)?.[1] ?? "").matchAll(/^ {2}(\w+)/gm)) {
+  for (const [, name = ""] of (/\nCommands:\n(.*?)(\n\n|$)/s.exec(text)?.[1] ?? "").matchAll(/^ {2}(\w[\w-]*)/gm)) {
     names.add("commands", ["rookery", ...command, name].join(" "));
     if (name !== "help") await help(context, names, ...command, name);
   }
