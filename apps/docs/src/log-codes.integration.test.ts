@@ -6,7 +6,8 @@ import { describe, expect, it } from "vitest";
 import { ANYTHING, codeProblems, messagesOf } from "./messages.ts";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
-const PAGE = readFileSync(new URL("../pages/log-codes.md", import.meta.url), "utf8");
+// Checks of earlier releases read the codes from a file of this name.
+const PAGE = readFileSync(new URL("../pages/troubleshooting.md", import.meta.url), "utf8");
 
 /** These packages do not run in a server. */
 const CLIENT_SIDE = new Set(["client", "node-zookeeper-client", "recipes", "shell"]);
