@@ -50,6 +50,15 @@ describe("a commit", () => {
     expect([textAt(rig, 1), textAt(rig, 50), textAt(rig, 1001)]).toEqual([undefined, "later", "first"]);
   });
 
+  it("of a small state makes no run", async () => {
+    await using rig = await filled({ runLimits: { inPlaceLeaves: 200 } });
+    await rig.commit(rows(10, "later", 0, ROWS, 200));
+    await rig.commit(rows(1, "first", ROWS, 2 * ROWS));
+    expect(rig.runPaths).toEqual([]);
+    await rig.commit(rows(20, "again", 0, 3 * ROWS));
+    expect(rig.runPaths).toHaveLength(1);
+  });
+
   // kills mutation: no-runs-before-format
   it("writes no run that the release before could not read", async () => {
     await using rig = await filled({}, 4);

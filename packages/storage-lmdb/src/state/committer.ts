@@ -50,8 +50,8 @@ const OVERLAY_ROWS = 1000;
 const IN_PLACE = { ms: 2000, rowsMin: 1024, rowsMax: 16_384, measuredMin: 512 };
 /** While the sweep has no space, markers still add runs, up to this multiple of their usual limit. */
 const RUNS_MAX_WITHOUT_SWEEP = 4;
-/** A state is small while its leaves are fewer than this many times `inPlaceLeaves`. */
-const SMALL_STATE_FACTOR = 4;
+/** A state is small below this many bytes for each of `inPlaceLeaves`. */
+const SMALL_BYTES_PER_LEAF = 16 * 1024;
 /** A run's offsets have 32 bits. */
 const RUN_BYTES_MAX = 2 ** 31;
 
@@ -205,8 +205,8 @@ export class Committer {
   /** Whether rewriting all leaves costs too little to look for the scattered changes. */
   #isSmall(): boolean {
     const { runs, tables } = this.#state;
-    const leavesMax = SMALL_STATE_FACTOR * (this.#host?.limits.inPlaceLeaves ?? 0);
-    return runs.list.length === 0 && tables.leafBytes < leavesMax * tables.pageBytes;
+    const bytesMax = SMALL_BYTES_PER_LEAF * (this.#host?.limits.inPlaceLeaves ?? 0);
+    return runs.list.length === 0 && tables.leafBytes < bytesMax;
   }
 
   async #place(changes: readonly StateChange[], host: RunHost | undefined): Promise<Placement> {
