@@ -26,7 +26,10 @@ describe("a prefetch", () => {
     const to = Buffer.from(keyOf(end));
     for (let from: Uint8Array | undefined = Buffer.from(keyOf(first)); from !== undefined; )
       from = await disk.engine.state.prefetch?.(0, { from, to }, { withValues: true });
-    const bytes = Buffer.concat(reads.mock.calls.map(([into]) => into as Buffer));
+    // Reads share their buffers, so the bytes come from the file.
+    const whole = await file.readFile();
+    const calls = reads.mock.calls as [into: Buffer, offset: number, length: number, at: number][];
+    const bytes = Buffer.concat(calls.map(([, , length, at]) => whole.subarray(at, at + length)));
     const found = new Set(bytes.toString("latin1").match(/<value \d+>/g));
     const marks = Array.from({ length: end - first }, (_, at) => markOf(first + at));
     expect(marks.filter((mark) => !found.has(mark))).toEqual([]);
