@@ -47,7 +47,6 @@ describe("changing the members (§11.3)", () => {
     expect(cluster.elect()).toBeGreaterThan(0);
   });
 
-  // kills mutation: counter-limit
   it("a leader that has lost its vote finishes a further change, however few counters its epoch has left", () => {
     for (let writes = 0; writes < 16; writes++) {
       const cluster = ensemble(3, 3, { limits: { counterMax: 16 } });

@@ -208,6 +208,20 @@ export const SWARMS: Readonly<Record<string, Swarm>> = {
     },
     every: { reconfigure: 0.4, renew: 1, crash: 1, crashAfter: 1, cut: 1, slowDisk: 4, transfer: 4 },
   },
+  /** The members change while epochs run out of counters. Nothing else goes wrong, so a leader that is stuck stays. */
+  "full epochs": {
+    shape: (plan) => {
+      const shape = small(plan);
+      return {
+        ...shape,
+        joiners: 1,
+        limits: { ...shape.limits, counterMax: 15, uncommittedEntries: 4096 },
+        network: { ...shape.network, meanUs: 4000 },
+        quiet: { everybody: true, others: "down" },
+      };
+    },
+    every: { reconfigure: 0.1 },
+  },
   /**
    * Disks are lost and found again, while servers come and go. New disks take the place of the lost ones without help.
    */

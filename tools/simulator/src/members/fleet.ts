@@ -25,6 +25,7 @@ const ROUND_US = 1_500_000;
 const FIRST_ROUND_US = 2_500_000;
 /** How long a server may work without serving its peers and timers. The shortest election timeout is twice that. */
 const BUSY_US_MAX = 200_000;
+const WAKEUP_CHECK_US = 100_000;
 const LIST = "/list";
 const NAME_BYTES = 400;
 
@@ -93,6 +94,7 @@ export class Fleet {
     for (const client of this.herd) client.quiet = true;
     this.host.after(FIRST_ROUND_US - 500_000, () => this.plant());
     this.host.after(FIRST_ROUND_US, () => this.round());
+    if (this.isCalm) this.host.after(FIRST_ROUND_US, () => this.checkWakeups());
   }
 
   stop(): void {
@@ -138,6 +140,24 @@ export class Fleet {
       if (this.isCalm && sharedBytes + reservedBytes !== 0)
         throw new Violation("reply-memory", `${sid} counts ${sharedBytes} + ${reservedBytes} bytes for no reply`);
     }
+  }
+
+  /** A client that nothing wakes is served at its next ping, so no other rule would notice. */
+  private checkWakeups(): void {
+    if (this.isOver) return;
+    for (const { sid, serving } of this.host.processes) {
+      if (serving === undefined || serving.connections.memory.queued.size > 0) continue;
+      for (const client of serving.connections.clients) {
+        const { inbox, outbox, waiting } = client;
+        const mayWait = client.state !== "open" || client.isAuthenticating || client.meter !== undefined;
+        const hasOutput = waiting.length > 0 || outbox.backlogBytes > 0 || outbox.isHeld;
+        if (inbox.isPaced && !client.isReady && !mayWait && !hasOutput)
+          this.host.fail(
+            new Violation("wakeup", `${sid} holds back ${inbox.length} requests of a client that has read all`),
+          );
+      }
+    }
+    this.host.after(WAKEUP_CHECK_US, () => this.checkWakeups());
   }
 
   private checkLoad({ sid, member, busyUntil }: Process): void {

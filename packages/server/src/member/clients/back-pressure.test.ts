@@ -100,7 +100,6 @@ describe("a herd", () => {
     expect([herd.map(xids), warnings]).toEqual([herd.map(() => [1]), []]);
   });
 
-  // kills mutation: wake-after-drain
   it("is served again when its links have sent the replies that they held", async () => {
     const { slow, send, writer, runtime, readAll } = await start(0, { outputBytesPause: 1000 });
     send(writer, ask.create(1, "/small", "a".repeat(2000)));
