@@ -39,12 +39,17 @@ jobs:
       - run: pnpm release
         env:
           DEBEMAIL: ${{ vars.DEBEMAIL }}
-      - name: Push, and attach the files with their checksums and SBOM
+      - name: Push
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
           gh auth setup-git
           git push --atomic origin HEAD:main "$TAG"
+      # After the push, this job cannot be repeated. Check the tag out, run `pnpm release`, and do this step by hand.
+      - name: Attach the files with their checksums and SBOM
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
           awk '/^## / { sections++; next } sections == 1' apps/rookery/CHANGELOG.md >"$RUNNER_TEMP/notes.md"
           gh release create "$TAG" --verify-tag --notes-file "$RUNNER_TEMP/notes.md" dist/release/*
       - name: Publish to npm

@@ -2,8 +2,9 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
-import { tagRelease } from "./tagging.mjs";
+import { assertUnreleased, tagRelease } from "./tagging.mjs";
 
 it("tags a release only when each step of the procedure is done, and never moves the tag", () => {
   const root = mkdtempSync(join(tmpdir(), "rookery-tag-"));
@@ -37,4 +38,10 @@ it("tags a release only when each step of the procedure is done, and never moves
   commit("README.md", "later");
   expect(() => tagRelease(root, "1.2.0")).toThrow("the tag of another commit");
   expect(git("rev-parse", "--short=7", "v1.2.0^{commit}")).toBe(release);
+});
+
+it("refuses to give other sources the version of a recorded release", () => {
+  const root = fileURLToPath(new URL("../../..", import.meta.url));
+  expect(() => assertUnreleased(root, "1.2.0")).toThrow("1.2.0 is released already");
+  expect(() => assertUnreleased(root, "999.0.0")).not.toThrow();
 });

@@ -28,6 +28,16 @@ export function tagRelease(root, version) {
   return tag;
 }
 
+/**
+ * Throws if the version has been recorded as a release. Other sources would then be built and tagged under its number.
+ *
+ * @param {string} root @param {string} version
+ */
+export function assertUnreleased(root, version) {
+  if (recordedCommit(root, version) !== undefined)
+    throw new Error(`${version} is released already: discard this run's changes, and add a changeset for "rookery"`);
+}
+
 /** @param {string} root @param {string} version */
 function recordedCommit(root, version) {
   return readdirSync(join(root, RELEASES)).find((name) => {
