@@ -6,6 +6,7 @@ import http, { type ClientRequest, type IncomingMessage } from "node:http";
 import https, { type RequestOptions } from "node:https";
 import { isIP, type Socket } from "node:net";
 import { unescape as percentDecoded } from "node:querystring";
+import { Duplex } from "node:stream";
 import { connect } from "node:tls";
 import { type Environment, hostOf, portOf, proxyFor } from "./proxy.ts";
 
@@ -74,8 +75,11 @@ async function openTunnel(proxy: URL, url: URL, { signal, ca }: RequestOptions):
   throw new Error(`CONNECT was refused with status ${statusCode}`);
 }
 
-function overTls(url: URL, socket: Socket, options: RequestOptions): ClientRequest {
+function overTls(url: URL, tunnel: Socket, options: RequestOptions): ClientRequest {
   const host = hostOf(url);
+  // Node 24.24 closes a connected socket that has unread bytes when a request takes it, and the server's handshake can
+  // be that quick. A stream delivers nothing before the next event-loop iteration.
+  const socket = Duplex.from({ readable: tunnel, writable: tunnel });
   const createConnection = () => connect({ socket, host, ca: options.ca, servername: serverNameOf(host) });
   return https.request(url, { ...options, createConnection });
 }

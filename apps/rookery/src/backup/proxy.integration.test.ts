@@ -145,11 +145,12 @@ describe("a command that uses a bucket", () => {
   });
 });
 
-describe("a request through a proxy", () => {
+describe.each(["http", "https"])("an %s request through a proxy", (scheme) => {
   async function send(listener: RequestListener, init: RequestInit, signal?: AbortSignal) {
-    const { port } = await listen("http", REMOTE, listener);
+    const { port } = await listen(scheme, REMOTE, listener);
     const proxy = await startProxy("http", port);
-    return fetchThrough(new URL(proxy.url), new Request(`http://${REMOTE}:${port}/key`, init), signal);
+    const request = new Request(`${scheme}://${REMOTE}:${port}/key`, init);
+    return fetchThrough(new URL(proxy.url), request, signal, toPem(ca.certificate));
   }
 
   it("carries a large body both ways, with its length", async () => {
@@ -158,6 +159,17 @@ describe("a request through a proxy", () => {
       request.pipe(response.writeHead(200, { etag: request.headers["content-length"] }));
     const response = await send(echo, { method: "PUT", body });
     expect(response.headers.get("etag")).toBe(`${body.length}`);
+    expect(body.equals(Buffer.from(await response.arrayBuffer()))).toBe(true);
+  });
+
+  it("keeps the end of a body that is read after the server has closed", async () => {
+    const body = Buffer.alloc(100_000, "part");
+    let closed: Promise<unknown> | undefined;
+    const response = await send((request, response) => {
+      closed = once(request.socket, "close");
+      response.end(body);
+    }, {});
+    await closed;
     expect(body.equals(Buffer.from(await response.arrayBuffer()))).toBe(true);
   });
 
