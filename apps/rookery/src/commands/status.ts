@@ -56,10 +56,9 @@ export async function status(server: string | undefined, config: string | undefi
       return 1;
     }
     // Scripts take the mode from the last line.
-    for (const [line] of answer.matchAll(/^Warning: .*$/gm)) process.stdout.write(`${line}\n`);
+    for (const [line] of answer.matchAll(/^(Warning|Format): .*$/gm)) process.stdout.write(`${line}\n`);
     process.stdout.write(`Mode: ${stats.mode}\n`);
     if (why !== undefined) process.stdout.write(`${why}\n`);
-    for (const [line] of answer.matchAll(/^Format: .*$/gm)) process.stdout.write(`${line}\n`);
     return 0;
   } catch (error) {
     process.stdout.write("Error contacting service. It is probably not running.\n");
