@@ -19,9 +19,12 @@ export interface Writer {
 
 /** Thrown by a medium when it could not write staged rows. It ends their installation, and the engine continues. */
 export class StagingError extends Error {
-  /** @param refusal - What the caller gets. */
-  constructor(readonly refusal: StorageError) {
+  /** What the caller gets. */
+  readonly refusal: StorageError;
+
+  constructor(refusal: StorageError) {
     super(refusal.message);
+    this.refusal = refusal;
   }
 }
 

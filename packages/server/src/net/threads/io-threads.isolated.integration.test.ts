@@ -12,15 +12,19 @@ import type { Worker } from "node:worker_threads";
 import { pemPair, toPem } from "@rookery/credentials";
 import { OpCode } from "@rookery/protocol/client";
 import { openMemoryEngine } from "@rookery/storage";
-import { nextDescriptor } from "@rookery/storage/internal";
+import { descriptorLimit, nextDescriptor } from "@rookery/storage/internal";
 import { Chance } from "@rookery/testkit/chance";
 import { RawClient } from "@rookery/testkit/client";
 import fc from "fast-check";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { TestCertificates } from "../../../test/certificates.ts";
 import { type ServerOptions, SILENT, STATE_TABLES, startServer } from "../../index.ts";
-import { THIS_HOST } from "../../report/host.ts";
 import { canTransferSockets } from "./io-threads.ts";
+
+vi.mock(import("@rookery/storage/internal"), async (original) => {
+  const internal = await original();
+  return { ...internal, descriptorLimit: vi.fn(internal.descriptorLimit) };
+});
 
 const certificates = new TestCertificates();
 afterAll(() => certificates[Symbol.dispose]());
@@ -173,13 +177,13 @@ describe.runIf(canTransferSockets())("a server with I/O threads", () => {
   });
 
   it("does not start if no descriptor is left for clients once its threads run", async () => {
-    const limit = vi.spyOn(THIS_HOST, "maxFiles").mockReturnValue(nextDescriptor() + 100);
+    const limit = vi.mocked(descriptorLimit).mockReturnValue(nextDescriptor() + 100);
     // These stand for a thread's own descriptors, which it opens at a time that no test controls.
     const taken: number[] = [];
     const take = () => taken.push(...Array.from({ length: 100 }, () => openSync(devNull, "r")));
     process.once("worker", (worker) => worker.once("online", take));
     onTestFinished(() => {
-      limit.mockRestore();
+      limit.mockReset();
       for (const descriptor of taken) closeSync(descriptor);
     });
     await expect(serve({ ioThreads: 1 })).rejects.toMatchObject({ code: "EMFILE" });

@@ -130,6 +130,7 @@ class IoThread implements Receiver<MainMessage> {
       name: `io-${number}`,
       workerData: { ...setup, channel: far } satisfies WorkerSetup,
       transferList: [far.messages, far.wakeups],
+      // Node strips the types of sources itself, and knows no parameter properties. biome.json keeps them out.
       execArgv: extension === ".ts" ? ["--conditions=@rookery/source"] : [],
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB },
     });
