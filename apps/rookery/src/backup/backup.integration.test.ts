@@ -34,7 +34,7 @@ beforeEach(async () => {
   hasLeader = true;
   control = await openControl(
     directory,
-    new BackupService(engine, async (patienceMs) => (await server.commitConfirmed(patienceMs)) && hasLeader),
+    new BackupService(engine, async (timeoutMs) => (await server.commitConfirmed(timeoutMs)) && hasLeader),
   );
 });
 

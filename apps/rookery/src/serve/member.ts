@@ -183,7 +183,7 @@ async function runOnce(
     server = started;
     onStarted?.(server, engine);
     if (alone !== undefined) await answerOldServers(started, engine, alone, logger);
-    const backups = new BackupService(engine, (patienceMs) => started.commitConfirmed(patienceMs));
+    const backups = new BackupService(engine, (timeoutMs) => started.commitConfirmed(timeoutMs));
     control = await openControl(directory, backups).catch((error: Error) => {
       logger.warn(
         { code: "CONTROL_SOCKET_FAILED", error: error.message },

@@ -226,7 +226,7 @@ it("the number of items in work can change while a queue is worked off", async (
   expect(most).toBe(3);
 });
 
-it("a number of places that is none ends the work with a clear error", async () => {
+it("rejects a fractional concurrency with a clear error", async () => {
   const { client } = await worldOfTest();
   const queue = new Queue(await client(), "/queue");
   await queue.offer("a");

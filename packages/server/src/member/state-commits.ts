@@ -110,11 +110,11 @@ export class StateCommits {
 
   /**
    * Resolves to true when the store holds everything that any server had acknowledged before the call. If no leader
-   * says within `patienceMs` what that is, it resolves to false when the store holds everything applied here. If the
+   * says within `timeoutMs` what that is, it resolves to false when the store holds everything applied here. If the
    * disk is full, it rejects with the `StorageError` `FULL`: the log holds everything then.
    */
-  async commitAcknowledged(patienceMs = 2 * this.base.options.tickTimeMs): Promise<boolean> {
-    const isAll = await this.appliedAll(patienceMs);
+  async commitAcknowledged(timeoutMs = 2 * this.base.options.tickTimeMs): Promise<boolean> {
+    const isAll = await this.appliedAll(timeoutMs);
     const { index } = this.base.tree.applied;
     try {
       await this.commitNow(false);
@@ -126,16 +126,16 @@ export class StateCommits {
   }
 
   /** Resolves to true when everything is applied here that was acknowledged before the call. */
-  private appliedAll(patienceMs: number): Promise<boolean> {
+  private appliedAll(timeoutMs: number): Promise<boolean> {
     const { runtime } = this.base;
     return new Promise((resolve) => {
       let again: Timer | undefined;
       const end = (isAll: boolean) => {
         again?.stop();
-        patience.stop();
+        timeout.stop();
         resolve(isAll);
       };
-      const patience = runtime.after(patienceMs, () => end(false));
+      const timeout = runtime.after(timeoutMs, () => end(false));
       // The next leader answers a question that was lost with the one before.
       const ask = () => {
         again = runtime.after(RETRY_MS, ask);

@@ -23,7 +23,8 @@ export type Unstored = (path: string, snapshot: StateSnapshot) => Pick<Tally, "c
 /** How many tallies are kept. Each makes writes a little slower. */
 const TALLIES_MAX = 8;
 /**
- * How many counts walk at a time. Each holds one of the store's few snapshots, which backups and followers need too.
+ * Maximum number of concurrent subtree scans. Each holds one of the store's few snapshots, which backups and followers
+ * need too.
  */
 const WALKS_MAX = 2;
 

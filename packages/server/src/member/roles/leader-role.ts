@@ -35,6 +35,8 @@ import {
 
 /** Closing a session with more ephemerals than this may take long to prepare. */
 const LONG_EPHEMERALS = 64;
+/** A power of two. */
+const DECISIONS_PER_CLOCK_READ = 16;
 const NO_IDENTITIES: readonly Identity[] = [];
 
 export interface LeaderParts extends AnnouncementParts, ExpiryParts, OwnershipParts {
@@ -173,7 +175,7 @@ export class LeaderRole implements Chores {
 
   /** Forces a clock reading before the next request is decided, since the last one may have taken long. */
   private mayBeLate(): void {
-    this.decided |= 15;
+    this.decided |= DECISIONS_PER_CLOCK_READ - 1;
     this.base.turn.readClock();
   }
 
@@ -235,7 +237,7 @@ export class LeaderRole implements Chores {
     if (this.decidedMs !== turn.nowMs) this.decided = 0;
     this.decidedMs = turn.nowMs;
     this.decided++;
-    const isLate = (this.decided & 15) === 0 && turn.isSpent(BUDGET.backlog);
+    const isLate = (this.decided & (DECISIONS_PER_CLOCK_READ - 1)) === 0 && turn.isSpent(BUDGET.backlog);
     if (!isLate && this.decided <= bounds.decidedMax) return false;
     this.resumeLater();
     return true;
