@@ -16,6 +16,12 @@ it("opens a tree of a million znodes, and finds the last of 100,000 children", a
   await list.getByText("job-00000", { exact: true }).waitFor();
   // No more rows exist than can be seen.
   expect(await page.getByRole("treeitem").count()).toBeLessThan(100);
+  // The next page is still on its way when the search ends.
+  let deliver = () => {};
+  const delivered = new Promise<void>((resolve) => {
+    deliver = resolve;
+  });
+  await page.route(/children\?.*after=/, (route) => delivered.then(() => route.continue()));
   await list.press("End");
   await page.getByText(/of 100,000 shown/).waitFor();
   await page.keyboard.press("/");
@@ -24,7 +30,11 @@ it("opens a tree of a million znodes, and finds the last of 100,000 children", a
   await page.getByRole("combobox").fill("/large/job-99999");
   await page.keyboard.press("Enter");
   await page.getByRole("article", { name: "/large/job-99999" }).waitFor();
+  deliver();
   await list.getByText("job-99999", { exact: true }).waitFor();
+  await page.getByRole("combobox").fill("/large/job-50000");
+  await page.keyboard.press("Enter");
+  await list.getByText("job-50000", { exact: true }).waitFor();
   expect(stand.complaints).toEqual([]);
 });
 

@@ -34,26 +34,32 @@ export function useTree(onChanged: (path: string) => void): TreeView {
   const [version, setVersion] = useState(0);
   const [problem, setProblem] = useState<Error>();
   const [changed, setChanged] = useState<ReadonlySet<string>>(new Set());
-  const busy = useRef(new Set<string>()).current;
+  /** The request that is under way for each branch. */
+  const busy = useRef(new Map<string, Promise<void>>()).current;
   const seen = useRef<readonly Line[]>([]);
   const latestOnChanged = useRef(onChanged);
   latestOnChanged.current = onChanged;
   const redraw = useCallback(() => setVersion((before) => before + 1), []);
 
+  /** Does nothing while the branch is being loaded. */
   const ask = useCallback(
     async (path: string, start: Record<string, string | number>, take: (answer: ChildrenAnswer) => void) => {
       if (busy.has(path)) return;
-      busy.add(path);
-      try {
-        take(await get<ChildrenAnswer>("children", { path, limit: PAGE, ...start }));
-        setProblem(undefined);
-      } catch (error) {
-        if (path === "/") setProblem(error as Error);
-        if (error instanceof Refused && path !== "/") branches.fail(path, error.message);
-      } finally {
-        busy.delete(path);
-        redraw();
-      }
+      const request = get<ChildrenAnswer>("children", { path, limit: PAGE, ...start })
+        .then((answer) => {
+          take(answer);
+          setProblem(undefined);
+        })
+        .catch((error: Error) => {
+          if (path === "/") setProblem(error);
+          if (error instanceof Refused && path !== "/") branches.fail(path, error.message);
+        })
+        .finally(() => {
+          busy.delete(path);
+          redraw();
+        });
+      busy.set(path, request);
+      await request;
     },
     [branches, busy, redraw],
   );
@@ -74,18 +80,19 @@ export function useTree(onChanged: (path: string) => void): TreeView {
     async (path: string) => {
       for (const parent of above(path)) {
         branches.open.add(parent);
+        while (busy.has(parent)) await busy.get(parent);
         if (branches.get(parent) === undefined) await load(parent);
         const next = path.slice(parent === "/" ? 1 : parent.length + 1).split("/", 1)[0] ?? "";
         const branch = branches.get(parent);
-        // The row may be far beyond the first page. The branch is then shown from that row on.
-        if (branch?.next !== undefined && !branch.rows.some(({ name }) => name === next))
+        // The row may be far from the loaded ones. The branch is then shown from that row on.
+        if ((branch?.next !== undefined || branch?.isCut === true) && !branch.rows.some(({ name }) => name === next))
           await ask(parent, { from: next }, (answer) => {
             if (answer.children[0]?.name === next) branches.begin(answer, true);
           });
       }
       redraw();
     },
-    [ask, branches, load, redraw],
+    [ask, branches, busy, load, redraw],
   );
 
   const refresh = useCallback(
