@@ -32,7 +32,10 @@ it("opens a tree of a million znodes, and finds the last of 100,000 children", a
   await page.getByRole("article", { name: "/large/job-99999" }).waitFor();
   deliver();
   await list.getByText("job-99999", { exact: true }).waitFor();
+  await page.keyboard.press("/");
+  await expect.poll(() => page.getByRole("combobox").inputValue()).toBe("/");
   await page.getByRole("combobox").fill("/large/job-50000");
+  await page.getByRole("option", { name: "/large/job-50000" }).waitFor();
   await page.keyboard.press("Enter");
   await list.getByText("job-50000", { exact: true }).waitFor();
   expect(stand.complaints).toEqual([]);
