@@ -189,6 +189,10 @@ describe("a state with sorted runs", () => {
       model.check(rig.engine.state, model.rows);
     }
     while (model.snapshots.length > 0) model.closeSnapshot();
+    // In some seeds the disk has been too full for runs so far.
+    await rig.setFreeBytes(AMPLE_BYTES);
+    for (let step = 0; step < STEPS && model.runsMax < 2; step++) await model.commit();
+    model.check(rig.engine.state, model.rows);
     expect(model.runsMax).toBeGreaterThan(1);
     expect(model.runsMax).toBeLessThanOrEqual(2 * runLimits.runsMax);
     await rig.setFreeBytes(15 * MIB);
