@@ -360,7 +360,8 @@ export const GUARANTEES: Readonly<Record<string, GuaranteeCheck>> = {
       members.every(({ group }) => group.members().size === clients.length),
     );
     for (const path of ["/nodes", "/services/api"]) await settles(`all of ${path} are there`, () => isWhole(path));
-    await Promise.all([...members, ...nodes, ...discoveries].map((each) => each.close()));
+    // Without a timeout, `close` stops waiting after 3 seconds, and a client may still be reconnecting.
+    await Promise.all([...members, ...nodes, ...discoveries].map((each) => each.close(within)));
     for (const path of ["/group", "/nodes", "/services/api"])
       must(
         ((await answered(() => client.exists(path)))?.numChildren ?? 0) === 0,
