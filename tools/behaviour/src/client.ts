@@ -213,6 +213,8 @@ export class Client {
   #notifications: Notification[] = [];
   /** Whether a ping's reply may come before its turn. It may never come later. */
   allowsEarlyPings = false;
+  /** Awaited before a call of setACL returns. */
+  afterSetAcl: ((zxid: bigint) => Promise<unknown>) | undefined;
   readonly #earlyPings: Buffer[] = [];
 
   /** Opens a session, or says why there is none: the response that refuses it, or "closed". */
@@ -280,7 +282,9 @@ export class Client {
   /** Sends a request and waits for its reply. */
   async call<T>(request: Request<T>, timeoutMs = DEADLINE_MS): Promise<Reply<T>> {
     this.send(request);
-    return this.reply<T>(timeoutMs);
+    const reply = await this.reply<T>(timeoutMs);
+    if (request.type === OP.setAcl) await this.afterSetAcl?.(reply.zxid);
+    return reply;
   }
 
   /** Sends a request that must succeed, for what it returns. */

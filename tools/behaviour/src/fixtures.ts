@@ -1,10 +1,10 @@
 /** The fixtures of a test: a server, sessions that are closed after it, and a znode of its own. */
 
-import { inject, test as plain } from "vitest";
+import { inject, test as plain, vi } from "vitest";
 import { Client, Connection, type Handshake } from "./client.ts";
 import { CONFIGURATIONS, type Configuration, type ConfigurationName } from "./configurations.ts";
 import { create } from "./requests.ts";
-import { type Address, Server } from "./server.ts";
+import { type Address, fourLetterWord, Server } from "./server.ts";
 
 export interface Fixtures {
   readonly server: Address;
@@ -40,6 +40,9 @@ export function testOn(configuration: ConfigurationName) {
       const opened: Client[] = [];
       await use(async (handshake) => {
         const client = await Client.open(server.port, handshake);
+        const { leaderPort } = server;
+        // ZooKeeper's leader checks the old ACL until it has applied the new one, and its observer may answer sooner.
+        if (leaderPort !== undefined) client.afterSetAcl = (zxid) => untilApplied(leaderPort, zxid);
         opened.push(client);
         return client;
       });
@@ -64,6 +67,11 @@ export function testOn(configuration: ConfigurationName) {
       await Promise.all(started.map((server) => server.discard()));
     },
   });
+}
+
+function untilApplied(port: number, zxid: bigint): Promise<boolean> {
+  const applied = async () => BigInt(/^Zxid: (0x\w+)/m.exec(await fourLetterWord(port, "srvr"))?.[1] ?? -1);
+  return vi.waitUntil(async () => (await applied()) >= zxid, { timeout: 30_000, interval: 5 });
 }
 
 /** Closes a session explicitly: one that expired later would take a zxid in the middle of another test. */

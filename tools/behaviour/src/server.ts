@@ -23,10 +23,13 @@ export const OBSERVES = TARGET === "rookery" && process.env.OBSERVER === "1";
 export interface Address {
   readonly port: number;
   readonly pid: number;
+  /** The client port of an observer's ZooKeeper leader. */
+  readonly leaderPort: number | undefined;
 }
 
 export class Server implements Address {
   readonly port: number;
+  leaderPort: number | undefined;
   #configuration: Configuration;
   readonly #directory = temporaryDirectory("rookery-behaviour-");
   /**
@@ -100,7 +103,8 @@ export class Server implements Address {
     if (!OBSERVES) return [rookery()(this.#write("zoo.cfg", { ...own, ...properties }))];
     const line = `127.0.0.1:${await freePort()}:${await freePort()}`;
     const ensemble = { initLimit: 120, syncLimit: 40, standaloneEnabled: false, "server.1": line };
-    const theirs = { ...own, ...ensemble, clientPort: await freePort() };
+    this.leaderPort = await freePort();
+    const theirs = { ...own, ...ensemble, clientPort: this.leaderPort };
     mkdirSync(own.dataDir, { recursive: true });
     writeFileSync(join(own.dataDir, "myid"), "1");
     const file = this.#write("observer.cfg", { ...theirs, ...properties });

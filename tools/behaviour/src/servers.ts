@@ -25,8 +25,8 @@ export async function setup(project: TestProject): Promise<() => Promise<void>> 
     throw error;
   }
   const addresses = names.map((name, index) => {
-    const { port, pid } = servers[index] as Server;
-    return [name, { port, pid }];
+    const { port, pid, leaderPort } = servers[index] as Server;
+    return [name, { port, pid, leaderPort }];
   });
   project.provide("servers", Object.fromEntries(addresses));
   return async () => {
