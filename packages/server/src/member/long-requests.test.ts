@@ -64,10 +64,13 @@ describe.each(["leader", "follower"] as const)("a long multi of a client of the 
     client.send(CREATES);
     let moving: ReturnType<Cluster["connect"]> | undefined;
     await passes(cluster.runtime, 10, (pass) => {
-      if (pass === 9) moving = cluster.connect(elsewhere, { session: client.connection });
+      if (pass < 9) return;
+      moving = cluster.connect(elsewhere, { session: client.connection });
+      // It is decided before the entry of the move is applied, which would hide what the multi has left.
+      other.send(op.create("/0"));
     });
     await moving;
-    expect(await other.ask(op.create("/0"), op.names("/"))).toEqual(["/0", "0,zookeeper"]);
+    expect(await other.ask(op.names("/"))).toEqual(["/0", "0,zookeeper"]);
   });
 });
 
