@@ -29,6 +29,8 @@ export class Overload {
   private readonly chance: Stream;
   private readonly watcher: Watcher;
   private floods: SimulatedClient[] = [];
+  /** A flood that keeps its connection. One that reconnects waits for the reserved share itself, and so pauses. */
+  private steady: SimulatedClient | undefined;
 
   constructor(
     private readonly host: OverloadHost,
@@ -61,6 +63,7 @@ export class Overload {
     const dead = [this.floods.pop(), host.clients.find(({ state }) => state === "connected")];
     const sessions = dead.map((client) => client?.session ?? 0n);
     for (const client of dead) client?.crash(this.chance.happens(0.5));
+    this.steady = this.floods[0];
     const newcomer = host.addClient();
     // The server that it has chosen must meet the bound. The client's own timeout may be shorter than a healthy
     // follower's lag.
@@ -91,7 +94,7 @@ export class Overload {
     const { chance, overload } = this;
     for (const flood of this.floods) {
       if (flood.state !== "connected") continue;
-      if (chance.happens(SEVERING)) {
+      if (chance.happens(SEVERING) && flood !== this.steady) {
         flood.sever(false);
         continue;
       }
