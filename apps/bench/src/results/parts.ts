@@ -21,7 +21,7 @@ const GOALS = "goals --loads requests --seconds 2 --steady 60 --without-floor";
 
 export const PARTS: Readonly<Record<PartName, Part>> = {
   throughput: { command: GOALS, minutes: 8, figuresOf: ofGoals },
-  disk: { command: "disk --rates 5000,0", minutes: 4, figuresOf: ofDisk },
+  disk: { command: "disk --rates 5000,0 --pin", minutes: 4, figuresOf: ofDisk },
   failover: { command: "failover --rounds 3", minutes: 1, figuresOf: ofFailover },
   fleet: {
     command: "fleet --scenarios solr,clickhouse,tls-storm,busy-storm,flood-large --warm 20",
