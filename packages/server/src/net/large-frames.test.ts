@@ -62,6 +62,16 @@ describe("large frames", () => {
     expect(pass(2)).toEqual([0, 1, 4, 2]);
   });
 
+  it("that are done do not keep their connections in memory, however far the bound is", () => {
+    const frames = new LargeFrames(1e9, { monotonicMs: () => 0, after: () => expect.fail("a frame waits") });
+    const unnoticed = new Set<number>();
+    for (let id = 0; id < 1000; id++) {
+      const stage = () => (unnoticed.delete(id) ? "done" : "arriving");
+      expect(frames.take({ bytes: 1, stage, isPaced: () => false, admitted() {} })).toBe(true);
+      expect(unnoticed.add(id).size).toBeLessThanOrEqual(32);
+    }
+  });
+
   it("wait for a slow server as long as it takes", () => {
     const { stages, pass } = arrive(50, 50, 50);
     stages.fill("unanswered");

@@ -16,6 +16,8 @@ export const LARGE_FRAME_BYTES = 16 * 1024;
 const ARRIVING_MS_MAX = 2000;
 /** How often waiting frames are checked, in milliseconds. */
 const RETRY_MS = 2;
+/** A reservation keeps even a closed connection in memory. So a sweep is due at twice the last count, plus this. */
+const UNSWEPT_FRAMES = 16;
 
 export interface LargeFrame {
   readonly bytes: number;
@@ -36,11 +38,12 @@ interface Lane {
 }
 
 export class LargeFrames {
-  /** Reservations end only when memory is needed, so the end of a request costs nothing. */
+  /** Reservations end only in a sweep, so the end of a request costs nothing. */
   private reserved: { readonly frame: LargeFrame; readonly sinceMs: number }[] = [];
   private readonly usual: Lane;
   private readonly paced: Lane;
   private sweptMs = 0;
+  private sweepAtLength = UNSWEPT_FRAMES;
   private readonly waiting = new Set<LargeFrame>();
   private timer: Timer | undefined;
 
@@ -62,7 +65,8 @@ export class LargeFrames {
   take(frame: LargeFrame): boolean {
     if (frame.stage() === "done") return true;
     if (this.waiting.size === 0) {
-      const isDue = this.runtime.monotonicMs() - this.sweptMs >= ARRIVING_MS_MAX;
+      const isDue =
+        this.reserved.length >= this.sweepAtLength || this.runtime.monotonicMs() - this.sweptMs >= ARRIVING_MS_MAX;
       if (!isDue && this.reserve(frame)) return true;
       this.sweep();
       if (this.reserve(frame)) return true;
@@ -109,5 +113,6 @@ export class LargeFrames {
         this.laneOf(frame).bytes += frame.bytes;
       return stage !== "done";
     });
+    this.sweepAtLength = 2 * this.reserved.length + UNSWEPT_FRAMES;
   }
 }
