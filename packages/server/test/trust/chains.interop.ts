@@ -3,7 +3,7 @@
  * number.
  */
 import { X509Certificate } from "node:crypto";
-import { Certificate, Extension, Revocation, readRevocationLists, Trust } from "@rookery/credentials/internal";
+import { Certificate, child, Extension, Revocation, readRevocationLists, Trust } from "@rookery/credentials/internal";
 import { outputOf } from "@rookery/testkit/process";
 import { expect, it } from "vitest";
 import type { Forged } from "../forge.ts";
@@ -89,5 +89,28 @@ function kindOf(ours: string, theirs: string, seed: number): string {
   const isUndetermined = theirs.includes("Could not determine revocation status");
   if (isUndetermined && randomChain(seed).shown.slice(1).some(lacksKeyUsage))
     return "Java cannot use the list of an intermediate authority without key usage";
+  // Java gives the reason for the last anchor that it tried, which may be a namesake with another key.
+  const isForNames = theirs.includes("name constraints check failed");
+  const isMasked = theirs.includes("signature check failed") && randomChain(seed).trusted.length > 1;
+  if ((isForNames || isMasked) && losesPermittedNames(randomChain(seed)))
+    return "Java forgets permitted names when it merges the constraints of two authorities";
   return WRONG;
+}
+
+/**
+ * If an intermediate CA permits several names of a form that the constraints above it lack, Java keeps only the first
+ * (`GeneralSubtrees.intersect`). RFC 5280 keeps all.
+ */
+function losesPermittedNames({ shown, trusted }: RandomChain): boolean {
+  const above = new Set<number>();
+  const intermediates = shown.slice(1).filter((one) => !trusted.includes(one));
+  for (const one of intermediates.reverse()) {
+    const permitted = read(one)
+      .extensions.find(Extension.nameConstraints)
+      ?.children.find(({ tag }) => tag === 0xa0);
+    const forms = permitted?.children.map((subtree) => child(subtree, 0).tag) ?? [];
+    if (above.size > 0 && forms.some((form, at) => !above.has(form) && forms.indexOf(form) < at)) return true;
+    for (const form of forms) above.add(form);
+  }
+  return false;
 }
