@@ -390,7 +390,7 @@ describe("a job queue", () => {
   it("fires a schedule once for all workers, and once for all times that were missed", async () => {
     const { client } = await worldOfTest();
     const queues = await Promise.all([1, 2, 3].map(async () => new JobQueue(await client(), "/q", text)));
-    const [queue] = queues as [JobQueue<string>];
+    const [queue, late] = queues as [JobQueue<string>, JobQueue<string>];
     vi.useFakeTimers({ toFake: ["Date"], now: Date.parse("2030-03-28T12:00:00Z") });
     const timing = { cron: "0 8 * * *", timeZone: "Europe/Paris" };
     await Promise.all(queues.map((each) => each.schedule("daily", "report", timing)));
@@ -400,8 +400,24 @@ describe("a job queue", () => {
     expect(await next()).toEqual(["2030-03-29T07:00:00.000Z"]);
     const stop = new AbortController();
     const seen: string[] = [];
-    const consuming = queues.map((each) => each.consume((job) => void seen.push(job), stop));
+    const consume = (each: JobQueue<string>) => each.consume((job) => void seen.push(job), stop);
+    // One worker finds the schedule due in its cache, and reads it only after another has fired it.
+    const [isDue, isFired] = [new Deferred<void>(), new Deferred<void>()];
+    const exists = late.client.exists.bind(late.client);
+    vi.spyOn(late.client, "exists").mockImplementation(async (path, options) => {
+      if (path === "/q/schedules" && options?.signal !== undefined) {
+        isDue.resolve();
+        await isFired.promise;
+      }
+      return exists(path, options);
+    });
+    const consuming = [consume(late)];
+    await isDue.promise;
+    consuming.push(...queues.filter((each) => each !== late).map(consume));
     await vi.waitFor(() => expect(seen).toEqual(["report"]));
+    isFired.resolve();
+    // Firing takes three requests, and replies keep their order.
+    for (let trip = 0; trip < 4; trip++) await exists("/q");
     stop.abort();
     await Promise.all(consuming);
     expect([seen, await queue.size(), await next()]).toEqual([["report"], 0, ["2030-03-31T06:00:00.000Z"]]);
