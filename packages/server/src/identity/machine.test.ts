@@ -195,6 +195,12 @@ describe("the advice after a meeting", () => {
         expect(text).toMatch(new RegExp(`zxid ${zxid}, made until 2030-01-02T03:00:00.000Z[^.]*"rookery backup"`));
   });
 
+  it("tells a server without data to name the ensemble, since its own would call it again", () => {
+    const last = { index: 0, epoch: 0, counter: 0 };
+    const advice = adviceOf(viewOf("source", 1, HOME, { serving: false, last }), viewOf("recovered", 3));
+    expect(advice && textOf(advice)).toMatch(/data directory, and start it with clusterId=recovered\.$/);
+  });
+
   it("touches neither a stranger nor a clone that a wrong line leads to", () => {
     for (const other of ["stranger", "cloned", "recovered clone"] as const)
       expect(adviceOf(viewOf("source", 1), viewOf(other, 3))).toBeUndefined();

@@ -136,7 +136,9 @@ export function whyMissing(state: State, view: View): Diagnosis | undefined {
   const side = { clusterId: view.own ?? NO_CLUSTER, lineage: lineageOf(state, view) };
   const problem = `Server ${servers.join(", ")} belongs to ensemble ${clusterId}${kinshipText(side, first)}.${serving.length > 0 ? " That ensemble is serving clients." : ""}`;
   const rejoin: Remedy = { action: "rejoin", clusterId, loss: ownLoss(view) };
-  if (view.last.index === 0) return { problem, remedies: [rejoin] };
+  // It was empty, and took the id of the ensemble that called first. Without the setting, it would do so again.
+  // mutation: rejoin-names-ensemble
+  if (view.last.index === 0) return { problem, remedies: [{ ...rejoin, needsSetting: true }] };
   const stay: Remedy = serving.length > 0 ? { action: "discard", loss } : { action: "empty", servers, loss };
   // A server that serves never advises its own erasure.
   // mutation: serving-server-stays

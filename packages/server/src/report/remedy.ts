@@ -29,8 +29,16 @@ export type Remedy =
   | { readonly action: "empty"; readonly servers: readonly number[]; readonly loss: Loss }
   /** Like `empty`, for all servers of an ensemble that serves, at once: a single one would rejoin it. */
   | { readonly action: "discard"; readonly loss: Loss }
-  /** Like `empty` for this server, which then joins the ensemble with this cluster id, and so keeps its writes. */
-  | { readonly action: "rejoin"; readonly clusterId: string; readonly loss: Loss | undefined }
+  /**
+   * Like `empty` for this server, which then joins the ensemble with this cluster id, and so keeps its writes.
+   * `needsSetting`: another ensemble also calls this server, so it must start with `clusterId`.
+   */
+  | {
+      readonly action: "rejoin";
+      readonly clusterId: string;
+      readonly loss: Loss | undefined;
+      readonly needsSetting?: true;
+    }
   /**
    * Like `rejoin` for a server that has stopped, if that ensemble's lines lead to it.
    * `isMissed`: that ensemble waits for a voter at this server's address.
@@ -88,8 +96,10 @@ function instructionOf(remedy: Remedy): string {
         `To keep this ensemble, stop all servers of ensemble ${remedy.loss.clusterId}, move everything but myid out of ` +
         `their data directories, and start them again.${lossText(remedy.loss)}`
       );
-    case "rejoin":
-      return `To keep the writes of ensemble ${remedy.clusterId}, stop this server, ${EMPTY}, and start it again.${lossText(remedy.loss)}`;
+    case "rejoin": {
+      const how = remedy.needsSetting ? `with clusterId=${remedy.clusterId}` : "again";
+      return `To keep the writes of ensemble ${remedy.clusterId}, stop this server, ${EMPTY}, and start it ${how}.${lossText(remedy.loss)}`;
+    }
     case "join":
       return `${joining(remedy)}${lossText(remedy.loss)}`;
     case "keep":

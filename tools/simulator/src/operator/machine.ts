@@ -17,4 +17,6 @@ export interface Machine {
    * The remedies that the server printed when it stopped by itself. It does not start again until its disk is replaced.
    */
   exitRemedies: readonly Remedy[] | undefined;
+  /** The setting that a remedy has asked for. The operator removes it with the next change of the disk. */
+  clusterId: string | undefined;
 }

@@ -35,6 +35,7 @@ export class Machines extends World {
       file,
       loaded: file,
       exitRemedies: undefined,
+      clusterId: undefined,
     };
   });
   readonly checker: Checker = new Checker(this);
@@ -108,6 +109,7 @@ export class Machines extends World {
     else process.restoreFrom(disk);
     process.vouched = false;
     machine.exitRemedies = undefined;
+    machine.clusterId = undefined;
   }
 
   override optionsOf(host: number): ServerOptions {
@@ -118,7 +120,7 @@ export class Machines extends World {
   }
 
   protected override peerOptionsOf(host: number): ServerOptions {
-    const { loaded: file } = this.all[host - 1] as Machine;
+    const { loaded: file, clusterId } = this.all[host - 1] as Machine;
     const options = super.optionsOf(host);
     const members = file.members as EnsembleOptions["members"];
     return {
@@ -129,6 +131,7 @@ export class Machines extends World {
       ensemble: {
         ...(options.ensemble as EnsembleOptions),
         members,
+        clusterId,
         autocreate: file.get("db.autocreate") !== "false",
       },
     };

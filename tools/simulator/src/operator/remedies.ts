@@ -164,7 +164,7 @@ function perform(world: Machines, machine: Machine, remedy: Remedy): boolean {
       return discard(world, world.production, remedy.loss);
     case "rejoin":
     case "join":
-      return rejoin(world, machine, remedy.clusterId, remedy.loss);
+      return rejoin(world, machine, remedy);
     case "replaceDisk":
       empty(world, machine);
       return true;
@@ -201,7 +201,8 @@ function discard(world: Machines, machines: readonly Machine[], { clusterId }: L
   return servers.length > 0;
 }
 
-function rejoin(world: Machines, machine: Machine, clusterId: string, loss: Loss | undefined): boolean {
+function rejoin(world: Machines, machine: Machine, remedy: Extract<Remedy, { action: "rejoin" | "join" }>): boolean {
+  const { clusterId, loss } = remedy;
   const disk = world.process(machine.host).copyDisk();
   const last = disk.entries.at(-1) ?? disk.base;
   const { epoch = 0, counter = 0 } = loss?.writes ?? {};
@@ -211,13 +212,14 @@ function rejoin(world: Machines, machine: Machine, clusterId: string, loss: Loss
     if (clusterId === world.checker.clusterId) return false;
     world.checker.onRejoined(clusterId);
   }
-  empty(world, machine);
+  empty(world, machine, "needsSetting" in remedy ? clusterId : undefined);
   return true;
 }
 
-function empty(world: Machines, machine: Machine): void {
+function empty(world: Machines, machine: Machine, clusterId?: string): void {
   world.hasLostDisks = true;
   world.replaceDisk(machine);
+  machine.clusterId = clusterId;
   start(world, machine);
 }
 
