@@ -108,7 +108,7 @@ export function whyNoBootstrap({ witness, isPermitted }: State, { settings, hasB
   }
   if (settings.clusterId !== undefined) {
     const problem = `This server is empty and waits for a leader of ensemble ${settings.clusterId} (clusterId). It bootstraps no other.`;
-    return { problem, remedies: [wait] };
+    return { problem, remedies: [wait, { action: "unsetClusterId" }] };
   }
   if (settings.autocreate !== false || settings.vouched || isPermitted) return undefined;
   const problem = "This server is empty and waits for a leader of an existing ensemble (db.autocreate is false).";
@@ -136,9 +136,13 @@ export function whyMissing(state: State, view: View): Diagnosis | undefined {
   const side = { clusterId: view.own ?? NO_CLUSTER, lineage: lineageOf(state, view) };
   const problem = `Server ${servers.join(", ")} belongs to ensemble ${clusterId}${kinshipText(side, first)}.${serving.length > 0 ? " That ensemble is serving clients." : ""}`;
   const rejoin: Remedy = { action: "rejoin", clusterId, loss: ownLoss(view) };
-  // It was empty, and took the id of the ensemble that called first. Without the setting, it would do so again.
-  // mutation: rejoin-names-ensemble
-  if (view.last.index === 0) return { problem, remedies: [{ ...rejoin, needsSetting: true }] };
+  if (view.last.index === 0) {
+    // It was empty, and took the id of the ensemble that called first. Without the setting, it would do so again. An
+    // ensemble that does not serve may yet be discarded, and the setting would then keep this server out.
+    // mutation: rejoin-names-ensemble
+    if (serving.length > 0) return { problem, remedies: [{ ...rejoin, needsSetting: true }] };
+    return { problem, remedies: [rejoin] };
+  }
   const stay: Remedy = serving.length > 0 ? { action: "discard", loss } : { action: "empty", servers, loss };
   // A server that serves never advises its own erasure.
   // mutation: serving-server-stays

@@ -78,7 +78,9 @@ function diagnose(situation: Situation, times: Times, isReadOnly: boolean): Diag
   }
   if (lost.length > 0) {
     const facts = `${nobodyLeads} The data of server ${lost.join(", ")} is gone: its disk was replaced.${absent}`;
-    if (all.isQuorum(isUsable)) return { problem: `${facts} ${COMES}`, remedies: [WAIT] };
+    // The lost disk is then not the cause: the others may have a leader that this server does not reach or accept.
+    if (all.isQuorum(isUsable))
+      return { problem: `${facts} ${COMES}`, remedies: [WAIT, missing.length === 0 ? ALIGN : connect] };
     if (all.isQuorum(isIntact)) return { problem: `${facts} ${WAITS}`, remedies: [connect, recover] };
     return { problem: `${facts} ${LOST}`, remedies: [recover] };
   }

@@ -46,6 +46,8 @@ export type Remedy =
   | { readonly action: "join"; readonly clusterId: string; readonly isMissed: boolean; readonly loss: Loss | undefined }
   /** Stop the ensemble `instead`, and start this one with its cluster id in the settings. */
   | { readonly action: "keep"; readonly clusterId: string; readonly instead: string }
+  /** Remove `clusterId` from the settings, if that ensemble is gone. */
+  | { readonly action: "unsetClusterId" }
   /** Of two machines with this id, stop the one that the lines of the other servers do not lead to. */
   | { readonly action: "stopTwin"; readonly sid: number }
   /** Like `empty` for this server, whose data is unusable, once the others serve with all acknowledged writes. */
@@ -104,6 +106,8 @@ function instructionOf(remedy: Remedy): string {
       return `${joining(remedy)}${lossText(remedy.loss)}`;
     case "keep":
       return `To keep this ensemble and its writes, stop the servers of ensemble ${remedy.instead}, and start with clusterId=${remedy.clusterId}.`;
+    case "unsetClusterId":
+      return "If that ensemble was discarded, or replaced by a restore, remove or correct the setting, and restart this server.";
     case "stopTwin":
       return `Stop the machine with id ${remedy.sid} that the server.${remedy.sid} line of the other servers does not lead to, and keep it stopped.`;
     case "replaceDisk":

@@ -165,6 +165,11 @@ function perform(world: Machines, machine: Machine, remedy: Remedy): boolean {
     case "rejoin":
     case "join":
       return rejoin(world, machine, remedy);
+    case "unsetClusterId":
+      if (machine.clusterId === world.checker.clusterId) return false;
+      machine.clusterId = undefined;
+      world.restart(machine);
+      return true;
     case "replaceDisk":
       empty(world, machine);
       return true;

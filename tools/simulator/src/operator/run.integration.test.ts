@@ -37,7 +37,7 @@ describe("a random operator", { timeout: RUN_MS }, () => {
     expect(counts.writes).toBeGreaterThan(0);
   });
 
-  it.each([260, 713, 853304724])("breaks no rule in the harsh world with seed %i", async (seed) => {
+  it.each([260, 713, 853304724, 853304889])("breaks no rule in the harsh world with seed %i", async (seed) => {
     expect((await runOperator(seed)).violation).toBeUndefined();
   });
 
