@@ -79,7 +79,7 @@ function list(figures: readonly Recorded[]): string {
 
 type Headline = readonly [text: string, part: PartName, name: string, unit: string];
 
-/** They are chosen before the measurement, and each appears in the summary whatever its result. */
+/** Each appears in the summary whatever its result. After a measurement, only a loss may be added. */
 const HEADLINES: readonly Headline[] = [
   ["pipelined writes on three servers", "throughput", "three servers, pipelined writes", OPERATIONS],
   ["a load of 90 % reads", "throughput", "one server, mixed, 90 % reads", OPERATIONS],
@@ -93,6 +93,7 @@ const HEADLINES: readonly Headline[] = [
   ["the latency of a watch event", "locks", "write to watch event", "p50, ms"],
   ["CPU time for 1,000 Solr clients", "fleet", "solr", CPU_SECONDS],
   ["CPU time for a reconnect storm on busy servers", "fleet", "busy-storm", CPU_SECONDS],
+  ["the p99 latency of other clients' writes in a reconnect storm", "fleet", "busy-storm", "Quiet writes, p99, ms"],
 ];
 
 /** The wins and the losses, in five lines. */
