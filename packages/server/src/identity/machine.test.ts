@@ -8,7 +8,7 @@ import { type Intent, lineageIn, rowOfLineage } from "../member/state/lineage.ts
 import { textOf } from "../report/remedy.ts";
 import { introductionOf } from "./introduction.ts";
 import { type Effect, step } from "./machine.ts";
-import { SupersededError, whyMissing, whyRefused } from "./messages.ts";
+import { SupersededError, whyMissing, whyNoBootstrap, whyRefused } from "./messages.ts";
 import { initialState } from "./state.ts";
 import { seatOf, type View } from "./view.ts";
 
@@ -199,6 +199,12 @@ describe("the advice after a meeting", () => {
     const last = { index: 0, epoch: 0, counter: 0 };
     const advice = adviceOf(viewOf("source", 1, HOME, { serving: false, last }), viewOf("recovered", 3));
     expect(advice && textOf(advice)).toMatch(/data directory, and start it with clusterId=recovered\.$/);
+  });
+
+  it("tells an empty server what to do if the ensemble in its settings is gone", () => {
+    const empty = viewOf(undefined, 1);
+    const advice = whyNoBootstrap(initialState(), { ...empty, settings: { ...empty.settings, clusterId: "source" } });
+    expect(advice && textOf(advice)).toMatch(/ensemble source \(clusterId\).*remove or correct the setting/);
   });
 
   it("touches neither a stranger nor a clone that a wrong line leads to", () => {

@@ -1,5 +1,5 @@
 /** Writes the archives of a new release with the servers and commands of its build. */
-import { cpSync, writeFileSync } from "node:fs";
+import { cpSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { OpCode } from "@rookery/protocol/client";
 import type { RawClient } from "@rookery/testkit/client";
@@ -30,6 +30,35 @@ const MAKERS: Record<string, (context: Context, base: string) => Promise<Made>> 
   killed: (context) => standalone(context, {}, (server) => server.kill()),
   elsewhere: (context) => standalone(context, { disk: "disk" }, (server) => server.kill()),
   sqlite: (context) => standalone(context, { engine: SQLITE }, (server) => server.kill()),
+
+  /** Two sorted runs that are not swept, with values, deletions, and a marker for a value in the base. */
+  async runs(context) {
+    const server = await context.standalone("1");
+    const format = await newestFormat(context);
+    await until(`format ${format}`, [server.process], async () => (await formatOf(server.port)) === format);
+    const paths = Array.from({ length: 1200 }, (_, at) => `/scattered-${`${at}`.padStart(4, "0")}`);
+    /** A clean stop commits the state. */
+    const commit = async (change: (client: RawClient, path: string, at: number) => Promise<unknown> | false) => {
+      const client = await context.client(server.port);
+      await Promise.all(paths.map((path, at) => change(client, path, at)));
+      await client.close();
+      await server.stop();
+      await server.start().serving();
+    };
+    const set = (client: RawClient, path: string, bytes: number) =>
+      client.call(OpCode.setData, { path, data: Buffer.alloc(bytes, `${path} ${bytes} `), version: -1 });
+    await commit((client, path) => create(client, path, Buffer.alloc(900, path)));
+    await commit((client, path, at) => at % 4 === 0 && set(client, path, 100));
+    await commit((client, path, at) => {
+      if (at % 6 === 0) return set(client, path, at === 0 ? 20_000 : 200);
+      return at % 20 === 4 && client.call(OpCode.delete, { path, version: -1 });
+    });
+    const seen = await observe(context, server.port, [await fill(context, server.port, "/tail")]);
+    await server.kill();
+    const runs = readdirSync(context.path("1/state")).filter((name) => name.endsWith(".run"));
+    if (runs.length < 2) throw new Error(`the state has ${runs.length} sorted runs, and the archive needs two`);
+    return { ...seen, paths: ["1"] };
+  },
 
   async recipes(context) {
     const server = await context.standalone("1");
