@@ -305,11 +305,13 @@ export class Replication implements Driver {
   turn(): void {
     if (this.turning || this.stopped) return;
     this.turning = true;
-    if (this.ahead.length > 0) for (const { to, message } of this.ahead.splice(0)) this.send(to, message);
+    this.flushAhead();
     this.guard(() => {
       if (this.logSpace.poll()) this.events.onCapacity?.();
       if (this.delivery.awaitsLog) this.delivery.deliver();
       for (let effects = this.core.takeEffects(); effects !== undefined; effects = this.core.takeEffects()) {
+        // Capacity and deliveries make the leader propose within this loop.
+        this.flushAhead();
         this.carryOut(effects);
         if (this.stopped) return;
       }
@@ -317,6 +319,10 @@ export class Replication implements Driver {
     this.turning = false;
     this.setTimer();
     this.wake();
+  }
+
+  private flushAhead(): void {
+    if (this.ahead.length > 0) for (const { to, message } of this.ahead.splice(0)) this.send(to, message);
   }
 
   /** A broken invariant is a bug. The member stops before it can do harm. */
