@@ -2,7 +2,7 @@
  * Writes the site to `dist/site`, with the generated references. It opens from disk, and from any web server. Needs the
  * built binary.
  */
-import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { outputOf } from "@rookery/testkit/process";
@@ -13,6 +13,7 @@ import { writeApiReference } from "./references/api.ts";
 import { commandReference } from "./references/commands.ts";
 import { metricsReference } from "./references/metrics.ts";
 import { scrapeMetrics } from "./references/scrape.ts";
+import { stepsOf } from "./references/transcript.ts";
 import { Search } from "./search.ts";
 import { documentOf, entriesOf, readSite } from "./site.ts";
 
@@ -20,6 +21,7 @@ const repository = fileURLToPath(new URL("../../../", import.meta.url));
 const target = fileURLToPath(new URL("../dist/site/", import.meta.url));
 
 const site = readSite(sourcesIn(repository), {
+  ...stepsOf(readFileSync(join(repository, "packages/consensus/test/transcripts/case-of-five.txt"), "utf8")),
   commands: await commandReference((args) => outputOf(rookeryCommand(args))),
   metrics: metricsReference(await scrapeMetrics()),
   api: await writeApiReference(repository, target),

@@ -1,17 +1,16 @@
-/** The reference of log codes lists every log code and error of the server, and nothing else. */
+/** The table in `log-codes/` lists every log code and error of the server, and nothing else. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
+import { TOPICS } from "./log-codes/index.ts";
 import { ANYTHING, codeProblems, messagesOf } from "./messages.ts";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
-// Checks of earlier releases read the codes from a file of this name.
-const PAGE = readFileSync(new URL("../pages/troubleshooting.md", import.meta.url), "utf8");
 
 /** These packages do not run in a server. */
 const CLIENT_SIDE = new Set(["client", "node-zookeeper-client", "recipes", "shell"]);
-/** Their errors go to API callers and to offline commands. The page may list them, and need not. */
+/** Their errors go to API callers and to offline commands. The table may list them, and need not. */
 const ERRORS_OPTIONAL = /^packages\/(?:admin|backup|protocol|storage-sqlite|tree|zookeeper-.*)$/;
 
 function sourcesOf(directory: string): readonly string[] {
@@ -21,19 +20,13 @@ function sourcesOf(directory: string): readonly string[] {
     .map((name) => readFileSync(join(source, name), "utf8"));
 }
 
-/** The cells of the columns named "Message": an optional code, then a text in which an ellipsis stands for anything. */
-function rowsOf(page: string) {
-  const tables = page.split(/^(?=\| Message )/m).slice(1);
-  const cells = tables.flatMap((table) => [...(table.split("\n\n")[0] ?? "").matchAll(/^\| (.+?) \|/gm)].slice(2));
-  return cells.map(([, cell = ""]) => {
-    const [, code, text = ""] = /^(?:`(\w+)` )?(.*)/.exec(cell) ?? [];
-    const parts = text.split(ANYTHING).map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"));
-    return { cell, code, pattern: new RegExp(parts.join("[\\s\\S]*?"), "i") };
-  });
-}
+/** The rows of the table, each with a pattern for its text. */
+const rows = TOPICS.flatMap(({ messages }) => messages).map(({ code, text }) => {
+  const parts = text.split(ANYTHING).map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"));
+  return { code, text, pattern: new RegExp(parts.join("[\\s\\S]*?"), "i") };
+});
 
-describe("the reference of log codes", () => {
-  const rows = rowsOf(PAGE);
+describe("the table of log codes", () => {
   const packages = readdirSync(join(ROOT, "packages")).filter((name) => !CLIENT_SIDE.has(name));
   const sources = [...packages.map((name) => `packages/${name}`), "apps/rookery"].flatMap((directory) =>
     sourcesOf(directory).map((source) => ({ directory, ...messagesOf(source) })),
@@ -62,7 +55,7 @@ describe("the reference of log codes", () => {
       // A message that is composed elsewhere can be any text.
       return !(code !== undefined && texts.includes(ANYTHING) ? all : texts).some((text) => pattern.test(text));
     });
-    expect(stale.map(({ cell }) => cell)).toEqual([]);
+    expect(stale.map(({ code, text }) => ({ code, text }))).toEqual([]);
   });
 });
 

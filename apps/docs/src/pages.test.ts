@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { stepsOf } from "./references/transcript.ts";
 
 const PAGES = new URL("../pages/", import.meta.url);
 const CASE = new URL("case-of-five.md", PAGES);
@@ -14,28 +15,6 @@ function linksOf(text: string): string[] {
   return [...text.matchAll(/\]\(([^)#\s]*)(?:#[^)\s]*)?\)/g)]
     .map(([, link = ""]) => link)
     .filter((link) => link !== "");
-}
-
-/** What was done and what came of it, by the number of the step. */
-function stepsOf(transcript: string): Map<string, string> {
-  const steps = new Map<string, string[]>();
-  let step = "";
-  for (const block of transcript.trim().split("\n\n")) {
-    const number = /^# (\d+)\. /.exec(block)?.[1];
-    if (number !== undefined) step = number;
-    if (step === "" || block.startsWith("#")) continue;
-    steps.set(step, [...(steps.get(step) ?? []), block]);
-  }
-  return new Map([...steps].map(([number, blocks]) => [number, blocks.join("\n\n")]));
-}
-
-/** The page with each step of the transcript in its place. */
-function embed(page: string, steps: ReadonlyMap<string, string>): string {
-  return page.replace(/<!-- transcript: (\d+) -->\n(?:\n```text\n[^`]*```\n)?/g, (_, number: string) => {
-    const step = steps.get(number);
-    if (step === undefined) throw new Error(`the transcript has no step ${number}`);
-    return `<!-- transcript: ${number} -->\n\n\`\`\`text\n${step}\n\`\`\`\n`;
-  });
 }
 
 describe("the pages", () => {
@@ -66,15 +45,11 @@ describe("the pages", () => {
 describe("the case of five", () => {
   const transcript = readFileSync(TRANSCRIPT, "utf8");
 
-  it("explains every step of the transcript, and shows the first failover as the test has it", () => {
-    const written = readFileSync(CASE, "utf8");
-    const steps = stepsOf(transcript);
-    const embedded = embed(written, steps);
-    if (UPDATE) writeFileSync(CASE, embedded);
-    else expect(written).toBe(embedded);
-    const shown = [...embedded.matchAll(/<!-- transcript: (\d+) -->/g)].map(([, number]) => number);
-    expect(shown).toEqual([...steps.keys()].slice(0, 7));
-    expect([...embedded.matchAll(/^## (\d+)\. /gm)].map(([, number]) => number)).toEqual([...steps.keys()]);
+  it("explains every step of the transcript, and includes the steps of the first failover", () => {
+    const page = readFileSync(CASE, "utf8");
+    const steps = Object.keys(stepsOf(transcript));
+    expect([...page.matchAll(/^<!-- generated: (\w+) -->$/gm)].map(([, name]) => name)).toEqual(steps.slice(0, 7));
+    expect([...page.matchAll(/^## (\d+)\. /gm)].map(([, number]) => `step${number}`)).toEqual(steps);
   });
 
   it("draws and tells the times of the transcript", () => {
@@ -100,10 +75,7 @@ describe("the case of five", () => {
     if (UPDATE) writeFileSync(PICTURE, drawn);
     else expect(picture).toBe(drawn);
     expect([...times.keys()]).toEqual([]);
-    const page = readFileSync(CASE, "utf8")
-      .split("<!--")
-      .map((part) => part.replace(/```[\s\S]*```/, ""))
-      .join("");
+    const page = readFileSync(CASE, "utf8");
     for (const line of ["4 leaves: the leader is silent", "0 leaves: no quorum is heard"])
       expect(page).toContain(timeOf(line));
   });

@@ -20,6 +20,12 @@ describe("the search", () => {
     expect(small.find("backup")).toEqual([]);
   });
 
+  it("prefers a section that has the typed words side by side", () => {
+    const entry = (heading: string, text: string) => ({ url: "", page: "", heading, text, weight: 1 });
+    const [question, other] = [entry("What is a znode?", "A node of the tree"), entry("Znodes", "Edit a znode")];
+    expect(new Search([other, question]).find("what is a znode")).toEqual([question, other]);
+  });
+
   it("prefers a word to its completions and to similar words", () => {
     const entry = (heading: string, text: string) => ({ url: "", page: "", heading, text, weight: 1 });
     const [exact, near] = [entry("", "Use the CLI and ulimit"), entry("Client limit", "A client limit")];

@@ -47,8 +47,12 @@ export class Search {
     });
     // A section with all that was asked for goes before one that has a single word of it often.
     const asked = new Set(found.flatMap(({ queryTerms }) => queryTerms)).size;
+    const phrase = wordsOf(query);
     return found
-      .map(({ id, score, queryTerms }) => ({ id, score: score * (queryTerms.length / asked) ** 2 }))
+      .map(({ id, score, queryTerms }) => ({
+        id,
+        score: score * (queryTerms.length / asked) ** 2 * phraseBoost(this.entries[id as number] as Entry, phrase),
+      }))
       .sort((a, b) => b.score - a.score)
       .slice(0, most)
       .map(({ id }) => this.entries[id as number] as Entry);
@@ -57,6 +61,23 @@ export class Search {
   private has(term: string): boolean {
     return this.index.search(term, { processTerm: (stem) => stem }).length > 0;
   }
+}
+
+/** A section that has several typed words side by side goes first, above all if they are in its heading. */
+function phraseBoost({ heading, text }: Entry, phrase: string): number {
+  if (!phrase.trim().includes(" ")) return 1;
+  if (wordsOf(heading).includes(phrase)) return 3;
+  return wordsOf(text).includes(phrase) ? 1.5 : 1;
+}
+
+/** The words in lower case, each between two spaces. */
+function wordsOf(text: string): string {
+  return ` ${
+    text
+      .toLowerCase()
+      .match(/[\p{L}\p{N}_]+/gu)
+      ?.join(" ") ?? ""
+  } `;
 }
 
 function isSmall(word: string): boolean {

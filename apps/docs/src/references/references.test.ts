@@ -1,7 +1,11 @@
 import { describe, expect, it } from "vitest";
+import { alertsPage } from "./alerts.ts";
 import { commandReference } from "./commands.ts";
+import { limitsPage } from "./limits.ts";
+import { logCodesPage } from "./log-codes.ts";
 import { metricsReference } from "./metrics.ts";
 import { settingsAsSections } from "./settings.ts";
+import { stepsOf } from "./transcript.ts";
 
 describe("the command reference", () => {
   const HELP: Readonly<Record<string, string>> = {
@@ -73,5 +77,45 @@ describe("a table of settings", () => {
       "After.",
       "",
     ]);
+  });
+});
+
+describe("the page of log codes", () => {
+  it("has only the columns that a topic uses, and keeps a bar in a message as text", () => {
+    const page = logCodesPage([{ heading: "A", messages: [{ code: "A_B", text: "x|y", action: "Wait." }] }]);
+    expect(page).toContain("## A\n\n| Message | Action |\n| --- | --- |\n| `A_B` x\\|y | Wait. |\n");
+  });
+});
+
+describe("the page of alerts", () => {
+  const rule = `- alert: Down
+    expr: >-
+      up{job="rookery"} == 0
+      or a{job="rookery",key="b"} > 1
+    for: 1m
+    labels: { severity: critical }
+    annotations:
+      summary: "{{ $labels.instance }} is down"
+      action: "Start it."`;
+
+  it("shows an alert's summary, action, duration and folded expression", () => {
+    const page = alertsPage(rule);
+    expect(page).toContain("## Down\n\n**`instance` is down.** Start it.");
+    expect(page).toContain('held for 1m:\n\n```promql\nup == 0\nor a{key="b"} > 1\n```');
+  });
+
+  it("names an alert that has no action", () => {
+    expect(() => alertsPage(rule.replace("action", "other"))).toThrow("the alert Down has no action");
+  });
+});
+
+it("the page of limits refuses to name a setting that does not exist", () => {
+  expect(() => limitsPage("")).toThrow("jute.maxbuffer is not a setting");
+});
+
+it("a transcript is split into its numbered steps, without its comments", () => {
+  expect(stepsOf("# Title\n\n# 1. One\n\na\n----\nb\n\n# A remark\n\nc\n\n# 2. Two\n\nd\n")).toEqual({
+    step1: "```text\na\n----\nb\n\nc\n```",
+    step2: "```text\nd\n```",
   });
 });

@@ -9,9 +9,21 @@ export function settingsAsSections(markdown: string): string {
   return markdown.replace(TABLE, (_, rows: string) => rows.trimEnd().split("\n").map(sectionOf).join("\n"));
 }
 
+/** The default of each setting, by its key. */
+export function defaultsIn(markdown: string): ReadonlyMap<string, string> {
+  const rows = [...markdown.matchAll(TABLE)].flatMap(([, rows = ""]) => rows.trimEnd().split("\n").map(cellsOf));
+  return new Map(rows.map(([names = "", , , fallback = ""]) => [names.split("`")[1] ?? "", fallback]));
+}
+
+function cellsOf(row: string): readonly string[] {
+  return row
+    .split(/(?<!\\)\|/)
+    .slice(1)
+    .map((cell) => cell.trim().replaceAll("\\|", "|"));
+}
+
 function sectionOf(row: string): string {
-  const cells = row.split(/(?<!\\)\|/).map((cell) => cell.trim().replaceAll("\\|", "|"));
-  const [, names = "", help, allowed, fallback] = cells;
+  const [names = "", help, allowed, fallback] = cellsOf(row);
   const [key = "", flag, variable] = names.split("<br>");
   const [name, ...marks] = key.split(" ");
   return `### ${name}
