@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# HAProxy before a server, and logrotate behind it.
+# HAProxy's health checks find the servers that serve, and logrotate loses no line of the audit log.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 PATH=$PATH:/usr/sbin
 need haproxy haproxy
