@@ -26,7 +26,14 @@ export interface StateChange {
 export interface KeyRange {
   readonly from: Uint8Array;
   readonly to: Uint8Array;
+  /** How many rows a scan visits at most. */
   readonly limit?: number;
+  /**
+   * Called for deleted rows that a scan has to examine, in an engine that keeps them for a while. They take time and
+   * disk reads like other rows, and millions may lie between two visits. Returning false ends the scan. Every row up to
+   * `key` has been visited by then, so the caller continues behind it. The key is a view, valid during the call only.
+   */
+  readonly onSkipped?: ((key: Uint8Array) => boolean | void) | undefined;
 }
 
 export interface StateReader {

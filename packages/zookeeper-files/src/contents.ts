@@ -27,13 +27,16 @@ export function contentsOfState(snapshot: StateSnapshot): Contents {
     async *znodes() {
       for (let from: Buffer | undefined = ZERO; from !== undefined; ) {
         const read: StoredZnode[] = [];
-        const range = { from, to: END };
         const untilMs = performance.now() + SLICE_MS;
+        const goesOn = (key: Uint8Array): boolean => {
+          if (read.length === ROWS_AT_ONCE || performance.now() > untilMs) from = Buffer.concat([key, ZERO]);
+          return from === undefined;
+        };
+        const range = { from, to: END, onSkipped: goesOn };
         from = undefined;
         snapshot.scan(TABLE.node, range, (key, value) => {
           read.push(state.znode(key, value));
-          if (read.length === ROWS_AT_ONCE || performance.now() > untilMs) from = Buffer.concat([key, ZERO]);
-          return from === undefined;
+          return goesOn(key);
         });
         yield* read;
         await new Promise(setImmediate);

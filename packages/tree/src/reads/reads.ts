@@ -310,7 +310,10 @@ function takesSteps(tree: Tree, node: Znode): boolean {
 }
 
 function* fetchingPage(tree: Tree, node: Znode, page: NamePage): Generator<undefined, void> {
-  if (node.children === undefined) yield* tree.fetchingPage(node, page, limitOf(tree, node, page) + 1);
+  if (node.children !== undefined) return;
+  // The limit depends on the first name, which may lie behind many deleted ones.
+  yield* tree.fetchingPage(node, page, 1);
+  yield* tree.fetchingPage(node, page, limitOf(tree, node, page) + 1);
 }
 
 function limitOf(tree: Tree, node: Znode, page: NamePage): number {

@@ -10,6 +10,8 @@ const STEP_MS = 1;
 const ROW_MS = 0.004;
 /** Beginning a range costs as much as reading so many rows. */
 const RANGE_ROWS = 10;
+/** Callers bound the rows that exist. They cannot know how many deleted ones the store must skip. */
+const SKIPPED_PER_STEP = 4000;
 const ROWS_MAX = Number.MAX_SAFE_INTEGER;
 const NO_VALUE = new Uint8Array();
 
@@ -22,6 +24,7 @@ type Visit = (key: Uint8Array, value: Uint8Array) => boolean | void;
 /** Serves one task. Consecutive ranges share their steps. */
 export class Scanner {
   private rowsInStep = 0;
+  private skippedInStep = 0;
   private spentMs = 0;
 
   constructor(
@@ -44,8 +47,12 @@ export class Scanner {
   ): Generator<undefined, void> {
     let left = limit;
     for (let next: Uint8Array | undefined = from; next !== undefined; ) {
-      const part = { from: next, to, limit: Math.min(left, this.rowsPerStep - this.rowsInStep) };
       const beganMs = this.clock() - this.spentMs;
+      const onSkipped = (key: Uint8Array): boolean => {
+        if (this.isStep(1, beganMs) || ++this.skippedInStep >= SKIPPED_PER_STEP) next = keyAfter(key);
+        return next === undefined;
+      };
+      const part = { from: next, to, limit: Math.min(left, this.rowsPerStep - this.rowsInStep), onSkipped };
       next = undefined;
       scan(part, (key, value) => {
         if (visit(key, value) === false || --left <= 0) return false;
@@ -54,6 +61,7 @@ export class Scanner {
       });
       if (next === undefined && !this.isStep(RANGE_ROWS, beganMs)) return;
       this.rowsInStep = 0;
+      this.skippedInStep = 0;
       this.spentMs = 0;
       yield;
     }

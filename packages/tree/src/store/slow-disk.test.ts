@@ -12,6 +12,7 @@ import { endOf } from "../steps.ts";
 import { applyTransaction } from "../writes/apply.ts";
 import type { Transaction } from "../writes/transaction.ts";
 import { fetchInTurns } from "./fetching.ts";
+import { nameInKey, nodeKey, parentInKey, TABLE } from "./schema.ts";
 
 const PATHS = Array.from({ length: 60 }, (_, at) => `/dir/n${at}`);
 const ACCESS_MS = 3;
@@ -24,7 +25,8 @@ async function run(
   work: Work,
   accessMs: number,
   suffix = "",
-): Promise<{ result: unknown; longestMs: number; totalMs: number }> {
+  deleted = 0,
+): Promise<{ result: unknown; longestMs: number; totalMs: number; skippedMax: number }> {
   let nowMs = 0;
   const member = new Member({ tree: { clock: () => nowMs }, config: { closesInBulk: true } });
   member.createSession(1n);
@@ -35,6 +37,7 @@ async function run(
   }
   await member.commit();
   await member.restart();
+  let skipped = 0;
   const cached = new Set<string>();
   const touch = (table: number, key: Uint8Array) => {
     const { size } = cached;
@@ -49,6 +52,11 @@ async function run(
     };
     reader.scan = (table, range, visit) =>
       scan(table, range, (key, value) => {
+        // The deleted rows lie before "n10". Like the default engine, this one crosses them once.
+        while (skipped < deleted && table === TABLE.node && nameInKey(key) === "n10") {
+          const gone = nodeKey(parentInKey(key), `n1-${`${skipped++}`.padStart(6, "0")}`).key;
+          if (range.onSkipped?.(gone) === false) return false;
+        }
         touch(table, key);
         return visit(key, value);
       });
@@ -59,11 +67,12 @@ async function run(
   const snapshot = state.snapshot.bind(state);
   slowed(state).snapshot = () => slowed(snapshot());
   const steps = work(member);
-  for (let longestMs = 0; ; ) {
-    const beganMs = nowMs;
+  for (let longestMs = 0, skippedMax = 0; ; ) {
+    const [beganMs, skippedBefore] = [nowMs, skipped];
     const { done, value } = steps.next();
     longestMs = Math.max(longestMs, nowMs - beganMs);
-    if (done === true) return { result: value, longestMs, totalMs: nowMs };
+    skippedMax = Math.max(skippedMax, skipped - skippedBefore);
+    if (done === true) return { result: value, longestMs, totalMs: nowMs, skippedMax };
   }
 }
 
@@ -170,6 +179,17 @@ describe("on a slow disk", () => {
       expect.soft(slow.result, name).toEqual(fast.result);
     }
   });
+
+  it.each(Object.keys(WORK).filter((name) => /list|page|count|heaviest|largest|recursive/.test(name)))(
+    "%s crosses the rows of a mass delete in steps, and has the same result",
+    async (name) => {
+      const work = WORK[name] as Work;
+      const [after, before] = [await run(work, 0, "", 20_000), await run(work, 0)];
+      expect(after.skippedMax).toBeGreaterThan(0);
+      expect(after.skippedMax).toBeLessThanOrEqual(8000);
+      expect(after.result).toEqual(before.result);
+    },
+  );
 
   it.each(["a list", "a list in a multiRead"])(
     "%s of names that are too long for a key gives way too",
