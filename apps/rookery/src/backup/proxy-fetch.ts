@@ -1,17 +1,11 @@
 /**
  * `fetch` through an HTTP proxy or with other CAs, which Node's own cannot do on all versions. It follows no redirects.
+ * undici is loaded only for such a request.
  */
-import { once } from "node:events";
-import http, { type ClientRequest, type IncomingMessage } from "node:http";
-import https, { type RequestOptions } from "node:https";
-import { isIP, type Socket } from "node:net";
 import { unescape as percentDecoded } from "node:querystring";
-import { Duplex } from "node:stream";
-import { connect } from "node:tls";
-import { type Environment, hostOf, portOf, proxyFor } from "./proxy.ts";
+import type { Dispatcher } from "undici";
+import { type Environment, proxyFor } from "./proxy.ts";
 
-/** How long a connection may be silent. Node's `fetch` allows the same. */
-const IDLE_MS = 300_000;
 const CONNECT_MS = 20_000;
 const WITHOUT_BODY: readonly number[] = [204, 205, 304];
 
@@ -39,77 +33,57 @@ export async function fetchThrough(
   signal?: AbortSignal,
   ca?: string,
 ): Promise<Response> {
+  const { Agent, buildConnector, Pool, ProxyAgent } = await import("undici");
   const url = new URL(request.url);
-  const body = request.body === null ? undefined : Buffer.from(await request.arrayBuffer());
-  const options = {
-    method: request.method,
-    headers: { ...Object.fromEntries(request.headers), host: url.host },
-    signal,
-    ca,
-  };
-  const exchange = async (outgoing: ClientRequest) => {
-    const [incoming] = await once(withTimeout(outgoing, IDLE_MS).end(body), "response");
-    return responseOf(incoming);
-  };
-  if (proxy === undefined)
-    return exchange((url.protocol === "https:" ? https : http).request(url, { ...options, agent: false }));
+  const connect = { timeout: CONNECT_MS, ...(ca !== undefined && { ca }) };
+  const body = request.body === null ? null : Buffer.from(await request.arrayBuffer());
+  const headers = { ...Object.fromEntries(request.headers), host: url.host };
+  const direct = { origin: url.origin, path: url.pathname + url.search, method: request.method, headers, body };
+  if (proxy === undefined) return send(new Agent({ connect }), direct, signal);
+  // Without a server name, undici derives it from the proxy's address, and not from the Host header.
+  const connector = buildConnector(connect);
+  const toProxy: typeof connector = (target, done) => connector({ ...target, servername: "" }, done);
+  const credentials = credentialsOf(proxy);
   try {
-    return await exchange(
-      url.protocol === "https:"
-        ? overTls(url, await openTunnel(proxy, url, options), options)
-        : toProxy(proxy, { ...options, path: url.href }),
-    );
+    // ProxyAgent would tunnel plain HTTP through an HTTPS proxy, and proxies allow CONNECT only to port 443.
+    if (url.protocol === "http:") {
+      const forwarded = { origin: proxy.origin, path: url.href, headers: { ...headers, ...credentials } };
+      return await send(new Agent({ connect: toProxy }), { ...direct, ...forwarded }, signal);
+    }
+    const tunnel = new ProxyAgent({
+      uri: proxy.origin,
+      headers: credentials,
+      requestTls: connect,
+      clientFactory: (origin) => new Pool(origin, { connect: toProxy, headersTimeout: CONNECT_MS }),
+    });
+    return await send(tunnel, direct, signal);
   } catch (error) {
     const { message, code } = error as NodeJS.ErrnoException;
     throw new Error(`through the proxy ${proxy.origin}: ${message || code}`);
   }
 }
 
-async function openTunnel(proxy: URL, url: URL, { signal, ca }: RequestOptions): Promise<Socket> {
-  const path = `${url.hostname}:${portOf(url)}`;
-  const outgoing = toProxy(proxy, { method: "CONNECT", path, headers: { host: path }, signal, ca });
-  const connected = await once(withTimeout(outgoing, CONNECT_MS).end(), "connect");
-  const [{ statusCode = 0 }, socket] = connected as [IncomingMessage, Socket];
-  if (statusCode >= 200 && statusCode < 300) return socket.setTimeout(0);
-  socket.destroy();
-  throw new Error(`CONNECT was refused with status ${statusCode}`);
+/** Uses the dispatcher for one request. undici's `fetch` would decompress an object that has a Content-Encoding. */
+async function send(dispatcher: Dispatcher, options: Dispatcher.RequestOptions, signal: AbortSignal | undefined) {
+  signal?.throwIfAborted();
+  // A request's own signal has no effect until it is connected.
+  const abort = () => void dispatcher.destroy(signal?.reason);
+  signal?.addEventListener("abort", abort);
+  try {
+    const { statusCode: status, headers, body } = await dispatcher.request({ ...options, signal, reset: true });
+    const pairs = Object.entries(headers).map(([name, value = ""]) => [name, [value].flat().join(", ")]);
+    const hasBody = !WITHOUT_BODY.includes(status);
+    if (!hasBody) await body.dump();
+    return new Response(hasBody ? body : null, { status, headers: Object.fromEntries(pairs) });
+  } catch (error) {
+    signal?.throwIfAborted();
+    throw error;
+  } finally {
+    signal?.removeEventListener("abort", abort);
+  }
 }
 
-function overTls(url: URL, tunnel: Socket, options: RequestOptions): ClientRequest {
-  const host = hostOf(url);
-  // Node 24.24 closes a connected socket that has unread bytes when a request takes it, and the server's handshake can
-  // be that quick. A stream delivers nothing before the next event-loop iteration.
-  const socket = Duplex.from({ readable: tunnel, writable: tunnel });
-  const createConnection = () => connect({ socket, host, ca: options.ca, servername: serverNameOf(host) });
-  return https.request(url, { ...options, createConnection });
-}
-
-function toProxy(proxy: URL, options: RequestOptions): ClientRequest {
-  const { protocol, username, password } = proxy;
-  const credentials = Buffer.from(percentDecoded(`${username}:${password}`)).toString("base64");
-  const headers = { ...options.headers, ...(username !== "" && { "proxy-authorization": `Basic ${credentials}` }) };
-  const host = hostOf(proxy);
-  // Without a server name, Node would verify the proxy's certificate against the Host header.
-  const target = { host, port: portOf(proxy), servername: serverNameOf(host), agent: false };
-  return (protocol === "https:" ? https : http).request({ ...options, ...target, headers });
-}
-
-/** SNI does not allow IP addresses. */
-function serverNameOf(host: string): string {
-  return isIP(host) === 0 ? host : "";
-}
-
-function withTimeout(outgoing: ClientRequest, ms: number): ClientRequest {
-  // `setTimeout` of the request would not count while the socket connects.
-  outgoing.once("socket", (socket) => socket.setTimeout(ms, () => outgoing.destroy(new Error("timed out"))));
-  // After the response has begun, its body reports errors.
-  return outgoing.on("error", () => {});
-}
-
-function responseOf(incoming: IncomingMessage): Response {
-  const { statusCode: status = 0, headersDistinct } = incoming;
-  const headers = Object.entries(headersDistinct).map(([name, values = []]) => [name, values.join(", ")]);
-  const hasBody = !WITHOUT_BODY.includes(status);
-  if (!hasBody) incoming.resume();
-  return new Response(hasBody ? incoming : null, { status, headers: Object.fromEntries(headers) });
+function credentialsOf({ username, password }: URL): Record<string, string> {
+  const encoded = Buffer.from(percentDecoded(`${username}:${password}`)).toString("base64");
+  return username === "" ? {} : { "proxy-authorization": `Basic ${encoded}` };
 }

@@ -91,7 +91,7 @@ async function verify(endpoint: string, variables: Record<string, string>): Prom
   };
   const command = new Process([process.execPath, MAIN, "verify", "s3://backups/zk/"], { cwd: at.directory, env });
   await command.ended;
-  expect(command.stderr).not.toContain("hidden");
+  expect(command.stderr).not.toMatch(/hidden|Warning/);
   return command.stderr;
 }
 
@@ -100,6 +100,7 @@ describe("a command that uses a bucket", () => {
     ["https", "http", /^CONNECT 127\.0\.0\.2:\d+$/],
     ["https", "https", /^CONNECT 127\.0\.0\.2:\d+$/],
     ["http", "http", /^(GET|POST) http:\/\/127\.0\.0\.2:\d+\//],
+    ["http", "https", /^(GET|POST) http:\/\/127\.0\.0\.2:\d+\//],
   ])("reaches STS and S3 over %s through an %s proxy", async (scheme, proxyScheme, line) => {
     const aws = await startAws(scheme);
     const proxy = await startProxy(proxyScheme, aws.port);
@@ -141,7 +142,7 @@ describe("a command that uses a bucket", () => {
     const aws = await startAws("https");
     const proxy = await startProxy("http", aws.port);
     const problem = await verify(aws.endpoint, { ...KEYS, HTTPS_PROXY: proxy.url.replace("ann", "bob") });
-    expect(problem).toMatch(/through the proxy http:\/\/127\.0\.0\.1:\d+: CONNECT was refused with status 407/);
+    expect(problem).toMatch(/through the proxy http:\/\/127\.0\.0\.1:\d+: Proxy response \(407\)/);
   });
 });
 
@@ -191,4 +192,16 @@ describe.each(["http", "https"])("an %s request through a proxy", (scheme) => {
     const stopping = new AbortController();
     await expect(send(() => stopping.abort(), {}, stopping.signal)).rejects.toThrow("aborted");
   });
+});
+
+it("a request ends with its signal while the proxy does not answer CONNECT", async () => {
+  const stopping = new AbortController();
+  const { server, port } = await listen("http", "127.0.0.1", () => {});
+  const closed = once(server, "connect").then(([, socket]) => {
+    stopping.abort();
+    return once(socket.resume(), "end").finally(() => socket.destroy());
+  });
+  const request = new Request(`https://${REMOTE}:${port}/key`);
+  await expect(fetchThrough(new URL(`http://127.0.0.1:${port}`), request, stopping.signal)).rejects.toThrow("aborted");
+  await closed;
 });
