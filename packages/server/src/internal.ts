@@ -43,6 +43,8 @@ export { DescriptorBudget } from "./net/descriptor-budget.ts";
 export { listenOnce } from "./net/listen.ts";
 export { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type ServerOptions } from "./options.ts";
 export { Admission, type Caller } from "./peer/admission.ts";
+export { meshSettingsOf } from "./peer/mesh-options.ts";
+export { PeerMesh, type PeerMeshOptions } from "./peer/peer-mesh.ts";
 export type { Rejection } from "./peer/rejection.ts";
 export { type Memory, memoryOfProcess } from "./process-memory.ts";
 export { runProgram, startProgram } from "./programs.ts";

@@ -10,7 +10,6 @@ import { type Logger, SILENT } from "./logger.ts";
 import type { PeerNetwork } from "./member/base/peers.ts";
 import type { Runtime } from "./member/base/ports.ts";
 import { Member } from "./member/member.ts";
-import { configHash, configurationOf } from "./member/state/boot.ts";
 import { fetchState } from "./member/state/lost-state.ts";
 import { budgetOf, type MemoryBudget } from "./memory-budget.ts";
 import type { AnswerWord } from "./net/client-link.ts";
@@ -20,7 +19,7 @@ import { type ClientAddresses, Listener } from "./net/listener.ts";
 import { canTransferSockets } from "./net/threads/io-threads.ts";
 import { UtilizationMonitor } from "./net/threads/utilization.ts";
 import { DEFAULT_OPTIONS, type EnsembleOptions, type ServerOptions, type SettledOptions } from "./options.ts";
-import { peerBoundsFor } from "./peer/peer-bounds.ts";
+import { meshSettingsOf } from "./peer/mesh-options.ts";
 import { PeerMesh } from "./peer/peer-mesh.ts";
 import { PeerSecurity } from "./peer/peer-security.ts";
 import { type Memory, memoryOfProcess, watchMemory } from "./process-memory.ts";
@@ -216,36 +215,25 @@ function listenAttempts({ listenAttempts = 3 }: EnsembleOptions): number {
 
 /** Connections to the other servers of the ensemble. */
 export async function meshOf(
-  { frameBytesMax, reconfigEnabled, autoJoin }: SettledOptions,
+  options: SettledOptions,
   ensemble: EnsembleOptions,
   engine: StorageEngine,
   bootId: number,
   runtime: Runtime,
   logger: Logger,
 ): Promise<PeerNetwork> {
-  const { sid, members, listenOnAllIps } = ensemble;
-  const self = members.find((member) => member.sid === sid);
-  if (self === undefined) throw new Error(`server ${sid} is not a member of the ensemble`);
+  const { members } = ensemble;
+  const settings = meshSettingsOf(options, ensemble, engine);
   const login = ensemble.sasl === undefined ? undefined : await PeerLogin.open(ensemble.sasl, hostsOf(members), logger);
   const security = await peerTls(ensemble, logger);
   return new PeerMesh({
+    ...settings,
     ...(security && { security }),
     ...(login && { authenticate: login.authenticate, loginDemanded: login.isDemanded }),
     // Servers in the settings are admitted too: this one may have missed a reconfiguration and know an old membership.
     onMembers: (all) => login?.admit(hostsOf([...all, ...members])),
-    sid,
-    members,
-    multiAddress: ensemble.multiAddress === true,
-    guests: reconfigEnabled || autoJoin,
     bootId,
-    clusterId: () => engine.meta.clusterId,
-    discoveryHost: ensemble.discoveryHost,
-    founders: () => engine.meta.founders,
-    configHash: configHash(configurationOf(members)),
-    listenHost: listenOnAllIps ? "*" : self.host,
-    listenPort: self.peerPort,
     listenAttempts: listenAttempts(ensemble),
-    bounds: peerBoundsFor(frameBytesMax),
     runtime,
     random: Math.random,
     logger,

@@ -9,7 +9,7 @@
  *
  * A member with several addresses is dialled at one of them, and at the next one when that fails.
  */
-import { connect, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import {
   encodePeerMessage,
   encodePeerParts,
@@ -25,6 +25,7 @@ import type { PeerMeshOptions } from "./mesh-options.ts";
 import type { Names } from "./names.ts";
 import { type ConnectionOwner, PeerConnection, type Plane } from "./peer-connection.ts";
 import type { Peer, Roster } from "./roster.ts";
+import { connectTcp, type Endpoint } from "./sockets.ts";
 
 /** The first version of the peer protocol with a pulse connection. */
 const PROTO_PULSE = 2;
@@ -33,11 +34,6 @@ const PROTO_PULSE = 2;
  * control connection.
  */
 const PULSE_MS = 50;
-/**
- * A name may have several addresses, of which some are out of date. How long each is tried before the next one, in
- * milliseconds. Node's own 250 ms are short for a busy machine.
- */
-const ADDRESS_MS = 1000;
 /**
  * Two connections that are established within so many milliseconds count as simultaneous, and that of the lower id
  * wins.
@@ -49,11 +45,6 @@ const SIMULTANEOUS_MS = 3000;
  * they do not know.
  */
 const UNRESOLVED_MS = 300_000;
-
-interface Endpoint {
-  readonly host: string;
-  readonly port: number;
-}
 
 export class Links {
   handlers: PeerHandlers = NO_HANDLERS;
@@ -118,7 +109,7 @@ export class Links {
 
   private socketTo(endpoint: Endpoint): Socket {
     const { lookup } = this.names;
-    return connect({ ...endpoint, allowHalfOpen: false, lookup, autoSelectFamilyAttemptTimeout: ADDRESS_MS });
+    return this.options.sockets?.connect(endpoint, lookup) ?? connectTcp(endpoint, lookup);
   }
 
   private track(socket: Socket, dialled: ConstructorParameters<typeof PeerConnection>[1]): PeerConnection {

@@ -11,11 +11,12 @@ import { OtherPorts } from "../net/other-ports.ts";
 import type { EnsembleMember } from "../options.ts";
 import { publicAddresses } from "./exposure.ts";
 import type { PeerMeshOptions } from "./mesh-options.ts";
+import type { PeerPorts } from "./sockets.ts";
 
 /** Errors for an address that is not this machine's. */
 const ELSEWHERE: readonly string[] = ["EADDRNOTAVAIL", "ENOTFOUND", "EAI_AGAIN"];
 
-export class Listeners {
+export class Listeners implements PeerPorts {
   private readonly server: Server;
   /** The port that a `reconfig` has given this server while it runs. */
   private readonly moved: MovedPort;
@@ -47,13 +48,11 @@ export class Listeners {
     this.address = { host: listenHost, port: listenPort };
   }
 
-  /** The port where this server listens, once it does. */
   get port(): number {
     const address = this.server.address();
     return address !== null && typeof address === "object" ? address.port : 0;
   }
 
-  /** Rejects with the system's error if no address can be bound. */
   async open(): Promise<void> {
     const { logger } = this.options;
     await this.listen();
@@ -65,7 +64,7 @@ export class Listeners {
     this.warnOfExposure();
   }
 
-  /** Listens where this server's line in a new configuration says. The first port stays open. */
+  /** The first port stays open. */
   follow(line: EnsembleMember | undefined): void {
     const { line: before, home } = this;
     this.line = line;

@@ -1,12 +1,15 @@
 /** The options of the peer mesh. */
 import type { Socket } from "node:net";
+import type { StorageEngine } from "@rookery/storage";
 import type { Logger } from "../logger.ts";
 import type { Runtime } from "../member/base/ports.ts";
-import type { EnsembleMember } from "../options.ts";
+import { configHash, configurationOf } from "../member/state/boot.ts";
+import type { EnsembleMember, EnsembleOptions, ServerOptions } from "../options.ts";
 import type { Founder } from "./ensemble-proof.ts";
 import type { FindAddresses } from "./names.ts";
-import type { PeerBounds } from "./peer-bounds.ts";
+import { type PeerBounds, peerBoundsFor } from "./peer-bounds.ts";
 import type { Dialled, PeerSecurity } from "./peer-security.ts";
+import type { PeerSockets } from "./sockets.ts";
 
 export interface PeerMeshOptions {
   /** The id of this server. */
@@ -41,6 +44,8 @@ export interface PeerMeshOptions {
   readonly listenAttempts?: number;
   /** Looks up other members' names. The default is the system's look-up. */
   readonly findAddresses?: FindAddresses;
+  /** The default is TCP. */
+  readonly sockets?: PeerSockets;
   readonly bounds: PeerBounds;
   /**
    * How long a connection may be silent before it is closed, in milliseconds. Both sides send something five times as
@@ -60,4 +65,28 @@ export interface PeerMeshOptions {
   /** Returns a random number in [0, 1), for the jitter of reconnects. */
   readonly random: () => number;
   readonly logger: Logger;
+}
+
+/** The options that follow from a server's settings and its data directory. */
+export function meshSettingsOf(
+  { frameBytesMax, reconfigEnabled, autoJoin }: Pick<ServerOptions, "frameBytesMax" | "reconfigEnabled" | "autoJoin">,
+  ensemble: EnsembleOptions,
+  engine: Pick<StorageEngine, "meta">,
+): Omit<PeerMeshOptions, "bootId" | "runtime" | "random" | "logger"> {
+  const { sid, members, listenOnAllIps } = ensemble;
+  const self = members.find((member) => member.sid === sid);
+  if (self === undefined) throw new Error(`server ${sid} is not a member of the ensemble`);
+  return {
+    sid,
+    members,
+    multiAddress: ensemble.multiAddress === true,
+    guests: reconfigEnabled || autoJoin === true,
+    clusterId: () => engine.meta.clusterId,
+    discoveryHost: ensemble.discoveryHost,
+    founders: () => engine.meta.founders,
+    configHash: configHash(configurationOf(members)),
+    listenHost: listenOnAllIps ? "*" : self.host,
+    listenPort: self.peerPort,
+    bounds: peerBoundsFor(frameBytesMax),
+  };
 }

@@ -5,6 +5,8 @@ export interface PeerBounds {
   readonly frameBytesMax: number;
   /** A connection is closed when more bytes than this are queued for it. */
   readonly outputBytesMax: number;
+  /** Appends wait while more bytes than this are queued for a connection. Default: 1 MiB. */
+  readonly congestedBytes?: number;
 }
 
 /** How many bytes may be queued in addition to the longest messages. */

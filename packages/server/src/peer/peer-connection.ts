@@ -24,7 +24,7 @@ import { type Refusal, type Rejection, refusalOf, rejection } from "./rejection.
 
 export type Plane = Hello["plane"];
 
-/** How many bytes may wait to be sent before appends should wait. */
+/** The default of {@link PeerBounds.congestedBytes}. */
 const CONGESTED_BYTES = 1 << 20;
 /**
  * The timeout of connecting and handshake together, from when the address is known, and the timeout for sending a
@@ -97,6 +97,7 @@ export class PeerConnection {
   proof: Proof | undefined;
   private socket: Socket;
   private readonly owner: ConnectionOwner;
+  private readonly congestedBytes: number;
   private readonly splitter = new PeerFrameSplitter(HANDSHAKE_BYTES_MAX);
   private readonly closed: Promise<void>;
   private deadline: Timer | undefined;
@@ -118,6 +119,7 @@ export class PeerConnection {
   constructor(socket: Socket, dialled: (Dialled & { readonly plane: Plane }) | undefined, owner: ConnectionOwner) {
     this.socket = socket;
     this.owner = owner;
+    this.congestedBytes = owner.bounds.congestedBytes ?? CONGESTED_BYTES;
     this.dialled = dialled !== undefined;
     this.host = dialled?.host;
     this.sid = dialled?.sid ?? 0;
@@ -209,7 +211,7 @@ export class PeerConnection {
 
   /** Whether so much waits to be sent that other messages should wait. */
   get congested(): boolean {
-    return (this.output?.pendingBytes ?? 0) > CONGESTED_BYTES;
+    return (this.output?.pendingBytes ?? 0) > this.congestedBytes;
   }
 
   /** Whether nothing has arrived for a while, although the other side sends regularly. */
@@ -226,7 +228,7 @@ export class PeerConnection {
     else for (const part of frame) output.add(part);
     const waiting = output.pendingBytes;
     if (waiting > this.owner.bounds.outputBytesMax) this.destroy(`${waiting} bytes wait to be sent`);
-    else if (waiting > CONGESTED_BYTES) this.congestion = true;
+    else if (waiting > this.congestedBytes) this.congestion = true;
   }
 
   /** Must be called periodically. Sends a ping if the connection is idle, and closes it if the other side is silent. */

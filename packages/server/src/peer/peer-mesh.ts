@@ -32,6 +32,7 @@ import type { ConnectionOwner, PeerConnection } from "./peer-connection.ts";
 import type { Secured } from "./peer-security.ts";
 import { type Refusal, type Rejection, rejection } from "./rejection.ts";
 import { Roster } from "./roster.ts";
+import type { PeerPorts } from "./sockets.ts";
 
 export type { PeerMeshOptions };
 
@@ -47,7 +48,7 @@ export class PeerMesh implements PeerNetwork {
   private readonly checks: HandshakeChecks;
   private readonly links: Links;
   private readonly discovery: Discovery;
-  private readonly listeners: Listeners;
+  private readonly listeners: PeerPorts;
   /** Undefined before the start. */
   private timer: Timer | undefined;
   private closing: Promise<void> | undefined;
@@ -63,7 +64,8 @@ export class PeerMesh implements PeerNetwork {
     this.checks = new HandshakeChecks(options, peers, admission);
     this.links = new Links(options, peers, names, this.owner());
     this.discovery = new Discovery({ options, peers, names, admission, checks: this.checks, links: this.links });
-    this.listeners = new Listeners(options, (socket) => this.onAccepted(socket));
+    const onAccepted = (socket: Socket) => this.onAccepted(socket);
+    this.listeners = options.sockets?.listen(onAccepted) ?? new Listeners(options, onAccepted);
   }
 
   get handlers(): PeerHandlers {

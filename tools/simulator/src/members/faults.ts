@@ -7,6 +7,8 @@ import { ballotOf, type Process } from "./process.ts";
 import { Wire } from "./wire.ts";
 import type { WorldView } from "./world-view.ts";
 
+const CRASH_LOOP_DOWN_MS = 20;
+
 export class Faults {
   /** The voters of each `reconfig` that has no answer yet. */
   private readonly askedVoters = new Map<number, readonly number[]>();
@@ -117,7 +119,13 @@ export class Faults {
         world.links.clog(sid, fault.peer, fault.ms * 1000);
         return;
       case "breakBulk":
-        world.links.breakBulk(sid, fault.peer);
+        world.links.reset(sid, fault.peer, "bulk");
+        return;
+      case "connection":
+        world.links.strike(sid, fault.peer === 0 ? (world.leader()?.sid ?? sid) : fault.peer, fault);
+        return;
+      case "crashLoop":
+        this.crashLoop(victim, fault.upMs, world.now + fault.ms * 1000);
         return;
       case "slowDisk":
         victim.slowUntil = world.now + fault.ms * 1000;
@@ -177,9 +185,20 @@ export class Faults {
     }
   }
 
+  private crashLoop(victim: Process, upMs: number, untilUs: number): void {
+    const { world } = this;
+    if (world.quiet || world.now >= untilUs) return;
+    if (world.now >= this.delicateUntil && victim.state !== "down") {
+      victim.crash("is killed again");
+      victim.startLater(CRASH_LOOP_DOWN_MS);
+    }
+    world.after(1000 * (CRASH_LOOP_DOWN_MS + upMs), () => this.crashLoop(victim, upMs, untilUs));
+  }
+
   private cutPower(victims: readonly Process[], downMs: number): void {
     if (this.world.quiet) return;
     for (const victim of victims.filter(({ state }) => state !== "down")) {
+      this.world.links.powerOff(victim.sid);
       victim.crash("loses power");
       victim.startLater(downMs);
     }

@@ -4,8 +4,11 @@
  */
 import type { Limits } from "@rookery/consensus";
 import type { Bounds, ServerOptions } from "@rookery/server/internal";
-import { type Rates, type Stream, stream } from "@rookery/stage";
+import { type Stream, stream } from "@rookery/stage";
 import type { Lane } from "@rookery/storage";
+import type { MeshPlan } from "../sockets/mesh.ts";
+import type { ConnectionFault } from "../sockets/network.ts";
+import type { NetworkRates } from "../sockets/pipe.ts";
 import type { FileLogPlan } from "./file-log.ts";
 
 /** Member 0 means the leader at the time of the fault. */
@@ -26,6 +29,10 @@ export type MemberFault = { readonly atMs: number } & (
   | { readonly kind: "flap"; readonly member: number; readonly peer: number; readonly ms: number }
   | { readonly kind: "clog"; readonly member: number; readonly peer: number; readonly ms: number }
   | { readonly kind: "breakBulk"; readonly member: number; readonly peer: number }
+  /** Strikes one connection, in the direction from `member` to `peer`. Either may be 0. */
+  | ({ readonly kind: "connection"; readonly member: number; readonly peer: number } & ConnectionFault)
+  /** The member is killed again whenever it has run for `upMs`. */
+  | { readonly kind: "crashLoop"; readonly member: number; readonly upMs: number; readonly ms: number }
   | { readonly kind: "slowDisk"; readonly member: number; readonly factor: number; readonly ms: number }
   | { readonly kind: "hangDisk"; readonly member: number; readonly ms: number }
   | { readonly kind: "storageFailure"; readonly member: number; readonly lane: Lane; readonly downMs: number }
@@ -102,9 +109,8 @@ export interface MembersPlan {
   readonly isStandalone?: boolean;
   readonly tickMs: number;
   readonly electionMs: number;
-  /** Messages between members pass through the codec. */
-  readonly codec: boolean;
-  readonly network: Rates;
+  readonly peers: MeshPlan;
+  readonly network: NetworkRates;
   readonly disk: { readonly leastUs: number; readonly meanUs: number };
   /** How many appends a disk flushes at the same time. They end in any order. Undefined: one. */
   readonly appendsMax?: number;
@@ -330,7 +336,7 @@ function staticPlanOf(seed: number, edges: boolean): MembersPlan {
     observers,
     tickMs,
     electionMs,
-    codec: chance.happens(0.1),
+    peers: meshPlanOf(chance, stream(seed, "mesh plan"), electionMs),
     network: {
       leastUs: chance.between(20, 200),
       meanUs: chance.one([50, 300, 3000]),
@@ -353,9 +359,49 @@ function staticPlanOf(seed: number, edges: boolean): MembersPlan {
           ...faults,
           ...hangsOf(stream(seed, "hanging disks"), faultsMs, count),
           ...fullsOf(stream(seed, "full disks"), faultsMs, voters),
+          ...connectionFaultsOf(stream(seed, "connection faults"), faultsMs, count),
+          ...crashLoopsOf(stream(seed, "crash loops"), faultsMs, count, electionMs),
         ]
       : faults,
   };
+}
+
+/** At the default election timeout, a second is half of it. Operators also set longer and shorter timeouts. */
+function meshPlanOf(plan: Stream, chance: Stream, electionMs: number): MeshPlan {
+  const hasSmallQueues = plan.happens(0.1);
+  return {
+    secondMs: electionMs * chance.one([0.5, 0.5, 0.5, 0.2]),
+    congestedBytes: hasSmallQueues ? 200 : chance.one([4000, 1 << 20]),
+    kernelBytes: hasSmallQueues ? 500 : chance.one([4000, 200_000]),
+  };
+}
+
+/** Single connections stall, break or are refused, while the others between the same servers work. */
+export function connectionFaultsOf(chance: Stream, faultsMs: number, count: number, share = 0.5): MemberFault[] {
+  if (!chance.happens(share)) return [];
+  const faults: MemberFault[] = [];
+  const meanMs = chance.one([200, 1000]);
+  for (let atMs = chance.around(meanMs); atMs < faultsMs; atMs += 1 + chance.around(meanMs)) {
+    const ends = [chance.happens(0.7) ? 0 : chance.between(1, count), chance.between(1, count)] as const;
+    const [member, peer] = chance.happens(0.5) ? ends : [ends[1], ends[0]];
+    faults.push({
+      atMs,
+      kind: "connection",
+      member,
+      peer,
+      action: chance.one(["stall", "stall", "stall", "reset", "halfOpen", "refuse"]),
+      plane: chance.one(["control", "control", "pulse", "bulk"]),
+      afterMessages: chance.below(6),
+      ms: 1 + chance.around(chance.one([30, 300, 1500])),
+    });
+  }
+  return faults;
+}
+
+function crashLoopsOf(chance: Stream, faultsMs: number, count: number, electionMs: number): MemberFault[] {
+  if (!chance.happens(0.1)) return [];
+  const upMs = electionMs * chance.one([0.1, 0.5, 2]);
+  return [{ atMs: chance.between(500, 2000), kind: "crashLoop", member: chance.between(1, count), upMs, ms: faultsMs }];
 }
 
 /** Disks that complete no write for a while. No other fault does that. */

@@ -2,12 +2,12 @@
 import {
   fetchState,
   Member,
-  NO_HANDLERS,
+  type MemberPorts,
   type PeerNetwork,
   type Runtime,
   type ServerOptions,
 } from "@rookery/server/internal";
-import { type PeerLinks, type Stream, stream, timersOn } from "@rookery/stage";
+import { type Stream, stream, timersOn } from "@rookery/stage";
 import {
   type Flush,
   GENESIS,
@@ -30,13 +30,16 @@ export type ProcessPlan = Pick<
   "seed" | "disk" | "appendsMax" | "fileLog" | "prefetchUs" | "logEntriesKept" | "limits" | "bounds"
 >;
 
+/** What one life of a process gives to its peer network. */
+export type ProcessPorts = Pick<MemberPorts, "engine" | "runtime" | "logger">;
+
 /** What a process needs from the world around it. */
 export interface Host {
   readonly plan: ProcessPlan;
-  readonly links: PeerLinks;
+  readonly links: { stopped(sid: number): void };
   readonly now: number;
-  /** The newest format that a member's peer reports. Undefined while the peer is disconnected. */
-  formatOf(sid: number, peer: number): number | undefined;
+  /** Replaces the network's report of the newest format that a member's peer knows. */
+  formatOf?(sid: number, peer: number): number | undefined;
   after(delayUs: number, call: () => void): void;
   /** Runs `call` in this life of the member, and when the member is not paused. */
   inProcess(sid: number, at: number, call: () => void): void;
@@ -46,8 +49,8 @@ export interface Host {
    */
   touch(): void;
   optionsOf(sid: number): ServerOptions;
-  /** Replaces the plain links, over which every member reaches every other. */
-  networkOf?(process: Process, bootId: number, isAlive: () => boolean): PeerNetwork;
+  /** Undefined for a standalone server. */
+  networkOf(process: Process, bootId: number, isAlive: () => boolean, ports: ProcessPorts): PeerNetwork | undefined;
   onOpened(process: Process, member: Member): void;
   onGone(process: Process): void;
   onFailed(process: Process, error: Error): void;
@@ -91,6 +94,7 @@ export class Process {
   /** The next write in this lane fails. */
   private failingLane: Lane | undefined;
   private failing = false;
+  private space: "ok" | "low" | "none" = "ok";
   private disk!: MemoryDisk;
   /** The log, if the plan has it in files and not on {@link disk}. */
   private fileLog: FileLog | undefined;
@@ -127,6 +131,14 @@ export class Process {
   /** The member, if it accepts connections of clients. */
   get serving(): Member | undefined {
     return this.state === "up" && this.member?.base.failure === undefined ? this.member : undefined;
+  }
+
+  /** Whether the process runs, is not about to stop, and has a disk that works at its usual speed. */
+  get isSound(): boolean {
+    const { now } = this.host;
+    const isDiskSound = this.slowUntil <= now && this.slowFlushes.size === 0 && this.space === "ok";
+    const isEnding = this.stopping === this.life || this.failing;
+    return this.serving !== undefined && this.pausedUntil <= now && this.damaged === "" && isDiskSound && !isEnding;
   }
 
   get storageFailed(): boolean {
@@ -166,7 +178,7 @@ export class Process {
   private fetch(engine: StorageEngine): void {
     const { life } = this;
     this.engine = engine;
-    fetchState(engine, this.network(life), this.runtime(life), this.logger()).then(
+    fetchState(engine, this.network(engine, life) as PeerNetwork, this.runtime(life), this.logger()).then(
       () => {
         if (this.life === life) this.openMember(engine);
       },
@@ -174,10 +186,9 @@ export class Process {
     );
   }
 
-  private network(life: number, bootId = 1 + this.chance.below(0xffff_ffff)): PeerNetwork {
-    const { host, sid } = this;
-    const isAlive = () => this.life === life;
-    return host.networkOf?.(this, bootId, isAlive) ?? host.links.networkOf(sid, NO_HANDLERS, isAlive);
+  private network(engine: StorageEngine, life: number, bootId = 1 + this.chance.below(0xffff_ffff)) {
+    const ports = { engine, runtime: this.runtime(life), logger: this.logger() };
+    return this.host.networkOf(this, bootId, () => this.life === life, ports);
   }
 
   /** Recovery takes time, so faults strike it too. */
@@ -211,14 +222,15 @@ export class Process {
     if (this.holdsOneState) refuseSnapshots(engine);
     if (plan.prefetchUs !== undefined) this.makeCold(engine, plan.prefetchUs);
     const bootId = 1 + this.chance.below(0xffff_ffff);
-    const network = this.network(life, bootId);
+    const peers = this.network(engine, life, bootId);
+    if (peers !== undefined && host.formatOf !== undefined) peers.formatOf = (peer) => host.formatOf?.(sid, peer);
     const options = host.optionsOf(sid);
     const ensemble = options.ensemble && { ...options.ensemble, vouched: this.vouched };
     const ports = {
       engine,
       runtime: this.runtime(life),
       logger: this.logger(),
-      peers: Object.assign(network, { formatOf: (peer: number) => host.formatOf(sid, peer) }),
+      ...(peers && { peers }),
       bootId,
       jitterSeed: this.chance.next(),
       logEntriesKept: plan.logEntriesKept,
@@ -418,6 +430,7 @@ export class Process {
   }
 
   setSpace(space: "ok" | "low" | "none"): void {
+    this.space = space;
     if (this.fileLog !== undefined) this.fileLog.setSpace(space);
     else if (this.engine === undefined) this.disk.space = space;
     else (this.engine as MemoryEngine).setSpace(space);

@@ -2,10 +2,10 @@
  * The phase after the faults of tier 2. The ensemble must serve again, keep its leader, expire dead sessions, and end
  * with equal states.
  */
-import type { Rates } from "@rookery/stage";
 import { STATE_TABLES } from "@rookery/tree";
 import { isNamed } from "../configurations.ts";
 import { Hash } from "../hash.ts";
+import type { NetworkRates } from "../sockets/pipe.ts";
 import { asViolation, Violation } from "../violation.ts";
 import { describeOperation } from "./checker.ts";
 import { REGISTERS, type SimulatedClient } from "./client.ts";
@@ -14,7 +14,7 @@ import { hex } from "./model.ts";
 import { ballotOf, type Process } from "./process.ts";
 import type { WorldView } from "./world-view.ts";
 
-const CALM: Rates = { leastUs: 50, meanUs: 200, breaking: 0 };
+const CALM: NetworkRates = { leastUs: 50, meanUs: 200, breaking: 0 };
 const END = Buffer.alloc(2048, 0xff);
 
 export class QuietPhase {
@@ -40,9 +40,9 @@ export class QuietPhase {
     }
     world.resumeAll();
     world.links.rates = CALM;
-    world.links.renew();
-    // The connections have just been reopened, so the current roles mean nothing yet.
-    world.after(2000 * plan.electionMs, () => this.awaitService());
+    world.links.heal();
+    // Until the servers have replaced their dead connections, the current roles mean nothing.
+    world.after(2000 * plan.electionMs + world.links.recoveryUs(plan.peers.secondMs), () => this.awaitService());
   }
 
   private awaitService(): void {

@@ -38,7 +38,7 @@ export class Settings {
     const members = sids.map((each) => ({
       sid: each,
       role: each > voters && each <= voters + observers ? ("observer" as const) : ("participant" as const),
-      host: joiners === undefined && replaces !== true ? "sim" : `sim${each}`,
+      host: `sim${each}`,
       peerPort: 2888,
       electionPort: 3888,
       clientHost: undefined,

@@ -1,7 +1,8 @@
 /** What the parts of tier 2 may use of their world. The world imports its parts, so this file imports none of them. */
 import type { ServerOptions } from "@rookery/server/internal";
-import type { PeerLinks, Stream } from "@rookery/stage";
+import type { Stream } from "@rookery/stage";
 import type { Hash } from "../hash.ts";
+import type { Network } from "../sockets/network.ts";
 import type { Violation } from "../violation.ts";
 import type { Checker } from "./checker.ts";
 import type { SimulatedClient } from "./client.ts";
@@ -14,7 +15,7 @@ import type { Wire, WireHost } from "./wire.ts";
 
 export interface WorldView extends WireHost {
   readonly plan: MembersPlan;
-  readonly links: PeerLinks;
+  readonly links: Network;
   readonly checker: Checker;
   readonly order: SessionOrder;
   readonly hash: Hash;

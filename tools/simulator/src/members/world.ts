@@ -3,13 +3,14 @@
  * All promises settle between two events. So a run depends on its plan and on nothing else.
  */
 
-import { FORMAT } from "@rookery/protocol/peer";
-import { ConsensusError, type Member, type ServerOptions } from "@rookery/server/internal";
-import { Clock, diceOf, PeerLinks, type Stream, stream } from "@rookery/stage";
+import { ConsensusError, type Member, type PeerNetwork, type ServerOptions } from "@rookery/server/internal";
+import { Clock, type Stream, stream } from "@rookery/stage";
 import { StorageError } from "@rookery/storage";
 import { Hash } from "../hash.ts";
 import { asSentBy, localCommitsOf } from "../releases.ts";
 import { drain, settle } from "../settle.ts";
+import { SimulatedMesh } from "../sockets/mesh.ts";
+import { Network } from "../sockets/network.ts";
 import { asViolation, Violation } from "../violation.ts";
 import { Checker } from "./checker.ts";
 import type { SimulatedClient } from "./client.ts";
@@ -17,7 +18,7 @@ import { Faults } from "./faults.ts";
 import { Fleet } from "./fleet.ts";
 import { Overload } from "./overload.ts";
 import type { MembersPlan } from "./plan.ts";
-import { type Host, Process } from "./process.ts";
+import { type Host, Process, type ProcessPorts } from "./process.ts";
 import { QuietPhase } from "./quiet.ts";
 import { SessionOrder } from "./session-order.ts";
 import { Settings } from "./settings.ts";
@@ -48,7 +49,7 @@ type Event = (() => void) | { readonly resumes: number };
 
 export class World implements Host, WorldView {
   readonly plan: MembersPlan;
-  readonly links: PeerLinks;
+  readonly links: Network;
   readonly checker: Checker;
   readonly processes: Process[];
   readonly clients: SimulatedClient[] = [];
@@ -80,15 +81,7 @@ export class World implements Host, WorldView {
     this.trace = trace;
     this.chance = stream(plan.seed, "members world");
     const count = plan.voters + plan.observers + (plan.joiners ?? 0);
-    const localCommits = localCommitsOf(plan.seed);
-    this.links = new PeerLinks(diceOf(plan.seed), count, plan.network, plan.codec, {
-      now: () => this.now,
-      isOpen: (sid) => this.processes[sid - 1]?.state !== "down",
-      after: (us, call) => this.after(us, call),
-      inProcess: (sid, at, call) => this.inProcess(sid, at, call),
-      rewrite: (from, message) => asSentBy(from, message, localCommits),
-      onArrival: (from, to, message) => this.say(to, () => `<- ${from} ${briefly(message)}`),
-    });
+    this.links = new Network(this, plan.seed, plan.network);
     const { tickMs, electionMs } = plan;
     // A follower has not reported its clients' activity since its last touch. If the leader is gone, that lasts until
     // it notices.
@@ -113,7 +106,7 @@ export class World implements Host, WorldView {
         this.hash.add(this.now);
         if (typeof event === "function") {
           this.guard(event);
-          if (this.dirty) await this.settle();
+          while (this.dirty) await this.settle();
         } else await this.resume(event.resumes);
       }
       await drain();
@@ -178,7 +171,8 @@ export class World implements Host, WorldView {
     for (const call of backlog.calls) {
       if (process.life !== backlog.life || this.violation !== undefined) return;
       this.guard(call);
-      await this.settle();
+      do await this.settle();
+      while (this.dirty);
     }
   }
 
@@ -220,8 +214,21 @@ export class World implements Host, WorldView {
     return this.processes[sid - 1] as Process;
   }
 
-  formatOf(): number {
-    return this.now < 1000 * (this.plan.upgradeAtMs ?? 0) ? FORMAT_BY_ID : FORMAT;
+  networkOf({ sid }: Process, bootId: number, isAlive: () => boolean, ports: ProcessPorts): PeerNetwork | undefined {
+    if (this.plan.isStandalone === true) return undefined;
+    const { seed, peers, upgradeAtMs = 0 } = this.plan;
+    const localCommits = localCommitsOf(seed);
+    return new SimulatedMesh(this.links, peers, {
+      ...ports,
+      host: sid,
+      bootId,
+      options: this.optionsOf(sid),
+      isAlive,
+      resolve: (name) => Number(name.slice("sim".length)),
+      rewrite: (message) => asSentBy(sid, message, localCommits),
+      formatMax: () => (this.now < 1000 * upgradeAtMs ? FORMAT_BY_ID : undefined),
+      onMessage: (from, message) => this.say(sid, () => `<- ${from} ${briefly(message)}`),
+    });
   }
 
   optionsOf(sid: number): ServerOptions {
