@@ -189,6 +189,9 @@ importers:
       '@rookery/protocol':
         specifier: workspace:^
         version: link:../../packages/protocol
+      '@rookery/recipes':
+        specifier: workspace:^
+        version: link:../../packages/recipes
       '@rookery/storage-sqlite':
         specifier: workspace:^
         version: link:../../packages/storage-sqlite
