@@ -1,15 +1,11 @@
-/**
- * The manifest of the page on deployment, with a process for each pod. The test does what Kubernetes does with a
- * StatefulSet.
- */
+/** The manifest in `packaging/kubernetes`, with a process for each pod. The test plays the part of Kubernetes. */
 import { readFileSync } from "node:fs";
 import { setTimeout as after } from "node:timers/promises";
 import { connect } from "@rookery/client";
 import { expect, it } from "vitest";
 import { ask, freePorts, type Started, useRookery } from "../test/processes.ts";
 
-const PAGE = readFileSync(new URL("../../docs/pages/deploy.md", import.meta.url), "utf8");
-const MANIFEST = /^```yaml\n(apiVersion[\s\S]+?)^```/m.exec(PAGE)?.[1] ?? "";
+const MANIFEST = readFileSync(new URL("../../../packaging/kubernetes/rookery.yaml", import.meta.url), "utf8");
 const PROBE = /readinessProbe: \{ httpGet: \{ path: "([^"]+)"/.exec(MANIFEST)?.[1];
 const SERVERS = /name: ROOKERY_MEMBERS\n\s+value: >-\n((?:\s+\S+;2181\n)+)/.exec(MANIFEST)?.[1] ?? "";
 const BOOTSTRAP = /args: \[(bootstrap, .+)\]/.exec(MANIFEST)?.[1] ?? "";

@@ -25,8 +25,7 @@ apply() {
   if [ "$kind" = chart ]; then
     chart "$2" --set "replicas=$1" "${flags[@]}"
   else
-    awk '/^```/ && on { exit } /^apiVersion/ { on = 1 } on' "$repo/apps/docs/pages/deploy.md" |
-      sed "s|image: .*|image: $2|; s|replicas: 3|replicas: $1|"
+    sed "s|image: .*|image: $2|; s|replicas: 3|replicas: $1|" "$repo/packaging/kubernetes/rookery.yaml"
   fi | k apply -f - >/dev/null
   rolled_out rookery
 }
