@@ -7,10 +7,9 @@ import { GENESIS, type Meta, type Recovery, type StorageEngine, StorageError } f
 import { checkIdentity, EngineOn, invariant, memoryLimit, newMeta } from "@rookery/storage/internal";
 import { type Files, realFiles, withoutLogFlushes } from "./directory/files.ts";
 import { type Lock, lockDirectory, lockForReading } from "./directory/lock.ts";
-import { asideOf, placeLog } from "./directory/log-directory.ts";
+import { filesToRead, placeLog } from "./directory/log-directory.ts";
 import { FORMAT_WITH_CHECKSUMS, MetaFile } from "./directory/meta.ts";
 import { NO_STATE, stateDirectory, statesBeside } from "./directory/state-directories.ts";
-import { UnwrittenFiles } from "./directory/unwritten-files.ts";
 import { type Recovered, recoverLog } from "./log/recovery.ts";
 import type { Logger } from "./logger.ts";
 import { DISCARDED, LmdbMedium } from "./medium.ts";
@@ -146,7 +145,7 @@ export async function readLmdbEngine({
   const began = performance.now();
   const metaPath = join(directory, "meta");
   return usable(directory, async () => {
-    const files = new UnwrittenFiles(realFiles, await asideOf(directory));
+    const files = await filesToRead(directory);
     const found = await MetaFile.read(files, metaPath);
     if (found === undefined) throw new StorageError("UNUSABLE", `${directory} is not the data directory of a server.`);
     await found.close();

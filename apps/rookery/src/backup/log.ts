@@ -4,7 +4,7 @@ import { cp, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type DescribedTransaction, zxidOf, zxidText } from "@rookery/backup";
 import { makeDirectory, syncTree } from "@rookery/storage/internal";
-import { cutStoredLog, lockDirectory, readStoredLog } from "@rookery/storage-lmdb";
+import { checkLogOwner, cutStoredLog, lockDirectory, readStoredLog } from "@rookery/storage-lmdb";
 import type { Keys } from "./location.ts";
 import { Refusal } from "./refusal.ts";
 import { readStopped } from "./source.ts";
@@ -85,6 +85,7 @@ export async function cut(directory: string, zxid: bigint): Promise<string> {
   const kept = join(directory, `before-cut-${new Date().toISOString().replace(/[:.]/g, "-")}`);
   const lock = await lockDirectory(directory);
   try {
+    await checkLogOwner(directory);
     await makeDirectory(kept, 0o750);
     await cp(join(directory, "log"), join(kept, "log"), { recursive: true, dereference: true });
     await cp(join(directory, "meta"), join(kept, "meta"));

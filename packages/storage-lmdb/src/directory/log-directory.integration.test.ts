@@ -17,7 +17,16 @@ import { join } from "node:path";
 import { entriesAfter } from "@rookery/storage/conformance";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { beforeEach, describe, expect, it } from "vitest";
-import { type LmdbEngineOptions, openLmdbEngine } from "../index.ts";
+import {
+  checkLogOwner,
+  cutStoredLog,
+  type LmdbEngineOptions,
+  openLmdbEngine,
+  readLmdbEngine,
+  readStoredLog,
+  removeLmdbData,
+} from "../index.ts";
+import { decodeSegmentHeader, encodeSegmentHeader } from "../log/record.ts";
 
 let directory: string;
 let disk: string;
@@ -188,5 +197,83 @@ describe("a log on a disk of its own", { timeout: 120_000 }, () => {
     await expect(open({ logFolder: disk })).rejects.toThrow("If the data of this server was removed on purpose");
     await symlink(join(disk, "log"), join(directory, "log"));
     await expect(open({ logFolder: disk })).rejects.toMatchObject({ code: "CORRUPT" });
+  });
+});
+
+describe("a data directory whose link leads to another log", { timeout: 120_000 }, () => {
+  const FOREIGN = /holds the log of another data directory.* ln -sfn /;
+
+  async function lastIndexIn(folder: string): Promise<number> {
+    await using engine = await readLmdbEngine({ folder, tables: ["t"] });
+    return engine.log.last.index;
+  }
+
+  /** The old directory has one entry, and its log is in `log.old`. The new directory has two. */
+  async function replaceServer(): Promise<string> {
+    const old = join(testDirectory(), "old");
+    await write({ logFolder: disk });
+    await rename(directory, old);
+    await rename(join(disk, "log"), join(disk, "log.old"));
+    await expect(lastIndexIn(old)).rejects.toThrow(/which is not there.* ln -sfn /);
+    await write({ logFolder: disk });
+    await write({ logFolder: disk });
+    return old;
+  }
+
+  async function expectRefusals(folder: string): Promise<void> {
+    await expect(lastIndexIn(folder)).rejects.toThrow(FOREIGN);
+    await expect(readStoredLog(folder).next()).rejects.toThrow(FOREIGN);
+    await expect(cutStoredLog(folder, 0)).rejects.toThrow(FOREIGN);
+    await expect(checkLogOwner(folder)).rejects.toThrow(FOREIGN);
+    for (const options of [{}, { logFolder: disk }, { logFolder: folder }])
+      await expect(open({ folder, ...options })).rejects.toThrow(FOREIGN);
+  }
+
+  it("is refused by every reader and writer, until it links to its own log again", async () => {
+    const old = await replaceServer();
+    await expectRefusals(old);
+    await rm(join(old, "log"));
+    await expect(open({ folder: old, logFolder: disk })).rejects.toThrow(FOREIGN);
+    await symlink(join(disk, "log.old"), join(old, "log"));
+    expect(await lastIndexIn(old)).toBe(1);
+    expect(await write({ folder: old })).toBe(2);
+    expect(await write()).toBe(3);
+  });
+
+  it("is refused when it is moved back to the path that the other log names", async () => {
+    const old = await replaceServer();
+    await rm(directory, { recursive: true });
+    await rename(old, directory);
+    await expectRefusals(directory);
+  });
+
+  it("is refused if the other log was written without nonces, and that log still opens", async () => {
+    const old = await replaceServer();
+    for (const name of await readdir(join(disk, "log"))) {
+      const bytes = await readFile(join(disk, "log", name));
+      const header = decodeSegmentHeader(bytes);
+      if (header === undefined) continue;
+      bytes.set(encodeSegmentHeader({ ...header, nonce: 0 }));
+      await writeFile(join(disk, "log", name), bytes);
+    }
+    await expectRefusals(old);
+    expect(await write()).toBe(3);
+  });
+
+  it("is removed without that log", async () => {
+    const old = await replaceServer();
+    await removeLmdbData(old);
+    expect(await readdir(old)).toEqual([]);
+    expect(await write()).toBe(3);
+  });
+
+  it("can be read as a copy only until the original goes on", async () => {
+    await write({ logFolder: disk });
+    const copy = join(testDirectory(), "copy");
+    await cp(directory, copy, { recursive: true, verbatimSymlinks: true });
+    expect(await lastIndexIn(copy)).toBe(1);
+    await expect(cutStoredLog(copy, 0)).rejects.toThrow("is a copy of");
+    await write();
+    await expect(lastIndexIn(copy)).rejects.toThrow("is a copy of");
   });
 });

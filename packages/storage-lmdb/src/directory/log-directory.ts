@@ -9,14 +9,15 @@
  * next start sees from these names which step was reached. A log that comes back to the data directory is copied to
  * `log.back`, which then takes the name `log`.
  *
- * A log elsewhere has a file `owner` with the path of its data directory. A copy of the data directory leads to the
- * same log, and must not write to it.
+ * `log-owner.ts` checks that a log elsewhere belongs to this data directory.
  */
 import { constants, promises as fs } from "node:fs";
-import { basename, dirname, isAbsolute, join, resolve, sep } from "node:path";
+import { basename, dirname, join, resolve, sep } from "node:path";
 import { StorageError } from "@rookery/storage";
 import { replaceFile } from "@rookery/storage/internal";
 import { realFiles } from "./files.ts";
+import { OWNER, refuseOthersLog, relinkAdvice, writeOwner } from "./log-owner.ts";
+import { UnwrittenFiles } from "./unwritten-files.ts";
 
 /** The part of a logger (pino's shape) that this file uses. */
 interface Log {
@@ -26,7 +27,6 @@ interface Log {
 
 const ASIDE = "log.moved";
 const BACK = "log.back";
-const OWNER = "owner";
 /**
  * A file with this name marks a copy that is not the log yet. The file contains the path of the data directory that the
  * copy is for.
@@ -60,16 +60,10 @@ export async function placeLog(directory: string, wanted: string | undefined, lo
     await begin(directory, link, asked);
     return asked;
   }
-  const found = await fs.realpath(link).catch(() => undefined);
-  if (found === undefined) {
-    throw new StorageError(
-      "UNUSABLE",
-      `the log of ${directory} is in ${await fs.readlink(link)}, which is not there. Mount that disk and start again. Nothing was changed.`,
-    );
-  }
+  const found = await follow(directory, link);
   if (found !== home) {
-    await refuseCopy(directory, found);
-    await sign(directory, found);
+    await refuseOthersLog(directory, found, "write");
+    await writeOwner(directory, found);
   }
   const target = asked ?? found;
   // The link itself is at home, and leads away.
@@ -91,10 +85,26 @@ export async function placeLog(directory: string, wanted: string | undefined, lo
   return target;
 }
 
-/** The name of the log, and the one that it has on the disk, when a move was cut short between two names. */
-export async function asideOf(directory: string): Promise<readonly [name: string, found: string] | undefined> {
+/**
+ * The files of a directory that is only read. They show the log under its name, also if a move was interrupted.
+ * @throws {@link StorageError} `UNUSABLE` when the log cannot be found, or is not this directory's.
+ */
+export async function filesToRead(directory: string): Promise<UnwrittenFiles> {
   const [link, aside] = [join(directory, "log"), join(directory, ASIDE)];
-  return !(await exists(link)) && (await exists(aside)) ? [link, aside] : undefined;
+  const name = !(await exists(link)) && (await exists(aside)) ? aside : link;
+  if ((await exists(name)) && (await fs.lstat(name)).isSymbolicLink())
+    await refuseOthersLog(directory, await follow(directory, name), "read");
+  return new UnwrittenFiles(realFiles, name === link ? undefined : [link, aside]);
+}
+
+async function follow(directory: string, link: string): Promise<string> {
+  const found = await fs.realpath(link).catch(() => undefined);
+  if (found !== undefined) return found;
+  throw new StorageError(
+    "UNUSABLE",
+    `the log of ${directory} is in ${await fs.readlink(link)}, which is not there. Mount that disk and start again. ` +
+      `${relinkAdvice(directory)} Nothing was changed.`,
+  );
 }
 
 /** Makes the link to `target`. Either there is no log yet, or the link was lost when the data directory was copied. */
@@ -108,40 +118,11 @@ async function begin(directory: string, link: string, target: string): Promise<v
         `was removed on purpose, remove ${target}, too. Nothing was changed.`,
     );
   }
-  await refuseCopy(directory, target);
+  await refuseOthersLog(directory, await realPathOf(target), "write");
   await realFiles.makeFolder(target);
   await fs.symlink(target, link, "junction");
   await realFiles.syncFolder(directory);
-  await sign(directory, target);
-}
-
-/** Refuses a log to which another data directory leads, of which this one is a copy. */
-async function refuseCopy(directory: string, log: string): Promise<void> {
-  const own = await fs.realpath(directory);
-  const owner = await fs.readFile(join(log, OWNER), "utf8").catch(() => own);
-  // Earlier releases did not flush the file, so a power cut may have left it empty or full of zeros.
-  if (!isAbsolute(owner)) return;
-  const isShared = log === (await fs.realpath(join(owner, "log")).catch(() => undefined));
-  if (isShared && !(await isSameDirectory(owner, own))) {
-    throw new StorageError(
-      "UNUSABLE",
-      `${directory} is a copy of ${owner}, whose log is in ${log}. Copy the log, too, while both servers are stopped: ` +
-        `rm ${join(directory, "log")}; cp -r ${log} ${join(directory, "log")}. Nothing was changed.`,
-    );
-  }
-}
-
-/** Without the file, a copy is not recognised. But a full disk is no reason to refuse the log. */
-async function sign(directory: string, log: string): Promise<void> {
-  const own = await fs.realpath(directory);
-  if (own === (await fs.readFile(join(log, OWNER), "utf8").catch(() => undefined))) return;
-  await replaceFile(join(log, OWNER), own).catch(() => {});
-}
-
-/** A container may see the same directory under another path. */
-async function isSameDirectory(one: string, other: string): Promise<boolean> {
-  const [a, b] = await Promise.all([fs.stat(one), fs.stat(other)]);
-  return a.dev === b.dev && a.ino === b.ino;
+  await writeOwner(directory, target);
 }
 
 /** @param isHome - Whether `target` is the path of the link itself. */
@@ -173,7 +154,7 @@ async function move(directory: string, from: string, link: string, place: string
   if (isHome) await fs.rename(target, link);
   else await fs.symlink(target, link, "junction");
   await realFiles.syncFolder(directory);
-  if (!isHome) await sign(directory, place);
+  if (!isHome) await writeOwner(directory, place);
   await finish(place, aside);
 }
 

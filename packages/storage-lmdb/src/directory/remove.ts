@@ -1,9 +1,11 @@
 /** Removes what the engine has stored in a data directory. Other files there stay, also in the directory of the log. */
 import { promises as fs } from "node:fs";
 import { join } from "node:path";
+import { StorageError } from "@rookery/storage";
 import { realFiles } from "./files.ts";
 import { lockDirectory } from "./lock.ts";
 import { OWN_NAME } from "./log-directory.ts";
+import { checkLogOwner } from "./log-owner.ts";
 
 const OWN = /^(meta|meta\.tmp|state(\.\w+)?|log\.back)$/;
 
@@ -14,6 +16,12 @@ const OWN = /^(meta|meta\.tmp|state(\.\w+)?|log\.back)$/;
 export async function removeLmdbData(directory: string): Promise<void> {
   const lock = await lockDirectory(directory);
   try {
+    const isOwnLog = await checkLogOwner(directory).then(
+      () => true,
+      (error) => (error instanceof StorageError ? false : Promise.reject(error)),
+    );
+    // Another directory's log stays. Its link goes first, since the meta record is what tells the two apart.
+    if (!isOwnLog) await fs.unlink(join(directory, "log"));
     for (const name of await fs.readdir(directory)) {
       const path = join(directory, name);
       if (OWN.test(name)) await fs.rm(path, { recursive: true, force: true });

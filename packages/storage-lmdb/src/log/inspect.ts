@@ -5,9 +5,9 @@
 import { join } from "node:path";
 import { GENESIS, type LogEntry, type LogPosition, StorageError } from "@rookery/storage";
 import { type Files, realFiles } from "../directory/files.ts";
-import { asideOf } from "../directory/log-directory.ts";
+import { filesToRead } from "../directory/log-directory.ts";
+import { checkLogOwner } from "../directory/log-owner.ts";
 import { MetaFile } from "../directory/meta.ts";
-import { UnwrittenFiles } from "../directory/unwritten-files.ts";
 import { continuation } from "./ends.ts";
 import { SEGMENT_HEADER_BYTES } from "./record.ts";
 import { liveSegments } from "./recovery.ts";
@@ -26,7 +26,7 @@ interface Visited {
  * corruption.
  */
 export async function* readStoredLog(directory: string): AsyncGenerator<LogEntry, void> {
-  const files = new UnwrittenFiles(realFiles, await asideOf(directory));
+  const files = await filesToRead(directory);
   const segments = await segmentsOf(files, directory);
   let last: LogPosition = GENESIS;
   for (const [at, segment] of segments.entries()) {
@@ -70,6 +70,7 @@ const ENTRIES_AT_ONCE = 1024;
  * first. If the state holds entries above `index`, the next engine refuses the directory.
  */
 export async function cutStoredLog(directory: string, index: number): Promise<void> {
+  await checkLogOwner(directory);
   const segments = await segmentsOf(realFiles, directory);
   for (const segment of segments.toReversed()) {
     if (segment.header.previous.index >= index && segment !== segments[0]) {

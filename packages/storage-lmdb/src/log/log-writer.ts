@@ -34,7 +34,7 @@ export interface WriterOptions {
   readonly files: Files;
   readonly directory: string;
   readonly segmentBytes: number;
-  readonly identity: () => Pick<SegmentHeader, "clusterId" | "sid" | "incarnation">;
+  readonly identity: () => Pick<SegmentHeader, "clusterId" | "sid" | "incarnation" | "nonce">;
   /** A flush of a segment that takes less than this many milliseconds is quick, and worth waiting for. */
   readonly overlapMs: number;
   /** Called when a file could not be written, created or removed. */

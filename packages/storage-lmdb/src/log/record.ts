@@ -167,6 +167,8 @@ export interface SegmentHeader {
   readonly clusterId: string;
   readonly sid: number;
   readonly incarnation: number;
+  /** The nonce of the data directory (`directory/log-owner.ts`). 0 if a release up to 1.3 wrote the header. */
+  readonly nonce: number;
   /** Number of the log's history. Each truncation and each recovery begins a new history. */
   readonly generation: number;
   /** Segments are numbered in the order in which they were made. */
@@ -183,7 +185,7 @@ const SEGMENT_FIELDS_BYTES = 88;
 
 /**
  * Layout: magic; sid, incarnation, generation and salt, u32 each; sequence, index and ackedThrough, u64 each; epoch,
- * counter and chain, u32 each; 0 u32; clusterId, 16 characters; 0 u64; checksum u32 of all that.
+ * counter and chain, u32 each; 0 u32; clusterId, 16 characters; nonce u64; checksum u32 of all that.
  */
 export function encodeSegmentHeader(header: SegmentHeader): Buffer {
   const out = Buffer.alloc(SEGMENT_HEADER_BYTES);
@@ -199,6 +201,7 @@ export function encodeSegmentHeader(header: SegmentHeader): Buffer {
   out.writeUInt32LE(header.previous.counter, 52);
   out.writeUInt32LE(header.previous.chain, 56);
   out.write(header.clusterId, 64, 16, "latin1");
+  out.writeBigUInt64LE(BigInt(header.nonce), 80);
   out.writeUInt32LE(checksumOf(out.subarray(0, SEGMENT_FIELDS_BYTES)), SEGMENT_FIELDS_BYTES);
   return out;
 }
@@ -224,6 +227,7 @@ export function decodeSegmentHeader(block: Buffer): SegmentHeader | undefined {
       chain: block.readUInt32LE(56),
     },
     clusterId: block.toString("latin1", 64, 80),
+    nonce: wide(block, 80),
   };
 }
 

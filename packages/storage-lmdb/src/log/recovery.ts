@@ -394,6 +394,7 @@ async function renew(
     clusterId: identity.clusterId,
     sid: identity.sid,
     incarnation: identity.incarnation,
+    nonce: identity.nonce,
     generation,
     sequence: owner.header.sequence + 1,
     salt,
@@ -466,12 +467,13 @@ async function createLog(input: RecoveryInput, found: Inventory): Promise<Recove
   const { files, directory, identity, start } = input;
   await removeAll(files, directory, found.leftovers);
   const fresh = await takeDraft(input, found, SEGMENT_HEADER_BYTES);
-  const { clusterId, sid, incarnation } = identity;
+  const { clusterId, sid, incarnation, nonce } = identity;
   const previous = start?.position ?? GENESIS;
   const header: SegmentHeader = {
     clusterId,
     sid,
     incarnation,
+    nonce,
     generation: start?.generation ?? 1,
     sequence: start?.sequence ?? 1,
     salt: newSalt(),
