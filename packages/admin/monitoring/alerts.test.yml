@@ -16,7 +16,7 @@ tests:
           - exp_labels: { severity: critical, job: rookery, instance: "3" }
             exp_annotations:
               summary: "3 does not answer"
-              action: "Is its process running? Its log says why it ended. The ensemble goes on while most of its servers do."
+              action: "Check that the process is running, and read the end of its log. The ensemble keeps working while a majority of its voters is up."
       - { eval_time: 3m, alertname: RookeryNoLeader }
   # The others are down: the last one has no quorum.
   - interval: 15s
@@ -31,14 +31,14 @@ tests:
           - exp_labels: { severity: critical, job: rookery }
             exp_annotations:
               summary: "No server leads, so nothing can be written"
-              action: "Ask every server for /readyz?verbose: it names those that it has no connection to."
+              action: "Request /readyz?verbose from each server. The answer names the servers that it cannot reach."
       - eval_time: 3m
         alertname: RookeryNotServing
         exp_alerts:
           - exp_labels: { severity: warning, job: rookery, instance: "1" }
             exp_annotations:
               summary: "1 runs and does not answer clients"
-              action: "Its /readyz?verbose says why."
+              action: "Request /readyz?verbose from the server to see the reason."
   # A disk becomes slow.
   - interval: 15s
     input_series:
@@ -51,7 +51,7 @@ tests:
           - exp_labels: { severity: warning, job: rookery, instance: "1" }
             exp_annotations:
               summary: "The disk of 1 takes long to make writes durable"
-              action: "Who else uses that disk? dataLogDir puts the log on one of its own."
+              action: "Look for other programs that use the disk. dataLogDir gives the transaction log its own disk."
   # One server was backed up in the first second, and the other never.
   - interval: 4m
     input_series:
@@ -85,7 +85,7 @@ tests:
           - exp_labels: { severity: warning, job: rookery, instance: "1" }
             exp_annotations:
               summary: "The disk of 1 will be full within a day"
-              action: "Compare state_used_bytes: do znodes leak, or does another program fill the disk?"
+              action: "If state_used_bytes grows too, look for leaking znodes. Otherwise another program is filling the disk."
       - eval_time: 45m
         alertname: RookeryWatchMemoryHigh
         exp_alerts:

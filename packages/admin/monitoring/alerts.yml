@@ -9,7 +9,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} does not answer"
-          action: "Is its process running? Its log says why it ended. The ensemble goes on while most of its servers do."
+          action: "Check that the process is running, and read the end of its log. The ensemble keeps working while a majority of its voters is up."
 
       - alert: RookeryNoLeader
         expr: sum by (job) (leads{job="rookery"}) == 0
@@ -17,7 +17,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "No server leads, so nothing can be written"
-          action: "Ask every server for /readyz?verbose: it names those that it has no connection to."
+          action: "Request /readyz?verbose from each server. The answer names the servers that it cannot reach."
 
       - alert: RookeryNotServing
         expr: serving{job="rookery"} == 0
@@ -25,21 +25,21 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} runs and does not answer clients"
-          action: "Its /readyz?verbose says why."
+          action: "Request /readyz?verbose from the server to see the reason."
 
       - alert: RookeryDiskSlow
         expr: increase(slow_flush_count{job="rookery"}[5m]) > 0 or flushing_ms{job="rookery"} > 1000
         labels: { severity: warning }
         annotations:
           summary: "The disk of {{ $labels.instance }} takes long to make writes durable"
-          action: "Who else uses that disk? dataLogDir puts the log on one of its own."
+          action: "Look for other programs that use the disk. dataLogDir gives the transaction log its own disk."
 
       - alert: RookeryDiskFull
         expr: disk_low{job="rookery"} == 1
         labels: { severity: critical }
         annotations:
           summary: "The disk of {{ $labels.instance }} is nearly full: it refuses writes, but for deletes"
-          action: "Free some disk space. The log names the znodes that hold the most."
+          action: "Free disk space, or delete znodes. The server's log names the largest subtrees."
 
       # The log grows up to its limit and gives way when the disk fills, so its space counts as free.
       - alert: RookeryDiskFilling
@@ -49,7 +49,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The disk of {{ $labels.instance }} will be full within a day"
-          action: "Compare state_used_bytes: do znodes leak, or does another program fill the disk?"
+          action: "If state_used_bytes grows too, look for leaking znodes. Otherwise another program is filling the disk."
 
       # With one disk both metrics are equal, and RookeryDiskFilling covers it.
       - alert: RookeryLogDiskFilling
@@ -132,7 +132,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} is behind the leader"
-          action: "Its clients read old data. Look at its disk and its CPU time."
+          action: "The server's clients read stale data. Check its disk and its CPU usage."
 
       - alert: RookeryWritesSlow
         expr: rate(updatelatency_sum{job="rookery"}[5m]) / rate(updatelatency_count{job="rookery"}[5m]) > 100
@@ -140,7 +140,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A write takes {{ $value | humanize }} ms on {{ $labels.instance }}"
-          action: "Compare fsynctime and ack_latency: is it a disk, or the network between the servers?"
+          action: "Compare fsynctime with ack_latency, to tell a slow disk from a slow network between the servers."
 
       - alert: RookeryStoodStill
         expr: increase(jvm_pause_time_ms_sum{job="rookery"}[5m]) > 3000
