@@ -9,7 +9,7 @@ import { Chance } from "@rookery/testkit/chance";
 import { atExit } from "@rookery/testkit/cleanup";
 import { run, start } from "@rookery/testkit/process";
 import type { Ensemble, Member } from "./ensemble.ts";
-import { abandonedLock, dyingCrowd, flood } from "./floods.ts";
+import { abandonedLock, countedWrites, dyingCrowd, flood } from "./floods.ts";
 import { noisyNeighbours } from "./neighbours.ts";
 import type { PoweredDisk } from "./power.ts";
 import type { Fault } from "./schedule.ts";
@@ -188,6 +188,12 @@ export async function begin(fault: Fault, context: FaultContext): Promise<Active
         on(`${pair.join("-")}`, () => ensemble.links.heal()),
         writes,
       );
+    }
+    case "stalled-connections": {
+      const writes = countedWrites(ensemble.endpoints, chance, COUNTED_WRITES, lastsMs).then((problems) => {
+        for (const problem of problems) context.onIncident(problem);
+      });
+      return during({ detail: fault.kind, healed: stallConnections(ensemble, all, chance, lastsMs) }, writes);
     }
     case "three-of-five": {
       const [a, b, c, d, e] = chance.shuffled(voters) as [number, number, number, number, number];
@@ -458,6 +464,8 @@ const SMALL_WRITES = { clients: 8, ahead: 64, bytes: 100, writes: 4000 } as cons
 const MANY_WRITES = { clients: 24, ahead: 100, bytes: 2048, writes: 20_000 } as const;
 /** The servers keep each of these writes in their logs for a while, so there are not many. */
 const LARGE_WRITES = { clients: 40, ahead: 2, bytes: 1_000_000, writes: 6 } as const;
+/** Enough to fill the leader's window for a follower. */
+const COUNTED_WRITES = { clients: 18, bytes: 1_000_000, writes: 20 } as const;
 
 type Pair = readonly [from: number, to: number];
 
@@ -507,6 +515,31 @@ async function flapLinks(ensemble: Ensemble, all: readonly number[], chance: Cha
     await sleep(chance.between(100, 800));
     ensemble.links.heal();
     await sleep(chance.between(0, 400));
+  }
+}
+
+/**
+ * Stalls one connection between the leader and another server at a time, most often the one with the log's entries,
+ * behind a large message. Then the connection goes on or breaks, or the leader dies.
+ */
+async function stallConnections(ensemble: Ensemble, all: readonly number[], chance: Chance, lastsMs: number) {
+  const until = performance.now() + lastsMs;
+  while (performance.now() < until) {
+    const leader = (await ensemble.leader()) ?? chance.one(all);
+    const other = chance.one(all.filter((server) => server !== leader));
+    const outgoing = ensemble.links.connections(leader, other);
+    const isBusiest = chance.happens(0.7);
+    const connection = isBusiest
+      ? outgoing[0]
+      : chance.shuffled([...outgoing, ...ensemble.links.connections(other, leader)])[0];
+    connection?.stall(isBusiest ? COUNTED_WRITES.bytes : undefined);
+    await sleep(chance.between(400, 1000));
+    const ending = chance.one(["resume", "reset", "kill"]);
+    if (ending === "kill") await ensemble.kill(leader);
+    if (ending !== "resume") connection?.destroy();
+    ensemble.links.heal();
+    if (ending === "kill") ensemble.start(leader);
+    await sleep(chance.between(100, 500));
   }
 }
 

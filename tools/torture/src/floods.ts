@@ -2,6 +2,7 @@
  * Load that is a fault in itself: more and larger writes than disks and links can take at once, and sessions that own
  * many znodes.
  */
+import { setTimeout as sleep } from "node:timers/promises";
 import { CreateFlag, ErrorCode, OPEN_ACL, OpCode } from "@rookery/protocol/client";
 import type { Chance } from "@rookery/testkit/chance";
 import { type Endpoint, SessionClient } from "./session-client.ts";
@@ -51,6 +52,42 @@ export async function flood(endpoints: readonly Endpoint[], chance: Chance, floo
       lastsMs + REQUEST_TIMEOUT_MS,
     );
   await Promise.all(Array.from({ length: flood.clients }, writeAll));
+}
+
+/**
+ * Each client writes a znode of its own, one write at a time, and checks that its version counts each write once.
+ * @returns What was wrong.
+ */
+export async function countedWrites(
+  endpoints: readonly Endpoint[],
+  chance: Chance,
+  { clients, bytes, writes }: Omit<Flood, "ahead">,
+  lastsMs: number,
+): Promise<string[]> {
+  const beganMs = performance.now();
+  const data = Buffer.alloc(bytes, "x");
+  const writer = async (client: SessionClient): Promise<string[]> => {
+    await makeRoot(client);
+    const path = `${ROOT}/counted-${client.session?.id}`;
+    await client.request(OpCode.create, { path, ...EPHEMERAL }, () => undefined);
+    let version = 0;
+    let unknown = 0;
+    for (let sent = 0; sent < writes && performance.now() < beganMs + lastsMs; sent++) {
+      // The clients write in step, so that their writes last for the whole fault and still come in bursts.
+      await sleep(Math.max(0, beganMs + (sent * lastsMs) / writes - performance.now()));
+      await client.ready();
+      const answer = await client.request(OpCode.setData, { path, data, version: -1 }, ({ stat }) => stat.version);
+      if (answer === "lost") unknown++;
+      if (answer === "lost" || answer.value === undefined) continue;
+      if (answer.value <= version || answer.value > version + 1 + unknown)
+        return [`${path} went from version ${version} to ${answer.value} by one write and ${unknown} without a reply`];
+      version = answer.value;
+      unknown = 0;
+    }
+    return [];
+  };
+  const all = Array.from({ length: clients }, () => connected(endpoints, chance, writer, lastsMs + REQUEST_TIMEOUT_MS));
+  return (await Promise.all(all)).flat();
 }
 
 /** Makes a client with this many ephemerals, and closes its session. A single transaction then removes all of them. */

@@ -76,6 +76,19 @@ describe("the links between servers", () => {
     expect(performance.now() - began).toBeGreaterThanOrEqual(49);
   });
 
+  it("stall one direction of a connection behind a long message, and deliver the rest once they are healed", async () => {
+    const message = (text: string) => `${String.fromCharCode(text.length)}\0\0\0head${text}`;
+    const [connection] = links.connections(1, 2);
+    connection?.stall(4);
+    near.write(message("ab") + message("long") + message("held"));
+    expect(await next(far)).toBe(message("ab") + message("long"));
+    far.write("through");
+    expect(await next(near)).toBe("through");
+    expect(far.readableLength).toBe(0);
+    links.heal();
+    expect(await next(far)).toBe(message("held"));
+  });
+
   it("break all connections on a reset", async () => {
     const closed = Promise.all([once(near, "close"), once(far, "close")]);
     near.on("error", () => {});

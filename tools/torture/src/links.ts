@@ -1,6 +1,6 @@
 /**
  * The network between servers: a TCP proxy for each ordered pair. Links can be cut in one direction or both, broken,
- * and slowed down.
+ * and slowed down. A single connection can stall while the others of its link work.
  *
  * A cut link holds back bytes and the ends of connections, as a network does that drops packets. They arrive late,
  * after the link is healed. A link holds only so many bytes. After that, it stops reading from the sender.
@@ -9,6 +9,20 @@ import { connect, createServer, type Server, type Socket } from "node:net";
 
 /** When one direction of a connection holds this many bytes, its sender is paused. */
 const HELD_BYTES_MAX = 1 << 20;
+
+/** A message between Rookery's servers has a head of this length, which begins with the length of the rest. */
+const HEAD_BYTES = 8;
+
+/** One direction of one connection. */
+export interface Connection {
+  readonly passedBytes: number;
+  /**
+   * Delivers nothing more and loses nothing, until the links are healed.
+   * @param behindBytes - The stall begins behind the next message of at least this length. By default it begins now.
+   */
+  stall(behindBytes?: number): void;
+  destroy(): void;
+}
 
 /** Bytes, or the end of a connection, and the time from which they may go on. */
 interface Held {
@@ -20,7 +34,8 @@ export class Links {
   readonly #cut = new Set<string>();
   readonly #delayed = new Map<string, number>();
   readonly #narrow = new Map<string, number>();
-  readonly #pipes = new Set<Pipe>();
+  /** Each pipe with the key of its link. */
+  readonly #pipes = new Map<Pipe, string>();
   readonly #servers: Server[] = [];
 
   /** Listens on `port` for server `from`. Passes everything on to port `target`, where server `to` listens. */
@@ -48,17 +63,23 @@ export class Links {
     this.#narrow.set(key(from, to), bytesPerSecond);
   }
 
-  /** Breaks all present connections. New ones can be made at once. */
-  reset(): void {
-    for (const pipe of this.#pipes) pipe.destroy();
+  /** What carries bytes from `from` to `to`, the busiest first. */
+  connections(from: number, to: number): Connection[] {
+    const pipes = [...this.#pipes].filter(([, link]) => link === key(from, to)).map(([pipe]) => pipe);
+    return pipes.sort((a, b) => b.passedBytes - a.passedBytes);
   }
 
-  /** Removes all cuts, delays and limits. */
+  /** Breaks all present connections. New ones can be made at once. */
+  reset(): void {
+    for (const pipe of this.#pipes.keys()) pipe.destroy();
+  }
+
+  /** Removes all cuts, stalls, delays and limits. */
   heal(): void {
     this.#cut.clear();
     this.#delayed.clear();
     this.#narrow.clear();
-    for (const pipe of this.#pipes) pipe.pump();
+    for (const pipe of this.#pipes.keys()) pipe.resume();
   }
 
   close(): void {
@@ -75,8 +96,8 @@ export class Links {
         bytesPerSecond: () => this.#narrow.get(key(a, b)) ?? Infinity,
         onDone: (pipe) => this.#pipes.delete(pipe),
       });
-    this.#pipes.add(pair(from, to, near, far));
-    this.#pipes.add(pair(to, from, far, near));
+    this.#pipes.set(pair(from, to, near, far), key(from, to));
+    this.#pipes.set(pair(to, from, far, near), key(to, from));
   }
 }
 
@@ -87,8 +108,8 @@ interface PipeRules {
   readonly onDone: (pipe: Pipe) => void;
 }
 
-/** One direction of one connection. */
-class Pipe {
+class Pipe implements Connection {
+  passedBytes = 0;
   readonly #source: Socket;
   readonly #sink: Socket;
   readonly #rules: PipeRules;
@@ -97,6 +118,11 @@ class Pipe {
   #timer: NodeJS.Timeout | undefined;
   /** The time at which everything passed on so far has left a bandwidth-limited link. */
   #freeAt = 0;
+  #isStalled = false;
+  #stallsBehindBytes = Infinity;
+  /** The head of the message that is passing, as far as it has come, and how many of its further bytes are to come. */
+  #head = Buffer.alloc(0);
+  #restBytes = 0;
 
   constructor(source: Socket, sink: Socket, rules: PipeRules) {
     this.#source = source;
@@ -115,7 +141,7 @@ class Pipe {
     clearTimeout(this.#timer);
     for (;;) {
       const [first] = this.#held;
-      if (first === undefined || this.#rules.isCut()) break;
+      if (first === undefined || this.#isStalled || this.#rules.isCut()) break;
       const wait = Math.max(first.due, this.#freeAt) - performance.now();
       if (wait > 0) {
         this.#timer = setTimeout(() => this.pump(), wait);
@@ -126,6 +152,17 @@ class Pipe {
       this.#pass(first.what);
     }
     if (this.#heldBytes < HELD_BYTES_MAX) this.#source.resume();
+  }
+
+  stall(behindBytes?: number): void {
+    if (behindBytes === undefined) this.#isStalled = true;
+    else this.#stallsBehindBytes = behindBytes;
+  }
+
+  resume(): void {
+    this.#isStalled = false;
+    this.#stallsBehindBytes = Infinity;
+    this.pump();
   }
 
   destroy(): void {
@@ -147,10 +184,34 @@ class Pipe {
     } else if (what === "end") {
       this.#sink.end();
     } else {
-      this.#heldBytes -= what.length;
-      this.#sink.write(what);
-      this.#freeAt = performance.now() + (1000 * what.length) / this.#rules.bytesPerSecond();
+      const length = this.#lengthBeforeStall(what);
+      if (length < what.length) this.#held.unshift({ what: what.subarray(length), due: 0 });
+      this.#heldBytes -= length;
+      this.passedBytes += length;
+      this.#sink.write(what.subarray(0, length));
+      this.#freeAt = performance.now() + (1000 * length) / this.#rules.bytesPerSecond();
     }
+  }
+
+  /** Follows the messages in these bytes, and begins a stall that is due. Returns how many of the bytes may pass. */
+  #lengthBeforeStall(bytes: Buffer): number {
+    let at = 0;
+    while (at < bytes.length && !this.#isStalled) {
+      if (this.#head.length < HEAD_BYTES) {
+        const part = bytes.subarray(at, at + HEAD_BYTES - this.#head.length);
+        this.#head = Buffer.concat([this.#head, part]);
+        at += part.length;
+        if (this.#head.length < HEAD_BYTES) break;
+        this.#restBytes = this.#head.readUInt32LE(0);
+      }
+      const taken = Math.min(this.#restBytes, bytes.length - at);
+      at += taken;
+      this.#restBytes -= taken;
+      if (this.#restBytes > 0) break;
+      this.#isStalled = this.#head.readUInt32LE(0) >= this.#stallsBehindBytes;
+      this.#head = Buffer.alloc(0);
+    }
+    return at;
   }
 }
 

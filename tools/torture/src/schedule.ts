@@ -80,6 +80,12 @@ export const FAULT_KINDS = {
     lasts: [11, 12],
     majorityIsHealthy: true,
   },
+  "stalled-connections": {
+    about: "single connections of the leader stall, while clients write large values and count them",
+    area: "network",
+    lasts: [11, 12],
+    alone: true,
+  },
   "three-of-five": {
     about: "three voters reach each other, the two others one of them each",
     area: "network",
