@@ -1,7 +1,7 @@
 /**
- * The connections between whole members. A connection keeps order: its messages arrive in the order in which they were
- * sent, or not at all once it has broken. Each end learns of the break in its own time. Snapshots have a connection of
- * their own.
+ * A member's peer network without sockets, for tests that drive each message or handshake themselves. A connection
+ * keeps order: its messages arrive in the order in which they were sent, or not at all once it has broken. Each end
+ * learns of the break in its own time. Snapshots have a connection of their own.
  *
  * **Invariant**: everything that one member gets from another on one plane goes through one queue: the beginning of a
  * connection, its messages, and its end. So a member sees nothing of a connection before its beginning or after its
@@ -24,7 +24,6 @@ interface Surroundings extends Time {
   redialUs?(one: number, other: number): number | undefined;
   /** Changes a message before it leaves, for example to what an earlier release would send. */
   rewrite?(from: number, message: PeerMessage): PeerMessage;
-  onArrival?(from: number, to: number, message: PeerMessage): void;
 }
 
 /**
@@ -165,26 +164,6 @@ export class PeerLinks extends Links<Control> {
     if (a !== b) this.endBulk(this.link(a, b));
   }
 
-  /**
-   * Ends all faults, and reopens every connection. What was held up arrives now, and not as late as during the faults.
-   */
-  renew(): void {
-    const now = this.time.now();
-    const lanes = this.links.flatMap(({ lanes }) => lanes).sort((a, b) => a.from - b.from);
-    for (const plane of lanes.flatMap((lane) => [lane, lane.bulk])) {
-      if (plane.lastAt <= now) continue;
-      plane.lastAt = now;
-      plane.items = plane.items.map(({ at, what }) => ({ at: Math.min(at, now), what }));
-      plane.planned = false;
-      this.plan(plane);
-    }
-    for (const link of this.links) {
-      this.clear(link);
-      link.attempt = 0;
-      this.break(link);
-    }
-  }
-
   protected listens(sid: number): boolean {
     return this.listening.has(sid);
   }
@@ -217,23 +196,18 @@ export class PeerLinks extends Links<Control> {
     const what = this.codec ? encodePeerMessage(message) : message;
     if (!isBulk(message)) {
       // The sender may not know yet that its connection is gone, or it never had a connection.
-      if (link.alive && this.lane(to, from).up) this.carry(lane, link, what);
-    } else if (this.bulks.get(link) === "alive") this.carry(lane.bulk, link, what);
+      if (link.alive && this.lane(to, from).up) this.carry(lane, what);
+    } else if (this.bulks.get(link) === "alive") this.carry(lane.bulk, what);
     else {
       lane.bulk.waiting.push(what);
       this.openBulk(link);
     }
   }
 
-  private carry(plane: Plane, link: Link<Control>, message: PeerMessage | Buffer): void {
+  private carry(plane: Plane, message: PeerMessage | Buffer): void {
     const isControl = plane instanceof Control;
     plane.broken ||= this.lane(plane.from, plane.to).cuts > 0;
     if (plane.broken) return;
-    if (plane.chance.happens(this.rates.breaking)) {
-      if (isControl) this.break(link);
-      else this.endBulk(link);
-      return;
-    }
     this.put(plane, this.delay(plane.chance) * (isControl ? 1 : 3), message);
     plane.inFlight++;
     if (isControl && plane.inFlight >= CONGESTED) plane.congested = true;
@@ -281,7 +255,6 @@ export class PeerLinks extends Links<Control> {
       } else {
         this.landed(plane);
         const message = Buffer.isBuffer(what) ? (decodePeerMessage(what) as PeerMessage) : what;
-        this.around.onArrival?.(from, to, message);
         handlers.onMessage(from, message);
         messages++;
       }
@@ -314,7 +287,7 @@ export class PeerLinks extends Links<Control> {
         const waiting = bulk.waiting.splice(0);
         if (opens) {
           bulk.broken = false;
-          for (const message of waiting) this.carry(bulk, link, message);
+          for (const message of waiting) this.carry(bulk, message);
         } else if (waiting.length > 0) this.put(this.lane(to, from).bulk, 0, "down");
       }
     });

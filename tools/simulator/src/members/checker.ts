@@ -7,9 +7,9 @@ import type { Entry, Position } from "@rookery/consensus";
 import { ENTRY } from "@rookery/consensus";
 import { ErrorCode, EventType, type MultiResult, OpCode, type Stat } from "@rookery/protocol/client";
 import type { Member } from "@rookery/server/internal";
-import { decodeTransaction, sessionIdOf } from "@rookery/tree";
+import { decodeTransaction, sessionIdOf, type Transaction } from "@rookery/tree";
 import { Violation } from "../violation.ts";
-import type { Operation, SimulatedClient } from "./client.ts";
+import { type Operation, SILENCE, type SimulatedClient } from "./client.ts";
 import { cversionOf, hex, Model, type Node, type Outcome, type Request, zxidNumber } from "./model.ts";
 
 interface Applied {
@@ -19,6 +19,8 @@ interface Applied {
   readonly by: number;
   /** When a member first applied the entry, in microseconds. */
   readonly atUs: number;
+  /** The number of its request in its session. 0 if it has none. */
+  xid: number;
 }
 
 interface Session {
@@ -31,7 +33,14 @@ interface Session {
   ending: boolean;
   /** The zxid of its expiry, once that is committed. */
   expiredZxid?: number;
+  expiredUs?: number;
+  /** The client that has the session, and when it last got an answer. */
+  holder: SimulatedClient;
+  answeredUs: number;
 }
+
+/** The longest time that an answer, or the end of a connection, takes from a server to its client, in microseconds. */
+const WIRE_US = 10_000;
 
 interface Watch {
   readonly path: string;
@@ -69,6 +78,8 @@ export class Checker {
     refused: 0,
   };
   private readonly asked = new Map<string, Operation>();
+  /** The writes that are not committed, in the order sent, by their session and the xid that they were sent with. */
+  private readonly uncommitted = new Map<string, Operation[]>();
   /** The index of each zxid. */
   private readonly zxids = new Map<number, number>([[0, 0]]);
   /** From this time on every disk has space, and no request may be refused for lack of it. */
@@ -86,6 +97,10 @@ export class Checker {
 
   get lastIndex(): number {
     return this.log.length - 1;
+  }
+
+  xidAt(index: number): number {
+    return this.log[index]?.xid ?? 0;
   }
 
   // ── Members ────────────────────────────────────────────────────────────────────────────────────────────────
@@ -129,7 +144,8 @@ export class Checker {
     if (entry.index !== this.log.length)
       throw new Violation("I3", `${sid} applies ${entry.index}, and nobody ${entry.index - 1}`);
     const zxid = zxidNumber(entry.epoch, entry.counter);
-    this.log.push({ entry, zxid, digest: undefined, by: sid, atUs: this.now });
+    const applied: Applied = { entry, zxid, digest: undefined, by: sid, atUs: this.now, xid: 0 };
+    this.log.push(applied);
     this.zxids.set(zxid, entry.index);
     const tooSoon = this.tooSoon.get(zxid);
     if (tooSoon !== undefined) throw new Violation("I14", tooSoon);
@@ -145,15 +161,50 @@ export class Checker {
     // An operator's request was refused. The model does not track operators' sessions.
     if (transaction.change.type === "failure" && !this.sessions.has(sessionIdOf(transaction))) return;
     this.counts.commits++;
-    this.model.apply(entry);
+    applied.xid = this.requestOf(transaction);
+    this.model.apply(entry, applied.xid);
     if (transaction.change.type === "closeSession") {
       if (transaction.xid > 0) this.counts.closed++;
       else this.counts.expired++;
       const session = this.sessions.get(sessionIdOf(transaction));
-      if (session !== undefined && transaction.xid === 0) session.expiredZxid = zxid;
+      if (session !== undefined && transaction.xid === 0) this.onExpiry(session, zxid);
     }
-    const key = `${sessionIdOf(transaction)}/${transaction.xid}`;
+    const key = `${sessionIdOf(transaction)}/${applied.xid}`;
     if (this.refused.has(key)) throw new Violation("integrity", `${key} was answered as not done, and is done`);
+  }
+
+  /**
+   * Each write is committed at most once. The writes of one connection are committed in order and without gaps, which
+   * tells apart those with the same xid.
+   */
+  private requestOf(transaction: Transaction): number {
+    const { change, xid } = transaction;
+    const session = sessionIdOf(transaction);
+    const writes = this.uncommitted.get(`${session}/${xid}`);
+    if (writes === undefined || (change.type === "failure" && change.code === ErrorCode.SESSIONMOVED)) return xid;
+    const write = writes.shift();
+    if (write === undefined) throw new Violation("once", `${hex(session)}/${xid} is committed a second time`);
+    return write.xid;
+  }
+
+  /** A client trusts its session until its connection closes, or has been silent for two thirds of the timeout. */
+  private onExpiry(session: Session, zxid: number): void {
+    const { id, holder, answeredUs, timeoutMs } = session;
+    session.expiredZxid = zxid;
+    session.expiredUs = this.now;
+    const silentUs = this.now - answeredUs;
+    const isTrusted = holder.state === "connected" && holder.session === id && !holder.closing;
+    if (isTrusted && silentUs < 1000 * SILENCE * timeoutMs - WIRE_US)
+      throw new Violation(
+        "lease",
+        `${hex(id)} expires ${silentUs} us after client ${holder.number} got an answer; its timeout is ${timeoutMs} ms`,
+      );
+  }
+
+  private onAnswered(session: Session): void {
+    session.answeredUs = this.now;
+    const lateUs = this.now - (session.expiredUs ?? this.now);
+    if (lateUs > WIRE_US) throw new Violation("lease", `${hex(session.id)} is answered ${lateUs} us after its expiry`);
   }
 
   /** All states at one index have the same digest. */
@@ -179,10 +230,11 @@ export class Checker {
     if (session === undefined) {
       if (!isNew)
         throw new Violation("sessions", `client ${client.number} came back with ${hex(id)}, which nobody was given`);
-      session = { id, timeoutMs, touchedUs: sentUs, lastZxid: 0, ending: false };
+      session = { id, timeoutMs, touchedUs: sentUs, lastZxid: 0, ending: false, holder: client, answeredUs: 0 };
       this.sessions.set(id, session);
     } else if (isNew) throw new Violation("sessions", `session ${hex(id)} is given out a second time`);
     session.timeoutMs = timeoutMs;
+    this.onAnswered(session);
     this.onTouched(id, sentUs);
     if (!this.model.known.has(id))
       throw new Violation("sessions", `session ${hex(id)} is given out and was never created`);
@@ -205,6 +257,12 @@ export class Checker {
   onInvoked(operation: Operation): void {
     this.operations.push(operation);
     this.asked.set(`${operation.session}/${operation.xid}`, operation);
+    if (!("watch" in operation.ask) && operation.ask.type !== "sync") {
+      const key = `${operation.session}/${operation.sentXid}`;
+      const writes = this.uncommitted.get(key);
+      if (writes === undefined) this.uncommitted.set(key, [operation]);
+      else writes.push(operation);
+    }
     const session = this.sessions.get(operation.session);
     if (operation.ask.type === "closeSession" && session !== undefined) session.ending = true;
   }
@@ -230,6 +288,7 @@ export class Checker {
       if (zxid >= (session.expiredZxid ?? Number.POSITIVE_INFINITY))
         throw new Violation("I14", `session ${hex(session.id)} is answered at ${text(zxid)}, after its expiry`);
       if (showsData) session.lastZxid = zxid;
+      this.onAnswered(session);
     }
     if (zxid > this.floor) this.floor = zxid;
     for (const watch of this.watches.get(client.number)?.values() ?? []) {

@@ -49,7 +49,10 @@ export type Answer =
 export interface Operation {
   readonly client: number;
   readonly session: bigint;
+  /** Counts the session's requests. */
   readonly xid: number;
+  /** The xid in the request, which a client may repeat. */
+  readonly sentXid: number;
   readonly ask: Ask;
   readonly invokedUs: number;
   /** The newest zxid that any client had seen when this request was sent. */
@@ -100,13 +103,17 @@ export interface ClientPlan {
   readonly timeoutMs: number;
   /** The client never writes, so that only reads and pings keep its session alive. */
   readonly reads: boolean;
+  /** All requests of a connection have the same xid. */
+  readonly repeatsXid: boolean;
+  /** Values are padded to this length. */
+  readonly valueBytes: number;
 }
 
 /**
  * The longest silence of a server that a client accepts, and the time after which a client pings, as parts of the
  * session's timeout.
  */
-const SILENCE = 2 / 3;
+export const SILENCE = 2 / 3;
 const PING = 1 / 3;
 
 /** The scheme of the simulated authentication provider, and the xid of the request that checks its result. */
@@ -125,6 +132,8 @@ export class SimulatedClient {
   awaitsReplies = false;
   readonly outstanding: Operation[] = [];
   lastZxid = 0;
+  /** When the client's process was killed. */
+  goneUs = Number.POSITIVE_INFINITY;
   private readonly plan: ClientPlan;
   private readonly observer: Observer;
   private readonly chance: Stream;
@@ -134,6 +143,8 @@ export class SimulatedClient {
   /** Goes up with each connection. Work that was planned for an earlier connection is dropped. */
   private connections = 0;
   private xid = 0;
+  /** The xid of the connection's first request. 0 before that. */
+  private firstXid = 0;
   private heardUs = 0;
   private sentUs = 0;
   private connectSentUs = 0;
@@ -161,6 +172,7 @@ export class SimulatedClient {
   crash(silent: boolean): void {
     if (this.state === "gone") return;
     this.state = "gone";
+    this.goneUs = this.observer.now;
     this.connections++;
     if (silent) this.connection?.cut();
     else this.connection?.close();
@@ -209,6 +221,7 @@ export class SimulatedClient {
     if (this.state !== "idle") return;
     const { observer } = this;
     this.state = "connecting";
+    this.firstXid = 0;
     const life = ++this.connections;
     this.connection = observer.open(this);
     this.heardUs = observer.now;
@@ -386,19 +399,25 @@ export class SimulatedClient {
   }
 
   private someData(): string {
-    return `${this.number}.${this.connections}.${this.xid + 1}.${this.chance.below(1000)}`;
+    return `${this.number}.${this.connections}.${this.xid + 1}.${this.chance.below(1000)}`.padEnd(
+      this.plan.valueBytes,
+      "_",
+    );
   }
 
   private send(ask: Ask): void {
     const { observer } = this;
     const xid = ++this.xid;
+    this.firstXid ||= xid;
+    const sentXid = this.plan.repeatsXid ? this.firstXid : xid;
     const out = new JuteWriter();
-    out.int(xid);
+    out.int(sentXid);
     encodeAsk(out, ask);
     const operation: Operation = {
       client: this.number,
       session: this.session,
       xid,
+      sentXid,
       ask,
       invokedUs: observer.now,
       floor: observer.floor(),
@@ -439,8 +458,8 @@ export class SimulatedClient {
       return;
     }
     const operation = this.outstanding.shift();
-    if (operation === undefined || operation.xid !== xid)
-      throw new Violation("order", `client ${this.number} got the answer ${xid} and waited for ${operation?.xid}`);
+    if (operation === undefined || operation.sentXid !== xid)
+      throw new Violation("order", `client ${this.number} got the answer ${xid} and waited for ${operation?.sentXid}`);
     operation.returnedUs = observer.now;
     operation.zxid = zxid;
     operation.code = code;

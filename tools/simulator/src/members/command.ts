@@ -3,6 +3,7 @@ import { backgroundStoryOf, runBackground } from "../background/run.ts";
 import type { EnsemblesResult } from "../ensembles/run.ts";
 import { runOperator } from "../operator/run.ts";
 import type { MembersSwarm } from "../swarms.ts";
+import { connectionsPlanOf } from "./connections.ts";
 import { electionsPlanOf } from "./elections.ts";
 import { fleetPlanOf } from "./fleet.ts";
 import { type MembersPlan, membersPlanOf, standalonePlanOf } from "./plan.ts";
@@ -30,6 +31,7 @@ const FAMILIES = {
   fleet: familyOf(fleetPlanOf),
   standalone: familyOf(standalonePlanOf),
   elections: familyOf(electionsPlanOf),
+  connections: familyOf(connectionsPlanOf),
   operator: { run: runOperator, describe: () => "a random operator" },
   background: { run: runBackground, describe: (seed: number) => backgroundStoryOf(seed).name },
 };

@@ -106,14 +106,17 @@ export class Faults {
       case "pause":
         victim.pause(fault.ms);
         return;
-      case "isolate": {
-        const rest = world.processes.map((process) => process.sid).filter((other) => other !== sid);
-        this.cut([sid], rest, fault.ms, fault.loud);
-        this.cut(rest, [sid], fault.ms, fault.loud);
+      case "isolate":
+      case "strand": {
+        const sids = world.processes.map((process) => process.sid);
+        const side = sids.filter((one) => one === sid || (fault.kind === "strand" && one > world.plan.voters));
+        const rest = sids.filter((one) => !side.includes(one));
+        this.cut(side, rest, fault.ms, fault.loud);
+        this.cut(rest, side, fault.ms, fault.loud);
         return;
       }
       case "flap":
-        world.links.flap(sid, fault.peer, fault.ms * 1000);
+        world.links.flap(sid, this.peerOf(fault.peer, sid), fault.ms * 1000);
         return;
       case "clog":
         world.links.clog(sid, fault.peer, fault.ms * 1000);
@@ -122,7 +125,7 @@ export class Faults {
         world.links.reset(sid, fault.peer, "bulk");
         return;
       case "connection":
-        world.links.strike(sid, fault.peer === 0 ? (world.leader()?.sid ?? sid) : fault.peer, fault);
+        world.links.strike(sid, this.peerOf(fault.peer, sid), fault);
         return;
       case "crashLoop":
         this.crashLoop(victim, fault.upMs, world.now + fault.ms * 1000);
@@ -156,6 +159,7 @@ export class Faults {
         victim.renew();
         // Lines that name nobody else would make an empty server begin an ensemble of its own.
         world.settings.setLines(sid, union(members, sid));
+        if (this.completeOptions.has(sid)) this.completeOptions.set(sid, world.optionsOf(sid));
         victim.startLater(fault.downMs);
         return;
       }
@@ -180,9 +184,18 @@ export class Faults {
       case "clientsMove":
         for (const client of world.clients) if (world.wires.get(client.number)?.process === victim) client.move();
         return;
+      case "clientsCrash":
+        for (const client of world.clients)
+          if (world.wires.get(client.number)?.process === victim) client.crash(fault.silent);
+        return;
       case "clockJump":
         victim.jumpClock(fault.ms);
     }
+  }
+
+  /** Without a leader, peer 0 is the server itself, to which it has no connection. */
+  private peerOf(peer: number, sid: number): number {
+    return peer === 0 ? (this.world.leader()?.sid ?? sid) : peer;
   }
 
   private crashLoop(victim: Process, upMs: number, untilUs: number): void {

@@ -106,11 +106,12 @@ export class Model {
   /**
    * Applies the next transaction of the log. Throws {@link Violation} if the transaction is not what its request must
    * lead to.
+   * @param xid - The number of the request in its session.
    */
-  apply(entry: ModelEntry): void {
+  apply(entry: ModelEntry, xid: number): void {
     this.zxid = zxidNumber(entry.epoch, entry.counter);
     const transaction = decodeTransaction(entry.payload);
-    const { change, timeMs, xid } = transaction;
+    const { change, timeMs } = transaction;
     const session = sessionIdOf(transaction);
     if (change.type === "createSession") this.createSession(session, change.timeoutMs);
     else if (change.type === "closeSession") this.closeSession(session, xid, change.paths);

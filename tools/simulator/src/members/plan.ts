@@ -26,6 +26,9 @@ export type MemberFault = { readonly atMs: number } & (
       readonly loud: boolean;
     }
   | { readonly kind: "isolate"; readonly member: number; readonly ms: number; readonly loud: boolean }
+  /** The member and the observers are cut off from the other voters. */
+  | { readonly kind: "strand"; readonly member: number; readonly ms: number; readonly loud: boolean }
+  /** `peer` may be 0 too. */
   | { readonly kind: "flap"; readonly member: number; readonly peer: number; readonly ms: number }
   | { readonly kind: "clog"; readonly member: number; readonly peer: number; readonly ms: number }
   | { readonly kind: "breakBulk"; readonly member: number; readonly peer: number }
@@ -54,6 +57,7 @@ export type MemberFault = { readonly atMs: number } & (
    * The member's clients resume their sessions elsewhere. Their old connections stay open, and deliver what was sent.
    */
   | { readonly kind: "clientsMove"; readonly member: number }
+  | { readonly kind: "clientsCrash"; readonly member: number; readonly silent: boolean }
   | { readonly kind: "clientCrash"; readonly client: number; readonly silent: boolean }
   | { readonly kind: "clientSever"; readonly client: number; readonly silent: boolean }
 );
@@ -105,6 +109,12 @@ export interface MembersPlan {
   readonly fleet?: FleetPlan;
   /** Only the leader changes, so no client of a running server may lose its connection. */
   readonly keepsClients?: boolean;
+  /** The clients only read, so the disks have nothing to write. */
+  readonly isIdle?: boolean;
+  /** Every other client sends all requests of a connection with one xid. No disk may be full in such a run. */
+  readonly repeatsXids?: boolean;
+  /** The length of the clients' values. Undefined: a few bytes. */
+  readonly valueBytes?: number;
   /** The one server has no server lines. */
   readonly isStandalone?: boolean;
   readonly tickMs: number;
@@ -167,7 +177,13 @@ const STATIC_SEEDS = 1000;
  */
 export function membersPlanOf(seed: number, edges = true): MembersPlan {
   const plan = unloadedPlanOf(seed, edges);
-  return edges ? withColdStates(withFileLog(withOverload(plan))) : plan;
+  return edges ? withRepeatedXids(withColdStates(withFileLog(withOverload(plan)))) : plan;
+}
+
+/** A write that is refused for lack of disk space leaves a gap, after which the checker could not match the entries. */
+function withRepeatedXids(plan: MembersPlan): MembersPlan {
+  const hasSpace = plan.fileLog === undefined && !plan.faults.some((fault) => "space" in fault);
+  return { ...plan, repeatsXids: hasSpace && stream(plan.seed, "repeated xids").happens(0.5) };
 }
 
 /** The swarm `standalone`: one server, which is paused for longer than its election timeout, again and again. */

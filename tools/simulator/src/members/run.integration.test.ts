@@ -86,6 +86,7 @@ describe("the search without witnesses", () => {
     client: xid,
     session: BigInt(xid),
     xid,
+    sentXid: xid,
     ask,
     invokedUs: from,
     floor: 0,

@@ -20,15 +20,16 @@ export class SessionOrder {
   private readonly histories = new Map<bigint, History>();
   private index = 0;
 
-  /** Called before any member applies an entry. */
-  onApply({ index, kind, epoch, counter, payload }: Entry): void {
+  /**
+   * Called before any member applies an entry.
+   * @param xid - The number of the entry's request in its session.
+   */
+  onApply({ index, kind, epoch, counter, payload }: Entry, xid: number): void {
     if (index <= this.index) return;
     this.index = index;
     if (kind !== ENTRY.transaction) return;
-    const transaction = decodeTransaction(payload);
-    const { xid } = transaction;
     if (xid <= 0) return;
-    const session = sessionIdOf(transaction);
+    const session = sessionIdOf(decodeTransaction(payload));
     const { writes, answered } = this.historyOf(session);
     const last = writes.at(-1);
     if (last !== undefined && last.xid >= xid)

@@ -19,10 +19,17 @@ export class Workload {
     this.observer = this.makeObserver();
   }
 
-  addClient(number: number, pipeline: number, thinkUs: number, reads = number % 4 === 2): SimulatedClient {
-    const { seed, sessionTicks, tickMs } = this.world.plan;
+  addClient(
+    number: number,
+    pipeline: number,
+    thinkUs: number,
+    reads = this.world.plan.isIdle === true || number % 4 === 2,
+  ): SimulatedClient {
+    const { seed, sessionTicks, tickMs, valueBytes = 0, repeatsXids } = this.world.plan;
     const timeoutMs = sessionTicks * tickMs;
-    const client = new SimulatedClient({ seed, number, pipeline, thinkUs, timeoutMs, reads }, this.observer);
+    const repeatsXid = repeatsXids === true && number % 2 === 1;
+    const plan = { seed, number, pipeline, thinkUs, timeoutMs, reads, repeatsXid, valueBytes };
+    const client = new SimulatedClient(plan, this.observer);
     this.world.clients.push(client);
     client.start();
     return client;

@@ -14,6 +14,7 @@ import { Network } from "../sockets/network.ts";
 import { asViolation, Violation } from "../violation.ts";
 import { Checker } from "./checker.ts";
 import type { SimulatedClient } from "./client.ts";
+import { Deadlines } from "./deadlines.ts";
 import { Faults } from "./faults.ts";
 import { Fleet } from "./fleet.ts";
 import { Overload } from "./overload.ts";
@@ -245,7 +246,7 @@ export class World implements Host, WorldView {
     for (const entry of this.plan.isStandalone === true ? process.copyDisk().entries : []) {
       if (entry.index <= checker.lastIndex || entry.index > member.base.tree.applied.index) continue;
       checker.onApply(sid, entry.index - 1, entry);
-      this.order.onApply(entry);
+      this.order.onApply(entry, checker.xidAt(entry.index));
     }
     checker.onState(sid, member);
     this.overload?.onOpened(member);
@@ -253,7 +254,7 @@ export class World implements Host, WorldView {
     const apply = member.applier.apply.bind(member.applier);
     member.applier.apply = (entry) => {
       checker.onApply(sid, member.base.tree.applied.index, entry);
-      this.order.onApply(entry);
+      this.order.onApply(entry, checker.xidAt(entry.index));
       this.hash.add(sid, entry.index, entry.epoch, entry.counter);
       apply(entry);
       checker.onState(sid, member);
@@ -331,6 +332,7 @@ export class World implements Host, WorldView {
     this.overload?.start();
     this.fleet?.start();
     this.faults.schedule();
+    new Deadlines(this).start();
     this.after(plan.faultsMs * 1000, () => this.quietPhase.heal());
     if (plan.commitMs > 0) for (const process of this.processes) this.writeStates(process);
   }

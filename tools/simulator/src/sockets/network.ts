@@ -151,7 +151,10 @@ export class Network implements Medium {
   /** Blocks traffic from these hosts to those. A loud cut also resets their connections. */
   cut(from: readonly number[], to: readonly number[], loud: boolean): void {
     for (const [a, b] of pairs(from, to)) {
-      if (loud) this.reset(a, b);
+      for (const connection of loud ? this.between(a, b, undefined) : []) {
+        for (const { output } of connection.ends) (output as Pipe).passesCuts = true;
+        this.break(connection);
+      }
       this.route(a, b).cuts++;
     }
   }

@@ -65,6 +65,8 @@ export class Pipe {
   queuedBytes = 0;
   /** The pipe drops everything, and neither end is notified. */
   isDead = false;
+  /** A loud cut has reset the connection, and lets the ends learn of that. */
+  passesCuts = false;
   /** A fault that strikes when so many more messages have passed. */
   trap: { messages: number; readonly strike: () => void } | undefined;
   /** Called when a message is lost, and the connection must break. */
@@ -132,13 +134,17 @@ export class Pipe {
   /** Plans the next delivery. Must be called when a cut has ended. */
   plan(): void {
     const first = this.queue[0];
-    if (first === undefined || this.route.cuts > 0 || !this.receiver.isOpen) return;
+    if (first === undefined || this.isCut || !this.receiver.isOpen) return;
     const at = Math.max(first.at, this.route.cloggedUntil, this.medium.now);
     if (at >= this.plannedAt) return;
     this.plannedAt = at;
     this.medium.inProcess(this.receiver.host, at, () => {
       if (this.plannedAt === at) this.deliver();
     });
+  }
+
+  private get isCut(): boolean {
+    return this.route.cuts > 0 && !this.passesCuts;
   }
 
   private nextFault(breaking: number, stalling: NetworkRates["stalling"]): (() => void) | undefined {
@@ -170,7 +176,7 @@ export class Pipe {
     this.plannedAt = Number.POSITIVE_INFINITY;
     const parts: Buffer[] = [];
     let end: string | undefined;
-    const passes = route.cuts === 0 && route.cloggedUntil <= now;
+    const passes = !this.isCut && route.cloggedUntil <= now;
     for (let first = queue[0]; passes && first !== undefined && first.at <= now; first = queue[0]) {
       // The end is another event than the last bytes.
       if (typeof first.what !== "string") parts.push(first.what);

@@ -1,0 +1,137 @@
+/**
+ * The swarm `connections`: short runs with few requests, in which one connection, server or disk fails while the rest
+ * of the ensemble works. The remainder of the seed picks the story.
+ */
+import { type Stream, stream } from "@rookery/stage";
+import { commitBoundMs, expiryBoundMs } from "./deadlines.ts";
+import { connectionFaultsOf, type MemberFault, type MembersPlan, membersPlanOf } from "./plan.ts";
+
+type Story = (plan: MembersPlan, chance: Stream) => Partial<MembersPlan>;
+
+const STORIES: readonly Story[] = [refusedLink, fullWindows, flappingServer, strandedObservers, hungIdleDisk];
+/** By then the ensemble serves, and the clients have their sessions. */
+const START_MS = 1500;
+
+export function connectionsPlanOf(seed: number): MembersPlan {
+  const chance = stream(seed, "connections plan");
+  const electionMs = 400;
+  const calm: MembersPlan = {
+    seed,
+    voters: chance.one([3, 3, 3, 5]),
+    observers: chance.happens(0.2) ? 1 : 0,
+    tickMs: 400,
+    electionMs,
+    peers: { ...membersPlanOf(seed).peers, secondMs: electionMs * chance.one([0.5, 0.5, 0.2]) },
+    network: { leastUs: chance.between(20, 200), meanUs: chance.one([50, 300, 3000]), breaking: 0 },
+    disk: { leastUs: 50, meanUs: chance.one([500, 3000]) },
+    logEntriesKept: 100_000,
+    commitMs: 0,
+    limits: {},
+    bounds: {},
+    outstandingLimit: 1000,
+    repeatsXids: chance.happens(0.5),
+    clients: 6,
+    pipeline: 2,
+    thinkUs: 400_000,
+    sessionTicks: 20,
+    faultsMs: 0,
+    faults: [],
+  };
+  const plan = { ...calm, ...(STORIES[seed % STORIES.length] as Story)(calm, chance) };
+  const further = connectionFaultsOf(chance, plan.faultsMs, plan.voters + plan.observers, 0.3);
+  return { ...plan, faults: [...plan.faults, ...further] };
+}
+
+/** Large writes fill every window. Connections stall behind any message, and then the leader or the link is lost. */
+function fullWindows({ voters, observers, network }: MembersPlan, chance: Stream): Partial<MembersPlan> {
+  const valueBytes = 1000;
+  const faultsMs = 2500;
+  const faults: MemberFault[] = [];
+  for (let atMs = 700; atMs < faultsMs; atMs += chance.between(300, 900)) {
+    const peer = chance.between(1, voters + observers);
+    const afterMessages = chance.below(8);
+    const lossMs = atMs + chance.between(80, 250);
+    faults.push(
+      { atMs, kind: "connection", member: 0, peer, action: "stall", plane: "control", afterMessages, ms: 300 },
+      chance.one<MemberFault>([
+        { atMs: lossMs, kind: "crash", member: 0, downMs: 50 },
+        { atMs: lossMs, kind: "flap", member: peer, peer: 0, ms: 0 },
+        { atMs: lossMs, kind: "transfer", member: 0 },
+      ]),
+    );
+  }
+  // The largest multi must fit.
+  const windowBytes = valueBytes * chance.one([5, 8]);
+  const limits = { appendBytes: valueBytes, windowBytes };
+  return {
+    valueBytes,
+    pipeline: 8,
+    thinkUs: 60_000,
+    network: { ...network, bytesPerMs: 1000, stalling: { probability: 0.01, meanUs: 40_000 } },
+    ...(chance.happens(0.5)
+      ? { limits: { ...limits, uncommittedBytes: windowBytes } }
+      : { limits, bounds: { uncommittedBytesMax: windowBytes } }),
+    faultsMs,
+    faults,
+  };
+}
+
+/** A server's clients die. The server is then killed again and again, or loses its link to the leader as often. */
+function flappingServer(plan: MembersPlan, chance: Stream): Partial<MembersPlan> {
+  const member = someFollower(plan, chance);
+  const sessionTicks = chance.one([3, 5]);
+  const ms = expiryBoundMs({ ...plan, sessionTicks }) + 2 * plan.electionMs;
+  const upMs = chance.between(200, 900);
+  const faults: MemberFault[] = [{ atMs: START_MS, kind: "clientsCrash", member, silent: chance.happens(0.5) }];
+  if (chance.happens(0.5)) faults.push({ atMs: START_MS + 10, kind: "crashLoop", member, upMs, ms });
+  else
+    for (let atMs = START_MS + 10; atMs < START_MS + ms; atMs += upMs)
+      faults.push({ atMs, kind: "flap", member, peer: 0, ms: chance.below(50) });
+  return { sessionTicks, faultsMs: START_MS + ms, faults };
+}
+
+/** The leader and the observers lose the other voters. Sessions are about as long as an election timeout. */
+function strandedObservers({ electionMs }: MembersPlan, chance: Stream): Partial<MembersPlan> {
+  const ms = 5 * electionMs;
+  const atMs = START_MS + chance.below(electionMs);
+  return {
+    voters: 3,
+    observers: chance.between(1, 2),
+    tickMs: 100,
+    sessionTicks: chance.between(2, 8),
+    thinkUs: chance.one([100_000, 400_000]),
+    faultsMs: atMs + ms,
+    faults: [{ atMs, kind: "strand", member: 0, ms, loud: chance.happens(0.3) }],
+  };
+}
+
+/** A follower's disk hangs while nobody writes, so its log is as long as any. Then the leader is restarted. */
+function hungIdleDisk(plan: MembersPlan, chance: Stream): Partial<MembersPlan> {
+  // Among equal logs, the highest id wins.
+  const member = chance.happens(0.7) ? plan.voters : chance.between(1, plan.voters);
+  const atMs = 2 * START_MS + chance.below(500);
+  const ms = commitBoundMs(plan) + 2 * plan.electionMs;
+  return {
+    isIdle: true,
+    clients: 2,
+    faultsMs: atMs + ms,
+    faults: [
+      { atMs: 700, kind: "crash", member, downMs: 2 * plan.electionMs },
+      { atMs, kind: "hangDisk", member, ms },
+      { atMs: atMs + 10, kind: chance.one(["crash", "restart"] as const), member: 0, downMs: chance.one([1, 400]) },
+    ],
+  };
+}
+
+/** The link between one server and the leader is reset, and then refused. */
+function refusedLink(plan: MembersPlan, chance: Stream): Partial<MembersPlan> {
+  const ms = 4 * plan.electionMs;
+  const member = someFollower(plan, chance);
+  return { faultsMs: START_MS + ms, faults: [{ atMs: START_MS, kind: "flap", member, peer: 0, ms }] };
+}
+
+/** The voter with the highest id is most often the first leader. */
+function someFollower({ voters, observers }: MembersPlan, chance: Stream): number {
+  const sid = chance.between(1, voters + observers - 1);
+  return sid < voters ? sid : sid + 1;
+}

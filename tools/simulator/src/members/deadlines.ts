@@ -1,0 +1,180 @@
+/**
+ * The time bounds that hold amid the faults, whenever a quorum works: its servers are sound, and reach each other. What
+ * the other servers and their connections do must not matter.
+ */
+import { OpCode } from "@rookery/protocol/client";
+import { isQuorumOfAll, type List } from "../configurations.ts";
+import { Violation } from "../violation.ts";
+import { hex } from "./model.ts";
+import { askOnce } from "./operator.ts";
+import type { MembersPlan } from "./plan.ts";
+import { ballotOf, type Process } from "./process.ts";
+import { Wire } from "./wire.ts";
+import type { WorldView } from "./world-view.ts";
+
+const NEVER = Number.POSITIVE_INFINITY;
+const CHECKS_PER_ELECTION = 8;
+
+/** How long a working quorum may commit nothing. It may first have to replace its dead connections. */
+export function commitBoundMs({ electionMs, peers }: Pick<MembersPlan, "electionMs" | "peers">): number {
+  return 10 * electionMs + 10 * peers.secondMs + 1000;
+}
+
+/** How long a session may outlive its client under one leader. A broken link excuses it for one more timeout. */
+export function expiryBoundMs(plan: Pick<MembersPlan, "sessionTicks" | "tickMs" | "electionMs">): number {
+  return (2 * plan.sessionTicks + 3) * plan.tickMs + 2 * plan.electionMs + 1000;
+}
+
+/** How long a server may keep its clients waiting while its link to a working leader is refused. */
+function holdBoundMs({ electionMs }: MembersPlan): number {
+  return 1.5 * electionMs + 100;
+}
+
+export class Deadlines {
+  /** Since when each server has been sound, in which life. */
+  private readonly sound = new Map<Process, { readonly life: number; readonly sinceUs: number }>();
+  /** The newest configurations that any server has had, and the end of that server's log. */
+  private newest: { epoch: number; index: number; lists: readonly List[] } = { epoch: 0, index: 0, lists: [] };
+  private reign: { readonly role: object | undefined; readonly sinceUs: number } = { role: undefined, sinceUs: 0 };
+  private committed = { count: 0, atUs: 0 };
+  private probes = 0;
+  private probedUs = 0;
+  /** Since when each connection of a client has been open at a server that is refused by the leader. */
+  private held = new Map<Wire, number>();
+
+  constructor(private readonly world: WorldView) {}
+
+  start(): void {
+    this.world.after((1000 * this.world.plan.electionMs) / CHECKS_PER_ELECTION, () => {
+      this.observe();
+      const quorum = this.longestWorking();
+      const leader = this.world.leader();
+      // The quiet phase has tighter bounds of its own.
+      if (quorum !== undefined && !this.world.quiet) this.checkCommits(quorum);
+      const led = leader && this.longestWorking(leader);
+      const ledSinceUs = Math.max(led?.sinceUs ?? NEVER, this.reign.sinceUs);
+      this.checkExpiry(ledSinceUs);
+      this.checkHolds(leader, ledSinceUs);
+      this.start();
+    });
+  }
+
+  private observe(): void {
+    const { world } = this;
+    const { now } = world;
+    for (const process of world.processes) {
+      const { life, serving } = process;
+      if (!process.isSound) this.sound.delete(process);
+      else if (this.sound.get(process)?.life !== life) this.sound.set(process, { life, sinceUs: now });
+      if (serving === undefined) continue;
+      const { last, configurations } = serving.replication.core;
+      if ((last.epoch - this.newest.epoch || last.index - this.newest.index) > 0)
+        this.newest = { epoch: last.epoch, index: last.index, lists: configurations };
+    }
+    const role = world.leader()?.serving?.role.leading;
+    if (role !== this.reign.role) this.reign = { role, sinceUs: now };
+    const count = world.checker.counts.commits;
+    if (count !== this.committed.count) this.committed = { count, atUs: now };
+  }
+
+  /** The quorum that has worked for the longest time, among those with this server. */
+  private longestWorking(required?: Process): Quorum | undefined {
+    // The bootstrap needs every voter.
+    const candidates = [...this.sound.keys()].filter(({ belongs }) => belongs);
+    let best: Quorum | undefined;
+    const extend = (servers: readonly Process[], sinceUs: number, from: number): void => {
+      if (sinceUs > this.world.now || sinceUs >= (best?.sinceUs ?? NEVER)) return;
+      if ((required === undefined || servers.includes(required)) && this.isQuorum(servers)) best = { servers, sinceUs };
+      for (let at = from; at < candidates.length; at++) {
+        const next = candidates[at] as Process;
+        const linksUs = servers.map((other) => this.reachesSinceUs(next.sid, other.sid));
+        extend([...servers, next], Math.max(sinceUs, this.soundSinceUs(next), ...linksUs), at + 1);
+      }
+    };
+    if (this.world.checker.lastIndex > 0) extend([], 0, 0);
+    return best;
+  }
+
+  private isQuorum(servers: readonly Process[]): boolean {
+    const ballots = servers.map(ballotOf);
+    return (
+      servers.length > 0 &&
+      isQuorumOfAll(this.newest.lists, ballots) &&
+      servers.every(({ serving }) => isQuorumOfAll(serving?.replication.core.configurations ?? [], ballots))
+    );
+  }
+
+  private soundSinceUs(process: Process): number {
+    return Math.max(this.sound.get(process)?.sinceUs ?? NEVER, process.pausedUntil, process.slowUntil);
+  }
+
+  private reachesSinceUs(one: number, other: number): number {
+    const routes = [this.world.links.route(one, other), this.world.links.route(other, one)];
+    return Math.max(...routes.map(({ cuts, troubledUntil }) => (cuts > 0 ? NEVER : troubledUntil)));
+  }
+
+  private checkCommits({ servers, sinceUs }: Quorum): void {
+    const { world } = this;
+    const { now, plan } = world;
+    const idleUs = now - Math.max(sinceUs, this.committed.atUs);
+    if (idleUs > 1000 * commitBoundMs(plan))
+      throw new Violation(
+        "commit-bound",
+        `${servers.map(({ sid }) => sid).join(", ")} are sound and reach each other, and have committed nothing for ${Math.floor(idleUs / 1000)} ms`,
+      );
+    if (idleUs < 2000 * plan.electionMs || now < this.probedUs + 500 * plan.electionMs) return;
+    // The clients may be idle, or wait at other servers. So another one opens a session, and closes it.
+    this.probedUs = now;
+    const process = servers[this.probes++ % servers.length] as Process;
+    askOnce(
+      OpCode.closeSession,
+      () => {},
+      (end) => new Wire(world, process, 0, ++world.wireIds, 300, plan.seed, end),
+      () => {},
+    );
+  }
+
+  /** A new leader gives every session a full timeout, as in ZooKeeper. */
+  private checkExpiry(ledSinceUs: number): void {
+    const { world } = this;
+    const boundMs = expiryBoundMs(world.plan);
+    for (const { number, session, goneUs } of world.clients) {
+      const process = world.wires.get(number)?.process;
+      if (goneUs === NEVER || process === undefined || !world.checker.model.sessions.has(session)) continue;
+      // A pause or a stall delays the client's last message on its way to the leader. A crash or a reset does not.
+      const delaysUs = world.processes.map(({ sid }) => world.links.route(process.sid, sid).delayedUntil);
+      const sinceUs = Math.max(goneUs, ledSinceUs, process.pausedUntil, process.slowUntil, ...delaysUs);
+      if (world.now > sinceUs + 1000 * boundMs)
+        throw new Violation(
+          "expiry-bound",
+          `${hex(session)} has outlived client ${number} by ${Math.floor((world.now - goneUs) / 1000)} ms, of which a quorum has worked for the last ${boundMs}`,
+        );
+    }
+  }
+
+  /** No election is coming while the leader works, so a server that cannot reach it must let its clients go. */
+  private checkHolds(leader: Process | undefined, ledSinceUs: number): void {
+    const { world, held: before } = this;
+    const { now, plan } = world;
+    this.held = new Map();
+    if (leader === undefined || ledSinceUs > now) return;
+    for (const { number, state } of world.clients) {
+      const { wire, process } = world.wires.get(number) ?? {};
+      if (state !== "connected" || wire === undefined || process === undefined || wire.isCut) continue;
+      if (process === leader || !process.isSound || process.serving?.role.hasLeader === true) continue;
+      if (world.links.route(process.sid, leader.sid).refusedUntil.all <= now) continue;
+      const sinceUs = Math.max(before.get(wire) ?? now, ledSinceUs);
+      this.held.set(wire, sinceUs);
+      if (now > sinceUs + 1000 * holdBoundMs(plan))
+        throw new Violation(
+          "hold-bound",
+          `${process.sid} has held client ${number} for ${Math.floor((now - sinceUs) / 1000)} ms, while ${leader.sid} leads and refuses it`,
+        );
+    }
+  }
+}
+
+interface Quorum {
+  readonly servers: readonly Process[];
+  readonly sinceUs: number;
+}
