@@ -81,8 +81,18 @@ describe("a restart after reconfigs have moved the members from a, b, c to x, y,
   }
 
   // kills mutation: vacated-lines-yield
-  it.each(["x b c", "a b c"])("prefers the log to the unchanged lines in %s", (lines) => {
-    expect(restarted(lines, record)).toEqual(["x y|b z|c", "x y z"]);
+  it("prefers the log to unchanged lines", () => {
+    expect(restarted("x b c", record)).toEqual(["x y|b z|c", "x y z"]);
+  });
+
+  it("also listens at its own former address, since its line may have moved it back", () => {
+    expect(restarted("a b c", record)).toEqual(["x|a y|b z|c", "x y z"]);
+  });
+
+  it("leaves its former address to the member that has it now", () => {
+    const locations = new Locations(1, on("a", "b", "c"));
+    locations.noteVacated(record);
+    expect(allHostsOf(locations.locate(on("x", "b", "a")).slice(0, 1))).toEqual(["x"]);
   });
 
   it("does so with a wildcard in its own line, and obeys a line that was changed since", () => {

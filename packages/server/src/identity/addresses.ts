@@ -4,7 +4,7 @@
  * `reconfig` has moved from the address in its line.
  */
 
-import { addressesOf, isCallable, isWildcard, unknownHost } from "../ensemble/addresses.ts";
+import { addressesOf, isCallable, isWildcard, type MemberAddress, unknownHost } from "../ensemble/addresses.ts";
 import type { EnsembleMember } from "../options.ts";
 
 /**
@@ -76,9 +76,9 @@ export class Locations {
     return members.map((member) => {
       const line = this.lines.get(member.sid);
       if (line === undefined) return this.withHint(member);
-      // An operator may have moved the member back, so its line is still tried.
+      // An operator may have moved the member back, so its line is still tried. This server listens on both.
       // mutation: vacated-lines-yield
-      if (this.yields(member, members)) return member.sid === this.self ? member : withFallback(member, line);
+      if (this.yields(member, members)) return this.isTaken(line, members) ? member : withFallback(member, line);
       // mutation: unrecorded-moves
       if (this.mayHaveMoved(member, members)) return withFallback(withLine(member, line), member);
       // mutation: lines-decide-addresses
@@ -104,6 +104,15 @@ export class Locations {
   private yields(member: EnsembleMember, members: readonly EnsembleMember[]): boolean {
     const own = members.find(({ sid }) => sid === this.self);
     return this.isVacated(member) && own !== undefined && (!this.isReplaced(own) || this.isVacated(own));
+  }
+
+  /** Whether this server's line has the address of another member now, which must stay free for that one. */
+  private isTaken(line: EnsembleMember, members: readonly EnsembleMember[]): boolean {
+    const isAtLine = ({ host, peerPort }: MemberAddress) =>
+      addressesOf(line).some((own) => own.peerPort === peerPort && own.host.toLowerCase() === host.toLowerCase());
+    return (
+      line.sid === this.self && members.some((other) => other.sid !== line.sid && addressesOf(other).some(isAtLine))
+    );
   }
 
   private isVacated(member: EnsembleMember): boolean {
