@@ -6,6 +6,7 @@
 
 export { SaslError } from "@rookery/credentials";
 export { isKerberos, JavaLogins, KERBEROS_PROPERTIES, type KerberosLogin } from "@rookery/credentials/internal";
+export { askPeers } from "./ask-peers.ts";
 export { addressesOf, isCallable } from "./ensemble/addresses.ts";
 export { configWriteOf, membersOf, newestOf } from "./ensemble/configuration-data.ts";
 export { membersIn } from "./ensemble/ensemble-text.ts";
@@ -24,7 +25,7 @@ export {
 export type { Runtime, Timer, Transport } from "./member/base/ports.ts";
 export type { Client } from "./member/clients/client.ts";
 export { Member, type MemberPorts } from "./member/member.ts";
-export { othersIn } from "./member/state/belonging.ts";
+export { othersIn, publishedIn } from "./member/state/belonging.ts";
 export {
   clusterIdOf,
   foundersId,
@@ -52,6 +53,7 @@ export { type Loss, type Remedy, textOf } from "./report/remedy.ts";
 export { RUNTIME } from "./runtime.ts";
 export { kerberosOf, PeerLogin, serviceAt } from "./sasl/peer-login.ts";
 export { checkTlsSettings, loadMaterial } from "./secure/material.ts";
+export { isSecurePortIdle } from "./secure/tls-options.ts";
 export { peerTls } from "./server.ts";
 export { openStandalonePort } from "./standalone-port.ts";
 export { type ReservedPorts, reservePorts } from "./testing/reserved-ports.ts";

@@ -29,6 +29,7 @@ import { answerWord } from "./report/words.ts";
 import { RUNTIME } from "./runtime.ts";
 import { PeerLogin } from "./sasl/peer-login.ts";
 import { TlsIdentity } from "./secure/tls-identity.ts";
+import { isSecurePortIdle } from "./secure/tls-options.ts";
 import { checkedOptions, type StartOptions } from "./start-options.ts";
 
 export interface RunningServer extends AsyncDisposable {
@@ -195,6 +196,13 @@ function usableThreads({ ioThreads = 0 }: Partial<ServerOptions>, logger: Logger
 /** The server's identity for clients over TLS; undefined if clients come without TLS. */
 async function clientTls(options: SettledOptions, logger: Logger): Promise<TlsIdentity | undefined> {
   if (options.secureClientPort === undefined && !options.clientPortUnification) return undefined;
+  if (isSecurePortIdle(options)) {
+    logger.warn(
+      { code: "SECURE_PORT_CLOSED", port: options.secureClientPort },
+      "secureClientPort stays closed, because ssl.keyStore.location is not set; serving only the plaintext port",
+    );
+    return undefined;
+  }
   const identity = await TlsIdentity.open("clients", options.tls, RUNTIME, logger);
   if (identity.material.trusted === 0 && identity.options.clientAuth !== "none") {
     const who =

@@ -31,6 +31,8 @@ const SOCKET = "control";
 const STALLED_MS = 600_000;
 /** A server that sends nothing for so long counts as hung. Until then, it may be serving other backups. */
 const ANSWER_MS = 3_600_000;
+/** A server that runs acknowledges a request at once, however long its answer takes. */
+const ACKNOWLEDGED_MS = 20_000;
 /** The HTTP trailer that has the reason for an incomplete backup. */
 const FAILURE = "failure";
 
@@ -282,12 +284,14 @@ async function ask(
       (socketPath) =>
         new Promise<IncomingMessage>((resolve, reject) => {
           let begun: IncomingMessage | undefined;
-          const asked = request({ socketPath, path, signal }, (message) => {
+          const asked = request({ socketPath, path, signal, headers: { expect: "100-continue" } }, (message) => {
             begun = message;
+            asked.setTimeout(timeoutMs);
             resolve(begun);
           });
           asked.on("error", reject).end();
-          asked.setTimeout(timeoutMs, () =>
+          asked.once("continue", () => asked.setTimeout(timeoutMs));
+          asked.setTimeout(Math.min(timeoutMs, ACKNOWLEDGED_MS), () =>
             (begun ?? asked).destroy(new Refusal(`The server that has ${directory} open does not respond.`)),
           );
         }),

@@ -19,13 +19,16 @@ import {
 import { isAbsolute, join, resolve } from "node:path";
 import { type Head, type Part, readBlocks, restore, takeFull, zxidText } from "@rookery/backup";
 import { DEFAULT_ENGINE } from "@rookery/config/internal";
+import type { StorageEngine } from "@rookery/storage";
 import { DRAFT, RECOVERING } from "../data-directory.ts";
 import { ownerOf } from "../engine.ts";
 import { codeOf } from "../errors.ts";
+import { sourcesOf } from "../read-settings.ts";
 import { fillDirectory } from "./new-directory.ts";
 import { syncDirectory } from "./new-file.ts";
 import { Progress } from "./progress.ts";
 import { Refusal } from "./refusal.ts";
+import { servingPeers } from "./serving-peers.ts";
 import { readStopped } from "./source.ts";
 
 export interface RecoverRequest {
@@ -33,6 +36,10 @@ export interface RecoverRequest {
   readonly isDryRun: boolean;
   /** The directory is a copy, and the original ensemble goes on. */
   readonly isClone: boolean;
+  /** The server's configuration file, whose peers are asked whether they serve. */
+  readonly config?: string | undefined;
+  /** Recover although the ensemble serves. */
+  readonly isForced?: boolean | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -61,11 +68,16 @@ export async function recover(request: RecoverRequest): Promise<readonly string[
       `An interrupted run without --clone has already restored ${directory}. Complete it by running rookery recover without --clone, ` +
         "and then run it with --clone before you start the server. Nothing was changed.",
     );
+  const id = await myidIn(directory);
+  const notes: string[] = [];
+  const look = async (engine: StorageEngine) => {
+    if (!isClone && request.isForced !== true) notes.push(...(await lookAtPeers(engine, request)));
+  };
   if (isDryRun) {
-    const head = existsSync(path) ? await headOf(backup.open()) : await withBackup(directory, headOf);
-    return [...describe(head, isClone), "Nothing was changed."];
+    const head = existsSync(path) ? await headOf(backup.open()) : await withBackup(directory, look, headOf);
+    return [...describe(head, id, isClone), ...notes, "Nothing was changed."];
   }
-  if (!existsSync(path)) await withBackup(directory, (bytes) => save(bytes, directory, isClone, signal));
+  if (!existsSync(path)) await withBackup(directory, look, (bytes) => save(bytes, directory, isClone, signal));
   else if (isClone) await markClone(aside);
   const head = await headOf(backup.open());
   const name = `${KEPT}${new Date(head.takenMs).toISOString().replace(/[-:]/g, "")}`;
@@ -79,10 +91,11 @@ export async function recover(request: RecoverRequest): Promise<readonly string[
   await rename(aside, join(directory, name));
   await syncDirectory(directory);
   return [
-    ...describe(head, isClone),
+    ...describe(head, id, isClone),
+    ...notes,
     `Recovered ${directory} as a new ensemble (${progress.end()}). The old data is in ${join(directory, name)}.`,
     "Remove clusterId from the settings, if it is set. Start this server as a participant, and then the others of its server.N lines with nothing but " +
-      "myid in their data directories. It serves when a majority of these lines runs.",
+      "myid in their data directories and dataLogDir (if set). It serves when a majority of these lines runs.",
   ];
 }
 
@@ -92,9 +105,29 @@ function isRestored(directory: string): boolean {
   return isMoved && !existsSync(join(directory, DRAFT)) && ownerOf(directory) !== undefined;
 }
 
-function describe({ sid, clusterId, position, end = position, takenMs, untilMs = takenMs }: Head, isClone: boolean) {
+/** Refuses if the ensemble serves, except in a dry run. Returns what the operator should know. */
+async function lookAtPeers(engine: StorageEngine, { config, isDryRun }: RecoverRequest): Promise<readonly string[]> {
+  const sources = await sourcesOf({ flags: {}, numberedFlags: {}, configPath: config });
+  const serving = sources ? await servingPeers(engine, sources) : { failure: "the configuration file cannot be read" };
+  if ("failure" in serving) return [`The other servers were not asked whether they still serve: ${serving.failure}.`];
+  if (serving.ids.length === 0) return [];
+  const objection =
+    `The ensemble has a quorum: server ${serving.ids.join(", ")} is serving clients. A recovery would stop it, and lose the writes that ` +
+    'this server lacks. Start this server instead, and follow what "rookery status" reports. If this directory is a copy, use --clone. ' +
+    "To replace the ensemble all the same, use --force.";
+  if (isDryRun) return [objection];
+  throw new Refusal(`${objection} Nothing was changed.`);
+}
+
+/** The text of the file `myid`, which differs from the internal id for 0 and above 255. */
+async function myidIn(directory: string): Promise<string | undefined> {
+  return /^\s*(\d+)/.exec(await readFile(join(directory, "myid"), "utf8").catch(() => ""))?.[1];
+}
+
+function describe(head: Head, id: string | undefined, isClone: boolean) {
+  const { sid, clusterId, position, end = position, takenMs, untilMs = takenMs } = head;
   return [
-    `Server ${sid} of ensemble ${clusterId} has the writes up to zxid ${zxidText(end)}. Its last change was at ${new Date(untilMs).toISOString()}.`,
+    `Server ${id ?? sid} of ensemble ${clusterId} has the writes up to zxid ${zxidText(end)}. Its last change was at ${new Date(untilMs).toISOString()}.`,
     isClone
       ? "The clone gets a cluster id of its own, and the original ensemble is not affected."
       : "Later writes, which only other servers have, are lost. Old servers stop when they meet the recovered ensemble.",
@@ -119,11 +152,16 @@ async function refuseSharedLog(directory: string): Promise<void> {
   );
 }
 
-/** Gives `use` the bytes of a backup with the server's complete log. */
-async function withBackup<T>(directory: string, use: (bytes: AsyncIterable<Buffer>) => Promise<T>): Promise<T> {
+/** Gives `use` the bytes of a backup with the server's complete log, unless `check` rejects. */
+async function withBackup<T>(
+  directory: string,
+  check: (engine: StorageEngine) => Promise<void>,
+  use: (bytes: AsyncIterable<Buffer>) => Promise<T>,
+): Promise<T> {
   const engine = await readStopped(directory);
   const bytes = takeFull(engine, Date.now(), true, false);
   try {
+    await check(engine);
     return await use(bytes);
   } finally {
     await bytes.return();

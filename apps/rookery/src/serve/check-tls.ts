@@ -2,7 +2,7 @@
 
 import { toOptions, type Values } from "@rookery/config";
 import { TLS_DEFAULTS, type TlsOptions } from "@rookery/server";
-import { checkTlsSettings, loadMaterial } from "@rookery/server/internal";
+import { checkTlsSettings, isSecurePortIdle, loadMaterial } from "@rookery/server/internal";
 
 export interface TlsFindings {
   /** Settings that cannot work anywhere. */
@@ -14,9 +14,11 @@ export interface TlsFindings {
 export async function checkTls(values: Values, isEnsemble: boolean): Promise<TlsFindings> {
   const { server, ensemble } = toOptions(values);
   const used = new Map<string, TlsOptions | undefined>();
-  if (server.secureClientPort !== undefined || server.clientPortUnification) used.set("ssl.*", server.tls);
-  if (isEnsemble && (ensemble.secure || ensemble.secureAndPlain)) used.set("ssl.quorum.*", ensemble.tls);
   const findings: TlsFindings = { mistakes: [], warnings: [] };
+  if (server.secureClientPort !== undefined && isSecurePortIdle(server))
+    findings.warnings.push("secureClientPort stays closed, because ssl.keyStore.location is not set");
+  else if (server.secureClientPort !== undefined || server.clientPortUnification) used.set("ssl.*", server.tls);
+  if (isEnsemble && (ensemble.secure || ensemble.secureAndPlain)) used.set("ssl.quorum.*", ensemble.tls);
   for (const [keys, tls] of used) {
     const options = { ...TLS_DEFAULTS, ...tls };
     try {

@@ -39,6 +39,7 @@ export class Listener {
   private readonly framing: Framing;
   /** Undefined if no port uses TLS, or the I/O threads do the handshakes. */
   private readonly tls: TlsAcceptor | undefined;
+  private readonly hasTls: boolean;
   readonly threads: IoThreads | undefined;
   private readonly links = new Set<ClientLink>();
   /** How many connections were accepted and are not closed, including those that no client has yet. */
@@ -62,6 +63,7 @@ export class Listener {
     threadCount: number,
   ) {
     this.member = member;
+    this.hasTls = identity !== undefined;
     this.logger = logger;
     this.refusals = member.base.refusals;
     this.answerWord = answerWord;
@@ -106,7 +108,7 @@ export class Listener {
       const plain =
         clientPort === NO_PORT ? undefined : await this.openPort(clientPortAddress, clientPort, attempts, this.onPlain);
       const secure =
-        secureClientPort === undefined
+        secureClientPort === undefined || !this.hasTls
           ? undefined
           : await this.openPort(
               secureClientPortAddress ?? clientPortAddress,
@@ -143,7 +145,7 @@ export class Listener {
     ];
     for (const { moved, secure, own } of kinds) {
       // A server whose settings have no port of this kind opens none.
-      if (own.port === undefined || own.port === NO_PORT) continue;
+      if (own.port === undefined || own.port === NO_PORT || (secure && !this.hasTls)) continue;
       const endpoint = addressIn(line, secure, own.host);
       const isOpen = endpoint?.port === own.port && (endpoint.host === own.host || isEveryAddress(own.host));
       await moved.moveTo(isOpen || isSame(endpoint, addressIn(given, secure, own.host)) ? undefined : endpoint);

@@ -67,3 +67,16 @@ export const TLS_DEFAULTS: SettledTlsOptions = {
   detectionMs: 5000,
   reload: false,
 };
+
+/**
+ * Whether the secure client port has no key store, while a plaintext port can serve. Templates often name both ports.
+ * Nobody could use the secure one, so it stays closed, and no protection is lost.
+ */
+export function isSecurePortIdle(options: {
+  readonly clientPort?: number | undefined;
+  readonly clientPortUnification?: boolean | undefined;
+  readonly tls?: TlsOptions | undefined;
+}): boolean {
+  const { clientPort = -1, clientPortUnification, tls } = options;
+  return clientPort >= 0 && clientPortUnification !== true && tls?.keyStore === undefined;
+}

@@ -48,6 +48,11 @@ export async function othersIn(engine: StorageEngine): Promise<readonly number[]
   return othersOf({ meta: engine.meta, ...(await rowsOf(engine, tree)) });
 }
 
+/** The lines in /zookeeper/config, for the data of a server that does not run. */
+export function publishedIn({ state }: StorageEngine): readonly EnsembleMember[] {
+  return recordedMembers(new Tree(state, { cacheBytesMax: CACHE_BYTES }));
+}
+
 /** Refuses to serve an ensemble member's data standalone, which would accept writes that the other members lack. */
 export function refuseOthersData(belonging: DiskMembership): void {
   const others = othersOf(belonging);

@@ -1,0 +1,59 @@
+/** Finds out, before a recovery, whether the ensemble of a stopped server still serves. */
+import { type ConfigurationInput, configure } from "@rookery/config";
+import { type EnsembleOptions, idOf } from "@rookery/config/internal";
+import { askPeers, publishedIn } from "@rookery/server/internal";
+import type { StorageEngine } from "@rookery/storage";
+
+/** How long the peers may take to answer. A lost site never does. */
+const ANSWER_MS = 4000;
+
+/** The ids of the peers that serve, if they show that there is a quorum, or why the peers cannot be asked. */
+export type Serving = { readonly ids: readonly number[] } | { readonly failure: string };
+
+/**
+ * One serving server of the same ensemble proves that it has a quorum. Servers of another ensemble count only if they
+ * are a majority of the voters, since the address of a lost server may have been reused.
+ */
+export async function servingPeers(engine: StorageEngine, sources: ConfigurationInput): Promise<Serving> {
+  const ensemble = ensembleOf(engine, sources);
+  if (typeof ensemble === "string") return { failure: ensemble };
+  if (ensemble === undefined) return { ids: [] };
+  try {
+    const reports = (await askPeers(engine, ensemble, ANSWER_MS)).filter(({ isServing }) => isServing);
+    const serving = ensemble.members.filter((member) => reports.some(({ sid }) => sid === member.sid));
+    const votes = (members: EnsembleOptions["members"]) => members.filter(({ role }) => role === "participant").length;
+    const isOwn = reports.some(({ clusterId }) => clusterId === engine.meta.clusterId);
+    return { ids: isOwn || 2 * votes(serving) > votes(ensemble.members) ? serving.map(idOf) : [] };
+  } catch (error) {
+    return { failure: (error as Error).message };
+  }
+}
+
+/**
+ * The settings for peers, with the members of the server lines and those that only the data names. Undefined if there
+ * is no other member, and a text if the settings are invalid.
+ */
+function ensembleOf(engine: StorageEngine, sources: ConfigurationInput): EnsembleOptions | string | undefined {
+  const { sid } = engine.meta;
+  const published = publishedIn(engine);
+  const input = { ...sources, isMyidOptional: true };
+  let outcome = configure(input);
+  // The settings for peers, such as TLS, count only for an ensemble.
+  if (outcome.ok && outcome.configuration.ensemble === undefined) {
+    if (published.every((member) => member.sid === sid)) return undefined;
+    const flags = { ...input.flags, standaloneEnabled: "false" };
+    const numberedFlags = outcome.configuration.numbered.length > 0 ? {} : { server: [PLACEHOLDER] };
+    outcome = configure({ ...input, flags, numberedFlags });
+  }
+  if (!outcome.ok) return 'the settings are invalid, as "rookery serve --show-config" reports';
+  const { ensemble, logins } = outcome.configuration;
+  if (ensemble === undefined) return undefined;
+  const lines = ensemble.members.filter(({ host }) => host !== NOWHERE);
+  const members = [...lines, ...published.filter((member) => !lines.some((line) => line.sid === member.sid))];
+  if (!members.some((member) => member.sid === sid)) return "no server.N line names this server";
+  return members.length > 1 ? { ...ensemble, sid, members, vouched: false, sasl: logins.peers } : undefined;
+}
+
+/** A line that makes the settings those of an ensemble, if they have none. */
+const NOWHERE = "nowhere.invalid";
+const PLACEHOLDER = `1=${NOWHERE}:1:2`;
