@@ -9,7 +9,7 @@ import type { StorageEngine } from "@rookery/storage";
 import type { Logger } from "pino";
 import type { Control } from "../backup/control.ts";
 import type { Replacement } from "../backup/replacement.ts";
-import { openEngine } from "../engine.ts";
+import { openEngine, ownerOf } from "../engine.ts";
 import { complain, sentence } from "../errors.ts";
 import { FAILED, INVALID_INVOCATION, OK } from "../exit-codes.ts";
 import type { ReadSettings } from "../read-settings.ts";
@@ -144,16 +144,16 @@ async function runOnce(
     onWanted = resolve;
   });
   try {
-    // A standalone server is member 1. So its directory can later become that of an ensemble's first server, and of no
-    // other.
-    const sid = ensemble?.sid ?? 1;
+    // A new standalone server is member 1, so its directory can later become that of an ensemble's first server. A
+    // survivor keeps its id. The server itself refuses data that has other voters.
+    const sid = ensemble?.sid ?? (ownerOf(directory) === undefined ? 1 : undefined);
     const engine =
       takeover?.engine ??
       (await openEngine(storageEngine, {
         ...engineOptions,
         folder: directory,
         tables: STATE_TABLES,
-        sid,
+        ...(sid !== undefined && { sid }),
         stateElsewhere,
         logger,
       }));
@@ -208,6 +208,7 @@ async function runOnce(
     await auditServerEvent(audit, "serverStart", "failure");
     const { code, message } = whyNotStarted(error, {
       directory,
+      logDirectory: engineOptions.logFolder,
       host: options.clientPortAddress ?? DEFAULT_OPTIONS.clientPortAddress,
       port: options.clientPort ?? DEFAULT_OPTIONS.clientPort,
       own: ownOf(ensemble),
@@ -240,7 +241,7 @@ async function runOnce(
       return close().then(none);
     }
     await recordSuperseded(directory, ended.failure, logger);
-    const refusal = whyRefused(ended.failure, directory);
+    const refusal = whyRefused(ended.failure, directory, engineOptions.logFolder);
     if (refusal !== undefined) {
       complain(refusal);
       return FAILED;

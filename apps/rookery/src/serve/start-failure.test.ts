@@ -62,9 +62,8 @@ describe("why a server did not start", () => {
       expect(whyOf(thrown).message).toContain("A standalone server's data belongs to member 1");
       const third = error("UNUSABLE", "/data belongs to member 3 of ensemble 0, and this is member 2 of 0.");
       expect(whyOf(third).message).toMatch(/choose this server's own with --data-dir\.$/);
-      expect(why(thrown).message).toContain(
-        "This server has no server.N lines, so it is standalone and counts as member 1.",
-      );
+      const zero = { ...attempt, own: { ...own, sid: 254, id: 0 } };
+      expect(whyNotStarted(third, zero).message).toContain("This server is member 0 of its ensemble");
     });
 
     it("says what consensus says of a disk that may not take part", () => {

@@ -11,6 +11,8 @@ export interface Attempt {
   readonly port: number;
   /** The server's own line of the ensemble. Undefined for a standalone server. */
   readonly own: EnsembleMember | undefined;
+  /** The setting `dataLogDir`. */
+  readonly logDirectory?: string | undefined;
   /** The remedy for corrupt data, which depends on whether other servers have a copy. */
   readonly corruptionAdvice?: string;
 }
@@ -21,7 +23,7 @@ export interface Attempt {
  */
 export function whyNotStarted(
   error: unknown,
-  { directory, host, port, own, corruptionAdvice = "" }: Attempt,
+  { directory, logDirectory, host, port, own, corruptionAdvice = "" }: Attempt,
 ): { readonly code: number; readonly message: string | undefined } {
   const peer = own !== undefined && portOf(error) === own.peerPort && own.peerPort !== port ? own : undefined;
   const tried = portOf(error) ?? port;
@@ -69,12 +71,16 @@ export function whyNotStarted(
     case "SASL_SETUP":
       return { code: INVALID_INVOCATION, message: sentence(error) };
     case "CORRUPT":
-      return failed(`The server cannot start from its data in ${directory}.\n${sentence(error)}\n${corruptionAdvice}`);
+      return failed(
+        `The server cannot start from its data in ${placeOf(directory, logDirectory)}.\n${sentence(error)}\n${corruptionAdvice}`,
+      );
     case "FULL":
     case "FAILED":
-      return failed(`The server cannot start from its data in ${directory}.\n${sentence(error)}`);
+      return failed(
+        `The server cannot start from its data in ${placeOf(directory, logDirectory)}.\n${sentence(error)}`,
+      );
   }
-  return { code: FAILED, message: whyRefused(error, directory) };
+  return { code: FAILED, message: whyRefused(error, directory, logDirectory) };
 
   function failed(message: string) {
     return { code: FAILED, message };
@@ -86,11 +92,9 @@ export function whyNotStarted(
    */
   function whose(): string {
     const owner = /belongs to member (\d+)/.exec((error as Error).message)?.[1];
-    if (owner === undefined) return "";
-    if (own === undefined) {
-      return "\nThis server has no server.N lines, so it is standalone and counts as member 1.\nIf it belongs to an ensemble, add the server.N lines. Otherwise choose its own directory with --data-dir.";
-    }
-    const wrong = `\nThis server is member ${own.sid} of its ensemble, according to its myid.\nIf this directory is the right one, correct myid. Otherwise choose this server's own with --data-dir.`;
+    if (owner === undefined || own === undefined) return "";
+    const internal = idOf(own) === own.sid ? "" : `, and is member ${own.sid} in its data`;
+    const wrong = `\nThis server is member ${idOf(own)} of its ensemble, according to its myid${internal}.\nIf this directory is the right one, correct myid. Otherwise choose this server's own with --data-dir.`;
     return owner === "1"
       ? `${wrong}\nA standalone server's data belongs to member 1: in an ensemble, only server.1 can use it.`
       : wrong;
@@ -100,10 +104,15 @@ export function whyNotStarted(
 /**
  * Why consensus does not let this server take part with its disk, for the operator. Undefined for any other failure.
  */
-export function whyRefused(error: unknown, directory: string): string | undefined {
+export function whyRefused(error: unknown, directory: string, logDirectory?: string): string | undefined {
   return ["emptied", "rolledBack", "diverged", "superseded", "UNUSABLE"].includes(codeOf(error))
-    ? `The server cannot join its ensemble with the data in ${directory}.\n${sentence(error)}`
+    ? `The server cannot join its ensemble with the data in ${placeOf(directory, logDirectory)}.\n${sentence(error)}`
     : undefined;
+}
+
+/** The directories that a remedy speaks of. */
+function placeOf(directory: string, logDirectory: string | undefined): string {
+  return logDirectory === undefined ? directory : `${directory} (dataLogDir: ${logDirectory})`;
 }
 
 function portOf(error: unknown): number | undefined {

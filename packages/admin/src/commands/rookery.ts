@@ -148,7 +148,7 @@ function finishUpgrade({ port }: Asked): Answer {
 /** Answers when the next leader serves. */
 async function transferLeadership({ port, body }: Asked): Promise<Answer> {
   const to = fieldOf(body, "server_id");
-  if (to !== undefined && (typeof to !== "number" || !Number.isSafeInteger(to) || to < 1))
+  if (to !== undefined && (typeof to !== "number" || !Number.isSafeInteger(to) || to < 0))
     return new Refusal('the body must be empty, or {"server_id": 2}', 400);
   const leader = (await port.transferLeadership?.(to)) ?? "this server cannot transfer the leadership";
   return typeof leader === "string" ? new Refusal(leader, 409) : { leader_id: leader };

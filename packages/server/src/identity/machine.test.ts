@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { membersIn } from "../ensemble/ensemble-text.ts";
 import type { Rival } from "../member/base/peers.ts";
 import { type Intent, lineageIn, rowOfLineage } from "../member/state/lineage.ts";
-import { textOf } from "../report/remedy.ts";
+import { type Diagnosis, textOf } from "../report/remedy.ts";
 import { introductionOf } from "./introduction.ts";
 import { type Effect, step } from "./machine.ts";
 import { SupersededError, whyMissing, whyNoBootstrap, whyRefused } from "./messages.ts";
@@ -42,7 +42,7 @@ function on(...hosts: string[]) {
   const lines = hosts.flatMap((host, at) => (host === "" ? [] : [lineOf(host, at)]));
   return membersIn(["server.9=x:1:2", ...lines].join("\n")).filter(({ sid }) => sid !== 9);
 }
-const HOME = on("a", "b", "c", "d");
+const HOME: View["members"] = on("a", "b", "c", "d");
 const UNTIL_MS = Date.UTC(2030, 0, 2, 3);
 
 function viewOf(kind: Kind | undefined, sid: number, members = HOME, more: Partial<View> = {}): View {
@@ -173,32 +173,63 @@ describe("an empty server", () => {
 });
 
 describe("the advice after a meeting", () => {
-  function adviceOf(own: View, other: View) {
+  function adviceOf(own: View, ...others: View[]) {
     const state = initialState();
-    step(state, own, { type: "meet", rival: helloOf(other) });
+    for (const other of others) step(state, own, { type: "meet", rival: helloOf(other) });
     return whyMissing(state, own);
   }
   const pairs = KINDS.flatMap((own) => KINDS.filter((other) => other !== own).map((other) => [own, other] as const));
 
+  const stuck = (kind: Kind, sid: number, more: Partial<View> = {}) =>
+    viewOf(kind, sid, HOME, { serving: false, ...more });
+  const actionsOf = (advice: Diagnosis | undefined) => advice?.remedies.map(({ action }) => action) ?? [];
+
   // kills mutation: serving-server-stays
   it("never asks a server that serves to erase itself", () => {
-    const remedies = pairs.flatMap(([own, other]) => adviceOf(viewOf(own, 1), viewOf(other, 3))?.remedies ?? []);
-    expect(new Set(remedies.map(({ action }) => action))).toEqual(new Set(["discard"]));
+    const actions = pairs.flatMap(([own, other]) => actionsOf(adviceOf(viewOf(own, 1), viewOf(other, 3))));
+    expect(new Set(actions)).toEqual(new Set(["discard", "askOthers", "checkLines"]));
   });
 
   it("offers a server without a leader both ensembles, and names the writes that each choice discards", () => {
-    const stuck = (kind: Kind, sid: number) => viewOf(kind, sid, HOME, { serving: false });
     const texts = pairs.flatMap(([own, other]) => adviceOf(stuck(own, 1), stuck(other, 3)) ?? []).map(textOf);
-    expect(texts).toHaveLength(16);
-    for (const text of texts)
+    expect(texts).toHaveLength(pairs.length);
+    for (const text of texts) {
       for (const zxid of ["0x6400000001", "0x6400000003"])
         expect(text).toMatch(new RegExp(`zxid ${zxid}, made until 2030-01-02T03:00:00.000Z[^.]*"rookery backup"`));
+      expect(text.match(/out of its data directory and dataLogDir/g)).toHaveLength(2);
+    }
+  });
+
+  it("keeps one of three ensembles, if the first remedy of every server is followed at once", () => {
+    const states = [false, true].flatMap((serving) => [5, 100].map((epoch) => ({ serving, epoch })));
+    const sides = (["source", "stranger", "restored", "recovered", "recovered again"] as const).flatMap((kind) =>
+      states.map((state) => ({ kind, ...state })),
+    );
+    for (const trio of sides.flatMap((a) => sides.flatMap((b) => sides.map((c) => [a, b, c])))) {
+      if (trio.some(({ kind }, at) => kind <= (trio[at - 1]?.kind ?? ""))) continue;
+      const views = trio.map(({ kind, serving, epoch }, at) =>
+        viewOf(kind, at + 1, HOME, { serving, last: { index: 9, epoch, counter: 7 } }),
+      );
+      const erased = views.flatMap((own) => {
+        const [first] = adviceOf(own, ...views.filter((other) => other !== own))?.remedies ?? [];
+        return first !== undefined && "loss" in first ? [first.loss?.clusterId] : [];
+      });
+      const kin = trio.map(({ kind }) => kind).filter((kind) => kind !== "stranger");
+      if (erased.includes("stranger") || kin.every((kind) => erased.includes(kind))) expect.fail(JSON.stringify(trio));
+    }
+  });
+
+  it("keeps the restore with the newest data, if none has had a leader", () => {
+    const at = (counter: number) => ({ last: { index: 9, epoch: 5, counter } });
+    const [newer, older] = [stuck("restored", 1, at(9)), stuck("recovered", 3, at(8))];
+    expect(actionsOf(adviceOf(newer, older))).toEqual(["empty", "rejoin"]);
+    expect(actionsOf(adviceOf(older, newer))).toEqual(["rejoin", "empty"]);
   });
 
   it("tells a server without data to name the ensemble, since its own would call it again", () => {
     const last = { index: 0, epoch: 0, counter: 0 };
     const advice = adviceOf(viewOf("source", 1, HOME, { serving: false, last }), viewOf("recovered", 3));
-    expect(advice && textOf(advice)).toMatch(/data directory, and start it with clusterId=recovered\.$/);
+    expect(advice && textOf(advice)).toMatch(/dataLogDir \(if set\), and start it with clusterId=recovered\.$/);
   });
 
   it("tells an empty server what to do if the ensemble in its settings is gone", () => {
@@ -207,9 +238,44 @@ describe("the advice after a meeting", () => {
     expect(advice && textOf(advice)).toMatch(/ensemble source \(clusterId\).*remove or correct the setting/);
   });
 
-  it("touches neither a stranger nor a clone that a wrong line leads to", () => {
+  it("reports a stranger or a clone that a wrong line leads to, and touches neither", () => {
     for (const other of ["stranger", "cloned", "recovered clone"] as const)
-      expect(adviceOf(viewOf("source", 1), viewOf(other, 3))).toBeUndefined();
+      expect(adviceOf(viewOf("source", 1), viewOf(other, 3))).toEqual({
+        problem: expect.stringContaining(`Server 3 belongs to ensemble ${other}`),
+        remedies: [{ action: "checkLines", servers: [3] }],
+      });
+  });
+
+  it("reports every ensemble at the members' addresses, and offers no recovery over them", () => {
+    const advice = adviceOf(stuck("source", 1, { missing: [2, 3] }), viewOf("stranger", 2), viewOf("cloned", 3));
+    expect(advice?.problem).toMatch(/Server 2 .* stranger.* serving clients\. Server 3 .* cloned.* serving clients/);
+    expect(actionsOf(advice)).toEqual(["checkLines", "rejoin", "discard", "rejoin", "discard"]);
+  });
+
+  it("reports a server with another id that answers at a member's address, and never stops for an answer", () => {
+    const state = initialState();
+    const grown = viewOf("stranger", 5, on("a", "b", "c", "", "e", "f", "g", "h"), { missing: [1, 2, 3] });
+    const rival = { ...helloOf(grown), dialledSid: 3, isDialled: false };
+    const at = (nowMs: number) => viewOf("source", 1, HOME, { nowMs });
+    expect([0, 2000, 4000].some((ms) => stops(step(state, at(ms), { type: "meet", rival })))).toBe(false);
+    expect(whyMissing(state, at(4000))?.problem).toMatch(/^The address of server 3 leads .* ensemble stranger/);
+  });
+
+  it("names servers by the ids in their myid files", () => {
+    const lines = membersIn([0, 1, 300].map((id) => `server.${id}=host${id}:2888:3888`).join("\n"));
+    const [zero, one, large] = lines.map(({ sid }) => sid) as [number, number, number];
+    const own = viewOf("source", one, lines, { serving: false, missing: [zero, large] });
+    expect(adviceOf(own, viewOf("stranger", zero, lines))?.problem).toMatch(/^Server 0 .* to server 300\.$/);
+  });
+
+  it("tells an empty server to start over, once the server that had data is empty too", () => {
+    const [state, empty] = [initialState(), viewOf(undefined, 1)];
+    step(state, empty, { type: "hello", rival: helloOf(viewOf("source", 3)), dialled: true });
+    step(state, empty, { type: "hail", from: 3, clusterId: "source" });
+    expect(whyNoBootstrap(state, empty)?.problem).toContain("server 3 has the data");
+    step(state, empty, { type: "hail", from: 3, clusterId: undefined });
+    expect(textOf(whyNoBootstrap(state, empty) as Diagnosis)).toMatch(/is empty now.* To start over.*restart all/);
+    expect(step(state, empty, { type: "tick" })).toEqual([{ type: "allowBootstrap", isAllowed: false }]);
   });
 
   it("asks a replaced server to rejoin only if the successor waits for it", () => {

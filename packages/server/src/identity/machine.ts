@@ -5,7 +5,7 @@
 import { WILDCARDS } from "../ensemble/addresses.ts";
 import { NO_CLUSTER, type Older, type Rival } from "../member/base/peers.ts";
 import { exists, isAbandoned, mayBootstrap, mayJoin } from "./bootstrap.ts";
-import { lineageOf, type State } from "./state.ts";
+import { type Contact, lineageOf, type State } from "./state.ts";
 import { areKin, isSuccessor, relationTo } from "./succession.ts";
 import { seatOf, type View } from "./view.ts";
 
@@ -13,7 +13,7 @@ export type Event =
   /** The hello of a server that is not known to belong to another ensemble. */
   | { readonly type: "hello"; readonly rival: Rival; readonly dialled: boolean }
   /** The hello of a server of another ensemble. */
-  | { readonly type: "meet"; readonly rival: Rival }
+  | { readonly type: "meet"; readonly rival: Contact }
   /** A connected server names its ensemble. Either end may have joined one since the handshake. */
   | { readonly type: "hail"; readonly from: number; readonly clusterId: string | undefined }
   | { readonly type: "linkDown"; readonly sid: number }
@@ -87,13 +87,14 @@ export function step(state: State, view: View, event: Event): readonly Effect[] 
 
 function onHello(state: State, view: View, rival: Rival, dialled: boolean): readonly Effect[] {
   const { fromSid, clusterId, members, lineage, awaited } = rival;
+  const hasData = rival.writes !== undefined;
   if (!view.isNew || (clusterId === NO_CLUSTER && members === undefined)) return [];
   if (dialled && state.reached.size < KNOWN_MAX) state.reached.add(clusterId);
   // A call shows that the caller's lines lead to this machine, whatever name they have for it.
   // mutation: abandoned-stays-out
   if (dialled && isAbandoned(view, rival)) {
     state.abandonedBy = { ...rival, atMs: view.nowMs };
-    return [noteData(state, view, fromSid), refuse("abandoned")];
+    return [noteData(state, view, fromSid, hasData), refuse("abandoned")];
   }
   if (view.own !== undefined) return [];
   // mutation: join-own-ensemble
@@ -101,18 +102,18 @@ function onHello(state: State, view: View, rival: Rival, dialled: boolean): read
   if (lineage !== undefined && state.lineages.size < KNOWN_MAX) state.lineages.set(clusterId, lineage);
   if (awaited?.includes(view.settings.sid) === true) state.inviters.set(fromSid, clusterId);
   else state.inviters.delete(fromSid);
+  if (hasData) state.witnesses.set(fromSid, true);
   // A cluster id alone may come from the settings of another empty server.
-  return members === undefined ? [] : [noteData(state, view, fromSid)];
+  return members === undefined ? [] : [noteData(state, view, fromSid, hasData)];
 }
 
 /** Two bootstrapped ensembles are not compared by their ages, since a wrong clock would then stop the wrong one. */
-function onMeet(state: State, view: View, rival: Rival): readonly Effect[] {
+function onMeet(state: State, view: View, rival: Contact): readonly Effect[] {
   const { own, members, voters, settings } = view;
   if (own === undefined) return [refuse("foreign")];
   const side = { clusterId: own, lineage: lineageOf(state, view) };
   const isKin = areKin(side, rival);
-  // A disk without a log may have joined an ensemble that was replaced before it learned of its lineage.
-  if (isKin || view.last.index === 0) noteOccupant(state, view, rival, isKin);
+  noteOccupant(state, view, rival, isKin);
   if (isSuccessor(side, rival)) return [refuse("successor")];
   const seatsOf = (isWanted: (sid: number) => boolean) => members.filter(({ sid }) => isWanted(sid)).map(seatOf);
   const relation = relationTo(rival, {
@@ -129,16 +130,22 @@ function onMeet(state: State, view: View, rival: Rival): readonly Effect[] {
       ...stop(state, own, { ...other, isSuccessor: true, isRecorded: relation === "replaced" }),
       refuse("replaced"),
     ];
+  // Only a call shows that the other ensemble looks for its members on this machine. An answer may be that of a namesake.
+  if (rival.dialledSid !== undefined) return [refuse("foreign")];
   // mutation: leftovers-stop-nobody
   if (rival.serving !== true || !confirm(state, view, rival)) return [refuse("overlaps")];
   return [...stop(state, own, other), refuse("overlooked")];
 }
 
-function noteOccupant(state: State, { members, nowMs }: View, rival: Rival, isKin: boolean): void {
+function noteOccupant(state: State, { members, last, nowMs }: View, rival: Contact, isKin: boolean): void {
+  const { fromSid, dialledSid, isDialled = false } = rival;
   const met = { ...rival, atMs: nowMs };
-  const isInSeat = members.some((member) => member.sid === rival.fromSid && rival.members?.includes(seatOf(member)));
+  const isInSeat = members.some((member) => member.sid === fromSid && rival.members?.includes(seatOf(member)));
+  // A disk without a log may have joined an ensemble that was replaced before it learned of its lineage.
+  const isRelated = isKin || (isInSeat && last.index === 0);
+  if (dialledSid !== undefined && !isDialled) state.occupants.set(dialledSid, { ...met, isRelated: false });
   // A caller from another address is not the member with its id, whose data must stay.
-  if (isInSeat || (isKin && rival.isDialled === true)) state.occupants.set(rival.fromSid, met);
+  if (isInSeat || isDialled) state.occupants.set(fromSid, { ...met, isRelated });
   if (isKin && rival.serving === true) state.servingKin = met;
 }
 
@@ -161,7 +168,10 @@ function onHail(state: State, view: View, from: number, theirs: string | undefin
   const effects: Effect[] = disconnectOthers(state, view);
   if (effects.some((effect) => effect.type === "disconnect" && effect.sid === from)) return effects;
   state.occupants.delete(from);
-  if (theirs === undefined) return effects;
+  if (theirs === undefined) {
+    state.witnesses.delete(from);
+    return effects;
+  }
   effects.push(noteData(state, view, from));
   // mutation: join-restored
   if (theirs === state.inviters.get(from)) effects.push({ type: "join" });
@@ -184,7 +194,7 @@ function isPresent({ linked }: State, { settings, voters, missing }: View, sid: 
 /**
  * A server with a wildcard in its own line does not know its seat. It is the one at which this server has reached it.
  */
-function withDialledSeat({ members }: View, rival: Rival): Rival {
+function withDialledSeat({ members }: View, rival: Contact): Contact {
   const line = members.find(({ sid }) => sid === rival.fromSid);
   if (rival.isDialled !== true || line === undefined) return rival;
   const wildcards = WILDCARDS.map((host) => seatOf({ ...line, host }));
@@ -211,8 +221,9 @@ function stop(state: State, own: string, other: Older): readonly Effect[] {
   return [{ type: "stop", own, other }];
 }
 
-function noteData(state: State, view: View, sid: number): Effect {
+function noteData(state: State, view: View, sid: number, hasData = state.witnesses.get(sid) ?? false): Effect {
   state.witness ??= sid;
+  state.witnesses.set(sid, hasData);
   return allowBootstrap(state, view);
 }
 

@@ -3,9 +3,10 @@ import { quorumSystemOf } from "@rookery/consensus";
 import { FOREIGN, NO_CLUSTER, type Older, type Rival } from "../member/base/peers.ts";
 import { type Diagnosis, type Loss, type Remedy, textOf } from "../report/remedy.ts";
 import type { Reason } from "./machine.ts";
-import { isUnled, lineageOf, type Met, type State, writesOf } from "./state.ts";
+import { type Candidate, isIdle, preferred } from "./precedence.ts";
+import { isUnled, lineageOf, type Met, type Occupant, type State, writesOf } from "./state.ts";
 import { areKin, isSuccessor, replaces } from "./succession.ts";
-import { ownSeat, type View } from "./view.ts";
+import { idIn, ownSeat, type View } from "./view.ts";
 
 /**
  * How long a refused server of another ensemble counts as running, in milliseconds. It calls at least every two
@@ -27,9 +28,10 @@ export class SupersededError extends Error {
     { fromSid, clusterId: other, isSuccessor, missing = [] }: Older,
     view: View,
   ) {
+    const from = idIn(view, fromSid);
     const what = isSuccessor
-      ? `which the restored ensemble ${other} has replaced; it has met server ${fromSid} of that one`
-      : `which was bootstrapped on the addresses of the older ensemble ${other}; server ${fromSid} of that one has called`;
+      ? `which the restored ensemble ${other} has replaced; it has met server ${from} of that one`
+      : `which was bootstrapped on the addresses of the older ensemble ${other}; server ${from} of that one has called`;
     const problem = `Two ensembles have met. This server belongs to ensemble ${clusterId}, ${what}. This server has stopped, and its data is unchanged.`;
     const remedies: readonly Remedy[] = [
       { action: "join", clusterId: other, isMissed: missing.includes(ownSeat(view.settings)), loss: ownLoss(view) },
@@ -83,10 +85,9 @@ export function whyMismatched(view: View): Diagnosis | undefined {
 }
 
 /** Why the others keep this server out, if a second machine has its id. */
-export function whyRefused(
-  { abandonedBy, duplicateMs }: State,
-  { settings: { sid }, nowMs }: View,
-): Diagnosis | undefined {
+export function whyRefused({ abandonedBy, duplicateMs }: State, view: View): Diagnosis | undefined {
+  const { settings, nowMs } = view;
+  const sid = idIn(view, settings.sid);
   const remedies: readonly Remedy[] = [{ action: "stopTwin", sid }];
   if (abandonedBy !== undefined && nowMs - abandonedBy.atMs < MET_WITHIN_MS) {
     const problem = `This server is empty, and since its restore, ensemble ${abandonedBy.clusterId} has server ${sid} at another address.`;
@@ -97,15 +98,12 @@ export function whyRefused(
 }
 
 /** Why this empty server bootstraps no ensemble. Undefined if it may, or has no need to. */
-export function whyNoBootstrap({ witness, isPermitted }: State, { settings, hasBegun }: View): Diagnosis | undefined {
+export function whyNoBootstrap(state: State, view: View): Diagnosis | undefined {
+  const { witness, isPermitted } = state;
+  const { settings, hasBegun } = view;
   if (hasBegun) return undefined;
   const wait: Remedy = { action: "wait" };
-  if (witness !== undefined) {
-    const problem =
-      `This server is empty, and server ${witness} has the data of an existing ensemble, so no new one is bootstrapped. This server ` +
-      "joins when that ensemble has a leader.";
-    return { problem, remedies: [wait, { action: "alignLines" }, { action: "recover", servers: [] }] };
-  }
+  if (witness !== undefined) return whyWitnessed(state, view, witness);
   if (settings.clusterId !== undefined) {
     const problem = `This server is empty and waits for a leader of ensemble ${settings.clusterId} (clusterId). It bootstraps no other.`;
     return { problem, remedies: [wait, { action: "unsetClusterId" }] };
@@ -115,53 +113,131 @@ export function whyNoBootstrap({ witness, isPermitted }: State, { settings, hasB
   return { problem, remedies: [wait, { action: "bootstrap" }, { action: "alignLines" }] };
 }
 
-/** Why members are missing, if a restore is the cause. Which of two ensembles stays is the operator's choice. */
+/** The other members of the witness's ensemble may still have its data, so only an operator can start over. */
+function whyWitnessed({ witnesses }: State, view: View, witness: number): Diagnosis {
+  const [sid, hasData] = [...witnesses].find(([, hasData]) => hasData) ?? [...witnesses][0] ?? [];
+  const usual: readonly Remedy[] = [{ action: "wait" }, { action: "alignLines" }, { action: "recover", servers: [] }];
+  const startOver: Remedy = { action: "startOver" };
+  if (sid === undefined) {
+    const problem =
+      `This server is empty. Server ${idIn(view, witness)} belonged to an existing ensemble when this one met it, and is empty ` +
+      "now. Other servers may still have that ensemble's data, so this process bootstraps no new one.";
+    return { problem, remedies: [startOver, ...usual] };
+  }
+  const problem =
+    `This server is empty, and server ${idIn(view, sid)} ${hasData ? "has the data of" : "belongs to"} an existing ensemble, so no new ` +
+    "one is bootstrapped. This server joins when that ensemble has a leader.";
+  return { problem, remedies: [...usual, startOver] };
+}
+
+/** Another ensemble, with the members at whose addresses its servers answer. */
+interface Neighbour extends Candidate {
+  readonly sids: readonly number[];
+  readonly isRelated: boolean;
+  readonly problem: string;
+}
+
+/** Why members are missing, if a restore or another ensemble is the cause. Which one stays is the operator's choice. */
 export function whyMissing(state: State, view: View): Diagnosis | undefined {
-  const { settings, members, nowMs } = view;
+  const { settings } = view;
   if (isUnled(view) && !quorumSystemOf(settings.members).voters.includes(settings.sid))
     return {
       problem: "This server has the restored data, and its own line gives it no vote.",
       remedies: [{ action: "promote" }],
     };
-  const isRecent = (met: Met | undefined): met is Met => met !== undefined && nowMs - met.atMs < MET_WITHIN_MS;
-  const occupants = members.map(({ sid }) => state.occupants.get(sid)).filter(isRecent);
-  const [first] = occupants;
-  if (first === undefined) return undefined;
-  const { clusterId } = first;
-  const theirs = occupants.filter((one) => one.clusterId === clusterId);
-  const servers = theirs.map(({ fromSid }) => fromSid);
-  const { servingKin } = state;
-  const serving = isRecent(servingKin) && servingKin.clusterId === clusterId ? [servingKin] : [];
-  const loss = { clusterId, writes: newestOf([...theirs, ...serving]) };
-  const side = { clusterId: view.own ?? NO_CLUSTER, lineage: lineageOf(state, view) };
-  const problem = `Server ${servers.join(", ")} belongs to ensemble ${clusterId}${kinshipText(side, first)}.${serving.length > 0 ? " That ensemble is serving clients." : ""}`;
-  const rejoin: Remedy = { action: "rejoin", clusterId, loss: ownLoss(view) };
+  const own: Candidate = {
+    clusterId: view.own ?? NO_CLUSTER,
+    lineage: lineageOf(state, view),
+    serving: view.serving,
+    writes: writesOf(view),
+  };
+  const neighbours = neighboursOf(state, view, own);
+  if (neighbours.length === 0) return undefined;
+  const problem = neighbours.map((one) => one.problem).join(" ");
+  const related = neighbours.filter(({ isRelated }) => isRelated);
+  const best = preferred(related);
+  if (best !== undefined) return { problem, remedies: choiceAmongRelated(view, own, best, related) };
+  // No server can tell which of two unrelated trees is the right one, so the first remedy discards nothing.
+  const taken = neighbours.flatMap(({ sids }) => sids);
+  const check: Remedy = { action: "checkLines", servers: idsIn(view, taken) };
+  if (view.serving) return { problem, remedies: [check] };
+  const absent = idsIn(
+    view,
+    view.missing.filter((sid) => !taken.includes(sid)),
+  );
+  const choices = neighbours.flatMap((one) => [rejoinOf(view, one), stayOf(view, one)]);
+  if (absent.length === 0) return { problem, remedies: [check, ...choices] };
+  return {
+    problem: `${problem} There is no connection to server ${absent.join(", ")}.`,
+    remedies: [{ action: "connect", servers: absent }, check, ...choices],
+  };
+}
+
+/** @param best - The one of `related` that is kept, unless this server's own ensemble is. */
+function choiceAmongRelated(view: View, own: Candidate, best: Neighbour, related: readonly Neighbour[]): Remedy[] {
+  const rejoin = rejoinOf(view, best);
   if (view.last.index === 0) {
     // It was empty, and took the id of the ensemble that called first. Without the setting, it would do so again. An
     // ensemble that does not serve may yet be discarded, and the setting would then keep this server out.
     // mutation: rejoin-names-ensemble
-    if (serving.length > 0) return { problem, remedies: [{ ...rejoin, needsSetting: true }] };
-    return { problem, remedies: [rejoin] };
+    if (best.serving === true) return [{ ...rejoin, needsSetting: true }];
+    return [rejoin];
   }
-  const stay: Remedy = serving.length > 0 ? { action: "discard", loss } : { action: "empty", servers, loss };
+  const stay = related.map((one) => stayOf(view, one));
+  // An earlier release does not report its writes. If it serves, it has all that a restore of its data can have.
+  const isUncompared = best.serving === true && best.writes === undefined && isIdle(own) && !replaces(own, best);
+  // mutation: keep-serving-ensemble
+  const yields = isUncompared || preferred([own, ...related]) !== own;
+  if (!yields) return view.serving ? stay : [...stay, rejoin];
   // A server that serves never advises its own erasure.
   // mutation: serving-server-stays
-  if (view.serving) return { problem, remedies: [stay] };
-  // The first choice discards the ensemble that has not served since the two parted, unless a command has chosen.
-  const isIdle = isUnled(view) && !replaces(side, first);
-  // mutation: keep-serving-ensemble
-  const yields = isIdle || replaces(first, side) || (isSuccessor(first, side) && !isUnledThere(first));
-  return { problem, remedies: yields ? [rejoin, stay] : [stay, rejoin] };
+  if (view.serving) return [{ action: "askOthers", servers: idsIn(view, best.sids) }, ...stay];
+  return [rejoin, ...stay];
 }
 
-function kinshipText(own: Pick<Rival, "clusterId" | "lineage">, other: Rival): string {
+function neighboursOf({ occupants, servingKin, linked }: State, view: View, own: Candidate): readonly Neighbour[] {
+  const isRecent = (met: Met | undefined): met is Met => met !== undefined && view.nowMs - met.atMs < MET_WITHIN_MS;
+  const groups = new Map<string, (Occupant & { readonly sid: number })[]>();
+  for (const { sid } of view.members) {
+    const occupant = occupants.get(sid);
+    if (occupant === undefined || !isRecent(occupant)) continue;
+    // While the member itself is there, this is a namesake, as in another Kubernetes namespace.
+    if (!occupant.isRelated && (linked.has(sid) || sid === view.settings.sid)) continue;
+    const key = `${occupant.clusterId} ${occupant.isRelated} ${occupant.fromSid === sid || sid}`;
+    groups.set(key, [...(groups.get(key) ?? []), { ...occupant, sid }]);
+  }
+  return [...groups.values()].map((theirs) => {
+    const [first] = theirs as [(typeof theirs)[number]];
+    const { clusterId, lineage, isRelated, fromSid } = first;
+    const all = isRecent(servingKin) && servingKin.clusterId === clusterId ? [...theirs, servingKin] : theirs;
+    const serving = all.some((one) => one.serving === true);
+    const sids = theirs.map(({ sid }) => sid);
+    const ids = idsIn(view, sids).join(", ");
+    const who =
+      fromSid === first.sid ? `Server ${ids}` : `The address of server ${ids} leads to a server with another id, which`;
+    const problem = `${who} belongs to ensemble ${clusterId}${kinshipText(own, first)}.${serving ? " That ensemble is serving clients." : ""}`;
+    return { clusterId, lineage, serving, writes: newestOf(all), sids, isRelated, problem };
+  });
+}
+
+function rejoinOf(view: View, { clusterId }: Neighbour): Extract<Remedy, { action: "rejoin" }> {
+  return { action: "rejoin", clusterId, loss: ownLoss(view) };
+}
+
+function stayOf(view: View, { clusterId, writes, serving, sids }: Neighbour): Remedy {
+  const loss = { clusterId, writes };
+  return serving === true ? { action: "discard", loss } : { action: "empty", servers: idsIn(view, sids), loss };
+}
+
+function idsIn(view: View, sids: readonly number[]): readonly number[] {
+  return sids.map((sid) => idIn(view, sid)).sort((a, b) => a - b);
+}
+
+function kinshipText(own: Candidate, other: Rival): string {
   if (isSuccessor(own, other)) return ", and this one is a later restore of that data";
   if (isSuccessor(other, own)) return ", which is a later restore of this one's data";
-  return areKin(own, other) ? ", which was restored from the same data as this one" : "";
-}
-
-function isUnledThere({ lineage, writes }: Rival): boolean {
-  return writes !== undefined && writes.epoch < (lineage?.epoch ?? 0);
+  if (areKin(own, other)) return ", which was restored from the same data as this one";
+  return `, and this server to ensemble ${own.clusterId}`;
 }
 
 function newestOf(servers: readonly Met[]): Rival["writes"] {

@@ -6,6 +6,12 @@ import type { View } from "./view.ts";
 /** A server of another ensemble, and when it was met. */
 export type Met = Rival & { readonly atMs: number };
 
+/** A server of another ensemble. `dialledSid` is the member that this server has called, if the other one answered. */
+export type Contact = Rival & { readonly dialledSid?: number };
+
+/** A server of another ensemble at a member's address. `isRelated`: it has that id, and continues the same history. */
+export type Occupant = Met & { readonly isRelated: boolean };
+
 export interface State {
   /** Ensembles that answered at an address in this server's lines. */
   readonly reached: Set<string>;
@@ -13,6 +19,8 @@ export interface State {
   readonly linked: Map<number, string>;
   /** A server with data that this one has been connected to. From then on, this process bootstraps nothing. */
   witness: number | undefined;
+  /** The servers that belonged to an ensemble when they were last heard, and whether each has reported data. */
+  readonly witnesses: Map<number, boolean>;
   /** The call of an older ensemble that no other has confirmed yet. */
   unconfirmed: (Older & { readonly atMs: number }) | undefined;
   /**
@@ -22,8 +30,8 @@ export interface State {
   readonly lineages: Map<string, Lineage>;
   /** The restored servers that wait for this one, with their cluster ids. */
   readonly inviters: Map<number, string>;
-  /** The servers of related ensembles that were last met in the members' seats, by id. */
-  readonly occupants: Map<number, Met>;
+  /** The servers of other ensembles that were last met at the members' addresses, by the member's id. */
+  readonly occupants: Map<number, Occupant>;
   /** The server of a related ensemble that was last met while it served, in any seat. */
   servingKin: Met | undefined;
   /** The ensemble that has given this empty server's id to another machine. */
@@ -39,6 +47,7 @@ export function initialState(): State {
     reached: new Set(),
     linked: new Map(),
     witness: undefined,
+    witnesses: new Map(),
     unconfirmed: undefined,
     lineages: new Map(),
     inviters: new Map(),

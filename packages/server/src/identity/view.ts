@@ -41,6 +41,11 @@ export interface View {
   readonly nowMs: number;
 }
 
+/** A server's id as its `myid` has it. Operators do not know the internal one, which differs for 0 and above 255. */
+export function idIn({ settings, members, published }: View, sid: number): number {
+  return [...settings.members, ...members, ...published].find((member) => member.sid === sid)?.id ?? sid;
+}
+
 /** A member's seat: the checksum of its id, host and port, by which ensembles compare their addresses. */
 export function seatOf({ sid, host, peerPort }: Pick<EnsembleMember, "sid" | "host" | "peerPort">): number {
   return checksumOf(Buffer.from(`${sid} ${host.toLowerCase()} ${peerPort}`, "utf8"));

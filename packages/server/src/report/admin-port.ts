@@ -472,7 +472,7 @@ class ReportingPort implements AdminPort {
     return finishUpgrade(this.member);
   }
 
-  transferLeadership(to = 0): Promise<number | string> {
+  transferLeadership(to?: number): Promise<number | string> {
     return transferLeadership(this.member, to);
   }
 

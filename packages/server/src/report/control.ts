@@ -29,28 +29,36 @@ export function finishUpgrade(member: Member): string | undefined {
 }
 
 /**
- * Hands the leadership to voter `to`, or with 0 to any. Resolves to the id of the next leader, or to the obstacle.
+ * Hands the leadership to the voter whose `myid` is `id`, or to any. Resolves to the id of the next leader, or to the
+ * obstacle.
  */
-export async function transferLeadership(member: Member, to: number): Promise<number | string> {
-  const { base, role, replication } = member;
+export async function transferLeadership(member: Member, id?: number): Promise<number | string> {
+  const { base, role, replication, membership } = member;
   if (role.leading === undefined) return whoLeads(member);
-  if (to === base.sid) return to;
+  // Earlier releases took the internal id of a server whose own is 0 or above 255.
+  const to = membership.ensemble?.members.find((one) => one.id !== undefined && one.id === id)?.sid ?? id;
+  if (to === base.sid) return idOf(member, to);
   // A transfer holds up all writes until it succeeds or times out.
   const voters = [...replication.core.learners.values()].filter(({ voter, active }) => voter && active);
-  const candidates = voters.filter(({ sid }) => to === 0 || sid === to);
+  const candidates = voters.filter(({ sid }) => to === undefined || sid === to);
   if (candidates.length === 0)
-    return to === 0 ? "no other voter is connected" : `server ${to} is not a connected voter`;
+    return to === undefined ? "no other voter is connected" : `server ${id} is not a connected voter`;
   if (!candidates.some(({ isHealthy }) => isHealthy))
-    return to === 0 ? "no other voter is healthy" : `server ${to} is unhealthy`;
-  await member.roleChanges.handOver.begin(to);
+    return to === undefined ? "no other voter is healthy" : `server ${id} is unhealthy`;
+  await member.roleChanges.handOver.begin(to ?? 0);
   const leader = role.forwarding?.leader;
   if (leader === undefined) return "no other server took over within the election timeout";
-  return to === 0 || leader === to ? leader : `server ${leader} became the leader instead`;
+  const next = idOf(member, leader);
+  return to === undefined || leader === to ? next : `server ${next} became the leader instead`;
 }
 
-function whoLeads({ replication }: Member): string {
-  const { leader } = replication.role;
-  return leader === 0 ? "there is no leader" : `server ${leader} is the leader: send the command to it`;
+function whoLeads(member: Member): string {
+  const { leader } = member.replication.role;
+  return leader === 0 ? "there is no leader" : `server ${idOf(member, leader)} is the leader: send the command to it`;
+}
+
+function idOf({ identity }: Member, sid: number): number {
+  return identity?.idOf(sid) ?? sid;
 }
 
 /**

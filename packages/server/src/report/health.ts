@@ -62,13 +62,13 @@ function whyNotServing(member: Member): string | undefined {
  * elect a new leader if this one were stopped. A server that was connected and has gone does not count as missing. It
  * may be the next one of a rolling restart, and can return only while the others are ready.
  */
-function whyNotConnected({ base: { options, turn }, role, replication }: Member): string | undefined {
+function whyNotConnected({ base: { options, turn }, role, replication, identity }: Member): string | undefined {
   if (options.ensemble === undefined || turn.nowMs - role.servesFromMs >= NAMES_MS) return undefined;
   const { unmet, core } = replication;
   if (unmet.length === 0) return undefined;
   const isThere = (sid: number) => sid !== options.ensemble?.sid && !unmet.includes(sid);
   if (new Membership(core.configurations).isQuorum(isThere)) return undefined;
-  return `this server has just started, and there is no connection to server ${unmet.join(", ")} yet`;
+  return `this server has just started, and there is no connection to server ${unmet.map((sid) => identity?.idOf(sid) ?? sid).join(", ")} yet`;
 }
 
 /**

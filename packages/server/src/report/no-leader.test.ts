@@ -36,6 +36,12 @@ describe("a server without a leader", () => {
     expect(why({})).toMatch(/not served\. All voters are connected\./);
   });
 
+  it("names servers by the ids in their myid files", () => {
+    const { problem, remedies } = whyNoLeader({ ...WHOLE, missing: [2, 3] }, { ...TIMES, idOf: (sid) => sid - 1 });
+    expect(problem).toMatch(/to server 1, 2\. Server 1 has .* Server 2 has/);
+    expect(remedies).toMatchObject([{ servers: [1, 2] }, { action: "recover", servers: [0] }]);
+  });
+
   it("says whose disks are lost, and which commands help, if the rest is no majority", () => {
     const text = why({ lostDisks: [{ sid: 2 }, { sid: 3 }] });
     expect(text).toMatch(/data of server 2, 3 is gone.*"rookery recover" on server 1,/);

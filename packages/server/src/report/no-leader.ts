@@ -26,6 +26,8 @@ export interface Times {
   /** This server, and the end of its data. */
   readonly sid?: number;
   readonly writes?: Hello["writes"];
+  /** A server's id as its `myid` has it. Default: the internal id. */
+  readonly idOf?: ((sid: number) => number) | undefined;
 }
 
 export function whyNoLeader(situation: Situation, times: Times, isReadOnly = false): Diagnosis {
@@ -47,37 +49,42 @@ export function whyNoLeader(situation: Situation, times: Times, isReadOnly = fal
 
 function diagnose(situation: Situation, times: Times, isReadOnly: boolean): Diagnosis {
   const { belongs, missing, configurations, lostDisks = [], outgoing = [] } = situation;
+  const { idOf = (sid) => sid } = times;
+  const idsOf = (sids: readonly number[]) => sids.map(idOf).sort((a, b) => a - b);
+  const listOf = (sids: readonly number[]) => idsOf(sids).join(", ");
   const nobodyLeads = `There is no leader, so ${isReadOnly ? "clients can only read" : "clients are not served"}.`;
   const absent =
-    missing.length === 0 ? "" : ` There is no connection to server ${missing.join(", ")}.${sinceWhen(missing, times)}`;
-  const connect: Remedy = { action: "connect", servers: missing };
+    missing.length === 0
+      ? ""
+      : ` There is no connection to server ${listOf(missing)}.${sinceWhen(missing, times, idOf)}`;
+  const connect: Remedy = { action: "connect", servers: idsOf(missing) };
   const lost = lostDisks.map(({ sid }) => sid);
   const isIntact = (sid: number) => !lost.includes(sid);
   const isUsable = (sid: number) => isIntact(sid) && !missing.includes(sid);
   const given = new Membership(configurations);
   const logged = new Membership(outgoing);
   const all = new Membership([...outgoing, ...configurations]);
-  const recover: Remedy = { action: "recover", servers: all.voters.filter(isIntact), writes: times.writes };
+  const recover: Remedy = { action: "recover", servers: idsOf(all.voters.filter(isIntact)), writes: times.writes };
   const dropped = logged.voters.filter((sid) => !given.isVoter(sid));
   if (dropped.length > 0 && !logged.isQuorum((sid) => isUsable(sid) && given.isVoter(sid))) {
     const problem =
-      `${nobodyLeads} This server's lines give no vote to server ${dropped.join(", ")}, and an edit needs a quorum of the logged ` +
-      `voters, which are server ${logged.voters.join(", ")}.`;
-    const restoreLines: Remedy = { action: "restoreLines", servers: logged.voters };
+      `${nobodyLeads} This server's lines give no vote to server ${listOf(dropped)}, and an edit needs a quorum of the logged ` +
+      `voters, which are server ${listOf(logged.voters)}.`;
+    const restoreLines: Remedy = { action: "restoreLines", servers: idsOf(logged.voters) };
     // Both of two voters acknowledge each write. Neither may drop the other by an edit, since both could do so at once.
     const [without = 0] = dropped;
     const isPair = logged.voters.length === 2 && dropped.length === 1 && !logged.isQuorum((sid) => sid === without);
     const isShrinking =
       isPair && given.voters.length === 1 && given.voters[0] === times.sid && isIntact(times.sid ?? 0);
     if (!isShrinking) return { problem, remedies: [restoreLines, recover] };
-    return { problem, remedies: [{ action: "shrink", without }, restoreLines] };
+    return { problem, remedies: [{ action: "shrink", without: idOf(without) }, restoreLines] };
   }
   if (outgoing.length > 0 && logged.isQuorum(isIntact) && !all.isQuorum(isIntact)) {
     const problem = `${nobodyLeads} This server's lines add more empty voters than the logged ones can take in at once.`;
-    return { problem, remedies: [{ action: "restoreLines", servers: logged.voters }] };
+    return { problem, remedies: [{ action: "restoreLines", servers: idsOf(logged.voters) }] };
   }
   if (lost.length > 0) {
-    const facts = `${nobodyLeads} The data of server ${lost.join(", ")} is gone: its disk was replaced.${absent}`;
+    const facts = `${nobodyLeads} The data of server ${listOf(lost)} is gone: its disk was replaced.${absent}`;
     // The lost disk is then not the cause: the others may have a leader that this server does not reach or accept.
     if (all.isQuorum(isUsable))
       return { problem: `${facts} ${COMES}`, remedies: [WAIT, missing.length === 0 ? ALIGN : connect] };
@@ -87,11 +94,15 @@ function diagnose(situation: Situation, times: Times, isReadOnly: boolean): Diag
   const summary = belongs ? nobodyLeads : "A new ensemble begins when all its voters have connected once.";
   if (missing.length === 0) return { problem: `${summary} ${ELECTS}`, remedies: [WAIT, ALIGN] };
   const isDisaster = belongs && !all.isQuorum(isUsable);
-  const survivors: Remedy = { action: "recover", servers: all.voters.filter(isUsable), writes: times.writes };
+  const survivors: Remedy = { action: "recover", servers: idsOf(all.voters.filter(isUsable)), writes: times.writes };
   return { problem: `${summary}${absent}`, remedies: isDisaster ? [connect, survivors] : [connect] };
 }
 
-function sinceWhen(missing: readonly number[], { startedMs, disconnectedAt }: Times): string {
+function sinceWhen(
+  missing: readonly number[],
+  { startedMs, disconnectedAt }: Times,
+  idOf: (sid: number) => number,
+): string {
   const timeText = (ms: number) => new Date(ms).toISOString().replace(/\.\d+/, "");
   const since = (sid: number) => {
     const partedMs = disconnectedAt.get(sid);
@@ -99,7 +110,7 @@ function sinceWhen(missing: readonly number[], { startedMs, disconnectedAt }: Ti
       ? `since this server started, at ${timeText(startedMs)}`
       : `since ${timeText(partedMs)}`;
   };
-  return missing.map((sid) => ` Server ${sid} has been missing ${since(sid)}.`).join("");
+  return missing.map((sid) => ` Server ${idOf(sid)} has been missing ${since(sid)}.`).join("");
 }
 
 const WAIT: Remedy = { action: "wait" };

@@ -2,7 +2,7 @@
  * What an operator does about a server that is stuck. This is the only source of such advice: the texts of `status`,
  * the log and a failed start are made from it, and the simulator executes it.
  * **Invariant**: a remedy that discards data has a {@link Loss}, and its text names those writes and a way to keep
- * them.
+ * them. Remedies name servers by the ids in their `myid` files.
  */
 import type { Hello } from "@rookery/protocol/peer";
 import { hex64 } from "./text.ts";
@@ -23,6 +23,10 @@ export type Remedy =
   | { readonly action: "restoreLines"; readonly servers: readonly number[] }
   /** Give all servers the same lines. */
   | { readonly action: "alignLines" }
+  /** Check that the lines of these servers lead to the right machines, and that those have the right data. */
+  | { readonly action: "checkLines"; readonly servers: readonly number[] }
+  /** Follow the advice of these servers, whose ensemble is the one to keep. */
+  | { readonly action: "askOthers"; readonly servers: readonly number[] }
   /** Give this server a vote in the lines of all servers. */
   | { readonly action: "promote" }
   /** Move the data of these servers aside, and start them empty. */
@@ -48,7 +52,7 @@ export type Remedy =
   | { readonly action: "keep"; readonly clusterId: string; readonly instead: string }
   /** Remove `clusterId` from the settings, if that ensemble is gone. */
   | { readonly action: "unsetClusterId" }
-  /** Of two machines with this id, stop the one that the lines of the other servers do not lead to. */
+  /** Of two machines with this id, stop the one that the lines of the other servers do not lead to. If there is only one machine, correct those lines. */
   | { readonly action: "stopTwin"; readonly sid: number }
   /** Like `empty` for this server, whose data is unusable, once the others serve with all acknowledged writes. */
   | { readonly action: "replaceDisk" }
@@ -63,6 +67,8 @@ export type Remedy =
   | { readonly action: "shrink"; readonly without: number }
   /** Run `rookery bootstrap`, if there has never been an ensemble. */
   | { readonly action: "bootstrap" }
+  /** Restart all servers with empty disks, if a new ensemble is wanted. */
+  | { readonly action: "startOver" }
   /** Restart this server with a file `initialize`. */
   | { readonly action: "vouch" };
 
@@ -73,7 +79,10 @@ export interface Diagnosis {
   readonly remedies: readonly Remedy[];
 }
 
-const EMPTY = "move everything but myid out of its data directory";
+/** A log that stays in `dataLogDir` would not fit an emptied data directory, so every remedy names both. */
+const DIRECTORIES = "data directory and dataLogDir (if set)";
+const EMPTY = `move everything but myid out of its ${DIRECTORIES}`;
+const EMPTY_ALL = `move everything but myid out of each one's ${DIRECTORIES}`;
 
 export function textOf({ problem, remedies }: Diagnosis): string {
   return [problem, ...remedies.map(instructionOf)].filter((text) => text !== "").join(" ");
@@ -89,15 +98,19 @@ function instructionOf(remedy: Remedy): string {
       return `Put the lines of server ${remedy.servers.join(", ")} back, ${remedy.servers.length === 2 ? "to keep both as voters" : "and then change one voter at a time"}.`;
     case "alignLines":
       return "If this lasts, check that all servers have the same server.N lines, and read their logs.";
+    case "checkLines":
+      return (
+        `Check that the line of server ${remedy.servers.join(", ")} leads to the right machine, and that each server has the right ` +
+        `${DIRECTORIES}. If so, choose one ensemble for all servers: they cannot tell which one has the right data.`
+      );
+    case "askOthers":
+      return `That ensemble takes precedence: follow what "rookery status" reports for server ${remedy.servers.join(", ")}, unless you choose this one.`;
     case "promote":
       return "Make it a participant, with a weight above 0, in the lines of all servers, and restart them.";
     case "empty":
       return `To keep this ensemble, stop server ${remedy.servers.join(", ")} of ensemble ${remedy.loss.clusterId}, ${EMPTY}, and start it again.${lossText(remedy.loss)}`;
     case "discard":
-      return (
-        `To keep this ensemble, stop all servers of ensemble ${remedy.loss.clusterId}, move everything but myid out of ` +
-        `their data directories, and start them again.${lossText(remedy.loss)}`
-      );
+      return `To keep this ensemble, stop all servers of ensemble ${remedy.loss.clusterId}, ${EMPTY_ALL}, and start them again.${lossText(remedy.loss)}`;
     case "rejoin": {
       const how = remedy.needsSetting ? `with clusterId=${remedy.clusterId}` : "again";
       return `To keep the writes of ensemble ${remedy.clusterId}, stop this server, ${EMPTY}, and start it ${how}.${lossText(remedy.loss)}`;
@@ -109,15 +122,18 @@ function instructionOf(remedy: Remedy): string {
     case "unsetClusterId":
       return "If that ensemble was discarded, or replaced by a restore, remove or correct the setting, and restart this server.";
     case "stopTwin":
-      return `Stop the machine with id ${remedy.sid} that the server.${remedy.sid} line of the other servers does not lead to, and keep it stopped.`;
+      return (
+        `Stop the machine with id ${remedy.sid} that the server.${remedy.sid} line of the other servers does not lead to, and keep it ` +
+        "stopped. If this is the only machine with that id, correct that line on the other servers instead, and restart them."
+      );
     case "replaceDisk":
       return (
         'Run "rookery status" against the other servers. If they serve, they have every acknowledged write: check this ' +
-        `server's disk, ${EMPTY}, and start it again. If they do not, keep this directory, and do what they report.`
+        `server's disk, ${EMPTY}, and start it again. If they do not, keep both directories, and do what they report.`
       );
     case "salvage":
       return (
-        'Keep a copy of this directory. "rookery log" lists the writes that are still readable, with zxid and time, and ' +
+        `Keep a copy of the ${DIRECTORIES}. "rookery log" lists the writes that are still readable, with zxid and time, and ` +
         'its --cut-after keeps those. "rookery verify" shows how far your backups reach. Writes after the point that you choose are lost.'
       );
     case "recover":
@@ -129,13 +145,15 @@ function instructionOf(remedy: Remedy): string {
       );
     case "bootstrap":
       return 'Only if there has never been one, run "rookery bootstrap" with the admin addresses of all servers.';
+    case "startOver":
+      return `To start over with an empty tree, make sure that every server has nothing but myid in its ${DIRECTORIES}, and restart all servers.`;
     case "vouch":
       return "Restart this server with an empty file initialize in its data directory.";
   }
 }
 
 function joining({ clusterId, isMissed }: Extract<Remedy, { action: "join" }>): string {
-  const steps = `move everything but myid out of the data directory and start with clusterId=${clusterId}.`;
+  const steps = `move everything but myid out of the ${DIRECTORIES}, and start with clusterId=${clusterId}.`;
   const proviso = `Leave this server stopped unless the server lines of ensemble ${clusterId} lead to this machine`;
   return isMissed
     ? `${proviso}. To rejoin that ensemble, ${steps}`
@@ -149,7 +167,7 @@ function recovery({ servers, writes }: Extract<Remedy, { action: "recover" }>): 
     writes === undefined ? "--dry-run shows its last zxid and time" : `this server has those ${reach(writes)}`;
   return (
     `If a majority of the disks is permanently lost, stop all servers, run "rookery recover" on ${named}${choice}, and start that ` +
-    "server. Then start the others with nothing but myid in their data directories. Writes that it lacks are lost, " +
+    `server. Then start the others, each with nothing but myid in its ${DIRECTORIES}. Writes that it lacks are lost, ` +
     `and only the old disks can bring them back: ${known}.`
   );
 }

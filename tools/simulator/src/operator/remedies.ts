@@ -121,7 +121,7 @@ function chosen(world: Machines, machine: Machine, remedies: readonly Remedy[]):
     return [first];
   const keepsProduction = remedies.filter((remedy) => !("loss" in remedy) || remedy.loss?.clusterId !== clusterId);
   const choice = keepsProduction.find((remedy) => "loss" in remedy);
-  return choice === undefined ? keepsProduction : [choice];
+  return keepsProduction.filter((remedy) => !("loss" in remedy) || remedy === choice);
 }
 
 /** `rookery recover` on one of two voters. It announces no loss, so there must be none. Returns whether it was run. */
@@ -142,6 +142,7 @@ function* goOnWithout(world: Machines, machine: Machine, without: number): Story
 function perform(world: Machines, machine: Machine, remedy: Remedy): boolean {
   switch (remedy.action) {
     case "connect":
+    case "checkLines":
       return remedy.servers.filter((sid) => connect(world, machine, world.withId(sid))).length > 0;
     case "restoreLines": {
       const observers = remedy.servers.includes(machine.sid) ? [] : [machine.sid];
@@ -179,7 +180,10 @@ function perform(world: Machines, machine: Machine, remedy: Remedy): boolean {
         world.process(twin.host).crash("is switched off");
         twin.use = "spare";
       }
-      return twins.length > 0;
+      if (twins.length > 0 || machine.use !== "production") return twins.length > 0;
+      const misled = world.production.filter(({ file }) => withAddress(file, machine).text !== file.text);
+      for (const other of misled) save(world, other, withAddress(other.file, machine));
+      return misled.length > 0;
     }
     case "vouch":
       world.process(machine.host).vouched = true;
@@ -187,6 +191,8 @@ function perform(world: Machines, machine: Machine, remedy: Remedy): boolean {
       return true;
     // There has been an ensemble, so the condition for a bootstrap does not hold.
     case "bootstrap":
+    case "startOver":
+    case "askOthers":
     case "keep":
     case "salvage":
     case "shrink":

@@ -14,8 +14,8 @@ import {
   whyNoBootstrap,
   whyRefused,
 } from "../../identity/messages.ts";
-import { initialState, writesOf } from "../../identity/state.ts";
-import type { View } from "../../identity/view.ts";
+import { type Contact, initialState, writesOf } from "../../identity/state.ts";
+import { idIn, type View } from "../../identity/view.ts";
 import type { EnsembleMember, EnsembleOptions } from "../../options.ts";
 import { type Diagnosis, textOf } from "../../report/remedy.ts";
 import type { MemberContext } from "../base/context.ts";
@@ -112,6 +112,9 @@ export class ClusterIdentity implements EnsembleGuard {
     return writesOf(this.view());
   }
 
+  /** A server's id as its `myid` has it. */
+  readonly idOf = (sid: number): number => idIn(this.view(), sid);
+
   /** The operator's one-time permit to bootstrap. Returns false if an ensemble exists. */
   permit(): boolean {
     return this.run({ type: "permit" }).length > 0;
@@ -130,7 +133,7 @@ export class ClusterIdentity implements EnsembleGuard {
     return this.refusalIn(this.run({ type: "hello", rival, dialled }), rival);
   }
 
-  meet(rival: Rival): string {
+  meet(rival: Contact): string {
     void this.lastWrite.lookUp();
     return this.refusalIn(this.run({ type: "meet", rival }), rival) ?? FOREIGN;
   }
