@@ -3,13 +3,19 @@ import { InvalidArgumentError } from "commander";
 
 export const ADMIN_PORT = 8080;
 
-/** Adds the URL under which a server has its commands. */
-export function addUrl(text: string, urls: readonly URL[] = []): readonly URL[] {
+export interface AdminAddress {
+  /** The URL under which a server has its commands. */
+  readonly url: URL;
+  /** Without a scheme, the port may speak HTTP or HTTPS. */
+  readonly hasScheme: boolean;
+}
+
+export function addUrl(text: string, addresses: readonly AdminAddress[] = []): readonly AdminAddress[] {
   const hasScheme = /^https?:\/\//.test(text);
   const full = hasScheme ? text : `http://${text}${/:\d+$/.test(text) ? "" : `:${ADMIN_PORT}`}`;
   if (!URL.canParse(full) || (!hasScheme && text.includes("/")))
     throw new InvalidArgumentError("Use host, host:port, or a URL such as https://host:8443/commands.");
   const url = new URL(full);
   url.pathname = url.pathname.replace(/\/$/, "") || "/commands";
-  return [...urls, url];
+  return [...addresses, { url, hasScheme }];
 }

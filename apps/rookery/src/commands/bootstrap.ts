@@ -2,9 +2,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Command, InvalidArgumentError } from "commander";
 import { FAILED, OK } from "../exit-codes.ts";
-import { ADMIN_PORT, addUrl } from "./admin-address.ts";
+import { ADMIN_PORT, type AdminAddress, addUrl } from "./admin-address.ts";
+import { type ClientFlags, clientConfigurationOption, openAdminPort } from "./server-client.ts";
 
-const ANSWER_MS = 5000;
 const RETRY_MS = 500;
 
 /** What a server's admin port reports, or why it reports nothing. */
@@ -16,18 +16,21 @@ export function addBootstrap(program: Command, done: (code: number) => void): vo
     .description("bootstrap a new ensemble whose servers have db.autocreate=false")
     .argument("<server...>", `the admin address of each server: host, host:port (default ${ADMIN_PORT}) or URL`, addUrl)
     .option("--timeout <seconds>", "how long to wait for the servers; 0: no limit", secondsOf, 60)
+    .addOption(clientConfigurationOption())
     .addHelpText("after", NOTES)
-    .action(async (servers: readonly URL[], { timeout }: { readonly timeout: number }) => {
-      done(await bootstrap(servers, timeout === 0 ? Number.POSITIVE_INFINITY : timeout * 1000));
-    });
+    .action(
+      async (servers: readonly AdminAddress[], { timeout, ...flags }: ClientFlags & { readonly timeout: number }) => {
+        done(await bootstrap(servers, timeout === 0 ? Number.POSITIVE_INFINITY : timeout * 1000, flags));
+      },
+    );
 }
 
-async function bootstrap(servers: readonly URL[], timeoutMs: number): Promise<number> {
+async function bootstrap(servers: readonly AdminAddress[], timeoutMs: number, flags: ClientFlags): Promise<number> {
   const endMs = performance.now() + timeoutMs;
   let isPermitted = false;
   let printed = "";
   for (;;) {
-    const reports = await Promise.all(servers.map((server) => ask(server, "GET", "cluster")));
+    const reports = await Promise.all(servers.map((server) => ask(server, "GET", "cluster", flags)));
     const found = reports.flatMap((report) => ("exists" in report && report.exists ? [report.id] : []));
     if (found.length > 0) {
       const id = found.find((each) => each !== null);
@@ -38,7 +41,10 @@ async function bootstrap(servers: readonly URL[], timeoutMs: number): Promise<nu
     let failures = failuresOf(servers, reports);
     if (failures === "") {
       // A server forgets the permit when it restarts, so it is repeated.
-      failures = failuresOf(servers, await Promise.all(servers.map((server) => ask(server, "POST", "bootstrap"))));
+      failures = failuresOf(
+        servers,
+        await Promise.all(servers.map((server) => ask(server, "POST", "bootstrap", flags))),
+      );
       isPermitted = true;
     }
     const waiting = `Waiting for ${failures || "the servers to connect to each other"}.\n`;
@@ -51,21 +57,18 @@ async function bootstrap(servers: readonly URL[], timeoutMs: number): Promise<nu
   return FAILED;
 }
 
-async function ask(server: URL, method: "GET" | "POST", command: string): Promise<Report> {
+async function ask(server: AdminAddress, method: "GET" | "POST", command: string, flags: ClientFlags): Promise<Report> {
   try {
-    const response = await fetch(`${server.href}/${command}`, { method, signal: AbortSignal.timeout(ANSWER_MS) });
-    const body = (await response.json()) as { error?: string | null; exists?: boolean; cluster_id?: string | null };
-    if (body.error !== null) return { failure: body.error ?? `HTTP ${response.status}` };
-    return { exists: body.exists === true, id: body.cluster_id ?? null };
+    const { exists, cluster_id: id = null } = await (await openAdminPort(server, flags)).send(method, command);
+    return { exists: exists === true, id };
   } catch (error) {
-    const { cause, message } = error as Error & { readonly cause?: NodeJS.ErrnoException };
-    return { failure: error instanceof SyntaxError ? "no admin port" : (cause?.code ?? cause?.message ?? message) };
+    return { failure: (error as Error).message };
   }
 }
 
-function failuresOf(servers: readonly URL[], reports: readonly Report[]): string {
+function failuresOf(servers: readonly AdminAddress[], reports: readonly Report[]): string {
   return reports
-    .flatMap((report, at) => ("failure" in report ? `${servers[at]?.host} (${report.failure})` : []))
+    .flatMap((report, at) => ("failure" in report ? `${servers[at]?.url.host} (${report.failure})` : []))
     .join(", ");
 }
 

@@ -1,8 +1,14 @@
 /** `rookery compact`: has running servers shrink their state files, one after the other. */
 import type { Command } from "commander";
 import { FAILED, OK } from "../exit-codes.ts";
-import { ADMIN_PORT, addUrl } from "./admin-address.ts";
-import { authFileOption, post, reasonOf } from "./admin-request.ts";
+import { ADMIN_PORT, type AdminAddress, addUrl } from "./admin-address.ts";
+import {
+  authFileOption,
+  type ClientFlags,
+  clientConfigurationOption,
+  openAdminPort,
+  reasonOf,
+} from "./server-client.ts";
 
 export function addCompact(program: Command, done: (code: number) => void): void {
   program
@@ -10,24 +16,22 @@ export function addCompact(program: Command, done: (code: number) => void): void
     .description("return the free space in the state files of running servers to the file system")
     .argument("[server...]", `admin addresses: host, host:port or URL (default: 127.0.0.1:${ADMIN_PORT})`, addUrl)
     .addOption(authFileOption())
+    .addOption(clientConfigurationOption())
     .addHelpText("after", NOTES)
-    .action(async (servers: readonly URL[], { authFile = "ip" }: { readonly authFile?: string }) => {
-      done(await compact(servers.length > 0 ? servers : addUrl("127.0.0.1"), authFile));
+    .action(async (servers: readonly AdminAddress[], flags: ClientFlags) => {
+      done(await compact(servers.length > 0 ? servers : addUrl("127.0.0.1"), flags));
     });
 }
 
-async function compact(servers: readonly URL[], authorization: string): Promise<number> {
+async function compact(servers: readonly AdminAddress[], flags: ClientFlags): Promise<number> {
   let code = OK;
   for (const server of servers) {
     try {
-      const { state_file_bytes_before: before = 0, state_file_bytes: after = 0 } = await post(
-        server,
-        "compact",
-        authorization,
-      );
-      process.stdout.write(`${server.host}: compacted from ${megabytes(before)} to ${megabytes(after)}\n`);
+      const port = await openAdminPort(server, flags);
+      const { state_file_bytes_before: before = 0, state_file_bytes: after = 0 } = await port.send("POST", "compact");
+      process.stdout.write(`${server.url.host}: compacted from ${megabytes(before)} to ${megabytes(after)}\n`);
     } catch (error) {
-      process.stderr.write(`${server.host}: not compacted: ${reasonOf(error)}\n`);
+      process.stderr.write(`${server.url.host}: not compacted: ${reasonOf(error)}\n`);
       code = FAILED;
     }
   }
@@ -40,7 +44,7 @@ function megabytes(bytes: number): string {
 
 const NOTES = `
 Servers compact by themselves when most of the file is free. They serve reads and writes meanwhile, and need disk space for a copy of
-the data. The command waits until each has finished. For HTTPS with your own CA, set NODE_EXTRA_CA_CERTS.
+the data. The command waits until each has finished, or stops answering.
 
 Examples:
   rookery compact

@@ -7,11 +7,17 @@ import { dirname, join, resolve } from "node:path";
 import type { ConfigurationInput } from "@rookery/config";
 import { DEFAULT_DATA_DIR, fromFile, fromJvm, fromVariables } from "@rookery/config/internal";
 import { decodeText, parseProperties } from "@rookery/config/text";
-import { addressesOf, addressText, ask, connectOptionsOf, ofSrvr, whyNotServing } from "@rookery/shell/internal";
+import { addressesOf, addressText, ofSrvr } from "@rookery/shell/internal";
 import { type Command, Option } from "commander";
 import { sourcesOf } from "../read-settings.ts";
+import { type ClientFlags, clientConfigurationOption, openClientPort, Unreachable } from "./server-client.ts";
 
-const ANSWER_MS = 5000;
+/** What follows from each way in which a server cannot be asked. */
+const CONCLUSIONS: Readonly<Record<Unreachable["kind"], string>> = {
+  down: "It is probably not running.",
+  silent: "It does not answer: it is frozen, overloaded or unreachable.",
+  tls: "It is running, and its port demands TLS.",
+};
 
 export function addStatus(program: Command, done: (code: number) => void): void {
   program
@@ -19,13 +25,18 @@ export function addStatus(program: Command, done: (code: number) => void): void 
     .description("report whether a server is running, and its role, as zkServer.sh status does")
     .argument("[server]", "host:port (default: from the configuration, or localhost:2181)")
     .addOption(new Option("-c, --config <file>", "read the server's address from this configuration file"))
+    .addOption(clientConfigurationOption())
     .addHelpText("after", NOTES)
-    .action(async (server: string | undefined, { config }: { readonly config?: string }) => {
-      done(await status(server, config));
+    .action(async (server: string | undefined, { config, ...flags }: ClientFlags & { readonly config?: string }) => {
+      done(await status(server, config, flags));
     });
 }
 
-export async function status(server: string | undefined, config: string | undefined): Promise<number> {
+export async function status(
+  server: string | undefined,
+  config: string | undefined,
+  flags: ClientFlags = {},
+): Promise<number> {
   let target: ClientAddress;
   try {
     const sources =
@@ -39,16 +50,16 @@ export async function status(server: string | undefined, config: string | undefi
   }
   const { address: text, isSecure } = target;
   const [address = { host: "localhost", port: 2181 }] = addressesOf(text);
-  process.stdout.write(
-    `Client port found: ${address.port}. Client address: ${address.host}. Client SSL: ${isSecure}.\n`,
-  );
+  const announce = (usesTls: boolean) =>
+    process.stdout.write(
+      `Client port found: ${address.port}. Client address: ${address.host}. Client SSL: ${usesTls}.\n`,
+    );
   try {
-    const { tls } = await connectOptionsOf(undefined, process.env);
-    const options = isSecure ? { tls: typeof tls === "object" ? tls : {} } : {};
-    const answer = await ask(address, "srvr", { timeoutMs: ANSWER_MS, ...options });
+    const port = await openClientPort(address, isSecure, flags);
+    announce(port.isSecure);
+    const answer = port.srvr;
     const stats = ofSrvr(answer);
-    const lacksLeader = stats === undefined || stats.mode === "read-only";
-    const why = lacksLeader ? await whyNotServing(address, { timeoutMs: ANSWER_MS, ...options }) : undefined;
+    const why = stats === undefined || stats.mode === "read-only" ? await port.whyNotServing() : undefined;
     if (stats === undefined) {
       process.stdout.write(
         `Error contacting service. It is running, and does not serve clients.\n${why ?? answer.trim()}\n`,
@@ -61,10 +72,12 @@ export async function status(server: string | undefined, config: string | undefi
     if (why !== undefined) process.stdout.write(`${why}\n`);
     return 0;
   } catch (error) {
-    process.stdout.write("Error contacting service. It is probably not running.\n");
+    const kind = error instanceof Unreachable ? error.kind : undefined;
+    announce(isSecure || kind === "tls");
+    process.stdout.write(
+      `Error contacting service. ${kind ? CONCLUSIONS[kind] : "The client settings are invalid."}\n`,
+    );
     process.stderr.write(`${addressText(address)}: ${(error as Error).message}\n`);
-    if (isSecure)
-      process.stderr.write("Configure the TLS trust store in CLIENT_JVMFLAGS, as for zkServer.sh status.\n");
     return 1;
   }
 }
@@ -88,11 +101,9 @@ function clientAddressOf(sources: ConfigurationInput): ClientAddress {
   const dynamic = settings.get("dynamicConfigFile");
   const found = dynamic === undefined || existsSync(dynamic) ? dynamic : resolve(dirname(path ?? "."), dynamic);
   const lines = new Map([...(found === undefined ? [] : read(found)), ...settings]);
-  const own = lines
-    .get(`server.${myidOf(settings)}`)
-    ?.split(";")[1]
-    ?.trim();
-  if (own !== undefined) return { address: /^\d+$/.test(own) ? `localhost:${own}` : own, isSecure: false };
+  const [, plain, overTls] = (lines.get(`server.${myidOf(settings)}`) ?? "").split(";").map((part) => part.trim());
+  const own = plain || overTls;
+  if (own) return { address: /^\d+$/.test(own) ? `localhost:${own}` : own, isSecure: !plain };
   const secure = settings.get("secureClientPort");
   if (secure === undefined && path === undefined) return { address: `${bracketed(host)}:2181`, isSecure: false };
   if (secure === undefined) throw new Error(`${path} has no client address: clientPort is not set`);
@@ -123,6 +134,7 @@ Examples:
   rookery status                        the server on localhost:2181
   rookery status --config zoo.cfg
   rookery status 10.0.0.1:2181
+  rookery status --client-configuration ops.properties zk1:2281     over TLS
 
 Exit codes:
   0 it serves clients: "Mode: standalone", leader, follower or observer
