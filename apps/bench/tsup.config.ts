@@ -3,7 +3,6 @@ import { defineConfig } from "tsup";
 export default defineConfig({
   entry: {
     main: "src/main.ts",
-    "client-worker": "src/load/client-worker.ts",
     "fleet-quiet": "src/fleet/quiet-worker.ts",
     "fleet-run": "src/fleet/run-main.ts",
     "floor-server": "src/peers/floor-server.ts",

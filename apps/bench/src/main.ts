@@ -7,14 +7,12 @@ import { exitOnSignals } from "@rookery/testkit/cleanup";
 import { describeFlags, type Flags, UsageError } from "@rookery/testkit/flags";
 import { NotRun } from "@rookery/testkit/process";
 import { CHECK_FLAGS, check } from "./commands/check.ts";
-import { CLIENTS_FLAGS, clients } from "./commands/clients.ts";
 import { COUNTS_FLAGS, counts } from "./commands/counts.ts";
 import { FAILOVER_FLAGS, failover } from "./commands/failover.ts";
 import { GOALS_FLAGS, goals } from "./commands/goals.ts";
 import { LOAD_FLAGS, load } from "./commands/load.ts";
 import { LOCKS_FLAGS, locks } from "./commands/locks.ts";
 import { MEMORY_FLAGS, memory } from "./commands/memory.ts";
-import { SOAK_FLAGS, soak } from "./commands/soak.ts";
 import { VERSUS_FLAGS, versus } from "./commands/versus.ts";
 import { DISK_FLAGS, disk } from "./disk/command.ts";
 import { FLEET_FLAGS, fleet } from "./fleet/command.ts";
@@ -50,9 +48,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
     run: results,
   },
   failover: { about: "writes while the leader of an ensemble is killed", flags: FAILOVER_FLAGS, run: failover },
-  clients: { about: "our client beside the others of npm, on one server", flags: CLIENTS_FLAGS, run: clients },
   memory: { about: "memory and restarts of both with many znodes", flags: MEMORY_FLAGS, run: memory },
-  soak: { about: "p99 and p99.9 of both for an hour, on a large tree", flags: SOAK_FLAGS, run: soak },
 };
 
 const FAILED = 1;

@@ -1,5 +1,6 @@
 /**
  * Counts durations in a fixed amount of memory, so that recording one costs a few nanoseconds and allocates nothing.
+ * Node's `createHistogram` takes three times as long for a value (70 ns), and the generator shares the servers' cores.
  */
 
 /** 64 buckets for each power of two: a bucket is at most 1/64 wide, so a percentile is at most 1.6 % too high. */
