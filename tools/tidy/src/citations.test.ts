@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
 import type { Member } from "./checks.mjs";
-import { circlesOf, importCircles } from "./circles.mjs";
 import { citationsLead, DESIGN, SPECIFICATION } from "./citations.mjs";
 
 const DOCUMENTS = new Map([
@@ -31,31 +30,5 @@ describe("sections that comments cite", () => {
 
   it("may be of an RFC, which is not ours", () => {
     expect(citationsLead([member("packages/client", { "src/a.ts": "// RFC 2831 §2.1.2.1" })], DOCUMENTS)).toEqual([]);
-  });
-});
-
-describe("import circles", () => {
-  it("are found through types, too, and named once", () => {
-    const sources = {
-      "src/a.ts": 'import type { B } from "./b.ts";',
-      "src/b.ts": 'import { c } from "./inner/c.ts";',
-      "src/inner/c.ts": 'import { a } from "../a.ts";',
-      "src/d.ts": 'import { a } from "./a.ts";',
-    };
-    expect(importCircles([member("packages/x", sources)])).toEqual([
-      "packages/x: src/a.ts → src/b.ts → src/inner/c.ts → src/a.ts import each other in a circle",
-    ]);
-  });
-
-  it("include a file that imports itself, and are none without a way back", () => {
-    expect(circlesOf(new Map([["a", ["a"]]]))).toEqual([["a", "a"]]);
-    expect(
-      circlesOf(
-        new Map([
-          ["a", ["b"]],
-          ["b", []],
-        ]),
-      ),
-    ).toEqual([]);
   });
 });

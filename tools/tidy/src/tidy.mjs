@@ -7,10 +7,10 @@ import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { documentsHold, importDirection, manifests, mapNamesAll, testTiers, versionsAgree } from "./checks.mjs";
-import { importCircles } from "./circles.mjs";
 import { citationsLead } from "./citations.mjs";
 import { commentsFit, editedSources } from "./comment-width.mjs";
 import { declarationProblems } from "./declarations.mjs";
+import { serverLayers } from "./layers.mjs";
 import { entriesOf, published, root } from "./published.mjs";
 import { isReadByUsers, usualTerms } from "./wording.mjs";
 
@@ -33,7 +33,7 @@ const documents = new Map(
 
 const problems = [
   ...importDirection(members),
-  ...importCircles(members),
+  ...serverLayers(members),
   ...testTiers(members),
   ...manifests(members, rootManifest),
   ...versionsAgree(members, rootManifest, text("pnpm-workspace.yaml") ?? ""),

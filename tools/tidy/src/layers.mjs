@@ -1,0 +1,56 @@
+/** No part of the server imports from a part above it. */
+import { posix } from "node:path";
+import { importsOf } from "./checks.mjs";
+
+/** @import { Member } from "./checks.mjs" */
+
+/**
+ * The parts of `packages/server/src`, from the bottom up. Parts of one layer may import each other. A file belongs to
+ * the longest path that matches it, so a file that lower parts share is listed apart from its directory.
+ */
+const SERVER_LAYERS = [
+  ["log-levels.ts", "logger.ts", "limits-document.ts", "member/base/ports.ts", "report/text.ts"],
+  ["process-memory.ts", "programs.ts", "refusals.ts", "runtime.ts"],
+  ["net/connection.ts", "net/descriptors.ts", "net/large-frames.ts", "net/listen.ts"],
+  ["secure/"],
+  ["options.ts", "sasl/"],
+  ["ensemble/", "member/base/peers.ts", "report/no-leader.ts", "report/remedy.ts", "start-options.ts"],
+  ["identity/"],
+  ["member/base/"],
+  ["member/state/", "memory-budget.ts", "time-slice.ts"],
+  ["member/clients/", "member/sessions/"],
+  ["audit/", "member/roles/"],
+  ["member/admission/"],
+  ["member/"],
+  ["report/"],
+  ["net/"],
+  ["peer/"],
+  ["server.ts"],
+  ["ask-peers.ts", "standalone-port.ts", "testing/"],
+  ["index.ts", "internal.ts"],
+];
+
+/** @param {readonly Member[]} members @returns {readonly string[]} */
+export function serverLayers(members) {
+  const server = members.find(({ directory }) => directory === "packages/server");
+  return [...(server?.sources ?? [])]
+    .filter(([path]) => path.startsWith("src/") && !path.endsWith(".test.ts"))
+    .flatMap(([path, text]) => {
+      const own = partOf(path);
+      if (own === undefined) return [`packages/server/${path}: give it a layer in tools/tidy/src/layers.mjs`];
+      return importsOf(text).flatMap(({ from, line }) => {
+        const target = from.startsWith(".") ? partOf(posix.join(posix.dirname(path), from)) : undefined;
+        if (target === undefined || target.layer <= own.layer) return [];
+        return [
+          `packages/server/${path}:${line}: ${own.name} may not import ${target.name}, which is above it in tools/tidy/src/layers.mjs`,
+        ];
+      });
+    });
+}
+
+/** @param {string} path within the package @returns {{ name: string, layer: number } | undefined} */
+function partOf(path) {
+  return SERVER_LAYERS.flatMap((names, layer) => names.map((name) => ({ name, layer })))
+    .filter(({ name }) => path.startsWith(`src/${name}`))
+    .sort((a, b) => b.name.length - a.name.length)[0];
+}
