@@ -7,7 +7,7 @@ import type { AdminPort, AdminScope, Permit } from "@rookery/server";
 /**
  * How many wrong credentials all callers together may send in a minute. After that, passwords are refused unchecked.
  */
-const WRONG_MAX = 60;
+const FAILED_ATTEMPTS_MAX = 60;
 const MINUTE_MS = 60_000;
 /** The longest `Authorization` header that is parsed, in characters. */
 const HEADER_MAX = 4096;
@@ -32,7 +32,7 @@ export interface Caller {
 export class Authentication {
   private readonly nowMs: () => number;
   private readonly trustOpenRoot: boolean;
-  private wrong = 0;
+  private failedAttempts = 0;
   private sinceMs = 0;
 
   constructor(nowMs: () => number, trustOpenRoot: boolean) {
@@ -61,11 +61,11 @@ export class Authentication {
     const nowMs = this.nowMs();
     if (nowMs - this.sinceMs >= MINUTE_MS) {
       this.sinceMs = nowMs;
-      this.wrong = 0;
+      this.failedAttempts = 0;
     }
-    if (this.wrong >= WRONG_MAX) return "too many";
+    if (this.failedAttempts >= FAILED_ATTEMPTS_MAX) return "too many";
     const permit = this.decide(authorize());
-    if (permit !== "granted") this.wrong++;
+    if (permit !== "granted") this.failedAttempts++;
     return permit;
   }
 

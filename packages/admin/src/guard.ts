@@ -39,7 +39,7 @@ function rejection(headers: Headers, changes: boolean, hosts: readonly string[])
   const host = headers.get("host") ?? "";
   // DNS rebinding: a foreign name may resolve to this machine, and the browser would then treat its page as
   // same-origin.
-  if (!isOurs(nameOf(host), hosts)) return unknown(host);
+  if (!isAllowedHost(nameOf(host), hosts)) return unknown(host);
   const origin = headers.get("origin") ?? undefined;
   const site = headers.get("sec-fetch-site") ?? undefined;
   if (origin !== undefined && origin !== `http://${host}` && origin !== `https://${host}`) {
@@ -48,7 +48,7 @@ function rejection(headers: Headers, changes: boolean, hosts: readonly string[])
     // The browser reports a same-origin request. So a proxy has rewritten Host, and the name in Origin is the one to
     // check.
     const shown = origin.replace(/^https?:\/\//, "");
-    if (!isOurs(nameOf(shown), hosts)) return unknown(shown);
+    if (!isAllowedHost(nameOf(shown), hosts)) return unknown(shown);
   }
   if (site === "cross-site" || site === "same-site") {
     // Navigation by a link is allowed: the user sees the page, and the linking page cannot read it.
@@ -66,7 +66,7 @@ function unknown(host: string): string {
 
 const BROWSER_HEADERS = ["accept-language", "origin", "referer", "sec-fetch-site", "sec-fetch-mode", "cookie"];
 
-function isOurs(name: string, hosts: readonly string[]): boolean {
+function isAllowedHost(name: string, hosts: readonly string[]): boolean {
   const own = hostname().toLowerCase();
   return (
     isIP(name) !== 0 ||

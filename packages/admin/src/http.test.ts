@@ -32,13 +32,16 @@ describe("a load balancer", () => {
     [false, "10.0.0.2", 403],
     [true, "10.0.0.2", 200],
     [true, "10.0.0.1", 403],
-  ])("names the caller only if it is believed (%s): an ACL for %s gives %i", async (behindProxy, id, status) => {
-    const running = await run({}, { behindProxy });
-    await (await running.connect()).setAcl("/", [{ scheme: "ip", id, perms: 31 }]);
-    const headers = { authorization: "ip", "x-forwarded-for": "10.0.0.1, 10.0.0.2" };
-    const asked = { method: "POST", headers, body: '{"percentage": 0}' };
-    expect(await running.ask("/commands/shed_connections", asked)).toMatchObject({ status });
-  });
+  ])(
+    "can forward the caller's address only with behindProxy (%s): an ACL for %s gives %i",
+    async (behindProxy, id, status) => {
+      const running = await run({}, { behindProxy });
+      await (await running.connect()).setAcl("/", [{ scheme: "ip", id, perms: 31 }]);
+      const headers = { authorization: "ip", "x-forwarded-for": "10.0.0.1, 10.0.0.2" };
+      const asked = { method: "POST", headers, body: '{"percentage": 0}' };
+      expect(await running.ask("/commands/shed_connections", asked)).toMatchObject({ status });
+    },
+  );
 });
 
 describe("the idle timeout", () => {

@@ -57,8 +57,8 @@ export async function serveHttp(
       admit(share, listener, request, response);
     },
   );
-  if (options.secure !== undefined) putBefore(server, options.secure, onInsecure);
-  keepWithin(server, new DescriptorBudget());
+  if (options.secure !== undefined) terminateTls(server, options.secure, onInsecure);
+  evictIdleConnections(server, new DescriptorBudget());
   server.maxConnections = CONNECTIONS_MAX;
   server.setTimeout(options.idleTimeoutMs);
   try {
@@ -86,7 +86,7 @@ export async function serveHttp(
  * Near the limit of open files, a new connection takes the place of the oldest idle one. Idle connections then cannot
  * lock a probe out.
  */
-function keepWithin(server: Server, descriptors: DescriptorBudget): void {
+function evictIdleConnections(server: Server, descriptors: DescriptorBudget): void {
   /** Oldest first, by the caller's address: a request over TLS has another socket than its connection. */
   const open = new Map<string, { readonly socket: Socket; requests: number }>();
   const nameOf = ({ remoteAddress, remotePort }: Socket) => `${remoteAddress} ${remotePort}`;
@@ -110,7 +110,7 @@ function keepWithin(server: Server, descriptors: DescriptorBudget): void {
 }
 
 /** Connections go through `secure` before the server sees them. */
-function putBefore(server: Server, secure: SecurePort, onInsecure: () => void): void {
+function terminateTls(server: Server, secure: SecurePort, onInsecure: () => void): void {
   const [serve] = server.listeners("connection") as ((this: Server, socket: Socket) => void)[];
   if (serve === undefined) throw new Error("Node's HTTP server does not listen for connections");
   server.off("connection", serve);

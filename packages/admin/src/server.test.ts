@@ -3,7 +3,7 @@ import { ask, run, startAdmin } from "../test/running.ts";
 import { startMetricsServer } from "./index.ts";
 
 describe("commands", () => {
-  it("answers by every alias, as ZooKeeper prints it", async () => {
+  it("a command answers under each of its aliases, in ZooKeeper's format", async () => {
     const { ask } = await run();
     for (const name of ["is_read_only", "isro"]) {
       const { status, headers, text } = await ask(`/commands/${name}`);
@@ -12,7 +12,7 @@ describe("commands", () => {
     }
   });
 
-  it("tells of clients, their watches and their ephemerals", async () => {
+  it("the commands report connections, watches and ephemerals", async () => {
     const { connect, command } = await run();
     const client = await connect();
     await client.create("/jobs");
@@ -26,7 +26,7 @@ describe("commands", () => {
     expect(await command("monitor")).toMatchObject({ ephemerals_count: 1, watch_count: 1, server_state: "standalone" });
   });
 
-  it("says which command it does not know, and which method another wants", async () => {
+  it("an unknown command and a wrong HTTP method get errors that name them", async () => {
     const { ask, command } = await run();
     expect(await command("nosuch")).toEqual({ command: "nosuch", error: "Unknown command: nosuch" });
     expect((await ask("/commands/ruok", { method: "POST" })).status).toBe(405);
@@ -41,8 +41,8 @@ describe("commands", () => {
   });
 });
 
-describe("a program without a member", () => {
-  it("tells the console what it does, and whether that is well", async () => {
+describe("an admin port without a server", () => {
+  it("reports the standby status and its health to the console", async () => {
     const admin = await startAdmin();
     const refusal = async () => JSON.parse((await ask(admin, "/console/api/state")).text);
     expect(await refusal()).toEqual({ code: "not serving", error: "This server is starting, or stops." });
@@ -52,7 +52,7 @@ describe("a program without a member", () => {
 });
 
 describe("probes", () => {
-  it("says that a server starts, serves, and has stopped", async () => {
+  it("the probes report a server that starts, serves and has stopped", async () => {
     const admin = await startAdmin();
     expect(await ask(admin, "/livez")).toMatchObject({ status: 200, text: "ok\n" });
     expect(await ask(admin, "/readyz")).toMatchObject({
@@ -78,7 +78,7 @@ describe("a browser", () => {
     expect((await ask("/commands/srst", { headers: { ...page, "sec-fetch-site": "same-origin" } })).status).toBe(200);
   });
 
-  it("gets nothing for a page of another origin, nor for a name that was made to lead here", async () => {
+  it("is refused for cross-origin requests and for DNS rebinding", async () => {
     const { ask } = await run({}, { hosts: ["zk.example.org"] });
     const refused = async (path: string, headers: Record<string, string>) =>
       (await ask(path, { headers: { ...page, ...headers } })).status === 403;
@@ -92,13 +92,13 @@ describe("a browser", () => {
     expect(await refused("/commands/srst", {})).toBe(true);
   });
 
-  it("is not what Node's fetch is taken for", async () => {
+  it("Node's fetch is not treated as a browser", async () => {
     const { admin } = await run();
     const answer = await fetch(`http://127.0.0.1:${admin.address.port}/commands/stat_reset`);
     expect(answer.status).toBe(200);
   });
 
-  it("is told to take nothing from elsewhere; scripts may use any name", async () => {
+  it("gets a content security policy, while other clients may use any host name", async () => {
     const { ask } = await run();
     const { status, headers } = await ask("/commands/srvr", { headers: { host: "zk1.internal:8080" } });
     expect(status).toBe(200);
@@ -108,7 +108,7 @@ describe("a browser", () => {
 });
 
 describe("/metrics", () => {
-  it("tells ZooKeeper's names, and counts reads, writes and bytes below each top-level znode", async () => {
+  it("uses ZooKeeper's metric names, and counts reads, writes and bytes below each top-level znode", async () => {
     const { ask, connect } = await run();
     const client = await connect();
     await client.create("/app", "x");
@@ -128,7 +128,7 @@ describe("/metrics", () => {
     expect(new Set(names).size).toBe(names.length);
   });
 
-  it("has a port of its own, that answers nothing else", async () => {
+  it("the metrics port serves no other route", async () => {
     const metrics = await startMetricsServer({ address: "127.0.0.1", port: 0, exportProcess: false });
     try {
       expect((await ask(metrics, "/metrics")).text).toMatch(/serving 0\n$/);

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { Share } from "./share.ts";
 
-it("does what is asked until its share of the time is used up; then a probe goes before the rest", async () => {
+it("Share queues work beyond its time budget, and runs a queued probe first", async () => {
   let nowMs = 0;
   const done: string[] = [];
   const share = new Share(

@@ -7,7 +7,7 @@ import { BadSnapshotError } from "./index.ts";
 
 const root = { authorization: "digest root:secret" };
 
-it("gives the whole state away to who may do everything, once in a while", async () => {
+it("the snapshot command streams the state to an operator, and is rate-limited", async () => {
   const directory = await mkdtemp(join(tmpdir(), "rookery-snapshot-"));
   let nowMs = performance.now();
   const clock = vi.spyOn(performance, "now").mockImplementation(() => nowMs);
@@ -39,7 +39,7 @@ it("gives the whole state away to who may do everything, once in a while", async
 describe("a restore", () => {
   const post = (body: string) => ({ method: "POST", headers: root, body });
 
-  it("puts what is sent in the place of the data, for who may do everything, once in a while", async () => {
+  it("replaces the data for an operator, and is rate-limited", async () => {
     const { ask, admin, server, command } = await run();
     let sent = "";
     admin.attach(server.admin, undefined, async (bytes) => {
@@ -65,7 +65,7 @@ describe("a restore", () => {
     });
   });
 
-  it("is refused with a reason where a body is not even read", async () => {
+  it("returns its error even when the request body has not been read", async () => {
     const { ask, admin, server } = await run();
     const long = "x".repeat(4 << 20);
     const alone = await ask("/commands/restore", post(long));

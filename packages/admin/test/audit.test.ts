@@ -22,7 +22,7 @@ user=127.0.0.1,boss ip=127.0.0.1 operation=delete znode=/a result=failure
 user=${SERVER_USER} operation=ephemeralZNodeDeletionOnSessionCloseOrExpire znode=/a/eph result=success
 `;
 
-it("tells who changed what, as ZooKeeper does", async () => {
+it("the audit log records who changed what, in ZooKeeper's format", async () => {
   const directory = testDirectory();
   const file = join(directory, "logs", "audit.log");
   const sink = await openAuditSink({ file, format: "text", fileBytesMax: 1 << 20, filesKept: 1 }, SILENT);
@@ -54,7 +54,7 @@ it("tells who changed what, as ZooKeeper does", async () => {
   expect(told).toEqual(ZOOKEEPER.trim().split("\n"));
 });
 
-it("begins a new file when one is long, keeps as many as it is told, and writes JSON if asked", async () => {
+it("the audit log rotates by size, keeps the configured number of files, and can be JSON", async () => {
   const directory = testDirectory();
   const file = join(directory, "audit.log");
   const event: AuditEvent = { user: "me", operation: "delete", znode: "/tab\tbed", result: "success" };

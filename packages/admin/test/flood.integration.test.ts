@@ -2,8 +2,8 @@ import { connect, type Socket } from "node:net";
 import { describe, expect, it } from "vitest";
 import { run } from "./running.ts";
 
-describe("a port of which too much is asked", { timeout: 120_000 }, () => {
-  it("cuts off who sends many requests and waits for no answer, and goes on for others", async () => {
+describe("an overloaded admin port", { timeout: 120_000 }, () => {
+  it("disconnects a caller that pipelines too many requests, and keeps serving others", async () => {
     const { admin, ask } = await run();
     const socket = connect(admin.address.port, "127.0.0.1");
     socket.on("error", () => {});
@@ -13,7 +13,7 @@ describe("a port of which too much is asked", { timeout: 120_000 }, () => {
     expect((await ask("/readyz")).status).toBe(200);
   });
 
-  it("answers everybody in the end who waits for answers", async () => {
+  it("eventually answers every caller that waits for its responses", async () => {
     const { admin } = await run();
     const sockets = await Promise.all(Array.from({ length: 50 }, () => asking(admin.address.port, 4)));
     expect(sockets).toEqual(Array(50).fill(4));

@@ -27,7 +27,7 @@ describe("an operator", () => {
     expect((await command("slow_requests")).error).toBeNull();
   });
 
-  it("sets limits with the right credentials, and is told what is wrong with them", async () => {
+  it("sets limits with the right credentials, and gets an error for invalid limits", async () => {
     const { connect, command, ask } = await run({ superDigest: SUPER });
     const change = { target: "address:127.0.0.1", limits: { watches: 0 } };
     expect((await ask("/commands/set_limits", post(change, "digest super:wrong"))).status).toBe(401);
@@ -83,7 +83,7 @@ describe("an operator", () => {
     expect(answer).toMatchObject({ znodes: [{ path: "/old", bytes: 2000 }], error: null });
   });
 
-  it("ends a session, and its ephemerals go with it; the right password is asked for", async () => {
+  it("needs the right password to end a session, which deletes its ephemerals", async () => {
     const { connect, command, ask } = await run({ superDigest: SUPER });
     const client = await connect();
     await client.create("/mine", "", { mode: "ephemeral" });
@@ -98,7 +98,7 @@ describe("an operator", () => {
     expect(await other.exists("/mine")).toBeUndefined();
   });
 
-  it("sends clients elsewhere, and wants everything at the root for it", async () => {
+  it("needs all permissions at the root to shed connections", async () => {
     const { connect, command, ask } = await run({ superDigest: SUPER });
     const client = await connect();
     await client.addAuth("digest", "boss:pw");
@@ -113,7 +113,7 @@ describe("an operator", () => {
     expect(await command("shed", post({ percentage: 100 }, "digest boss:pw"))).toMatchObject({ connections_shed: 1 });
   });
 
-  it("who guesses is told to wait", async () => {
+  it("wrong passwords get 429 after 60 attempts", async () => {
     const { ask } = await run({ superDigest: SUPER });
     const answers = [];
     for (let n = 0; n < 62; n++) answers.push((await ask("/commands/shed", post({}, `digest super:${n}`))).status);

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { run } from "./running.ts";
 
 describe("a server with throttles", () => {
-  it("lets requests wait while as many are on their way as may be, and answers all in order", async () => {
+  it("queues requests beyond the limit of requests in flight, and answers all in order", async () => {
     const { connect, command } = await run({ throttledRequestsMax: 1 });
     const clients = [await connect(), await connect()];
     const made = clients.flatMap((client, who) =>
@@ -15,7 +15,7 @@ describe("a server with throttles", () => {
     expect((await command("monitor")).request_throttle_wait_count).toBeGreaterThan(0);
   });
 
-  it("closes the connection of a client whose large requests would take too much", async () => {
+  it("closes the connection of a client whose large requests exceed the limit", async () => {
     const { connect, command } = await run({ largeRequestBytes: 1000, largeRequestBytesMax: 5000 });
     const client = await connect();
     await client.create("/large", Buffer.alloc(4000));
@@ -23,7 +23,7 @@ describe("a server with throttles", () => {
     expect(await command("monitor")).toMatchObject({ large_requests_rejected: 1 });
   });
 
-  it("turns away who opens a session too many", async () => {
+  it("refuses new sessions beyond the connection throttle", async () => {
     const { connect, command } = await run({ connectionTokens: 1, connectionTokenFillMs: 2000 });
     await connect();
     // Disconnected at first, and back when there is a token.

@@ -41,7 +41,7 @@ function ask(port: number, path: string, how: RequestOptions | "plain" = {}): Pr
 }
 
 describe("the admin port over TLS", () => {
-  it("answers as it does without, and nobody who comes without", async () => {
+  it("serves HTTPS and refuses plain HTTP", async () => {
     const { admin } = await run({}, { secure: await open({ clientAuth: "none" }) });
     const { port } = admin.address;
     expect(await ask(port, "/commands/ruok")).toContain('"error" : null');
@@ -49,14 +49,14 @@ describe("the admin port over TLS", () => {
     await expect(ask(port, "/readyz", "plain")).rejects.toThrow();
   });
 
-  it("takes both on one port if it is told to", async () => {
+  it("serves HTTP and HTTPS on one port with port unification", async () => {
     const { admin } = await run({}, { secure: await open({ clientAuth: "none" }, true) });
     const { port } = admin.address;
     const both = [{}, "plain"] as const;
     expect(await Promise.all(both.map((how) => ask(port, "/livez", how)))).toEqual(["ok\n", "ok\n"]);
   });
 
-  it("wants a certificate that it trusts, where one is needed", async () => {
+  it("requires a trusted client certificate if clientAuth is need", async () => {
     const metrics = await startMetricsServer({
       address: "127.0.0.1",
       port: 0,
@@ -72,7 +72,7 @@ describe("the admin port over TLS", () => {
     }
   });
 
-  it("knows a caller by the certificate, and never by a name in the header", async () => {
+  it("identifies a caller by the certificate, and never by a name in the header", async () => {
     const of = (commonName: string) => pemPair(issue(authority, { commonName, ...validity }));
     const { admin, connect } = await run(
       {
@@ -95,7 +95,7 @@ describe("the admin port over TLS", () => {
     await expect(snapshot(pemPair(createAuthority({ commonName: "boss", ...validity })))).rejects.toThrow();
   });
 
-  it("is not opened where nobody could have a good certificate", async () => {
+  it("does not open without a required trust store or key store", async () => {
     await expect(open({ trustStore: undefined, clientAuth: "need" })).rejects.toThrow("no trust store is configured");
     await expect(open({ keyStore: join(directory, "none.pem") })).rejects.toThrow("it does not exist");
   });

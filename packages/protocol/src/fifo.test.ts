@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { Fifo } from "./fifo.ts";
 
-it("gives back in the order of the pushes, however many there are", () => {
+it("Fifo returns any number of items in the order of their pushes", () => {
   const fifo = new Fifo<number>();
   let next = 0;
   for (let round = 0; round < 50; round++) {
@@ -14,7 +14,7 @@ it("gives back in the order of the pushes, however many there are", () => {
   expect(fifo.shift()).toBeUndefined();
 });
 
-it("drops what is not to be kept and goes on in order", () => {
+it("Fifo removes filtered items and keeps the order of the rest", () => {
   const fifo = new Fifo<number>();
   for (let at = 0; at < 10; at++) fifo.push(at);
   fifo.shift();
@@ -24,7 +24,7 @@ it("drops what is not to be kept and goes on in order", () => {
   expect(fifo.drain()).toEqual([3, 6, 9, 10]);
 });
 
-it("takes an item back in front of the others, and shows all without taking them", () => {
+it("Fifo puts an item back at the front, and lists its items without removing them", () => {
   const fifo = new Fifo<number>();
   for (let at = 0; at < 5; at++) fifo.push(at);
   expect(fifo.shift()).toBe(0);

@@ -70,7 +70,7 @@ function rule(must: string, allows: (value: unknown) => boolean): Rule {
 export function optionsProblem(what: string, options: unknown, rules: Rules): string | undefined {
   if (options === undefined) return undefined;
   if (!isRecord(options))
-    return `The options of ${what} are ${shown(options)}: they must be an object, with any of ${offered(rules).join(", ")}.`;
+    return `The options of ${what} are ${describeValue(options)}: they must be an object, with any of ${offered(rules).join(", ")}.`;
   // A signal that is passed in place of the options has no own keys, so the checks below would not notice it.
   if (typeof options.aborted === "boolean" && typeof options.addEventListener === "function")
     return `The options of ${what} are an AbortSignal: they must be an object, such as { signal }.`;
@@ -82,7 +82,7 @@ export function optionsProblem(what: string, options: unknown, rules: Rules): st
     if (own !== undefined && own.advice === undefined) return valueProblem(name, value, own);
     // The fields of a class instance were not written as options of this call, so they are not checked for near misses.
     if (!isLiteral(options)) continue;
-    const meant = own === undefined ? meantBy(name, rules) : name;
+    const meant = own === undefined ? nearMissOf(name, rules) : name;
     if (meant === undefined || (meant !== name && options[meant] !== undefined)) continue;
     const { advice, isForeign, allows } = rules[meant] as Rule;
     if (isForeign === true && allows(value)) continue;
@@ -93,20 +93,20 @@ export function optionsProblem(what: string, options: unknown, rules: Rules): st
 }
 
 /** How many names are remembered for one table of rules. */
-const MEANINGS_MAX = 256;
+const NEAR_MISSES_MAX = 256;
 /**
  * A cache of near-miss results. A program passes the same fields with each call, and comparing spellings costs more
  * than a call. `null` stands for no near miss.
  */
-const meanings = new WeakMap<Rules, Map<string, string | null>>();
+const nearMisses = new WeakMap<Rules, Map<string, string | null>>();
 
 /** The name with a rule that `name` is a near miss of. */
-function meantBy(name: string, rules: Rules): string | undefined {
-  const known = meanings.get(rules) ?? new Map<string, string | null>();
+function nearMissOf(name: string, rules: Rules): string | undefined {
+  const known = nearMisses.get(rules) ?? new Map<string, string | null>();
   let meant = known.get(name);
   if (meant === undefined) {
     meant = Object.keys(rules).find((other) => isNearMiss(name, other)) ?? null;
-    if (known.size < MEANINGS_MAX) meanings.set(rules, known.set(name, meant));
+    if (known.size < NEAR_MISSES_MAX) nearMisses.set(rules, known.set(name, meant));
   }
   return meant ?? undefined;
 }
@@ -128,7 +128,7 @@ export function missingOption(what: string, options: unknown, rules: Rules): str
 }
 
 export function valueProblem(name: string, value: unknown, { must, allows }: Rule): string | undefined {
-  return allows(value) ? undefined : `${name} is ${shown(value)}: it must be ${must}.`;
+  return allows(value) ? undefined : `${name} is ${describeValue(value)}: it must be ${must}.`;
 }
 
 /** @param kind - Completes the sentence "NAME is not …". */
@@ -158,7 +158,7 @@ function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
 }
 
 /** Strings and objects may hold credentials, so only a short word or number in a string is quoted. */
-function shown(value: unknown): string {
+function describeValue(value: unknown): string {
   if (typeof value === "string") return /^[\w .-]{0,20}$/.test(value) ? JSON.stringify(value) : "a string";
   if (typeof value === "function") return "a function";
   if (Array.isArray(value)) return "an array";

@@ -14,7 +14,7 @@ import { type RecordKind, recordKinds } from "./arbitraries.ts";
 const out = new JuteWriter();
 
 describe.each(recordKinds)("$name", ({ codec, value, name }) => {
-  it("comes back as it was written, a byte at a time, and leaves what follows it alone", () => {
+  it("round-trips when fed a byte at a time, and does not read beyond its end", () => {
     fc.assert(
       fc.property(value, (written) => {
         const mark = out.beginFrame();
@@ -43,7 +43,7 @@ describe.each(recordKinds)("$name", ({ codec, value, name }) => {
     );
   });
 
-  it("is refused with a typed error when cut anywhere", () => {
+  it("is rejected with a typed error when truncated anywhere", () => {
     fc.assert(
       fc.property(value, (written) => {
         codec.encode(out, written);
@@ -59,7 +59,7 @@ describe.each(recordKinds)("$name", ({ codec, value, name }) => {
     );
   });
 
-  it("is refused, or read as something else, when any four bytes lie about a length", () => {
+  it("is rejected or decoded without a crash when any four bytes hold a wrong length", () => {
     fc.assert(
       fc.property(value, (written) => {
         codec.encode(out, written);

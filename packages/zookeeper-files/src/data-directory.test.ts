@@ -31,7 +31,7 @@ async function pathsIn(dataDir: string): Promise<string[]> {
 const ALL = ["/", "/a", "/a/c", "/e", "/guarded", "/later2", "/later3", "/t"];
 
 describe("the data of a ZooKeeper server", { timeout: 120_000 }, () => {
-  it("is read whichever parts the settings of the server have left out of a snapshot", async () => {
+  it("is read from snapshots with or without their optional parts", async () => {
     const digest = Buffer.alloc(20);
     digest.writeBigInt64BE(0x7n, 0);
     digest.writeInt32BE(2, 8);
@@ -55,7 +55,7 @@ describe("the data of a ZooKeeper server", { timeout: 120_000 }, () => {
     }
   });
 
-  it("is found with the newest snapshot that is whole, and more of the log", async () => {
+  it("is recovered from the newest intact snapshot and the log after it", async () => {
     expect(await pathsIn(directory)).toEqual(ALL);
     for (const name of ["snapshot.b.gz", "snapshot.8.snappy"]) {
       await writeFile(join(directory, name), "damaged");
@@ -102,7 +102,7 @@ describe("the data of a ZooKeeper server", { timeout: 120_000 }, () => {
     }
   });
 
-  it("loses the torn tail of a log, and nothing to a changed bit", async () => {
+  it("omits the torn tail of a log, and loses nothing silently to a flipped bit", async () => {
     const bytes = await readFile(join(directory, "log.1"));
     const whole = await zxidsOf(bytes);
     expect(whole.length).toBeGreaterThan(5);

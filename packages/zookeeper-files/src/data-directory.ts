@@ -64,7 +64,9 @@ export async function readZooKeeper(range: ZooKeeperRange, onProgress: Progress 
     );
   }
   tree.settle();
-  const epochs = await Promise.all(["acceptedEpoch", "currentEpoch"].map((name) => epochIn(join(directory, name))));
+  const epochs = await Promise.all(
+    ["acceptedEpoch", "currentEpoch"].map((name) => readEpochFile(join(directory, name))),
+  );
   return { tree, epoch: Math.max(Number(tree.zxid >> 32n), ...epochs), transactions, warnings, isDigestRight };
 }
 
@@ -180,7 +182,7 @@ function hex(zxid: bigint): string {
   return `0x${zxid.toString(16)}`;
 }
 
-async function epochIn(path: string): Promise<number> {
+async function readEpochFile(path: string): Promise<number> {
   const text = await readFile(path, "utf8").catch(() => "0");
   return Number.parseInt(text, 10) || 0;
 }

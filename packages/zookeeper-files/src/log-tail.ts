@@ -65,7 +65,7 @@ export class LogTail {
         }
         if (!isAnchored) throw lost();
         if (until !== undefined && zxid > until) return;
-        if (zxid !== this.last + 1n) this.#checkLeap(zxid, snapshots);
+        if (zxid !== this.last + 1n) this.#checkZxidJump(zxid, snapshots);
         // A standalone server lets its counter overflow into the epoch.
         else if ((zxid & 0xffff_ffffn) === 0n) throw this.#gap("the zxid counter has overflowed");
         [this.last, this.#lastMs, this.#location] = [zxid, timeMs, { path, offset: begins }];
@@ -79,7 +79,7 @@ export class LogTail {
     if (until === undefined) this.#checkSnapshots(2n ** 63n, snapshots);
   }
 
-  #checkLeap(next: bigint, snapshots: readonly NumberedFile[]): void {
+  #checkZxidJump(next: bigint, snapshots: readonly NumberedFile[]): void {
     if (isGap(this.last, next)) throw this.#gap(`the log continues at 0x${next.toString(16)}`);
     this.#checkSnapshots(next, snapshots);
   }

@@ -49,11 +49,13 @@ export async function* readRecords(
       if (length < 0 || record.length <= length || record[length] !== END_OF_RECORD) {
         // The server was writing this transaction when it died, unless a complete transaction follows.
         const rest = Buffer.concat([record, ...(await writtenRest(source))]);
-        if (holdsTransaction(rest)) throw damaged(name, at, "a transaction is incomplete, and others follow it");
+        if (holdsTransaction(rest))
+          throw corruptionError(name, at, "a transaction is incomplete, and others follow it");
         return;
       }
       const transaction = record.subarray(0, length);
-      if (fields.readBigInt64BE(0) !== BigInt(adler32(transaction))) throw damaged(name, at, "a checksum is wrong");
+      if (fields.readBigInt64BE(0) !== BigInt(adler32(transaction)))
+        throw corruptionError(name, at, "a checksum is wrong");
       yield decode(transaction);
     }
   } finally {
@@ -125,7 +127,7 @@ function holdsTransaction(bytes: Buffer): boolean {
 /** How many bytes to search after an incomplete transaction. ZooKeeper preallocates no more than that at a time. */
 const REST_BYTES_MAX = 256 << 20;
 
-function damaged(name: string, at: number, what: string): BackupError {
+function corruptionError(name: string, at: number, what: string): BackupError {
   return new BackupError(
     "DAMAGED",
     `${name} is corrupt at byte ${at}: ${what}. Use the data of another server of the ensemble.`,

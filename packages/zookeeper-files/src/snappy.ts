@@ -13,7 +13,7 @@ const BLOCK_BYTES_MAX = 64 << 20;
 
 export async function* unsnappy(bytes: AsyncIterable<Uint8Array>, name: string): AsyncGenerator<Buffer, void> {
   const source = new ByteSource(bytes);
-  if (!(await source.take(HEADER.length)).equals(HEADER)) throw damaged(name, 0);
+  if (!(await source.take(HEADER.length)).equals(HEADER)) throw corruptionError(name, 0);
   for (;;) {
     const at = source.position;
     const length = await source.take(4);
@@ -21,12 +21,12 @@ export async function* unsnappy(bytes: AsyncIterable<Uint8Array>, name: string):
     const size = length.length < 4 ? 0 : length.readUInt32BE(0);
     const block = size > 0 && size <= BLOCK_BYTES_MAX ? await source.take(size) : undefined;
     const plain = block?.length === size ? uncompress(block) : undefined;
-    if (plain === undefined) throw damaged(name, at);
+    if (plain === undefined) throw corruptionError(name, at);
     yield plain;
   }
 }
 
-function damaged(name: string, at: number): BackupError {
+function corruptionError(name: string, at: number): BackupError {
   return new BackupError("DAMAGED", `${name} is corrupt at byte ${at}: invalid Snappy block.`);
 }
 

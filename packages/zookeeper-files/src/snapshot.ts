@@ -32,7 +32,7 @@ export async function readSnapshot(
   name: string,
   onProgress: (bytes: number) => void = () => {},
 ): Promise<ZkTree> {
-  const input = new Records(await plain(bytes, name), name, onProgress);
+  const input = new Records(await decompressed(bytes, name), name, onProgress);
   try {
     const magic = await input.take((r) => ({ magic: r.int(), version: r.int(), database: r.int(), aversion: r.int() }));
     if (magic?.magic !== MAGIC || magic.version !== VERSION) {
@@ -41,7 +41,7 @@ export async function readSnapshot(
     const tree = await readState(input);
     if (magic.database === UNCONFIRMED_ROOT) tree.unconfirmedRoot = magic.aversion;
     await input.seal();
-    for (let part = await input.take(partIn); part !== undefined; part = await input.take(partIn)) {
+    for (let part = await input.take(readTrailer); part !== undefined; part = await input.take(readTrailer)) {
       await input.seal();
       const { zxid, digest } = part;
       tree.zxid = zxid;
@@ -107,7 +107,7 @@ async function readState(input: Pick<Records, "need" | "damaged">): Promise<ZkTr
  * unless `digest.enabled` is false. Since 3.9 there is also the zxid of the last transaction, unless
  * `serializeLastProcessedZxid.enabled` is false.
  */
-function partIn(r: JuteReader): { readonly zxid: bigint; readonly digest?: bigint } {
+function readTrailer(r: JuteReader): { readonly zxid: bigint; readonly digest?: bigint } {
   const zxid = r.long();
   const at = r.position;
   // A digest has its version here, which is 2. A zxid alone is followed by the checksum, whose upper half is zero.
@@ -119,7 +119,7 @@ function partIn(r: JuteReader): { readonly zxid: bigint; readonly digest?: bigin
 /**
  * Decompresses the snapshot if need be. The first bytes show whether it is compressed, whatever the file's name says.
  */
-async function plain(bytes: AsyncIterable<Uint8Array>, name: string): Promise<AsyncIterable<Uint8Array>> {
+async function decompressed(bytes: AsyncIterable<Uint8Array>, name: string): Promise<AsyncIterable<Uint8Array>> {
   const source = new ByteSource(bytes);
   const first = await source.peek(8);
   const whole = source.rest();

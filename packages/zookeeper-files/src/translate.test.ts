@@ -73,7 +73,7 @@ describe("ZooKeeper's transactions as entries", () => {
     { type: "closeSession", paths: [] },
     { type: "failure", code: -110 },
     { type: "multi", operations: [create("/a"), { type: "delete", path: "/a" }] },
-  ])("are the same entry after the way there and back: $type", (change) => {
+  ])("round-trip to the same entry: $type", (change) => {
     const entry = entryOf(change);
     const { transaction } = fromZooKeeper(toZooKeeper(entry) as ZkTransaction);
     expect(transactionBehind(GENESIS, transaction).chain).toBe(entry.chain);
@@ -110,7 +110,7 @@ describe("ZooKeeper's transactions as entries", () => {
     expect(whole?.transaction.change.type).toBe("failure");
   });
 
-  it("do not go back as a multi that sets an ACL", () => {
+  it("cannot be exported if a multi sets an ACL", () => {
     const operations = [{ type: "setAcl", path: "/a", acl: OPEN_ACL, aversion: 1 } as const];
     expect(() => toZooKeeper(entryOf({ type: "multi", operations }))).toThrow("sets an ACL");
   });
@@ -123,7 +123,7 @@ describe("ZooKeeper's data up to a zxid", () => {
     );
   });
 
-  it("comes from a snapshot without a digest only if that was whole before", async () => {
+  it("comes from a snapshot without a digest only if that was complete before the zxid", async () => {
     const path = join(dataDir, "snapshot.2");
     await writeFile(path, await bytesOf(writeTree(new ZkTree(), { digest: false })));
     await log(1n, 2n, 3n, 4n);
@@ -132,7 +132,7 @@ describe("ZooKeeper's data up to a zxid", () => {
     expect((await readZooKeeper({ dataDir, until: 3n })).tree.zxid).toBe(3n);
   });
 
-  it("says so when the tree has another digest than ZooKeeper has written", async () => {
+  it("reports a tree whose digest differs from the one that ZooKeeper wrote", async () => {
     await cp(GOLDEN, dataDir, { recursive: true });
     const path = join(dataDir, "log.c");
     const bytes = await readFile(path);
@@ -146,8 +146,8 @@ describe("ZooKeeper's data up to a zxid", () => {
   });
 });
 
-describe("the tail of a log", () => {
-  it("gives each transaction once, up to the zxid that is asked for, as the files grow", async () => {
+describe("LogTail", () => {
+  it("yields each transaction once, up to the requested zxid, as the files grow", async () => {
     const path = await log(at(1, 1), at(1, 2), at(1, 3));
     const whole = await readFile(path);
     await writeFile(path, whole.subarray(0, -5));
@@ -159,7 +159,7 @@ describe("the tail of a log", () => {
     expect(await zxidsOf(tail)).toEqual([at(1, 3), at(1, 4), at(3, 1)]);
   });
 
-  it("goes on behind an end that an election has cut, and behind a file that was purged", async () => {
+  it("continues after a truncation by an election, and after a purged file", async () => {
     const path = await log(at(1, 1), at(1, 2), at(1, 3));
     const tail = new LogTail({ dataDir }, at(1, 0));
     expect(await zxidsOf(tail, at(1, 2))).toHaveLength(2);
@@ -172,7 +172,7 @@ describe("the tail of a log", () => {
     expect(await zxidsOf(tail)).toEqual([at(2, 2)]);
   });
 
-  it("is a gap where the server's data was restored from an old copy, whichever zxids it has given since", async () => {
+  it("reports a gap if the server's data was restored from an old copy, whichever zxids followed", async () => {
     await log(at(1, 1), at(1, 2), at(1, 3));
     const tail = new LogTail({ dataDir }, at(1, 0));
     await zxidsOf(tail);
@@ -188,7 +188,7 @@ describe("the tail of a log", () => {
     { what: "the end of an epoch, which only a snapshot shows", logs: [[at(1, 1), at(2, 1)]], snapshot: at(2, 0) },
     { what: "what a stopped server has in a snapshot alone", logs: [[at(1, 1)]], snapshot: at(1, 9) },
     { what: "files that were purged meanwhile", logs: [[at(2, 1)]], snapshot: undefined },
-  ])("is a gap where it lacks $what", async ({ logs, snapshot }) => {
+  ])("reports a gap if the log lacks $what", async ({ logs, snapshot }) => {
     for (const zxids of logs) await log(...zxids);
     if (snapshot !== undefined) await writeFile(join(dataDir, `snapshot.${snapshot.toString(16)}`), "");
     await expect(zxidsOf(new LogTail({ dataDir }, at(1, 1)))).rejects.toMatchObject({ code: "GAP" });

@@ -42,7 +42,7 @@ export interface Translated {
  */
 export function fromZooKeeper({ session, cxid, timeMs, type, body }: ZkTransaction): Translated {
   const reader = new JuteReader(body);
-  const change = changeIn(type, reader);
+  const change = readChange(type, reader);
   const sessionHigh = Number(BigInt.asUintN(32, session >> 32n));
   const sessionLow = Number(BigInt.asUintN(32, session));
   const digest = isAtDigest(reader) ? body.readBigUInt64BE(reader.position + 4) : undefined;
@@ -51,12 +51,12 @@ export function fromZooKeeper({ session, cxid, timeMs, type, body }: ZkTransacti
 
 /** The entry that begins one of ZooKeeper's epochs. ZooKeeper itself keeps the epoch in a file. */
 export function epochStartBehind(last: LogPosition, epoch: number, leader: number = ZOOKEEPER): LogEntry {
-  return entryBehind(last, epoch, 0, EPOCH_START, encodeEpochStart(leader));
+  return entryAfter(last, epoch, 0, EPOCH_START, encodeEpochStart(leader));
 }
 
 /** The entry of a transaction. The caller has put the start of its epoch before it. */
 export function transactionBehind(last: LogPosition, transaction: Transaction): LogEntry {
-  return entryBehind(last, last.epoch, last.counter + 1, TRANSACTION, encodeTransaction(transaction));
+  return entryAfter(last, last.epoch, last.counter + 1, TRANSACTION, encodeTransaction(transaction));
 }
 
 /**
@@ -79,7 +79,7 @@ export function toZooKeeper(entry: LogEntry): ZkTransaction | undefined {
   return { session, cxid: xid, zxid: zxidOf(entry), timeMs: BigInt(timeMs), type, body: out.take() };
 }
 
-function entryBehind(last: LogPosition, epoch: number, counter: number, kind: number, payload: Uint8Array): LogEntry {
+function entryAfter(last: LogPosition, epoch: number, counter: number, kind: number, payload: Uint8Array): LogEntry {
   const entry = { index: last.index + 1, epoch, counter, kind, payload };
   return { ...entry, chain: chainOf(last.chain, entry) };
 }
@@ -88,7 +88,7 @@ function isAtDigest(body: JuteReader): boolean {
   return body.remaining === DIGEST_BYTES && body.source.readInt32BE(body.position) === DIGEST_VERSION;
 }
 
-function changeIn(type: number, body: JuteReader): Change {
+function readChange(type: number, body: JuteReader): Change {
   switch (type) {
     case OpCode.createSession:
       return { type: "createSession", timeoutMs: body.int() };
@@ -102,16 +102,16 @@ function changeIn(type: number, body: JuteReader): Change {
       // A server rewrites the parts of a failed multi while another thread logs them. So their codes differ from log to
       // log.
       if (parts.some(([part]) => part === ERROR)) return NOTHING;
-      return { type: "multi", operations: parts.map(([part, bytes]) => operationIn(part, new JuteReader(bytes))) };
+      return { type: "multi", operations: parts.map(([part, bytes]) => readOperation(part, new JuteReader(bytes))) };
     }
     default: {
-      const operation = operationIn(type, body);
+      const operation = readOperation(type, body);
       return operation.type === "check" ? NOTHING : operation;
     }
   }
 }
 
-function operationIn(type: number, body: JuteReader): Operation {
+function readOperation(type: number, body: JuteReader): Operation {
   switch (type) {
     case OpCode.create:
     case OpCode.create2:

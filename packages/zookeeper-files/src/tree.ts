@@ -100,7 +100,7 @@ export interface ZkTransaction {
 }
 
 export class ZkTree {
-  root: ZkNode = blank();
+  root: ZkNode = emptyNode();
   readonly sessions = new Map<bigint, number>();
   /** Zxid of the last transaction that was applied, or of the snapshot. */
   zxid = 0n;
@@ -134,7 +134,7 @@ export class ZkTree {
     if (parent === undefined) return false;
     parent.children ??= new Map();
     parent.children.set(nameOf(path), node);
-    if (node.kind === KIND.ephemeral) this.#held(node.owner).add(path);
+    if (node.kind === KIND.ephemeral) this.#ephemeralsOf(node.owner).add(path);
     return true;
   }
 
@@ -260,7 +260,7 @@ export class ZkTree {
     if (node.kind === KIND.ephemeral) this.#ephemerals.get(node.owner)?.delete(path);
   }
 
-  #held(session: bigint): Set<string> {
+  #ephemeralsOf(session: bigint): Set<string> {
     let paths = this.#ephemerals.get(session);
     if (paths === undefined) {
       paths = new Set();
@@ -278,7 +278,7 @@ export class ZkTree {
       if (!this.sessions.has(session)) for (const path of [...paths]) this.#delete(path, 0n);
     }
     for (const path of ["/zookeeper", QUOTA, CONFIG])
-      if (this.find(path) === undefined) this.put(path, blank(path === CONFIG ? READ_ONLY_ACL : OPEN_ACL));
+      if (this.find(path) === undefined) this.put(path, emptyNode(path === CONFIG ? READ_ONLY_ACL : OPEN_ACL));
     // mutation: keep-config-acl
     const config = this.find(CONFIG) as ZkNode;
     config.data = new Uint8Array(0);
@@ -296,7 +296,7 @@ export class ZkTree {
   #recount(node: ZkNode, path: string): void {
     for (const [name, child] of node.children ?? []) {
       if (`/${name}` === STATS && path !== QUOTA) {
-        const { count, bytes } = weightOf(this.find(path.slice(QUOTA.length)));
+        const { count, bytes } = usageOf(this.find(path.slice(QUOTA.length)));
         child.data = Buffer.from(`count=${count},bytes=${bytes}`);
       } else if (`/${name}` !== LIMITS) {
         this.#recount(child, `${path}/${name}`);
@@ -305,7 +305,7 @@ export class ZkTree {
   }
 }
 
-function weightOf(top: ZkNode | undefined): { readonly count: number; readonly bytes: number } {
+function usageOf(top: ZkNode | undefined): { readonly count: number; readonly bytes: number } {
   let count = 0;
   let bytes = 0;
   const open = top === undefined ? [] : [top];
@@ -319,7 +319,7 @@ function weightOf(top: ZkNode | undefined): { readonly count: number; readonly b
 
 const ERROR = -1;
 
-function blank(acl = OPEN_ACL): ZkNode {
+function emptyNode(acl = OPEN_ACL): ZkNode {
   return new ZkNode(new Uint8Array(0), acl, Buffer.alloc(STORED.bytes));
 }
 

@@ -8,34 +8,35 @@ import { Refused } from "./refusal.ts";
 type Fields = Readonly<Record<string, unknown>>;
 
 export function fieldsOf(body: unknown): Fields {
-  if (typeof body !== "object" || body === null || Array.isArray(body)) throw wrong("The body must be a JSON object.");
+  if (typeof body !== "object" || body === null || Array.isArray(body))
+    throw invalidField("The body must be a JSON object.");
   return body as Fields;
 }
 
 export function textIn(fields: Fields, name: string, max = 1 << 20): string {
   const value = fields[name];
   if (typeof value !== "string" || value.length > max)
-    throw wrong(`${name} must be a text of at most ${max} characters.`);
+    throw invalidField(`${name} must be a text of at most ${max} characters.`);
   return value;
 }
 
 export function pathIn(fields: Fields, name = "path"): string {
   const path = textIn(fields, name);
   if (!path.startsWith("/") || (path !== "/" && path.endsWith("/")))
-    throw wrong(`${name} must begin with a slash, and not end with one.`);
+    throw invalidField(`${name} must begin with a slash, and not end with one.`);
   return path;
 }
 
 export function wholeIn(fields: Fields, name: string, min: number, max: number): number {
   const value = fields[name];
   if (!Number.isInteger(value) || (value as number) < min || (value as number) > max)
-    throw wrong(`${name} must be a whole number from ${min} to ${max}.`);
+    throw invalidField(`${name} must be a whole number from ${min} to ${max}.`);
   return value as number;
 }
 
 export function oneOf<T extends string>(fields: Fields, name: string, allowed: readonly T[]): T {
   const value = fields[name] as T;
-  if (!allowed.includes(value)) throw wrong(`${name} must be one of ${allowed.join(", ")}.`);
+  if (!allowed.includes(value)) throw invalidField(`${name} must be one of ${allowed.join(", ")}.`);
   return value;
 }
 
@@ -44,7 +45,7 @@ export function dataIn(fields: Fields): Buffer {
   const form = oneOf(data, "form", ["text", "base64"]);
   const value = textIn(data, "value", 64 << 20);
   if (form === "text") return Buffer.from(value, "utf8");
-  if (!/^[A-Za-z0-9+/]*={0,2}$/.test(value) || value.length % 4 !== 0) throw wrong("data is not valid base64.");
+  if (!/^[A-Za-z0-9+/]*={0,2}$/.test(value) || value.length % 4 !== 0) throw invalidField("data is not valid base64.");
   return Buffer.from(value, "base64");
 }
 
@@ -53,7 +54,7 @@ const ACL_ENTRIES_MAX = 1000;
 export function aclIn(fields: Fields): readonly AclEntry[] {
   const { acl } = fields;
   if (!Array.isArray(acl) || acl.length === 0 || acl.length > ACL_ENTRIES_MAX)
-    throw wrong(`acl must be a list of 1 to ${ACL_ENTRIES_MAX} entries.`);
+    throw invalidField(`acl must be a list of 1 to ${ACL_ENTRIES_MAX} entries.`);
   return acl.map((each) => {
     const entry = fieldsOf(each);
     return {
@@ -83,6 +84,6 @@ const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
 const UNTYPED = /[\x00-\x08\x0b-\x1f\x7f\ufeff]/;
 
-function wrong(error: string): Refused {
+function invalidField(error: string): Refused {
   return new Refused("bad request", error);
 }

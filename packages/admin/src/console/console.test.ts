@@ -20,8 +20,8 @@ async function loggedIn(running: Running, user = "ann", password = "secret"): Pr
 
 const text = (value: string) => ({ form: "text", value });
 
-describe("the console's interface", () => {
-  it("changes nothing without a login, nor without the header that no form can send", async () => {
+describe("the console's API", () => {
+  it("a change needs authentication and the CSRF header", async () => {
     const running = await run();
     const client = await running.connect();
     await client.create("/a", "1");
@@ -37,7 +37,7 @@ describe("the console's interface", () => {
     expect((await client.get("/a")).data.toString()).toBe("1");
   });
 
-  it("changes limits only for a visitor who may do everything at the root", async () => {
+  it("only an operator can change limits", async () => {
     const running = await run();
     await (await running.connect()).setAcl("/", ANN_ONLY);
     const change = { target: "server", limits: { maxCnxns: "100" } };
@@ -49,7 +49,7 @@ describe("the console's interface", () => {
     expect(JSON.parse(shown.text)).toEqual({ limits: { server: { maxCnxns: 100 } } });
   });
 
-  it("compacts only for such a visitor, and shows the outcome beside the gauges", async () => {
+  it("only an operator can compact, and the capacity page shows the outcome", async () => {
     const running = await run();
     await (await running.connect()).setAcl("/", ANN_ONLY);
     const statuses: number[] = [];
@@ -64,7 +64,7 @@ describe("the console's interface", () => {
     });
   });
 
-  it("says what is there now when the version is another one", async () => {
+  it("a version conflict returns the znode's current state", async () => {
     const running = await run();
     const client = await running.connect();
     await client.create("/a", "1");
@@ -80,7 +80,7 @@ describe("the console's interface", () => {
     expect((await client.get("/a")).data.toString()).toBe("2");
   });
 
-  it("shows what the ACL allows to whoever asks, and no more", async () => {
+  it("a visitor sees only what the ACL allows", async () => {
     const running = await run();
     const client = await running.connect();
     await client.create("/mine", "x", { acl: ANN_ONLY });
@@ -96,7 +96,7 @@ describe("the console's interface", () => {
     expect(listed.status).toBe(403);
   });
 
-  it("takes a login through a proxy whose name it knows, and gives the cookie to no other page there", async () => {
+  it("a visitor can authenticate through an allowed proxy host, from the same origin only", async () => {
     const { ask } = await run({}, { hosts: ["tools.example"] });
     const login = (origin: string, site: string) =>
       ask(`${API}/login`, {
@@ -110,7 +110,7 @@ describe("the console's interface", () => {
     expect((await login("https://other.example", "same-origin")).text).toContain("add the name to admin.hosts");
   });
 
-  it("needs one session for whatever a page asks together", async () => {
+  it("concurrent requests of a page share one session", async () => {
     const running = await run();
     const asked = Array.from({ length: 8 }, () => running.ask(`${API}/znode?path=/zookeeper`));
     for (const { status } of await Promise.all(asked)) expect(status).toBe(200);
@@ -130,7 +130,7 @@ describe("the console's interface", () => {
     expect(await page("from=bb")).toEqual(["c zookeeper", undefined, 4]);
   });
 
-  it("ends a session only for who may do everything at the root", async () => {
+  it("only an operator can end a session", async () => {
     const running = await run();
     const client = await running.connect();
     const victim = await running.connect();
@@ -142,7 +142,7 @@ describe("the console's interface", () => {
     expect(await client.exists("/here")).toBeUndefined();
   });
 
-  it("refuses what it cannot read with a sentence", async () => {
+  it("a malformed request is rejected with an explanation", async () => {
     const running = await run();
     const cookie = await loggedIn(running);
     for (const [name, body] of [

@@ -15,7 +15,7 @@ describe("the disk's trend", () => {
     expect([at.length, bytesPerHour, fullInMs]).toEqual([2880, -1e9, 5 * HOUR_MS]);
   });
 
-  it("does not take a growing log for a leak", () => {
+  it("a growing log does not count as growth of the data", () => {
     expect(trendOf(1, (hour) => [1e9 - 3.6e8 * hour, 3.6e8 * hour]).fullInMs).toBeUndefined();
   });
 

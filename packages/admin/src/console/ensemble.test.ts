@@ -18,7 +18,7 @@ function portOf(leader: number, missing: readonly number[]): AdminPort {
   } as unknown as AdminPort;
 }
 
-it("knows which servers are there, and which one leads, though they tell nothing to those without TLS", async () => {
+it("the ensemble view shows roles and missing servers when they accept only TLS clients", async () => {
   const ensemble = new Ensemble({ lostSince: new Map([[3, 700]]) } as unknown as History, () => 1000);
   const servers = await ensemble.poll(portOf(2, [3]));
   expect(servers.map(({ port, role, silentSince }) => [port, role, silentSince])).toEqual([
@@ -28,7 +28,7 @@ it("knows which servers are there, and which one leads, though they tell nothing
   ]);
 });
 
-it("does not take itself for the other servers of its host", async () => {
+it("the ensemble view does not assume its own client port for other servers on its host", async () => {
   const members = [1, 2, 3].map((sid) => ({ sid, host: "127.0.0.1", role: "participant" }));
   const port = { ...portOf(0, [2, 3]), configuration: () => ({ clientPort: 1, ensemble: { members } }) };
   const ensemble = new Ensemble({ lostSince: new Map() } as unknown as History, () => 1000);

@@ -8,10 +8,10 @@ import type { Role, ServerMetrics, ServerState } from "./api.ts";
 import type { History } from "./history.ts";
 import { ask, readMntr, readSrvr, type SrvrReport } from "./words.ts";
 
-const ASK_EVERY_MS = 1000;
-const ANSWER_MS = 1500;
+const POLL_INTERVAL_MS = 1000;
+const ANSWER_TIMEOUT_MS = 1500;
 /** Answers older than this many milliseconds are not shown: the visitor waits for new ones. */
-const OLD_MS = 4000;
+const STALE_AFTER_MS = 4000;
 
 interface Target {
   readonly id: number;
@@ -49,14 +49,14 @@ export class Ensemble {
   async poll(admin: AdminPort): Promise<readonly ServerState[]> {
     const targets = targetsOf(admin);
     const nowMs = this.nowMs();
-    if (this.asking === undefined && nowMs - this.askedMs >= ASK_EVERY_MS) {
+    if (this.asking === undefined && nowMs - this.askedMs >= POLL_INTERVAL_MS) {
       this.askedMs = nowMs;
-      this.asking = this.askAll(admin, targets).finally(() => {
+      this.asking = this.pollAll(admin, targets).finally(() => {
         this.asking = undefined;
         this.answeredMs = this.nowMs();
       });
     }
-    if (nowMs - this.answeredMs > OLD_MS) await this.asking;
+    if (nowMs - this.answeredMs > STALE_AFTER_MS) await this.asking;
     return targets.map((target) => {
       const { id, host, port, voter } = target;
       const { role, problem, figures, silentSince } = this.lastAnswers.get(target.sid) ?? NOTHING;
@@ -64,7 +64,7 @@ export class Ensemble {
     });
   }
 
-  private async askAll(admin: AdminPort, targets: readonly Target[]): Promise<void> {
+  private async pollAll(admin: AdminPort, targets: readonly Target[]): Promise<void> {
     const self = admin.server().sid;
     const moment = admin.console.moment();
     await Promise.all(
@@ -74,7 +74,7 @@ export class Ensemble {
         try {
           this.lastAnswers.set(
             sid,
-            sid === self ? ownState(admin, before, this.nowMs()) : await this.askOne(target, before, moment),
+            sid === self ? ownState(admin, before, this.nowMs()) : await this.pollOne(target, before, moment),
           );
         } catch (error) {
           const silentSince = before.silentSince ?? this.history.lostSince.get(sid) ?? this.nowMs();
@@ -85,12 +85,12 @@ export class Ensemble {
     this.updateLag(targets);
   }
 
-  private async askOne(target: Target, before: LastAnswer, moment: MemberSample): Promise<LastAnswer> {
+  private async pollOne(target: Target, before: LastAnswer, moment: MemberSample): Promise<LastAnswer> {
     const { host, port } = target;
     if (port === undefined) return connectedState(target, moment, "its server line names no client port without TLS");
     // One after the other, since a server counts each of these connections in its connection count.
-    const srvr = await ask(host, port, "srvr", ANSWER_MS);
-    const mntr = await ask(host, port, "mntr", ANSWER_MS);
+    const srvr = await ask(host, port, "srvr", ANSWER_TIMEOUT_MS);
+    const mntr = await ask(host, port, "mntr", ANSWER_TIMEOUT_MS);
     const parsed = readSrvr(srvr);
     const totals = readMntr(mntr);
     if (parsed === undefined) {
@@ -103,7 +103,7 @@ export class Ensemble {
         totals === undefined
           ? "it refuses mntr, so some metrics are missing. Add mntr to 4lw.commands.whitelist"
           : undefined,
-      figures: figuresOf(parsed, totals, before, this.nowMs()),
+      figures: metricsOf(parsed, totals, before, this.nowMs()),
       silentSince: undefined,
       totals,
     };
@@ -216,7 +216,7 @@ function ownState(admin: AdminPort, before: LastAnswer, nowMs: number): LastAnsw
   };
 }
 
-function figuresOf(parsed: SrvrReport, totals: LastAnswer["totals"], before: LastAnswer, nowMs: number): ServerMetrics {
+function metricsOf(parsed: SrvrReport, totals: LastAnswer["totals"], before: LastAnswer, nowMs: number): ServerMetrics {
   const uptimeMs = totals?.get("uptime");
   return {
     at: nowMs,

@@ -1,6 +1,6 @@
 import type { MemberSample } from "@rookery/server";
 import { describe, expect, it } from "vitest";
-import { History, MARKS_MAX, REIGNS_MAX } from "./history.ts";
+import { History, MARKS_MAX, LEADER_PERIODS_MAX } from "./history.ts";
 
 const START = 1_000_000;
 
@@ -27,8 +27,8 @@ function told(history: History): string[] {
   return history.marks.map(({ at, text }) => `${(at - START) / 1000} ${text}`);
 }
 
-describe("what happened", () => {
-  it("is who led when, and who was lost meanwhile", () => {
+describe("the console's history", () => {
+  it("records leader changes and unreachable servers", () => {
     const history = new History();
     history.record(1, at(1));
     history.record(1, at(5, { leader: 0, missing: [2] }));
@@ -48,7 +48,7 @@ describe("what happened", () => {
     ]);
   });
 
-  it("tells refusals of a minute together, and a slow disk by when it began", () => {
+  it("merges the refusals of one minute, and dates a slow flush by its start", () => {
     const history = new History();
     history.record(1, at(1));
     history.record(1, at(2, { connectionsRefused: 1 }));
@@ -61,12 +61,12 @@ describe("what happened", () => {
     ]);
   });
 
-  it("is kept up to a bound", () => {
+  it("keeps a bounded number of records", () => {
     const history = new History();
     for (let epoch = 1; epoch <= 2 * MARKS_MAX; epoch++)
       history.record(1, at(epoch, { epoch, roleSinceMs: START + epoch * 1000 }));
     expect(history.marks).toHaveLength(MARKS_MAX);
-    expect(history.reigns).toHaveLength(REIGNS_MAX);
+    expect(history.reigns).toHaveLength(LEADER_PERIODS_MAX);
     expect(history.reigns.at(-1)?.epoch).toBe(2 * MARKS_MAX);
   });
 });

@@ -5,7 +5,7 @@
 import type { MemberSample } from "@rookery/server";
 import type { LeaderPeriod, Mark, MarkKind } from "./api.ts";
 
-export const REIGNS_MAX = 200;
+export const LEADER_PERIODS_MAX = 200;
 export const MARKS_MAX = 500;
 /** A write that the disk has not made durable after this many milliseconds is worth a mark. */
 const SLOW_FLUSH_MS = 1000;
@@ -28,7 +28,7 @@ export class History {
     this.last = sample;
     if (last === undefined || last.startedMs !== sample.startedMs) this.begin(self, sample);
     else this.compare(self, last, sample);
-    this.reign(sample);
+    this.recordLeader(sample);
     this.links(sample, last !== undefined && last.startedMs === sample.startedMs);
   }
 
@@ -68,14 +68,14 @@ export class History {
     this.refused = { mark, count };
   }
 
-  private reign({ atMs, leader, epoch, roleSinceMs }: MemberSample): void {
+  private recordLeader({ atMs, leader, epoch, roleSinceMs }: MemberSample): void {
     const current = this.reigns.at(-1);
     if (current?.leader === leader && (leader === 0 || current.epoch === epoch)) return;
     // The time at which this server took its role is known exactly. The loss of a leader is known only to the second.
     const from = Math.max(leader === 0 ? atMs : roleSinceMs || atMs, current?.from ?? 0);
     if (current !== undefined) this.reigns[this.reigns.length - 1] = { ...current, to: from };
     this.reigns.push({ leader, epoch, from, to: undefined });
-    if (this.reigns.length > REIGNS_MAX) this.reigns.shift();
+    if (this.reigns.length > LEADER_PERIODS_MAX) this.reigns.shift();
     if (current === undefined) return;
     const text =
       leader === 0 ? `server ${current.leader} lost the leadership: no leader` : `server ${leader} was elected`;

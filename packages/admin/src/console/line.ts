@@ -22,16 +22,16 @@ interface Tree {
 
 /** Describes the znode itself or, if it is a contender in a queue, its parent. Undefined if it is neither. */
 export async function meaningOf(tree: Tree, path: string): Promise<Meaning | undefined> {
-  const own = await lineAt(tree, path);
+  const own = await describeContenders(tree, path);
   if (own !== undefined || path === "/") return own;
   if (!/[0-9]{10}$/.test(path)) return undefined;
   const parent = path.slice(0, path.lastIndexOf("/")) || "/";
-  const line = await lineAt(tree, parent, path.slice(path.lastIndexOf("/") + 1));
+  const line = await describeContenders(tree, parent, path.slice(path.lastIndexOf("/") + 1));
   return line;
 }
 
 /** @param place - If given, describes this child's position in the queue, and not the queue. */
-async function lineAt(tree: Tree, path: string, place?: string): Promise<Meaning | undefined> {
+async function describeContenders(tree: Tree, path: string, place?: string): Promise<Meaning | undefined> {
   const { port, identities, nowMs } = tree;
   const facts = port.znode(path);
   if (facts === undefined || facts.children === 0 || facts.children > NAMES_MAX) return undefined;

@@ -6,7 +6,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-it("wakes an idle loop rarely, measures a busy one finely, and misses no long pause", () => {
+it("the event-loop monitor samples rarely when idle and often when busy, and misses no long pause", () => {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "Date"] });
   let pausedMs = 0;
   const now = vi.spyOn(performance, "now").mockImplementation(() => Date.now() + pausedMs);

@@ -15,7 +15,7 @@ it.each([
   ["election", [`_c_${ID}-latch-0000000000`, `_c_${ID}-latch-0000000001`], 1],
   ["queue", ["qn-0000000002", "qn-0000000001"], 0],
   ["queue", ["entry-100-0000000002"], 0],
-])("tells a %s by the names of its places", (what, names, holders) => {
+])("recipeOf recognises a %s by the names of its children", (what, names, holders) => {
   const recipe = recipeOf(names);
   expect(recipe).toMatchObject({ what, holders });
   expect(recipe?.line.map((name) => Number(name.slice(-10)))).toEqual(
@@ -23,7 +23,7 @@ it.each([
   );
 });
 
-it("takes ordinary children for nothing else", () => {
+it("recipeOf finds no recipe in ordinary children", () => {
   expect(recipeOf([])).toBeUndefined();
   expect(recipeOf(["config", "lock", "user-lock-1"])).toBeUndefined();
   expect(recipeOf([`_c_${ID}-lock-0000000004`, "a", "b"])).toBeUndefined();

@@ -27,8 +27,8 @@ interface Layout {
   readonly holders: (line: readonly string[]) => number;
 }
 
-const first = () => 1;
-const nobody = () => 0;
+const firstHolds = () => 1;
+const nobodyHolds = () => 0;
 const WAIT = ["waits", "wait"] as const;
 const ITEMS = ["item waits", "items wait"] as const;
 
@@ -40,16 +40,16 @@ const LAYOUTS: readonly Layout[] = [
     waits: WAIT,
     holders: untilWriter,
   },
-  { what: "lock", is: /-lock-\d{10}$|__lock__/, holding: "held by", waits: WAIT, holders: first },
+  { what: "lock", is: /-lock-\d{10}$|__lock__/, holding: "held by", waits: WAIT, holders: firstHolds },
   {
     what: "election",
     is: /latch-\d{10}$|__election__/i,
     holding: "led by",
     waits: ["stands by", "stand by"],
-    holders: first,
+    holders: firstHolds,
   },
   { what: "semaphore", is: /-lease-\d{10}$/, holding: "held by", waits: WAIT, holders: (line) => line.length },
-  { what: "queue", is: /^(qn-|queue-)|^entry-\d{3}-\d{10}$/, holding: "next is", waits: ITEMS, holders: nobody },
+  { what: "queue", is: /^(qn-|queue-)|^entry-\d{3}-\d{10}$/, holding: "next is", waits: ITEMS, holders: nobodyHolds },
 ];
 
 /**

@@ -6,10 +6,10 @@ import type { AdminPort } from "@rookery/server";
 import { inSlices, stepsInSlices } from "../turns.ts";
 import type { TopAnswer } from "./api.ts";
 
-const SHOWN = 20;
+const ROWS_MAX = 20;
 /** How long results that need a full scan are cached, in milliseconds. */
-const WATCHED_MS = 10_000;
-const HEAVIEST_MS = 5 * 60_000;
+const WATCHED_CACHE_MS = 10_000;
+const SUBTREES_CACHE_MS = 5 * 60_000;
 
 interface Received {
   readonly atMs: number;
@@ -26,7 +26,7 @@ export class Top {
   private heaviest: TopAnswer["heaviest"];
   private largest: TopAnswer["largest"];
   private heaviestAt: number | undefined;
-  private weighing = false;
+  private isMeasuringSubtrees = false;
 
   constructor(nowMs: () => number) {
     this.nowMs = nowMs;
@@ -38,16 +38,17 @@ export class Top {
       this.sessionsMs = now;
       await this.countSessions(port, now);
     }
-    if (now - this.watchedMs > WATCHED_MS) {
+    if (now - this.watchedMs > WATCHED_CACHE_MS) {
       this.watchedMs = now;
       await this.countWatches(port);
     }
-    if (!this.weighing && now - (this.heaviestAt ?? Number.NEGATIVE_INFINITY) > HEAVIEST_MS) this.weigh(port);
+    if (!this.isMeasuringSubtrees && now - (this.heaviestAt ?? Number.NEGATIVE_INFINITY) > SUBTREES_CACHE_MS)
+      this.measureSubtrees(port);
     const { sessions, watched, heaviest, largest, heaviestAt } = this;
-    const paths = port.hotPaths().slice(0, SHOWN);
+    const paths = port.hotPaths().slice(0, ROWS_MAX);
     const slow = port
       .slowRequests()
-      .slice(0, SHOWN)
+      .slice(0, ROWS_MAX)
       .map(({ atMs: at, session, ...request }) => ({ at, ...request, session: session.toString(16) }));
     return { now, paths, slow, sessions, watched, heaviest, largest, heaviestAt };
   }
@@ -65,10 +66,10 @@ export class Top {
       const sinceMs = earlier === undefined || before === undefined ? openedMs : before.atMs;
       const perSecond = (received - (earlier ?? 0)) / Math.max(1, (now - sinceMs) / 1000);
       rates.push({ id: session.id.toString(16), address: `${address}:${from}`, perSecond });
-      if (rates.length >= 10 * SHOWN) cut(rates);
+      if (rates.length >= 10 * ROWS_MAX) keepTop(rates);
     });
     this.before = { atMs: now, counts };
-    cut(rates);
+    keepTop(rates);
     this.sessions = rates;
   }
 
@@ -78,20 +79,20 @@ export class Top {
       let count = 0;
       for (const _ of sessions) count++;
       paths.push({ path, count });
-      if (paths.length >= 10 * SHOWN) cutWatched(paths);
+      if (paths.length >= 10 * ROWS_MAX) keepTopWatched(paths);
     });
-    cutWatched(paths);
+    keepTopWatched(paths);
     this.watched = paths;
   }
 
-  private weigh(port: AdminPort): void {
-    this.weighing = true;
+  private measureSubtrees(port: AdminPort): void {
+    this.isMeasuringSubtrees = true;
     Promise.resolve(port.console.commit?.())
-      .then(() => stepsInSlices(port.console.heaviest(SHOWN)))
+      .then(() => stepsInSlices(port.console.heaviest(ROWS_MAX)))
       .then((found) => {
         this.heaviest = found.map(({ path, znodes, bytes }) => ({ path, znodes, bytes }));
         this.heaviestAt = this.nowMs();
-        return stepsInSlices(port.console.largest(SHOWN));
+        return stepsInSlices(port.console.largest(ROWS_MAX));
       })
       .then((found) => {
         this.largest = found.map(({ path, bytes }) => ({ path, bytes }));
@@ -99,17 +100,17 @@ export class Top {
       // The server has stopped, or its state has been replaced. The next request counts again.
       .catch(() => {})
       .finally(() => {
-        this.weighing = false;
+        this.isMeasuringSubtrees = false;
       });
   }
 }
 
-function cut(rates: { perSecond: number }[]): void {
+function keepTop(rates: { perSecond: number }[]): void {
   rates.sort((a, b) => b.perSecond - a.perSecond);
-  rates.length = Math.min(rates.length, SHOWN);
+  rates.length = Math.min(rates.length, ROWS_MAX);
 }
 
-function cutWatched(paths: { count: number }[]): void {
+function keepTopWatched(paths: { count: number }[]): void {
   paths.sort((a, b) => b.count - a.count);
-  paths.length = Math.min(paths.length, SHOWN);
+  paths.length = Math.min(paths.length, ROWS_MAX);
 }

@@ -26,7 +26,7 @@ import { Refused } from "./refusal.ts";
 /** ZooKeeper's permissions. */
 const PERMISSION = { read: 1, write: 2, create: 4, delete: 8, admin: 16 } as const;
 /** The identities of a visitor whose password and address no ACL names. */
-const STRANGER: Identities = [
+const UNKNOWN_VISITOR: Identities = [
   { scheme: "digest", id: "" },
   { scheme: "ip", id: "0.0.0.0" },
   { scheme: "ip", id: "::" },
@@ -172,7 +172,7 @@ export async function setAcl(visit: TreeVisit, body: unknown): Promise<ChangedAn
   const acl = aclIn(fields);
   allowChange(visit, path, "admin");
   // The root's ACL defines who is an operator, so an unverified visitor must not become one by changing it.
-  if (path === "/" && visit.port.permits(path, PERMISSION.admin, STRANGER)) visit.demandOperator("data");
+  if (path === "/" && visit.port.permits(path, PERMISSION.admin, UNKNOWN_VISITOR)) visit.demandOperator("data");
   const client = await visit.client();
   const stat = await orConflict(visit, client, path, () => client.setAcl(path, acl, { version }));
   return { path, stat: statOf(stat) };
@@ -211,7 +211,8 @@ function allow(port: ConsolePort, path: string, what: keyof typeof PERMISSION, i
 function allowChange(visit: TreeVisit, path: string, what: keyof typeof PERMISSION): void {
   const { port, identities } = visit;
   allow(port, path, what, identities);
-  if (visit.bypassesAuthentication && port.permits(path, PERMISSION[what], STRANGER)) visit.demandOperator("control");
+  if (visit.bypassesAuthentication && port.permits(path, PERMISSION[what], UNKNOWN_VISITOR))
+    visit.demandOperator("control");
 }
 
 function denied(path: string): Refused {

@@ -17,7 +17,7 @@ const CLIENT_MS = 5 * 60 * 1000;
  */
 const CLIENTS_MAX = 20;
 /** How many logins all visitors together may try in a minute. */
-const TRIES_MAX = 60;
+const ATTEMPTS_MAX = 60;
 const MINUTE_MS = 60_000;
 
 export interface Visitor {
@@ -35,8 +35,8 @@ export class Visitors {
   private readonly visitors = new Map<string, Visitor>();
   private readonly anonymous = visitorOf(undefined, undefined);
   private readonly nowMs: () => number;
-  private tries = 0;
-  private triesSinceMs = Number.NEGATIVE_INFINITY;
+  private attempts = 0;
+  private attemptsSinceMs = Number.NEGATIVE_INFINITY;
 
   constructor(nowMs: () => number) {
     this.nowMs = nowMs;
@@ -52,11 +52,11 @@ export class Visitors {
   /** Returns the login's token. The credentials are not verified here: they matter only where an ACL names them. */
   login(user: string, password: string): string {
     const nowMs = this.nowMs();
-    if (nowMs - this.triesSinceMs > MINUTE_MS) {
-      this.triesSinceMs = nowMs;
-      this.tries = 0;
+    if (nowMs - this.attemptsSinceMs > MINUTE_MS) {
+      this.attemptsSinceMs = nowMs;
+      this.attempts = 0;
     }
-    if (++this.tries > TRIES_MAX) throw new Refused("too much", "Too many logins in a minute. Wait a little.");
+    if (++this.attempts > ATTEMPTS_MAX) throw new Refused("too much", "Too many logins in a minute. Wait a little.");
     const token = randomBytes(32).toString("base64url");
     const visitor = visitorOf(user, `${user}:${password}`);
     visitor.usedMs = nowMs;

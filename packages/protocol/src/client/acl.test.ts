@@ -7,7 +7,7 @@ describe("digestId", () => {
     expect(digestId(Buffer.from("bob:pw"))).toBe("bob:ikIaKsbtGweaHnb/jKn7OHqbunM=");
   });
 
-  it("ends the user at the first colon, and hashes what has none", () => {
+  it("ends the user name at the first colon, and accepts credentials without one", () => {
     expect(digestId("a:b:c")).toMatch(/^a:[A-Za-z0-9+/]{27}=$/);
     expect(digestId("nocolon")).toMatch(/^nocolon:[A-Za-z0-9+/]{27}=$/);
     expect(digestId("")).toMatch(/^:/);
@@ -17,7 +17,7 @@ describe("digestId", () => {
     expect(digestId("bob:pw", "sha256")).toHaveLength("bob:".length + 44);
   });
 
-  it("reads only its part of a larger memory", () => {
+  it("hashes only its view of a larger buffer", () => {
     expect(digestId(Buffer.from("xxbob:pwxx").subarray(2, 8))).toBe(digestId("bob:pw"));
   });
 });

@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { CreateFlag, createMode, ErrorCode, errorName } from "./constants.ts";
 import { kindOf, OPERATION_CODES, OpCode, opName } from "./operations.ts";
 
-describe("the protocol's numbers", () => {
-  it("have names, both ways", () => {
+describe("the protocol's constants", () => {
+  it("map from names to numbers and back", () => {
     for (const [name, code] of Object.entries(ErrorCode)) {
       expect(errorName(code)).toBe(name);
     }
@@ -14,7 +14,7 @@ describe("the protocol's numbers", () => {
     expect(opName(10)).toBeUndefined();
   });
 
-  it("say what each create flag asks for", () => {
+  it("map each create flag to its mode", () => {
     for (const [name, flag] of Object.entries(CreateFlag)) {
       const mode = createMode(flag);
       expect(mode?.sequential).toBe(name.includes("SEQUENTIAL"));
@@ -32,8 +32,8 @@ describe("the protocol's numbers", () => {
   });
 });
 
-describe("what a server does with an opcode", () => {
-  it("is what the table says, and nothing for an opcode that does not exist", () => {
+describe("kindOf", () => {
+  it("returns the kind from the table of operations, and none for an unknown opcode", () => {
     for (const [{ kind }, opcode] of OPERATION_CODES) expect(kindOf(opcode)).toBe(kind);
     for (const unknown of [-2147483648, -12, 10, 108, 2147483647]) expect(kindOf(unknown)).toBe("internal");
   });

@@ -4,7 +4,7 @@ import { FRAME_BYTES_MAX, FrameSplitter } from "./frames.ts";
 import { ProtocolError } from "./protocol-error.ts";
 
 describe("FrameSplitter", () => {
-  it("gives the same frames however the stream is cut, and whenever it is stopped", () => {
+  it("yields the same frames however the stream is chunked or paused", () => {
     fc.assert(
       fc.property(
         fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 12 }),
@@ -39,7 +39,7 @@ describe("FrameSplitter", () => {
     );
   });
 
-  it("hands on a frame within a chunk without copying it", () => {
+  it("delivers a frame within a chunk without copying it", () => {
     const chunk = Buffer.concat([frameOf(Buffer.from("one")), frameOf(Buffer.from("two"))]);
     const seen: [Buffer, number, number][] = [];
     new FrameSplitter().push(chunk, (...frame) => {
@@ -53,7 +53,7 @@ describe("FrameSplitter", () => {
     expect(seen.every(([buffer]) => buffer === chunk)).toBe(true);
   });
 
-  it("hands on nothing while stopped, and the rest on resume", () => {
+  it("delivers nothing while stopped, and the rest on resume", () => {
     const splitter = new FrameSplitter();
     const frames: string[] = [];
     let goesOn = false;
@@ -106,7 +106,7 @@ describe("FrameSplitter", () => {
     expect(refusalOf(hex, 1)).toBe(length);
   });
 
-  it("does not allocate what a length announces before it has come", () => {
+  it("does not allocate a frame's announced length before its bytes arrive", () => {
     const splitter = new FrameSplitter();
     const before = process.memoryUsage().arrayBuffers;
     const splitters = Array.from({ length: 200 }, () => new FrameSplitter());
@@ -128,7 +128,7 @@ describe("FrameSplitter", () => {
     expect(allocate).toHaveBeenCalledTimes(1);
   });
 
-  it("allocates at most twice what has come, until it holds more than 64 KiB of a frame", () => {
+  it("allocates at most twice the received bytes, until it holds more than 64 KiB of a frame", () => {
     const chunks = [Buffer.from("000fffff", "hex"), Buffer.alloc(60_000), Buffer.alloc(65_536)];
     const allocate = vi.spyOn(Buffer, "allocUnsafeSlow");
     onTestFinished(() => allocate.mockRestore());

@@ -22,13 +22,13 @@ const HEAD_BYTES = 4;
  * The initial buffer size for a frame that arrives in parts. This is also the most that is kept while no bytes are
  * held.
  */
-const KEPT_BYTES = 4096;
+const INITIAL_BUFFER_BYTES = 4096;
 /**
  * A frame's buffer is at most this many times the bytes that have arrived. Growing in few steps leaves little garbage.
  */
 const GROWTH = 8;
 /** Up to this many held bytes the buffer only doubles, because a server lets any number of connections get this far. */
-const DOUBLED_BYTES = 64 * 1024;
+const DOUBLING_BYTES_MAX = 64 * 1024;
 
 /**
  * Handles the frame in `buffer` from `start` up to `end`, without its length. The bytes belong to the splitter or to
@@ -79,7 +79,7 @@ export class FrameSplitter {
    * copy.
    */
   get releasesFrame(): boolean {
-    return this.#heldStart === this.#heldEnd && this.#held.length > KEPT_BYTES;
+    return this.#heldStart === this.#heldEnd && this.#held.length > INITIAL_BUFFER_BYTES;
   }
 
   /** True from the moment when `onFrame` returned false until `resume`. */
@@ -229,9 +229,10 @@ export class FrameSplitter {
     const held = this.heldBytes;
     const bytes = held + end - start;
     if (this.#heldEnd + end - start > this.#held.length) {
-      const grown = bytes * (frameBytes === undefined || held <= DOUBLED_BYTES ? 2 : GROWTH);
+      const grown = bytes * (frameBytes === undefined || held <= DOUBLING_BYTES_MAX ? 2 : GROWTH);
       const wanted = Math.min(frameBytes ?? grown, grown);
-      const larger = bytes <= this.#held.length ? this.#held : Buffer.allocUnsafeSlow(Math.max(KEPT_BYTES, wanted));
+      const larger =
+        bytes <= this.#held.length ? this.#held : Buffer.allocUnsafeSlow(Math.max(INITIAL_BUFFER_BYTES, wanted));
       this.#held.copy(larger, 0, this.#heldStart, this.#heldEnd);
       this.#held = larger;
       this.#heldStart = 0;
@@ -243,7 +244,7 @@ export class FrameSplitter {
   #release(): void {
     this.#heldStart = 0;
     this.#heldEnd = 0;
-    if (this.#held.length > KEPT_BYTES) {
+    if (this.#held.length > INITIAL_BUFFER_BYTES) {
       this.#held = NOTHING;
     }
   }

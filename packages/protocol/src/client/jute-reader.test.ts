@@ -14,7 +14,7 @@ describe("JuteReader", () => {
     expect(reader.remaining).toBe(0);
   });
 
-  it("tells null from empty in strings and buffers", () => {
+  it("distinguishes null from empty in strings and buffers", () => {
     expect(readerOf("ffffffff").string()).toBeNull();
     expect(readerOf("00000000").string()).toBe("");
     expect(readerOf("ffffffff").buffer()).toBeNull();
@@ -29,7 +29,7 @@ describe("JuteReader", () => {
     }
   });
 
-  it("reads a character of several bytes at every place of a string", () => {
+  it("reads a multi-byte character at every position of a string", () => {
     for (let length = 0; length <= 20; length++) {
       for (const character of ["é", "鴉", "🐦"]) {
         for (let at = 0; at <= length; at++) {
@@ -47,7 +47,7 @@ describe("JuteReader", () => {
     expect(stringOf(Buffer.from("eda0bdedb0a6", "hex"))).toBe("\ufffd".repeat(6));
   });
 
-  it("notices a single byte that is not ASCII at every place", () => {
+  it("detects a single non-ASCII byte at every position", () => {
     for (let length = 1; length <= 20; length++) {
       for (let at = 0; at < length; at++) {
         const bytes = Buffer.alloc(length, "a");
@@ -57,7 +57,7 @@ describe("JuteReader", () => {
     }
   });
 
-  it("tells texts apart that differ in one character, whichever it read before", () => {
+  it("does not confuse cached strings that differ in one character", () => {
     for (let length = 13; length <= 66; length++) {
       const bytes = Buffer.alloc(length, "a");
       expect(stringOf(bytes)).toBe("a".repeat(length));
@@ -85,7 +85,7 @@ describe("JuteReader", () => {
     expect(view).toEqual(Buffer.from([9, 2]));
   });
 
-  it("steps over a string or buffer, null included", () => {
+  it("skips a string or buffer, including null", () => {
     const reader = readerOf("00000002 6162 ffffffff 00000000 07");
     reader.skipBuffer();
     reader.skipBuffer();

@@ -22,9 +22,9 @@ const PIECEWISE_BYTES_MAX = 12;
  * clients use the same paths repeatedly. A hit saves the native call and, at the string's next lookup in a Map, a new
  * hash. Measured on Node 20.20: a `getData` of one in 1000 paths takes the server 0.64 µs, not 0.76.
  */
-const KNOWN_BYTES_MAX = 64;
+const CACHED_BYTES_MAX = 64;
 /** A direct-mapped cache of strings, by a hash of their last bytes. A newer string evicts an older one. */
-const known: string[] = new Array<string>(4096).fill("");
+const stringCache: string[] = new Array<string>(4096).fill("");
 
 export class JuteReader {
   /** What is being read. Views returned by `buffer()` and `bytes()` share its memory. */
@@ -162,18 +162,18 @@ function utf8(source: Buffer, start: number, end: number): string {
 
 /** The text in `length` bytes of UTF-8. */
 export function textAt(source: Buffer, start: number, length: number): string {
-  if (length > KNOWN_BYTES_MAX) return utf8(source, start, start + length);
-  return length <= PIECEWISE_BYTES_MAX ? shortText(source, start, length) : knownText(source, start, length);
+  if (length > CACHED_BYTES_MAX) return utf8(source, start, start + length);
+  return length <= PIECEWISE_BYTES_MAX ? shortText(source, start, length) : cachedText(source, start, length);
 }
 
 /** @param length - At least 5. */
-function knownText(source: Buffer, start: number, length: number): string {
+function cachedText(source: Buffer, start: number, length: number): string {
   const slot = slotOf(source, start + length, length);
-  const text = known[slot] as string;
+  const text = stringCache[slot] as string;
   if (text.length === length && isAt(text, source, start)) return text;
   const fresh = utf8(source, start, start + length);
   // Cache only ASCII strings: no other has as many characters as bytes, so no other could be a hit.
-  if (fresh.length === length) known[slot] = fresh;
+  if (fresh.length === length) stringCache[slot] = fresh;
   return fresh;
 }
 

@@ -14,7 +14,7 @@ describe("JuteWriter", () => {
     expect(out.take().toString("hex")).toBe("fffffffffeffffffff800000000000000080000001ffffffff01");
   });
 
-  it("tells null from empty in strings and buffers", () => {
+  it("distinguishes null from empty in strings and buffers", () => {
     const out = new JuteWriter();
     out.string(null);
     out.string("");
@@ -48,7 +48,7 @@ describe("JuteWriter", () => {
     expect(out.take().toString("hex")).toBe("0000000461efbfbd");
   });
 
-  it("fills in the length of a frame, also when its memory moved meanwhile", () => {
+  it("fills in the length of a frame, even after its buffer was reallocated", () => {
     const out = new JuteWriter(8);
     out.int(7);
     const mark = out.beginFrame();
@@ -59,7 +59,7 @@ describe("JuteWriter", () => {
     expect(taken).toHaveLength(1008);
   });
 
-  it("forgets what was written after a position it is set back to", () => {
+  it("discards the bytes after a position to which it is rewound", () => {
     const out = new JuteWriter();
     out.int(1);
     const { position } = out;
@@ -129,7 +129,7 @@ describe("JuteWriter", () => {
     expect(large(second) === sent).toBe(false);
   });
 
-  it("writes over taken bytes when nobody reads them any more, and not before", () => {
+  it("reuses taken bytes only after they are released", () => {
     const out = new JuteWriter();
     out.int(1);
     const first = out.take();

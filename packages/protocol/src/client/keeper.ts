@@ -41,7 +41,7 @@ export const KeeperFeature = {
   removeRecursive: 0x08,
 } as const;
 
-const KIN: ReadonlyMap<number, OpCode> = new Map([
+const ZOOKEEPER_EQUIVALENTS: ReadonlyMap<number, OpCode> = new Map([
   [KeeperOpCode.filteredList, OpCode.getChildren2],
   // ZooKeeper takes a check only within a multi.
   [KeeperOpCode.checkNotExists, OpCode.multi],
@@ -54,7 +54,7 @@ const KIN: ReadonlyMap<number, OpCode> = new Map([
 
 /** The ZooKeeper opcode that a Keeper opcode is routed and reported as. Any other opcode is returned unchanged. */
 export function kinOf(opcode: number): number {
-  return KIN.get(opcode) ?? opcode;
+  return ZOOKEEPER_EQUIVALENTS.get(opcode) ?? opcode;
 }
 
 export function isKeeperRead(opcode: number): boolean {

@@ -136,12 +136,12 @@ export const OPERATION_CODES: readonly (readonly [operation: Operation, opcode: 
   Object.keys(OPERATIONS) as Names[]
 ).map((name) => [OPERATIONS[name], OpCode[name]]);
 
-const LEAST = Math.min(...OPERATION_CODES.map(([, opcode]) => opcode));
-const MOST = Math.max(...OPERATION_CODES.map(([, opcode]) => opcode));
-const KINDS: OperationKind[] = Array.from({ length: MOST - LEAST + 1 }, () => "internal");
-for (const [{ kind }, opcode] of OPERATION_CODES) KINDS[opcode - LEAST] = kind;
+const OPCODE_MIN = Math.min(...OPERATION_CODES.map(([, opcode]) => opcode));
+const OPCODE_MAX = Math.max(...OPERATION_CODES.map(([, opcode]) => opcode));
+const KINDS: OperationKind[] = Array.from({ length: OPCODE_MAX - OPCODE_MIN + 1 }, () => "internal");
+for (const [{ kind }, opcode] of OPERATION_CODES) KINDS[opcode - OPCODE_MIN] = kind;
 
 /** What a server does with a received opcode. An opcode that does not exist is `internal`: no client may use it. */
 export function kindOf(opcode: number): OperationKind {
-  return opcode >= LEAST && opcode <= MOST ? (KINDS[opcode - LEAST] as OperationKind) : "internal";
+  return opcode >= OPCODE_MIN && opcode <= OPCODE_MAX ? (KINDS[opcode - OPCODE_MIN] as OperationKind) : "internal";
 }

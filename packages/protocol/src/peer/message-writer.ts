@@ -42,7 +42,7 @@ let lastParts: readonly Uint8Array[] = [];
 
 export function writeAppend({ epoch, prev, entries, commit, sentAt, durable }: Of<"append">): void {
   if (entries.length > 0) {
-    follow(prev, entries[0] as Entry);
+    assertContiguous(prev, entries[0] as Entry);
     if (entries !== lastEntries) {
       lastParts = encodeEntries(entries);
       lastEntries = entries;
@@ -70,7 +70,7 @@ function encodeEntries(entries: readonly Entry[]): Uint8Array[] {
   for (let i = entries.length - 1; i >= 0; i--) {
     const entry = entries[i] as Entry;
     if (i > 0) {
-      follow(entries[i - 1] as Entry, entry);
+      assertContiguous(entries[i - 1] as Entry, entry);
     }
     const before = written();
     if (entry.counter === 0) {
@@ -96,7 +96,7 @@ function referringField(value: Uint8Array, field: number): void {
  * Checks that an entry follows the one before without a gap. The wire leaves out what can be computed from that,
  * so after a gap the receiver would read other entries.
  */
-function follow(before: Position, { index, epoch, counter }: Position): void {
+function assertContiguous(before: Position, { index, epoch, counter }: Position): void {
   const dense = epoch === before.epoch ? counter === before.counter + 1 : epoch > before.epoch && counter === 0;
   if (!dense || index !== before.index + 1) {
     throw new Error(

@@ -33,8 +33,8 @@ const append = (prev: Position, entries: readonly Entry[]): Extract<WireMessage,
   sentAt: 1234,
 });
 
-describe("a message between members", () => {
-  it.each(Object.entries(messagesByType))("comes back as it was sent: %s", (_, arbitrary) => {
+describe("a peer message", () => {
+  it.each(Object.entries(messagesByType))("round-trips: %s", (_, arbitrary) => {
     fc.assert(
       fc.property(arbitrary as fc.Arbitrary<WireMessage>, (message) => {
         expect(decodePeerMessage(encodePeerMessage(message))).toEqual(message);
@@ -72,7 +72,7 @@ describe("a message between members", () => {
   });
 
   it.each(["append", "appendAck", "heartbeat", "forward", "forwardReply"] as const)(
-    "is written by hand as the generated code writes it: %s",
+    "has the same bytes from the hand-written and the generated encoder: %s",
     (type) => {
       fc.assert(
         fc.property(messagesByType[type] as fc.Arbitrary<WireMessage>, (message) => {
@@ -91,7 +91,7 @@ describe("a message between members", () => {
     expect(frame.subarray(8).toString("hex")).toBe("a2010308ac02");
   });
 
-  it("is read past fields that are not known, in any message", () => {
+  it("is decoded in spite of unknown fields, whatever its type", () => {
     const unknown = Buffer.from("f8ff0307", "hex");
     const body = Buffer.concat([Buffer.from("a2010708ac02", "hex"), unknown, unknown]);
     expect(decodePeerMessage(frameOf(body))).toEqual({ type: "transferLead", epoch: 300 });
@@ -99,7 +99,7 @@ describe("a message between members", () => {
     expect(decodePeerMessage(frameOf(ack))).toMatchObject({ type: "appendAck", epoch: 3 });
   });
 
-  it("of version 1 says nothing of what came later", () => {
+  it("of protocol version 1 decodes with defaults for later fields", () => {
     const frames = ["12060803100a1805", "82010408051001", "4a0408021005", "9a01020803"].map((hex) =>
       Buffer.from(hex, "hex"),
     );
@@ -116,7 +116,7 @@ describe("a message between members", () => {
     expect(decoded.entries[0]?.payload.buffer).toBe(frame.buffer);
   });
 
-  it("can be much larger than the writer's memory, and small beside it", () => {
+  it("can be much larger than the writer's buffer, between small messages", () => {
     for (const size of [10, 65_000, 65_536, 300_000, 10]) {
       const payload = Buffer.alloc(size, size);
       const large = append(PREV, [{ ...entry(11, 3, 5), payload }, entry(12, 3, 6)]);
@@ -149,7 +149,7 @@ describe("the entries of an append", () => {
     expect(reads).toBe(before);
   });
 
-  it("get index, epoch and counter back from what is before them", () => {
+  it("derive index, epoch and counter from the preceding position", () => {
     fc.assert(
       fc.property(history, ({ prev, entries }) => {
         expect(decodePeerMessage(encodePeerMessage(append(prev, entries)))).toEqual(append(prev, entries));
@@ -157,7 +157,7 @@ describe("the entries of an append", () => {
     );
   });
 
-  it("may open an epoch without a start of one: a member that stood alone rolled over", () => {
+  it("may begin an epoch without an epoch start, as after a standalone server's counter overflow", () => {
     const rolled = append({ ...PREV, counter: 0xffff_ffff }, [entry(11, 4, 0, 1)]);
     expect(decodePeerMessage(encodePeerMessage(rolled))).toEqual(rolled);
   });
@@ -172,7 +172,7 @@ describe("the entries of an append", () => {
     expect(() => encodePeerMessage(append(prev, entries))).toThrow("invariant");
   });
 
-  it("are not sent behind another prev than theirs, though they were encoded before", () => {
+  it("are not sent after a different prev, even if their encoding is cached", () => {
     const entries = [entry(11, 3, 5)];
     encodePeerMessage(append(PREV, entries));
     expect(() => encodePeerMessage(append({ ...PREV, counter: 5 }, entries))).toThrow("invariant");
@@ -243,12 +243,12 @@ describe("a malformed message is refused", () => {
     expect(errorOf(() => decodePeerMessage(frameOf(body)))).toMatchObject({ code: "BAD_MESSAGE" });
   });
 
-  it("one with the position before the entries missing its place", () => {
+  it("an append whose prev comes after its entries", () => {
     const body = Buffer.from("0a082a0208011202080a", "hex");
     expect(errorOf(() => decodePeerMessage(frameOf(body)))).toMatchObject({ code: "BAD_MESSAGE" });
   });
 
-  it("one that is cut anywhere, with a checksum that fits", () => {
+  it("a message that is truncated anywhere, even with a valid checksum", () => {
     fc.assert(
       fc.property(messages, fc.nat(), (message, cut) => {
         const body = encodePeerMessage(message).subarray(8);
@@ -259,7 +259,7 @@ describe("a malformed message is refused", () => {
     );
   });
 
-  it("one with any bit flipped, by its checksum or its length", () => {
+  it("a message with any bit flipped, by its checksum or its length", () => {
     fc.assert(
       fc.property(messages, fc.nat(), (message, at) => {
         const frame = Buffer.from(encodePeerMessage(message));
@@ -275,7 +275,7 @@ describe("a malformed message is refused", () => {
 });
 
 describe("PeerFrameSplitter", () => {
-  it("gives the messages of a stream, however it is cut", () => {
+  it("yields the messages of a stream, however it is chunked", () => {
     fc.assert(
       fc.property(
         fc.array(messages, { maxLength: 6 }),
@@ -296,7 +296,7 @@ describe("PeerFrameSplitter", () => {
     );
   });
 
-  it("gives them byte by byte, and leaves what it has given alone", () => {
+  it("accepts single bytes, and never overwrites a delivered message", () => {
     const sent = [append(PREV, [entry(11, 3, 5)]), append({ ...PREV, index: 11, counter: 5 }, [entry(12, 3, 6)])];
     const splitter = new PeerFrameSplitter(1 << 20);
     const received: WireMessage[] = [];
@@ -306,7 +306,7 @@ describe("PeerFrameSplitter", () => {
     expect(received).toEqual(sent);
   });
 
-  it("accepts a frame of the longest length and none above, before any of it has come", () => {
+  it("accepts the maximum frame length, and rejects a longer one before its body arrives", () => {
     const frame = encodePeerMessage({ type: "touch", sessions: Buffer.alloc(800) });
     let messages = 0;
     new PeerFrameSplitter(frame.length - 8).push(frame, () => ++messages > 0);
@@ -316,7 +316,7 @@ describe("PeerFrameSplitter", () => {
     expect(errorOf(() => tight.push(frame.subarray(7, 8), () => true))).toMatchObject({ code: "BAD_FRAME_LENGTH" });
   });
 
-  it("gives what came before a bad frame, then throws", () => {
+  it("delivers the messages before a bad frame, then throws", () => {
     const good = encodePeerMessage({ type: "readIndex", id: 5 });
     const bad = Buffer.from(good);
     bad[bad.length - 1] = 6;
@@ -328,7 +328,7 @@ describe("PeerFrameSplitter", () => {
     expect(received).toEqual([{ type: "readIndex", id: 5 }]);
   });
 
-  it("hands on nothing more once it is told so", () => {
+  it("delivers nothing more after its handler stops it", () => {
     const frame = encodePeerMessage({ type: "readIndex", id: 5 });
     let messages = 0;
     new PeerFrameSplitter(100).push(Buffer.concat([frame, frame]), () => ++messages === 0);

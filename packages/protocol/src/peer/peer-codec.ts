@@ -179,7 +179,7 @@ function isBody(field: number): boolean {
 }
 
 /** Turns a message into the shape that the generated code encodes. */
-function envelopeOf(message: Exclude<WireMessage, { type: ByHand }>): peer.Envelope.$Shape {
+function envelopeOf(message: Exclude<WireMessage, { type: HandCodedType }>): peer.Envelope.$Shape {
   switch (message.type) {
     case "touch": {
       const { sessions, wantsCompaction = 0, endsCompaction = false } = message;
@@ -357,18 +357,18 @@ function addressesShapeOf({ sid, addresses }: LeaderAddresses): peer.Leader.$Sha
   return { sid, addresses: [...addresses] };
 }
 
-type ByHand = "append" | "appendAck" | "heartbeat" | "forward" | "forwardReply";
+type HandCodedType = "append" | "appendAck" | "heartbeat" | "forward" | "forwardReply";
 
 /** Turns the generated code's shape into a message, and checks that every number is in its range. */
 function messageOf(
   field: number,
   bytes: Buffer,
-): Exclude<WireMessage, { type: ByHand | "hail" | "ackEpoch" | "snapshotOffer" }> {
+): Exclude<WireMessage, { type: HandCodedType | "hail" | "ackEpoch" | "snapshotOffer" }> {
   switch (field) {
     case 6: {
       const { sessions, wantsCompaction, endsCompaction } = peer.Touch.decode(bytes);
       if (sessions.length % 8 !== 0) fail(`sessions in ${sessions.length} bytes`);
-      const id = safeOf(wantsCompaction);
+      const id = safeIntegerOf(wantsCompaction);
       return {
         type: "touch",
         sessions,
@@ -377,10 +377,10 @@ function messageOf(
       };
     }
     case 7:
-      return { type: "readIndex", id: safeOf(peer.ReadIndex.decode(bytes).id) };
+      return { type: "readIndex", id: safeIntegerOf(peer.ReadIndex.decode(bytes).id) };
     case 8: {
       const { id, index } = peer.ReadIndexAck.decode(bytes);
-      return { type: "readIndexAck", id: safeOf(id), index: safeOf(index) };
+      return { type: "readIndexAck", id: safeIntegerOf(id), index: safeIntegerOf(index) };
     }
     case 9: {
       const { state, round, vote, acceptedEpoch, leader, established, unfit, asks } = peer.Notify.decode(bytes);
@@ -388,7 +388,7 @@ function messageOf(
       return {
         type: "notify",
         state: nameOf(STATES, state),
-        round: safeOf(round),
+        round: safeIntegerOf(round),
         vote: { epoch: epoch ?? 0, counter: counter ?? 0, priority: priority ?? 0, sid: sidOf(sid ?? 0, 0) },
         acceptedEpoch,
         leader: sidOf(leader, 0),
@@ -399,11 +399,11 @@ function messageOf(
     }
     case 10: {
       const { id, sessionHigh, sessionLow, timeoutMs } = peer.Revalidate.decode(bytes);
-      return { type: "revalidate", id: safeOf(id), sessionHigh, sessionLow, timeoutMs };
+      return { type: "revalidate", id: safeIntegerOf(id), sessionHigh, sessionLow, timeoutMs };
     }
     case 11: {
       const { id, valid, index } = peer.RevalidateReply.decode(bytes);
-      return { type: "revalidateReply", id: safeOf(id), valid, index: safeOf(index) };
+      return { type: "revalidateReply", id: safeIntegerOf(id), valid, index: safeIntegerOf(index) };
     }
     case 12: {
       const { position, rows, count, checksum, done } = peer.SnapshotChunk.decode(bytes);
@@ -411,8 +411,8 @@ function messageOf(
         type: "snapshotChunk",
         position: positionOf(position),
         rows,
-        count: safeOf(count),
-        checksum: safeOf(checksum),
+        count: safeIntegerOf(count),
+        checksum: safeIntegerOf(checksum),
         done,
       };
     }
@@ -429,13 +429,13 @@ function messageOf(
         acceptedEpoch,
         acceptedLeader: sidOf(acceptedLeader, 0),
         last: positionOf(last),
-        guest: safeOf(guest) || undefined,
-        disk: safeOf(disk) || undefined,
+        guest: safeIntegerOf(guest) || undefined,
+        disk: safeIntegerOf(disk) || undefined,
       };
     }
     case 18: {
       const { epoch, leaderBoot, last, established } = peer.NewEpoch.decode(bytes);
-      return { type: "newEpoch", epoch, leaderBoot: safeOf(leaderBoot), last: positionOf(last), established };
+      return { type: "newEpoch", epoch, leaderBoot: safeIntegerOf(leaderBoot), last: positionOf(last), established };
     }
     case 20:
       return { type: "transferLead", epoch: peer.TransferLead.decode(bytes).epoch };
@@ -448,8 +448,8 @@ function messageOf(
         reason: nameOf(REASONS, reason),
         epoch,
         leader: sidOf(leader, 0),
-        index: safeOf(index),
-        disk: safeOf(disk) || undefined,
+        index: safeIntegerOf(index),
+        disk: safeIntegerOf(disk) || undefined,
       };
     }
     case 24: {
@@ -459,8 +459,8 @@ function messageOf(
         position: positionOf(position),
         table,
         key,
-        rows: safeOf(rows),
-        checksum: safeOf(checksum),
+        rows: safeIntegerOf(rows),
+        checksum: safeIntegerOf(checksum),
         credits,
       };
     }
@@ -468,7 +468,7 @@ function messageOf(
       return { type: "snapshotGone", position: positionOf(peer.SnapshotGone.decode(bytes).position) };
     case 26: {
       const { id, granted } = peer.CompactionLease.decode(bytes);
-      return { type: "compactionLease", id: safeOf(id), granted };
+      return { type: "compactionLease", id: safeIntegerOf(id), granted };
     }
     case 32:
       return helloOf(peer.Hello.decode(bytes));
@@ -492,7 +492,7 @@ function rejectOf({ reason, code, hello }: peer.HelloReject): HelloReject {
 
 function helloOf(hello: peer.Hello): Hello {
   const { protoMin, protoMax, toSid, plane, lineage, writes } = hello;
-  const bootId = safeOf(hello.bootId);
+  const bootId = safeIntegerOf(hello.bootId);
   if (protoMin > protoMax) fail(`versions from ${protoMin} to ${protoMax}`);
   if (bootId === 0) fail("a hello without a boot id");
   return {
@@ -500,7 +500,7 @@ function helloOf(hello: peer.Hello): Hello {
     protoMin,
     protoMax,
     ...senderOf(hello),
-    configHash: safeOf(hello.configHash),
+    configHash: safeIntegerOf(hello.configHash),
     toSid: sidOf(toSid, 1),
     bootId,
     plane: nameOf(PLANES, plane),
@@ -532,7 +532,7 @@ function lineageOf({ sources, epoch, clone, replaces, originals, seats }: peer.L
 }
 
 function writesOf({ epoch, counter, untilMs }: peer.Writes.$Shape): NonNullable<Hello["writes"]> {
-  return { epoch: epoch ?? 0, counter: counter ?? 0, untilMs: untilMs ? safeOf(untilMs) : 0 };
+  return { epoch: epoch ?? 0, counter: counter ?? 0, untilMs: untilMs ? safeIntegerOf(untilMs) : 0 };
 }
 
 function rivalOf(rival: peer.Rival.$Shape): NonNullable<Ping["rival"]> {
@@ -577,10 +577,15 @@ function rowOf({ epoch, leader, startIndex }: EpochRow): peer.EpochRow.$Shape {
 
 function positionOf(position: peer.Position.$Shape | null | undefined): Position {
   const { index, epoch, counter, chain } = position ?? {};
-  return { index: index == null ? 0 : safeOf(index), epoch: epoch ?? 0, counter: counter ?? 0, chain: chain ?? 0 };
+  return {
+    index: index == null ? 0 : safeIntegerOf(index),
+    epoch: epoch ?? 0,
+    counter: counter ?? 0,
+    chain: chain ?? 0,
+  };
 }
 
-function safeOf(long: Long): number {
+function safeIntegerOf(long: Long): number {
   const value = numberOf(long);
   return value <= Number.MAX_SAFE_INTEGER ? value : fail("an integer of more than 53 bits");
 }

@@ -45,7 +45,7 @@ describe("readSetData", () => {
     expect(readSetData(unknown)).toBeUndefined();
   });
 
-  it("reads nothing out of what is cut", () => {
+  it("returns nothing for a truncated transaction", () => {
     const bytes = encodeTransaction({ setData: { path: "/a", data: Buffer.from("data"), version: 1 } });
     for (let length = 1; length < bytes.length; length++) {
       expect(readSetData(bytes.subarray(0, length))).toBeUndefined();

@@ -17,7 +17,7 @@ import {
 } from "./index.ts";
 
 describe("encodeTransaction", () => {
-  it("writes the very bytes that the generated code writes", () => {
+  it("writes the same bytes as the generated code", () => {
     fc.assert(
       fc.property(transactions, (transaction) => {
         const reference = rookery.Transaction.encode(transaction as rookery.Transaction.$Properties).finish();
@@ -27,7 +27,7 @@ describe("encodeTransaction", () => {
     );
   });
 
-  it("writes integers of every length, at each of its ends", () => {
+  it("writes the smallest and largest integer of each varint length", () => {
     for (let bits = 0; bits < 64; bits++) {
       for (const value of [(1n << BigInt(bits)) - 1n, 1n << BigInt(bits)]) {
         const transaction = {
@@ -40,7 +40,7 @@ describe("encodeTransaction", () => {
     }
   });
 
-  it("writes transactions larger than its memory, and small ones beside them", () => {
+  it("writes transactions larger than its buffer, between small ones", () => {
     const encoded = [10, 200_000, 10, 40_000, 40_000, 10, 16_000, 17_000, 65_530, 65_536, 10].map((size) => {
       const transaction = { setData: { path: "/a", data: new Uint8Array(size).fill(size), version: size } };
       return [encodeTransaction(transaction), rookery.Transaction.encode(transaction).finish()] as const;
@@ -59,7 +59,7 @@ describe("encodeTransaction", () => {
 });
 
 describe("decodeTransaction", () => {
-  it("gives back what was encoded, and names the change", () => {
+  it("returns what was encoded, with the kind of change", () => {
     const bytes = encodeTransaction({
       session: longOf(-2n),
       xid: -4,
@@ -78,14 +78,14 @@ describe("decodeTransaction", () => {
     expect(transaction.create.kind).toBe(NodeKind.TTL);
   });
 
-  it("tells null data from empty data", () => {
+  it("distinguishes null data from empty data", () => {
     const of = (data: Uint8Array | null) =>
       decodeTransaction(encodeTransaction({ setData: { path: "/a", data } })).setData;
     expect(of(null)?.data ?? null).toBeNull();
     expect(of(new Uint8Array())?.data).toHaveLength(0);
   });
 
-  it("refuses what is cut or malformed with a typed error that has a cause", () => {
+  it("rejects truncated or malformed bytes with a typed error that has a cause", () => {
     const bytes = encodeTransaction({ setData: { path: "/a", data: Buffer.from("data"), version: 1 } });
     for (let length = 1; length < bytes.length; length++) {
       const error = errorOf(() => decodeTransaction(bytes.subarray(0, length)));
@@ -99,7 +99,7 @@ describe("decodeTransaction", () => {
     expect(decodeTransaction(bytes)).toMatchObject({ xid: 5, failure: -101, change: "failure" });
   });
 
-  it("is described in words that JSON can carry", () => {
+  it("describeTransaction returns a value that JSON can serialise", () => {
     const bytes = encodeTransaction({ session: longOf(1n), create: { path: "/a", kind: NodeKind.CONTAINER } });
     expect(describeTransaction(decodeTransaction(bytes))).toEqual({
       session: "1",
@@ -109,7 +109,7 @@ describe("decodeTransaction", () => {
 });
 
 describe("longs", () => {
-  it("cross from bigint and back, signed and unsigned", () => {
+  it("convert from bigint and back, signed and unsigned", () => {
     fc.assert(
       fc.property(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 64n - 1n }), (value) => {
         const long = longOf(value);
@@ -120,7 +120,7 @@ describe("longs", () => {
     );
   });
 
-  it("cross from number and back, as far as numbers are exact", () => {
+  it("convert from safe integers and back", () => {
     for (const value of [0, 1, 2 ** 31, 2 ** 32 - 1, 2 ** 32, 1_780_000_000_000, Number.MAX_SAFE_INTEGER]) {
       expect(numberOf(longOfNumber(value))).toBe(value);
       expect(unsignedOf(longOfNumber(value))).toBe(BigInt(value));
