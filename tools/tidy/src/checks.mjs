@@ -80,7 +80,8 @@ const MAY_DEPEND_ON = new Map(
     recipes: ["croner"],
     // Terminal colours that honour NO_COLOR, in one small file.
     shell: ["picocolors"],
-    rookery: ["commander", "picocolors", "pino", "zod"],
+    // undici is Node's own HTTP client, without dependencies. It reaches S3 through a proxy, and is loaded only then.
+    rookery: ["commander", "picocolors", "pino", "undici", "zod"],
   }),
 );
 
