@@ -110,8 +110,10 @@ function hungIdleDisk(plan: MembersPlan, chance: Stream): Partial<MembersPlan> {
   // Among equal logs, the highest id wins.
   const member = chance.happens(0.7) ? plan.voters : chance.between(1, plan.voters);
   const atMs = 2 * START_MS + chance.below(500);
-  const ms = commitBoundMs(plan) + 2 * plan.electionMs;
+  const tickMs = 100;
+  const ms = commitBoundMs({ ...plan, tickMs }) + 3 * plan.electionMs;
   return {
+    tickMs,
     isIdle: true,
     clients: 2,
     faultsMs: atMs + ms,

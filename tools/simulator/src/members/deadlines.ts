@@ -9,15 +9,16 @@ import { hex } from "./model.ts";
 import { askOnce } from "./operator.ts";
 import type { MembersPlan } from "./plan.ts";
 import { ballotOf, type Process } from "./process.ts";
+import { SYNC_LIMIT } from "./settings.ts";
 import { Wire } from "./wire.ts";
 import type { WorldView } from "./world-view.ts";
 
 const NEVER = Number.POSITIVE_INFINITY;
 const CHECKS_PER_ELECTION = 8;
 
-/** How long a working quorum may commit nothing. It may first have to replace its dead connections. */
-export function commitBoundMs({ electionMs, peers }: Pick<MembersPlan, "electionMs" | "peers">): number {
-  return 10 * electionMs + 10 * peers.secondMs + 1000;
+/** How long a working quorum may commit nothing. A leader with a slow disk gives way after `syncLimit`. */
+export function commitBoundMs({ electionMs, tickMs }: Pick<MembersPlan, "electionMs" | "tickMs">): number {
+  return 6 * electionMs + SYNC_LIMIT * tickMs + 500;
 }
 
 /** How long a session may outlive its client under one leader. A broken link excuses it for one more timeout. */
@@ -116,7 +117,8 @@ export class Deadlines {
   private checkCommits({ servers, sinceUs }: Quorum): void {
     const { world } = this;
     const { now, plan } = world;
-    const idleUs = now - Math.max(sinceUs, this.committed.atUs);
+    const connectedUs = world.links.recoveredUs(sinceUs, plan.peers.secondMs);
+    const idleUs = now - Math.max(connectedUs, this.committed.atUs);
     if (idleUs > 1000 * commitBoundMs(plan))
       throw new Violation(
         "commit-bound",

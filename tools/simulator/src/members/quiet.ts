@@ -42,7 +42,8 @@ export class QuietPhase {
     world.links.rates = CALM;
     world.links.heal();
     // Until the servers have replaced their dead connections, the current roles mean nothing.
-    world.after(2000 * plan.electionMs + world.links.recoveryUs(plan.peers.secondMs), () => this.awaitService());
+    const recoveryUs = world.links.recoveredUs(world.now, plan.peers.secondMs) - world.now;
+    world.after(2000 * plan.electionMs + recoveryUs, () => this.awaitService());
   }
 
   private awaitService(): void {

@@ -36,8 +36,9 @@ interface Connection {
   plane: Plane | undefined;
 }
 
-/** The mesh closes a silent connection after 5 s, gives up a handshake after 3 s, and dials again within 2 s. */
-const RECOVERY_SECONDS = 5 + 3 + 2;
+/** The mesh closes a silent connection after 5 s, and dials again within 2 s. */
+const SILENCE_SECONDS = 5;
+const REDIAL_SECONDS = 2;
 /** How often a caller repeats a SYN that has no answer, in microseconds. */
 const SYN_US = 100_000;
 
@@ -80,12 +81,12 @@ export class Network implements Medium {
   }
 
   /**
-   * How long from now the meshes may need to replace their connections, if no further fault strikes.
+   * By when the meshes have replaced their connections, if the last fault ended at `endedUs`.
    * @param secondMs - The length of a second of their clocks.
    */
-  recoveryUs(secondMs: number): number {
-    const redialUs = 2000 * secondMs;
-    return Math.max(redialUs, this.halfOpenUs + RECOVERY_SECONDS * 1000 * secondMs - this.now);
+  recoveredUs(endedUs: number, secondMs: number): number {
+    const silentUs = Math.max(endedUs, this.halfOpenUs + SILENCE_SECONDS * 1000 * secondMs);
+    return silentUs + REDIAL_SECONDS * 1000 * secondMs;
   }
 
   // ── Processes ──────────────────────────────────────────────────────────────────────────────────────────────
