@@ -3,8 +3,9 @@
  * (DESIGN.md of the consensus, §13.5). It knows no sockets, so the simulator runs it too.
  */
 import type { Hello } from "@rookery/protocol/peer";
-import { areKin, replaces } from "../identity/succession.ts";
-import { type EnsembleGuard, FOREIGN, type Introduction, NO_CLUSTER, type Rival } from "../member/base/peers.ts";
+import type { Contact } from "../identity/state.ts";
+import { replaces } from "../identity/succession.ts";
+import { type EnsembleGuard, FOREIGN, type Introduction, NO_CLUSTER } from "../member/base/peers.ts";
 import type { Runtime } from "../member/base/ports.ts";
 import { type Refusal, type Rejection, rejection } from "./rejection.ts";
 
@@ -15,7 +16,7 @@ import { type Refusal, type Rejection, rejection } from "./rejection.ts";
 const DUPLICATE_WAITS_MS = 10_000;
 
 /** The part of a hello that identifies a process and its ensemble. */
-export type Caller = Rival & Pick<Hello, "bootId">;
+export type Caller = Contact & Pick<Hello, "bootId">;
 
 /** What the connection and this server's lines show about a hello. Each text is a reason for a refusal. */
 export interface Findings {
@@ -78,12 +79,12 @@ export class Admission {
   }
 
   /**
-   * Whether a refusal must introduce this server, whatever its reason: a restore has separated the two ensembles, and
-   * this server may never call the other.
+   * Whether a refusal must introduce this server, whatever its reason: the caller belongs to another ensemble, and this
+   * server may never call it.
    */
-  owesIntroduction(caller: Caller): boolean {
-    const { introduction } = this;
-    return caller.clusterId !== introduction.clusterId && areKin(introduction, caller);
+  owesIntroduction({ clusterId }: Caller): boolean {
+    const ours = this.introduction.clusterId;
+    return clusterId !== ours && clusterId !== NO_CLUSTER && ours !== NO_CLUSTER;
   }
 
   /**
@@ -112,7 +113,7 @@ export class Admission {
   onRefused(code: Refusal["code"], hello: Caller | undefined, dialledSid: number | undefined): void {
     // mutation: leftover-calls
     if (hello !== undefined && dialledSid !== undefined)
-      this.checkEnsemble({ ...hello, isDialled: hello.fromSid === dialledSid });
+      this.checkEnsemble({ ...hello, dialledSid, isDialled: hello.fromSid === dialledSid });
     if (code !== "duplicate") return;
     this.guard?.onDuplicate?.();
     // mutation: duplicate-waits

@@ -6,7 +6,7 @@ import type { Hello, HelloReject, RejectionCode } from "@rookery/protocol/peer";
 export interface Rejection<Code = RejectionCode> {
   readonly code: Code;
   readonly reason: string;
-  /** The hello of the refusing server, if a restore has separated the two ensembles. */
+  /** The hello of the refusing server, if the two belong to different ensembles. */
   readonly hello?: Hello | undefined;
 }
 

@@ -13,7 +13,7 @@ export interface ConnectionFault {
   /**
    * - `stall`: nothing more arrives for `ms`, and nothing is lost.
    * - `reset`: both ends learn that the connection is gone.
-   * - `halfOpen`: only the receiver learns that. The sender's bytes vanish, as behind a firewall that has lost its state.
+   * - `halfOpen`: only the receiver learns that, as behind a firewall that has lost its state.
    * - `refuse`: a reset, after which the sender's new connections of this plane are reset too, for `ms`.
    */
   readonly action: "stall" | "reset" | "halfOpen" | "refuse";
