@@ -51,14 +51,19 @@ describe("the summary", () => {
 
   it("names wins and losses", () => {
     const text = section("summary", { locks: measured(lock, watch) });
-    expect(text).toContain("**Higher throughput:** a contended lock (3.0 times).");
-    expect(text).toContain("**Worse:** the latency of a watch event (3.50 instead of 1.50 ms).");
+    expect(text).toContain("| a contended lock | 100 handovers/s | 300 handovers/s |");
+    expect(text).toContain("**Worse:**\n  - the latency of a watch event (3.50 instead of 1.50 ms)");
   });
 
   it("counts a loss against a cold ZooKeeper, and no win", () => {
     const text = section("summary", { locks: measured({ ...lock, isCold: true }, { ...watch, isCold: true }) });
     expect(text).toContain("**No clear difference:** a contended lock.");
-    expect(text).toContain("**Worse:** the latency of a watch event");
+    expect(text).toContain("**Worse:**\n  - the latency of a watch event");
+  });
+
+  it("names a kind of loss that no headline covers, once", () => {
+    const tls = measured(figure("a", "p99, ms", 200, 900), figure("b", "p99, ms", 200, 800));
+    expect(section("summary", { tls })).toContain('**Worse:**\n  - "p99, ms" in "a" (900 instead of 200 ms)\n- ');
   });
 
   it("refuses to leave out a headline that a part lacks", () => {

@@ -94,35 +94,49 @@ const HEADLINES: readonly Headline[] = [
   ["CPU time for 1,000 Solr clients", "fleet", "solr", CPU_SECONDS],
   ["CPU time for a reconnect storm on busy servers", "fleet", "busy-storm", CPU_SECONDS],
   ["the p99 latency of other clients' writes in a reconnect storm", "fleet", "busy-storm", "Quiet writes, p99, ms"],
+  ["the p99 latency of writes beside 1,000 Solr clients", "fleet", "solr", "Quiet writes, p99, ms"],
+  ["CPU time of the busiest thread with 1,000 Solr clients", "fleet", "solr", "Busiest thread, s"],
+  ["CPU time in a flood of large values", "fleet", "flood-large", CPU_SECONDS],
+  ["resident memory while a million znodes are created", "memory", "filling from a cold start", "resident memory, MiB"],
 ];
 
-/** The wins and the losses, in five lines. */
+/** A table of the wins, and a list of the other outcomes. It names every kind of loss that the full tables mark. */
 function summary(results: Results): string {
   const headlines = HEADLINES.flatMap(([text, part, name, unit]) => {
     const figures = results[part]?.figures;
     const figure = figures?.find((one) => one.name === name && one.unit === unit);
     if (figures !== undefined && figure === undefined) throw new Error(`${part} has no figure "${name}: ${unit}"`);
-    return figure ? [{ text, figure, outcome: outcomeOf(figure) }] : [];
+    return figure ? [{ text, part: part as string, figure }] : [];
   });
-  const line = (title: string, outcome: string, better?: Recorded["better"]) => {
-    const chosen = headlines.filter(
-      (one) => one.outcome === outcome && (better ?? one.figure.better) === one.figure.better,
-    );
-    const texts = chosen.map(({ text, figure }) => (outcome === "unclear" ? text : `${text} (${quoted(figure)})`));
-    return `- **${title}:** ${texts.join(", ") || "nothing"}.`;
-  };
+  const having = (outcome: string) => headlines.filter(({ figure }) => outcomeOf(figure) === outcome);
+  const losses = having("loss");
+  for (const [part, { figures }] of Object.entries(results)) {
+    for (const figure of figures) {
+      const isNamed = losses.some((one) => one.part === part && one.figure.unit === figure.unit);
+      if (outcomeOf(figure) === "loss" && !isNamed)
+        losses.push({ text: `"${figure.unit}" in "${figure.name}"`, part, figure });
+    }
+  }
+  const wins = having("win").map(({ text, figure }) => [
+    text,
+    ...[figure.reference, figure.ours].map((samples) => withUnit(samples, figure)),
+  ]);
+  const unclear = having("unclear").map(({ text }) => text);
   return [
-    line("Higher throughput", "win", "more"),
-    line("Less time", "win", "less"),
-    line("No clear difference", "unclear"),
-    line("Worse", "loss"),
+    `${table(["Rookery is faster in", "ZooKeeper", "Rookery"], wins)}\n`,
+    `- **Worse:**${losses.map(({ text, figure }) => `\n  - ${text} (${quoted(figure)})`).join("") || " nothing."}`,
+    `- **No clear difference:** ${unclear.join(", ") || "nothing"}.`,
     `- **Thousands of clients:** ${incidentsText(results.fleet)}.`,
   ].join("\n");
 }
 
 function quoted(figure: Recorded): string {
-  if (figure.better === "more") return `${ratioText(timesBetter(figure) ?? 0)} times`;
-  return `${amount(median(figure.ours))} instead of ${amount(median(figure.reference))} ${figure.unit.split(", ").at(-1)}`;
+  if (figure.better === "more") return `${ratioText(timesBetter(figure) ?? 0)} times the throughput`;
+  return `${amount(median(figure.ours))} instead of ${withUnit(figure.reference, figure)}`;
+}
+
+function withUnit(samples: Samples, { unit }: Recorded): string {
+  return `${amount(median(samples))} ${unit === OPERATIONS ? "ops/s" : unit.split(", ").at(-1)}`;
 }
 
 function incidentsText(fleet: Measurement | undefined): string {
