@@ -190,6 +190,11 @@ export class Tree {
     return this.cache.find(path);
   }
 
+  /** Like {@link find}, for a reply that is written at once. A znode that is rarely read does not enter the cache. */
+  read(path: string): Znode | undefined {
+    return this.cache.read(path);
+  }
+
   /**
    * Like {@link find}, but may return a placeholder. It carries what has been proposed for a path at which nothing
    * exists.

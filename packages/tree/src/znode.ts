@@ -125,6 +125,8 @@ export class Znode {
   flags = 0;
   /** The znode was read since the cache's CLOCK hand last passed. */
   hot = true;
+  /** The znode stays in the cache after a commit has written it. */
+  isAdmitted = false;
   /** The id under which the store holds a record at this key, or 0. A deleted and re-created path changes its id. */
   storedId = 0;
   /** The due time that the store holds for `storedId`, or 0. */
@@ -136,8 +138,9 @@ export class Znode {
    */
   storedLength = -1;
   priorLength = -1;
-  /** How many bytes the znode adds to the cache's estimate. */
+  /** How many bytes the znode adds to the cache's estimate, and how many of them are on the heap. */
   cost = 0;
+  heapCost = 0;
 
   constructor(path: string, name: string, parentId: number, acl: AclList) {
     this.path = path;
@@ -292,9 +295,12 @@ export interface DecodedRecord {
   readonly dueMs: number;
 }
 
-/** Fills `node` from a stored record; copies what it keeps. */
-export function decodeRecord(node: Znode, value: Uint8Array): DecodedRecord {
-  const from = Buffer.from(value.buffer, value.byteOffset, value.length);
+/**
+ * Fills `node` from a stored record; copies what it keeps.
+ * @param allocate - Node's pool is quicker than the default, but only a short-lived znode may pin it.
+ */
+export function decodeRecord(node: Znode, value: Uint8Array, allocate = allocateWire): DecodedRecord {
+  const from = Buffer.isBuffer(value) ? value : Buffer.from(value.buffer, value.byteOffset, value.length);
   if (from[0] !== RECORD_LAYOUT)
     throw new Error(`znode record of ${node.path} has layout ${from[0]}, not ${RECORD_LAYOUT}`);
   node.kind = from[1] as Kind;
@@ -303,7 +309,7 @@ export function decodeRecord(node: Znode, value: Uint8Array): DecodedRecord {
   if (node.kind === KIND.ttl) node.ttlMs = from.readUInt32BE(18) * 2 ** 32 + from.readUInt32BE(22);
   else if (node.kind === KIND.ephemeral) node.owner = from.readBigInt64BE(18);
   const start = HEADER_BYTES + from.readUInt32BE(32);
-  const wire = allocateWire(from.length - start);
+  const wire = allocate(from.length - start);
   from.copy(wire, 0, start);
   node.wire = wire;
   node.exists = true;

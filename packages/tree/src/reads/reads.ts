@@ -238,7 +238,7 @@ function getData(
   const path = input.string();
   const watch = input.bool();
   if (path === null) return ErrorCode.MARSHALLINGERROR;
-  const node = tree.find(path);
+  const node = tree.read(path);
   if (node === undefined) return ErrorCode.NONODE;
   if (!permits(node.acl, Permission.READ, reader.identities, config, node.path)) return ErrorCode.NOAUTH;
   if (watch) {
@@ -260,7 +260,7 @@ function exists(input: JuteReader, out: JuteWriter, tree: Tree, reader: Reader, 
   const watch = input.bool();
   if (path === null) return ErrorCode.MARSHALLINGERROR;
   if (path.includes("\0")) return ErrorCode.BADARGUMENTS;
-  const node = tree.find(path);
+  const node = tree.read(path);
   if (node !== undefined && !permits(node.acl, Permission.READ, reader.identities, config, node.path))
     return ErrorCode.NOAUTH;
   if (watch) {

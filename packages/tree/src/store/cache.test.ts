@@ -1,15 +1,61 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { Member } from "../../test/member.ts";
 import { CHANGED_EVEN } from "../znode.ts";
-import type { ZnodeCache } from "./cache.ts";
+import { HEAP_BYTES_MAX, type ZnodeCache } from "./cache.ts";
 
 it("keeps a changed znode when its hand, in a Map that has been divided, meets an earlier znode of that path", () => {
   const cache = Reflect.get(new Member({ tree: { cacheBytesMax: 0 } }).tree, "cache") as ZnodeCache;
   const changed = (path: string) => Object.assign(cache.placeholder(path, cache.root), { flags: CHANGED_EVEN });
   const earlier = Object.assign(cache.placeholder("/a", cache.root), { hot: false });
   for (let n = 0; n < 17_000; n++) changed(`/${n}`);
-  cache.forget(earlier);
+  cache.unpin(earlier);
   const later = changed("/a");
   cache.shed();
   expect(cache.held("/a")).toBe(later);
+});
+
+describe("a cache that is past its open size", () => {
+  const PATHS = Array.from({ length: 1000 }, (_, at) => `/n${at}`);
+  const cacheOf = ({ tree }: Member) => Reflect.get(tree, "cache") as ZnodeCache;
+
+  /** The znodes would fit, and take more than a quarter of the limit. */
+  async function written() {
+    const member = new Member({ tree: { cacheBytesMax: 1 << 20 } });
+    member.createSession(1n);
+    for (const path of PATHS) member.do({ op: "create", path });
+    await member.commit();
+    return { member, cache: cacheOf(member) };
+  }
+
+  it("drops znodes that were written once, and forgets what was proposed for the others", async () => {
+    const { cache } = await written();
+    expect(cache.bytes).toBeLessThanOrEqual(1 << 18);
+    const held = PATHS.flatMap((path) => cache.held(path) ?? []);
+    expect(new Set(held.map(({ speculation }) => speculation))).toEqual(new Set([undefined]));
+  });
+
+  it("admits a znode when it is read again, or written again", async () => {
+    const { member, cache } = await written();
+    await member.restart();
+    const fresh = cacheOf(member);
+    expect(fresh).not.toBe(cache);
+    for (const path of PATHS) expect(fresh.read(path)?.path).toBe(path);
+    const [read, changed] = PATHS.slice(-2) as [string, string];
+    expect([fresh.held(read), fresh.held(changed)]).toEqual([undefined, undefined]);
+    expect(fresh.read(read)).toBe(fresh.held(read));
+    member.do({ op: "setData", path: changed, data: Buffer.from("new") });
+    await member.commit();
+    expect(fresh.held(changed)?.data()?.toString()).toBe("new");
+  });
+
+  it("keeps its objects within their bound, however large its limit is", () => {
+    const cache = cacheOf(new Member({ tree: { cacheBytesMax: 2 ** 40 } }));
+    const name = "x".repeat(10_000);
+    for (let count = 0; count < 3000; count++) {
+      cache.placeholder(`/${count}${name}`, cache.root);
+      cache.shed();
+    }
+    expect(cache.bytes).toBeGreaterThan(0.9 * HEAP_BYTES_MAX);
+    expect(cache.bytes).toBeLessThan(1.1 * HEAP_BYTES_MAX);
+  });
 });

@@ -2,12 +2,14 @@
  * The znodes in memory. A lookup reads the others from the store. When they take too much memory, those that nobody has
  * read for a while leave again.
  *
+ * The page cache holds the rows anyway, and each full garbage collection must mark every znode that is held here. So
+ * beyond a small size a znode stays only if it is used repeatedly, and the objects have a bound that no setting raises.
+ *
  * - **Invariant**: a znode that changed since the last commit, or is in the commit in flight, is never evicted. So a
  *   lookup never sees an older state than the applied one.
  * - **Invariant**: any other znode has no child change that the store lacks.
  * - **Invariant**: nothing is evicted in the middle of an operation, only by {@link ZnodeCache.shed} and
- *   {@link ZnodeCache.forget}. So a
- *   znode that an operation has looked up is still in the cache when the operation changes it.
+ *   {@link ZnodeCache.unpin}. So a znode that an operation has looked up is still in the cache when the operation changes it.
  */
 
 import type { LogPosition, StateStore } from "@rookery/storage";
@@ -16,11 +18,16 @@ import { FETCH_BYTES, STALL_BYTES, STALL_MS } from "../steps.ts";
 import { keyOf, LargeMap } from "../text-keys.ts";
 import { decodeRecord, Znode } from "../znode.ts";
 import type { AclRegister } from "./acl-register.ts";
+import { RecentUses } from "./recent-uses.ts";
 import { nodeKey, TABLE } from "./schema.ts";
 
 /** Estimated memory of a znode, beside its bytes and path, and of a child's name that is held. */
 export const ZNODE_COST = 400;
 const CHILD_COST = 80;
+/** Up to this size, and this share of its limit, the cache admits every znode. */
+const OPEN = { bytes: 32 << 20, share: 1 / 4 };
+/** Estimated bytes of objects, paths and names that could be evicted: about 100,000 znodes. Data is not on the heap. */
+export const HEAP_BYTES_MAX = 48 << 20;
 /**
  * How many entries the CLOCK hand visits for each insertion, and how many at most at a
  * time. So no operation stalls for what others brought in.
@@ -56,6 +63,10 @@ export class ZnodeCache {
   });
   /** Estimated bytes of the znodes, without their ACL lists. */
   private nodeBytes = 0;
+  /** The part of them that is on the heap, and the part of that which waits for a commit. */
+  private heapBytes = 0;
+  private pinnedBytes = 0;
+  private readonly recent = new RecentUses();
   private hand: IterableIterator<Znode> = this.nodes.values();
   /** How many steps the CLOCK hand has earned by insertions since it last moved. */
   private sweepSteps = 0;
@@ -82,6 +93,15 @@ export class ZnodeCache {
     const node = this.nodes.get(keyOf(path));
     if (node === undefined) return this.fetch(path);
     node.hot = true;
+    return node.exists ? node : undefined;
+  }
+
+  /** Like {@link find}, for a caller that neither changes nor keeps the znode. It may be read past the cache. */
+  read(path: string): Znode | undefined {
+    const node = this.nodes.get(keyOf(path));
+    if (node === undefined) return this.fetch(path, true);
+    node.hot = true;
+    node.isAdmitted = true;
     return node.exists ? node : undefined;
   }
 
@@ -133,7 +153,7 @@ export class ZnodeCache {
     return this.nodes.get(keyOf(path)) ?? this.load(path, name, parent);
   }
 
-  private fetch(path: string): Znode | undefined {
+  private fetch(path: string, mayBypass = false): Znode | undefined {
     if (path === "") return this.root;
     const slash = path.lastIndexOf("/");
     // The parent of "//name" is written "/". Still, "//name" is not another name for "/name".
@@ -142,9 +162,17 @@ export class ZnodeCache {
     const parent = this.nodes.get(keyOf(above)) ?? this.descend(above);
     if (parent === undefined || !parent.exists) return undefined;
     parent.hot = true;
-    const node = this.load(path, path.slice(slash + 1), parent, copyOf);
-    if (node !== undefined) this.remember(node);
+    const name = path.slice(slash + 1);
+    if (mayBypass && !this.admits(parent.id, name)) return this.load(path, name, parent);
+    const node = this.load(path, name, parent, copyOf);
+    if (node === undefined) return undefined;
+    node.isAdmitted = mayBypass;
+    this.remember(node);
     return node;
+  }
+
+  private admits(parentId: number, name: string): boolean {
+    return this.bytes < Math.min(OPEN.bytes, OPEN.share * this.bytesMax) || this.recent.repeats(parentId, name);
   }
 
   /**
@@ -193,7 +221,7 @@ export class ZnodeCache {
     if (value === undefined) return undefined;
     const own = copy?.(path) ?? path;
     const node = new Znode(own, copy === undefined ? name : own.slice(-name.length), parent.id, this.acls.open);
-    const { aclId, dueMs } = decodeRecord(node, value);
+    const { aclId, dueMs } = decodeRecord(node, value, copy === undefined ? Buffer.allocUnsafe : undefined);
     node.storedDueMs = dueMs;
     node.acl = this.acls.fetch(aclId);
     return node;
@@ -208,11 +236,10 @@ export class ZnodeCache {
 
   /** Must be called when a znode's bytes, or the names that it holds, have changed. */
   recost(node: Znode): void {
-    const cost =
-      ZNODE_COST +
-      2 * node.path.length +
-      node.wire.length +
-      (node.children === undefined ? 0 : node.children.size * CHILD_COST);
+    const heapCost = objectCostOf(node) + (node.children === undefined ? 0 : node.children.size * CHILD_COST);
+    const cost = heapCost + node.wire.length;
+    this.heapBytes += heapCost - node.heapCost;
+    node.heapCost = heapCost;
     this.nodeBytes += cost - node.cost;
     // An entry that grows must be able to push others out. Otherwise listing alone would fill the memory.
     if (cost > node.cost) this.sweepSteps += SWEEP_STEPS;
@@ -223,14 +250,18 @@ export class ZnodeCache {
   countChild(parent: Znode, by: 1 | -1): void {
     const cost = by * CHILD_COST;
     parent.cost += cost;
+    parent.heapCost += cost;
     this.nodeBytes += cost;
+    this.heapBytes += cost;
   }
 
   /** The znode has left the cache, and does not count there any more. */
   uncache(node: Znode): void {
     if (node.cost === 0) return;
     this.nodeBytes -= node.cost;
+    this.heapBytes -= node.heapCost;
     node.cost = 0;
+    node.heapCost = 0;
     this.acls.hold(node.acl, -1);
   }
 
@@ -242,10 +273,22 @@ export class ZnodeCache {
     node.acl = acl;
   }
 
-  /** Drops a placeholder that no commit needs any more, unless something is proposed for its path. */
-  forget(node: Znode): void {
-    if (this.nodes.get(keyOf(node.path)) !== node) return;
+  /** A znode that the store had as it was has changed. */
+  pin(node: Znode): void {
+    this.pinnedBytes += objectCostOf(node);
+  }
+
+  /** The store has the znode as it is. It stays only if it is admitted, or something is proposed for its path. */
+  unpin(node: Znode): void {
+    this.pinnedBytes -= objectCostOf(node);
     if (node.speculation !== undefined && node.speculation.index > this.progress.applied.index) return;
+    node.speculation = undefined;
+    if (node.exists) node.isAdmitted ||= node === this.root || this.admits(node.parentId, node.name);
+    if (!node.exists || !node.isAdmitted) this.forget(node);
+  }
+
+  private forget(node: Znode): void {
+    if (this.nodes.get(keyOf(node.path)) !== node) return;
     this.nodes.delete(keyOf(node.path));
     this.uncache(node);
     // An iterator that stands still keeps every table that its Map has replaced since, with all deleted znodes in them.
@@ -268,8 +311,12 @@ export class ZnodeCache {
    */
   shed(): void {
     this.acls.shed();
-    if (this.bytes > this.bytesMax) this.sweep();
+    if (this.isOverfull) this.sweep();
     else this.sweepSteps = 0;
+  }
+
+  private get isOverfull(): boolean {
+    return this.bytes > this.bytesMax || this.heapBytes - this.pinnedBytes > HEAP_BYTES_MAX;
   }
 
   /** The next znode, or undefined at the end of a round. */
@@ -283,7 +330,7 @@ export class ZnodeCache {
   private sweep(): void {
     let steps = Math.min(this.sweepSteps, SWEEP_STEPS_MAX);
     this.sweepSteps -= steps;
-    for (; steps > 0 && this.bytes > this.bytesMax; steps--) {
+    for (; steps > 0 && this.isOverfull; steps--) {
       const node = this.moveHand();
       if (node === undefined) continue;
       this.sweptInVain++;
@@ -302,6 +349,10 @@ export class ZnodeCache {
     this.sweptInVain = 0;
     this.sweepSteps = 0;
   }
+}
+
+function objectCostOf(node: Znode): number {
+  return ZNODE_COST + 2 * node.path.length;
 }
 
 /** A string with memory of its own. The way through UTF-8 is quicker, but replaces half a surrogate pair. */

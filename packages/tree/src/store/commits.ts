@@ -69,6 +69,7 @@ export class Commits {
   /** A znode has changed. */
   mark(node: Znode): void {
     if ((node.flags & this.changed) !== 0) return;
+    if ((node.flags & BOTH) === 0) this.cache.pin(node);
     node.flags |= this.changed;
     this.dirtyNodes.push(node);
     this.nodeBytes += node.wire.length + 2 * node.path.length + ZNODE_COST;
@@ -181,7 +182,7 @@ export class Commits {
     for (const node of nodes) {
       node.flags &= ~(committing | RECORDED);
       node.childChangesCommitting = undefined;
-      if (!node.exists && node.flags === 0) this.cache.forget(node);
+      if ((node.flags & BOTH) === 0) this.cache.unpin(node);
       if (--left > 0) continue;
       left = this.step;
       yield;

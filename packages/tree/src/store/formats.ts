@@ -4,6 +4,9 @@
  * upgrade was rolled back.
  */
 
+import type { StateChange } from "@rookery/storage";
+import { FORMATS_KEY, TABLE } from "./schema.ts";
+
 /** Which formats of data and messages the ensemble may use. */
 export interface Formats {
   /** Undefined while only a later one was announced. */
@@ -23,6 +26,12 @@ export interface Formats {
 /** @param index - Of the last entry in the state that gets this record. */
 export function encodeFormats(formats: Formats, index: number): Buffer {
   return Buffer.from(JSON.stringify(formats.next === undefined ? formats : { ...formats, index }));
+}
+
+/** The format that a state allows, if its record is among these rows of the state. */
+export function allowedFormatIn(rows: readonly StateChange[]): number | undefined {
+  const value = rows.find(({ table, key }) => table === TABLE.meta && Buffer.compare(key, FORMATS_KEY) === 0)?.value;
+  return value && decodeFormats(value, 0).allowed;
 }
 
 /** @param index - Of the last entry in the state that has this record. */
