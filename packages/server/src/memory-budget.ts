@@ -10,10 +10,10 @@ import type { Memory } from "./process-memory.ts";
 
 const MIB = 2 ** 20;
 /**
- * What an idle server takes, with the garbage that it makes under load: of the process, and of the heap with its young
- * generation.
+ * What an idle server takes, with the garbage that it makes under load: of the process, and of the heap's
+ * generations.
  */
-const BASE = { processBytes: 160 * MIB, heapBytes: 80 * MIB };
+const BASE = { processBytes: 160 * MIB, oldBytes: 32 * MIB, youngBytes: 48 * MIB };
 /** What an I/O thread takes under load: its heap, its rings and its copies of large replies. */
 const IO_THREAD_BYTES = 64 * MIB;
 /** The least that is shared. A server with less memory than the base may still be killed. */
@@ -51,10 +51,13 @@ export interface MemoryBudget {
 }
 
 /** @param given - Settings that are given here win. */
-export function budgetOf({ processBytes, heapBytes }: Memory, given: Partial<ServerOptions>): MemoryBudget {
+export function budgetOf(
+  { processBytes, heapBytes, youngBytes = 0 }: Memory,
+  given: Partial<ServerOptions>,
+): MemoryBudget {
   const threadBytes = (given.ioThreads ?? 0) * IO_THREAD_BYTES;
   const shared = Math.max(SHARED_BYTES_MIN, processBytes - BASE.processBytes - threadBytes);
-  const heap = Math.max(SHARED_BYTES_MIN, heapBytes - BASE.heapBytes);
+  const heap = Math.max(SHARED_BYTES_MIN, heapBytes - BASE.oldBytes - Math.max(BASE.youngBytes, youngBytes));
   const replyCacheBytesMax = Math.floor(
     Math.min(REPLY_CACHE.bytesMax, Math.max(REPLY_CACHE.bytesMin, REPLY_CACHE.share * shared)),
   );
