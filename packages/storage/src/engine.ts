@@ -100,6 +100,19 @@ export interface Sizes {
    * then.
    */
   readonly logFreeBytes?: number;
+  /** For an engine that collects scattered changes in sorted runs, and merges them in the background. */
+  readonly runs?:
+    | {
+        readonly count: number;
+        readonly bytes: number;
+        /** How many of their rows are not merged yet. */
+        readonly unsweptRows: number;
+        /** The runs as a multiple of their nearest limit. */
+        readonly debt: number;
+        /** False while commits make all changes in place. */
+        readonly isInUse: boolean;
+      }
+    | undefined;
 }
 
 export interface StorageEngine extends AsyncDisposable {

@@ -20,6 +20,11 @@ export interface StateChange {
   readonly table: number;
   readonly key: Uint8Array;
   readonly value: Uint8Array | undefined;
+  /**
+   * How many bytes behind `value`, in the same memory, the engine may overwrite. So it can append a checksum to a large
+   * value without copying it.
+   */
+  readonly spareBytes?: number;
 }
 
 /** Which keys of a table: from `from` up to, but not including, `to`. Keys are in the order of their bytes. */

@@ -10,6 +10,7 @@ import { CHANGED_EVEN, CHANGED_ODD, encodeRecord, KIND, RECORDED, type Znode } f
 import type { AclRegister } from "./acl-register.ts";
 import { ZNODE_COST, type ZnodeCache } from "./cache.ts";
 import { dueKey, ephemeralKey, nodeKey, sessionKey, TABLE } from "./schema.ts";
+import { SPARE_BYTES } from "./znode-memory.ts";
 
 const BOTH = CHANGED_EVEN | CHANGED_ODD;
 
@@ -221,7 +222,10 @@ export class Commits {
     if (id === 0) {
       changes.push({ table: TABLE.node, key, value: undefined });
     } else {
-      changes.push({ table: TABLE.node, key, value: encodeRecord(node, node.acl.id, dueMs, longName) });
+      const wasLent = node.isWireLent;
+      const value = encodeRecord(node, node.acl.id, dueMs, longName);
+      if (node.isWireLent && !wasLent) changes.push({ table: TABLE.node, key, value, spareBytes: SPARE_BYTES });
+      else changes.push({ table: TABLE.node, key, value });
       if (node.kind === KIND.ephemeral && storedId !== id) {
         changes.push({ table: TABLE.ephemeral, key: ephemeralKey(node.owner, id), value: Buffer.from(node.path) });
       }

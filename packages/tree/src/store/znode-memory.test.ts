@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { Member } from "../../test/member.ts";
 import { decodeRecord, encodeRecord, longNameOf, newWire, STAT, Znode } from "../znode.ts";
+import { SPARE_BYTES } from "./znode-memory.ts";
 
 const { acl } = new Member().tree.find("/") as Znode;
 
@@ -35,7 +36,7 @@ it.each(Object.entries({ created, resized, loaded }))(
     const node = make(data);
     const record = encodeRecord(node, acl.id, 0, undefined);
     expect(record.buffer).toBe(node.wire.buffer);
-    expect(record.buffer.byteLength).toBe(record.length);
+    expect(record.buffer.byteLength).toBe(record.length + SPARE_BYTES);
     const read = new Znode("/a", "a", 1, acl);
     decodeRecord(read, record);
     expect(read.data()?.equals(data)).toBe(true);
@@ -58,6 +59,15 @@ it.each<[string, (node: Znode) => unknown]>([
     expect(record.equals(before)).toBe(true);
     expect(recorded.wire.equals(other.wire)).toBe(true);
   }
+});
+
+it("a commit offers spare bytes only behind a record that has them", () => {
+  const member = new Member();
+  for (const bytes of [100, 4050, 20_000]) member.do({ op: "create", path: `/${bytes}`, data: Buffer.alloc(bytes) });
+  const offered = member.tree.takeCommit().changes.filter(({ spareBytes }) => spareBytes !== undefined);
+  const wire = member.tree.find("/20000")?.wire as Buffer;
+  expect(offered.map(({ value }) => value?.buffer === wire.buffer)).toEqual([true]);
+  expect(wire.buffer.byteLength - wire.byteOffset - wire.length).toBe(offered[0]?.spareBytes);
 });
 
 it("a large znode's record has its long name", () => {

@@ -11,6 +11,8 @@ const SLAB_BYTES = 1024;
 export const RECORD_HEADER_BYTES = 36;
 /** A wire form of this length or more has space for that header before it, so that its record needs no copy. */
 const HEADROOM_FROM_BYTES = 4096;
+/** It also has space behind it, where the engine may put its checksum. */
+export const SPARE_BYTES = 4;
 
 let slab = new ArrayBuffer(0);
 let used = 0;
@@ -18,7 +20,10 @@ let used = 0;
 /** The contents are undefined. */
 export function allocateWire(bytes: number): Buffer {
   if (bytes >= HEADROOM_FROM_BYTES)
-    return Buffer.allocUnsafeSlow(RECORD_HEADER_BYTES + bytes).subarray(RECORD_HEADER_BYTES);
+    return Buffer.allocUnsafeSlow(RECORD_HEADER_BYTES + bytes + SPARE_BYTES).subarray(
+      RECORD_HEADER_BYTES,
+      -SPARE_BYTES,
+    );
   if (bytes > SLAB_BYTES / 2) return Buffer.allocUnsafeSlow(bytes);
   if (used + bytes > slab.byteLength) {
     slab = new ArrayBuffer(SLAB_BYTES);
@@ -31,6 +36,6 @@ export function allocateWire(bytes: number): Buffer {
 /** The wire form with the space for a record's header before it, or undefined if it has none. */
 export function withHeadroom(wire: Buffer): Buffer | undefined {
   if (wire.length < HEADROOM_FROM_BYTES || wire.byteOffset !== RECORD_HEADER_BYTES) return undefined;
-  const whole = Buffer.from(wire.buffer);
-  return whole.length === RECORD_HEADER_BYTES + wire.length ? whole : undefined;
+  const length = RECORD_HEADER_BYTES + wire.length;
+  return wire.buffer.byteLength === length + SPARE_BYTES ? Buffer.from(wire.buffer, 0, length) : undefined;
 }
