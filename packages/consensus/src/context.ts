@@ -89,6 +89,11 @@ export class Context {
   failed: Fatal | undefined;
   /** The driver reports that this member's disk takes writes in time and that its state keeps up. */
   isHealthy = true;
+  /**
+   * This member's last claim timed out while its own promise was not durable, and it has not led or followed since
+   * (E5).
+   */
+  standsBack = false;
   /** This member's disk has too little free space for new data. */
   full = false;
   private seed: number;
@@ -136,13 +141,18 @@ export class Context {
     return this.effects;
   }
 
+  /** Whether this member competes in elections as a healthy one. */
+  get isEligible(): boolean {
+    return this.isHealthy && !this.standsBack;
+  }
+
   /**
    * This member's vote for itself, if it stands. Among equal logs, a healthy member ranks before an unhealthy one (§6).
    */
   get vote(): Vote {
     const { epoch, counter } = this.log.last;
     // mutation: unhealthy-priority
-    const priority = this.config.priority - (this.isHealthy ? 0 : UNHEALTHY_PENALTY);
+    const priority = this.config.priority - (this.isEligible ? 0 : UNHEALTHY_PENALTY);
     return { epoch, counter, priority, sid: this.sid };
   }
 

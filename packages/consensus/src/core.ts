@@ -176,6 +176,28 @@ export class Core {
     }));
   }
 
+  /**
+   * Whether this member can expect to find a leader soon, judging by the voters that are connected and responsive.
+   * - `plausible`: it has a leader, or they can elect one.
+   * - `noQuorum`: they are no quorum.
+   * - `leftOut`: too many of them follow a leader that this member has not found, or it has not promised its leader an
+   *   epoch within an election timeout.
+   */
+  electionOutlook(isResponsive: (sid: number) => boolean): "plausible" | "noQuorum" | "leftOut" {
+    const { membership, links, views, sid: self, now, config } = this.context;
+    const { electionMs } = config.timeouts;
+    if (this.follower?.stage === "led") return "plausible";
+    const isReached = (sid: number) => sid === self || (links.has(sid) && isResponsive(sid));
+    if (!membership.isQuorum(isReached)) return "noQuorum";
+    if (this.follower !== undefined) return now - this.follower.beganAt > electionMs ? "leftOut" : "plausible";
+    const isLed = (sid: number) => {
+      const view = views.get(sid);
+      if (view === undefined || now - view.heardAt > 2 * electionMs) return false;
+      return view.notify.state === "following" && view.notify.established && view.notify.leader !== self;
+    };
+    return membership.isQuorum((sid) => isReached(sid) && !isLed(sid)) ? "plausible" : "leftOut";
+  }
+
   /** The entry at `index`, if it is still in memory. */
   entry(index: number): Entry | undefined {
     return this.context.log.entry(index);
@@ -473,7 +495,10 @@ export class Core {
     this.reads.flush(this.leader, this.follower?.leader ?? 0);
     this.follower?.flush();
     // Recorded in the iteration in which the member begins to serve, since its leader may be gone by the next.
-    if (!context.hasServed) context.hasServed = this.leader?.serving === true || this.follower?.serving === true;
+    if (this.leader?.serving === true || this.follower?.serving === true) {
+      context.hasServed = true;
+      context.standsBack = false;
+    }
     if (context.log.hasUnstored) context.log.store(context.out.stores, context.commit);
     this.reportRole();
   }
@@ -493,11 +518,12 @@ export class Core {
   private startElection(why: string): void {
     this.context.trace("looks", { why });
     const hadLeader = this.leader?.established === true || this.follower?.serving === true;
+    const hasLed = this.leader?.elected === true;
     this.reads.fail();
     this.leader?.stop();
     this.leader = undefined;
     this.follower = undefined;
-    this.election.start(hadLeader);
+    this.election.start(hadLeader, hasLed);
   }
 
   private onElectionResult(leader: number): void {
@@ -634,7 +660,7 @@ export class Core {
       acceptedEpoch: context.promises.acceptedEpoch,
       leader: follower.leader,
       established: follower.serving,
-      unfit: !context.isHealthy,
+      unfit: !context.isEligible,
     };
   }
 

@@ -406,3 +406,101 @@ describe("members that are unhealthy", () => {
     expect(cluster.leader).not.toBe(0);
   });
 });
+
+describe("a voter whose disk hangs while the ensemble is idle", () => {
+  function hung() {
+    const cluster = new Cluster({ members: ensembleOf(3) });
+    cluster.start(1, 2, 3);
+    cluster.elect();
+    cluster.transfer(3, 1);
+    cluster.advanceUntil(() => cluster.leader === 1);
+    cluster.advance(1000);
+    cluster.setDisk(3, Number.POSITIVE_INFINITY);
+    cluster.crash(1);
+    cluster.start(1);
+    return cluster;
+  }
+
+  // kills mutation: timed-out-claim-stands-back
+  it("E5 stands back after its claim has timed out", () => {
+    const cluster = hung();
+    cluster.advance(2 * TIMEOUTS.electionMs);
+    expect(cluster.leader).toBe(2);
+  });
+
+  it("E5 stands again once it has followed a leader", () => {
+    const cluster = hung();
+    cluster.advance(2 * TIMEOUTS.electionMs);
+    cluster.setDisk(3, 1);
+    cluster.advance(TIMEOUTS.electionMs);
+    cluster.crash(2);
+    expect(cluster.elect()).toBe(3);
+  });
+
+  it("expects no leader after an election timeout", () => {
+    const cluster = hung();
+    cluster.advance(5 * TIMEOUTS.electionMs);
+    expect(cluster.core(3).electionOutlook(() => true)).toBe("leftOut");
+  });
+});
+
+describe("an observer", () => {
+  function observed() {
+    const cluster = new Cluster({ members: ensembleOf(3, 1) });
+    cluster.start(1, 2, 3, 4);
+    cluster.advanceUntil(() => cluster.sids.every((sid) => cluster.core(sid).role.canServe));
+    return cluster;
+  }
+
+  // kills mutation: step-down-notifies-observers
+  it("stops serving as soon as its leader steps down", () => {
+    const cluster = observed();
+    cluster.cut([1, 2], [3, 4]);
+    cluster.advanceUntil(() => !cluster.core(3).role.canServe);
+    cluster.advance(5);
+    expect(cluster.core(4).role.canServe).toBe(false);
+  });
+
+  // kills mutation: early-join-of-observer
+  it.each(["a transfer", "a crash"])("serves within a few round trips of the next leader after %s", (event) => {
+    const cluster = observed();
+    if (event === "a transfer") cluster.transfer(3, 1);
+    else cluster.crash(3);
+    cluster.advanceUntil(() => cluster.leader !== 0 && cluster.leader !== 3);
+    cluster.advance(20);
+    expect(cluster.core(4).role).toMatchObject({ leader: cluster.leader, canServe: true });
+  });
+});
+
+describe("the outlook of a member that has lost its leader", () => {
+  function lost(...groups: number[][]) {
+    const cluster = new Cluster({ members: ensembleOf(5) });
+    cluster.start(1, 2, 3, 4, 5);
+    cluster.advanceUntil(() => cluster.sids.every((sid) => cluster.core(sid).role.canServe));
+    cluster.sever(...groups);
+    return cluster;
+  }
+
+  it("is an election if the responsive voters are a quorum", () => {
+    const core = lost([5], [1, 2, 3, 4]).core(1);
+    expect([core.electionOutlook((sid) => sid <= 3), core.electionOutlook((sid) => sid <= 2)]).toEqual([
+      "plausible",
+      "noQuorum",
+    ]);
+  });
+
+  it.each([
+    {
+      outlook: "noQuorum",
+      groups: [
+        [1, 2],
+        [3, 4, 5],
+      ],
+    },
+    { outlook: "leftOut", groups: [[1], [5]] },
+  ])("is $outlook after a partition into $groups", ({ outlook, groups }) => {
+    const cluster = lost(...groups);
+    cluster.advance(100);
+    expect(cluster.core(1).electionOutlook(() => true)).toBe(outlook);
+  });
+});

@@ -56,15 +56,19 @@ export class Election {
     return this.active ? Math.min(this.notifyAt, this.finalizeAt) : Number.POSITIVE_INFINITY;
   }
 
-  /** @param hadLeader - This member had a leader until now, so earlier split votes say nothing about the next round. */
-  start(hadLeader = false): void {
+  /**
+   * @param hadLeader - This member had a leader until now, so earlier split votes say nothing about the next round.
+   * @param hasLed - This member steps down, and its observers must learn that, too (§6.1).
+   */
+  start(hadLeader = false, hasLed = false): void {
     const { context } = this;
     if (hadLeader) this.splits = 0;
     this.begin(this.round + 1); // E1
     this.active = true;
     this.notifyMs = context.config.timeouts.notifyMs;
     context.trace("looking", { round: this.round });
-    this.broadcast();
+    // mutation: step-down-notifies-observers
+    this.broadcast(hasLed);
     this.check();
   }
 
@@ -231,7 +235,7 @@ export class Election {
       acceptedEpoch: context.promises.acceptedEpoch,
       leader: 0,
       established: false,
-      unfit: !context.isHealthy,
+      unfit: !context.isEligible,
       // mutation: ask-for-vote
       asks: (hasLoggedVote || isSole) && context.isElector ? true : undefined,
     };
@@ -261,7 +265,7 @@ export class Election {
     // mutation: may-stand
     if (context.isNewcomer || (this.round > 1 && !membership.isQuorum(connected))) return false;
     // mutation: unhealthy-waits
-    return this.standsByChance && (context.isHealthy || this.splits > 0 || !this.isAnyVoterHealthy());
+    return this.standsByChance && (context.isEligible || this.splits > 0 || !this.isAnyVoterHealthy());
   }
 
   /** Whether any connected voter is healthy. A voter that has reported nothing counts as healthy. */
@@ -333,13 +337,13 @@ export class Election {
     this.decide(sid);
   }
 
-  private broadcast(): void {
+  private broadcast(isForAll = false): void {
     const { context } = this;
     const { electionMs } = context.config.timeouts;
     // E4: the vote goes to the voters; observers have to ask. With dynamic reconfiguration, any server may have become
     // a voter.
-    const { guests } = context.config;
-    const receivers = context.peers.filter((sid) => guests === true || this.mayVote(sid) || !context.isKnown(sid));
+    const isOpen = isForAll || context.config.guests === true;
+    const receivers = context.peers.filter((sid) => isOpen || this.mayVote(sid) || !context.isKnown(sid));
     context.broadcast(receivers, this.notify());
     this.notifyAt = context.now + context.spread(this.notifyMs);
     this.notifyMs = Math.min(this.notifyMs * 2, electionMs);

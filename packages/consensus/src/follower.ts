@@ -22,7 +22,7 @@ export class Follower {
   serving = false;
   private readonly context: Context;
   private readonly leave: (why: string) => void;
-  private readonly beganAt: number;
+  readonly beganAt: number;
   private contactAt: number;
   private retryAt: number;
   /** Highest index known to be the same as the leader's (S3). */

@@ -86,6 +86,8 @@ export class Leader {
   readonly reconfiguring: Reconfiguring;
   private readonly newcomers: Newcomers;
   private readonly joins = new Map<number, { readonly acceptedEpoch: number }>();
+  /** The joins of servers without a vote, which wait until this member is elected. */
+  private readonly earlyJoins = new Map<number, Join>();
   private readonly beganAt: number;
   private heartbeatAt: number;
   private bumpedAt = Number.NEGATIVE_INFINITY;
@@ -220,8 +222,8 @@ export class Leader {
     const voter = this.counts(from, message);
     if (voter) this.joins.set(from, { acceptedEpoch: message.acceptedEpoch });
     const offered = phase.claim ?? phase.open;
-    if (phase.state === "claiming" && !voter) return;
-    if (offered !== undefined && this.wouldPromise(message, offered.epoch)) this.offerEpoch(from);
+    if (phase.state === "claiming" && !voter) this.earlyJoins.set(from, message);
+    else if (offered !== undefined && this.wouldPromise(message, offered.epoch)) this.offerEpoch(from);
     else if (phase.state === "claiming") {
       phase.claim = undefined;
       this.claimWhenJoined();
@@ -353,6 +355,9 @@ export class Leader {
     context.trace("elected", { epoch: claim.epoch, start: entry.index, inPlace });
     for (const [sid, ack] of claim.acks) if (ack !== undefined) this.admitLearner(sid, ack);
     this.heartbeat();
+    // mutation: early-join-of-observer
+    for (const [sid, join] of this.earlyJoins) this.join(sid, join);
+    this.earlyJoins.clear();
   }
 
   private hasPromised(sid: number, at: number, { acks }: Claim): boolean {
@@ -530,7 +535,13 @@ export class Leader {
     this.phase = { state: "leading", open: phase.open, claim: undefined, until: Number.POSITIVE_INFINITY };
     context.trace("established", { epoch: this.epoch, commit: index });
     // Servers that joined while the epoch was being opened are admitted now.
-    for (const sid of context.peers) if (this.learners.get(sid)?.active !== true) this.offerEpochIfJoined(sid);
+    for (const sid of context.peers) {
+      if (this.learners.get(sid)?.active === true) continue;
+      this.offerEpochIfJoined(sid);
+      // An observer would otherwise find this leader only when it asks again.
+      const isAsking = !context.membership.isVoter(sid) && context.views.get(sid)?.notify.state === "looking";
+      if (isAsking && context.admits(sid)) context.send(sid, this.notify());
+    }
   }
 
   // ── Learners ───────────────────────────────────────────────────────────────────────────────────────────────
@@ -592,6 +603,7 @@ export class Leader {
    */
   forget(sid: number): void {
     this.joins.delete(sid);
+    this.earlyJoins.delete(sid);
     this.phase.claim?.acks.delete(sid);
     this.dropLearner(sid);
   }
@@ -615,6 +627,7 @@ export class Leader {
 
   linkDown(sid: number): void {
     this.joins.delete(sid);
+    this.earlyJoins.delete(sid);
     const progress = this.learners.get(sid);
     if (progress === undefined) return;
     progress.link = progress.silent ? "silentAndBroken" : "broken";
@@ -625,6 +638,9 @@ export class Leader {
 
   tick(): void {
     const { context, phase } = this;
+    // An idle member has no other write that would show a hung disk.
+    // mutation: timed-out-claim-stands-back
+    if (context.now >= phase.until && phase.claim?.durable === false) context.standsBack = true;
     // mutation: leader-needs-quorum
     if (context.now >= phase.until) this.leave(TIMEOUT_REASONS[phase.state]);
     else if (context.now < this.heartbeatAt) return;
@@ -758,7 +774,7 @@ export class Leader {
       // While this member claims another epoch in place, servers that look for a leader must wait. One
       // with a longer log would have to refuse the claim.
       established: this.settled,
-      unfit: !context.isHealthy,
+      unfit: !context.isEligible,
     };
   }
 
