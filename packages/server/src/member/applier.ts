@@ -20,15 +20,14 @@ import type { RequestThrottle } from "./admission/gates/throttle.ts";
 import type { MemberContext } from "./base/context.ts";
 import { batchOf, prefetches, wantedByTransaction } from "./base/prefetching.ts";
 import { BUDGET } from "./base/turn.ts";
-import type { Client, Proposal, ServerSession } from "./clients/client.ts";
+import type { Client, Proposal, ServerSession, Sessions } from "./clients/client.ts";
 import type { Connections } from "./clients/connections.ts";
 import type { Replies } from "./clients/replies.ts";
 import type { Failover } from "./failover.ts";
 import type { Handshakes } from "./handshakes.ts";
-import { isMove } from "./roles/ownership.ts";
 import type { Role } from "./roles/role.ts";
 import type { Syncs } from "./roles/syncs.ts";
-import type { Sessions } from "./sessions.ts";
+import { isMove } from "./sessions/rules.ts";
 import { writeEpochMembers, writeEpochs } from "./state/boot.ts";
 import type { CommittedAt } from "./state/delivery.ts";
 import type { Formats } from "./state/formats.ts";
@@ -291,7 +290,6 @@ export class Applier implements StateMachine {
     const { client, session, opcode } = proposal;
     const { change } = transaction;
     if (opcode === OpCode.createTTL && change.type === "create") this.parts.base.stats.metrics.ttl_node_created_count++;
-    if (session !== undefined && session.inFlight > 0) session.inFlight--;
     this.parts.throttle?.ended(proposal);
     this.parts.audit?.done(proposal, transaction);
     const latencyMs = this.parts.base.turn.nowMs - proposal.receivedMs;
@@ -363,16 +361,16 @@ export class Applier implements StateMachine {
     if (this.parts.base.insight.shouldSample) this.parts.base.insight.wrote(transaction);
     if (change.type === "multi") this.operationsInRun += change.operations.length;
     else if (change.type === "closeSession") this.operationsInRun += change.paths.length;
-    if (change.type === "createSession") this.sessionCreated(sessionIdOf(transaction), change.timeoutMs);
-    else if (change.type === "closeSession") this.parts.sessions.closed(sessionIdOf(transaction), client);
+    if (change.type === "createSession") this.parts.handshakes.created(sessionIdOf(transaction), change.timeoutMs);
+    else if (change.type === "closeSession") this.sessionClosed(sessionIdOf(transaction), client);
     else if (change.type === "format") this.parts.formats.changed(change);
     else if (isMove(transaction))
-      this.parts.sessions.moved(sessionIdOf(transaction), this.parts.base.tree.applied.index);
+      this.parts.failover.moved(sessionIdOf(transaction), this.parts.base.tree.applied.index);
   }
 
-  private sessionCreated(id: bigint, timeoutMs: number): void {
-    const { base, sessions, handshakes } = this.parts;
-    sessions.created(id, timeoutMs, { index: base.tree.applied.index, isLogged: handshakes.areMovesLogged });
+  private sessionClosed(id: bigint, asker: Client | undefined): void {
+    const session = this.parts.sessions.all.get(id);
+    if (session !== undefined) this.parts.sessions.end(session, "session expired", asker);
   }
 
   /**

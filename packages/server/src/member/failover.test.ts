@@ -267,7 +267,8 @@ describe("the write of a connection whose session has moved is never applied", (
     cluster.release(follower, other);
     await cluster.settle();
     expect(await cluster.ask(moved, requests.children(2, "/q"))).toEqual(["2: "]);
-    expect(cluster.member(other).sessions.all.get(client.sessionId)?.owner).toBe(other);
+    const owned = [...(cluster.member(other).role.leading?.owners.ownedBy(other) ?? [])];
+    expect(owned.map(({ id }) => id)).toContain(client.sessionId);
   });
 });
 

@@ -1,28 +1,20 @@
 /**
- * Keeps clients connected while this member has no leader. The rules K1 to K6 are those of the model
- * (`packages/consensus/spec/sessions.pml`).
- *
- * 1. The connections are held: nothing is dispatched, and nothing is sent. So a client's own timeout protects its
- *    locks.
- * 2. Writes in flight may still be in the log. Their entries are recognised by the session, in order (K3).
- * 3. Under the next leader, this member reclaims each session (K4). The leader then proposes none of its earlier
- *    requests, and names an index behind all that are in the log.
- * 4. Once that index is applied, the other writes are sent again, and the connection goes on (K5).
+ * Keeps clients connected while this member has no leader, by the rules of `sessions/rules.ts`. A held connection gets
+ * no reply, so its client's own timeout protects its locks.
  *
  * **Invariant**: no connection is held once the log has shown that its session was resumed on another server (K2). So
- * a stale connection is never reclaimed. Where this member cannot know, it closes the connection (K6).
+ * a stale connection is never reclaimed.
  */
 import { OpCode } from "@rookery/protocol/client";
 import { sessionIdOf, type Transaction } from "@rookery/tree";
 import type { MemberContext } from "./base/context.ts";
-import type { Client, Proposal, ServerSession } from "./clients/client.ts";
+import type { Client, Proposal, ServerSession, Sessions } from "./clients/client.ts";
 import type { Connections } from "./clients/connections.ts";
 import type { InFlight } from "./clients/in-flight.ts";
 import { Isolation } from "./roles/isolation.ts";
-import { isMove, OWNERSHIP_SINCE_FORMAT } from "./roles/ownership.ts";
 import type { Role } from "./roles/role.ts";
 import type { Syncs } from "./roles/syncs.ts";
-import type { Sessions } from "./sessions.ts";
+import { type Effect, type Event, isMove, OWNERSHIP_SINCE_FORMAT, step } from "./sessions/rules.ts";
 import { STALLED_MS } from "./state/log-space.ts";
 import type { Replication } from "./state/replication.ts";
 import type { Writes } from "./writes.ts";
@@ -69,24 +61,72 @@ export class Failover {
     // Another leader may give their indexes to other entries.
     for (const proposal of inFlight.proposed) Object.assign(proposal, { index: 0, transaction: undefined });
     const mayWait = !replication.installing && !this.isolation.lastsFor(ANSWER_SHARE.atLoss);
-    connections.dropAll(
-      "this server's part in the ensemble changed",
-      (client) => !mayWait || !canBeHeld(client, base.turn.nowMs),
-    );
-    for (const client of connections.clients) {
-      if (client.state !== "open" || this.held.has(client)) continue;
-      this.held.set(client, base.turn.nowMs);
-      client.outbox.isHeld = true;
-      // The session's own flag ends with the role.
-      client.inbox.isEnding ||= client.session?.closing === true;
-    }
+    const clients = [...connections.clients].filter(({ state }) => state !== "new");
+    const eventOf = (client: Client) => (mayWait && canBeHeld(client, base.turn.nowMs) ? "leaderLost" : "leaderLostInDoubt");
+    this.dispatch(clients, eventOf, "this server's part in the ensemble changed");
   }
 
   /** Closes the held connections. Their clients learn of a connection loss. */
   giveUp(reason: string, isAffected: (client: Client) => boolean = () => true): void {
-    if (!this.isHolding) return;
-    this.parts.connections.dropAll(reason, (client) => this.held.has(client) && isAffected(client));
+    if (this.isHolding) this.dispatch([...this.held.keys()].filter(isAffected), () => "giveUp", reason);
     this.forgetClosed();
+  }
+
+  /**
+   * The entry at `index` shows that the session was resumed. A connection from before that is stale. As in ZooKeeper,
+   * it may still read, but only until this member loses its leader.
+   */
+  moved(id: bigint, index: number): void {
+    const client = this.parts.sessions.all.get(id)?.client;
+    // mutation: close-stale-connection
+    if (client === undefined || client.grantIndex >= index) return;
+    this.dispatch([client], () => "moved", "the session has moved");
+  }
+
+  // ── Effects ────────────────────────────────────────────────────────────────────────────────────────────────
+
+  /**
+   * Takes each connection one step further, and performs the effects.
+   * @param reason - Why a connection is closed, if it is.
+   * @param index - The index that the leader has named, if the event brings one.
+   */
+  private dispatch(clients: readonly Client[], eventOf: (client: Client) => Event, reason = "", index = 0): void {
+    const closing = new Set<Client>();
+    for (const client of clients) {
+      if (client.state === "closed") continue;
+      const [continuity, effect] = step(client.continuity, eventOf(client));
+      client.continuity = continuity;
+      if (effect === "close") closing.add(client);
+      else this.perform(effect, client, index);
+    }
+    this.parts.connections.dropSome(closing, reason);
+  }
+
+  private perform(effect: Exclude<Effect, "close">, client: Client, index: number): void {
+    const { base, role, replication, syncs } = this.parts;
+    const session = sessionOf(client);
+    switch (effect) {
+      case "none":
+        return;
+      case "hold":
+        this.held.set(client, base.turn.nowMs);
+        client.outbox.isHeld = true;
+        // The session's own state ends with the role.
+        client.inbox.isEnding ||= session.state !== "open";
+        return;
+      case "reclaim": {
+        const { epoch } = replication.role;
+        if (role.leading === undefined) role.forwarding?.reclaim(client, epoch);
+        else this.reclaimed(client, role.leading.reclaim(base.sid, session, epoch, session.timeoutMs));
+        return;
+      }
+      case "awaitIndex":
+        // mutation: resend-behind-index
+        syncs.whenApplied(index, () => this.dispatch([client], () => "applied"));
+        return;
+      case "resend":
+        this.release(client);
+    }
   }
 
   private forgetClosed(): void {
@@ -140,35 +180,23 @@ export class Failover {
 
   /** The member leads or follows again, and has applied the start of the epoch. */
   reclaim(): void {
-    const { base, role, replication } = this.parts;
+    const { base, role } = this.parts;
     const { leading, forwarding } = role;
     const format = forwarding && (base.peers?.formatOf?.(forwarding.leader) ?? 0);
     const servesClients = leading === undefined || base.options.ensemble?.leaderServes !== false;
     if (role.isBehind || !servesClients || (format ?? OWNERSHIP_SINCE_FORMAT) < OWNERSHIP_SINCE_FORMAT)
       this.giveUp("its session cannot go on under this leader");
-    const { epoch } = replication.role;
     this.forgetClosed();
-    for (const client of this.held.keys()) {
-      const session = sessionOf(client);
-      if (session.local) this.release(client);
-      else if (leading === undefined) forwarding?.reclaim(client, epoch);
-      else this.reclaimed(client, leading.reclaim(base.sid, session, epoch, session.timeoutMs));
-    }
+    this.dispatch([...this.held.keys()], (client) => (sessionOf(client).isLocal ? "leaderFoundForLocal" : "leaderFound"));
   }
 
   /** @param outcome - An index behind all of the session's entries, or an error code. */
   reclaimed(client: Client, outcome: number): void {
-    if (outcome <= 0) {
-      this.parts.connections.drop(client, "the session has ended or moved");
-      return;
-    }
-    // mutation: resend-behind-index
-    this.parts.syncs.whenApplied(outcome, () => this.release(client));
+    this.dispatch([client], () => (outcome > 0 ? "granted" : "refused"), "the session has ended or moved", outcome);
   }
 
   private release(client: Client): void {
     const { base, connections, syncs, writes } = this.parts;
-    if (client.state === "closed") return;
     this.held.delete(client);
     // mutation: resend-writes
     for (const write of [...undecidedWritesOf(client)]) writes.sendAgain(write);
@@ -180,16 +208,16 @@ export class Failover {
   }
 }
 
-/** Whether the log will show the outcome of all that the connection has asked for, and any move of its session. */
+/** Whether the log will show the outcome of all that the connection has asked for. */
 function canBeHeld(client: Client, nowMs: number): boolean {
-  if (client.state !== "open" || !client.tenure.isLogged) return false;
+  if (client.state !== "open") return false;
   const writes = [...client.waiting].filter((one) => one.isWrite);
-  const { local, upgrading, closing } = sessionOf(client);
+  const { isLocal, scope, state } = sessionOf(client);
   // No leader knows a local session, so none can tell its earlier requests from those that are sent again.
   // mutation: local-writes-close
-  if (local && (upgrading || writes.length > 0)) return false;
+  if (isLocal && (scope === "upgrading" || writes.length > 0)) return false;
   // The requests of a session that others were ending have been discarded.
-  if (closing && writes.at(-1)?.opcode !== OpCode.closeSession) return false;
+  if (state !== "open" && writes.at(-1)?.opcode !== OpCode.closeSession) return false;
   // A leader is replaced if no quorum has disk space for its entries. They must not stall the next one too.
   return writes.every(({ opcode, receivedMs }) => opcode !== OpCode.reconfig && nowMs - receivedMs < STALLED_MS);
 }

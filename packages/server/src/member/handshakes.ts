@@ -11,21 +11,28 @@ import { JuteReader, OpCode, ProtocolError, sessionPassword } from "@rookery/pro
 import type { PeerMessage } from "@rookery/protocol/peer";
 import { DEFAULT_OPTIONS } from "../options.ts";
 import type { MemberContext } from "./base/context.ts";
-import { type Client, type ClientState, proposalOf, ServerSession, type Tenure } from "./clients/client.ts";
+import { type Client, type ClientState, proposalOf, type ServerSession, type Sessions } from "./clients/client.ts";
 import { ConnectionThrottle } from "./clients/connection-throttle.ts";
 import type { Connections } from "./clients/connections.ts";
 import { reportRefusal } from "./clients/refusing.ts";
 import type { Forwarder } from "./roles/forwarder.ts";
 import type { LeaderRole } from "./roles/leader-role.ts";
-import { OWNERSHIP_SINCE_FORMAT } from "./roles/ownership.ts";
 import type { Role } from "./roles/role.ts";
 import type { Syncs } from "./roles/syncs.ts";
-import type { Sessions } from "./sessions.ts";
+import { OWNERSHIP_SINCE_FORMAT } from "./sessions/rules.ts";
 import type { Formats } from "./state/formats.ts";
 import type { Replication } from "./state/replication.ts";
 import type { Writes } from "./writes.ts";
 
 type Revalidate = Extract<PeerMessage, { type: "revalidate" }>;
+
+/** How a connection comes by its session. */
+interface Grant {
+  /** The session's entries up to this index are those of earlier connections. */
+  readonly index: number;
+  /** The log will show it if the session moves to another server. */
+  readonly isLogged: boolean;
+}
 
 export class Handshakes {
   /** The shortest and the longest session timeout that a client can get. */
@@ -121,12 +128,9 @@ export class Handshakes {
   }
 
   private newSession(client: Client, timeoutMs: number): void {
-    const session = new ServerSession(this.sessions.takeId(), timeoutMs, this.base.turn.nowMs);
     if (this.base.options.ensemble?.localSessions === true) {
-      this.sessions.all.set(session.id, session);
-      session.local = true;
-      this.sessions.localClock.add(session);
-      client.tenure = this.localTenure;
+      const session = this.sessions.open("local", timeoutMs);
+      grant(client, this.localGrant);
       this.admit(client, session, timeoutMs);
       this.base.stats.sessionsOpened++;
       return;
@@ -140,9 +144,15 @@ export class Handshakes {
       );
       return;
     }
-    this.sessions.all.set(session.id, session);
+    const session = this.sessions.open("global", timeoutMs);
     this.attach(client, session, "opening");
     this.writes.command(proposalOf(client, session, 0, OpCode.createSession, this.base.turn.nowMs), session);
+  }
+
+  /** The entry that creates a session has been applied. */
+  created(id: bigint, timeoutMs: number): void {
+    const { client } = this.sessions.created(id, timeoutMs);
+    if (client?.grantIndex === 0) grant(client, { index: this.base.tree.applied.index, isLogged: this.areMovesLogged });
   }
 
   /** Resumes a session that the client opened on this server or on another. */
@@ -153,7 +163,7 @@ export class Handshakes {
     // only if it must have been local to this server.
     const { localSessions = false, localSessionsUpgrading = false } = this.base.options.ensemble ?? {};
     const isGone = known === undefined && localSessions && this.sessions.wasLocal(id, localSessionsUpgrading);
-    if (this.role.isReadOnly && known?.local !== true && !isGone) {
+    if (this.role.isReadOnly && known?.isLocal !== true && !isGone) {
       this.connections.drop(client, "a global session cannot be renewed without a quorum");
       return;
     }
@@ -162,12 +172,9 @@ export class Handshakes {
       return;
     }
     if (known?.client !== undefined) this.connections.drop(known.client, "the session moved to another connection");
-    if (known?.local === true) {
-      this.sessions.localClock.remove(known);
-      known.timeoutMs = timeoutMs;
-      known.heardMs = this.base.turn.nowMs;
-      this.sessions.localClock.add(known);
-      this.resume(client, known, timeoutMs, this.localTenure);
+    if (known?.isLocal === true) {
+      this.sessions.renew(known, timeoutMs);
+      this.resume(client, known, timeoutMs, this.localGrant);
     } else if (this.role.leading !== undefined) {
       this.resumeHere(client, id, timeoutMs, this.role.leading);
     } else if (this.role.forwarding !== undefined) {
@@ -187,7 +194,7 @@ export class Handshakes {
   }
 
   /** A local session cannot move. Read-only mode must end with its connections, so that their clients may write. */
-  private get localTenure(): Tenure {
+  private get localGrant(): Grant {
     return { index: 0, isLogged: this.areMovesLogged && !this.role.isReadOnly };
   }
 
@@ -195,7 +202,7 @@ export class Handshakes {
     const { base, sessions, areMovesLogged: isLogged } = this;
     client.state = "opening";
     const reopen = (valid: boolean | undefined) =>
-      this.reopen(client, valid, sessions.all.get(id), timeoutMs, { index: 0, isLogged });
+      this.reopen(client, valid, id, timeoutMs, { index: 0, isLogged });
     const revalidate = () => leading.revalidate(base.sid, id, timeoutMs, (isGranted) => reopen(isGranted || undefined));
     if (!base.turn.isLeadershipUnconfirmed && sessions.all.get(id)?.tree !== undefined && revalidate()) return;
     this.whenDecided(leading, id, (decided) => {
@@ -213,7 +220,8 @@ export class Handshakes {
     const { id: question, sessionHigh, sessionLow, timeoutMs } = message;
     const id = (BigInt(sessionHigh | 0) << 32n) | BigInt(sessionLow >>> 0);
     const answer = (valid: boolean) => {
-      const index = this.sessions.all.get(id)?.lastIndex ?? 0;
+      const session = this.sessions.all.get(id);
+      const index = session === undefined ? 0 : leading.owners.of(session).lastIndex;
       replication.send(from, { type: "revalidateReply", id: question, valid, index });
     };
     const revalidate = () => leading.revalidate(from, id, timeoutMs, (isGranted) => isGranted && answer(true));
@@ -236,7 +244,7 @@ export class Handshakes {
       else
         this.syncs.whenApplied(index, () => {
           const session = this.sessions.all.get(id);
-          const pending = session !== undefined && !session.local && (session.closing || session.tree === undefined);
+          const pending = session !== undefined && !session.isLocal && (session.state === "closing" || session.tree === undefined);
           if (pending) this.whenDecided(leading, id, then);
           else then(true);
         });
@@ -245,50 +253,48 @@ export class Handshakes {
   }
 
   private askLeader(client: Client, id: bigint, timeoutMs: number, forwarding: Forwarder): void {
-    const asked = new ServerSession(id, timeoutMs, this.base.turn.nowMs);
     const { areMovesLogged: isLogged } = this;
     client.state = "opening";
-    forwarding.revalidate(asked, timeoutMs, (valid, index) => {
-      // The entry that creates the session may still be on its way to this server.
-      this.reopen(client, valid, this.sessions.all.get(id) ?? asked, timeoutMs, { index, isLogged });
-    });
+    forwarding.revalidate(id, timeoutMs, (valid, index) => this.reopen(client, valid, id, timeoutMs, { index, isLogged }));
   }
 
   /** Completes the handshake once the session is revalidated. `valid` is undefined if the leader did not answer. */
   private reopen(
     client: Client,
     valid: boolean | undefined,
-    session: ServerSession | undefined,
+    id: bigint,
     timeoutMs: number,
-    tenure: Tenure,
+    granted: Grant,
   ): void {
     if (client.state === "closed") return;
     if (valid === undefined) {
       this.connections.drop(client, "no leader confirmed whether the session has expired");
       return;
     }
-    if (!valid || session === undefined) {
+    if (!valid) {
       this.expired(client);
       return;
     }
-    this.sessions.all.set(session.id, session);
+    // The entry that creates the session may still be on its way to this server.
+    const session = this.sessions.expect(id, timeoutMs);
     if (session.client !== undefined) this.connections.drop(session.client, "the session moved to another connection");
-    session.timeoutMs = timeoutMs;
-    session.heardMs = this.base.turn.nowMs;
-    this.resume(client, session, timeoutMs, tenure);
+    this.sessions.renew(session, timeoutMs);
+    this.resume(client, session, timeoutMs, granted);
   }
 
   /**
    * Grants the session, and reads the client's requests once the session's earlier writes are applied here. The leader
    * has discarded those that it had not proposed. A leader of release 1.0 has not, and no leader is asked about a local
    * session, so a follower also awaits the answers to what it has forwarded.
-   * @param tenure - Its index is the session's last log entry, if the leader has named it.
+   * @param granted - Its index is the session's last log entry, if the leader has named it.
    */
-  private resume(client: Client, session: ServerSession, timeoutMs: number, tenure: Tenure): void {
-    const { index } = tenure;
-    client.tenure = session.local ? tenure : { ...tenure, index: Math.max(index, session.lastIndex) };
+  private resume(client: Client, session: ServerSession, timeoutMs: number, granted: Grant): void {
+    const { leading, forwarding } = this.role;
+    const lastIndex = () =>
+      Math.max(granted.index, (leading?.owners.of(session) ?? forwarding?.progressOf(session))?.lastIndex ?? 0);
+    grant(client, session.isLocal ? granted : { ...granted, index: lastIndex() });
     // mutation: resume-behind-writes
-    if (session.undecided === 0 && this.base.tree.applied.index >= Math.max(index, session.lastIndex)) {
+    if (!forwarding?.progressOf(session).undecided && this.base.tree.applied.index >= lastIndex()) {
       this.admit(client, session, timeoutMs);
       return;
     }
@@ -296,7 +302,7 @@ export class Handshakes {
     this.attach(client, session, "opening");
     this.connectResponse(client, timeoutMs, session.id);
     const whenApplied = () =>
-      this.syncs.whenApplied(Math.max(index, session.lastIndex), () => {
+      this.syncs.whenApplied(lastIndex(), () => {
         if (client.state === "closed") return;
         client.state = "open";
         this.connections.liveness.heard(client, this.base.turn.nowMs);
@@ -321,7 +327,7 @@ export class Handshakes {
   private attach(client: Client, session: ServerSession, state: ClientState): void {
     client.session = session;
     client.state = state;
-    session.client = client;
+    this.sessions.attach(session, client);
   }
 
   private connectResponse(client: Client, timeoutMs: number, id: bigint): void {
@@ -335,6 +341,11 @@ export class Handshakes {
     out.endFrame(frame);
     client.wrote();
   }
+}
+
+function grant(client: Client, { index, isLogged }: Grant): void {
+  client.grantIndex = index;
+  client.continuity = isLogged ? "open" : "unlogged";
 }
 
 const NO_PASSWORD = new Uint8Array(16);

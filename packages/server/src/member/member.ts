@@ -25,6 +25,7 @@ import { MeasuredPeers } from "./base/measured-peers.ts";
 import { Pauses } from "./base/pauses.ts";
 import type { Timer } from "./base/ports.ts";
 import { Authentication } from "./clients/authentication.ts";
+import type { Sessions } from "./clients/client.ts";
 import { ClientLimits } from "./clients/client-limits.ts";
 import { Connections } from "./clients/connections.ts";
 import { InFlight } from "./clients/in-flight.ts";
@@ -41,7 +42,7 @@ import { Leaderless } from "./roles/leaderless.ts";
 import { Role } from "./roles/role.ts";
 import { Syncs } from "./roles/syncs.ts";
 import { Voteless } from "./roles/voteless.ts";
-import { Sessions } from "./sessions.ts";
+import { SessionTable } from "./sessions/table.ts";
 import { refuseOthersData, withRecordedMembers } from "./state/belonging.ts";
 import { bootOf, coreConfigOf } from "./state/boot.ts";
 import { ClusterIdentity } from "./state/cluster-identity.ts";
@@ -168,7 +169,8 @@ export class Member {
     this.spaceReports = new SpaceReports(base);
 
     const inFlight = new InFlight();
-    this.connections = new Connections(base);
+    this.sessions = new SessionTable(base, (client, reason) => this.connections.drop(client, reason));
+    this.connections = new Connections(base, this.sessions);
     this.replies = new Replies(base, this.connections);
     this.role = new Role(base, replication);
     const { connections, replies, role } = this;
@@ -179,7 +181,6 @@ export class Member {
     this.voteless = new Voteless(base, role, replication);
     this.compactions = new Compactions(base, role, replication);
 
-    this.sessions = new Sessions(base, role, connections);
     const { formats, snapshots, throttle, syncs, autoJoin, sessions } = this;
     const audit = ports.audit && new Audit(ports.audit, base.longWork);
     this.writes = new Writes(base, role, connections, replies, sessions, throttle, audit);
@@ -226,7 +227,7 @@ export class Member {
   private async start(boot: BootState): Promise<void> {
     const { base, role, replication } = this;
     const { options, engine, runtime, logger, turn } = base;
-    this.sessions.remember();
+    this.sessions.reload();
     this.timers = [
       runtime.every(base.checkMs, () => turn.run(() => this.tick())),
       runtime.every(Math.max(10, Math.floor(options.tickTimeMs / 2)), () => turn.run(() => role.forwarding?.touch())),
@@ -361,7 +362,7 @@ export class Member {
     base.tree = base.openTree();
     this.membership.reload();
     this.commits.forget();
-    this.sessions.remember();
+    this.sessions.reload();
     this.endRecount = recountDigest(base);
     const { applied, nodeCount } = base.tree;
     base.logger.info(

@@ -6,7 +6,7 @@
 import type { RoleState } from "@rookery/consensus";
 import type { PeerMessage } from "@rookery/protocol/peer";
 import type { MemberContext } from "./base/context.ts";
-import type { Client, Proposal } from "./clients/client.ts";
+import type { Client, Proposal, Sessions } from "./clients/client.ts";
 import type { Connections } from "./clients/connections.ts";
 import type { InFlight } from "./clients/in-flight.ts";
 import type { Failover } from "./failover.ts";
@@ -17,10 +17,9 @@ import { Forwarder, type SequenceNumbers } from "./roles/forwarder.ts";
 import { HandOver } from "./roles/hand-over.ts";
 import { LeaderRole } from "./roles/leader-role.ts";
 import type { Leaderless } from "./roles/leaderless.ts";
-import { RECLAIM } from "./roles/ownership.ts";
 import type { Role } from "./roles/role.ts";
 import type { Syncs } from "./roles/syncs.ts";
-import type { Sessions } from "./sessions.ts";
+import { RECLAIM } from "./sessions/rules.ts";
 import type { Formats } from "./state/formats.ts";
 import type { Membership } from "./state/membership.ts";
 import type { Replication } from "./state/replication.ts";
@@ -98,8 +97,8 @@ export class RoleChanges {
   }
 
   private lead(): void {
-    const { base, role, sessions } = this.parts;
-    role.leading = new LeaderRole({ ...this.parts, sessions: sessions.all });
+    const { base, role } = this.parts;
+    role.leading = new LeaderRole(this.parts);
     role.sinceMs = base.runtime.wallMs();
   }
 
@@ -132,7 +131,7 @@ export class RoleChanges {
     this.parts.inFlight.forget();
     this.parts.writes.forget();
     this.parts.syncs.forget();
-    this.parts.sessions.forgetUncreated();
+    this.parts.sessions.endRole(({ outbox }) => outbox.isHeld);
   }
 
   onPeerMessage(from: number, message: PeerMessage): void {

@@ -6,7 +6,7 @@ import { ErrorCode, isKeeperWrite, JuteReader, OpCode } from "@rookery/protocol/
 import type { Audit } from "../audit/audit.ts";
 import type { RequestThrottle } from "./admission/gates/throttle.ts";
 import type { MemberContext } from "./base/context.ts";
-import { type Client, type Proposal, proposalOf, type ServerSession } from "./clients/client.ts";
+import { type Client, type Proposal, proposalOf, type ServerSession, type Sessions } from "./clients/client.ts";
 import type { Connections } from "./clients/connections.ts";
 import { createsEphemeral } from "./clients/local-sessions.ts";
 import { reportRefusal } from "./clients/refusing.ts";
@@ -14,7 +14,6 @@ import type { Replies } from "./clients/replies.ts";
 import type { Forwarder } from "./roles/forwarder.ts";
 import type { Role } from "./roles/role.ts";
 import { freesSpace } from "./roles/space-freeing.ts";
-import type { Sessions } from "./sessions.ts";
 
 export class Writes {
   private readonly input = new JuteReader();
@@ -42,7 +41,7 @@ export class Writes {
       this.refuse(client, xid, opcode);
       return;
     }
-    if (session.local && !this.mayWriteLocally(client, session, xid, opcode, buffer, start, end)) return;
+    if (session.isLocal && !this.mayWriteLocally(client, session, xid, opcode, buffer, start, end)) return;
     const { nowMs } = this.base.turn;
     const proposal = proposalOf(
       client,
@@ -77,7 +76,7 @@ export class Writes {
       this.send(proposal, client as Client, session, buffer);
       return;
     }
-    session.closing = true;
+    this.sessions.beginClose(session);
     this.sendCommand(proposal, session);
   }
 
@@ -91,12 +90,12 @@ export class Writes {
     start: number,
     end: number,
   ): void {
-    if (session.local && !session.upgrading) {
+    if (session.scope === "local") {
       this.closeLocal(session, client, xid);
     } else if (this.lacksSpaceFor(opcode, buffer, start, end)) {
       this.refuse(client, xid, opcode);
     } else {
-      session.closing = true;
+      this.sessions.beginClose(session);
       this.command(proposalOf(client, session, xid, OpCode.closeSession, this.base.turn.nowMs), session);
     }
   }
@@ -120,12 +119,12 @@ export class Writes {
 
   /** Ends a session as if it had expired. Does nothing while this member cannot write, or if the session is ending. */
   endSession(session: ServerSession, reason: string): void {
-    if (!this.role.serving || this.role.isReadOnly || session.closing || session.gone) return;
-    if (session.local && !session.upgrading) {
-      this.sessions.forgetLocal(session, reason);
+    if (!this.role.serving || this.role.isReadOnly || session.state !== "open") return;
+    if (session.scope === "local") {
+      this.sessions.end(session, reason);
       return;
     }
-    session.closing = true;
+    this.sessions.beginClose(session);
     this.command(proposalOf(undefined, session, 0, OpCode.closeSession, this.base.turn.nowMs), session);
   }
 
@@ -161,7 +160,7 @@ export class Writes {
   refused(proposal: Proposal, code: number): void {
     const { client, session } = proposal;
     this.discarded(proposal);
-    if (session !== undefined) session.closing = false;
+    if (session !== undefined) this.sessions.cancelClose(session);
     if (client !== undefined && client.state !== "closed")
       this.connections.drop(
         client,
@@ -202,21 +201,19 @@ export class Writes {
     end: number,
   ): boolean {
     this.input.reset(buffer, start + 8, end);
-    if (session.upgrading || !createsEphemeral(opcode, this.input)) return true;
+    if (session.scope === "upgrading" || !createsEphemeral(opcode, this.input)) return true;
     if (this.base.options.ensemble?.localSessionsUpgrading !== true) {
       this.replies.answerLater(client, xid, opcode, ErrorCode.EPHEMERALONLOCALSESSION, "applied", false);
       return false;
     }
-    session.upgrading = true;
+    this.sessions.beginUpgrade(session);
     this.command(proposalOf(undefined, session, 0, OpCode.createSession, this.base.turn.nowMs), session);
     return true;
   }
 
   private closeLocal(session: ServerSession, client: Client, xid: number): void {
-    session.closing = true;
     this.replies.answerLater(client, xid, OpCode.closeSession, ErrorCode.OK, "applied", true);
-    this.sessions.localClock.remove(session);
-    this.sessions.forget(session);
+    this.sessions.end(session, "session closed", client);
     this.base.stats.sessionsClosed++;
   }
 }

@@ -348,11 +348,12 @@ class ReportingPort implements AdminPort {
   *sessions(): Generator<SessionFacts> {
     const { member } = this;
     for (const session of member.sessions.all.values()) {
-      const { client, owner } = session;
+      const { client } = session;
+      const owner = member.role.leading?.owners.of(session).owner ?? 0;
       yield {
         id: BigInt.asUintN(64, session.id),
         timeoutMs: session.timeoutMs,
-        local: session.local,
+        local: session.isLocal,
         client: client === undefined ? undefined : { address: client.transport.address, port: client.transport.port },
         server: client === undefined ? (owner === 0 ? undefined : owner) : member.base.sid,
         ephemerals: session.tree?.ephemerals ?? NO_PATHS,

@@ -12,7 +12,7 @@ export type Ended = "ended" | "unknown" | "elsewhere" | "not serving";
 export function endSession(member: Member, id: bigint): Ended {
   if (!member.role.serving || member.role.isReadOnly) return "not serving";
   const session = member.sessions.all.get(BigInt.asIntN(64, id));
-  if (session === undefined || session.closing) return "unknown";
+  if (session?.state !== "open") return "unknown";
   if (member.role.leading === undefined && session.client === undefined) return "elsewhere";
   member.base.turn.begin();
   member.writes.endSession(session, "an operator has ended the session");

@@ -112,7 +112,7 @@ export class Pump {
     this.parts.connections.liveness.heard(client, turn.nowMs);
     const request = this.arriving.set(buffer, start, end, inbox.arrivedMs || turn.nowMs);
     const isPing =
-      request.opcode === OpCode.ping && (client.state === "open" || client.tenure.index > 0) && !this.hasPinged;
+      request.opcode === OpCode.ping && (client.state === "open" || client.grantIndex > 0) && !this.hasPinged;
     this.hasPinged ||= isPing;
     // mutation: ping-passes-cold-write
     if (isPing && client.waiting.length > 0 && this.answersPing(client)) return true;
@@ -159,7 +159,7 @@ export class Pump {
       base.isDraining ||
       client.state === "closed" ||
       client.inbox.isEnding ||
-      client.session?.closing === true ||
+      (client.session !== undefined && client.session.state !== "open") ||
       base.isEnding
     );
   }

@@ -1,13 +1,14 @@
 /**
- * One connection as the member sees it: its identities, its session, its waiting requests and its replies. Connection
- * and session refer to each other, so both are in this file.
+ * One connection as the member sees it: its identities, its session, its waiting requests and its replies.
  */
 import { type JuteWriter, Permission } from "@rookery/protocol/client";
 import type { AclList, AuthConfig, Identity, KeeperReader, ReadBound, Transaction, TreeSession } from "@rookery/tree";
 import { permits } from "@rookery/tree";
 import type { Transport } from "../base/ports.ts";
-import type { Timed } from "../base/session-clock.ts";
 import type { Stats } from "../base/stats.ts";
+import type { Continuity } from "../sessions/rules.ts";
+import type { Session } from "../sessions/session.ts";
+import type { SessionTable } from "../sessions/table.ts";
 import { ConnectionStats } from "./connection-stats.ts";
 import { Dialect } from "./dialect.ts";
 import type { Inbox } from "./inbox.ts";
@@ -83,56 +84,8 @@ export interface Held {
   isReserved: boolean;
 }
 
-/**
- * A session on the member that holds it. It adds the timing and the connection to what the tree knows of the session.
- */
-export class ServerSession implements Timed {
-  readonly id: bigint;
-  /** The id in halves, unsigned 32 bits each. */
-  readonly high: number;
-  readonly low: number;
-  timeoutMs: number;
-  heardMs: number;
-  dueMs = 0;
-  /** The connection that holds the session now. */
-  client: Client | undefined;
-  /** A close is in flight. Requests of the session are dropped. */
-  closing = false;
-  /** This member has forgotten the session. */
-  gone = false;
-  /** How many of the session's proposals are not applied yet. */
-  inFlight = 0;
-  /** The log index of the session's newest write that this member has proposed or forwarded in its present role. */
-  lastIndex = 0;
-  /** On a follower: how many of the session's forwarded requests the leader has not answered. */
-  undecided = 0;
-  /**
-   * On the leader: goes up when the session is created, reconnects or expires. Requests that arrived in an earlier
-   * generation are void.
-   */
-  generation = 0;
-  /** What the tree knows of the session; undefined until its creation has been applied. */
-  tree: TreeSession | undefined;
-  /**
-   * On the leader: the server by which the client last came. Only that server may write for the session. 0 while it is
-   * unknown.
-   */
-  owner = 0;
-  /** On the leader: the only server on which a connection of the session can outlive this leader. 0 if unknown. */
-  loggedOwner = 0;
-  /** The session lives on this member alone. */
-  local = false;
-  /** The session is being upgraded from local to global. */
-  upgrading = false;
-
-  constructor(id: bigint, timeoutMs: number, heardMs: number) {
-    this.id = id;
-    this.high = Number(BigInt.asUintN(32, id >> 32n));
-    this.low = Number(BigInt.asUintN(32, id));
-    this.timeoutMs = timeoutMs;
-    this.heardMs = heardMs;
-  }
-}
+export type ServerSession = Session<Client>;
+export type Sessions = SessionTable<Client>;
 
 /** What the limits per client need to know of a connection. */
 export interface Metered {
@@ -143,16 +96,6 @@ export interface Metered {
   isLimited(): boolean;
   closed(): void;
 }
-
-/** How a connection has come by its session. */
-export interface Tenure {
-  /** The session's entries up to this index are those of earlier connections. */
-  readonly index: number;
-  /** The log will show it if the session moves to another server, so the connection can outlive its leader. */
-  readonly isLogged: boolean;
-}
-
-const NO_TENURE: Tenure = { index: 0, isLogged: false };
 
 export type ClientState = "new" | "opening" | "open" | "closed";
 
@@ -166,7 +109,10 @@ export class Client implements KeeperReader {
   readonly acceptedMs: number;
   identities: readonly Identity[];
   session: ServerSession | undefined = undefined;
-  tenure = NO_TENURE;
+  /** The session's entries up to this index are those of earlier connections. */
+  grantIndex = 0;
+  /** Whether the connection can outlive its leader, and how far it has. */
+  continuity: Continuity = "unlogged";
   state: ClientState = "new";
   readonly dialect = new Dialect();
   readonly inbox: Inbox;

@@ -7,7 +7,7 @@ import { Fifo } from "@rookery/protocol/internal";
 import type { MemberContext } from "../base/context.ts";
 import type { Transport } from "../base/ports.ts";
 import { BUDGET } from "../base/turn.ts";
-import { Client, type Held, type ServerSession } from "./client.ts";
+import { Client, type Held, type ServerSession, type Sessions } from "./client.ts";
 import { Inbox } from "./inbox.ts";
 import { Liveness } from "./liveness.ts";
 import { LARGE_REPLY_BYTES, Outbox } from "./outbox.ts";
@@ -56,9 +56,12 @@ export class Connections {
   /** How many bytes a client may leave unread however tight the memory is. */
   private readonly backlogBytesMin: number;
 
-  constructor(private readonly base: MemberContext) {
+  constructor(
+    private readonly base: MemberContext,
+    private readonly sessions: Sessions,
+  ) {
     this.memory = new ReplyMemory(base.options, this.wakeups);
-    this.liveness = new Liveness(base, this);
+    this.liveness = new Liveness(base, sessions, this);
     this.backlogBytesMin = Math.min(base.options.outputBytesPause, LARGE_REPLY_BYTES);
   }
 
@@ -99,8 +102,8 @@ export class Connections {
     client.outbox.clear();
     const { session } = client;
     if (session?.client !== client) return;
-    session.client = undefined;
-    if (!session.local) this.left?.push(session);
+    this.sessions.detach(session);
+    if (!session.isLocal) this.left?.push(session);
   }
 
   private forgetWatches(client: Client): void {
@@ -118,8 +121,12 @@ export class Connections {
   }
 
   /** Drops the clients that have asked for a session. From now on none of them is answered. */
-  dropAll(reason: string, isAffected: (client: Client) => boolean = () => true): void {
-    const clients = [...this.clients].filter((client) => client.state !== "new" && isAffected(client));
+  dropAll(reason: string): void {
+    this.dropSome([...this.clients].filter(({ state }) => state !== "new"), reason);
+  }
+
+  dropSome(some: Iterable<Client>, reason: string): void {
+    const clients = [...some];
     for (const client of clients) this.leave(client, reason);
     for (const { transport } of clients.slice(0, CLOSED_AT_ONCE)) transport.destroy();
     for (const { transport } of clients.slice(CLOSED_AT_ONCE)) this.closeSoon(() => transport.destroy());

@@ -11,7 +11,7 @@
  * - Where that is not enough, the connection is closed. A live client reconnects, and keeps its session.
  */
 import type { MemberContext } from "../base/context.ts";
-import type { Client, ServerSession } from "./client.ts";
+import type { Client, ServerSession, Sessions } from "./client.ts";
 import { reportRefusal, whoIs } from "./refusing.ts";
 
 /** The bounds of the excuses, as shares of the session timeout. */
@@ -34,6 +34,7 @@ export class Liveness {
 
   constructor(
     private readonly base: MemberContext,
+    private readonly sessions: Sessions,
     private readonly connections: Host,
   ) {
     this.checkedMs = Math.floor(base.turn.nowMs);
@@ -42,7 +43,7 @@ export class Liveness {
   /** Bytes have come from the client. */
   heard({ session, vitals }: Client, nowMs: number): void {
     vitals.silentMs = 0;
-    if (session !== undefined) session.heardMs = nowMs;
+    if (session !== undefined) this.sessions.heard(session, nowMs);
   }
 
   /** The transport has drained. If the client's requests had to wait for that, it has read, and so it lives. */
@@ -77,7 +78,7 @@ export class Liveness {
     const excusedMs = isDelayed ? WAITING_SHARE * session.timeoutMs : 0;
     // mutation: waiting-is-heard
     if (isDelayed && inbox.isStalled) this.heard(client, turn.nowMs);
-    else if (isDelayed && vitals.silentMs <= excusedMs) session.heardMs = turn.nowMs;
+    else if (isDelayed && vitals.silentMs <= excusedMs) this.sessions.heard(session, turn.nowMs);
     const silentMsMax = excusedMs + session.timeoutMs + SILENT_TICKS * options.tickTimeMs;
     return vitals.silentMs > silentMsMax ? "it has sent nothing for its session timeout" : undefined;
   }

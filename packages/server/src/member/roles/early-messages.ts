@@ -5,7 +5,7 @@
 import type { PeerMessage } from "@rookery/protocol/peer";
 import type { MemberContext } from "../base/context.ts";
 import type { Replication } from "../state/replication.ts";
-import { RECLAIM } from "./ownership.ts";
+import { RECLAIM } from "../sessions/rules.ts";
 
 interface Early {
   readonly from: number;

@@ -12,7 +12,7 @@ import { type Client, type Proposal, proposalOf, type ServerSession } from "../c
 import type { Connections } from "../clients/connections.ts";
 import type { InFlight } from "../clients/in-flight.ts";
 import type { Replication } from "../state/replication.ts";
-import { RECLAIM } from "./ownership.ts";
+import { RECLAIM } from "../sessions/rules.ts";
 
 const NO_IDENTITIES: readonly Identity[] = [];
 /** How many requests, and how many bytes of them, go into one message. */
@@ -55,6 +55,8 @@ export class Forwarder {
    */
   private readonly waiting = new Fifo<Proposal>();
   private readonly waitingSizes = new Fifo<number>();
+  /** For each session: how many of its requests have no answer, and the last index that an answer has named. */
+  private readonly progress = new WeakMap<ServerSession, { undecided: number; lastIndex: number }>();
   /** What to call when the leader has answered all requests of a session. */
   private readonly settling = new Map<ServerSession, () => void>();
   /** The bytes of the requests that were sent and have no answer. */
@@ -95,7 +97,7 @@ export class Forwarder {
     const { xid, opcode } = proposal;
     this.requests.push({ sessionHigh: session.high, sessionLow: session.low, xid, opcode, identity, body });
     this.bytes += body.length;
-    if (proposal.session !== undefined) proposal.session.undecided++;
+    if (proposal.session !== undefined) this.progressOf(proposal.session).undecided++;
     this.waiting.push(proposal);
     this.waitingSizes.push(body.length);
     this.inFlight.undecided++;
@@ -194,9 +196,15 @@ export class Forwarder {
     return true;
   }
 
+  progressOf(session: ServerSession): { undecided: number; lastIndex: number } {
+    if (!this.progress.has(session)) this.progress.set(session, { undecided: 0, lastIndex: 0 });
+    return this.progress.get(session) as { undecided: number; lastIndex: number };
+  }
+
   private noteAnswer(session: ServerSession, index: number): void {
-    if (index > 0) session.lastIndex = index;
-    if (--session.undecided > 0 || this.settling.size === 0) return;
+    const progress = this.progressOf(session);
+    if (index > 0) progress.lastIndex = index;
+    if (--progress.undecided > 0 || this.settling.size === 0) return;
     const then = this.settling.get(session);
     this.settling.delete(session);
     then?.();
@@ -207,7 +215,7 @@ export class Forwarder {
    * this one.
    */
   whenAnswered(session: ServerSession, then: () => void): void {
-    if (session.undecided === 0) then();
+    if (this.progressOf(session).undecided === 0) then();
     else this.settling.set(session, then);
   }
 
@@ -215,12 +223,13 @@ export class Forwarder {
    * Asks the leader whether the session is valid. If so, this member becomes its owner, and may write for it. `done` is
    * not called if the leader is lost.
    */
-  revalidate(session: Pick<ServerSession, "high" | "low">, timeoutMs: number, done: Answer): void {
+  revalidate(session: bigint, timeoutMs: number, done: Answer): void {
     const id = ++this.question;
     this.questions.set(id, { done, askedMs: this.base.turn.nowMs });
     // The revalidation must follow any earlier requests that the session has sent through this member.
     this.flush();
-    this.send({ type: "revalidate", id, sessionHigh: session.high, sessionLow: session.low, timeoutMs }, 0);
+    const sessionHigh = Number(BigInt.asUintN(32, session >> 32n));
+    this.send({ type: "revalidate", id, sessionHigh, sessionLow: Number(BigInt.asUintN(32, session)), timeoutMs }, 0);
   }
 
   revalidated(id: number, valid: boolean, index: number): void {
@@ -244,7 +253,7 @@ export class Forwarder {
     this.touchedMs = this.base.turn.nowMs;
     const heard: ServerSession[] = [];
     for (const { session } of this.connections.clients) {
-      if (session !== undefined && !session.local && session.heardMs >= since) heard.push(session);
+      if (session !== undefined && !session.isLocal && session.heardMs >= since) heard.push(session);
     }
     for (const session of this.connections.left?.splice(0) ?? []) if (session.heardMs >= since) heard.push(session);
     for (let at = 0; at < heard.length; at += TOUCHES_MAX) {

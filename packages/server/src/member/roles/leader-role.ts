@@ -11,14 +11,16 @@ import type { MemberContext } from "../base/context.ts";
 import { IdentityReader } from "../base/identities.ts";
 import { Scheduler } from "../base/scheduler.ts";
 import { BUDGET } from "../base/turn.ts";
-import type { Client, Proposal, ServerSession } from "../clients/client.ts";
+import type { Client, Proposal, ServerSession, Sessions } from "../clients/client.ts";
 import type { InFlight } from "../clients/in-flight.ts";
+import type { Owners } from "../sessions/owners.ts";
+import { RECLAIM } from "../sessions/rules.ts";
 import type { Replication } from "../state/replication.ts";
 import { type AnnouncementParts, Announcements } from "./announcements.ts";
 import { ColdWork } from "./cold-work.ts";
 import { ContainerCleanup } from "./container-cleanup.ts";
 import { type Forward, ForwardReplies } from "./forward-replies.ts";
-import { Ownership, type OwnershipParts, RECLAIM } from "./ownership.ts";
+import { Ownership, type OwnershipParts } from "./ownership.ts";
 import { Proposer } from "./proposer.ts";
 import { type ExpiryParts, SessionExpiry } from "./session-expiry.ts";
 import {
@@ -47,12 +49,13 @@ export class LeaderRole implements Chores {
   readonly proposer: Proposer;
   readonly expiry: SessionExpiry;
   readonly ownership: Ownership;
+  readonly owners: Owners<ServerSession>;
   readonly announcements: Announcements;
   private readonly cleanup: ContainerCleanup;
   private readonly base: MemberContext;
   private readonly replication: Replication;
   private readonly inFlight: InFlight;
-  private readonly sessions: Map<bigint, ServerSession>;
+  private readonly sessions: Sessions;
   private readonly writes: LeaderParts["writes"];
   private readonly identityReader = new IdentityReader();
   private readonly scheduler: Scheduler<Work>;
@@ -77,16 +80,11 @@ export class LeaderRole implements Chores {
     this.scheduler = new Scheduler({ flowMax: base.bounds.sessionCostMax, allMax: base.bounds.allCostMax });
     this.cold = new ColdWork(base, this.scheduler, () => this.resumeLater());
     this.replies = new ForwardReplies((to, message) => replication.sendAhead(to, message));
-    for (const session of sessions.values()) {
-      session.owner = 0;
-      session.loggedOwner = 0;
-      session.generation = 0;
-      session.closing = false;
-      session.lastIndex = replication.core.last.index;
-    }
-    this.proposer = new Proposer(parts, () => this.mayBeLate());
-    this.expiry = new SessionExpiry(parts, this.proposer, this, (session) => this.ownership.voidRequests(session));
-    this.ownership = new Ownership(parts, this.proposer, this, (session) => this.voidQueued(session));
+    const { clock, owners } = sessions.lead(replication.core.last.index);
+    this.owners = owners;
+    this.proposer = new Proposer(parts, owners, () => this.mayBeLate());
+    this.ownership = new Ownership(parts, owners, this.proposer, this, (session) => this.voidQueued(session));
+    this.expiry = new SessionExpiry(parts, clock, this);
     this.cleanup = new ContainerCleanup(base, replication, this.proposer, this);
     this.announcements = new Announcements(parts, this.proposer, this);
   }
@@ -212,7 +210,7 @@ export class LeaderRole implements Chores {
         return false;
       this.dequeued(work);
     } else {
-      const outcome = isVoid(work)
+      const outcome = this.isVoid(work)
         ? ErrorCode.SESSIONMOVED
         : this.proposer.decideForwarded(work.from, work.request, work.identities);
       if (outcome === undefined) return false;
@@ -282,7 +280,7 @@ export class LeaderRole implements Chores {
         continue;
       }
       const cost = estimateOf(opcode, body.length);
-      const generation = session?.generation ?? 0;
+      const generation = session === undefined ? 0 : this.owners.of(session).generation;
       const work = { kind: "forwarded", cost, from, number, request, identities, session, generation } as const;
       if (acceptsAnyOrder && this.isReserved(opcode, sessionHigh, sessionLow)) {
         scheduler.pushReserved(work);
@@ -314,10 +312,9 @@ export class LeaderRole implements Chores {
    * not valid. Otherwise `then` is called as by `Ownership.move`.
    */
   revalidate(from: number, id: bigint, timeoutMs: number, then: (isGranted: boolean) => void): boolean {
-    const session = this.sessions.get(id);
-    if (session === undefined || session.closing || session.local) return false;
-    session.heardMs = this.base.turn.nowMs;
-    this.expiry.retime(session, timeoutMs);
+    const session = this.sessions.all.get(id);
+    if (session?.state !== "open" || session.isLocal) return false;
+    this.sessions.renew(session, timeoutMs);
     this.ownership.move(session, from, then);
     return true;
   }
@@ -326,7 +323,7 @@ export class LeaderRole implements Chores {
   reclaim(from: number, session: ServerSession | undefined, epoch: number, timeoutMs: number): number {
     const outcome = this.ownership.reclaim(from, session, epoch);
     // mutation: reclaim-timeout
-    if (session !== undefined && outcome > 0) this.expiry.retime(session, timeoutMs);
+    if (session !== undefined && outcome > 0) this.sessions.retime(session, timeoutMs);
     return outcome;
   }
 
@@ -345,12 +342,12 @@ export class LeaderRole implements Chores {
     this.replies.flush();
     this.resumeLater();
   }
-}
 
-/** Whether the request's session has reconnected or expired since the request arrived. */
-function isVoid({ session, generation }: ForwardedWork): boolean {
-  // mutation: void-in-order
-  return session !== undefined && session.generation !== generation;
+  /** Whether the request's session has reconnected or expired since the request arrived. */
+  private isVoid({ session, generation }: ForwardedWork): boolean {
+    // mutation: void-in-order
+    return session !== undefined && (session.gone || this.owners.of(session).generation !== generation);
+  }
 }
 
 const NO_FRAME = Buffer.alloc(0);

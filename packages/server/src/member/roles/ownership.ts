@@ -7,34 +7,22 @@
  * this leader. So a message for an earlier leader is never proposed.
  */
 import { ErrorCode, OpCode } from "@rookery/protocol/client";
-import type { Transaction } from "@rookery/tree";
 import type { MemberContext } from "../base/context.ts";
-import type { ServerSession } from "../clients/client.ts";
+import type { ServerSession, Sessions } from "../clients/client.ts";
 import type { Connections } from "../clients/connections.ts";
+import type { Owners } from "../sessions/owners.ts";
+import { MOVE, mayReclaim, needsMoveEntry, OWNERSHIP_SINCE_FORMAT } from "../sessions/rules.ts";
 import type { Formats } from "../state/formats.ts";
 import type { Replication } from "../state/replication.ts";
 import type { Proposer } from "./proposer.ts";
 import type { Chores } from "./work.ts";
-
-/** From this format on, moves are logged, and leaders understand {@link RECLAIM}. */
-export const OWNERSHIP_SINCE_FORMAT = 5;
-/**
- * The opcode of a forwarded request that reclaims a session. Its body is the sender's epoch and the connection's
- * session timeout, in four bytes each.
- */
-export const RECLAIM = -12;
-/** The entry of a move is this failure. It changes no data, so every reader of logs can skip it. */
-const MOVE = { type: "failure", code: ErrorCode.SESSIONMOVED } as const;
-
-export function isMove({ change }: Transaction): boolean {
-  return change.type === MOVE.type && change.code === MOVE.code;
-}
 
 export interface OwnershipParts {
   readonly base: MemberContext;
   readonly replication: Replication;
   readonly connections: Connections;
   readonly formats: Formats;
+  readonly sessions: Sessions;
 }
 
 export class Ownership {
@@ -46,6 +34,7 @@ export class Ownership {
   /** @param voidQueued - Rejects the session's requests that wait in the scheduler. */
   constructor(
     private readonly parts: OwnershipParts,
+    private readonly owners: Owners<ServerSession>,
     private readonly proposer: Proposer,
     private readonly chores: Chores,
     private readonly voidQueued: (session: ServerSession) => void,
@@ -54,7 +43,7 @@ export class Ownership {
   }
 
   /**
-   * Gives the session to server `to`, where its client has reconnected. `then` is called once `session.lastIndex`
+   * Gives the session to server `to`, where its client has reconnected. `then` is called once its last index
    * covers the move, or with false if the session has moved on or ended before.
    */
   move(session: ServerSession, to: number, then: (isGranted: boolean) => void): void {
@@ -65,9 +54,9 @@ export class Ownership {
     this.assign(session, to);
     // A follower may have applied the change of format before this leader has.
     const isLogged = Math.max(formats.inUse, this.proposer.proposedFormat) >= OWNERSHIP_SINCE_FORMAT;
-    if (!isLogged) session.loggedOwner = 0;
+    if (!isLogged) this.owners.logged(session, 0);
     // mutation: log-moves
-    if (!isLogged || session.loggedOwner === to || base.options.ensemble === undefined) {
+    if (!isLogged || !needsMoveEntry(this.owners.of(session), to) || base.options.ensemble === undefined) {
       then(true);
       return;
     }
@@ -80,12 +69,12 @@ export class Ownership {
     const then = this.moving.get(session);
     this.moving.delete(session);
     if (then === undefined) return;
-    const isAlive = !session.closing && !session.gone;
+    const isAlive = session.state === "open";
     if (isAlive) {
       const { high: sessionHigh, low: sessionLow } = session;
       const timeMs = this.parts.base.turn.wallMs;
       this.proposer.proposeUnasked({ sessionHigh, sessionLow, xid: 0, timeMs, change: MOVE }, OpCode.ping, session);
-      session.loggedOwner = session.owner;
+      this.owners.logged(session, this.owners.of(session).owner);
     }
     then(isAlive);
   }
@@ -95,26 +84,23 @@ export class Ownership {
    * behind all of the session's entries, or an error code.
    */
   reclaim(from: number, session: ServerSession | undefined, epoch: number): number {
-    if (session === undefined || session.closing) return ErrorCode.SESSIONEXPIRED;
-    // mutation: reclaim-of-this-leader
-    if (epoch < this.firstEpoch) return ErrorCode.SESSIONMOVED;
-    // mutation: reclaim-by-owner
-    if (session.generation > 0 && session.owner !== from) return ErrorCode.SESSIONMOVED;
+    if (session?.state !== "open") return ErrorCode.SESSIONEXPIRED;
+    if (!mayReclaim(this.owners.of(session), from, epoch >= this.firstEpoch)) return ErrorCode.SESSIONMOVED;
     this.assign(session, from);
-    session.loggedOwner = from;
-    return session.lastIndex;
+    this.owners.logged(session, from);
+    return this.owners.of(session).lastIndex;
   }
 
   private assign(session: ServerSession, owner: number): void {
-    session.owner = owner;
-    session.heardMs = this.parts.base.turn.nowMs;
+    this.owners.assign(session, owner);
+    this.parts.sessions.heard(session, this.parts.base.turn.nowMs);
     // mutation: void-on-reconnect
     this.voidRequests(session);
   }
 
   /** What the session has asked for so far is not proposed any more. */
   voidRequests(session: ServerSession): void {
-    session.generation++;
+    this.owners.nextGeneration(session);
     this.voidQueued(session);
     const then = this.moving.get(session);
     if (then === undefined) return;

@@ -7,9 +7,11 @@ import type { ForwardedRequest } from "@rookery/protocol/peer";
 import { encodeTransaction, type Identity, Preparer, type Requester, type Transaction } from "@rookery/tree";
 import { isWellFormed, LIMITS_PATH } from "../../limits-document.ts";
 import type { MemberContext } from "../base/context.ts";
-import { type Client, type Proposal, proposalOf, ServerSession } from "../clients/client.ts";
+import { type Client, type Proposal, proposalOf, type ServerSession, type Sessions } from "../clients/client.ts";
 import type { InFlight } from "../clients/in-flight.ts";
 import { reportAclTooLarge } from "../clients/refusing.ts";
+import type { Owners } from "../sessions/owners.ts";
+import { mayWrite } from "../sessions/rules.ts";
 import type { Membership } from "../state/membership.ts";
 import type { Replication } from "../state/replication.ts";
 import { Reconfigurer, requestIn } from "./reconfigurer.ts";
@@ -26,7 +28,7 @@ export interface ProposerParts {
   readonly replication: Replication;
   readonly membership: Membership;
   readonly inFlight: InFlight;
-  readonly sessions: Map<bigint, ServerSession>;
+  readonly sessions: Sessions;
 }
 
 export class Proposer {
@@ -38,7 +40,7 @@ export class Proposer {
   private readonly replication: Replication;
   private readonly membership: Membership;
   private readonly inFlight: InFlight;
-  private readonly sessions: Map<bigint, ServerSession>;
+  private readonly sessions: Sessions;
   private readonly reconfiguring: Reconfigurer;
   /**
    * Nothing is decided before the log is applied up to this index: the preparer has not seen what earlier leaders
@@ -57,6 +59,7 @@ export class Proposer {
   /** @param mayBeLate - Called after a request that may have taken long to decide. */
   constructor(
     { base, replication, membership, inFlight, sessions }: ProposerParts,
+    private readonly owners: Owners<ServerSession>,
     private readonly mayBeLate: () => void,
   ) {
     this.base = base;
@@ -137,9 +140,9 @@ export class Proposer {
       // is disconnected, and retries with a new id.
       if (session !== undefined) return ErrorCode.SESSIONEXPIRED;
       const timeoutMs = Buffer.from(body.buffer, body.byteOffset, 4).readInt32BE(0);
-      session = this.remember(idOf(sessionHigh, sessionLow), timeoutMs);
-      session.owner = from;
-      session.generation++;
+      session = this.sessions.expect(idOf(sessionHigh, sessionLow), timeoutMs);
+      this.owners.assign(session, from);
+      this.owners.nextGeneration(session);
       const creation = proposalOf(undefined, session, xid, opcode, this.base.turn.nowMs);
       this.decideCommand(creation, timeoutMs);
       return creation.index;
@@ -150,10 +153,8 @@ export class Proposer {
       if (this.base.options.ensemble?.localSessions !== true || opcode === OpCode.closeSession)
         return ErrorCode.SESSIONEXPIRED;
     } else {
-      if (session.closing) return ErrorCode.SESSIONEXPIRED;
-      // In generation 0, the request was meant for an earlier leader. It may have been sent again, and later requests
-      // may have been answered elsewhere.
-      if (session.generation === 0 || session.owner !== from) return ErrorCode.SESSIONMOVED;
+      if (session.state !== "open") return ErrorCode.SESSIONEXPIRED;
+      if (!mayWrite(this.owners.of(session), from)) return ErrorCode.SESSIONMOVED;
     }
     const proposal = proposalOf(undefined, session, xid, opcode, this.base.turn.nowMs);
     if (opcode === OpCode.closeSession) {
@@ -258,36 +259,31 @@ export class Proposer {
   private creation(session: ServerSession, timeoutMs: number, xid: number): Transaction {
     const who = { sessionHigh: session.high, sessionLow: session.low, identities: NO_IDENTITIES };
     const { nextIndex } = this.replication;
-    if (session.owner === 0) session.owner = this.base.sid;
-    session.loggedOwner = session.owner;
+    const owner = this.owners.of(session).owner || this.base.sid;
+    this.owners.assign(session, owner);
+    this.owners.logged(session, owner);
     return this.preparer.prepareSession(session.id, who, timeoutMs, xid, nextIndex, this.base.runtime.wallMs());
   }
 
   private close(session: ServerSession, xid: number): Transaction {
-    session.closing = true;
+    this.sessions.beginClose(session);
     return this.preparer.prepareClose(
       session.id,
       { sessionHigh: session.high, sessionLow: session.low, identities: NO_IDENTITIES },
       // Most sessions end with nothing in flight, and then the other transactions need no scan. Otherwise each of a
       // thousand sessions that end at once would scan all the other closes.
-      session.inFlight === 0 ? [] : this.transactionsInFlight(),
+      this.owners.of(session).lastIndex <= this.base.tree.applied.index ? [] : this.transactionsInFlight(),
       xid,
       this.replication.nextIndex,
       this.base.runtime.wallMs(),
     );
   }
 
-  private remember(id: bigint, timeoutMs: number): ServerSession {
-    const session = new ServerSession(id, timeoutMs, this.base.turn.nowMs);
-    this.sessions.set(id, session);
-    return session;
-  }
-
   /** Finds the session of a forwarded request. */
   sessionOf(from: number, high: number, low: number): ServerSession | undefined {
     const last = this.lastOf.get(from);
     if (last !== undefined && !last.gone && last.low === low && last.high === high) return last;
-    const session = this.sessions.get(idOf(high, low));
+    const session = this.sessions.all.get(idOf(high, low));
     if (session !== undefined) this.lastOf.set(from, session);
     return session;
   }
@@ -326,10 +322,7 @@ export class Proposer {
   /** Records a proposal that has its index as in flight. */
   private begun(proposal: Proposal): void {
     const { session } = proposal;
-    if (session !== undefined) {
-      session.inFlight++;
-      session.lastIndex = proposal.index;
-    }
+    if (session !== undefined) this.owners.proposed(session, proposal.index);
     this.inFlight.proposed.push(proposal);
     if (proposal.client === undefined) this.inFlight.foreign.push(proposal.index);
   }

@@ -2,8 +2,9 @@
 import { OpCode } from "@rookery/protocol/client";
 import type { MemberContext } from "../base/context.ts";
 import type { Timer } from "../base/ports.ts";
-import { SessionClock } from "../base/session-clock.ts";
-import { proposalOf, type ServerSession } from "../clients/client.ts";
+import { proposalOf, type ServerSession, type Sessions } from "../clients/client.ts";
+import type { SessionClock } from "../sessions/clock.ts";
+import type { Owners } from "../sessions/owners.ts";
 import type { Replication } from "../state/replication.ts";
 import type { Proposer } from "./proposer.ts";
 import type { Chores } from "./work.ts";
@@ -14,36 +15,34 @@ const EXPIRED_AT_ONCE = 256;
 export interface ExpiryParts {
   readonly base: MemberContext;
   readonly replication: Replication;
-  readonly sessions: Map<bigint, ServerSession>;
+  readonly sessions: Sessions;
   readonly role: { readonly isBehind: boolean };
 }
 
+/** The parts of the leader that expiry uses. */
+interface Leader extends Chores {
+  readonly owners: Owners<ServerSession>;
+  readonly proposer: Proposer;
+  readonly ownership: { voidRequests(session: ServerSession): void };
+}
+
 export class SessionExpiry {
-  readonly clock: SessionClock<ServerSession>;
   private readonly base: MemberContext;
   private readonly replication: Replication;
-  private readonly sessions: Map<bigint, ServerSession>;
+  private readonly sessions: Sessions;
   private readonly role: ExpiryParts["role"];
   private timer: Timer | undefined;
 
-  /** @param voidRequests - Refuses the queued requests of a session that expires. */
   constructor(
     { base, replication, sessions, role }: ExpiryParts,
-    private readonly proposer: Proposer,
-    private readonly chores: Chores,
-    private readonly voidRequests: (session: ServerSession) => void,
+    private readonly clock: SessionClock<ServerSession>,
+    private readonly leader: Leader,
   ) {
     this.base = base;
     this.replication = replication;
     this.sessions = sessions;
     this.role = role;
-    const { options, runtime, turn, checkMs } = base;
-    this.clock = new SessionClock(options.tickTimeMs, checkMs, turn.nowMs);
-    // Every session gets its full timeout from now. While there was no leader, nobody could hear the clients.
-    for (const session of sessions.values()) {
-      session.heardMs = turn.nowMs;
-      if (session.tree !== undefined) this.clock.add(session);
-    }
+    const { runtime, turn, checkMs } = base;
     this.timer = runtime.every(checkMs, () => turn.run(() => this.expire()));
   }
 
@@ -58,25 +57,17 @@ export class SessionExpiry {
    */
   linkDown(sid: number): void {
     const nowMs = this.base.runtime.monotonicMs();
-    for (const session of this.sessions.values())
-      if (session.owner === sid) session.heardMs = Math.max(session.heardMs, nowMs);
-  }
-
-  /** Sets the session's timeout from now on. */
-  retime(session: ServerSession, timeoutMs: number): void {
-    this.clock.remove(session);
-    session.timeoutMs = timeoutMs;
-    if (session.tree !== undefined) this.clock.add(session);
+    for (const session of this.leader.owners.ownedBy(sid)) this.sessions.heard(session, nowMs);
   }
 
   /** Another member reports which of its clients it has heard. `ids` has eight bytes per session. */
   touched(from: number, ids: Uint8Array): void {
     const view = Buffer.from(ids.buffer, ids.byteOffset, ids.length);
     for (let at = 0; at + 8 <= view.length; at += 8) {
-      const session = this.sessions.get(view.readBigInt64BE(at));
+      const session = this.sessions.all.get(view.readBigInt64BE(at));
       if (session === undefined) continue;
-      session.heardMs = this.base.turn.nowMs;
-      if (session.owner === 0) session.owner = from;
+      this.sessions.heard(session, this.base.turn.nowMs);
+      if (this.leader.owners.of(session).owner === 0) this.leader.owners.assign(session, from);
     }
   }
 
@@ -92,18 +83,18 @@ export class SessionExpiry {
     }
     const due = this.clock.expire(this.base.turn.nowMs, EXPIRED_AT_ONCE);
     if (due.length === EXPIRED_AT_ONCE) this.base.turn.runNext(this.expireMore);
-    for (const session of due) this.chores.push(() => this.expireIfSilent(session));
-    if (due.length > 0) this.chores.resume();
+    for (const session of due) this.leader.push(() => this.expireIfSilent(session));
+    if (due.length > 0) this.leader.resume();
   }
 
   /** Checks again, since the session may have been touched while this waited in the scheduler. */
   private expireIfSilent(session: ServerSession): void {
     const { turn, stats, logger, engine } = this.base;
-    if (session.closing || session.gone) return;
+    if (session.state !== "open") return;
     // mutation: expiry-waits-for-follower
     const isHeard = this.mayBeHeard(session) || this.clock.dueOf(session) > turn.nowMs;
     if (isHeard || this.role.isBehind || engine.space === "none") {
-      this.retime(session, session.timeoutMs);
+      this.sessions.retime(session, session.timeoutMs);
       return;
     }
     stats.metrics.stale_sessions_expired++;
@@ -111,8 +102,8 @@ export class SessionExpiry {
       { code: "SESSION_EXPIRED", session: session.id.toString(16), timeoutMs: session.timeoutMs },
       "session expired",
     );
-    this.voidRequests(session);
-    this.proposer.decideCommand(proposalOf(undefined, session, 0, OpCode.closeSession, turn.nowMs), 0);
+    this.leader.ownership.voidRequests(session);
+    this.leader.proposer.decideCommand(proposalOf(undefined, session, 0, OpCode.closeSession, turn.nowMs), 0);
   }
 
   private readonly expireMore = () => {
@@ -128,12 +119,13 @@ export class SessionExpiry {
   private mayBeHeard(session: ServerSession): boolean {
     const { replication } = this;
     const { nowMs } = this.base.turn;
-    if (session.owner === 0 || session.owner === this.base.sid) return false;
+    const { owner } = this.leader.owners.of(session);
+    if (owner === 0 || owner === this.base.sid) return false;
     const { electionMs, heartbeatMs } = replication.timeouts;
-    const server = replication.core.learners.get(session.owner);
+    const server = replication.core.learners.get(owner);
     if (server === undefined || !(server.active || server.silent) || nowMs - server.ackAt < 2 * heartbeatMs)
       return false;
-    session.heardMs = Math.max(session.heardMs, Math.min(nowMs, server.ackAt + 2 * electionMs + heartbeatMs));
+    this.sessions.heard(session, Math.min(nowMs, server.ackAt + 2 * electionMs + heartbeatMs));
     return this.clock.dueOf(session) > nowMs;
   }
 }

@@ -67,7 +67,7 @@ export class Syncs {
       turn.begin();
       if (index !== undefined) this.whenApplied(index, () => this.synced(client, syncs));
       // A leader that steps down fails its reads before its followers notice the change.
-      else if (client.tenure.isLogged) this.unanswered.add(client);
+      else if (client.continuity !== "unlogged") this.unanswered.add(client);
       else this.connections.drop(client, "no leader answers a sync");
       turn.end();
     });

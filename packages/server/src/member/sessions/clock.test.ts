@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { SessionClock, type Timed } from "./session-clock.ts";
+import { SessionClock, type Timed } from "./clock.ts";
 
 const TICK_MS = 100;
 const CHECK_MS = 10;

@@ -1,0 +1,44 @@
+/** A session as one member knows it. Only `table.ts` creates and changes one; everybody else gets a read-only view. */
+import type { TreeSession } from "@rookery/tree";
+import type { Timed } from "./clock.ts";
+
+/** `closing`: a close is in flight, and further requests are dropped. `gone`: this member has forgotten the session. */
+type State = "open" | "closing" | "gone";
+
+/** `local`: the session lives on this member alone. `upgrading`: it is local, and its creation is on its way to the log. */
+export type Scope = "global" | "local" | "upgrading";
+
+export class MutableSession<Connection> implements Timed {
+  readonly id: bigint;
+  /** The id in halves, unsigned 32 bits each. */
+  readonly high: number;
+  readonly low: number;
+  state: State = "open";
+  scope: Scope;
+  timeoutMs: number;
+  heardMs: number;
+  dueMs = 0;
+  /** The connection that holds the session now. */
+  client: Connection | undefined = undefined;
+  /** What the tree knows of the session; undefined until its creation has been applied. */
+  tree: TreeSession | undefined = undefined;
+
+  constructor(id: bigint, scope: Scope, timeoutMs: number, heardMs: number) {
+    this.id = id;
+    this.high = Number(BigInt.asUintN(32, id >> 32n));
+    this.low = Number(BigInt.asUintN(32, id));
+    this.scope = scope;
+    this.timeoutMs = timeoutMs;
+    this.heardMs = heardMs;
+  }
+
+  get gone(): boolean {
+    return this.state === "gone";
+  }
+
+  get isLocal(): boolean {
+    return this.scope !== "global";
+  }
+}
+
+export type Session<Connection> = Readonly<MutableSession<Connection>>;
