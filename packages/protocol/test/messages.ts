@@ -150,6 +150,7 @@ export const messagesByType: { readonly [Type in WireMessage["type"]]: fc.Arbitr
       sessions: fc.nat(40).map((count) => Buffer.alloc(8 * count, 3)),
       wantsCompaction: positive,
       endsCompaction: fc.constant(true as const),
+      electionTimeoutMs: fc.integer({ min: 1, max: 2 ** 31 }),
     },
     { requiredKeys: ["type", "sessions"] },
   ),

@@ -67,6 +67,11 @@ export type ServerMessage =
        */
       readonly wantsCompaction?: number;
       readonly endsCompaction?: true;
+      /**
+       * The sender's election timeout. It ends each complete report, and is sent on each new connection. Releases up to
+       * 1.3 neither send nor read it.
+       */
+      readonly electionTimeoutMs?: number;
     }
   /** Answers `wantsCompaction`. Releases up to 1.0 refuse this message, and never ask for it. */
   | { readonly type: "compactionLease"; readonly id: number; readonly granted: boolean };

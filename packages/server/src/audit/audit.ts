@@ -76,11 +76,6 @@ export class Audit {
     this.pending.delete(proposal);
   }
 
-  /** Drops the pending writes whose outcome this server will never learn. */
-  forget(isLost: (proposal: Proposal) => boolean): void {
-    for (const proposal of this.pending.keys()) if (isLost(proposal)) this.pending.delete(proposal);
-  }
-
   /** Logs the deletion of an ended session's ephemerals. */
   sessionEnds(id: bigint, paths: Iterable<string>): void {
     const all = [...paths];

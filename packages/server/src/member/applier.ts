@@ -1,11 +1,9 @@
 /**
  * Applies committed entries to the tree, and does what follows from each: a client gets its answer, a session begins or
  * ends, and waiting syncs are answered. **Invariant**: entries are applied in the order of their indexes, each once.
- * When an entry with a proposal in `inFlight` comes, that proposal is the first there.
  */
 import { ENTRY, type Entry, type EpochRow } from "@rookery/consensus";
 import { OpCode } from "@rookery/protocol/client";
-import type { Fifo } from "@rookery/protocol/internal";
 import {
   applyInTurns,
   applyTransaction,
@@ -16,24 +14,27 @@ import {
   type Transaction,
 } from "@rookery/tree";
 import type { Audit } from "../audit/audit.ts";
+import { configWriteOf } from "../ensemble/configuration-data.ts";
 import type { RequestThrottle } from "./admission/gates/throttle.ts";
 import type { MemberContext } from "./base/context.ts";
 import { batchOf, prefetches, wantedByTransaction } from "./base/prefetching.ts";
 import { BUDGET } from "./base/turn.ts";
 import type { Client, Proposal, ServerSession, Sessions } from "./clients/client.ts";
 import type { Connections } from "./clients/connections.ts";
+import type { InFlight } from "./clients/in-flight.ts";
 import type { Replies } from "./clients/replies.ts";
 import type { Failover } from "./failover.ts";
 import type { Handshakes } from "./handshakes.ts";
 import type { Role } from "./roles/role.ts";
 import type { Syncs } from "./roles/syncs.ts";
-import { isMove } from "./sessions/rules.ts";
+import { isMove, recognise } from "./sessions/rules.ts";
 import { writeEpochMembers, writeEpochs } from "./state/boot.ts";
 import type { CommittedAt } from "./state/delivery.ts";
 import type { Formats } from "./state/formats.ts";
 import type { Membership } from "./state/membership.ts";
 import type { Replication, StateMachine } from "./state/replication.ts";
 import type { StateCommits } from "./state-commits.ts";
+import type { Writes } from "./writes.ts";
 
 /**
  * The most operations that one run applies. Most take microseconds. A new session takes longer, so a time limit applies
@@ -58,7 +59,8 @@ export interface ApplierParts {
   readonly handshakes: Handshakes;
   readonly failover: Failover;
   readonly replies: Replies;
-  readonly inFlight: Fifo<Proposal>;
+  readonly inFlight: InFlight;
+  readonly writes: Writes;
   readonly commits: StateCommits;
   readonly throttle: RequestThrottle | undefined;
   readonly audit: Audit | undefined;
@@ -85,6 +87,8 @@ export class Applier implements StateMachine {
   /** The transaction of the entry at `preparedIndex`, from {@link prepareFor} until it is applied. */
   private prepared: Transaction | undefined;
   private preparedIndex = 0;
+  /** The write of a client of this member that the entry answers. */
+  private own: Proposal | undefined;
 
   constructor(private readonly parts: ApplierParts) {}
 
@@ -139,11 +143,12 @@ export class Applier implements StateMachine {
    * Prefetches the entry's znodes, and answers its client's earlier requests. Returns false if the entry must wait for
    * that.
    */
-  prepareFor({ index, kind, payload }: Entry, committedAt: CommittedAt): boolean {
+  prepareFor(entry: Entry, committedAt: CommittedAt): boolean {
+    const { index, kind, payload } = entry;
     // mutation: entry-awaits-prefetch
     if (this.parts.base.tree.isCold && this.prefetches(index, committedAt)) return false;
-    let first = this.parts.inFlight.peek();
     if (kind === ENTRY.transaction && index !== this.preparedIndex) {
+      const first = this.parts.inFlight.proposed.peek();
       this.prepared = (first?.index === index ? first.transaction : undefined) ?? decodeTransaction(payload);
       this.preparedIndex = index;
       const rest = fetchInTurns(this.parts.base.tree, this.prepared);
@@ -153,15 +158,28 @@ export class Applier implements StateMachine {
         return false;
       }
     }
-    // mutation: recognise-held-writes
-    if (this.parts.failover.isHolding && kind === ENTRY.transaction && first?.index !== index) {
-      this.parts.failover.recognise(index, this.prepared as Transaction);
-      first = this.parts.inFlight.peek();
-    }
-    if (first?.index !== index || first.client === undefined || first.client.state === "closed") return true;
-    if (this.parts.replies.answerAhead(first.client, first)) return true;
+    const own = this.ownWriteOf(entry);
+    this.own = own;
+    if (own?.client === undefined || own.client.state === "closed") return true;
+    if (this.parts.replies.answerAhead(own.client, own)) return true;
     this.waitForRead();
     return false;
+  }
+
+  /** Finds the write of a client of this member that the entry answers. */
+  private ownWriteOf(entry: Entry): Proposal | undefined {
+    const { own } = this.parts.inFlight;
+    const isReconfig = entry.kind === ENTRY.reconfigDone;
+    if (own.size === 0 || (entry.kind !== ENTRY.transaction && !isReconfig)) return undefined;
+    const transaction = isReconfig ? configWriteOf(entry) : (this.prepared as Transaction);
+    for (;;) {
+      const write = own.oldestOf(transaction.sessionHigh, transaction.sessionLow);
+      // The replacement of a disk repeats the session of the last reconfig.
+      if (write === undefined || (isReconfig && write.opcode !== OpCode.reconfig)) return undefined;
+      const verdict = recognise(write, entry.index, transaction);
+      if (verdict !== "missed") return verdict === "own" ? write : undefined;
+      this.parts.writes.missed(write);
+    }
   }
 
   /**
@@ -222,6 +240,8 @@ export class Applier implements StateMachine {
    * that follows can be trusted.
    */
   apply(entry: Entry): void {
+    const { inFlight } = this.parts;
+    inFlight.own.passedIndex = entry.index;
     this.appliedInRun++;
     this.operationsInRun += 1 + (entry.payload.length >>> BYTES_PER_OPERATION_BITS);
     if (entry.kind === ENTRY.epochStart) {
@@ -231,7 +251,7 @@ export class Applier implements StateMachine {
       if (entry.payload.length > 1) this.parts.base.tree.setEpochMembers(writeEpochMembers(entry));
       // A new epoch can begin during a reconfig. The entry that completes the reconfig then follows the epoch's first
       // entry.
-      const changing = this.parts.inFlight.peek();
+      const changing = inFlight.proposed.peek();
       if (changing?.index === entry.index) changing.index++;
       return;
     }
@@ -244,26 +264,31 @@ export class Applier implements StateMachine {
     const transaction = this.prepared as Transaction;
     this.prepared = undefined;
     this.parts.commits.countApplied(transaction, entry.payload.length);
-    const first = this.parts.inFlight.peek();
-    if (first === undefined || first.index > entry.index) {
-      this.applyOther(entry, transaction);
-      return;
-    }
-    if (first.index !== entry.index) throw new Error(`proposal ${first.index} was passed over by ${entry.index}`);
-    this.parts.inFlight.shift();
-    this.applyOwn(entry, first, transaction);
+    const proposal = this.takeProposalOf(entry);
+    if (proposal === undefined) this.applyOther(entry, transaction);
+    else this.applyOwn(entry, proposal, transaction);
+  }
+
+  /** Takes the write that the entry answers, or else the proposal by which this leader has made the entry. */
+  private takeProposalOf({ index }: Entry): Proposal | undefined {
+    const { own, proposed } = this.parts.inFlight;
+    const write = this.own;
+    this.own = undefined;
+    if (write !== undefined) own.remove(write);
+    const first = proposed.peek();
+    if (first === undefined || first.index > index) return write;
+    if (first.index < index || own.has(first) || (write ?? first) !== first)
+      throw new Error(`entry ${index} is not this leader's proposal ${first.index}`);
+    return proposed.shift();
   }
 
   private applyMembers(entry: Entry): void {
-    const { inFlight, membership } = this.parts;
-    const configWrite = membership.apply(entry, (transaction) =>
+    const configWrite = this.parts.membership.apply(entry, (transaction) =>
       applyTransaction(this.parts.base.tree, entry, transaction),
     );
     this.sessionsAfter(configWrite, undefined);
-    const first = inFlight.peek();
-    if (first?.index !== entry.index) return;
-    inFlight.shift();
-    this.appliedOwn(entry, first, configWrite, undefined);
+    const proposal = this.takeProposalOf(entry);
+    if (proposal !== undefined) this.appliedOwn(entry, proposal, configWrite, undefined);
   }
 
   private epochsUpTo({ index }: Entry): readonly EpochRow[] {
@@ -280,7 +305,7 @@ export class Applier implements StateMachine {
     else this.applyRest(rest, entry, proposal, transaction, results);
   }
 
-  /** Finishes a proposal of {@link inFlight} once its transaction has been applied. */
+  /** Finishes a proposal once its transaction has been applied. */
   private appliedOwn(
     entry: Entry,
     proposal: Proposal,

@@ -1003,7 +1003,10 @@ describe("a session that is asked for (§2.3 of the specification)", () => {
     // Entries do not get through, but heartbeats do.
     cluster.network.pass = (message, from) =>
       message.type === "append" && message.entries.length > 0 && from === leader ? undefined : message;
-    await cluster.until(() => [...cluster.member(leader).sessions.all.values()].some(({ state }) => state === "closing"), 20_000);
+    await cluster.until(
+      () => [...cluster.member(leader).sessions.all.values()].some(({ state }) => state === "closing"),
+      20_000,
+    );
     const back = await cluster.connect(leader, { session: client });
     await cluster.settle();
     expect(back.take()).toEqual([]);

@@ -6,15 +6,13 @@
  * a stale connection is never reclaimed.
  */
 import { OpCode } from "@rookery/protocol/client";
-import { sessionIdOf, type Transaction } from "@rookery/tree";
 import type { MemberContext } from "./base/context.ts";
-import type { Client, Proposal, ServerSession, Sessions } from "./clients/client.ts";
+import type { Client, ServerSession, Sessions } from "./clients/client.ts";
 import type { Connections } from "./clients/connections.ts";
-import type { InFlight } from "./clients/in-flight.ts";
 import { Isolation } from "./roles/isolation.ts";
 import type { Role } from "./roles/role.ts";
 import type { Syncs } from "./roles/syncs.ts";
-import { type Effect, type Event, isMove, OWNERSHIP_SINCE_FORMAT, step } from "./sessions/rules.ts";
+import { type Effect, type Event, OWNERSHIP_SINCE_FORMAT, step } from "./sessions/rules.ts";
 import { STALLED_MS } from "./state/log-space.ts";
 import type { Replication } from "./state/replication.ts";
 import type { Writes } from "./writes.ts";
@@ -36,7 +34,6 @@ export interface FailoverParts {
   readonly sessions: Sessions;
   readonly syncs: Syncs;
   readonly writes: Writes;
-  readonly inFlight: InFlight;
   readonly handshakes: { readonly areMovesLogged: boolean };
 }
 
@@ -55,14 +52,13 @@ export class Failover {
 
   // ── Without a leader ───────────────────────────────────────────────────────────────────────────────────────
 
-  /** The member has lost its leader. Must be called before the writes in flight are forgotten. */
+  /** The member has lost its leader. */
   hold(): void {
-    const { base, replication, connections, inFlight } = this.parts;
-    // Another leader may give their indexes to other entries.
-    for (const proposal of inFlight.proposed) Object.assign(proposal, { index: 0, transaction: undefined });
-    const mayWait = !replication.installing && !this.isolation.lastsFor(ANSWER_SHARE.atLoss);
+    const { base, replication, connections } = this.parts;
+    const mayWait = !replication.installing && this.isolation.isElectionPlausible(ANSWER_SHARE.atLoss);
     const clients = [...connections.clients].filter(({ state }) => state !== "new");
-    const eventOf = (client: Client) => (mayWait && canBeHeld(client, base.turn.nowMs) ? "leaderLost" : "leaderLostInDoubt");
+    const eventOf = (client: Client) =>
+      mayWait && canBeHeld(client, base.turn.nowMs) ? "leaderLost" : "leaderLostInDoubt";
     this.dispatch(clients, eventOf, "this server's part in the ensemble changed");
   }
 
@@ -138,7 +134,8 @@ export class Failover {
   /** Must be called periodically. */
   tick(): void {
     const { base, role, replication, handshakes } = this.parts;
-    this.isolation.tick(handshakes.areMovesLogged && (role.hasLeader || this.isHolding));
+    const state = role.hasLeader ? "led" : this.isHolding ? "holding" : "idle";
+    this.isolation.tick(handshakes.areMovesLogged ? state : "idle");
     if (!this.isHolding) return;
     const { nowMs } = base.turn;
     const { electionMs } = replication.timeouts;
@@ -158,22 +155,8 @@ export class Failover {
   /** Must also be called when a peer's connection has ended. */
   giveUpIfIsolated(): void {
     const { role } = this.parts;
-    if (role.isReadOnly || (!role.hasLeader && this.isolation.lastsFor(ANSWER_SHARE.later)))
+    if (role.isReadOnly || (!role.hasLeader && !this.isolation.isElectionPlausible(ANSWER_SHARE.later)))
       this.giveUp("this server is not part of a quorum now");
-  }
-
-  /** Called before an entry is applied that no write in flight claims. If it is a held write, that claims it now. */
-  recognise(index: number, transaction: Transaction): void {
-    const client = this.parts.sessions.all.get(sessionIdOf(transaction))?.client;
-    if (client === undefined || !this.held.has(client) || isMove(transaction)) return;
-    const [write] = undecidedWritesOf(client);
-    const isClose = transaction.change.type === "closeSession";
-    if (write?.xid !== transaction.xid || isClose !== (write.opcode === OpCode.closeSession)) {
-      this.parts.connections.drop(client, "the log has an entry for its session that it did not ask for");
-      return;
-    }
-    write.index = index;
-    this.parts.inFlight.proposed.unshift(write);
   }
 
   // ── Under the next leader ──────────────────────────────────────────────────────────────────────────────────
@@ -187,7 +170,9 @@ export class Failover {
     if (role.isBehind || !servesClients || (format ?? OWNERSHIP_SINCE_FORMAT) < OWNERSHIP_SINCE_FORMAT)
       this.giveUp("its session cannot go on under this leader");
     this.forgetClosed();
-    this.dispatch([...this.held.keys()], (client) => (sessionOf(client).isLocal ? "leaderFoundForLocal" : "leaderFound"));
+    this.dispatch([...this.held.keys()], (client) =>
+      sessionOf(client).isLocal ? "leaderFoundForLocal" : "leaderFound",
+    );
   }
 
   /** @param outcome - An index behind all of the session's entries, or an error code. */
@@ -196,14 +181,14 @@ export class Failover {
   }
 
   private release(client: Client): void {
-    const { base, connections, syncs, writes } = this.parts;
+    const { connections, syncs, writes } = this.parts;
     this.held.delete(client);
+    const open = [...client.waiting].filter((one) => one.isWrite).filter((write) => writes.open.has(write));
     // mutation: resend-writes
-    for (const write of [...undecidedWritesOf(client)]) writes.sendAgain(write);
+    for (const write of [...open]) writes.sendAgain(write);
     // mutation: resend-syncs
     syncs.askAgain(client);
     client.outbox.isHeld = false;
-    connections.liveness.heard(client, base.turn.nowMs);
     connections.wakeups.wake(client);
   }
 }
@@ -220,10 +205,6 @@ function canBeHeld(client: Client, nowMs: number): boolean {
   if (state !== "open" && writes.at(-1)?.opcode !== OpCode.closeSession) return false;
   // A leader is replaced if no quorum has disk space for its entries. They must not stall the next one too.
   return writes.every(({ opcode, receivedMs }) => opcode !== OpCode.reconfig && nowMs - receivedMs < STALLED_MS);
-}
-
-function* undecidedWritesOf({ waiting }: Client): Generator<Proposal> {
-  for (const one of waiting) if (one.isWrite && one.index === 0) yield one;
 }
 
 function sessionOf({ session }: Client): ServerSession {

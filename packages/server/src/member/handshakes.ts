@@ -201,8 +201,7 @@ export class Handshakes {
   private resumeHere(client: Client, id: bigint, timeoutMs: number, leading: LeaderRole): void {
     const { base, sessions, areMovesLogged: isLogged } = this;
     client.state = "opening";
-    const reopen = (valid: boolean | undefined) =>
-      this.reopen(client, valid, id, timeoutMs, { index: 0, isLogged });
+    const reopen = (valid: boolean | undefined) => this.reopen(client, valid, id, timeoutMs, { index: 0, isLogged });
     const revalidate = () => leading.revalidate(base.sid, id, timeoutMs, (isGranted) => reopen(isGranted || undefined));
     if (!base.turn.isLeadershipUnconfirmed && sessions.all.get(id)?.tree !== undefined && revalidate()) return;
     this.whenDecided(leading, id, (decided) => {
@@ -244,7 +243,8 @@ export class Handshakes {
       else
         this.syncs.whenApplied(index, () => {
           const session = this.sessions.all.get(id);
-          const pending = session !== undefined && !session.isLocal && (session.state === "closing" || session.tree === undefined);
+          const pending =
+            session !== undefined && !session.isLocal && (session.state === "closing" || session.tree === undefined);
           if (pending) this.whenDecided(leading, id, then);
           else then(true);
         });
@@ -255,17 +255,13 @@ export class Handshakes {
   private askLeader(client: Client, id: bigint, timeoutMs: number, forwarding: Forwarder): void {
     const { areMovesLogged: isLogged } = this;
     client.state = "opening";
-    forwarding.revalidate(id, timeoutMs, (valid, index) => this.reopen(client, valid, id, timeoutMs, { index, isLogged }));
+    forwarding.revalidate(id, timeoutMs, (valid, index) =>
+      this.reopen(client, valid, id, timeoutMs, { index, isLogged }),
+    );
   }
 
   /** Completes the handshake once the session is revalidated. `valid` is undefined if the leader did not answer. */
-  private reopen(
-    client: Client,
-    valid: boolean | undefined,
-    id: bigint,
-    timeoutMs: number,
-    granted: Grant,
-  ): void {
+  private reopen(client: Client, valid: boolean | undefined, id: bigint, timeoutMs: number, granted: Grant): void {
     if (client.state === "closed") return;
     if (valid === undefined) {
       this.connections.drop(client, "no leader confirmed whether the session has expired");
@@ -285,31 +281,29 @@ export class Handshakes {
   /**
    * Grants the session, and reads the client's requests once the session's earlier writes are applied here. The leader
    * has discarded those that it had not proposed. A leader of release 1.0 has not, and no leader is asked about a local
-   * session, so a follower also awaits the answers to what it has forwarded.
+   * session, so this member also awaits the outcome of its own writes.
    * @param granted - Its index is the session's last log entry, if the leader has named it.
    */
   private resume(client: Client, session: ServerSession, timeoutMs: number, granted: Grant): void {
-    const { leading, forwarding } = this.role;
-    const lastIndex = () =>
-      Math.max(granted.index, (leading?.owners.of(session) ?? forwarding?.progressOf(session))?.lastIndex ?? 0);
-    grant(client, session.isLocal ? granted : { ...granted, index: lastIndex() });
+    const { open } = this.writes;
+    const index = Math.max(granted.index, this.role.leading?.owners.of(session).lastIndex ?? 0);
+    grant(client, session.isLocal ? granted : { ...granted, index });
     // mutation: resume-behind-writes
-    if (!forwarding?.progressOf(session).undecided && this.base.tree.applied.index >= lastIndex()) {
+    if (open.oldestOf(session.high, session.low) === undefined && this.base.tree.applied.index >= index) {
       this.admit(client, session, timeoutMs);
       return;
     }
     // From now on the connection is closed if the session ends or moves.
     this.attach(client, session, "opening");
     this.connectResponse(client, timeoutMs, session.id);
-    const whenApplied = () =>
-      this.syncs.whenApplied(lastIndex(), () => {
+    open.whenSettled(session, () =>
+      this.syncs.whenApplied(index, () => {
         if (client.state === "closed") return;
         client.state = "open";
         this.connections.liveness.heard(client, this.base.turn.nowMs);
         this.connections.wakeups.wake(client);
-      });
-    if (this.role.forwarding === undefined) whenApplied();
-    else this.role.forwarding.whenAnswered(session, whenApplied);
+      }),
+    );
   }
 
   private expired(client: Client): void {

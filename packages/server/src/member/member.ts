@@ -40,6 +40,7 @@ import { Compactions } from "./roles/compactions.ts";
 import { checkHealth } from "./roles/health-check.ts";
 import { Leaderless } from "./roles/leaderless.ts";
 import { Role } from "./roles/role.ts";
+import { SessionReports } from "./roles/session-reports.ts";
 import { Syncs } from "./roles/syncs.ts";
 import { Voteless } from "./roles/voteless.ts";
 import { SessionTable } from "./sessions/table.ts";
@@ -115,6 +116,7 @@ export class Member {
   private readonly throttle: RequestThrottle | undefined;
   private readonly snapshots: Snapshots;
   private readonly autoJoin: AutoJoin;
+  private readonly reports: SessionReports;
   private readonly spaceReports: SpaceReports;
   private pauses: Pauses | undefined;
   private timers: Timer[] = [];
@@ -179,11 +181,12 @@ export class Member {
     this.autoJoin = new AutoJoin(base, role, replication, membership);
     this.leaderless = new Leaderless(base, role, replication, this.identity);
     this.voteless = new Voteless(base, role, replication);
+    this.reports = new SessionReports(base, replication, connections);
     this.compactions = new Compactions(base, role, replication);
 
     const { formats, snapshots, throttle, syncs, autoJoin, sessions } = this;
     const audit = ports.audit && new Audit(ports.audit, base.longWork);
-    this.writes = new Writes(base, role, connections, replies, sessions, throttle, audit);
+    this.writes = new Writes(base, role, connections, replies, sessions, inFlight.own, throttle, audit);
     this.handshakes = new Handshakes(base, role, replication, connections, sessions, syncs, this.writes, formats);
     this.commits = new StateCommits(base, replication, syncs, ports.logEntriesKept ?? LOG_ENTRIES_KEPT);
     const { writes, handshakes, commits } = this;
@@ -191,9 +194,9 @@ export class Member {
     this.liveLimits = new LiveLimits(base, this.clientLimits);
     this.pump = this.makePump(inFlight);
     const lower = { base, role, replication, membership, formats, connections, syncs, sessions, handshakes };
-    this.failover = new Failover({ ...lower, writes, inFlight });
+    this.failover = new Failover({ ...lower, writes });
     const parts = { ...lower, failover: this.failover };
-    this.applier = new Applier({ ...parts, replies, inFlight: inFlight.proposed, commits, throttle, audit });
+    this.applier = new Applier({ ...parts, replies, inFlight, writes, commits, throttle, audit });
     this.roleChanges = new RoleChanges({
       ...parts,
       snapshots,
@@ -201,6 +204,7 @@ export class Member {
       writes,
       autoJoin,
       leaderless: this.leaderless,
+      reports: this.reports,
     });
     turn.detectPause = (nowMs) => role.leading !== undefined && replication.isOverdue(nowMs);
     turn.writesInFlight = () => inFlight.count;
@@ -225,12 +229,12 @@ export class Member {
   }
 
   private async start(boot: BootState): Promise<void> {
-    const { base, role, replication } = this;
+    const { base, replication } = this;
     const { options, engine, runtime, logger, turn } = base;
     this.sessions.reload();
     this.timers = [
       runtime.every(base.checkMs, () => turn.run(() => this.tick())),
-      runtime.every(Math.max(10, Math.floor(options.tickTimeMs / 2)), () => turn.run(() => role.forwarding?.touch())),
+      runtime.every(this.reports.intervalMs, () => turn.run(() => this.reports.report())),
     ];
     engine.onSpace = (space) => {
       replication.retry();
@@ -277,6 +281,7 @@ export class Member {
         this.compactions.onMessage(from, message);
         roleChanges.onPeerMessage(from, message);
       },
+      onLinkUp: (sid) => this.reports.onLinkUp(sid),
       onLinkDown: (sid) => roleChanges.onLinkDown(sid),
       onConfigurations: (configurations) => this.membership.connect(configurations, this.replication.role.canServe),
       // mutation: resume-on-capacity

@@ -18,6 +18,7 @@ import { HandOver } from "./roles/hand-over.ts";
 import { LeaderRole } from "./roles/leader-role.ts";
 import type { Leaderless } from "./roles/leaderless.ts";
 import type { Role } from "./roles/role.ts";
+import type { SessionReports } from "./roles/session-reports.ts";
 import type { Syncs } from "./roles/syncs.ts";
 import { RECLAIM } from "./sessions/rules.ts";
 import type { Formats } from "./state/formats.ts";
@@ -42,6 +43,7 @@ export interface RoleChangeParts {
   readonly autoJoin: AutoJoin;
   readonly leaderless: Leaderless;
   readonly failover: Failover;
+  readonly reports: SessionReports;
 }
 
 export class RoleChanges {
@@ -104,14 +106,8 @@ export class RoleChanges {
 
   private follow(leader: number): void {
     const { base, role } = this.parts;
-    role.forwarding = new Forwarder(
-      base,
-      this.parts.replication,
-      this.parts.connections,
-      this.parts.inFlight,
-      leader,
-      this.numbers,
-    );
+    role.forwarding = new Forwarder(base, this.parts.replication, this.parts.inFlight, leader, this.numbers);
+    this.parts.reports.report();
     role.sinceMs = base.runtime.wallMs();
   }
 
@@ -128,7 +124,7 @@ export class RoleChanges {
     role.sinceMs = 0;
     this.early.forget();
     this.parts.failover.hold();
-    this.parts.inFlight.forget();
+    this.parts.inFlight.endRole();
     this.parts.writes.forget();
     this.parts.syncs.forget();
     this.parts.sessions.endRole(({ outbox }) => outbox.isHeld);
@@ -162,7 +158,8 @@ export class RoleChanges {
         if (forwarding?.leader === from) forwarding.revalidated(message.id, message.valid, message.index ?? 0);
         break;
       case "touch":
-        leading?.expiry.touched(from, message.sessions);
+        this.parts.reports.onTouch(from, message);
+        leading?.expiry.touched(from, message);
         break;
       default:
         this.parts.snapshots.onMessage(from, message);
@@ -173,10 +170,16 @@ export class RoleChanges {
   private readonly answered = (proposal: Proposal, outcome: number): void => {
     if (proposal.opcode === RECLAIM) this.parts.failover.reclaimed(proposal.client as Client, outcome);
     else if (proposal.session === undefined) this.parts.autoJoin.answered(outcome);
+    else if (outcome > 0) this.parts.writes.missed(proposal);
     else this.parts.writes.refused(proposal, outcome);
   };
 
   onLinkDown(sid: number): void {
+    const { forwarding } = this.parts.role;
+    // The role ends in the next turn. A new connection may be there before, and must not carry the writes behind those
+    // that are lost.
+    // mutation: stop-forwarding-at-link-loss
+    if (forwarding?.leader === sid) forwarding.stop();
     this.early.forgetFrom(sid);
     this.parts.role.leading?.linkDown(sid);
     this.parts.snapshots.cancel(sid);

@@ -9,6 +9,7 @@ import type { MemberContext } from "./base/context.ts";
 import { type Client, type Proposal, proposalOf, type ServerSession, type Sessions } from "./clients/client.ts";
 import type { Connections } from "./clients/connections.ts";
 import { createsEphemeral } from "./clients/local-sessions.ts";
+import type { OwnWrites } from "./clients/own-writes.ts";
 import { reportRefusal } from "./clients/refusing.ts";
 import type { Replies } from "./clients/replies.ts";
 import type { Forwarder } from "./roles/forwarder.ts";
@@ -24,6 +25,7 @@ export class Writes {
     private readonly connections: Connections,
     private readonly replies: Replies,
     private readonly sessions: Sessions,
+    readonly open: OwnWrites,
     private readonly throttle: RequestThrottle | undefined,
     private readonly audit: Audit | undefined,
   ) {}
@@ -51,6 +53,7 @@ export class Writes {
       client.inbox.arrivedMs === 0 ? nowMs : client.inbox.arrivedMs,
     );
     client.waiting.push(proposal);
+    this.open.add(proposal);
     client.waiting.writeBytes = end - start;
     if (isKeeperWrite(opcode)) this.replies.remember(proposal, buffer.subarray(start + 8, end));
     proposal.buffer = buffer;
@@ -103,6 +106,7 @@ export class Writes {
   /** Asks the leader to create or to close a session. */
   command(proposal: Proposal, session: ServerSession): void {
     proposal.client?.waiting.push(proposal);
+    if (proposal.client !== undefined) this.open.add(proposal);
     this.sendCommand(proposal, session);
   }
 
@@ -168,13 +172,22 @@ export class Writes {
       );
   }
 
-  /** The write will never be proposed. */
+  /** The write's entry may have been applied unrecognised, so its client must learn of a connection loss (K6). */
+  missed(proposal: Proposal): void {
+    const { client } = proposal;
+    if (client !== undefined && client.state !== "closed")
+      this.connections.drop(client, "the log does not show what became of its write");
+    this.discarded(proposal);
+  }
+
+  /** No entry will answer the write. */
   discarded(proposal: Proposal): void {
+    this.open.remove(proposal);
     this.throttle?.ended(proposal);
     this.audit?.refused(proposal);
   }
 
-  /** No write is in flight after a role change. */
+  /** The role has ended. Only the writes of held connections stay open. */
   forget(): void {
     this.throttle?.clear();
     this.forgetOf(({ state }) => state === "closed");
@@ -182,7 +195,7 @@ export class Writes {
 
   /** This member does not learn the outcome of these clients' writes. */
   forgetOf(isLost: (client: Client) => boolean): void {
-    this.audit?.forget(({ client }) => isLost(client as Client));
+    for (const write of this.open.all()) if (isLost(write.client as Client)) this.discarded(write);
   }
 
   // ── Local sessions ─────────────────────────────────────────────────────────────────────────────────────────

@@ -3332,6 +3332,9 @@ export namespace peer {
         /** Touch endsCompaction. */
         endsCompaction: boolean;
 
+        /** Touch electionTimeoutMs. */
+        electionTimeoutMs: number;
+
         /**
          * Creates a new Touch instance using the specified properties.
          * @param [properties] Properties to set
@@ -3372,6 +3375,9 @@ export namespace peer {
 
             /** Touch endsCompaction */
             endsCompaction?: (boolean|null);
+
+            /** Touch electionTimeoutMs */
+            electionTimeoutMs?: (number|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];

@@ -4881,6 +4881,7 @@ export const peer = $root.peer = (() => {
         Touch.prototype.sessions = $util.newBuffer([]);
         Touch.prototype.wantsCompaction = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Touch.prototype.endsCompaction = false;
+        Touch.prototype.electionTimeoutMs = 0;
 
         Touch.create = function(properties) {
             return new Touch(properties);
@@ -4899,6 +4900,8 @@ export const peer = $root.peer = (() => {
                 writer.uint32(16).uint64(message.wantsCompaction);
             if (message.endsCompaction != null && $Object.hasOwnProperty.call(message, "endsCompaction") && message.endsCompaction !== false)
                 writer.uint32(24).bool(message.endsCompaction);
+            if (message.electionTimeoutMs != null && $Object.hasOwnProperty.call(message, "electionTimeoutMs") && message.electionTimeoutMs !== 0)
+                writer.uint32(32).uint32(message.electionTimeoutMs);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -4957,6 +4960,15 @@ export const peer = $root.peer = (() => {
                             message.endsCompaction = value;
                         else
                             delete message.endsCompaction;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.uint32())
+                            message.electionTimeoutMs = value;
+                        else
+                            delete message.electionTimeoutMs;
                         continue;
                     }
                 }

@@ -21,7 +21,7 @@ export interface Proposal {
   readonly isWrite: true;
   /** The index of the write's log entry; 0 until the leader has given it one, and −1 if the leader has refused to. */
   index: number;
-  /** What the leader decided. On other members it is undefined until the entry is applied. */
+  /** What the leader decided. Undefined on other members. */
   transaction: Transaction | undefined;
   /** Undefined when no client of this member waits for the answer. */
   readonly client: Client | undefined;
@@ -34,6 +34,8 @@ export interface Proposal {
   start: number;
   end: number;
   readonly identities: readonly Identity[];
+  /** Only `OwnWrites` uses this link. */
+  next: Proposal | undefined;
 }
 
 const NO_IDENTITIES: readonly Identity[] = [];
@@ -59,6 +61,7 @@ export function proposalOf(
     start: 0,
     end: 0,
     identities: client?.identities ?? NO_IDENTITIES,
+    next: undefined,
   };
 }
 

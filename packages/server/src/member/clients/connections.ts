@@ -36,11 +36,8 @@ export class Connections {
   readonly wakeups = new Wakeups();
   readonly memory: ReplyMemory;
   readonly liveness: Liveness;
-  /**
-   * Sessions whose connection has ended. A follower sets this list, and empties it when it reports its active sessions
-   * to the leader.
-   */
-  left: ServerSession[] | undefined = undefined;
+  /** Global sessions whose connection has ended since this member last reported its sessions to the leader. */
+  readonly left: ServerSession[] = [];
   /** Bytes of all requests in inboxes, and of all that wait behind their client's writes. */
   inboxBytes = 0;
   heldBytes = 0;
@@ -103,7 +100,7 @@ export class Connections {
     const { session } = client;
     if (session?.client !== client) return;
     this.sessions.detach(session);
-    if (!session.isLocal) this.left?.push(session);
+    if (!session.isLocal) this.left.push(session);
   }
 
   private forgetWatches(client: Client): void {
@@ -122,7 +119,10 @@ export class Connections {
 
   /** Drops the clients that have asked for a session. From now on none of them is answered. */
   dropAll(reason: string): void {
-    this.dropSome([...this.clients].filter(({ state }) => state !== "new"), reason);
+    this.dropSome(
+      [...this.clients].filter(({ state }) => state !== "new"),
+      reason,
+    );
   }
 
   dropSome(some: Iterable<Client>, reason: string): void {

@@ -4,8 +4,8 @@
  */
 import type { PeerMessage } from "@rookery/protocol/peer";
 import type { MemberContext } from "../base/context.ts";
-import type { Replication } from "../state/replication.ts";
 import { RECLAIM } from "../sessions/rules.ts";
+import type { Replication } from "../state/replication.ts";
 
 interface Early {
   readonly from: number;

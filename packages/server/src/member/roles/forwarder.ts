@@ -1,6 +1,6 @@
 /**
- * The request path of followers and observers. It forwards writes to the leader in batches, asks the leader to
- * revalidate resumed sessions, and reports which sessions are active.
+ * The request path of followers and observers. It forwards writes to the leader in batches, and asks the leader
+ * to revalidate resumed sessions.
  */
 
 import { Fifo } from "@rookery/protocol/internal";
@@ -9,10 +9,9 @@ import type { Identity } from "@rookery/tree";
 import type { MemberContext } from "../base/context.ts";
 import { encodeIdentities } from "../base/identities.ts";
 import { type Client, type Proposal, proposalOf, type ServerSession } from "../clients/client.ts";
-import type { Connections } from "../clients/connections.ts";
 import type { InFlight } from "../clients/in-flight.ts";
-import type { Replication } from "../state/replication.ts";
 import { RECLAIM } from "../sessions/rules.ts";
+import type { Replication } from "../state/replication.ts";
 
 const NO_IDENTITIES: readonly Identity[] = [];
 /** How many requests, and how many bytes of them, go into one message. */
@@ -30,7 +29,10 @@ type Answer = (valid: boolean | undefined, index: number) => void;
 
 type ForwardReply = Extract<PeerMessage, { type: "forwardReply" }>;
 
-/** Receives a request that gets no log entry, and its outcome: an error code, or the index that answers a reclaim. */
+/**
+ * Receives a request that no entry will answer, and its outcome: an error code, the index that answers a reclaim, or
+ * that of an entry which was applied before it could be recognised.
+ */
 type Answered = (proposal: Proposal, outcome: number) => void;
 
 /**
@@ -55,22 +57,17 @@ export class Forwarder {
    */
   private readonly waiting = new Fifo<Proposal>();
   private readonly waitingSizes = new Fifo<number>();
-  /** For each session: how many of its requests have no answer, and the last index that an answer has named. */
-  private readonly progress = new WeakMap<ServerSession, { undecided: number; lastIndex: number }>();
-  /** What to call when the leader has answered all requests of a session. */
-  private readonly settling = new Map<ServerSession, () => void>();
   /** The bytes of the requests that were sent and have no answer. */
   private sentBytes = 0;
   /** Messages that wait until the leader has answered more of what was sent, each with the bytes of its requests. */
   private readonly held = new Fifo<{ readonly message: PeerMessage; readonly bytes: number }>();
   /** Pending revalidations, oldest first. */
   private readonly questions = new Map<number, { readonly done: Answer; readonly askedMs: number }>();
-  private touchedMs: number;
+  private isStopped = false;
 
   constructor(
     private readonly base: MemberContext,
     private readonly replication: Replication,
-    private readonly connections: Connections,
     private readonly inFlight: InFlight,
     readonly leader: number,
     numbers: SequenceNumbers,
@@ -78,8 +75,6 @@ export class Forwarder {
     this.first = numbers.request;
     this.answered = numbers.request;
     this.question = numbers.question;
-    this.touchedMs = base.turn.nowMs;
-    connections.left = [];
   }
 
   /** @param body - The request's record, without xid and opcode. */
@@ -97,7 +92,6 @@ export class Forwarder {
     const { xid, opcode } = proposal;
     this.requests.push({ sessionHigh: session.high, sessionLow: session.low, xid, opcode, identity, body });
     this.bytes += body.length;
-    if (proposal.session !== undefined) this.progressOf(proposal.session).undecided++;
     this.waiting.push(proposal);
     this.waitingSizes.push(body.length);
     this.inFlight.undecided++;
@@ -118,7 +112,7 @@ export class Forwarder {
    * come from.
    */
   readonly flush = (): void => {
-    if (this.requests.length === 0) return;
+    if (this.requests.length === 0 || this.isStopped) return;
     const { first, requests, identities, bytes } = this;
     this.first += requests.length;
     this.requests = [];
@@ -132,6 +126,7 @@ export class Forwarder {
    * the clients, and it is closed if its own send queue grows too long.
    */
   private send(message: PeerMessage, bytes: number): void {
+    if (this.isStopped) return;
     if (this.held.length > 0 || this.isFull) {
       this.held.push({ message, bytes });
       return;
@@ -159,8 +154,7 @@ export class Forwarder {
 
   /** Stops forwarding to this leader. Returns the numbers with which the next forwarder continues. */
   stop(): SequenceNumbers {
-    this.connections.left = undefined;
-    this.requests = [];
+    this.isStopped = true;
     return { request: this.first, question: this.question };
   }
 
@@ -183,9 +177,8 @@ export class Forwarder {
       inFlight.forwardedBytes -= bytes;
       this.sentBytes -= bytes;
       proposal.index = index > 0 ? index : -1;
-      if (index > 0 && proposal.opcode !== RECLAIM) inFlight.proposed.push(proposal);
-      else answered(proposal, index > 0 ? index : code);
-      if (proposal.session !== undefined) this.noteAnswer(proposal.session, index);
+      const isOvertaken = index <= inFlight.own.passedIndex && inFlight.own.has(proposal);
+      if (index <= 0 || proposal.opcode === RECLAIM || isOvertaken) answered(proposal, index > 0 ? index : code);
     }
     for (; waiting.length > 0 && waiting.peek()?.index !== 0; this.answered++) {
       waiting.shift();
@@ -194,29 +187,6 @@ export class Forwarder {
     // mutation: send-held-writes
     this.sendHeld();
     return true;
-  }
-
-  progressOf(session: ServerSession): { undecided: number; lastIndex: number } {
-    if (!this.progress.has(session)) this.progress.set(session, { undecided: 0, lastIndex: 0 });
-    return this.progress.get(session) as { undecided: number; lastIndex: number };
-  }
-
-  private noteAnswer(session: ServerSession, index: number): void {
-    const progress = this.progressOf(session);
-    if (index > 0) progress.lastIndex = index;
-    if (--progress.undecided > 0 || this.settling.size === 0) return;
-    const then = this.settling.get(session);
-    this.settling.delete(session);
-    then?.();
-  }
-
-  /**
-   * Calls back when the leader has answered every request that the session has sent from here. A later call replaces
-   * this one.
-   */
-  whenAnswered(session: ServerSession, then: () => void): void {
-    if (this.progressOf(session).undecided === 0) then();
-    else this.settling.set(session, then);
   }
 
   /**
@@ -246,24 +216,4 @@ export class Forwarder {
       done(undefined, 0);
     }
   }
-
-  /** Reports to the leader which sessions this member has heard since the last time. */
-  touch(): void {
-    const since = this.touchedMs;
-    this.touchedMs = this.base.turn.nowMs;
-    const heard: ServerSession[] = [];
-    for (const { session } of this.connections.clients) {
-      if (session !== undefined && !session.isLocal && session.heardMs >= since) heard.push(session);
-    }
-    for (const session of this.connections.left?.splice(0) ?? []) if (session.heardMs >= since) heard.push(session);
-    for (let at = 0; at < heard.length; at += TOUCHES_MAX) {
-      const some = heard.slice(at, at + TOUCHES_MAX);
-      const sessions = Buffer.allocUnsafe(8 * some.length);
-      for (const [i, { id }] of some.entries()) sessions.writeBigInt64BE(id, 8 * i);
-      this.replication.send(this.leader, { type: "touch", sessions });
-    }
-  }
 }
-
-/** How many sessions go into one message. */
-const TOUCHES_MAX = 16_384;

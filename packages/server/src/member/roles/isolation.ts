@@ -1,19 +1,24 @@
 /**
- * Decides whether this member is cut off from all other voters. Followers do not talk to each other, so a member that
- * hears no voter asks them all. It then has the answer when it gives up its leader, and its clients need not wait.
+ * Decides whether this member can expect a leader soon. Followers do not talk to each other, so a member that hears no
+ * voter asks them all. It then has the answer when it gives up its leader, and its clients need not wait.
  */
 import type { MemberContext } from "../base/context.ts";
 import type { Replication } from "../state/replication.ts";
 
-/** After how much silence the voters are asked, as a share of the election timeout. */
+/** After how much silence a voter is asked, as a share of the election timeout. */
 const ASK_SHARE = 1 / 2;
+/**
+ * For which share of the election timeout the others may go on without this member. They can notice the loss of the
+ * leader a little later than it does.
+ */
+const LEFT_OUT_SHARE = 3 / 4;
 /** Every member of every release answers this request, and no member waits for the answer to its id. */
 const QUESTION = { type: "readIndex", id: 0 } as const;
 
 export class Isolation {
-  /** How long no voter was heard, and how long the question has been open. Both exclude pauses of this process. */
-  private silentMs = 0;
-  private askedMs: number | undefined;
+  /** How long each voter has been silent, and how long this member has been left out. Pauses do not count. */
+  private readonly silentMs = new Map<number, number>();
+  private leftOutMs = 0;
   private checkedMs: number;
 
   constructor(
@@ -23,40 +28,43 @@ export class Isolation {
     this.checkedMs = base.turn.nowMs;
   }
 
-  /** Whether no other voter is connected, or none has answered for this share of the election timeout. */
-  lastsFor(share: number): boolean {
-    const { connected, askedMs, replication } = this;
-    if (connected.length === 0) return true;
-    return askedMs !== undefined && askedMs >= share * replication.timeouts.electionMs && !this.isAnyHeard;
+  /**
+   * Whether an election can give this member a leader.
+   * @param share - For which share of the election timeout a voter may leave the question unanswered.
+   */
+  isElectionPlausible(share: number): boolean {
+    // mutation: hold-needs-election
+    if (this.leftOutMs >= LEFT_OUT_SHARE * this.replication.timeouts.electionMs) return false;
+    return this.outlook(share) !== "noQuorum";
   }
 
   /** Must be called every `checkMs`. */
-  tick(mayAsk: boolean): void {
-    const { base, replication } = this;
+  tick(state: "led" | "holding" | "idle"): void {
+    const { base, replication, silentMs, otherVoters } = this;
+    const { heard, timeouts, core } = replication;
     const elapsedMs = Math.min(base.turn.nowMs - this.checkedMs, 2 * base.checkMs);
     this.checkedMs = base.turn.nowMs;
-    this.silentMs = !mayAsk || this.isAnyHeard ? 0 : this.silentMs + elapsedMs;
-    replication.heard.clear();
-    if (this.silentMs < ASK_SHARE * replication.timeouts.electionMs) {
-      this.askedMs = undefined;
-      return;
+    const isFine = state === "idle" || (state === "led" && otherVoters.some((sid) => heard.has(sid)));
+    if (isFine) silentMs.clear();
+    for (const sid of isFine ? [] : otherVoters) {
+      const ms = heard.has(sid) || core.missing.includes(sid) ? 0 : (silentMs.get(sid) ?? 0) + elapsedMs;
+      silentMs.set(sid, ms);
+      // mutation: ask-silent-voters
+      if (ms >= ASK_SHARE * timeouts.electionMs) replication.send(sid, QUESTION);
     }
-    this.askedMs = this.askedMs === undefined ? 0 : this.askedMs + elapsedMs;
-    // mutation: ask-silent-voters
-    for (const sid of this.connected) replication.send(sid, QUESTION);
+    heard.clear();
+    this.leftOutMs = state === "holding" && this.outlook(1) === "leftOut" ? this.leftOutMs + elapsedMs : 0;
   }
 
-  private get isAnyHeard(): boolean {
-    return this.otherVoters.some((sid) => this.replication.heard.has(sid));
-  }
-
-  private get connected(): number[] {
-    const { missing } = this.replication.core;
-    return this.otherVoters.filter((sid) => !missing.includes(sid));
+  private outlook(share: number) {
+    const { core, heard, timeouts } = this.replication;
+    const silentMsMax = (ASK_SHARE + share) * timeouts.electionMs;
+    return core.electionOutlook((sid) => heard.has(sid) || (this.silentMs.get(sid) ?? 0) < silentMsMax);
   }
 
   private get otherVoters(): number[] {
     const members = this.replication.core.configurations.flatMap((configuration) => configuration.members);
-    return members.filter(({ sid, role }) => role === "participant" && sid !== this.base.sid).map(({ sid }) => sid);
+    const voters = members.filter(({ sid, role }) => role === "participant" && sid !== this.base.sid);
+    return [...new Set(voters.map(({ sid }) => sid))];
   }
 }

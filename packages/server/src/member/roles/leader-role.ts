@@ -15,6 +15,7 @@ import type { Client, Proposal, ServerSession, Sessions } from "../clients/clien
 import type { InFlight } from "../clients/in-flight.ts";
 import type { Owners } from "../sessions/owners.ts";
 import { RECLAIM } from "../sessions/rules.ts";
+import { hashOfSession } from "../sessions/session.ts";
 import type { Replication } from "../state/replication.ts";
 import { type AnnouncementParts, Announcements } from "./announcements.ts";
 import { ColdWork } from "./cold-work.ts";
@@ -29,7 +30,6 @@ import {
   estimateOf,
   type ForwardedWork,
   flowOfServer,
-  flowOfSession,
   type OwnWork,
   sessionOfWork,
   type Work,
@@ -102,7 +102,7 @@ export class LeaderRole implements Chores {
    * Takes a request from a client of this member. The proposal gets its index now, or as soon as the log can take it.
    */
   write(client: Client, proposal: Proposal, buffer: Buffer, start: number, end: number): void {
-    const flow = flowOfSession(client.sessionHigh, client.sessionLow);
+    const flow = hashOfSession(client.sessionHigh, client.sessionLow);
     const { isCold } = this.base.tree;
     const isNext = !isCold && this.scheduler.admits(flow) && this.proposer.hasCapacity(end - start);
     if (isNext && this.proposer.decide(proposal, client, buffer, start, end)) {
@@ -117,7 +117,7 @@ export class LeaderRole implements Chores {
   /** Takes a client's request to create or to close a session. */
   command(proposal: Proposal): void {
     const session = proposal.session as ServerSession;
-    const flow = flowOfSession(session.high, session.low);
+    const flow = hashOfSession(session.high, session.low);
     // Many sessions may end in one event-loop iteration, and each close visits all ephemerals of its session.
     const ephemerals = session.tree?.ephemerals.size ?? 0;
     const isLong = ephemerals > LONG_EPHEMERALS || (ephemerals > 0 && this.base.turn.isSpent(BUDGET.backlog));
@@ -184,7 +184,6 @@ export class LeaderRole implements Chores {
   resume(): void {
     const { scheduler } = this;
     const { isCold } = this.base.tree;
-    this.inFlight.applied(this.base.tree.applied.index);
     // mutation: release-window
     scheduler.release(this.base.tree.applied.index);
     for (let work = scheduler.peek(); work !== undefined; work = scheduler.peek()) {
@@ -271,7 +270,7 @@ export class LeaderRole implements Chores {
         replies.add(from, number, this.reclaim(from, session, fields.readUInt32BE(0), fields.readUInt32BE(4)));
         continue;
       }
-      const flow = acceptsAnyOrder ? flowOfSession(sessionHigh, sessionLow) : flowOfServer(from);
+      const flow = acceptsAnyOrder ? hashOfSession(sessionHigh, sessionLow) : flowOfServer(from);
       const isNext = !isCold && scheduler.admits(flow) && this.proposer.hasCapacity(body.length) && !this.isTurnSpent();
       const outcome = isNext ? this.proposer.decideForwarded(from, request, identities) : undefined;
       if (outcome !== undefined) {
@@ -332,7 +331,7 @@ export class LeaderRole implements Chores {
    * reach the head of the queue.
    */
   private voidQueued(session: ServerSession): void {
-    const flow = flowOfSession(session.high, session.low);
+    const flow = hashOfSession(session.high, session.low);
     const removed = this.scheduler.remove((work) => sessionOfWork(work) === session, flow);
     if (removed.length === 0) return;
     for (const work of removed) {

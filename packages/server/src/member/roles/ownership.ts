@@ -8,7 +8,7 @@
  */
 import { ErrorCode, OpCode } from "@rookery/protocol/client";
 import type { MemberContext } from "../base/context.ts";
-import type { ServerSession, Sessions } from "../clients/client.ts";
+import type { ServerSession } from "../clients/client.ts";
 import type { Connections } from "../clients/connections.ts";
 import type { Owners } from "../sessions/owners.ts";
 import { MOVE, mayReclaim, needsMoveEntry, OWNERSHIP_SINCE_FORMAT } from "../sessions/rules.ts";
@@ -22,7 +22,6 @@ export interface OwnershipParts {
   readonly replication: Replication;
   readonly connections: Connections;
   readonly formats: Formats;
-  readonly sessions: Sessions;
 }
 
 export class Ownership {
@@ -93,7 +92,6 @@ export class Ownership {
 
   private assign(session: ServerSession, owner: number): void {
     this.owners.assign(session, owner);
-    this.parts.sessions.heard(session, this.parts.base.turn.nowMs);
     // mutation: void-on-reconnect
     this.voidRequests(session);
   }

@@ -324,7 +324,6 @@ export class Proposer {
     const { session } = proposal;
     if (session !== undefined) this.owners.proposed(session, proposal.index);
     this.inFlight.proposed.push(proposal);
-    if (proposal.client === undefined) this.inFlight.foreign.push(proposal.index);
   }
 }
 

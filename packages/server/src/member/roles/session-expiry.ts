@@ -1,4 +1,12 @@
-/** Ends the sessions that no server has heard for their timeout. Only the leader does that. */
+/**
+ * Ends the sessions that no server has heard for their timeout. Only the leader does that.
+ *
+ * **Invariant** (I14): a session does not end while its client may still trust it. A server that is cut off answers its
+ * clients until it notices that, so expiry waits for that server's report, or until it must have stopped.
+ *
+ * **Invariant**: only a client's own bytes renew a session. A client that has stopped loses its session within two
+ * session timeouts, two election timeouts, a heartbeat and a tick, whatever its server does.
+ */
 import { OpCode } from "@rookery/protocol/client";
 import type { MemberContext } from "../base/context.ts";
 import type { Timer } from "../base/ports.ts";
@@ -7,15 +15,21 @@ import type { SessionClock } from "../sessions/clock.ts";
 import type { Owners } from "../sessions/owners.ts";
 import type { Replication } from "../state/replication.ts";
 import type { Proposer } from "./proposer.ts";
+import type { SessionReports, Touch } from "./session-reports.ts";
 import type { Chores } from "./work.ts";
 
 /** How many sessions may end in one event-loop iteration. */
 const EXPIRED_AT_ONCE = 256;
+/** Clients trust a session for this share of its timeout after their last reply. */
+const TRUSTED_SHARE = 2 / 3;
+/** After so many of its intervals, a server's report is late. */
+const LATE_INTERVALS = 1.5;
 
 export interface ExpiryParts {
   readonly base: MemberContext;
   readonly replication: Replication;
   readonly sessions: Sessions;
+  readonly reports: SessionReports;
   readonly role: { readonly isBehind: boolean };
 }
 
@@ -31,10 +45,15 @@ export class SessionExpiry {
   private readonly replication: Replication;
   private readonly sessions: Sessions;
   private readonly role: ExpiryParts["role"];
+  private readonly reports: SessionReports;
+  private readonly beganMs: number;
+  /** When each server's last report came over its present connection. Releases up to 1.3 send none while idle. */
+  private readonly reportedMs = new Map<number, number>();
+  private readonly disconnectedMs = new Map<number, number>();
   private timer: Timer | undefined;
 
   constructor(
-    { base, replication, sessions, role }: ExpiryParts,
+    { base, replication, sessions, role, reports }: ExpiryParts,
     private readonly clock: SessionClock<ServerSession>,
     private readonly leader: Leader,
   ) {
@@ -43,6 +62,8 @@ export class SessionExpiry {
     this.sessions = sessions;
     this.role = role;
     const { runtime, turn, checkMs } = base;
+    this.reports = reports;
+    this.beganMs = turn.nowMs;
     this.timer = runtime.every(checkMs, () => turn.run(() => this.expire()));
   }
 
@@ -52,16 +73,31 @@ export class SessionExpiry {
   }
 
   /**
-   * A member's connection has ended, and its last session touches may be lost. It may have answered its clients until
-   * now, so their sessions are touched now (I14).
+   * A member's connection has ended, and its last report may be lost. So its sessions count as heard now, once for each
+   * time that they were really heard. A live client then has its full timeout to move.
    */
   linkDown(sid: number): void {
+    const { owners } = this.leader;
     const nowMs = this.base.runtime.monotonicMs();
-    for (const session of this.leader.owners.ownedBy(sid)) this.sessions.heard(session, nowMs);
+    this.reportedMs.delete(sid);
+    this.disconnectedMs.set(sid, nowMs);
+    for (const session of owners.ownedBy(sid)) {
+      // mutation: excuse-once
+      if (this.reallyHeardMs(session) < session.heardMs) continue;
+      owners.excused(session, session.heardMs, nowMs);
+      this.sessions.heard(session, nowMs);
+    }
   }
 
-  /** Another member reports which of its clients it has heard. `ids` has eight bytes per session. */
-  touched(from: number, ids: Uint8Array): void {
+  private reallyHeardMs(session: ServerSession): number {
+    const { excuse } = this.leader.owners.of(session);
+    return excuse?.countedMs === session.heardMs ? excuse.heardMs : session.heardMs;
+  }
+
+  /** Another member reports which of its clients it has heard. */
+  touched(from: number, { sessions: ids, electionTimeoutMs }: Touch): void {
+    if (electionTimeoutMs !== undefined && this.replication.core.learners.get(from)?.active === true)
+      this.reportedMs.set(from, this.base.turn.nowMs);
     const view = Buffer.from(ids.buffer, ids.byteOffset, ids.length);
     for (let at = 0; at + 8 <= view.length; at += 8) {
       const session = this.sessions.all.get(view.readBigInt64BE(at));
@@ -92,9 +128,9 @@ export class SessionExpiry {
     const { turn, stats, logger, engine } = this.base;
     if (session.state !== "open") return;
     // mutation: expiry-waits-for-follower
-    const isHeard = this.mayBeHeard(session) || this.clock.dueOf(session) > turn.nowMs;
+    const isHeard = this.mayBeTrusted(session) || this.clock.dueOf(session) > turn.nowMs;
     if (isHeard || this.role.isBehind || engine.space === "none") {
-      this.sessions.retime(session, session.timeoutMs);
+      this.sessions.postpone(session);
       return;
     }
     stats.metrics.stale_sessions_expired++;
@@ -110,22 +146,46 @@ export class SessionExpiry {
     if (this.timer !== undefined) this.expire();
   };
 
-  /**
-   * True while the follower that holds this session may still be answering its client, though the leader hears nothing
-   * from that follower over a connection that is up. The leader stops sending to such a follower (§6.1 of the consensus
-   * design). The follower stops answering only after it has missed the leader for an election timeout. Until then the
-   * session counts as heard.
-   */
-  private mayBeHeard(session: ServerSession): boolean {
-    const { replication } = this;
-    const { nowMs } = this.base.turn;
+  /** Whether a server may have answered the session's client so recently that the client still trusts the session. */
+  private mayBeTrusted(session: ServerSession): boolean {
     const { owner } = this.leader.owners.of(session);
-    if (owner === 0 || owner === this.base.sid) return false;
-    const { electionMs, heartbeatMs } = replication.timeouts;
-    const server = replication.core.learners.get(owner);
-    if (server === undefined || !(server.active || server.silent) || nowMs - server.ackAt < 2 * heartbeatMs)
-      return false;
-    this.sessions.heard(session, Math.min(nowMs, server.ackAt + 2 * electionMs + heartbeatMs));
-    return this.clock.dueOf(session) > nowMs;
+    if (owner === this.base.sid) return false;
+    const untilMs = owner === 0 ? this.trustedUnderEarlierLeader(session) : this.trustedAt(owner, session);
+    return this.base.turn.nowMs < untilMs;
+  }
+
+  /**
+   * How long a server goes on answering after it was last in contact: its leader takes an election timeout and a
+   * heartbeat to give it up or to step down, and the server takes another to miss that leader (§6.1 of the consensus).
+   */
+  private get answeringMs(): number {
+    return 2 * this.reports.electionMsMax + this.replication.timeouts.heartbeatMs;
+  }
+
+  /** No server has claimed the session. Any server that does not follow this leader may still have it. */
+  private trustedUnderEarlierLeader({ timeoutMs }: ServerSession): number {
+    const { learners, configurations } = this.replication.core;
+    const isKnown = ({ sid }: { sid: number }) => sid === this.base.sid || learners.get(sid)?.active === true;
+    // mutation: expiry-waits-for-earlier-leader
+    if (configurations.every(({ members }) => members.every(isKnown))) return Number.NEGATIVE_INFINITY;
+    return this.beganMs + this.answeringMs + TRUSTED_SHARE * timeoutMs;
+  }
+
+  private trustedAt(sid: number, session: ServerSession): number {
+    const { timeoutMs } = session;
+    const { core, timeouts } = this.replication;
+    const server = core.learners.get(sid);
+    // Acknowledgements have a connection of their own, so they say nothing about the reports.
+    // mutation: expiry-waits-for-report
+    const reportedMs = this.reportedMs.get(sid);
+    const contactMs = reportedMs ?? server?.ackAt ?? this.beganMs;
+    const lateMs = reportedMs === undefined ? 2 * timeouts.heartbeatMs : LATE_INTERVALS * this.reports.intervalMs;
+    const isInContact = this.base.turn.nowMs - contactMs < lateMs;
+    if (isInContact || contactMs >= this.reallyHeardMs(session) + timeoutMs) return Number.NEGATIVE_INFINITY;
+    const untilMs = (server?.ackAt ?? contactMs) + this.answeringMs + timeoutMs;
+    if (server?.link !== "broken") return untilMs;
+    // The other end of a broken connection may see only silence.
+    const noticedMs = (this.disconnectedMs.get(sid) ?? contactMs) + this.reports.electionMsMax;
+    return Math.min(untilMs, noticedMs + TRUSTED_SHARE * timeoutMs);
   }
 }

@@ -56,14 +56,6 @@ export function bytesOfWork(work: Work): number {
   return work.kind === "own" ? work.frame.length : work.request.body.length;
 }
 
-/**
- * The flow of a session: a small integer, which a Map finds faster than a bigint. Sessions that collide only share
- * their capacity.
- */
-export function flowOfSession(high: number, low: number): number {
-  return (low + Math.imul(high, 0x9e37_79b1)) & 0x3fff_ffff;
-}
-
 /** The flow of all requests of a server that needs its answers in order. */
 export function flowOfServer(sid: number): number {
   return -sid;

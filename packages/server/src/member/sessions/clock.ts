@@ -32,8 +32,9 @@ export class SessionClock<T extends Timed> {
     return size;
   }
 
-  add(session: T): void {
-    session.dueMs = this.dueOf(session);
+  /** @param afterMs - The session is checked no sooner than at the tick after this time. */
+  add(session: T, afterMs = Number.NEGATIVE_INFINITY): void {
+    session.dueMs = Math.max(this.dueOf(session), this.tickAfter(afterMs));
     this.bucket(session.dueMs).add(session);
   }
 
@@ -97,7 +98,11 @@ export class SessionClock<T extends Timed> {
 
   /** The tick at which a session expires unless it is heard again. */
   dueOf({ heardMs, timeoutMs }: Timed): number {
-    return (Math.floor((heardMs + timeoutMs) / this.tickMs) + 1) * this.tickMs;
+    return this.tickAfter(heardMs + timeoutMs);
+  }
+
+  private tickAfter(ms: number): number {
+    return (Math.floor(ms / this.tickMs) + 1) * this.tickMs;
   }
 
   private bucket(dueMs: number): Set<T> {

@@ -7,6 +7,8 @@ interface Row extends Owned {
   generation: number;
   /** The session has no log entry behind this index. */
   lastIndex: number;
+  /** The last excuse: when the session was really heard, and when it counts as heard instead. */
+  excuse: { readonly heardMs: number; readonly countedMs: number } | undefined;
 }
 
 export class Owners<Session extends { readonly gone: boolean }> {
@@ -38,6 +40,10 @@ export class Owners<Session extends { readonly gone: boolean }> {
     this.rowOf(session).lastIndex = index;
   }
 
+  excused(session: Session, heardMs: number, countedMs: number): void {
+    this.rowOf(session).excuse = { heardMs, countedMs };
+  }
+
   *ownedBy(sid: number): Generator<Session> {
     for (const [session, { owner }] of this.rows) if (owner === sid) yield session;
   }
@@ -49,7 +55,7 @@ export class Owners<Session extends { readonly gone: boolean }> {
   private rowOf(session: Session): Row {
     let row = this.rows.get(session);
     if (row === undefined) {
-      row = { owner: 0, loggedOwner: 0, generation: 0, lastIndex: this.startIndex };
+      row = { owner: 0, loggedOwner: 0, generation: 0, lastIndex: this.startIndex, excuse: undefined };
       // A request can outlive its session, and nothing would remove that row.
       if (!session.gone) this.rows.set(session, row);
     }

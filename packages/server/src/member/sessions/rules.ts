@@ -12,7 +12,7 @@
  *   remaining writes again.
  * - K6: a server that cannot know the outcome of a write closes the connection.
  */
-import { ErrorCode } from "@rookery/protocol/client";
+import { ErrorCode, OpCode } from "@rookery/protocol/client";
 import type { Transaction } from "@rookery/tree";
 
 /** From this format on, moves are logged, and leaders understand {@link RECLAIM}. */
@@ -84,6 +84,42 @@ export function step(state: Continuity, event: Event): readonly [Continuity, Eff
     case "giveUp":
       return isHeld ? ["unlogged", "close"] : [state, "none"]; // K6
   }
+}
+
+// ── A write ──────────────────────────────────────────────────────────────────────────────────────────────────
+
+/** The oldest write of a session whose outcome is open on this server. */
+export interface OpenWrite {
+  readonly opcode: number;
+  readonly xid: number;
+  /** The index that the leader has named; 0 until its answer has come. */
+  readonly index: number;
+  readonly client: { readonly state: string; readonly continuity: Continuity; readonly grantIndex: number } | undefined;
+}
+
+/**
+ * K3: whether an entry of the write's session is the write's own. `missed` means that the write's outcome cannot be
+ * known any more (K6).
+ *
+ * The log alone decides that for every write that may be sent again, with or without a leader. The xid is only a check,
+ * since clients may repeat it. Other writes need the leader's answer: the log does not show who has sent a session's
+ * creation, a reconfig, or a write of a session that may have moved unseen.
+ */
+export function recognise(write: OpenWrite, index: number, transaction: Transaction): "own" | "other" | "missed" {
+  const { opcode, client } = write;
+  const { type } = transaction.change;
+  if (isMove(transaction)) return "other";
+  const isLogged = client !== undefined && client.state === "open" && client.continuity !== "unlogged";
+  // mutation: recognise-from-log
+  if (isLogged && opcode !== OpCode.reconfig) {
+    if (index <= client.grantIndex || type === "createSession") return "other";
+    const isAsked = transaction.xid === write.xid && (type === "closeSession") === (opcode === OpCode.closeSession);
+    if (isAsked) return "own";
+    return type === "closeSession" ? "other" : "missed";
+  }
+  if (write.index <= 0 || write.index > index) return "other";
+  // The start of an epoch can come between the two entries of a reconfig.
+  return write.index === index || opcode === OpCode.reconfig ? "own" : "missed";
 }
 
 // ── The leader ───────────────────────────────────────────────────────────────────────────────────────────────

@@ -42,3 +42,8 @@ export class MutableSession<Connection> implements Timed {
 }
 
 export type Session<Connection> = Readonly<MutableSession<Connection>>;
+
+/** A small integer for the halves of an id, which a Map finds faster than a bigint. Sessions can share one. */
+export function hashOfSession(high: number, low: number): number {
+  return (low + Math.imul(high, 0x9e37_79b1)) & 0x3fff_ffff;
+}

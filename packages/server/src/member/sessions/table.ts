@@ -143,6 +143,13 @@ export class SessionTable<Connection> {
     clock?.add(session);
   }
 
+  /** The session was due and has not ended. It is checked again at the next tick, or when it is due again. */
+  postpone(session: Session<Connection>): void {
+    const clock = this.clockOf(session);
+    clock?.remove(session);
+    clock?.add(session, this.base.turn.nowMs);
+  }
+
   /** The session's client has reconnected, and has negotiated this timeout. */
   renew(session: Session<Connection>, timeoutMs: number): void {
     this.heard(session, this.base.turn.nowMs);

@@ -49,6 +49,7 @@ export interface ReplicationEvents {
   onTicked?(): void;
   /** A message that is not for the consensus core. */
   onPeerMessage(from: number, message: PeerMessage): void;
+  onLinkUp?(sid: number): void;
   onLinkDown(sid: number): void;
   /**
    * A learner needs the whole state. {@link Replication.snapshotSent} or {@link Replication.snapshotFailed} must report
@@ -111,7 +112,10 @@ export class Replication implements Driver {
     const { peers } = ports;
     if (peers !== undefined) {
       peers.handlers = {
-        onLinkUp: (sid) => this.input((now) => this.core.linkUp(now, sid)),
+        onLinkUp: (sid) => {
+          this.input((now) => this.core.linkUp(now, sid));
+          if (!this.stopped) this.events.onLinkUp?.(sid);
+        },
         onLinkDown: (sid) => {
           this.input((now) => this.core.linkDown(now, sid));
           if (this.core.missing.includes(sid)) this.disconnectedAt.set(sid, ports.runtime.wallMs());
@@ -311,6 +315,7 @@ export class Replication implements Driver {
       if (this.delivery.awaitsLog) this.delivery.deliver();
       for (let effects = this.core.takeEffects(); effects !== undefined; effects = this.core.takeEffects()) {
         // Capacity and deliveries make the leader propose within this loop.
+        // mutation: reply-before-entry
         this.flushAhead();
         this.carryOut(effects);
         if (this.stopped) return;

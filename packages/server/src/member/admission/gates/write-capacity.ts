@@ -54,7 +54,7 @@ export class WriteCapacityGate implements Gate {
   private get isCrowded(): boolean {
     const { options, bounds } = this.base;
     return (
-      this.inFlight.ownCount * this.limitShares >= options.globalOutstandingLimit ||
+      this.inFlight.own.size * this.limitShares >= options.globalOutstandingLimit ||
       2 * this.inFlight.forwardedBytes > bounds.forwardedBytesMax ||
       this.replication.uncommittedBytes > bounds.uncommittedBytesMax
     );
