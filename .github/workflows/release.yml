@@ -1,4 +1,4 @@
-# The release procedure of CONTRIBUTING.md. Nothing is pushed or published until the merge gate has passed.
+# The release procedure of packaging/README.md. Nothing is pushed or published until the merge gate has passed.
 name: Release
 on:
   workflow_dispatch:

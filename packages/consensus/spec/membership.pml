@@ -13,7 +13,7 @@
  * A set of voters has one bit for each pair of server id and disk id. Traces print them in the same way:
  *   bits 0-2   1a 2a 3a   the first disk of each server
  *   bits 3-5   1b 2b 3b   its second disk
- *   bits 6-8   1* 2* 3*   its legacy id, which stands for a vote without a named disk (T1)
+ *   bits 6-8   1* 2* 3*   its legacy id, which stands for a vote without a named disk (U1)
  */
 #define DISKS 6
 #define BIT(n) (1 << (n))
@@ -49,7 +49,7 @@ typedef Entry {
   byte unlogged;    /* the servers in `voters` that only the edited lines name */
   byte late;        /* epoch start: the servers that it adds to a log of its leader alone, and that have not promised */
   byte opener;      /* epoch start, with single edits: its leader's server, as a set */
-  byte needs;       /* with single edits: one bit for each set of servers of which a leader with this log needs a majority (T6) */
+  byte needs;       /* with single edits: one bit for each set of servers of which a leader with this log needs a majority (U6) */
   short acks        /* who has acknowledged the entry to its leader, until that commits it or steps down */
 }
 Entry entry[ENTRIES];
@@ -103,10 +103,10 @@ short chosen, granted;
 #define MAY_NAME_DISKS (!legacy || formats > 0)
 #define LOGGED(tip) (SERVERS_OF(tip.voters | tip.previous) & ~tip.unlogged)
 #define IS_NEWCOMER(d) ((newcomers & BIT(d) & ~TIP(d).voters) && !noNewcomers)
-/* T2: whether disk d may stand in for a lost disk of a server that this log names. */
+/* U2: whether disk d may stand in for a lost disk of a server that this log names. */
 #define STANDS_IN(d, tip) (IS_NEWCOMER(d) && !(BIT(d) & (tip.voters | tip.previous)) && ((LOGGED(tip) & BIT((d) % 3)) || newcomersAreGuests))
 
-/* T1: a second disk that a joint entry names has no legacy id in the previous configuration. */
+/* U1: a second disk that a joint entry names has no legacy id in the previous configuration. */
 #define OLD_VOTES(set, tip) ((set) & ~LEGACY_IDS((tip.voters >> 3) & FIRST_DISKS & ~(set)))
 
 /* V1 and V2: the only predicate that decides who counts. */
@@ -172,9 +172,9 @@ inline promise(d, c) {
   printf("%d%c promises epoch %d to %d%c\n", NAME(d), disk[c].epoch, NAME(c))
 }
 
-/* V5 and T4 */
+/* V5 and U4 */
 #define ELECTS(set, tip) (IS_QUORUM(set, tip) && (!tip.unlogged || noNewcomers || IS_MAJORITY(set, ALL_IDS_OF(LOGGED(tip)))))
-/* T6 */
+/* U6 */
 #define MAY_OPEN(c) (disk[c].role == CANDIDATE && (singleEditsMax == 0 -> ELECTS(disk[c].promises, TIP(c)) \
   : HAS_MAJORITIES(disk[c].promises, (linesAlone -> 0 : TIP(c).needs) | BIT(linesOf[(c) % 3]))))
 inline open(c) {
@@ -192,7 +192,7 @@ inline open(c) {
   leaderOf[disk[c].epoch] = (localCommits -> c : 0)
 }
 
-/* T5. Until then only the other disks can commit, so they have left behind whatever the lost disk had promised. */
+/* U5. Until then only the other disks can commit, so they have left behind whatever the lost disk had promised. */
 #define IS_LATE(d, l) (disk[l].commit == 0 && (TIP(l).late & BIT((d) % 3)))
 #define IS_ADMITTED(d, l) (!STANDS_IN(d, TIP(l)) || admitAtOnce || IS_LATE(d, l) \
   || (isOldRelease -> disk[d].confirmed == disk[l].epoch : disk[l].commit > disk[d].came))
@@ -281,7 +281,7 @@ inline commitLocally(d, e) {
 }
 
 /*
- * T6. A log needs the voters of its newest committed entry, and those of all later ones. Every disk learns of a commit at once, which is the
+ * U6. A log needs the voters of its newest committed entry, and those of all later ones. Every disk learns of a commit at once, which is the
  * worst case for safety. A leader that was the only voter leaves nothing behind.
  */
 inline findNeeds() {
@@ -362,7 +362,7 @@ inline moveVote(l, s) {
 
 /* ── Votes without a named disk ─────────────────────────────────────────────────────────────────────────────────────── */
 
-/* T2. An operator vouches that the first disk is gone for good, and the empty second disk presents the server's legacy id. */
+/* U2. An operator vouches that the first disk is gone for good, and the empty second disk presents the server's legacy id. */
 #define MAY_VOUCH(d) ((legacy || edits > 0) && d >= 3 && IS_RUNNING(d) && disk[d].ids == BIT(d) && disk[d].last == 0 \
   && (!IS_RUNNING(d % 3) || vouchBesideTwin))
 inline vouch(d) {
@@ -372,7 +372,7 @@ inline vouch(d) {
 }
 
 /*
- * 441c09a has no T5, and relies on time: a leader steps down within an election timeout unless a quorum of the other disks is still in its
+ * 441c09a has no U5, and relies on time: a leader steps down within an election timeout unless a quorum of the other disks is still in its
  * epoch, and that is over before an operator has replaced a disk.
  */
 #define ANSWER(x, l) (IS_RUNNING(x) && disk[x].epoch == disk[l].epoch && IS_ADMITTED(x, l) -> disk[x].ids : 0)
@@ -395,14 +395,14 @@ inline serve(d) {
   REACH(reachVouched, d >= 3)
 }
 
-/* T3. The change of format moves no vote by itself. */
+/* U3. The change of format moves no vote by itself. */
 #define MAY_CHANGE_FORMAT(l) (formats < formatsMax && IS_ESTABLISHED(l))
 inline changeFormat(l) {
   formats++;
   printf("%d%c changes the format\n", NAME(l))
 }
 
-/* T3. The epoch start that c has just appended names each disk that has promised under a legacy id. */
+/* U3. The epoch start that c has just appended names each disk that has promised under a legacy id. */
 inline nameDisks(c) {
   if
   :: MAY_NAME_DISKS && !isOldRelease && !TIP(c).isResized && !TIP(c).isJoint ->
@@ -413,7 +413,7 @@ inline nameDisks(c) {
   fi
 }
 
-/* T4. An operator stops all servers, gives them lines for three, and vouches for the new ones. */
+/* U4. An operator stops all servers, gives them lines for three, and vouches for the new ones. */
 inline editLines() {
   edits++;
   chosen = FIRST_DISKS & ~LINES;
@@ -425,7 +425,7 @@ inline editLines() {
   printf("all servers restart with lines for servers 1 to 3\n")
 }
 
-/* T6. An operator restarts one server with any lines that name it. */
+/* U6. An operator restarts one server with any lines that name it. */
 #define MAY_EDIT(d, servers) (singleEdits < singleEditsMax && entries > 0 && d < 3 && ((servers) & BIT(d)) && (servers) != linesOf[(d) % 3])
 inline editOne(d, servers) {
   singleEdits++;
@@ -445,7 +445,7 @@ inline enforceDisks(l) {
 }
 #define ARE_DISKS_ENFORCED (isOldRelease && legacy && entries > 0 && !IS_LEGACY(entry[1].voters))
 
-/* T1. All servers restart with the new release, which reads only the server ids of those epoch starts. */
+/* U1. All servers restart with the new release, which reads only the server ids of those epoch starts. */
 inline upgradeRelease() {
   findElectable();
   wasStuck = !isElectable; isOldRelease = false; formats++;
