@@ -43,7 +43,8 @@ export class Leaderless {
     const { identity } = this;
     // Where disks are known to be lost, the remedy for that is more precise.
     const waiting = core.lostDisks.length === 0 ? identity?.whyNoBootstrap : undefined;
-    const times = { startedMs: this.base.startedMs, disconnectedAt, sid: this.base.sid, writes: identity?.writes };
+    const { startedMs, sid } = this.base;
+    const times = { startedMs, disconnectedAt, sid, writes: identity?.writes, idOf: identity?.idOf };
     return identity?.whyRefused ?? waiting ?? identity?.whyMissing ?? whyNoLeader(core, times, this.role.isReadOnly);
   }
 
