@@ -281,6 +281,12 @@ export const CLIENTS: readonly Topic[] = [
         action: "Configure a trust store, or set `ssl.clientAuth=none`.",
       },
       {
+        code: "SECURE_PORT_CLOSED",
+        text: "secureClientPort stays closed",
+        meaning: "The settings name a TLS port but no key store, so the server serves only the plaintext port.",
+        action: "Set `ssl.keyStore.location`, or remove `secureClientPort`.",
+      },
+      {
         code: "PEER_PORT_EXPOSED",
         text: "the peer port is on a public address without authentication",
         meaning: "The peer port requires neither a certificate nor SASL authentication.",

@@ -252,8 +252,8 @@ export const STARTUP: readonly Topic[] = [
       },
       {
         text: "the log of … is in …, which is not there",
-        meaning: "The disk of `dataLogDir` is not mounted.",
-        action: "Mount the disk.",
+        meaning: "The disk of `dataLogDir` is not mounted, or the log was moved.",
+        action: "Mount the disk, or run the `ln` command in the message.",
       },
       {
         text: "… is a copy of …, whose log is in …",
@@ -262,8 +262,8 @@ export const STARTUP: readonly Topic[] = [
       },
       {
         text: "… holds the log of another data directory",
-        meaning: "Two servers share a `dataLogDir`, or this one's data was removed and its log was not.",
-        action: "Choose another directory, or remove the old log too.",
+        meaning: "Two servers share a `dataLogDir`, or this server's data was removed without its log. It also happens when a data directory was moved aside, and its link `log` now leads to a new server's log.",
+        action: "Choose another directory, or remove the old log too. For a directory that was moved aside, run the `ln` command in the message.",
       },
       {
         text: "This server's data is empty, but … belongs to an ensemble that does not know this disk",
