@@ -303,6 +303,14 @@ export const DIFFERENCES = {
     why: "a certificate of any client would open the port that can do everything",
     untested: "packages/server/src/peer/peer-security.integration.test.ts has both directions",
   },
+  "env-scripts": {
+    subject: "configuration",
+    title: "java.env and zookeeper-env.sh",
+    zookeeper: "starts without a script that it cannot read or parse. A script can remove flags of the environment",
+    rookery: "does not start without the script. Flags of the environment stay, with the lowest precedence",
+    why: "the lost flags may require authentication",
+    untested: "packages/config/src/sources/jvm.integration.test.ts has both",
+  },
   "tls-versions": {
     subject: "configuration",
     title: "Versions of TLS",
@@ -324,7 +332,7 @@ export const DIFFERENCES = {
     title: "Kerberos principals that no rule fits",
     zookeeper:
       "lets a client in by whatever name it wishes for, when no rule of security.auth_to_local fits its principal",
-    rookery: "lets it in under the full name in its ticket, which is the name that clients usually wish for",
+    rookery: "admits it under the full name in its ticket. If the rules have no DEFAULT, it rejects the client",
     why: "anybody of another realm that is trusted could be anybody here",
     untested: "packages/credentials/src/kerberos/kerberos-name.test.ts has the rules",
   },
@@ -340,9 +348,26 @@ export const DIFFERENCES = {
     subject: "authentication",
     title: "An invalid security setting",
     zookeeper:
-      "starts with a misspelt key or value and leaves the protection off. With a malformed rule or without its JAAS section, it starts and admits nobody",
+      "starts and admits nobody with a malformed auth_to_local rule, or if it requires SASL without a JAAS section",
     rookery: "does not start, and names the setting",
-    why: "a mistake must neither open a server nor let it report ready while no client can pass",
+    why: "a server must not report ready while no client can pass",
+    untested: AUTHENTICATION,
+  },
+  "transited-realms": {
+    subject: "authentication",
+    title: "Paths between Kerberos realms",
+    zookeeper: "accepts a ticket through any realms",
+    rookery:
+      "checks the path against `[capaths]` or the domain hierarchy if no KDC has checked it, as MIT's library does",
+    why: "a trusted realm could otherwise issue tickets for the users of any other realm",
+    untested: AUTHENTICATION,
+  },
+  "kerberos-rc4": {
+    subject: "authentication",
+    title: "RC4 in Kerberos",
+    zookeeper: "refuses RC4 on a current JDK, unless krb5.conf has `allow_weak_crypto = true`",
+    rookery: "accepts it with a warning, unless `permitted_enctypes` or `allow_weak_crypto = false` excludes it",
+    why: "older JDKs and earlier releases of Rookery accept it",
     untested: AUTHENTICATION,
   },
   "java-patterns": {
