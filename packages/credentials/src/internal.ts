@@ -16,11 +16,12 @@ export { bits, child, der, integer, NULL, octets, oid, readDer, sequence, set, T
 export { GssapiServer, type GssapiService, ReplayCache } from "./kerberos/gssapi.ts";
 export { GssapiCaller } from "./kerberos/gssapi-caller.ts";
 export { Initiator } from "./kerberos/initiator.ts";
-export { parseKerberosName } from "./kerberos/kerberos-name.ts";
+export { isAllowList, parseKerberosName } from "./kerberos/kerberos-name.ts";
 export { Keytab } from "./kerberos/keytab.ts";
 export { realmOfHost } from "./kerberos/krb5-conf.ts";
 export { RC4 } from "./kerberos/rc4.ts";
 export { clientWith, keytabOf, newKey } from "./kerberos/staged.ts";
+export { fromKdc } from "./kerberos/tickets.ts";
 export {
   CLIENT_SCOPE,
   DigestMd5Client,

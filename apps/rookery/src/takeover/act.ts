@@ -17,6 +17,7 @@ import { configurationOf } from "../read-settings.ts";
 import { openLog } from "../serve/log.ts";
 import { firstSignal } from "../serve/signals.ts";
 import { hostOf } from "./host.ts";
+import { admissionNotes } from "./readiness.ts";
 import { exclusively } from "./serve.ts";
 
 export type Step = "check" | "status" | "go" | "release" | "return" | "finish";
@@ -54,6 +55,7 @@ export async function act(step: Step, flags: Flags): Promise<number> {
   process.once("SIGHUP", () => interrupted.abort());
   try {
     const host = await hostOf(request, configuration, openLog(configuration.values.logLevel ?? "warn"), stopping);
+    if (step === "check") for (const text of admissionNotes(configuration)) host.say(`note ${text}`);
     return (await run(step, flags, host, interrupted.signal)) === false ? FAILED : OK;
   } catch (error) {
     if (interrupted.signal.aborted) {

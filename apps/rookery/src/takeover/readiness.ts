@@ -1,6 +1,7 @@
 /** What this host can check before a switch: whether a member would start, and how many clients it could hold. */
 
 import { toOptions } from "@rookery/config";
+import { isAllowList } from "@rookery/credentials/internal";
 import { type AdminPort, DEFAULT_OPTIONS, SILENT, STATE_TABLES, startServer } from "@rookery/server";
 import { budgetOf, DescriptorBudget, memoryOfProcess } from "@rookery/server/internal";
 import { openMemoryEngine } from "@rookery/storage";
@@ -47,6 +48,14 @@ export async function tryStart({ values, logins }: ReadSettings, client?: TestCl
   } finally {
     await server.stop();
   }
+}
+
+/** The clients that ZooKeeper admits with these settings, and Rookery does not. */
+export function admissionNotes({ logins }: Pick<ReadSettings, "logins">): readonly string[] {
+  if (logins.sasl?.kerberos === undefined || !isAllowList(logins.sasl.naming?.authToLocal ?? "")) return [];
+  return [
+    "security.auth_to_local has no DEFAULT, so Rookery rejects the principals that no rule matches. ZooKeeper admits them. To admit every principal, append the rule DEFAULT",
+  ];
 }
 
 export function memberLimitsOf({ values }: ReadSettings): MemberLimits {

@@ -6,13 +6,25 @@ import { createHash, randomInt } from "node:crypto";
 import { SaslError, type SaslExchange, type SaslStep } from "../logins/exchange.ts";
 import { Fields, makeDer, makeInteger, numberOf, readDer, timeOf, within } from "./fields.ts";
 import { framed, NO_LAYER, TOKEN, unframed, unwrap, wrap } from "./gss-tokens.ts";
-import { decrypt, type KerberosKey } from "./kerberos-crypto.ts";
-import { keyOf, makeFields, makeSealed, principalOf, type Sealed, sealedOf, USAGE } from "./kerberos-values.ts";
+import { decrypt, type KerberosKey, nameOfType } from "./kerberos-crypto.ts";
+import {
+  keyOf,
+  makeFields,
+  makeSealed,
+  principalOf,
+  realmOf,
+  type Sealed,
+  sealedOf,
+  USAGE,
+} from "./kerberos-values.ts";
 import type { Keytab } from "./keytab.ts";
+import type { KerberosPolicy } from "./policy.ts";
 import { RC4 } from "./rc4.ts";
+import { hierarchicalPath, transitedRealms } from "./realms.ts";
 
 const SKEW_MS = 300_000;
 const TOKEN_BYTES_MAX = 1 << 16;
+const TRANSITED_BYTES_MAX = 1024;
 
 /**
  * Remembers the authenticators of the last minutes. A second use of one is a replay. All authentications that use the
@@ -26,20 +38,20 @@ export class ReplayCache {
     this.max = max;
   }
 
-  check(authenticator: Buffer, nowMs: number): void {
+  check(authenticator: Buffer, nowMs: number, skewMs = SKEW_MS): void {
     for (const [known, atMs] of this.seen) {
-      if (atMs > nowMs - 2 * SKEW_MS) break;
+      if (atMs >= nowMs - 2 * skewMs) break;
       this.seen.delete(known);
     }
     const once = createHash("sha256").update(authenticator).digest("base64");
     if (this.seen.has(once)) throw new SaslError("this Kerberos token has been used before");
     if (this.seen.size >= this.max)
-      throw new SaslError(`more than ${this.max} Kerberos authentications within ten minutes`);
+      throw new SaslError(`more than ${this.max} Kerberos authentications within ${skewMs / 500} s`);
     this.seen.set(once, nowMs);
   }
 }
 
-export interface GssapiService {
+export interface GssapiService extends KerberosPolicy {
   readonly keytab: Keytab;
   /** The owner of the keys, as `service/host@REALM`. */
   readonly principal: string;
@@ -101,11 +113,20 @@ export class GssapiServer implements SaslExchange {
     const proof = new Fields(request.get(4)).get(2).body;
     const authenticator = new Fields(within(readDer(decrypt(session, USAGE.authenticator, proof)), 0x62));
     this.validateTicket(granted, authenticator);
-    this.service.replays.check(proof, this.service.nowMs());
+    this.service.replays.check(proof, this.service.nowMs(), this.service.clockSkewMs);
 
     const subkey = authenticator.find(6);
     this.key = subkey === undefined ? session : keyOf(subkey);
-    if ([sealed, session, this.key].some(({ type }) => type === RC4)) this.service.onWeak?.(this.user);
+    const isWeak = [sealed, session, this.key].some(({ type }) => type === RC4);
+    // The JDK applies the list to the session key alone, and has no RC4 at all unless it is told to.
+    const refused = [session.type, ...(isWeak ? [RC4] : [])].find(
+      (type) => this.service.encryptionTypes?.includes(type) === false,
+    );
+    if (refused !== undefined)
+      throw new SaslError(
+        `the ticket of ${this.user} uses encryption type ${refused} (${nameOfType(refused)}), which permitted_enctypes or allow_weak_crypto in krb5.conf excludes`,
+      );
+    if (isWeak) this.service.onWeak?.(this.user);
     const isMutual = ((options[1] ?? 0) & 0x20) !== 0;
     if (isMutual) {
       this.stage = "agreed";
@@ -137,25 +158,40 @@ export class GssapiServer implements SaslExchange {
 
   private validateTicket(granted: Fields, authenticator: Fields): void {
     const nowMs = this.service.nowMs();
+    const { clockSkewMs = SKEW_MS } = this.service;
     const owner = principalOf(granted, 2);
     if (principalOf(authenticator, 1) !== owner)
       throw new SaslError("the Kerberos ticket belongs to another principal");
     const skewMs = Math.abs(timeOf(authenticator.get(5)) - nowMs);
-    if (skewMs > SKEW_MS)
+    if (skewMs > clockSkewMs)
       throw new SaslError(
-        `the clocks of ${owner} and this server are ${Math.round(skewMs / 1000)} s apart, more than 300 s`,
+        `the clocks of ${owner} and this server are ${Math.round(skewMs / 1000)} s apart, more than ${clockSkewMs / 1000} s`,
       );
     const begin = granted.find(6);
-    const isEarly = begin !== undefined && timeOf(begin) > nowMs + SKEW_MS;
+    const isEarly = begin !== undefined && timeOf(begin) > nowMs + clockSkewMs;
     const flags = granted.get(0).body;
     // Bit 7 says that the ticket is not yet validated.
-    if (timeOf(granted.get(7)) < nowMs - SKEW_MS || isEarly || ((flags[1] ?? 0) & 1) !== 0)
+    if (timeOf(granted.get(7)) < nowMs - clockSkewMs || isEarly || ((flags[1] ?? 0) & 1) !== 0)
       throw new SaslError(`the Kerberos ticket of ${owner} is not valid now`);
     // Bit 12 says that the KDC has checked the realms between the client's and this one.
-    const isChecked = ((flags[2] ?? 0) & 0x08) !== 0;
-    if (!isChecked && new Fields(granted.get(4)).get(1).body.length > 0)
-      throw new SaslError(`the Kerberos ticket of ${owner} came through other realms that no KDC has checked`);
+    if (((flags[2] ?? 0) & 0x08) === 0) this.validatePath(owner, new Fields(granted.get(4)));
     this.user = owner;
+  }
+
+  /** Active Directory leaves this check to the service. Source: RFC 4120, section 2.7; MS-KILE, section 3.1.5.4. */
+  private validatePath(owner: string, transited: Fields): void {
+    const { body } = transited.get(1);
+    if (body.length === 0) return;
+    if (numberOf(transited.get(0)) !== 1 || body.length > TRANSITED_BYTES_MAX)
+      throw new SaslError(`the Kerberos ticket of ${owner} has a list of realms that cannot be read`);
+    const { capaths = {}, principal } = this.service;
+    const [from, to] = [realmOf(owner), realmOf(principal)];
+    const path = (Object.hasOwn(capaths, from) && capaths[from]) || hierarchicalPath(from, to);
+    const others = transitedRealms(body.toString(), from, to).filter((realm) => ![from, to, ...path].includes(realm));
+    if (others.length > 0)
+      throw new SaslError(
+        `the Kerberos ticket of ${owner} came through other realms that no KDC has checked: to trust ${others.join(", ").slice(0, 200)}, add the path from ${from} to ${to} to [capaths] in krb5.conf`,
+      );
   }
 
   /** Proves that this server can read the ticket. */

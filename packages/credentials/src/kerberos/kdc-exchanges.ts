@@ -3,7 +3,7 @@ import { randomInt } from "node:crypto";
 import { SaslError } from "../logins/exchange.ts";
 import { Fields, itemsOf, makeDer, makeInteger, numberOf, readDer, timeOf, within } from "./fields.ts";
 import { apRequest, type Ticket } from "./gssapi-caller.ts";
-import { decrypt, sign, sumTypeOf, TYPES } from "./kerberos-crypto.ts";
+import { decrypt, sign, sumTypeOf } from "./kerberos-crypto.ts";
 import {
   keyOf,
   makeFields,
@@ -19,8 +19,12 @@ import {
   USAGE,
 } from "./kerberos-values.ts";
 import type { Keytab } from "./keytab.ts";
+import type { Krb5Conf } from "./krb5-conf.ts";
+import { requestedTypes } from "./policy.ts";
+import { configuredPath, hierarchicalPath } from "./realms.ts";
 
 export interface KdcPorts {
+  readonly conf: Krb5Conf;
   /** Sends a message to a KDC of the realm, and resolves with its answer. */
   readonly ask: (realm: string, message: Buffer) => Promise<Buffer>;
   /** By the wall clock. */
@@ -29,7 +33,11 @@ export interface KdcPorts {
 
 const Message = { first: 10, service: 12, error: 30 } as const;
 const Proof = { ticket: 1, timestamp: 2, types: 19 } as const;
+const UNKNOWN_SERVICE = 7;
 const PROOF_NEEDED = 25;
+/** The flag, in its second byte, and the name type with which a KDC may refer a request to another realm. */
+const CANONICALIZE = 0x01;
+const HOST_BASED = 3;
 const REALMS_MAX = 8;
 /** The requested ticket lifetime. The KDC shortens it. */
 const LIFE_MS = 86_400_000;
@@ -45,17 +53,32 @@ const ERRORS: Readonly<Record<number, string>> = {
   37: "the clock skew is too great",
 };
 
+/** A KDC has answered with an error. */
+class Denial extends SaslError {
+  readonly kdcCode: number;
+
+  constructor({ client, service }: KdcRequest, code: number) {
+    super(`the KDC denied ${client} a ticket for ${service}: ${ERRORS[code] ?? "see its log"} (error ${code})`);
+    this.kdcCode = code;
+  }
+}
+
 export function granterOf(client: string): string {
   return `krbtgt/${realmOf(client)}@${realmOf(client)}`;
 }
 
-export async function firstTicket(keytab: Keytab, { ask, nowMs }: KdcPorts): Promise<Ticket> {
+export async function firstTicket(keytab: Keytab, { conf, ask, nowMs }: KdcPorts): Promise<Ticket> {
   const client = keytab.principal;
-  const keys = keytab.newest();
+  const types = requestedTypes(conf, "default_tkt_enctypes");
+  const keys = keytab.newest().filter(({ type }) => types.includes(type));
+  if (keys.length === 0)
+    throw new SaslError(
+      `the keytab ${keytab.path} has no key for ${client} of the types that krb5.conf permits (${types.join(", ")})`,
+    );
   const own = keys.map(({ type }) => type);
   // The KDC picks the first encryption type for which it has a key. The types after the keytab's may be used for the
   // session key.
-  const kdcRequest = kdcRequestFor(client, granterOf(client), [...new Set([...own, ...TYPES])], nowMs());
+  const kdcRequest = kdcRequestFor(client, granterOf(client), [...new Set([...own, ...types])], nowMs());
   let answer = await ask(realmOf(client), request(Message.first, kdcRequest));
   const error = errorOf(answer);
   if (error !== undefined && numberOf(error.get(6)) === PROOF_NEEDED) {
@@ -75,20 +98,64 @@ export async function firstTicket(keytab: Keytab, { ask, nowMs }: KdcPorts): Pro
   return granted(answer, Message.first, kdcRequest, (sealed) => keytab.open(USAGE.firstReply, sealed));
 }
 
-/** For a service of another realm, each KDC on the way issues a TGT for the next. Source: RFC 4120, section 1.2. */
+/**
+ * Gets a TGT for the service's realm, and asks there. A KDC that does not know the service may refer to the realm that
+ * does. Source: RFC 4120, section 1.2; RFC 6806, section 8.
+ */
 export async function serviceTicket(first: Ticket, service: string, ports: KdcPorts): Promise<Ticket> {
-  let granter = first;
+  const name = service.slice(0, service.lastIndexOf("@"));
+  let [granter, realm] = [first, realmOf(service)];
   for (let hops = 0; hops <= REALMS_MAX; hops++) {
-    const realm = granter.service.slice("krbtgt/".length, granter.service.lastIndexOf("@"));
-    if (realm === realmOf(service)) return nextTicket(granter, service, ports);
-    granter = await nextTicket(granter, `krbtgt/${realmOf(service)}@${realm}`, ports);
+    if (grantsIn(granter) !== realm) {
+      granter = await towards(realm, granter, realmOf(first.client), ports);
+      continue;
+    }
+    const ask = (mayRefer: boolean) => nextTicket(granter, `${name}@${realm}`, ports, mayRefer);
+    const ticket = await ask(false).catch((error) => {
+      if (!(error instanceof Denial && error.kdcCode === UNKNOWN_SERVICE)) throw error;
+      return ask(true);
+    });
+    if (ticket.service === `${name}@${realm}`) return ticket;
+    [granter, realm] = [ticket, grantsIn(ticket)];
   }
   throw new SaslError(`more than ${REALMS_MAX} realms lie between ${first.client} and ${service}`);
 }
 
-async function nextTicket(first: Ticket, service: string, { ask, nowMs }: KdcPorts): Promise<Ticket> {
+/** The realm whose KDC accepts a TGT. */
+function grantsIn({ service }: Ticket): string {
+  return service.slice("krbtgt/".length, service.lastIndexOf("@"));
+}
+
+/** Gets a TGT for the realm that is nearest to `target`. A KDC's own choice counts if no realm of the path can be had. */
+async function towards(target: string, granter: Ticket, home: string, ports: KdcPorts): Promise<Ticket> {
+  const here = grantsIn(granter);
+  const configured = configuredPath(ports.conf, home, target);
+  const path = configured ?? hierarchicalPath(here, target);
+  const ahead = [...path.slice(path.indexOf(here) + 1), target].reverse();
+  let offPath: Ticket | undefined;
+  let denial: unknown;
+  for (const realm of ahead) {
+    try {
+      const ticket = await nextTicket(granter, `krbtgt/${realm}@${here}`, ports);
+      if (configured === undefined || ahead.includes(grantsIn(ticket))) return ticket;
+      offPath ??= ticket;
+    } catch (error) {
+      if (!(error instanceof Denial)) throw error;
+      denial ??= error;
+    }
+  }
+  if (offPath === undefined) throw denial;
+  return offPath;
+}
+
+async function nextTicket(
+  first: Ticket,
+  service: string,
+  { conf, ask, nowMs }: KdcPorts,
+  mayRefer = false,
+): Promise<Ticket> {
   const { client, session } = first;
-  const kdcRequest = kdcRequestFor(client, service, TYPES, nowMs());
+  const kdcRequest = kdcRequestFor(client, service, requestedTypes(conf, "default_tgs_enctypes"), nowMs(), mayRefer);
   const sum = { type: sumTypeOf(session), bytes: sign(session, USAGE.requestSum, kdcRequest.body) };
   const { bytes } = apRequest(first, USAGE.kdcAuthenticator, sum, nowMs());
   const answer = await ask(realmOf(service), request(Message.service, kdcRequest, proof(Proof.ticket, bytes)));
@@ -103,13 +170,13 @@ export function errorCodeOf(answer: Buffer): number | undefined {
 
 type KdcRequest = ReturnType<typeof kdcRequestFor>;
 
-function kdcRequestFor(client: string, service: string, types: readonly number[], nowMs: number) {
+function kdcRequestFor(client: string, service: string, types: readonly number[], nowMs: number, mayRefer = false) {
   const nonce = randomInt(2 ** 31);
   const body = makeFields({
-    0: makeFlags(0),
+    0: makeFlags(0, mayRefer ? CANONICALIZE : 0),
     1: service === granterOf(client) ? makeName(client) : undefined,
     2: makeRealm(service),
-    3: makeName(service),
+    3: makeName(service, mayRefer ? HOST_BASED : undefined),
     5: makeTime(nowMs + LIFE_MS),
     7: makeInteger(nonce),
     8: makeDer(0x30, ...types.map(makeInteger)),
@@ -137,24 +204,17 @@ function typesIn(error: Fields): readonly number[] | undefined {
   return listIn(hint?.get(2).body)?.map((entry) => numberOf(entry.get(0)));
 }
 
-function granted(
-  answer: Buffer,
-  type: number,
-  { client, service, nonce }: KdcRequest,
-  open: (sealed: Sealed) => Buffer,
-): Ticket {
+function granted(answer: Buffer, type: number, kdcRequest: KdcRequest, open: (sealed: Sealed) => Buffer): Ticket {
+  const { client, service, nonce } = kdcRequest;
   const code = errorCodeOf(answer);
-  if (code !== undefined)
-    throw new SaslError(
-      `the KDC denied ${client} a ticket for ${service}: ${ERRORS[code] ?? "see its log"} (error ${code})`,
-    );
+  if (code !== undefined) throw new Denial(kdcRequest, code);
   const reply = new Fields(within(readDer(answer), 0x61 + type));
   // The outer tag of the encrypted part differs between KDCs. Only this part of the reply is authenticated.
   const part = new Fields(readDer(readDer(open(sealedOf(reply.get(6)))).body));
   if (numberOf(part.get(2)) !== nonce) throw new SaslError("the KDC's reply does not match the request");
   const named = principalOf(part, 9);
-  // Without a direct trust, the KDC answers with a TGT for a realm on the way.
-  const isOnTheWay = [named, service].every((one) => one.startsWith("krbtgt/") && realmOf(one) === realmOf(service));
+  // The KDC may answer with a TGT for a realm on the way.
+  const isOnTheWay = named.startsWith("krbtgt/") && realmOf(named) === realmOf(service);
   if (named !== service && !(type === Message.service && isOnTheWay))
     throw new SaslError(`the KDC issued a ticket for ${named} instead of ${service}`);
   return { client, service: named, bytes: reply.get(5).raw, session: keyOf(part.get(0)), endsMs: timeOf(part.get(7)) };

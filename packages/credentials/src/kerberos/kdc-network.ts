@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { KdcUnreachableError, SaslError } from "../logins/exchange.ts";
 import { errorCodeOf } from "./kdc-exchanges.ts";
-import type { Krb5Conf } from "./krb5-conf.ts";
+import { isOff, type Krb5Conf } from "./krb5-conf.ts";
 
 const ANSWER_MS_MAX = 3000;
 const ANSWER_BYTES_MAX = 1 << 17;
@@ -59,7 +59,7 @@ async function kdcsOf(conf: Krb5Conf, realm: string): Promise<readonly Kdc[]> {
       return host === undefined ? [] : [{ host, port: Number(port) }];
     });
   }
-  if (/^(false|no?|off|0)$/i.test(conf.get("libdefaults dns_lookup_kdc")?.[0] ?? "")) return [];
+  if (isOff(conf, "dns_lookup_kdc") ?? isOff(conf, "dns_fallback")) return [];
   const resolver = new Resolver({ timeout: ANSWER_MS_MAX, tries: 1 });
   const find = (kind: string) => resolver.resolveSrv(`_kerberos._${kind}.${realm}.`);
   const records = await find("tcp")

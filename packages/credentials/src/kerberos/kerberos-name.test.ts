@@ -50,12 +50,15 @@ describe("what a principal is called in ACLs", () => {
     ["s/(?<first>.)/${first}_/", "bob", "b_ob"],
     ["(.*+b)", "bob", "bob@R"],
   ])("follows Java's dialect: %s makes %s into %s", (rule, user, id) => {
-    expect(kerberosNamer({ authToLocal: `RULE:[1:$1]${rule}`, removeRealm: true })(`${user}@R`)).toBe(id);
+    expect(kerberosNamer({ authToLocal: `RULE:[1:$1]${rule} DEFAULT`, removeRealm: true })(`${user}@R`)).toBe(id);
   });
 
   it.each([
     ["three parts", "a/b/c@EXAMPLE.COM", {}],
     ["two realms", "a@b@c", {}],
+    ["a user whom rules without DEFAULT do not match", "bob@EXAMPLE.COM", { authToLocal: "RULE:[1:$1](svc-.*)" }],
+    ["a result that is not short, without DEFAULT", "bob@EXAMPLE.COM", { authToLocal: "RULE:[1:$1@$0]" }],
+    ["rules that have DEFAULT only in a pattern", "bob@EXAMPLE.COM", { authToLocal: "RULE:[1:$1](DEFAULT)" }],
   ])("is nothing for %s", (_, principal, naming) => {
     expect(() => kerberosNamer({ ...realm, ...naming })(principal)).toThrow(SaslError);
   });

@@ -48,16 +48,22 @@ const RULE = /\s*(?:(DEFAULT)|RULE:\[(\d+):([^\]]*)\](?:\(([^)]*)\))?(?:s\/([^/]
 
 /**
  * Throws a readable `Error`. It says which rule is wrong, and what a rule looks like. A principal that no rule shortens
- * keeps its full name, with the realm, so it cannot pass for a user of another realm.
+ * keeps its full name, with the realm, so it cannot pass for a user of another realm. Rules without `DEFAULT` are an
+ * allow list: for such a principal, the returned function throws {@link SaslError}.
  */
 export function kerberosNamer(naming: KerberosNaming): (principal: string) => string {
   const { authToLocal = "DEFAULT", defaultRealm, removeHost = false, removeRealm = false } = naming;
   const rules = parseRules(authToLocal, defaultRealm);
+  const isStrict = isAllowList(authToLocal);
   return (principal) => {
     const name = parseKerberosName(principal);
     if (name === undefined) throw new SaslError(`malformed Kerberos name ${JSON.stringify(principal.slice(0, 200))}`);
     const { service, host, realm } = name;
     const short = realm === undefined ? service : shortened([realm, service, ...(host === undefined ? [] : [host])]);
+    if (short === undefined && isStrict)
+      throw new SaslError(
+        `no rule of security.auth_to_local matches ${principal.slice(0, 200)}: add one, or append the rule DEFAULT to admit every principal`,
+      );
     if (short === undefined) return principal;
     const withHost = removeHost || host === undefined ? short : `${short}/${host}`;
     return removeRealm || realm === undefined ? withHost : `${withHost}@${realm}`;
@@ -70,6 +76,12 @@ export function kerberosNamer(naming: KerberosNaming): (principal: string) => st
     }
     return undefined;
   }
+}
+
+/** Whether valid rules reject the principals that they do not match. */
+export function isAllowList(rules: string): boolean {
+  const all = [...rules.matchAll(new RegExp(RULE, "gy"))];
+  return all.length > 0 && all.every(([, isDefault]) => isDefault === undefined);
 }
 
 function parseRules(text: string, defaultRealm: string | undefined): readonly Rule[] {

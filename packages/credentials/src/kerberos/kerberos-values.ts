@@ -59,17 +59,17 @@ export function makeRealm(principal: string): Buffer {
   return makeDer(0x1b, Buffer.from(realmOf(principal)));
 }
 
-export function makeName(principal: string): Buffer {
+export function makeName(principal: string, type = principal.startsWith("krbtgt/") ? 2 : 1): Buffer {
   const parts = principal.slice(0, principal.lastIndexOf("@")).split("/");
   const texts = parts.map((part) => makeDer(0x1b, Buffer.from(part)));
-  return makeFields({ 0: makeInteger(parts[0] === "krbtgt" ? 2 : 1), 1: makeDer(0x30, ...texts) });
+  return makeFields({ 0: makeInteger(type), 1: makeDer(0x30, ...texts) });
 }
 
 export function makeTime(ms: number): Buffer {
   return makeDer(0x18, Buffer.from(new Date(ms).toISOString().replace(/[-:T]|\.\d+/g, "")));
 }
 
-/** 32 flags, of which only the first eight can be set. */
-export function makeFlags(first: number): Buffer {
-  return makeDer(3, Buffer.of(0, first, 0, 0, 0));
+/** 32 flags, of which only the first sixteen can be set. */
+export function makeFlags(first: number, second = 0): Buffer {
+  return makeDer(3, Buffer.of(0, first, second, 0, 0));
 }

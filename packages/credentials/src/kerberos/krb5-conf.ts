@@ -42,6 +42,12 @@ export function readKrb5Conf(paths: string, files: Files): Krb5Conf {
   return values;
 }
 
+/** Whether a switch of `[libdefaults]` is off. Undefined if it is not set. */
+export function isOff(conf: Krb5Conf, key: string): boolean | undefined {
+  const value = conf.get(`libdefaults ${key}`)?.[0];
+  return value === undefined ? undefined : /^(false|no?|off|0)$/i.test(value);
+}
+
 /** The realm that `[domain_realm]` gives a host: by its name, or by the nearest domain. */
 export function realmOfHost(conf: Krb5Conf, host: string): string | undefined {
   const labels = host.split(".");

@@ -69,13 +69,15 @@ export interface Asked {
   readonly bearer?: string;
   /** Realms that the ticket came through. */
   readonly through?: string;
+  /** The encryption type of the session key. The default is that of the service's key. */
+  readonly sessionType?: number;
 }
 
 /** A client that has a ticket, and the first token it sends. */
 export function clientWith(asked: Asked) {
   const { client, service, key, version, nowMs, mutual = false } = asked;
   const { sentMs = nowMs, endsMs = nowMs + 3_600_000, bearer = client, through = "" } = asked;
-  const session = newKey(key.type);
+  const session = newKey(asked.sessionType ?? key.type);
   const granted = sequence(
     [0, makeDer(3, Buffer.from([0, 0, 0, 0, 0]))],
     [1, keyDer(session)],

@@ -105,7 +105,7 @@ describe("the answer of a KDC", () => {
       });
       return makeDer(0x6b, makeFields({ 5: ticket.bytes, 6: makeSealed(by, USAGE.firstReply, makeDer(0x79, part)) }));
     };
-    return firstTicket(keytab, { ask, nowMs: () => NOW });
+    return firstTicket(keytab, { conf: new Map(), ask, nowMs: () => NOW });
   };
 
   it("counts only with the keytab's key, for this question and this service", async () => {
@@ -116,7 +116,9 @@ describe("the answer of a KDC", () => {
   });
 
   it("is explained when it is an error", async () => {
-    await expect(firstTicket(keytab, { ask: async () => errorOf(37), nowMs: () => NOW })).rejects.toThrow("clock skew");
+    await expect(
+      firstTicket(keytab, { conf: new Map(), ask: async () => errorOf(37), nowMs: () => NOW }),
+    ).rejects.toThrow("clock skew");
   });
 
   it("comes over UDP when TCP brings none, and that way is then tried first", async () => {

@@ -91,7 +91,7 @@ export function fromKdc(source: TicketSource, nowMs: () => number): FetchTicket 
   return async (service) => {
     const conf = new Map(readKrb5Conf(source.krb5Conf, REAL_FILES));
     for (const [realm, kdcs] of Object.entries(source.kdcs ?? {})) conf.set(`realms ${realm} kdc`, [kdcs]);
-    const ports = { nowMs, ask: (realm: string, message: Buffer) => network.ask(conf, realm, message) };
+    const ports = { conf, nowMs, ask: (realm: string, message: Buffer) => network.ask(conf, realm, message) };
     const { keytab } = source;
     const first = await (keytab ? firstTicket(keytab, ports) : fromCache(source, conf));
     return serviceTicket(first, service.includes("@") ? service : `${service}@${realmOf(first.client)}`, ports);

@@ -91,3 +91,23 @@ describe("a JAAS file", () => {
     expect(problemOf(" ".repeat(1 << 21))).toMatch(/longer/);
   });
 });
+
+describe("a JAAS file of which only the section Server is used", () => {
+  const SERVER = 'Server { a required user_a="b"; };';
+  const sectionsOf = (text: string) => [...readJaas(text, undefined, ["Server"]).keys()];
+
+  // biome-ignore lint/suspicious/noTemplateCurlyInString: JAAS files refer to system properties
+  it.each(['a required k="${unset}";', "a needed;", "a required keyTab=/k@R;", 'a required k="v"'])(
+    "may have a fault in another section: %s",
+    (entry) => {
+      expect(sectionsOf(`Client { ${entry} };\n${SERVER}`)).toEqual(["Server"]);
+      expect(() => sectionsOf(`Server { ${entry} };`)).toThrow("line 1");
+    },
+  );
+
+  it.each([
+    `Client { a required;\n${SERVER}`,
+    'Client { a b="; }; Server { a required user_a="b; };',
+    `${SERVER}${SERVER}`,
+  ])("is refused if a fault could hide that section: %j", (text) => expect(() => sectionsOf(text)).toThrow(/^line \d/));
+});

@@ -33,16 +33,20 @@ interface Token {
   readonly sign: string | undefined;
   readonly line: number;
   readonly quoted?: true;
+  /** Why the text at this place is no token. */
+  readonly fault?: string;
 }
 
 /**
  * Returns the sections that have modules, by name. Throws {@link JaasError}.
  *
  * @param property - Returns what `${name}` in a value stands for; undefined if there is no such Java property.
+ * @param used - The sections that the caller needs. Another section is left out if it has a fault. The default is all.
  */
 export function readJaas(
   text: string,
   property: (name: string) => string | undefined = () => undefined,
+  used?: readonly string[],
 ): ReadonlyMap<string, readonly JaasModule[]> {
   if (text.length > BYTES_MAX) throw new JaasError(1, `the file is longer than ${BYTES_MAX} characters`);
   const tokens = tokensOf(text);
@@ -50,7 +54,8 @@ export function readJaas(
   let at = 0;
   const next = (): Token => tokens[at] ?? end;
   const expected = (what: string): never => {
-    const { line, sign } = next();
+    const { line, sign, fault } = next();
+    if (fault !== undefined) throw new JaasError(line, fault);
     const found = sign ?? (next() === end ? "the end of the file" : "a word");
     throw new JaasError(line, `expected ${what}, found ${found}`);
   };
@@ -103,12 +108,22 @@ export function readJaas(
   while (next() !== end) {
     const { line } = next();
     const name = word("the name of a section");
+    const isUsed = used?.includes(name) ?? true;
     const modules: JaasModule[] = [];
     sign("{", `after ${name}`);
-    while (next().sign !== "}") modules.push(entry());
+    const first = at;
+    try {
+      while (next().sign !== "}") modules.push(entry());
+    } catch (error) {
+      // A section that is not closed, or a misplaced quote, must not hide the section after it.
+      const isEnd = ({ sign, text }: Token) => sign === "{" || sign === "}" || /(?<!\$)\{/.test(text ?? "");
+      at = tokens.findIndex((token, index) => index >= first && isEnd(token));
+      if (isUsed || next().sign !== "}") throw error;
+      modules.length = 0;
+    }
     sign("}", "");
     sign(";", `after the } of ${name}`);
-    if (sections.has(name)) throw new JaasError(line, `section ${name} is defined twice`);
+    if (isUsed && sections.has(name)) throw new JaasError(line, `section ${name} is defined twice`);
     if (modules.length > 0) sections.set(name, modules);
   }
   return sections;
@@ -123,7 +138,11 @@ function tokensOf(text: string): readonly Token[] {
   while (pattern.lastIndex < text.length) {
     const from = pattern.lastIndex;
     const match = pattern.exec(text);
-    if (match === null) throw new JaasError(line, unexpected(text[from] as string));
+    if (match === null) {
+      tokens.push({ text: undefined, sign: undefined, line, fault: unexpected(text[from] as string) });
+      pattern.lastIndex = from + 1;
+      continue;
+    }
     const [all, quoted, bare, sign] = match;
     if (quoted !== undefined) tokens.push({ text: unescaped(quoted), sign: undefined, line, quoted: true });
     else if (bare !== undefined) tokens.push({ text: bare, sign: undefined, line });

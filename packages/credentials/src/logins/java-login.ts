@@ -5,6 +5,7 @@
 import { homedir, tmpdir, userInfo } from "node:os";
 import { join, resolve, sep } from "node:path";
 import { type Krb5Conf, readKrb5Conf } from "../kerberos/krb5-conf.ts";
+import { type KerberosPolicy, policyOf } from "../kerberos/policy.ts";
 import type { Files } from "./files.ts";
 import { type JaasModule, readJaas } from "./jaas.ts";
 
@@ -50,9 +51,9 @@ export class JavaLogins {
     this.confPaths = properties.get("java.security.krb5.conf") ?? variables.KRB5_CONFIG ?? "/etc/krb5.conf";
   }
 
-  /** Throws `JaasError`. */
-  sectionsOf(text: string): ReadonlyMap<string, readonly JaasModule[]> {
-    return readJaas(text, (name) => this.property(name));
+  /** Throws `JaasError`, but not for a fault inside a section that is not `used`. */
+  sectionsOf(text: string, used?: readonly string[]): ReadonlyMap<string, readonly JaasModule[]> {
+    return readJaas(text, (name) => this.property(name), used);
   }
 
   get conf(): Krb5Conf {
@@ -68,6 +69,11 @@ export class JavaLogins {
 
   get defaultRealm(): string | undefined {
     return this.properties.get(KERBEROS_PROPERTIES.realm) ?? this.conf.get("libdefaults default_realm")?.[0];
+  }
+
+  /** What krb5.conf demands of the tickets that a service accepts. */
+  policyOf(service: string): KerberosPolicy {
+    return policyOf(this.conf, service);
   }
 
   /** The credentials with which a section authenticates to others. Undefined if it has none. */

@@ -1,6 +1,6 @@
 /** SASL for clients, as one server offers it: its mechanisms, and the names of its users in ACLs. */
 
-import { type KerberosNaming, kerberosNamer, SaslError } from "@rookery/credentials";
+import { type KerberosNaming, type KerberosPolicy, kerberosNamer, SaslError } from "@rookery/credentials";
 import {
   CLIENT_SCOPE,
   DigestMd5Server,
@@ -20,8 +20,8 @@ import type { Logger } from "../logger.ts";
 export interface SaslSecrets {
   /** The passwords by user, for DIGEST-MD5. */
   readonly users?: ReadonlyMap<string, string>;
-  /** For GSSAPI: the server's own principal as `service/host@REALM`, and a file with its keys. */
-  readonly kerberos?: { readonly principal: string; readonly keytab: string };
+  /** For GSSAPI: the server's own principal as `service/host@REALM`, a file with its keys, and its policy. */
+  readonly kerberos?: { readonly principal: string; readonly keytab: string } & KerberosPolicy;
 }
 
 /** SASL for clients. Without users and keytab, ACLs can name the scheme `sasl`, but nobody can authenticate. */
@@ -73,13 +73,21 @@ function gssapiOf(service: GssapiService): () => SaslExchange {
 }
 
 function serviceOf(
-  { principal, keytab: path }: { principal: string; keytab: string },
+  { principal, keytab: path, ...policy }: NonNullable<SaslSecrets["kerberos"]>,
   mutual: boolean,
   logger: Logger,
 ): GssapiService {
   const keytab = openKeytab(path, principal);
   const onWeak = watchForRc4(keytab, logger);
-  return { keytab, principal: keytab.principal, replays: new ReplayCache(), nowMs: Date.now, mutual, onWeak };
+  return {
+    ...policy,
+    keytab,
+    principal: keytab.principal,
+    replays: new ReplayCache(),
+    nowMs: Date.now,
+    mutual,
+    onWeak,
+  };
 }
 
 /**

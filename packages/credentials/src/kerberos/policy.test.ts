@@ -1,0 +1,136 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import { Fields, itemsOf, makeDer, makeInteger, numberOf, readDer } from "./fields.ts";
+import { GssapiServer, ReplayCache } from "./gssapi.ts";
+import { granterOf, serviceTicket } from "./kdc-exchanges.ts";
+import { TYPES } from "./kerberos-crypto.ts";
+import { makeFields, makeName, makeRealm, makeSealed, makeTime, principalOf, USAGE } from "./kerberos-values.ts";
+import { Keytab } from "./keytab.ts";
+import { readKrb5Conf } from "./krb5-conf.ts";
+import { policyOf, requestedTypes } from "./policy.ts";
+import { type Asked, clientWith, keytabOf, newKey } from "./staged.ts";
+
+const directory = mkdtempSync(join(tmpdir(), "rookery-policy-"));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+const SERVICE = "zookeeper/h1@US.CORP.TEST";
+const BOB = "bob@EU.CORP.TEST";
+const NOW = Date.parse("2026-05-04T03:02:01Z");
+const [AES, RC4] = [newKey(18), newKey(23)];
+writeFileSync(join(directory, "keytab"), keytabOf([AES, RC4].map((key) => ({ principal: SERVICE, version: 1, key }))));
+const keytab = new Keytab(join(directory, "keytab"), SERVICE);
+
+const confOf = (text: string) =>
+  readKrb5Conf("/k", { read: () => ({ text: `[libdefaults]\n${text}` }), list: () => [] });
+const capaths = (...lines: readonly string[]) => `[capaths]\nEU.CORP.TEST = {\n${lines.join("\n")}\n}`;
+const tokenOf = (change: Partial<Asked>) =>
+  clientWith({ client: BOB, service: SERVICE, key: AES, version: 1, nowMs: NOW, ...change }).token;
+
+function serviceWith(conf: string) {
+  const service = { ...policyOf(confOf(conf), SERVICE), keytab, principal: SERVICE, replays: new ReplayCache() };
+  return (token: Buffer, nowMs = NOW) => new GssapiServer({ ...service, nowMs: () => nowMs }).step(token);
+}
+
+describe("a service under krb5.conf", () => {
+  it.each<[string, Partial<Asked>]>([
+    ["", { key: RC4 }],
+    ["permitted_enctypes = aes128-cts", { sessionType: 17 }],
+    ["permitted_enctypes = AES256-CTS-HMAC-SHA1-96, arcfour-hmac", { sessionType: 23 }],
+    ["clockskew = 600", { sentMs: NOW - 600_000, endsMs: NOW - 600_000 }],
+    ["clockskew = 10s", { sentMs: NOW + 300_000 }],
+    ["", { through: "CORP.TEST" }],
+    ["", { through: "," }],
+    ["", { client: "bob@A.B.OTHER.ORG", through: "ORG,OTHER.,B.,TEST,CORP." }],
+    [capaths("US.CORP.TEST = HUB.ORG", "HUB.ORG = FIRST.ORG"), { through: "FIRST.ORG,HUB.ORG" }],
+  ])("with %j accepts a ticket (%#)", (conf, change) => {
+    expect(serviceWith(conf)(tokenOf(change)).token).not.toBeNull();
+  });
+
+  it.each<[string, Partial<Asked>, string]>([
+    ["permitted_enctypes = aes256-cts", { sessionType: 23 }, "type 23 (RC4), which permitted_enctypes"],
+    ["permitted_enctypes = aes256-cts", { sessionType: 17 }, "type 17"],
+    ["permitted_enctypes = aes", { key: RC4, sessionType: 18 }, "type 23"],
+    ["permitted_enctypes = DEFAULT -rc4", { sessionType: 23 }, "type 23"],
+    ["allow_weak_crypto = false", { sessionType: 23 }, "type 23"],
+    ["permitted_enctypes = des3-cbc-sha1", {}, "permits no supported encryption type"],
+    ["clockskew = 10", { sentMs: NOW + 11_000 }, "more than 10 s"],
+    ["clockskew = 0xa", { endsMs: NOW - 11_000 }, "not valid now"],
+    ["", { through: "CORP.TEST,ASIA." }, "to trust ASIA.CORP.TEST, add the path"],
+    ["", { through: "CORP.TEST,".repeat(200) }, "cannot be read"],
+    [capaths("US.CORP.TEST = ."), { through: "CORP.TEST" }, "other realms"],
+    [capaths("US.CORP.TEST = ."), { through: "," }, "other realms"],
+    [capaths("OTHER.TEST = HUB.ORG"), { through: "HUB.ORG" }, "other realms"],
+  ])("with %j refuses a ticket (%#)", (conf, change, reason) => {
+    expect(() => serviceWith(conf)(tokenOf(change))).toThrow(reason);
+  });
+
+  it("remembers an authenticator for as long as a larger clock skew admits it", () => {
+    const [accept, token] = [serviceWith("clockskew = 900"), tokenOf({})];
+    accept(token, NOW - 900_000);
+    expect(() => accept(token, NOW + 900_000)).toThrow("used before");
+  });
+});
+
+describe("a ticket client under krb5.conf", () => {
+  /** `kdcs` has the ticket that is issued for each request. A request for a referral ends in a question mark. */
+  async function fetched(service: string, kdcs: Readonly<Record<string, string>>, conf = "") {
+    const { ticket } = clientWith({ client: BOB, service: granterOf(BOB), key: AES, version: 1, nowMs: NOW });
+    const ask = async (_: string, message: Buffer) => {
+      const body = new Fields(new Fields(readDer(readDer(message).body)).get(4));
+      expect(itemsOf(body.get(8)).map(numberOf)).toEqual(requestedTypes(confOf(conf), "default_tgs_enctypes"));
+      const asked = principalOf(body, 2);
+      const name = kdcs[`${asked}${body.get(0).body[2] === 1 ? "?" : ""}`];
+      if (name === undefined) return makeDer(0x7e, makeFields({ 6: makeInteger(7) }));
+      const key = makeFields({ 0: makeInteger(18), 1: makeDer(4, ticket.session.key) });
+      const part = makeFields({
+        0: key,
+        2: body.get(7).raw,
+        7: makeTime(NOW),
+        9: makeRealm(asked),
+        10: makeName(`${name}@`),
+      });
+      const sealed = makeSealed(ticket.session, USAGE.serviceReply, makeDer(0x7a, part));
+      return makeDer(0x6d, makeFields({ 5: ticket.bytes, 6: sealed }));
+    };
+    return (await serviceTicket(ticket, service, { conf: confOf(conf), ask, nowMs: () => NOW })).service;
+  }
+  const ISSUES = { [SERVICE]: "zookeeper/h1" };
+  const trusts = (from: string, to: string) => ({ [`krbtgt/${to}@${from}`]: `krbtgt/${to}` });
+  const through = (realm: string) => ({
+    ...ISSUES,
+    ...trusts("EU.CORP.TEST", realm),
+    ...trusts(realm, "US.CORP.TEST"),
+  });
+  const LOCAL = "zookeeper/h1@EU.CORP.TEST";
+  const REFERS = { [`${LOCAL}?`]: "krbtgt/CORP.TEST" };
+
+  it("follows referrals through several realms", async () => {
+    const kdcs = { ...ISSUES, ...REFERS, "zookeeper/h1@CORP.TEST?": "krbtgt/US.CORP.TEST" };
+    expect(await fetched(LOCAL, kdcs, "default_tgs_enctypes = aes256-cts")).toBe(SERVICE);
+  });
+
+  it("gives up on a loop of referrals, and on a ticket for another service", async () => {
+    await expect(fetched(LOCAL, { ...REFERS, "zookeeper/h1@CORP.TEST?": "krbtgt/EU.CORP.TEST" })).rejects.toThrow(
+      "more than 8",
+    );
+    await expect(fetched(LOCAL, { [`${LOCAL}?`]: "other/h1" })).rejects.toThrow("instead of");
+  });
+
+  it("takes the path through the parent domain, or that of [capaths] even if the KDC suggests another", async () => {
+    expect(await fetched(SERVICE, through("CORP.TEST"))).toBe(SERVICE);
+    await expect(fetched(SERVICE, through("HUB.ORG"))).rejects.toThrow("error 7");
+    const kdcs = { ...through("HUB.ORG"), "krbtgt/US.CORP.TEST@EU.CORP.TEST": "krbtgt/CORP.TEST" };
+    expect(await fetched(SERVICE, kdcs, capaths("US.CORP.TEST = HUB.ORG"))).toBe(SERVICE);
+  });
+
+  it.each([
+    ["", TYPES],
+    ["permitted_enctypes = aes128-cts aes256-cts", [18, 17]],
+    ["default_tgs_enctypes = rc4-hmac aes128-cts\nallow_weak_crypto = no", [17]],
+    ["default_tgs_enctypes = des3-cbc-sha1 rc4-hmac\npermitted_enctypes = aes256-cts", [18]],
+  ])("with %j asks for the encryption types %j", (conf, types) => {
+    expect(requestedTypes(confOf(conf), "default_tgs_enctypes")).toEqual(types);
+  });
+});
