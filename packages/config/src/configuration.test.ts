@@ -279,7 +279,7 @@ ssl.quorum.ciphersuites=TLS_AES_128_GCM_SHA256`,
       expect.stringContaining("name a key store and a trust store"),
       expect.stringContaining("to the certificate"),
     ]);
-    expect(refused("ssl.enabledProtocols=SSLv3")).toHaveLength(1);
+    expect(refused("ssl.keyStore.location=/k\nssl.enabledProtocols=SSLv3")).toHaveLength(1);
   });
 
   it("weigh settings against each other", () => {
@@ -528,7 +528,7 @@ describe("an ensemble", () => {
       'flag --myid | myid = 2 | contradicts "1" in /data/myid: remove one of them',
     ]);
     expect(accepted({ file, files: myid("2"), flags: { myid: "2" } }).ensemble?.sid).toBe(2);
-    const read: ConfigurationInput["read"] = () => ({ text: undefined, missing: false, reason: "this user may not" });
+    const read = (path: string) => ({ text: undefined, missing: path !== "/data/myid", reason: "this user may not" });
     expect(configure({ ...inputOf({ file, flags: { myid: "2" } }), read })).toMatchObject({
       problems: [{ place: "/data/myid", message: "cannot be read: this user may not" }],
     });

@@ -16,7 +16,6 @@ import {
   type Notice,
   type Problem,
   problem,
-  type SourceItem,
 } from "./input.ts";
 import { resolveSasl, type SaslConfiguration } from "./jaas.ts";
 import { familyOf, isSetting, securityOf, unknownKey, wouldProtect } from "./keys.ts";
@@ -26,7 +25,8 @@ import { NUMBERED_KEYS, SETTING_KEYS, type SettingKey, type Values, variableOf }
 import { fromVariables, refuseAddressList } from "./sources/environment.ts";
 import { fromFile } from "./sources/file.ts";
 import { fromFlags } from "./sources/flags.ts";
-import { fromJvm } from "./sources/jvm.ts";
+import { fromJvm, jvmOf } from "./sources/jvm.ts";
+import { isPropertyName } from "./system-properties.ts";
 import { classifyZookeeperKey, ZOOKEEPER_KEYS } from "./zookeeper-keys.ts";
 
 export interface Configuration {
@@ -52,7 +52,7 @@ export type Outcome =
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
 export function configure(input: ConfigurationInput): Outcome {
-  return outcomeOf(itemsOf(input), input);
+  return outcomeOf(sourcesOf(input), input);
 }
 
 /**
@@ -66,7 +66,7 @@ export function configureSome(
   const names = new Set<string | undefined>(keys.flatMap((key) => [key, variableOf(key)]));
   // A problem without a key is one of a file: a line that cannot be parsed, or a missing myid.
   const isUsed = ({ key, near }: Problem) => key === "" || names.has(key) || names.has(near);
-  const { findings, settled } = settleAll(itemsOf(input), input);
+  const { findings, settled } = settleAll(sourcesOf(input, keys), input);
   const { problems } = byKind(findings, settled.values);
   return {
     values: settled.values,
@@ -74,41 +74,58 @@ export function configureSome(
   };
 }
 
-/** In ascending precedence, so that the last value wins. */
-function itemsOf(input: ConfigurationInput): readonly SourceItem[] {
+type Sources = ReturnType<typeof sourcesOf>;
+
+/** Lists the values in ascending precedence. The scripts run only if they can decide one of the `keys`. */
+function sourcesOf(input: ConfigurationInput, keys: readonly SettingKey[] = SETTING_KEYS) {
   const stronger = [...fromFile(input), ...fromVariables(input), ...fromFlags(input)];
-  return [...fromJvm(input, stronger), ...stronger];
+  const given = new Map(stronger.flatMap((item) => ("type" in item ? [] : [[item.key, item.value]])));
+  const isOpen = (key: string) => !given.has(key) && (isPropertyName(key) || isPropertyName(`zookeeper.${key}`));
+  const scripts = given.get("ignoreEnvScripts")?.toLowerCase() === "true" ? "ignored" : "run";
+  const jvm = jvmOf(input, keys.some(isOpen) ? scripts : "unneeded");
+  const list = [...fromJvm(input, jvm, given.get("java.security.auth.login.config")), ...stronger];
+  return { list, properties: jvm.properties };
 }
 
-/** A JVM's scripts may set anything, so their invalid values cause only a warning, unless security depends on them. */
-function isIgnorable({ key, near, source }: Problem, { strictConfig }: Values): boolean {
-  return source === "jvm" && strictConfig !== true && securityOf(near ?? key) === undefined;
+/**
+ * An invalid value causes only a warning if it is among a JVM's flags, where scripts may set anything, and security does
+ * not depend on it. So does one that ZooKeeper never reads, because it has no key store or JAAS file to apply it to.
+ */
+function isIgnorable({ key, near, source }: Problem, values: Values): boolean {
+  if (values.strictConfig === true || source === "flag" || source === "variable") return false;
+  const [, store] = /^(ssl\.(?:quorum\.)?)/.exec(key) ?? [];
+  const needed = key === "security.auth_to_local" ? "java.security.auth.login.config" : `${store}keyStore.location`;
+  if (isSetting(key) && isSetting(needed) && values[needed] === undefined) return true;
+  return source === "jvm" && securityOf(near ?? key) === undefined;
 }
 
-function settleAll(list: readonly SourceItem[], input: ConfigurationInput) {
+function settleAll(sources: Sources, input: ConfigurationInput) {
   const findings: Finding[] = [];
-  const steps = settle(list, input);
+  const steps = settle(sources, input);
   let step = steps.next();
   for (; step.done !== true; step = steps.next()) findings.push(step.value);
   return { findings, settled: step.value };
 }
 
-function outcomeOf(list: readonly SourceItem[], input: ConfigurationInput): Outcome {
-  const { findings, settled } = settleAll(list, input);
+function outcomeOf(sources: Sources, input: ConfigurationInput): Outcome {
+  const { list } = sources;
+  const { findings, settled } = settleAll(sources, input);
   const { values } = settled;
   const { problems, ...otherFindings } = byKind(findings, values);
   if (problems.length === 0) return { ok: true, configuration: { ...settled, ...otherFindings } };
   const rest = list.map((heard) => {
-    if ("type" in heard || heard.source !== "jvm") return heard;
-    const wrong = problems.find(({ key, source }) => key === heard.key && source === "jvm");
+    if ("type" in heard) return heard;
+    const wrong = problems.find(({ key, source }) => key === heard.key && source === heard.source);
     return wrong === undefined || !isIgnorable(wrong, values) ? heard : idle(heard, wrong.message);
   });
-  return rest.every((heard, at) => heard === list[at]) ? { ok: false, problems } : outcomeOf(rest, input);
+  return rest.every((heard, at) => heard === list[at])
+    ? { ok: false, problems }
+    : outcomeOf({ ...sources, list: rest }, input);
 }
 
 type Settled = Omit<Configuration, "withoutEffect" | "warnings" | "notes" | "notices">;
 
-function* settle(list: readonly SourceItem[], input: ConfigurationInput): Generator<Finding, Settled> {
+function* settle({ list, properties }: Sources, input: ConfigurationInput): Generator<Finding, Settled> {
   const chosen = new Selection();
   const lines: Assignment[] = [];
   for (const heard of list) {
@@ -121,7 +138,7 @@ function* settle(list: readonly SourceItem[], input: ConfigurationInput): Genera
   yield* checkLogDirectory(chosen);
   const { ensemble, numbered } = yield* resolveEnsemble(input, lines, chosen);
   if (numbered.length === 0) yield* refuseAddressList(input);
-  const logins = yield* resolveSasl(input, chosen);
+  const logins = yield* resolveSasl(input, chosen, properties, ensemble !== undefined);
   yield* crossCheck(chosen, ensemble !== undefined);
   yield* checkEnforcedSchemes(chosen, logins);
   return { values: chosen.values, origins: chosen.origins, ensemble, numbered, logins };
@@ -145,11 +162,11 @@ function byKind(findings: readonly Finding[], values: Values) {
   const doubts: Problem[] = [];
   const withoutEffect: Assignment[] = [];
   const notices: Notice[] = [];
-  // If the key of the data directory is misspelt, the server must not use the default directory instead. If that of a
-  // protection is, it must not start without the protection.
-  const isRefused = ({ near, value }: Problem) => {
+  // If the key of the data directory is misspelt, the server must not use the default directory instead. ZooKeeper has
+  // never started with our variables, so the server does not start without a protection that is misspelt there.
+  const isRefused = ({ near, value, source }: Problem) => {
     const meant = SETTING_KEYS.find((key) => near === key || near === variableOf(key));
-    const isUnprotected = wouldProtect(meant, value) && values[meant] === undefined;
+    const isUnprotected = source === "variable" && wouldProtect(meant, value) && values[meant] === undefined;
     return strictConfig === true || isUnprotected || (dataDir === undefined && meant === "dataDir");
   };
   for (const finding of findings) {

@@ -1,6 +1,6 @@
 /**
  * Resolves a server's settings from zoo.cfg, JVM flags, environment variables and command-line flags, and converts them
- * to the options of `@rookery/server`. It reads no file and no environment: the caller passes them in.
+ * to the options of `@rookery/server`. The caller passes in the files and the environment. Bash runs `java.env`.
  */
 export { type Configuration, configure, type Outcome } from "./configuration.ts";
 export type { Assignment, ConfigurationInput, FileRead, NamedFile, Notice, Problem, Source } from "./input.ts";

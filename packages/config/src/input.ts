@@ -13,7 +13,7 @@ export interface ConfigurationInput {
   readonly numberedFlags?: Readonly<Partial<Record<NumberedKey, readonly string[]>>>;
   readonly variables: Readonly<Record<string, string | undefined>>;
   readonly file: NamedFile | undefined;
-  /** Reads the files that settings lead to, such as myid and java.env. */
+  /** Reads the files that settings lead to, such as myid and java.env. Bash runs a script that it finds. */
   readonly read: (path: string) => FileRead;
   /** The files in a directory, for `includedir` in krb5.conf. */
   readonly list?: (directory: string) => readonly string[];

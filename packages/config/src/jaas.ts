@@ -2,11 +2,10 @@
 import { resolve } from "node:path";
 import type { JaasModule, PeerSaslOptions, SaslOptions, SaslSecrets } from "@rookery/server";
 import { isKerberos, JavaLogins, type KerberosLogin, SaslError } from "@rookery/server/internal";
-import { type ConfigurationInput, type Finding, warning } from "./input.ts";
+import { type ConfigurationInput, doubt, type Finding, warning } from "./input.ts";
 import type { Selection } from "./selection.ts";
 import { isExternalProvider, SASL_CLASS } from "./settings/sasl.ts";
 import type { SettingKey, Values } from "./settings.ts";
-import { jvmProperties } from "./sources/jvm.ts";
 import { jaasFilePath } from "./text/jvm-flags.ts";
 
 export interface SaslConfiguration {
@@ -23,17 +22,34 @@ type Blame = (key: SettingKey, message: string) => undefined;
 const JAAS_FILE = "java.security.auth.login.config";
 const KRB5_CONF = "java.security.krb5.conf";
 
-export function* resolveSasl(input: ConfigurationInput, chosen: Selection): Generator<Finding, SaslConfiguration> {
+/** @param flags - The system properties that a JVM would have. */
+export function* resolveSasl(
+  input: ConfigurationInput,
+  chosen: Selection,
+  flags: ReadonlyMap<string, string>,
+  isEnsemble: boolean,
+): Generator<Finding, SaslConfiguration> {
   const problems: Finding[] = [];
   const blame: Blame = (key, message) => void problems.push(...chosen.blame(key, message));
+  const { read, list = () => [], variables } = input;
+  const krb5Conf = chosen.values[KRB5_CONF];
+  const properties = new Map(chosen.values[JAAS_FILE] === undefined ? [] : flags);
+  if (krb5Conf === undefined) properties.delete(KRB5_CONF);
+  else properties.set(KRB5_CONF, krb5Conf);
   let logins: SaslConfiguration = { sasl: undefined, peers: undefined, providers: [] };
   try {
-    logins = saslOf(input, chosen.values, blame);
+    logins = saslOf(input, chosen.values, new JavaLogins(properties, variables, { read, list }), isEnsemble, blame);
   } catch (error) {
     if (!(error instanceof SaslError)) throw error;
     blame(JAAS_FILE, `needs the Kerberos configuration, but ${error.message}`);
   }
   yield* problems;
+  const section = chosen.origins.get("sasl.serverconfig");
+  if (section !== undefined && problems.length === 0 && !logins.sasl?.users && !logins.sasl?.kerberos) {
+    const message = "names no section of the JAAS file with users or a keytab";
+    const text = `no client can authenticate with SASL: sasl.serverconfig ${message} (${section.place})`;
+    yield doubt({ ...section, message }, warning("JAAS_SECTION_MISSING", text));
+  }
   const password = chosen.origins.get("SASLAuthenticationProvider.superPassword");
   if (password !== undefined && logins.sasl?.users?.has("super") !== true)
     yield warning(
@@ -43,23 +59,16 @@ export function* resolveSasl(input: ConfigurationInput, chosen: Selection): Gene
   return logins;
 }
 
-function saslOf(input: ConfigurationInput, values: Values, blame: Blame): SaslConfiguration {
+function saslOf({ read }: ConfigurationInput, values: Values, java: JavaLogins, isEnsemble: boolean, blame: Blame) {
   const { authProvider = [] } = values;
   const providers = authProvider.filter(isExternalProvider);
-  const { read, list = () => [], variables } = input;
-  const properties = new Map(values[JAAS_FILE] === undefined ? [] : jvmProperties(input));
-  if (values[KRB5_CONF] === undefined) properties.delete(KRB5_CONF);
-  else properties.set(KRB5_CONF, values[KRB5_CONF]);
-  const java = new JavaLogins(properties, variables, { read, list });
-  const sections = sectionsOf(values, read, java, blame);
-  const peers = settlePeers(values, sections, java, blame);
   const name = values["sasl.serverconfig"] ?? "Server";
+  const hasPeers = isEnsemble && values["quorum.auth.enableSasl"] === true;
+  const used = [name, ...(hasPeers ? [peerSection(values, "server"), peerSection(values, "learner")] : [])];
+  const sections = sectionsOf(values, read, (text) => java.sectionsOf(text, used), blame);
+  // A standalone server has no use for the sections of peers.
+  const peers = settlePeers(values, sections, java, isEnsemble ? blame : () => undefined);
   const modules = sections?.get(name);
-  if (sections !== undefined && modules === undefined && values["sasl.serverconfig"] !== undefined)
-    blame(
-      "sasl.serverconfig",
-      `is not in the JAAS file ${values[JAAS_FILE]}, which has ${[...sections.keys()].join(", ")}`,
-    );
   const secrets =
     modules === undefined ? {} : secretsOf(modules, java, (message) => blame(JAAS_FILE, `${name}: ${message}`));
   const { users } = secrets;
@@ -105,36 +114,34 @@ function settlePeers(
       "quorum.auth.serverRequireSasl",
       "needs quorum.auth.learnerRequireSasl=true, or the servers would reject each other",
     );
-  if (sections === undefined) {
-    return values[JAAS_FILE] === undefined
-      ? blame(
-          "quorum.auth.enableSasl",
-          `needs ${JAAS_FILE}, a JAAS file with the sections QuorumServer and QuorumLearner`,
-        )
-      : undefined;
-  }
-  const section = (key: "server" | "learner", fallback: string): readonly JaasModule[] | undefined => {
-    const name = values[`quorum.auth.${key}.saslLoginContext`] ?? fallback;
+  const lack = `needs ${JAAS_FILE}, a JAAS file with the sections QuorumServer and QuorumLearner`;
+  if (sections === undefined) return values[JAAS_FILE] ? undefined : blame("quorum.auth.enableSasl", lack);
+  const section = (key: "server" | "learner"): readonly JaasModule[] | undefined => {
+    const name = peerSection(values, key);
     const modules = sections.get(name);
     return modules ?? blame(JAAS_FILE, `has no section ${name}, which quorum.auth.enableSasl needs`);
   };
-  const server = section("server", "QuorumServer");
-  const learner = section("learner", "QuorumLearner");
+  const server = section("server");
+  const learner = section("learner");
   if (server === undefined || learner === undefined) return undefined;
   const service = values["quorum.auth.kerberos.servicePrincipal"] ?? "zkquorum/localhost";
-  const login = java.loginOf(learner);
-  if (login === undefined)
+  const login = logsIn ? java.loginOf(learner) : undefined;
+  if (logsIn && login === undefined)
     return blame(JAAS_FILE, "has neither username and password nor a Krb5LoginModule in the section for learners");
   const secrets = secretsOf(server, java, (message) => blame(JAAS_FILE, `QuorumServer: ${message}`));
-  const credentials = "password" in login ? login : { ...login, service };
-  return { server: secrets, learner: logsIn ? credentials : undefined, demanded };
+  const credentials = login === undefined || "password" in login ? login : { ...login, service };
+  return { server: secrets, learner: credentials, demanded };
+}
+
+function peerSection(values: Values, side: "server" | "learner"): string {
+  return values[`quorum.auth.${side}.saslLoginContext`] ?? (side === "server" ? "QuorumServer" : "QuorumLearner");
 }
 
 /** The sections of the JAAS file. Undefined if there is no file, or if it cannot be used. */
 function sectionsOf(
   values: Values,
   read: ConfigurationInput["read"],
-  java: JavaLogins,
+  parse: (text: string) => Sections,
   blame: Blame,
 ): Sections | undefined {
   const path = values[JAAS_FILE];
@@ -142,7 +149,7 @@ function sectionsOf(
   const file = read(resolve(jaasFilePath(path)));
   if (file.text === undefined) return blame(JAAS_FILE, `cannot be read: ${file.reason}`);
   try {
-    return java.sectionsOf(file.text);
+    return parse(file.text);
   } catch (error) {
     return blame(JAAS_FILE, `is not a valid JAAS file: ${(error as Error).message}`);
   }
@@ -161,7 +168,8 @@ function secretsOf(modules: readonly JaasModule[], java: JavaLogins, blame: (mes
   }
   const logins = modules.filter(isKerberos).map((module) => java.kerberosOf(module));
   const login = logins.find(({ keytab }) => keytab !== undefined) ?? logins[0];
-  const kerberos = login && keysOf(login, blame);
+  const keys = login && keysOf(login, blame);
+  const kerberos = keys && { ...keys, ...java.policyOf(keys.principal) };
   return { ...(users.size === 0 ? {} : { users }), ...(kerberos === undefined ? {} : { kerberos }) };
 }
 

@@ -39,10 +39,6 @@ export function isSetting(key: string): key is SettingKey {
   return Object.hasOwn(SETTINGS, key);
 }
 
-export function isSwitch(key: string): boolean {
-  return isSetting(key) && (SETTINGS[key] as Setting).bare !== undefined;
-}
-
 /** How a setting, or one of ZooKeeper's keys that this server refuses, bears on security. */
 export function securityOf(key: string): Setting["security"] {
   if (isSetting(key)) return (SETTINGS[key] as Setting).security;

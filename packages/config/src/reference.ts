@@ -59,8 +59,8 @@ A setting can come from four sources, in this order of precedence:
 - Quotes around a value are removed. Variables, \`~\` and trailing comments are not interpreted. A \`dataDir\` with one of them is refused,
   unless it holds data already. A trailing comment then still causes a warning.
 - Settings marked ◆ are Rookery's own.
-- Settings marked ▲ concern security. An invalid value stops the start, also in a JVM flag. So does a misspelt key that would turn a
-  protection on. The only exception is a misspelt switch value that leaves the server stricter, such as \`skipACL=true\`: it causes a warning.
+- Settings marked ▲ concern security. An [invalid value](../docs/pages/security.md#invalid-settings) stops the start, also in a JVM flag,
+  unless ZooKeeper starts with it and admits no fewer clients.
 `;
 
 const ZOOKEEPER = `## Server lines
@@ -78,8 +78,6 @@ Every server gets the same \`server.N\` lines, including its own. The file \`myi
   weights that are all 0, or a voter in no group. An even number of voters causes a warning.
 - Ids should be 1 to 255. Any other id gets another number in log lines, which a warning names.
 - The server deletes the file \`initialize\` once the ensemble has let it in.
-- Anyone who can reach a line's first port has full access to the data. Set \`sslQuorum\` or \`quorum.auth.serverRequireSasl\`, or keep
-  these ports on their own network.
 
 ## ZooKeeper's other keys
 
@@ -103,9 +101,8 @@ A backslash joins lines or begins an escape, so write \`C:/data\`. The encoding 
 System properties count in \`JAVA_TOOL_OPTIONS\`, \`JDK_JAVA_OPTIONS\`, \`KAFKA_OPTS\`, \`EXTRA_ARGS\`, \`SERVER_JVMFLAGS\`, \`JVMFLAGS\` and
 \`_JAVA_OPTIONS\`. The later variable wins. One line at the start names the flags that have no effect.
 
-\`zookeeper-env.sh\` and \`java.env\` beside the configuration file may set these variables. The scripts are read and never run.
-Assignments, variables and included files count. A flag that depends on a condition or a command is left out, with a warning.
-If it protects something, as the JAAS file does, the server does not start until another source sets it.
+Bash [runs](../docs/pages/security.md#javaenv-and-zookeeper-envsh) \`zookeeper-env.sh\` and \`java.env\` beside the configuration file, which may set these
+variables. \`@FILE\` and \`-XX:VMOptionsFile=FILE\` are expanded as in Java.
 
 ## Signals and logs
 

@@ -1,4 +1,4 @@
-/** No mistake in a security setting leaves a server less protected than its operator meant it to be. */
+/** No mistake in a security setting passes silently, or makes a server admit more than ZooKeeper would. */
 import { describe, expect, it } from "vitest";
 import { configure, configureSome } from "./configuration.ts";
 import type { ConfigurationInput } from "./input.ts";
@@ -10,7 +10,7 @@ type Files = Readonly<Record<string, string>>;
 
 function inputOf(text: string, variables: Files = {}, files: Files = {}, flags: Files = {}): ConfigurationInput {
   const read: ConfigurationInput["read"] = (path) => {
-    const found = files[path];
+    const found = { "/empty": "", ...files }[path];
     return found === undefined ? { text: undefined, missing: true, reason: "it does not exist" } : { text: found };
   };
   return { flags, variables, file: { path: "/conf/zoo.cfg", text }, read };
@@ -30,7 +30,12 @@ const SOURCES: Readonly<Record<string, (key: string, value: string) => Configura
   "zoo.cfg": (key, value) => inputOf(`${key}=${value}`),
   JVMFLAGS: (key, value) => inputOf("", { JVMFLAGS: flagOf(key, value) }),
   KAFKA_OPTS: (key, value) => inputOf("", { KAFKA_OPTS: flagOf(key, value) }),
-  "java.env": (key, value) => inputOf("", {}, { "/conf/java.env": `JVMFLAGS="${flagOf(key, value)}"` }),
+  "@file": (key, value) => inputOf("", { JVMFLAGS: "@/options" }, { "/options": flagOf(key, value) }),
+};
+const IN_USE = {
+  "ssl.keyStore.location": "/k",
+  "ssl.quorum.keyStore.location": "/k",
+  "java.security.auth.login.config": "/empty",
 };
 const settingOf = (key: (typeof SETTING_KEYS)[number]): Setting => SETTINGS[key];
 const MARKED = SETTING_KEYS.filter((key) => settingOf(key).security !== undefined);
@@ -44,19 +49,22 @@ it("every setting about authentication, access or TLS is marked", () => {
 });
 
 describe.each(Object.entries(SOURCES))("from %s", (source, given) => {
-  it("an invalid security setting stops the start, unless the server is stricter for it", () => {
+  it("an invalid security setting stops the start, or has the effect that it has in ZooKeeper", () => {
     const started: string[] = [];
     for (const key of MARKED) {
-      const { schema, security, bare } = settingOf(key);
+      const { schema, bare } = settingOf(key);
       // Any text is a path or a password. Those are checked when the file is opened.
       const invalid = ["ture", ", ,"].find((text) => !schema.safeParse(text).success);
       // ZooKeeper ignores the other names too.
-      if (invalid === undefined || (/OPTS|env/.test(source) && !isPropertyName(`zookeeper.${key}`))) continue;
-      const outcome = configure(given(key, invalid));
-      const value = outcome.ok ? outcome.configuration.values[key] : undefined;
-      const isOff = security === "permits" && bare !== undefined && (value === false || value === "no");
-      const isVerified = /hostnameVerification$/i.test(key) && value === true;
-      if (!isOff && !isVerified && !refused(given(key, invalid)).includes(key)) started.push(key);
+      if (invalid === undefined || (/OPTS|@/.test(source) && !isPropertyName(`zookeeper.${key}`))) continue;
+      const input = given(key, invalid);
+      const outcome = configure({ ...input, flags: { ...IN_USE, ...input.flags } });
+      const { values = {}, warnings = [] } = outcome.ok ? outcome.configuration : {};
+      const isOff = bare !== undefined && (values[key] === false || values[key] === "no");
+      const isVerified = /hostnameVerification$/i.test(key) && values[key] === true;
+      const isAsInZooKeeper = (isOff || isVerified) && warnings.some((text) => text.includes(key));
+      if (!isAsInZooKeeper && (outcome.ok || !outcome.problems.some((one) => one.key === key))) started.push(key);
+      expect(refused({ ...input, flags: { ...input.flags, strictConfig: true } })).toContain(key);
     }
     expect(started).toEqual([]);
   });
@@ -90,34 +98,26 @@ describe("a required scheme", () => {
 });
 
 describe("a protection", () => {
-  it.each(["variable", "zoo.cfg", "JVMFLAGS", "KAFKA_OPTS"])("with a misspelt key in %s stops the start", (source) => {
-    expect(refused(SOURCES[source]?.("enforce.auth.enable", "true") as ConfigurationInput)).toHaveLength(1);
-    expect(refused(SOURCES[source]?.("enforce.auth.enable", "false") as ConfigurationInput)).toEqual([]);
+  it.each(["variable", "zoo.cfg", "KAFKA_OPTS"])("with a misspelt key in %s is refused or gets a warning", (source) => {
+    const outcome = configure(SOURCES[source]?.("enforce.auth.enable", "true") as ConfigurationInput);
+    expect(outcome.ok).toBe(source !== "variable");
+    expect(JSON.stringify(outcome)).toMatch(/did you mean \w*enforce.auth.enabled/i);
+  });
+
+  it.each(["", "no", "Off", "0"])("whose switch is %j stays off with a warning, as in ZooKeeper", (value) => {
+    expect(configure(inputOf(`enforce.auth.enabled=${value}`))).toMatchObject({
+      configuration: { values: { "enforce.auth.enabled": false }, notices: [{ code: "SETTING_COERCED" }] },
+    });
   });
 
   it.each([
-    'if [ -e /jaas ]; then JVMFLAGS="-Dzookeeper.ssl.crl=true"; fi',
-    'JVMFLAGS="-Dzookeeper.ssl.crl=$(cat /switch)"',
-    "JVMFLAGS=-Dzookeeper.ssl.crl=false\n[ -e /lists ] && JVMFLAGS=-Dzookeeper.ssl.crl=true",
-  ])("that only a shell could know stops the start until another source sets it: %j", (script) => {
-    const files = { "/conf/java.env": script };
-    expect(refused(inputOf("", {}, files))).toEqual(["ssl.crl"]);
-    expect(refused(inputOf("ssl.crl=false", {}, files))).toEqual([]);
-  });
-
-  it.each(["no", "Off", "0"])("that is switched off with %s stays off, as in ZooKeeper", (value) => {
-    const outcome = configure(inputOf(`enforce.auth.enabled=${value}`));
-    expect(outcome.ok && outcome.configuration.values["enforce.auth.enabled"]).toBe(false);
-  });
-
-  it.each([
-    ["-Dzookeeper.ssl.hostnameVerification=false", "", []],
-    ["-Dzookeeper.ssl.keyStore.password=0", "", ["ssl.keyStore.password"]],
-    ["-Djava.security.krb5.conf=/k", "", []],
-    ["-Djava.security.krb5.conf=/k", "java.security.auth.login.config=/jaas", ["java.security.krb5.conf"]],
-  ])("under a condition stops the start only if the server needs it: %s %j", (flag, text, keys) => {
-    const files = { "/conf/java.env": `[ -e /k ] && JVMFLAGS=${flag}`, "/jaas": "" };
-    expect(refused(inputOf(text, {}, files))).toEqual(keys);
+    "ssl.keyStore.location=/k\nssl.protocol=SSL",
+    "ssl.clientAuth=maybe\nssl.quorum.protocol=none\nsecurity.auth_to_local=RULE:",
+    "java.security.auth.login.config=/jaas\nsessionRequireClientSASLAuth=true\nquorum.auth.enableSasl=true",
+    "java.security.auth.login.config=/jaas\nsasl.serverconfig=None",
+  ])("with a fault that has no effect does not stop the start: %j", (text) => {
+    const jaas = 'Client { a required keyTab=/k; };\nServer { a.DigestLoginModule required user_a="b"; };';
+    expect(refused(inputOf(text, {}, { "/jaas": jaas }))).toEqual([]);
   });
 
   it("that this server lacks is not dropped from a JVM's flags", () => {
@@ -126,8 +126,8 @@ describe("a protection", () => {
   });
 
   it("is not dropped for a command that starts no server", () => {
-    const input = inputOf("", { JVMFLAGS: flagOf("admin.forceHttps", "yes") });
-    expect(configureSome(input, ["admin.forceHttps"]).problems).toHaveLength(1);
+    const input = inputOf("", { JVMFLAGS: flagOf("enforce.auth.schemes", ",") });
+    expect(configureSome(input, ["enforce.auth.schemes"]).problems).toHaveLength(1);
   });
 });
 

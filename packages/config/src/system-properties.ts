@@ -55,24 +55,17 @@ export function* checkIgnoredName(name: string, given: Assignment): Generator<Fi
 
 /**
  * What ZooKeeper makes of a value that its setting does not allow: another value, or the default if `value` is
- * undefined. Undefined if ZooKeeper does not start with it, or would do what this server cannot, or would leave a
- * protection off.
+ * undefined. Undefined if ZooKeeper does not start with it, or would do what this server cannot.
  */
 export function asJavaReads(key: SettingKey, text: string): { readonly value: string | undefined } | undefined {
   const { ours, bare, numeric, security }: Setting = SETTINGS[key];
   if (ours === true || (isParsed(key) && key !== "metricsProvider.exportJvmInfo")) return undefined;
   // Java reads "yes" as false. A typo must not disable certificate verification.
   if (/hostnameVerification$/i.test(key)) return { value: "true" };
-  if (bare !== undefined)
-    return security === "restricts" && !meansOff(text) ? undefined : { value: OTHERWISE[key] ?? "false" };
+  if (bare !== undefined) return { value: OTHERWISE[key] ?? "false" };
   if (text === "") return { value: undefined };
   if (numeric !== true || security !== undefined || /^[+-]?\d+$/.test(text)) return undefined;
   return { value: /^0x[\da-f]+$/i.test(text) ? `${Number(text)}` : undefined };
-}
-
-/** Whether the author of a switch's value clearly wanted it off. */
-export function meansOff(text: string): boolean {
-  return /^(false|no|off|0)$/i.test(text);
 }
 
 function isParsed(key: string): boolean {

@@ -80,6 +80,14 @@ export const OPERATION = {
     help: "Reject unknown keys, environment variables and four-letter words, instead of logging a warning.",
     ours: true,
   }),
+  ignoreEnvScripts: setting(trueOrFalse(), {
+    group: "Operation",
+    security: "permits",
+    to: "program",
+    fallback: "false",
+    help: "Do not run zookeeper-env.sh and java.env beside the configuration file. It has no effect as a JVM flag.",
+    ours: true,
+  }),
   rotatedLogFile: setting(kind(z.string().min(1), "the path of a file", "file"), {
     group: "Operation",
     to: "program",

@@ -109,7 +109,7 @@ export const SASL = {
       security: "restricts",
       to: "program",
       fallback: "DEFAULT",
-      help: "Rules that map Kerberos principals to short names. The patterns are Java's. A principal that matches no rule keeps its full name.",
+      help: "Rules that map Kerberos principals to short names. The patterns are Java's. A principal that matches no rule keeps its full name if the rules include DEFAULT, and is rejected otherwise.",
     },
   ),
   "kerberos.removeHostFromPrincipal": setting(trueOrFalse(), {

@@ -68,9 +68,8 @@ export interface Setting<T = unknown, D extends Destination = Destination> exten
   /** The value is never printed. */
   readonly secret?: true;
   /**
-   * Marks a security setting: an invalid value stops the start, whatever its source. A setting that `restricts`
-   * protects something, so the start also stops when its value cannot be known. Without one that `permits`, the server
-   * only admits less, so a misspelt switch of this kind stays off with a warning, as in ZooKeeper.
+   * Marks a security setting: a value that ZooKeeper would not start with stops the start, even in a JVM flag. A setting
+   * that `restricts` protects something. Without one that `permits`, the server only admits less.
    */
   readonly security?: "restricts" | "permits";
   /** ZooKeeper has no such key. */

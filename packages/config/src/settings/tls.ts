@@ -27,6 +27,11 @@ export const versions = kind(
   `a comma-separated list of ${VERSIONS.join(", ")}`,
   "versions",
 );
+/** In Java, SSL is another name of the context TLS. */
+const PROTOCOL = z
+  .string()
+  .transform((name) => name.replace(/^(ssl|tls)$/i, "TLS"))
+  .pipe(z.enum([...VERSIONS, "TLS"]));
 export const STORE_HELP = "PEM, PKCS12, JKS or BCFKS, detected from the content.";
 
 /** The settings that clients and the other servers have in common. {@link under} completes their keys and options. */
@@ -82,13 +87,13 @@ const BOTH = {
     fallback: TLS_DEFAULTS.clientAuth,
     help: "Whether the peer must present a certificate (mTLS). An untrusted certificate is rejected, unless this is none.",
   }),
-  protocol: setting(kind(z.enum([...VERSIONS, "TLS"]), `${VERSIONS.join(", ")} or TLS`, "version"), {
+  protocol: setting(kind(PROTOCOL, `${VERSIONS.join(", ")}, TLS or SSL`, "version"), {
     group: "TLS",
     security: "restricts",
     to: "tls.protocols",
     as: (version) => (version === "TLS" ? TLS_DEFAULTS.protocols : [version]),
     fallback: `${TLS_DEFAULTS.protocols.join(" and ")} (ZooKeeper: TLSv1.3)`,
-    help: "The only enabled TLS version. TLS means the default.",
+    help: "The only enabled TLS version. TLS and SSL mean the default.",
   }),
   enabledProtocols: setting(versions, {
     group: "TLS",

@@ -1,120 +1,159 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are texts for a shell
 
-import { execFileSync, spawnSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { chmodSync, chownSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it } from "vitest";
-import { configure } from "../configuration.ts";
+import { configure, configureSome } from "../configuration.ts";
 import type { ConfigurationInput } from "../input.ts";
-import { readScripts } from "./script.ts";
+import { runScripts } from "./script.ts";
 
 type Files = Readonly<Record<string, string>>;
 
-function reading(files: Files): ConfigurationInput["read"] {
-  return (path) => {
-    const text = files[path];
-    return text === undefined ? { text, missing: true, reason: "it does not exist" } : { text };
-  };
+const SET = "JVMFLAGS=-Dzookeeper.maxCnxns=7";
+const ARGUMENTS = '"-Dzookeeper.\\\n  maxCnxns=7" # -Dzookeeper.maxCnxns=8';
+const INCLUDED = { more: SET, arguments: ARGUMENTS, options: "-Dzookeeper.maxCnxns=7", broken: "fi hunter2" };
+
+const read: ConfigurationInput["read"] = (path) =>
+  existsSync(path) ? { text: readFileSync(path, "utf8") } : { text: undefined, missing: true, reason: "it is missing" };
+
+/** Writes java.env and other files beside an empty zoo.cfg. */
+function inputOf(script: string | undefined, variables: Files = {}, others: Files = {}) {
+  const root = testDirectory();
+  const at = (name: string) => join(root, "conf", name);
+  chmodSync(root, 0o755);
+  mkdirSync(at(""));
+  for (const [name, text] of Object.entries({ ...INCLUDED, ...others, "java.env": script }))
+    if (text !== undefined) writeFileSync(at(name), text, { mode: 0o644 });
+  const file = { path: at("zoo.cfg"), text: "" };
+  return { at, flags: {}, variables: { PATH: process.env.PATH, ...variables }, file, read };
 }
 
-function started(files: Files, variables: ConfigurationInput["variables"] = {}) {
-  const outcome = configure({ flags: {}, variables, file: { path: "/conf/zoo.cfg", text: "" }, read: reading(files) });
+function started(input: ConfigurationInput) {
+  const outcome = configure(input);
   if (!outcome.ok) throw new Error(JSON.stringify(outcome.problems));
   return outcome.configuration;
 }
 
-describe("a script", () => {
+describe("the scripts beside zoo.cfg", () => {
   it.each([
-    'export A="$OLD -Da=1" # -Db=2',
-    "A='$OLD \"x\"'; A+=b",
-    'A="one \\\n two\n three"',
-    'B=1 C=2\nexport D=3 A="${B}x$C"',
-    'A="${NONE:-"a b"} ${OLD:+c} ${NONE+d} ${EMPTY-e} ${EMPTY:-${OLD}}"',
-    'A="it\'s (\\"so\\") \\$1 \\d"#x\\ y',
-    "A=1\nA=2 true",
-    "A=1\nunset A",
-    "A=1\nf() {\n A=2\n}\nfunction g { A=3; }",
-    "A=1\ncase x in\n y) A=2;;\nesac\nif false; then A=3; fi\nfalse &&\n A=4",
-    'A=1\nif false; then A="$A 2"; fi\nA="$A 3"',
-    "A=1\n: <<'END'\nA=2 it's\nEND\nA=$A.",
-    'B="$(echo ")" $((1 + (2))))"\nA=1',
-  ])("sets what bash sets: %j", (text) => {
-    const env = { OLD: "old", EMPTY: "", PATH: process.env.PATH };
-    const { assignments } = readScripts(["/s"], env, reading({ "/s": text }));
-    const value = assignments.findLast(({ name, certain }) => name === "A" && certain)?.value;
-    expect(value).toBe(execFileSync("bash", ["--norc", "-c", `${text}\nprintf %s "$A"`], { env, encoding: "utf8" }));
+    ["a condition", `if [ -f "$ZOOCFGDIR/more" ]; then ${SET}; fi\n[ -f /none ] && JVMFLAGS=`],
+    ["an include below the prefix", '. "$ZOOKEEPER_PREFIX/conf/more"'],
+    ["a BOM, CRLF and an include beside the script", '\uFEFF. "$(dirname "${BASH_SOURCE[0]}")/more"\r\n\r\n'],
+    ["an argument file", "JVMFLAGS=@$ZOOCFGDIR/arguments"],
+    ["a file of VM options", "JVMFLAGS=-XX:VMOptionsFile=$ZOOCFGDIR/options"],
+    ["apostrophes around the flag", `${SET}; JVMFLAGS="-Da=it's $JVMFLAGS -Db=it's"`],
+    ["input, tracing and a background process", `set -x; read x; echo ${SET}0; (sleep 25; :) &\n${SET}`],
+  ])("set a flag with %s", (_, script) => {
+    const { values, warnings } = started(inputOf(script));
+    expect([values, warnings]).toEqual([{ maxCnxns: 7 }, []]);
+  });
+
+  it("are the origin of their flags, and override the environment without removing its other flags", () => {
+    const variables = { JVMFLAGS: "-Djute.maxbuffer=2000000 -Dzookeeper.superUser=ann" };
+    const first = { "zookeeper-env.sh": "N=7 SERVER_JVMFLAGS=-Djute.maxbuffer=4194304" };
+    const input = inputOf(SET.replace("7", "$N"), variables, first);
+    expect([...started(input).origins.values()].map(({ value, place }) => [value, place])).toEqual([
+      ["4194304", input.at("zookeeper-env.sh")],
+      ["ann", "variable JVMFLAGS"],
+      ["7", input.at("java.env")],
+    ]);
+  });
+
+  it.each([
+    ['JVMFLAGS="-Da=hunter2', "syntax error"],
+    ['. "$ZOOCFGDIR/broken"\ntrue', "syntax error"],
+    ["exit 0", "ended the shell"],
+    ["set -e; false; true", "ended the shell"],
+    ["JVMFLAGS=@/none", "/none cannot be read"],
+  ])("stop the start with %j, unless they are ignored", (script, reason) => {
+    const input = inputOf(script);
+    expect(() => started(input)).toThrow(reason);
+    expect(JSON.stringify(configure(input))).not.toContain("hunter2");
+    const { notices } = started({ ...input, flags: { ignoreEnvScripts: true } });
+    expect(notices).toMatchObject([{ code: "JVM_SCRIPT_NOT_RUN" }]);
+  });
+
+  it("stop the start if they cannot be read, or if there is no bash", () => {
+    const input = inputOf(SET, { PATH: "/none" });
+    expect(() => started(input)).toThrow("failed in bash (ENOENT)");
+    const closed = { text: undefined, missing: false, reason: "permission denied" };
+    expect(() => started({ ...input, read: () => closed })).toThrow("cannot be read: permission denied");
+    expect(started(inputOf(undefined, { PATH: "/none" })).warnings).toEqual([]);
+  });
+
+  it("are killed at their deadline", () => {
+    const [finding] = runScripts(inputOf("trap '' TERM; sleep 600"), ["JVMFLAGS"], { timeoutMs: 200 });
+    expect(finding).toMatchObject({ problem: { message: expect.stringContaining("did not finish within 0.2 s") } });
+  });
+
+  it("get a warning for a failing line, and if every user may write to them", () => {
+    const input = inputOf(`${SET}\nhunter2\nfalse`);
+    expect(started(inputOf(`eval "("\n${SET}`)).values).toEqual({ maxCnxns: 7 });
+    chmodSync(input.at("java.env"), 0o666);
+    expect(started(input)).toMatchObject({
+      values: { maxCnxns: 7 },
+      warnings: [expect.stringContaining("chmod o-w"), expect.stringMatching(/why: \S+java\.env:2$/)],
+    });
+  });
+
+  it("run once for a start, and not for a command that needs none of their settings", () => {
+    const input = inputOf('echo run >>"$ZOOCFGDIR/runs"; JVMFLAGS=-Dzookeeper.maxCnxns=-x');
+    configureSome(input, ["dataDir", "dataLogDir"]);
+    expect(read(input.at("runs")).text).toBeUndefined();
+    started(input);
+    expect(read(input.at("runs")).text).toBe("run\n");
+  });
+
+  it.runIf(process.geteuid?.() === 0)("run with their owner's rights if root starts the server", () => {
+    const script = 'JVMFLAGS="-Dzookeeper.superUser=$(id -u):$(id -G)"\n. "$ZOOCFGDIR/more"';
+    const input = inputOf(script, {}, { "zookeeper-env.sh": "", more: "" });
+    chownSync(input.at("java.env"), 54_321, 0);
+    expect(started(input).values.superUser).toEqual(["54321:65534"]);
+    for (const name of ["more", "zookeeper-env.sh"]) {
+      chmodSync(input.at(name), 0o600);
+      expect(() => started(input)).toThrow(new RegExp(`${name === "more" ? "java.env:2" : name}".*cannot be read`));
+    }
+    chownSync(input.at("zookeeper-env.sh"), 54_322, 0);
+    expect(() => started(input)).toThrow("belongs to the users 54322 and 54321");
+  });
+
+  it.each([
+    [`\uFEFF${SET}\r\n`, { ok: true, configuration: { values: { maxCnxns: 7 } } }],
+    [`[ -d "$ZOOKEEPER_PREFIX/debian" ] && ${SET}`, { ok: true, configuration: { values: { maxCnxns: 7 } } }],
+    [`fi\n${SET}`, { ok: false }],
+  ])("have the same effect behind our zkEnv.sh: %j", (script, outcome) => {
+    const input = inputOf(script);
+    const zkEnv = fileURLToPath(new URL("../../../../packaging/bin/zkEnv.sh", import.meta.url));
+    const env = { ...input.variables, ZOOCFGDIR: input.at("") };
+    const { stdout } = spawnSync("bash", ["--norc", "-c", '. "$0"; env', zkEnv], { env, encoding: "utf8" });
+    const variables = Object.fromEntries(stdout.split("\n").map((line) => line.split(/=(.*)/s)));
+    expect(configure({ ...input, variables })).toMatchObject(outcome);
   });
 });
 
 describe("flags for a JVM", () => {
-  it("are found in the scripts beside zoo.cfg, with their lines", () => {
-    const { values, origins, warnings } = started({
-      "/conf/zookeeper-env.sh": '. "$ZOOCFGDIR/sizes"\r\nexport SERVER_JVMFLAGS=-Djute.maxbuffer=$SIZE\r\n',
-      "/conf/sizes": "SIZE=4194304",
-      "/conf/java.env": 'SERVER_JVMFLAGS="$SERVER_JVMFLAGS -Dzookeeper.maxCnxns=7"',
-    });
-    expect([values, warnings]).toEqual([{ "jute.maxbuffer": 4_194_304, maxCnxns: 7 }, []]);
-    expect([...origins.values()].map(({ place }) => place)).toEqual(["/conf/zookeeper-env.sh:2", "/conf/java.env:1"]);
-  });
-
-  const RAISED = "JVMFLAGS=-Djute.maxbuffer=2000000\nif true; then JVMFLAGS=-Djute.maxbuffer=3000000; fi\n";
-
-  it("get a warning if a condition may change their value", () => {
-    expect(started({ "/conf/java.env": RAISED }).warnings).toEqual([
-      expect.stringContaining("-Djute.maxbuffer (/conf/java.env:2)"),
-    ]);
-  });
-
-  it.each([
-    ["a condition", RAISED],
-    ["a BOM and CRLF", "\uFEFFJVMFLAGS=-Djute.maxbuffer=3000000\r\n\r\n"],
-  ])("are those that zkEnv.sh has got from a script with %s", (_, text) => {
-    const directory = testDirectory();
-    const script = join(directory, "java.env");
-    writeFileSync(script, text);
-    const zkEnv = fileURLToPath(new URL("../../../../packaging/bin/zkEnv.sh", import.meta.url));
-    const env = { PATH: process.env.PATH, ZOOCFGDIR: directory };
-    const { stdout, stderr } = spawnSync("bash", ["--norc", "-c", '. "$0"; env', zkEnv], { env, encoding: "utf8" });
-    expect(stderr).toBe("");
-    const variables = Object.fromEntries(stdout.split("\n").map((line) => line.split(/=(.*)/s)));
-    const file = { path: join(directory, "zoo.cfg"), text: "" };
-    expect(configure({ flags: {}, variables, file, read: reading({ [script]: text }) })).toMatchObject({
-      configuration: { values: { "jute.maxbuffer": 3_000_000 }, warnings: [] },
-    });
-  });
-
   it("count in the order of the JVM's command line", () => {
     const variables: Record<string, string> = {};
     for (const name of ["JAVA_TOOL_OPTIONS", "KAFKA_OPTS", "SERVER_JVMFLAGS", "JVMFLAGS"]) {
       variables[name] = `-Dzookeeper.superUser=${name}`;
-      expect(started({}, variables).values.superUser).toEqual([name]);
+      expect(started(inputOf(undefined, variables)).values.superUser).toEqual([name]);
     }
   });
 
   it("that have no effect are named in one line, without their values", () => {
-    expect(started({}, { JVMFLAGS: "-Xmx1g -Dzookeeper.log.dir=/l -Dtoken=hunter2" })).toMatchObject({
+    expect(started(inputOf(undefined, { JVMFLAGS: "-Xmx1g -Dzookeeper.log.dir=/l -Dtoken=hunter2" }))).toMatchObject({
       warnings: [],
       notes: ["these JVM flags have no effect: -Xmx1g -Dzookeeper.log.dir -Dtoken (variable JVMFLAGS)"],
     });
-    const { values, warnings } = started({}, { KAFKA_OPTS: "-DdataDir=/other -Dzookeeper.flushDelay=5" });
+    const { values, warnings } = started(
+      inputOf(undefined, { KAFKA_OPTS: "-DdataDir=/other -Dzookeeper.flushDelay=5" }),
+    );
     expect(values).toEqual({});
     expect(warnings).toEqual([
       "these JVM flags have no effect: -DdataDir -Dzookeeper.flushDelay (variable KAFKA_OPTS)",
     ]);
-  });
-
-  it.each([
-    ['if [ -n "$TEST" ]; then\nJVMFLAGS=-Dzookeeper.skipACL=yes\nfi', "-Dzookeeper.skipACL (/conf/java.env:2)"],
-    ['JVMFLAGS="-Dzookeeper.superUser=$(id -un)"', "-Dzookeeper.superUser (/conf/java.env:1)"],
-    ['N=1\n[ -d /big ] && N=2\nJVMFLAGS="-Djute.maxbuffer=$N"', "-Djute.maxbuffer (/conf/java.env:3)"],
-    ['JVMFLAGS="-Dzookeeper.superUser=a', "… (/conf/java.env:1)"],
-    [`A=x\n${"A=$A$A\n".repeat(60)}JVMFLAGS=$A`, "… (/conf/java.env:62)"],
-    ['. "$(dirname "$0")/more"', "the file that /conf/java.env:1 includes"],
-    [". /conf/java.env\n. /conf/java.env", "more than 32 files"],
-  ])("that only a shell could know are left out with a warning: case %#", (text, what) => {
-    const { values, warnings } = started({ "/conf/java.env": text });
-    expect([values, warnings]).toEqual([{}, [expect.stringContaining(what)]]);
   });
 });

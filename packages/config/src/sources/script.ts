@@ -1,181 +1,140 @@
 /**
- * Reads the variables that a shell script sets, such as ZooKeeper's `java.env`. The script is never run: a start must
- * not need a shell, or do what was meant for another program. Assignments and included files are followed. Conditions
- * and commands are not.
+ * Runs `zookeeper-env.sh` and `java.env` in bash, with the variables that ZooKeeper's zkServer.sh and zkEnv.sh set. The
+ * scripts' output is never shown, because it may contain passwords.
  */
-import { resolve } from "node:path";
-import type { ConfigurationInput } from "../input.ts";
+import { existsSync, lstatSync, readFileSync, type Stats, statSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import { type ConfigurationInput, type Finding, problem, warning } from "../input.ts";
 
-/** A placeholder for a part of a value that only a shell could expand. No variable can hold this character. */
-export const UNKNOWN = "\0";
+/** `stats` is undefined for a script that only the caller's `read` knows. */
+type Script = { readonly path: string; readonly text: string; readonly stats: Stats | undefined };
+/** The values of the requested variables after the script at `path`. */
+export type Stage = { readonly type: "stage"; readonly path: string; readonly values: readonly string[] };
 
-export interface ShellAssignment {
-  readonly name: string;
-  readonly value: string;
-  readonly place: string;
-  /** False inside a condition, a loop or a function. */
-  readonly certain: boolean;
-}
+/**
+ * Prints NUL-separated records: for each script its error messages, and then the variables. The loop at the end relays
+ * them, so that a background process of a script holds none of our pipes.
+ */
+const driverFor = (names: readonly string[]) => String.raw`
+for zoo_name in zoo_config zoo_file{0,1} zoo_text{0,1}; do IFS= read -r -d '' "$zoo_name"; done
+zoo_report() { builtin printf '${"\\0\\1%s".repeat(names.length)}\0' ${names.map((name) => `"\${${name}-}"`).join(" ")} >&97; }
+exec 3< <(
+  exec 97>&1 2>&1 >/dev/null </dev/null
+  ZOOBIN=$ZOOBINDIR ZOOKEEPER_PREFIX=$ZOOBINDIR/.. zoo_directory=$ZOOCFGDIR
+  if [ -n "$zoo_text0" ]; then . <(builtin printf %s "$zoo_text0"); elif [ -n "$zoo_file0" ]; then . "$zoo_file0"; fi
+  zoo_report
+  ZOOCFG=$ZOOCFGDIR/${"$"}{ZOOCFG:-$zoo_config}
+  if [ "$ZOOCFGDIR" != "$zoo_directory" ] && [ -f "$ZOOCFGDIR/java.env" ]; then . "$ZOOCFGDIR/java.env"
+  elif [ -n "$zoo_text1" ]; then . <(builtin printf %s "$zoo_text1"); elif [ -n "$zoo_file1" ]; then . "$zoo_file1"; fi
+  zoo_report; builtin printf '\0\2\0' >&97
+)
+while IFS= read -r -d '' zoo_record <&3; do printf '%s\0' "$zoo_record"; [ "$zoo_record" != $'\2' ] || break; done`;
 
-export interface Scripts {
-  readonly assignments: readonly ShellAssignment[];
-  /** The files that could not be read, each with the reason. */
-  readonly unread: readonly string[];
-}
-
-/** Scripts may include each other, and a value may double in each line. */
-const FILES_MAX = 32;
-const VALUE_LENGTH_MAX = 128 << 10;
-
-const OPENING = ["if", "case", "for", "while", "until", "{"];
-const CLOSING = ["fi", "esac", "done", "}"];
-const DECLARING = ["export", "declare", "typeset", "readonly"];
-const ASSIGNMENT = /^([A-Za-z_]\w*)(\+?)=(.*)$/s;
-
-/** Reads the scripts in their order. A script that does not exist is left out. */
-export function readScripts(
-  paths: readonly string[],
-  before: ConfigurationInput["variables"],
-  read: ConfigurationInput["read"],
-): Scripts {
-  const variables = new Map(Object.entries(before));
-  const assignments: ShellAssignment[] = [];
-  const unread: string[] = [];
-  let files = 0;
-  for (const path of paths) include(path, true);
-  return { assignments, unread };
-
-  function include(path: string, certain: boolean): void {
-    if (++files > FILES_MAX) {
-      if (files === FILES_MAX + 1) unread.push(`${path} (scripts include more than ${FILES_MAX} files)`);
-      return;
-    }
-    const file = read(resolve(path));
-    if (file.text === undefined) {
-      if (!file.missing) unread.push(`${path} (${file.reason})`);
-      return;
-    }
-    let depth = 0;
-    for (const { words, line, chained } of commandsOf(file.text)) {
-      if (words[0] === "function") words.splice(0, 2);
-      while ([...OPENING, ...CLOSING, "then", "else", "do"].includes(words[0] ?? "")) {
-        const word = words.shift() ?? "";
-        if (OPENING.includes(word)) depth++;
-        if (CLOSING.includes(word)) depth--;
-      }
-      follow(words, `${path}:${line}`, certain && depth === 0 && !chained);
-    }
+/** Yields the values of the variables `names` after each script. Without scripts, no shell starts. */
+export function* runScripts(
+  { file, variables, read }: ConfigurationInput,
+  names: readonly string[],
+  { isIgnored = false, timeoutMs = 20_000 } = {},
+): Generator<Finding | Stage> {
+  const directory = resolve(dirname(file?.path ?? ""));
+  // Our zkEnv.sh names the directory whose scripts it has sourced. Their settings are then in the environment.
+  if (file === undefined || (variables.ZOOENVDIR && resolve(variables.ZOOENVDIR) === directory)) return;
+  const paths = ["zookeeper-env.sh", "java.env"].map((name) => join(directory, name));
+  const scripts: Script[] = [];
+  for (const path of paths) {
+    const stats = existsSync(path) ? statSync(path) : undefined;
+    const found = stats?.isFile() === false ? undefined : read(path);
+    if (found === undefined || (found.text === undefined && found.missing)) continue;
+    if (isIgnored) yield warning("JVM_SCRIPT_NOT_RUN", `ignoreEnvScripts is set, so this script is not run: ${path}`);
+    else if (found.text === undefined) yield failure(path, `cannot be read: ${found.reason}`);
+    else scripts.push({ path, text: found.text, stats });
   }
+  if (scripts.length === 0) return;
+  for (const { path } of scripts.filter(({ stats }) => process.getuid && (stats?.mode ?? 0) & 0o002))
+    yield warning("JVM_SCRIPT_WRITABLE", `every user can change this script, which the server runs: chmod o-w ${path}`);
 
-  function follow(words: readonly string[], place: string, certain: boolean): void {
-    const [command = "", ...rest] = words;
-    const assign = (name: string, value: string) => {
-      assignments.push({ name, value, place, certain });
-      // If a condition only adds words, the earlier ones are still known. Otherwise nothing is.
-      const known = variables.get(name) ?? "";
-      variables.set(name, certain ? value : known !== "" && ` ${value} `.includes(` ${known} `) ? known : UNKNOWN);
-    };
-    if (command === "." || command === "source") {
-      const path = expanded(rest[0] ?? "", variables);
-      if (path.includes(UNKNOWN)) unread.push(`the file that ${place} includes (only a shell knows its name)`);
-      else include(path, certain);
-    } else if (command === "unset") {
-      for (const name of rest) assign(name, "");
-    } else if (DECLARING.includes(command) || words.every((word) => ASSIGNMENT.test(word))) {
-      for (const word of words) {
-        const [, name, plus, text = ""] = ASSIGNMENT.exec(word) ?? [];
-        if (name !== undefined) assign(name, expanded(plus === "+" ? `\${${name}}${text}` : text, variables));
-      }
-    }
+  const all = scripts.map(({ path }) => path).join(" and ");
+  const [uid, other] = process.geteuid?.() === 0 ? new Set(scripts.flatMap(ownersOf)) : [];
+  if (other !== undefined) return yield failure(all, `belongs to the users ${uid} and ${other}, and can run as one`);
+  // The installation is taken to be the parent of the configuration directory, which need not have a bin/ any more.
+  const bin = variables.ZOOBINDIR || ([join(directory, "../bin")].find(existsSync) ?? directory);
+  const slots = paths.map((path) => scripts.find((script) => script.path === path));
+  const words = ["--norc", "-c", driverFor(names), `${bin}/zkServer.sh`, "start"];
+  const { pid, stdout, error } = run("bash", words, {
+    env: { ZOOCFGDIR: directory, ...variables, ZOOBINDIR: bin, LANGUAGE: "en" },
+    input: `${[basename(file.path), ...slots.map((one) => one?.path), ...slots.map(convertedText)].join("\0")}\0`,
+    // A session of its own has no terminal to read from, and can be killed with its children.
+    detached: true,
+    timeout: timeoutMs,
+    killSignal: "SIGKILL",
+    ...(uid !== undefined && { uid, gid: groupOf(uid, scripts) }),
+  });
+  const { code } = (error ?? {}) as NodeJS.ErrnoException;
+  if (code !== undefined && pid > 0) killGroup(pid);
+  const records = `${stdout ?? ""}`.split("\0");
+  if (!records.includes("\x02")) {
+    const reason = code === "ETIMEDOUT" ? `did not finish within ${timeoutMs / 1000} s` : `failed in bash (${code})`;
+    return yield failure(all, code === undefined ? "ended the shell, as exit, exec and set -e do" : reason);
+  }
+  for (const path of paths) {
+    const start = records.findIndex((record) => record.startsWith("\x01"));
+    yield* checkErrors(records.splice(0, start).join(""), path, read);
+    yield { type: "stage", path, values: records.splice(0, names.length).map((record) => record.slice(1)) };
   }
 }
 
-interface Command {
-  /** The words as written, with their quotes. */
-  readonly words: string[];
-  readonly line: number;
-  /** The command follows && or ||. */
-  readonly chained: boolean;
-}
-
-function* commandsOf(script: string): Generator<Command> {
-  const text = `${script.replace(/\r\n?/g, "\n")}\n`;
-  let words: string[] = [];
-  let chained = false;
-  let line = 1;
-  let firstLine = 1;
-  for (let at = 0; at < text.length; ) {
-    const letter = text.charAt(at);
-    let end = at + 1;
-    if (letter === "#") end = text.indexOf("\n", at);
-    else if (text.startsWith("\\\n", at)) end++;
-    else if ("\n;&|()".includes(letter)) {
-      if (words.length > 0) {
-        yield { words, line: firstLine, chained };
-        chained = letter === "&" || letter === "|";
-        end = endOfDocument(words, text, at) ?? end;
-      }
-      words = [];
-    } else if (!/\s/.test(letter)) {
-      for (end = at; end < text.length && !/[\s;&|()]/.test(text.charAt(end)); ) end = endOfPart(text, end);
-      if (words.push(text.slice(at, end)) === 1) firstLine = line;
-    }
-    for (; at < end; at++) if (text[at] === "\n") line++;
+/** Bash continues after a file that it cannot read or parse, and the flags in that file would be lost. */
+function* checkErrors(errors: string, path: string, read: ConfigurationInput["read"]): Generator<Finding> {
+  const failed = new Set<string>();
+  for (const [, name = "", line, message = ""] of errors.matchAll(/^(?:(.+?): line (\d+)|.+?): (.*)/gm)) {
+    const file = name.startsWith("/dev/fd/") ? path : name;
+    // Other programs, and eval, also report line numbers. Their names are no files.
+    const lines = line === undefined ? undefined : read(file).text?.split("\n");
+    const isOwn = file.endsWith("/zkServer.sh");
+    const place = lines === undefined || isOwn ? path : `${file}:${line}`;
+    if (/^(syntax error|unexpected EOF)/.test(message) && lines !== undefined)
+      return yield failure(place, "has a syntax error");
+    const isInclude = isOwn || /(^|[\s;&|])(\.|source)\s/.test(lines?.[Number(line) - 1] ?? "");
+    if (isInclude && message.endsWith("Permission denied"))
+      return yield failure(place, "cannot be read by the user who runs it, or includes such a file");
+    if (line !== undefined || /Permission denied|No such file/.test(message)) failed.add(place);
   }
-  if (words.length > 0) yield { words, line: firstLine, chained };
+  const text = `a command of a script failed; run the script in bash to see why: ${[...failed].join(", ")}`;
+  if (failed.size > 0) yield warning("JVM_SCRIPT_COMMAND_FAILED", text);
 }
 
-/** The end of the here-document that `<<END` begins. Its lines are not commands. */
-function endOfDocument(words: readonly string[], text: string, at: number): number | undefined {
-  const [, mark] = /(?:^| )<<-? ?["']?(\w+)/.exec(words.join(" ")) ?? [];
-  const end = mark === undefined ? -1 : text.slice(at).search(new RegExp(`^\\t*${mark}$`, "m"));
-  return end < 0 ? undefined : at + end;
+function failure(place: string, reason: string): Finding {
+  const message = `The script ${reason}. It may configure authentication: fix it, or set ignoreEnvScripts=true`;
+  return problem({ key: "", value: "", place, source: "file" }, message);
 }
 
-const PAIRS: Readonly<Record<string, string>> = { "'": "'", '"': '"', "`": "`", "$(": ")", "${": "}", "(": ")" };
-
-/** The end of the character, escape, quotation or substitution at `from`. Past the text if it is never closed. */
-function endOfPart(text: string, from: number): number {
-  const awaited: string[] = [];
-  let at = from;
-  do {
-    if (at >= text.length) return text.length + 1;
-    const inside = awaited.at(-1);
-    const sign = /^\$[({]/.exec(text.slice(at, at + 2))?.[0] ?? text.charAt(at);
-    const closing = PAIRS[sign];
-    at += sign.length;
-    if (sign === inside) awaited.pop();
-    else if (inside === "'" || (inside === '"' && sign === "'") || (inside !== ")" && sign === "(")) continue;
-    else if (sign === "\\") at++;
-    else if (closing !== undefined) awaited.push(closing);
-  } while (awaited.length > 0);
-  return at;
+/** The text for bash, if bash cannot take the file itself: because of a BOM, CRLF or another encoding. */
+function convertedText(script: Script | undefined): string {
+  const text = script?.text.replace(/^\uFEFF|\r$|\0/gm, "");
+  if (script === undefined || (script.stats && readFileSync(script.path, "utf8") === text)) return "";
+  return `zoo_source='${script.path.replaceAll("'", "'\\''")}'; ${text?.replaceAll("BASH_SOURCE", "zoo_source")}`;
 }
 
-type Variables = ReadonlyMap<string, string | undefined>;
+/** The users other than root who decide what a script contains. */
+function ownersOf({ path, stats }: Script): readonly number[] {
+  return stats === undefined ? [] : [stats.uid, lstatSync(path).uid].filter((uid) => uid !== 0);
+}
 
-/** The word without its quotes, and with its variables expanded. */
-function expanded(word: string, variables: Variables, quoted = false): string {
-  let value = "";
-  for (let at = 0; at < word.length; ) {
-    const named = word[at] === "$" ? /^\$(?:[A-Za-z_]\w*|[\d$@*#?!])/.exec(word.slice(at))?.[0] : undefined;
-    const end = named !== undefined ? at + named.length : quoted && word[at] === "'" ? at + 1 : endOfPart(word, at);
-    if (end > word.length || value.length > VALUE_LENGTH_MAX) return UNKNOWN;
-    value += meaningOf(word.slice(at, end), variables, quoted);
-    at = end;
+/** A script's group if the user is in it, and otherwise the user's primary group, or nobody's. */
+function groupOf(uid: number, scripts: readonly Script[]): number {
+  const groups = `${run("id", ["-G", `${uid}`], { timeout: 5000 }).stdout}`.match(/\d+/g)?.map(Number) ?? [];
+  return groups.find((gid) => scripts.some(({ stats }) => stats?.gid === gid)) ?? groups[0] ?? 65_534;
+}
+
+/** A start without scripts does not load the module. */
+function run(command: string, words: readonly string[], options: object) {
+  return process.getBuiltinModule("node:child_process").spawnSync(command, words, options);
+}
+
+function killGroup(pid: number): void {
+  try {
+    process.kill(-pid, "SIGKILL");
+  } catch {
+    // All its processes have ended.
   }
-  return value;
-}
-
-function meaningOf(part: string, variables: Variables, quoted: boolean): string {
-  if (part.length === 1) return part;
-  if (part === "\\\n") return "";
-  if (part[0] === "\\") return quoted && !/^.[$`"\\]/.test(part) ? part : part.slice(1);
-  if (part[0] === "'") return part.slice(1, -1);
-  if (part[0] === '"') return expanded(part.slice(1, -1), variables, true);
-  const [, name, colon, sign, other = ""] = /^\$\{?([A-Za-z_]\w*)(?:(:?)([-=+])(.*)\}|\}?)$/s.exec(part) ?? [];
-  if (name === undefined) return UNKNOWN;
-  const value = variables.get(name);
-  const isSet = value !== undefined && !(colon === ":" && value === "");
-  return isSet === (sign === "+") ? expanded(other, variables, quoted) : (value ?? "");
 }

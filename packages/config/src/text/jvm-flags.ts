@@ -10,10 +10,23 @@ export function systemProperties(flags: string): readonly Property[] {
     .filter((property) => property !== undefined);
 }
 
+/** A quotation never extends over the next property, so an apostrophe in a password cannot hide one. */
+const QUOTED = /"(?:(?!\s-D)[^"])*"|'(?:(?!\s-D)[^'])*'/g;
+const WORD = new RegExp(`(?:${QUOTED.source}|\\S)+`, "g");
+
 /** Quotes may stand around a word or around a value. */
 export function wordsOf(flags: string): readonly string[] {
-  const words = flags.match(/(?:"[^"]*"|'[^']*'|[^\s"'])+/g) ?? [];
-  return words.map((word) => word.replace(/"([^"]*)"|'([^']*)'/g, "$1$2"));
+  return (flags.match(WORD) ?? []).map((word) => word.replace(QUOTED, (quoted) => quoted.slice(1, -1)));
+}
+
+const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", f: "\f" };
+
+/** The arguments in an `@file`. Source: java(1), "java Command-Line Argument Files". */
+export function argumentsOf(text: string): readonly string[] {
+  const quoted = /(["'])((?:\\[\r\n]\s*|\\.|(?!\1).)*)\1?/g;
+  const words = text.match(new RegExp(`#.*|(?:${quoted.source}|[^\\s#])+`, "g")) ?? [];
+  const decoded = (part: string) => part.replace(/\\(?:[\r\n]\s*|(.))/g, (_, sign = "") => ESCAPES[sign] ?? sign);
+  return words.filter((word) => word[0] !== "#").map((word) => word.replace(quoted, (_, __, part) => decoded(part)));
 }
 
 export function propertyOf(word: string): Property | undefined {
