@@ -96,6 +96,31 @@ need_c_client() {
 # Apache's jars, as pom.xml lists them.
 fetch_jars() { fetch_by_maven "$interop/pom.xml" "$INTEROP_JARS"; }
 
+# ZooKeeper's sources and scripts, from Debian's source package. Its binary package has neither.
+export ZOOKEEPER_SOURCE=$cache/source/zookeeper
+fetch_source() {
+  local directory=$cache/source lock apt
+  exec {lock}>"$cache/source-lock"
+  ! command -v flock >/dev/null || flock "$lock"
+  if [ ! -e "$directory/.complete" ]; then
+    need apt-get apt
+    echo "fetching ZooKeeper's source from Debian"
+    rm -rf "$directory"
+    mkdir -p "$directory"/{sources,lists/partial} "$ZOOKEEPER_SOURCE"
+    # The system's own sources, for source packages. Its lists stay as they are.
+    for apt in /etc/apt/sources.list /etc/apt/sources.list.d/debian.*; do
+      [ ! -e "$apt" ] || sed -e 's/^Types: .*/Types: deb-src/' -e 's/^deb /deb-src /' "$apt" >"$directory/sources/$(basename "$apt")"
+    done
+    apt=(apt-get -qq -o APT::Sandbox::User=root -o Dir::Etc::sourcelist=/dev/null -o Dir::Etc::sourceparts="$directory/sources" -o Dir::State::lists="$directory/lists")
+    # shellcheck disable=SC2317,SC2329 # download calls it
+    apt_source() { (cd "$directory" && "${apt[@]}" update && "${apt[@]}" source --download-only zookeeper) >/dev/null; }
+    download apt_source || exit 1
+    tar xzf "$directory"/zookeeper_*.orig.tar.gz --strip-components 1 -C "$ZOOKEEPER_SOURCE" || exit 1
+    : >"$directory/.complete"
+  fi
+  exec {lock}>&-
+}
+
 # fetch_by_maven <pom.xml> <directory>: the jars that it lists.
 fetch_by_maven() {
   local stamp said

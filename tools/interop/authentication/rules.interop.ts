@@ -75,7 +75,8 @@ it(`every rule that Rookery accepts gives the names that Java gives (SEED=${SEED
       counts[java === "invalid" ? "invalid" : "untranslatable"]++;
       continue;
     }
-    const nameOf = kerberosNamer({ authToLocal: rule, removeHost: true, removeRealm: true });
+    // With DEFAULT, and no default realm, a principal that no rule matches keeps its name.
+    const nameOf = kerberosNamer({ authToLocal: `${rule} DEFAULT`, removeHost: true, removeRealm: true });
     const ours = principals.map((principal) => `${nameOf(principal)}\t`).join("");
     if (ours === java) counts.same++;
     else different.push({ rule, principals: principals.join("\t"), java, ours });

@@ -4,16 +4,18 @@ import { execFileSync } from "node:child_process";
 import { copyFileSync, readFileSync, rmSync, truncateSync, utimesSync } from "node:fs";
 import { type ConnectOptions, connect, isCoordinationError } from "@rookery/client";
 import { type Credential, createAuthority, issue, pemPair, readKeyStore, toPem } from "@rookery/credentials";
-import { Initiator, Keytab } from "@rookery/credentials/internal";
+import { fromKdc, GssapiCaller, Keytab } from "@rookery/credentials/internal";
 import { expect, it } from "vitest";
 import {
   ALIAS,
+  capaths,
   DIRECTORY,
   KRB5_CONF,
   kerberosSection,
   keytabOf,
   OTHER_SERVICE,
   SERVICE,
+  SESSION_KEYS,
   type SetUp,
   serve,
   type Target,
@@ -31,9 +33,10 @@ const days = (from: number, to: number) => ({
 const authority = createAuthority({ commonName: "ca", ...days(-900, 900) });
 const strangeAuthority = createAuthority({ commonName: "other", ...days(-900, 900) });
 
-function withTicket(principal: string, service = SERVICE): ConnectOptions {
-  const initiator = new Initiator({ principal, krb5Conf: KRB5_CONF }, new Keytab(keytabOf(principal), principal), {});
-  return { sasl: { mechanism: "GSSAPI", begin: () => initiator.begin(service) } };
+function withTicket(principal: string, service = SERVICE, lateMs = 0): ConnectOptions {
+  const fetch = fromKdc({ keytab: new Keytab(keytabOf(principal), principal), krb5Conf: KRB5_CONF }, Date.now);
+  const begin = async () => new GssapiCaller(await fetch(service), Date.now() - lateMs);
+  return { sasl: { mechanism: "GSSAPI", begin } };
 }
 
 function withCertificate(by: Credential, validity = days(-1, 9)): ConnectOptions {
@@ -52,6 +55,12 @@ const CLIENTS = {
   bob: () => withTicket(USERS.bob),
   namesake: () => withTicket(USERS.namesake),
   carol: () => withTicket(USERS.carol),
+  sibling: () => withTicket(USERS.sibling),
+  outsider: () => withTicket(USERS.outsider),
+  "alice with AES-128": () => withTicket(USERS.alice, SESSION_KEYS["aes128-cts"]),
+  "alice with RC4": () => withTicket(USERS.alice, SESSION_KEYS["arcfour-hmac"]),
+  "alice a minute late": () => withTicket(USERS.alice, SERVICE, 60_000),
+  "alice ten minutes late": () => withTicket(USERS.alice, SERVICE, 600_000),
   "alice by the alias": () => withTicket(USERS.alice, ALIAS),
   "alice for another service": () => withTicket(USERS.alice, OTHER_SERVICE),
   certificate: () => withCertificate(authority),
@@ -180,6 +189,16 @@ const ROWS: Readonly<Record<string, Row>> = {
     lines: SHORT,
     gets: { ...ALICE, namesake: "sasl:alice" },
   },
+  "realms: unchecked paths through the parent domain and in [capaths]": {
+    jaas,
+    gets: { sibling: `sasl:${USERS.sibling}`, outsider: `sasl:${USERS.outsider}` },
+  },
+  "realms: unchecked paths that krb5.conf does not allow": {
+    jaas,
+    krb5: `${HOME}${capaths("EU.TEST", ".")}`,
+    gets: { carol: `sasl:${USERS.carol}`, sibling: `sasl:${USERS.sibling}`, outsider: `sasl:${USERS.outsider}` },
+    differs: ["Paths between Kerberos realms", { carol: `sasl:${USERS.carol}`, sibling: REFUSED, outsider: REFUSED }],
+  },
   "rules: a quoted realm": {
     ...rules(String.raw`RULE:[1:$1@$0](.*@\QCORP.TEST\E$)s/@\QCORP.TEST\E$// DEFAULT`),
     gets: { alice: "sasl:alice", bob: "sasl:bob", carol: `sasl:${USERS.carol}` },
@@ -187,6 +206,10 @@ const ROWS: Readonly<Record<string, Row>> = {
   "rules: the whole match, and no DEFAULT": {
     ...rules("RULE:[1:$1]s/.+/user-$0/"),
     gets: { alice: "sasl:user-alice", bob: "sasl:user-bob", kafka: `sasl:${USERS.kafka}` },
+    differs: [
+      "Kerberos principals that no rule fits",
+      { alice: "sasl:user-alice", bob: "sasl:user-bob", kafka: REFUSED },
+    ],
   },
   "rules: a result that is not simple": {
     ...rules("RULE:[1:$1@$0]s/CORP/HOME/ DEFAULT"),
@@ -257,6 +280,40 @@ const ROWS: Readonly<Record<string, Row>> = {
     gets: { alice: "sasl:alice" },
   },
 
+  "krb5.conf: permitted_enctypes": {
+    jaas,
+    krb5: `${HOME}permitted_enctypes = aes256-cts-hmac-sha1-96\nallow_weak_crypto = true\n`,
+    gets: { ...ALICE, "alice with AES-128": REFUSED, "alice with RC4": REFUSED },
+  },
+  "krb5.conf: permitted_enctypes with RC4": {
+    jaas,
+    krb5: `${HOME}permitted_enctypes = aes256-cts aes128-cts rc4-hmac\nallow_weak_crypto = true\n`,
+    gets: { "alice with AES-128": ALICE.alice, "alice with RC4": ALICE.alice },
+  },
+  "krb5.conf: allow_weak_crypto is off": {
+    jaas,
+    krb5: `${HOME}permitted_enctypes = aes256-cts rc4-hmac\nallow_weak_crypto = false\n`,
+    gets: { ...ALICE, "alice with RC4": REFUSED },
+  },
+  "krb5.conf: no policy": {
+    jaas,
+    gets: { "alice a minute late": ALICE.alice, "alice ten minutes late": REFUSED, "alice with RC4": REFUSED },
+    differs: [
+      "RC4 in Kerberos",
+      { "alice a minute late": ALICE.alice, "alice ten minutes late": REFUSED, "alice with RC4": ALICE.alice },
+    ],
+  },
+  "krb5.conf: a small clockskew": {
+    jaas,
+    krb5: `${HOME}clockskew = 45\n`,
+    gets: { ...ALICE, "alice a minute late": REFUSED },
+  },
+  "krb5.conf: a large clockskew": {
+    jaas,
+    krb5: `${HOME}clockskew = 900\n`,
+    gets: { "alice ten minutes late": ALICE.alice },
+  },
+
   "JAAS: passwords": {
     jaas: users('user_ann="secret" "user_ann@example.org"="secret"'),
     properties: [REQUIRED],
@@ -283,8 +340,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   "JAAS: a named section that is missing": {
     jaas: ANN,
     properties: ["zookeeper.sasl.serverconfig=Other"],
-    gets: { password: REFUSED },
-    differs: [INVALID, NO_START],
+    gets: { anonymous: "anonymous", password: REFUSED },
   },
   "JAAS: no section for the clients that must authenticate": {
     jaas: ANN.replace("Server", "Other"),
@@ -307,17 +363,20 @@ const ROWS: Readonly<Record<string, Row>> = {
     lines: ["enforce.auth.enabled=true", "enforce.auth.schemes=Digest"],
     gets: NO_START,
   },
+  "settings: faults in what is not used": {
+    jaas: `${ANN}\nClient { no.such.Module required; };`,
+    lines: ["sessionRequireClientSASLAuth=", "quorum.auth.enableSasl=true", "ssl.clientAuth=maybe"],
+    gets: { anonymous: "anonymous", password: "sasl:ann" },
+  },
   "settings: a misspelt value": {
     jaas: ANN,
     properties: ["zookeeper.sessionRequireClientSASLAuth=yes"],
     gets: { anonymous: "anonymous" },
-    differs: [INVALID, NO_START],
   },
   "settings: a misspelt key": {
     jaas: ANN,
     lines: ["sessionRequireClientSaslAuth=true"],
     gets: { anonymous: "anonymous" },
-    differs: [INVALID, NO_START],
   },
 
   "key store: one key": {

@@ -13,6 +13,7 @@ import {
   keytabOf,
   OTHER_SERVICE,
   SERVICE,
+  SESSION_KEYS,
   serve,
   USERS,
   useRealms,
@@ -24,6 +25,9 @@ useRealms();
 const client = (principal: string, options?: string) => kerberosSection("Client", principal, options);
 const CACHE = `useTicketCache=true ticketCache="${DIRECTORY}/tickets"`;
 const CACHED = `Client { com.sun.security.auth.module.Krb5LoginModule required doNotPrompt=true ${CACHE}; };`;
+
+const krb5 = (name: string, line: string) =>
+  `java.security.krb5.conf=${write(`${name}.conf`, `include ${DIRECTORY}/realms.conf\n[libdefaults]\n${line}\n`)}`;
 
 /** The JAAS file, system properties, and who gets in. */
 const ROWS: Readonly<Record<string, readonly [jaas: string, properties: readonly string[], gets: string | undefined]>> =
@@ -42,6 +46,18 @@ const ROWS: Readonly<Record<string, readonly [jaas: string, properties: readonly
     ],
     "a user of a trusted realm": [client(USERS.bob), [], USERS.bob],
     "a user two realms away": [client(USERS.carol), [], USERS.carol],
+    "a user of a sibling domain": [client(USERS.sibling), [], USERS.sibling],
+    "a path that only the client's [capaths] has": [client(USERS.outsider), [], USERS.outsider],
+    "a referral to the server's realm": [
+      client(USERS.bob),
+      [krb5("corp", "default_realm = CORP.TEST"), "zookeeper.server.principal=zookeeper/alias.home.test"],
+      USERS.bob,
+    ],
+    "a session key that the client does not permit": [
+      client(USERS.alice),
+      [krb5("aes", "default_tgs_enctypes = aes256-cts"), `zookeeper.server.principal=${SESSION_KEYS["aes128-cts"]}`],
+      undefined,
+    ],
     "the server's alias": [client(USERS.alice), [`zookeeper.server.principal=${ALIAS}`], USERS.alice],
     "another service": [client(USERS.alice), [`zookeeper.server.principal=${OTHER_SERVICE}`], undefined],
     "another section": [kerberosSection("Ops", USERS.alice), ["zookeeper.sasl.clientconfig=Ops"], USERS.alice],

@@ -1,4 +1,4 @@
-/** Three realms with their KDCs, and a server of either kind on the files of a test. */
+/** Realms with their KDCs, and a server of either kind on the files of a test. */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -12,6 +12,7 @@ export type Target = "zookeeper" | "rookery";
 
 export const DIRECTORY = mkdtempSync(join(tmpdir(), "rookery-authentication-"));
 export const KRB5_CONF = join(DIRECTORY, "krb5.conf");
+const KDC_CONF = join(DIRECTORY, "kdc.conf");
 export const JAVA = [
   "java",
   "-Xmx128m",
@@ -30,8 +31,18 @@ export const USERS = {
   bob: "bob@CORP.TEST",
   namesake: "alice@CORP.TEST",
   carol: "carol@FAR.TEST",
+  sibling: "dave@EU.TEST",
+  outsider: "erin@AWAY.TEST",
 } as const;
-const REALMS = ["HOME.TEST", "CORP.TEST", "FAR.TEST"];
+/** They have the key of `SERVICE` too, and their tickets have these session keys. */
+export const SESSION_KEYS = {
+  "aes128-cts": "zookeeper/aes128.home.test@HOME.TEST",
+  "arcfour-hmac": "zookeeper/rc4.home.test@HOME.TEST",
+} as const;
+const REALMS = ["HOME.TEST", "CORP.TEST", "FAR.TEST", "TEST", "EU.TEST", "AWAY.TEST"];
+/** The realm of the users, and the realm that trusts it. */
+const TRUSTS = ["CORP.TEST HOME.TEST", "FAR.TEST CORP.TEST", "AWAY.TEST CORP.TEST", "EU.TEST TEST", "TEST HOME.TEST"];
+export const capaths = (from: string, through: string) => `[capaths]\n${from} = {\nHOME.TEST = ${through}\n}\n`;
 
 export function write(name: string, content: string | Buffer): string {
   const path = join(DIRECTORY, name);
@@ -43,7 +54,7 @@ export function write(name: string, content: string | Buffer): string {
 export const keytabOf = (principal: string) => join(DIRECTORY, `${principal.replace("/", "_")}.keytab`);
 
 export function kerberosTool(program: string, words: readonly string[], input = ""): void {
-  const env = { ...process.env, KRB5_CONFIG: KRB5_CONF, KRB5_KDC_PROFILE: KRB5_CONF };
+  const env = { ...process.env, KRB5_CONFIG: KDC_CONF, KRB5_KDC_PROFILE: KDC_CONF };
   execFileSync(program, words, { env, input, stdio: "pipe" });
 }
 
@@ -51,7 +62,7 @@ function kadmin(realm: string, ...lines: readonly string[]): void {
   kerberosTool("kadmin.local", ["-r", realm], `${lines.join("\n")}\n`);
 }
 
-/** Runs the KDCs for the tests of a file. `realms.conf` names them, and `krb5.conf` also names the default realm. */
+/** Runs the KDCs for the tests of a file. `realms.conf` names them, and `krb5.conf` adds the default realm and paths. */
 export function useRealms(): void {
   const kdcs: Process[] = [];
   afterAll(async () => {
@@ -65,24 +76,31 @@ export function useRealms(): void {
     for (const realm of REALMS) {
       const place = `127.0.0.1:${await freePort()}`;
       const files = `database_name = ${DIRECTORY}/${realm}\nkey_stash_file = ${DIRECTORY}/${realm}.stash`;
-      text += `${realm} = {\nkdc = ${place}\nkdc_listen = ""\nkdc_tcp_listen = ${place}\n${files}\n}\n`;
+      const options = "reject_bad_transit = false\nhost_based_services = zookeeper";
+      text += `${realm} = {\nkdc = ${place}\nkdc_listen = ""\nkdc_tcp_listen = ${place}\n${files}\n${options}\n}\n`;
     }
-    text += "[capaths]\nFAR.TEST = {\nHOME.TEST = CORP.TEST\n}\n";
     write("realms.conf", text);
-    write("krb5.conf", `[libdefaults]\ndefault_realm = HOME.TEST\n${text}`);
-    const trusts = ["krbtgt/HOME.TEST@CORP.TEST", "krbtgt/CORP.TEST@FAR.TEST"];
-    const principals = [SERVICE, ALIAS, OTHER_SERVICE, ...Object.values(USERS)];
+    const home = `[libdefaults]\ndefault_realm = HOME.TEST\n${text}${capaths("FAR.TEST", "CORP.TEST")}`;
+    write("krb5.conf", `${home}${capaths("AWAY.TEST", "CORP.TEST")}`);
+    // The KDCs know no path for EU.TEST and AWAY.TEST. Like Active Directory, they issue those tickets unchecked.
+    const weak = "[libdefaults]\nallow_rc4 = true\npermitted_enctypes = aes rc4\n";
+    write("kdc.conf", `${weak}${home}${capaths("EU.TEST", ".")}[domain_realm]\n.home.test = HOME.TEST\n`);
+    const trusts = TRUSTS.map((pair) => `krbtgt/${pair.split(" ").reverse().join("@")}`);
+    const aliases = [SERVICE, ALIAS, ...Object.values(SESSION_KEYS)];
+    const principals = [...aliases, OTHER_SERVICE, ...Object.values(USERS)];
     for (const realm of REALMS) {
       kerberosTool("kdb5_util", ["create", "-s", "-r", realm, "-P", "master"]);
       const own = principals.filter((principal) => principal.endsWith(`@${realm}`));
-      const key = (one: string) => ([SERVICE, ALIAS].includes(one) ? "-pw shared -e aes256-cts:onlyrealm" : "-randkey");
+      const key = (one: string) => (aliases.includes(one) ? "-pw shared -e aes256-cts:onlyrealm" : "-randkey");
+      const sessionKeys = realm === "HOME.TEST" ? Object.entries(SESSION_KEYS) : [];
       kadmin(
         realm,
-        ...trusts.filter((trust) => trust.includes(realm)).map((trust) => `addprinc -pw trust ${trust}`),
+        ...trusts.filter((trust) => trust.split(/[/@]/).includes(realm)).map((trust) => `addprinc -pw trust ${trust}`),
         ...own.flatMap((one) => [`addprinc ${key(one)} ${one}`, `ktadd -k ${keytabOf(one)} -norandkey ${one}`]),
+        ...sessionKeys.map(([type, service]) => `setstr ${service} session_enctypes ${type}`),
       );
       const kdc = start(["krb5kdc", "-n", "-r", realm], {
-        env: { KRB5_CONFIG: KRB5_CONF, KRB5_KDC_PROFILE: KRB5_CONF },
+        env: { KRB5_CONFIG: KDC_CONF, KRB5_KDC_PROFILE: KDC_CONF },
       });
       kdcs.push(kdc);
       await kdc.waitFor(/starting/, { stream: "stderr" });

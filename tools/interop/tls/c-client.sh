@@ -4,13 +4,12 @@
 c_client=$cache/c-client/program
 
 fetch_c_client() {
-  local source=$interop/tls/client.c directory=$cache/c-client stamp lock apt
+  local source=$interop/tls/client.c directory=$cache/c-client stamp lock
   stamp=$directory/.$(cksum <"$source" | tr -d ' ')
   exec {lock}>"$cache/c-client-lock"
   ! command -v flock >/dev/null || flock "$lock"
   if [ ! -e "$stamp" ]; then
     need gcc gcc
-    need apt-get apt
     need java default-jdk-headless
     has_headers() { printf '#include <openssl/ssl.h>\n#include <stdio.h>\n#include <sasl/sasl.h>\n' | gcc -E - >/dev/null 2>&1; }
     if ! has_headers; then
@@ -18,22 +17,12 @@ fetch_c_client() {
       install_package libssl-dev
       install_package libsasl2-dev
     fi
-    echo "fetching the C client's source from Debian"
+    fetch_source
     rm -rf "$directory"
-    mkdir -p "$directory"/{sources,lists/partial,generated}
-    # The system's own sources, for source packages. Its lists stay as they are.
-    for apt in /etc/apt/sources.list /etc/apt/sources.list.d/debian.*; do
-      [ ! -e "$apt" ] || sed -e 's/^Types: .*/Types: deb-src/' -e 's/^deb /deb-src /' "$apt" >"$directory/sources/$(basename "$apt")"
-    done
-    apt=(apt-get -qq -o APT::Sandbox::User=root -o Dir::Etc::sourcelist=/dev/null -o Dir::Etc::sourceparts="$directory/sources" -o Dir::State::lists="$directory/lists")
-    # shellcheck disable=SC2317,SC2329 # download calls it
-    fetch_source() { (cd "$directory" && "${apt[@]}" update && "${apt[@]}" source --download-only zookeeper) >/dev/null; }
-    download fetch_source || exit 1
-    mkdir "$directory/zookeeper"
-    tar xzf "$directory"/zookeeper_*.orig.tar.gz --strip-components 1 -C "$directory/zookeeper" || exit 1
+    mkdir -p "$directory/generated"
     (cd "$directory/generated" && java -cp "$INTEROP_JARS/*" org.apache.jute.compiler.generated.Rcc -l c \
-      ../zookeeper/zookeeper-jute/src/main/resources/zookeeper.jute) >/dev/null || exit 1
-    local library=$directory/zookeeper/zookeeper-client/zookeeper-client-c
+      "$ZOOKEEPER_SOURCE/zookeeper-jute/src/main/resources/zookeeper.jute") >/dev/null || exit 1
+    local library=$ZOOKEEPER_SOURCE/zookeeper-client/zookeeper-client-c
     sed -n 's/^#cmakedefine \(HAVE_[A-Z_0-9]*\) 1/#define \1 1/p; s/^#cmakedefine POLL/#define POLL/p' "$library/cmake_config.h.in" \
       >"$directory/generated/config.h"
     # OpenSSL 3 has no FIPS_mode any more.
