@@ -1,4 +1,5 @@
 /** What clients see of a change of leader. */
+import type { PeerMessage } from "@rookery/protocol/peer";
 import { describe, expect, it } from "vitest";
 import { Cluster, type ClusterClient, type ClusterOptions, requests } from "../../test/cluster.ts";
 import { transferLeadership } from "../report/control.ts";
@@ -20,8 +21,27 @@ async function start(options: ClusterOptions = {}) {
   return { cluster, old: cluster.leader, follower, other, client, replies };
 }
 
+/** Lets entries overtake the leader's replies to forwarded requests. */
+function delayReplies(cluster: Cluster) {
+  const late: PeerMessage[] = [];
+  cluster.network.pass = (message) => (message.type === "forwardReply" ? void late.push(message) : message);
+  const deliver = (from: number, to: number) => {
+    for (const message of late.splice(0)) cluster.member(to).roleChanges.onPeerMessage(from, message);
+  };
+  return { deliver };
+}
+
+it("a connection whose session's creation overtakes the leader's reply is closed, and its server goes on", async () => {
+  const { cluster, old, follower, client } = await start();
+  const late = delayReplies(cluster);
+  const opening = await cluster.connect(follower);
+  await cluster.settle();
+  late.deliver(old, follower);
+  expect([opening.closed, await cluster.ask(client, push())]).toEqual(["destroyed", [pushed(0)]]);
+});
+
 describe("a client of a server that keeps running", () => {
-  // kills mutation: recognise-held-writes
+  // kills mutation: recognise-from-log
   // kills mutation: resend-writes
   it("gets each reply once and in order, whether or not the old leader has logged the write", async () => {
     const { cluster, old, follower, client, replies } = await start();
@@ -34,6 +54,44 @@ describe("a client of a server that keeps running", () => {
     const names = "2: 0000000000 0000000001";
     expect(await replies(client, 6)).toEqual([pushed(0), pushed(1), names, "3: ok", pushed(2), pushed(3)]);
     expect(client.closed).toBe("");
+  });
+
+  it.each(["arrives late", "is lost with the leader"])(
+    "has each write applied once if the leader's reply %s",
+    async (fate) => {
+      const { cluster, old, follower, client, replies } = await start();
+      const late = delayReplies(cluster);
+      expect(await cluster.ask(client, push(), push())).toEqual([pushed(0), pushed(1)]);
+      if (fate === "arrives late") late.deliver(old, follower);
+      else cluster.crash(old);
+      cluster.network.pass = (message) => message;
+      client.send(push());
+      expect([await replies(client, 1), client.closed]).toEqual([[pushed(2)], ""]);
+    },
+  );
+
+  // kills mutation: stop-forwarding-at-link-loss
+  it("keeps the order of its writes when a new connection to the leader replaces the old one", async () => {
+    const { cluster, old, follower, client, replies } = await start();
+    cluster.network.pass = (message) => (message.type === "forward" ? undefined : message);
+    await cluster.ask(client, requests.create(1, "/a"));
+    cluster.network.pass = (message) => message;
+    client.send(requests.create(1, "/b"));
+    const { handlers } = cluster.member(follower).base.peers ?? {};
+    handlers?.onLinkDown(old);
+    handlers?.onLinkUp(old);
+    expect(await replies(client, 2)).toEqual(["1: /a", "1: /b"]);
+  });
+
+  it("stays connected to an observer whose leader steps down and is elected again", async () => {
+    const { cluster, old, follower, other, replies } = await start({ observers: 1 });
+    const client = await cluster.open(4);
+    for (const sid of [follower, other]) cluster.hold(sid, old);
+    await cluster.until(() => !cluster.serves(old));
+    for (const sid of [follower, other]) cluster.release(sid, old);
+    await cluster.until(() => cluster.serves(old));
+    client.send(push());
+    expect([await replies(client, 1), client.closed, cluster.leader]).toEqual([[pushed(0)], "", old]);
   });
 
   // kills mutation: resend-syncs
@@ -151,6 +209,30 @@ describe("a server without a leader", () => {
     cluster.cut([follower, other], [follower, old]);
     await cluster.settle();
     expect(client.closed).toBe("destroyed");
+  });
+
+  // kills mutation: hold-needs-election
+  it.each(["follower", "observer"])("as a %s, waits briefly if the others keep their leader", async (role) => {
+    const { cluster, old, follower } = await start({ observers: 1 });
+    const sid = role === "follower" ? follower : 4;
+    const client = await cluster.open(sid, { timeoutMs: 20_000 });
+    cluster.cut([old, sid]);
+    const { electionMs } = cluster.member(sid).replication.timeouts;
+    expect(await cluster.until(() => client.closed !== "")).toBeLessThan(electionMs);
+  });
+
+  it.each(["closed", "silent"])("waits briefly in a minority whose links to the others are %s", async (links) => {
+    const { cluster, follower, other } = await start({ voters: 5 });
+    const client = await cluster.open(follower, { timeoutMs: 20_000 });
+    for (const near of [follower, other]) {
+      for (const far of cluster.others(follower, other)) {
+        if (links === "closed") cluster.cut([near, far]);
+        else cluster.hold(far, near);
+      }
+    }
+    await cluster.until(() => !cluster.serves(follower));
+    const { electionMs } = cluster.member(follower).replication.timeouts;
+    expect(await cluster.until(() => client.closed !== "")).toBeLessThan(1.25 * electionMs);
   });
 
   it("stops waiting when its last link ends", async () => {

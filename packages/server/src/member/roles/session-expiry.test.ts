@@ -1,0 +1,135 @@
+/** When the leader ends a session whose server it hears badly or not at all. */
+import { describe, expect, it } from "vitest";
+import { Cluster, type ClusterClient, type ClusterOptions, requests } from "../../../test/cluster.ts";
+
+async function start(timeoutMs: number, options: ClusterOptions = {}) {
+  const cluster = await Cluster.start(options);
+  const { leader } = cluster;
+  const [follower, other] = cluster.followers as [number, number];
+  const sid = options.observers === undefined ? follower : 4;
+  const client = await cluster.open(sid, { timeoutMs });
+  const livesAt = (server: number) => cluster.member(server).sessions.all.has(client.sessionId);
+  return { cluster, leader, follower, other, sid, client, livesAt };
+}
+
+/** Pings until the session has ended, and returns whether the client still trusted it then, as Java's does. */
+async function isTrustedAtEnd(cluster: Cluster, client: ClusterClient, timeoutMs: number, lives: () => boolean) {
+  let answeredMs = cluster.runtime.ms;
+  let wasOpen = true;
+  await cluster.until(() => {
+    if (client.take().length > 0) answeredMs = cluster.runtime.ms;
+    if (!lives()) return true;
+    wasOpen = client.closed === "";
+    if (wasOpen) client.send(requests.ping());
+    return false;
+  });
+  return wasOpen && cluster.runtime.ms - answeredMs < (2 / 3) * timeoutMs;
+}
+
+describe("the session of a client that has stopped", () => {
+  const TIMEOUT_MS = 10_000;
+
+  // kills mutation: excuse-once
+  it.each(["crashes", "loses its link"])("ends in time although its server %s every second", async (fault) => {
+    const { cluster, leader, follower, livesAt } = await start(TIMEOUT_MS);
+    const stoppedMs = cluster.runtime.ms;
+    while (livesAt(leader) && cluster.runtime.ms - stoppedMs < 2 * TIMEOUT_MS) {
+      if (fault === "crashes") cluster.crash(follower);
+      else cluster.cut([leader, follower]);
+      await cluster.advance(200);
+      if (fault === "crashes") await cluster.restart(follower);
+      else cluster.heal();
+      await cluster.advance(800);
+    }
+    expect(cluster.runtime.ms - stoppedMs).toBeLessThanOrEqual(TIMEOUT_MS + 3000);
+  });
+
+  it("ends in time although its server falls silent again and again", async () => {
+    const { cluster, leader, follower, client, livesAt } = await start(TIMEOUT_MS);
+    client.disconnect();
+    for (let round = 0; round < 4; round++) {
+      cluster.hold(follower, leader);
+      await cluster.advance(3000);
+      cluster.release(follower, leader);
+      await cluster.advance(900);
+    }
+    expect(livesAt(leader)).toBe(false);
+  });
+
+  it("ends one timeout after a transfer, since every server follows the new leader", async () => {
+    const { cluster, leader, other, livesAt } = await start(2000);
+    cluster.member(leader).replication.transfer(other);
+    await cluster.until(() => cluster.leader === other);
+    expect(await cluster.until(() => !livesAt(other))).toBeLessThanOrEqual(3200);
+  });
+});
+
+describe("the session of a client that keeps pinging", () => {
+  it("survives a server that loses its link again and again", async () => {
+    const { cluster, leader, follower, client, livesAt } = await start(3000);
+    for (let round = 0; round < 20; round++) {
+      cluster.cut([leader, follower]);
+      client.send(requests.ping());
+      await cluster.advance(200);
+      cluster.heal();
+      await cluster.advance(250);
+    }
+    expect([livesAt(leader), client.closed]).toEqual([true, ""]);
+  });
+
+  it("survives with a timeout below half a tick", async () => {
+    const options = { tickTimeMs: 1000, minSessionTimeoutMs: 200 };
+    const { cluster, leader, client, livesAt } = await start(200, { options });
+    for (let round = 0; round < 100; round++) {
+      client.send(requests.ping());
+      await cluster.advance(60);
+    }
+    expect([livesAt(leader), client.closed]).toEqual([true, ""]);
+  });
+
+  // kills mutation: expiry-waits-for-report
+  it("survives while its server's reports are late and its acknowledgements are not", async () => {
+    const { cluster, leader, client, livesAt } = await start(2000);
+    await cluster.advance(1000);
+    cluster.network.pass = (message) => (message.type === "touch" ? undefined : message);
+    for (let round = 0; round < 10; round++) {
+      client.send(requests.ping());
+      await cluster.advance(500);
+    }
+    expect(livesAt(leader)).toBe(true);
+  });
+
+  // kills mutation: expiry-waits-for-earlier-leader
+  it.each([
+    { all: 2000, own: 2000 },
+    { all: 4500, own: 4500 },
+    { all: 500, own: 4500 },
+  ])("is not trusted when a new leader ends it (election timeouts $all and $own ms)", async ({ all, own }) => {
+    const settings = { observers: 1, ensemble: { electionTimeoutMs: all } };
+    const { cluster, leader, follower, other, client: first } = await start(2000, settings);
+    cluster.crash(4);
+    await cluster.restart(4, { electionTimeoutMs: own });
+    await cluster.untilAllServe();
+    const client = await cluster.open(4, { session: first, timeoutMs: 2000 });
+    // Only the two followers see their connections end. The leader's notice of its step-down is late.
+    cluster.network.pass = (message, from, to) =>
+      from === leader && to === 4 && message.type === "notify" ? undefined : message;
+    for (const far of [follower, other]) {
+      for (const near of [leader, 4]) {
+        cluster.hold(near, far);
+        cluster.hold(far, near);
+        cluster.member(far).base.peers?.handlers.onLinkDown(near);
+      }
+    }
+    const lives = () => cluster.member(other).sessions.all.has(client.sessionId);
+    expect(await isTrustedAtEnd(cluster, client, 2000, lives)).toBe(false);
+  });
+
+  it("is not trusted when it ends after a reset that only the leader has seen", async () => {
+    const { cluster, leader, follower, client, livesAt } = await start(2000, { ensemble: { electionTimeoutMs: 4500 } });
+    cluster.hold(leader, follower);
+    cluster.hold(follower, leader);
+    cluster.member(leader).base.peers?.handlers.onLinkDown(follower);
+    expect(await isTrustedAtEnd(cluster, client, 2000, () => livesAt(leader))).toBe(false);
+  });
+});
