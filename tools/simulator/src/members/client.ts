@@ -335,6 +335,7 @@ export class SimulatedClient {
     const { chance } = this;
     const roll = chance.unit();
     if (this.plan.reads) this.send(this.someRead());
+    else if (this.plan.valueBytes > 0 && chance.happens(0.5)) this.send(this.largeWrite());
     else if (roll < 0.25) this.askRegister();
     else if (roll < 0.5) this.send(this.someWrite());
     else if (roll < 0.85) this.send(this.someRead());
@@ -380,6 +381,11 @@ export class SimulatedClient {
     }
     if (roll < 0.8) return { type: "setData", path, data: this.someData(), version: this.someVersion(path) };
     return { type: "delete", path, version: this.someVersion(path) };
+  }
+
+  /** Always succeeds, so that its entry is large too. */
+  private largeWrite(): Single {
+    return { type: "create", path: "/large", data: this.someData(), flags: 2 };
   }
 
   private someRead(): Ask {

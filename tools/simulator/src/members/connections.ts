@@ -47,15 +47,17 @@ function fullWindows({ voters, observers, network }: MembersPlan, chance: Stream
   const valueBytes = 1000;
   const faultsMs = 2500;
   const faults: MemberFault[] = [];
-  for (let atMs = 700; atMs < faultsMs; atMs += chance.between(300, 900)) {
-    const peer = chance.between(1, voters + observers);
-    const afterMessages = chance.below(8);
-    const lossMs = atMs + chance.between(80, 250);
+  for (let atMs = 400; atMs < faultsMs; atMs += chance.between(400, 700)) {
+    for (let peer = 1; peer <= voters + observers; peer++) {
+      const trap = { afterMessages: chance.between(1, 2), bytesMin: valueBytes, ms: 400 };
+      if (chance.happens(0.8))
+        faults.push({ atMs, kind: "connection", member: 0, peer, action: "stall", plane: "control", ...trap });
+    }
+    const lossMs = atMs + chance.between(200, 350);
     faults.push(
-      { atMs, kind: "connection", member: 0, peer, action: "stall", plane: "control", afterMessages, ms: 300 },
       chance.one<MemberFault>([
         { atMs: lossMs, kind: "crash", member: 0, downMs: 50 },
-        { atMs: lossMs, kind: "flap", member: peer, peer: 0, ms: 0 },
+        { atMs: lossMs, kind: "flap", member: chance.between(1, voters), peer: 0, ms: 0 },
         { atMs: lossMs, kind: "transfer", member: 0 },
       ]),
     );
@@ -67,9 +69,11 @@ function fullWindows({ voters, observers, network }: MembersPlan, chance: Stream
     valueBytes,
     pipeline: 8,
     thinkUs: 60_000,
+    // The clients write more than the disks take.
+    disk: { leastUs: 20_000, meanUs: 5000 },
     network: { ...network, bytesPerMs: 1000, stalling: { probability: 0.01, meanUs: 40_000 } },
     ...(chance.happens(0.5)
-      ? { limits: { ...limits, uncommittedBytes: windowBytes } }
+      ? { limits: { ...limits, uncommittedBytes: windowBytes, uncommittedEntries: chance.one([4, 100]) } }
       : { limits, bounds: { uncommittedBytesMax: windowBytes } }),
     faultsMs,
     faults,

@@ -20,6 +20,8 @@ export interface ConnectionFault {
   readonly plane: Plane;
   /** How many more messages pass before the fault strikes. */
   readonly afterMessages: number;
+  /** Only messages of at least this length count. Default: 0. */
+  readonly bytesMin?: number;
   readonly ms: number;
 }
 
@@ -190,7 +192,7 @@ export class Network implements Medium {
     for (const connection of this.between(a, b, plane)) this.break(connection);
   }
 
-  strike(from: number, to: number, { action, plane, afterMessages, ms }: ConnectionFault): void {
+  strike(from: number, to: number, { action, plane, afterMessages, bytesMin = 0, ms }: ConnectionFault): void {
     const route = this.route(from, to);
     if (action === "refuse") {
       route.refusedUntil[plane] = Math.max(route.refusedUntil[plane], this.now + 1000 * ms);
@@ -210,7 +212,7 @@ export class Network implements Medium {
           pipe.end("reset", pipe.queuedBytes);
         }
       };
-      pipe.trap = { messages: afterMessages, strike };
+      pipe.trap = { messages: afterMessages, bytesMin, strike };
     }
   }
 

@@ -67,8 +67,8 @@ export class Pipe {
   isDead = false;
   /** A loud cut has reset the connection, and lets the ends learn of that. */
   passesCuts = false;
-  /** A fault that strikes when so many more messages have passed. */
-  trap: { messages: number; readonly strike: () => void } | undefined;
+  /** A fault that strikes when so many more messages of at least this length have passed. */
+  trap: { messages: number; readonly bytesMin: number; readonly strike: () => void } | undefined;
   /** Called when a message is lost, and the connection must break. */
   onLoss: () => void = () => {};
   private queue: Segment[] = [];
@@ -89,7 +89,7 @@ export class Pipe {
     const { breaking, stalling } = this.medium.rates;
     let from = 0;
     for (let at = 0; at < bytes.length; at += HEAD_BYTES + bytes.readUInt32LE(at)) {
-      const fault = this.nextFault(breaking, stalling);
+      const fault = this.nextFault(bytes.readUInt32LE(at), breaking, stalling);
       if (fault === undefined) continue;
       if (at > from) this.put(bytes.subarray(from, at));
       from = at;
@@ -147,12 +147,14 @@ export class Pipe {
     return this.route.cuts > 0 && !this.passesCuts;
   }
 
-  private nextFault(breaking: number, stalling: NetworkRates["stalling"]): (() => void) | undefined {
+  /** What happens before the next message, which has this length. */
+  private nextFault(bytes: number, breaking: number, stalling: NetworkRates["stalling"]): (() => void) | undefined {
     const { trap, chance } = this;
-    if (trap !== undefined && trap.messages-- <= 0) {
+    if (trap?.messages === 0) {
       this.trap = undefined;
       return trap.strike;
     }
+    if (trap !== undefined && bytes >= trap.bytesMin) trap.messages--;
     if (chance.happens(breaking)) return this.onLoss;
     if (stalling === undefined || !chance.happens(stalling.probability)) return undefined;
     return () => this.stall(chance.around(stalling.meanUs));
