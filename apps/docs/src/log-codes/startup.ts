@@ -61,7 +61,7 @@ export const STARTUP: readonly Topic[] = [
       {
         code: "SERVER_ID_MAPPED",
         text: "… is called server … in log lines",
-        action: "No action is needed. A server id that is too large for the data format is mapped to a smaller one.",
+        action: "No action is needed. A server id outside the range from 1 to 255 is mapped into that range.",
       },
       { code: "CONFIG_NOT_UTF8", text: "… is not saved as UTF-8", action: "Save the file as UTF-8." },
       {

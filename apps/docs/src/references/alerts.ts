@@ -4,7 +4,7 @@ const INTRO = `<!-- Generated from packages/admin/monitoring/alerts.yml by \`pnp
 
 # Alerts
 
-These are the rules of [alerts.yml](../../../packages/admin/monitoring/alerts.yml). They expect a scrape job named \`rookery\`, which the expressions below leave out. [Monitoring](monitoring.md#prometheus) explains how to load them.`;
+These are the rules of [alerts.yml](../../../packages/admin/monitoring/alerts.yml). They expect a scrape job named \`rookery\`, which the expressions below leave out. In a summary, Prometheus fills in the words in code type, such as \`instance\` for the server. [Monitoring](monitoring.md#prometheus) explains how to load them.`;
 
 /** @param rules - The text of alerts.yml, in which each value is on the line of its key, or folded below it. */
 export function alertsPage(rules: string): string {

@@ -46,7 +46,7 @@ const GROUPS: Readonly<Record<string, readonly Limit[]>> = {
     {
       resource: "Connections in total",
       setting: "maxCnxns",
-      limit: "0 means no limit",
+      limit: "Zero means no limit",
       exceeded: "The connection is refused.",
     },
     {
