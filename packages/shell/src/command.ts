@@ -86,8 +86,11 @@ export interface ShellControl {
   again(line: string): Promise<void>;
   /** Remembers credentials that the user has added, for `open`. */
   identify(scheme: string, credentials: string): void;
-  /** Opens a session with another cluster, with this session's settings and identities. The caller must close it. */
-  open(servers: string, signal: AbortSignal): Promise<Client>;
+  /**
+   * Opens a session with another cluster, with this session's settings and identities. An anonymous one sends no
+   * passwords and uses no SASL. The caller must close it.
+   */
+  open(servers: string, signal: AbortSignal, as?: "anonymous"): Promise<Client>;
   /** Notes that the ephemerals of this session must outlive a script. */
   keepsEphemerals(): void;
   /** Runs a program that takes over the terminal, such as an editor. Resolves with its exit code. */

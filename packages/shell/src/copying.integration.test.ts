@@ -1,4 +1,5 @@
 /** `cp` and `diff` between real servers and files. */
+import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Client, connect, OPEN_ACL, retry } from "@rookery/client";
@@ -174,3 +175,90 @@ describe("cp", () => {
     expect(`${(await session.get(`/encoded${indent}`)).data}`).toBe("Köln");
   });
 });
+
+describe("an ACL whose password hashes the server masks", () => {
+  const ADDAUTH = "addauth digest app:secret";
+  const ACL = [`digest:${digestOf("app:secret")}:cdrwa`, "world:anyone:r"];
+  const MASKED = "the password hashes in its ACL are masked";
+  let source: TestServer;
+  let target: TestServer;
+  let to: string;
+  beforeEach(async () => {
+    [source, target] = await Promise.all([startTestServer(), startTestServer()]);
+    to = `zk://${target.connectString}/orders`;
+    await using owner = openShell(source.connectString);
+    await owner.says(ADDAUTH, `create /orders top ${ACL}`, `create /orders/a one ${ACL}`);
+    return () => Promise.all([source.stop(), target.stop()]);
+  });
+
+  it.each(["cp", "cp --dry-run"])("fails %s, and a second run with the password copies it", async (command) => {
+    await using reader = openShell(source.connectString);
+    expect(await reader.says(`${command} /orders ${to}`)).toContain(`/a: the source cannot be read: ${MASKED}`);
+    expect(reader.shell.exitCode).toBe(1);
+    expect(await reader.says(ADDAUTH, `cp /orders ${to}`)).toContain("2 created, 0 changed");
+    await using owner = openShell(target.connectString);
+    expect(await owner.says(ADDAUTH, "set /orders/a two")).toBe("");
+  });
+
+  it("fails an export, and no server gets the masks of that file", async () => {
+    await using reader = openShell(source.connectString);
+    expect(await reader.says(`cp /orders ${file}`)).toContain("2 znodes, 2 failed.");
+    expect(reader.shell.exitCode).toBe(1);
+    expect(await reader.says(ADDAUTH, `cp ${file} ${to}`)).toContain("0 created");
+    expect(reader.shell.exitCode).toBe(1);
+  });
+
+  it("is not reported as equal to another one", async () => {
+    await using owner = openShell(target.connectString);
+    await owner.says(`create /orders top digest:${digestOf("app:other")}:cdrwa,world:anyone:r`);
+    await using reader = openShell(source.connectString);
+    expect(await reader.says(`diff /orders ${to}`)).toContain(MASKED);
+    expect(reader.shell.exitCode).toBe(2);
+  });
+
+  it("is not confused with a stored x that everybody may see", async () => {
+    await using reader = openShell(source.connectString);
+    await reader.says("create /open data digest:app:x:r,world:anyone:ra");
+    expect(await reader.says("cp /open /copy", "diff /open /copy")).toMatch(/^Copied .* 1 created.* B\.\n$/);
+  });
+});
+
+describe("a copy of the root's ACL", () => {
+  const SUPER = "addauth digest super:real";
+  const CLAIM = `world:anyone:cdrw,digest:${digestOf("me:invented")}:cdrwa`;
+  const start = () => startTestServer({ superDigest: digestOf("super:real") });
+
+  it.each(["directly", "through a file"])("is exact, and comes with a note about operators, %s", async (how) => {
+    await using source = await start();
+    await using target = await start();
+    await using stranger = openShell(source.connectString);
+    await stranger.says("create /app", `setAcl / ${CLAIM}`);
+    await using operator = openShell(source.connectString);
+    const to = `zk://${target.connectString}/`;
+    const lines = how === "directly" ? [`cp / ${to}`] : [`cp / ${file}`, `cp ${file} ${to}`];
+    expect(await operator.says(SUPER, ...lines)).toContain("names no operators");
+    expect(operator.shell.exitCode).toBe(0);
+    expect(await operator.says(...lines, `diff / ${to}`)).toMatch(/0 changed, 0 deleted, 2 the same, 0 B\.\n$/);
+  });
+
+  it("fails where only an operator could set it, and the rest is copied", async () => {
+    await using target = await start();
+    await using operator = openShell(target.connectString);
+    await operator.says(SUPER, "setAcl / world:anyone:cdrw");
+    writeFileSync(file, JSON.stringify({ znodes: [{ path: "/", acl: CLAIM.split(",") }, { path: "/app" }] }));
+    expect(await operator.says(`cp ${file} /`)).toMatch(/its ACL was not copied.*\n.* 1 created.* 1 failed/);
+    expect(operator.shell.exitCode).toBe(1);
+    expect(await operator.says("getAcl /")).not.toContain("me:");
+  });
+});
+
+it("setAcl -R fails for children that it cannot list", async () => {
+  await using heard = openShell(here.connectString);
+  await heard.says("setAcl /from/closed world:anyone:a");
+  expect(await heard.says("setAcl -R /from/closed world:anyone:cdrwa")).toContain("list the children of /from/closed");
+  expect(heard.shell.exitCode).toBe(1);
+});
+
+function digestOf(credentials: string): string {
+  return `${credentials.split(":")[0]}:${createHash("sha1").update(credentials).digest("base64")}`;
+}

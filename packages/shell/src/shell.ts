@@ -175,10 +175,11 @@ export class Shell implements ShellControl {
     this.identities.push({ scheme, credentials });
   }
 
-  async open(servers: string, signal: AbortSignal): Promise<Client> {
+  async open(servers: string, signal: AbortSignal, as?: "anonymous"): Promise<Client> {
     const { timeoutMs, connectOptions } = this.options;
-    const auth = [...(connectOptions.auth ?? []), ...this.identities];
-    return connect(servers, { ...connectOptions, auth, sessionTimeoutMs: timeoutMs, connectTimeoutMs: 10_000, signal });
+    const { auth = [], sasl: _, ...anonymous } = connectOptions;
+    const options = as === "anonymous" ? anonymous : { ...connectOptions, auth: [...auth, ...this.identities] };
+    return connect(servers, { ...options, sessionTimeoutMs: timeoutMs, connectTimeoutMs: 10_000, signal });
   }
 
   keepsEphemerals(): void {

@@ -1,5 +1,5 @@
 /** A znode as copies and comparisons see it, whether it comes from a server or from a file. */
-import { type Acl, type Client, isCoordinationError } from "@rookery/client";
+import { type Acl, type Client, isCoordinationError, Permission } from "@rookery/client";
 import { aclText } from "./acl-text.ts";
 import { type Quota, quotasBelow } from "./quota.ts";
 import { again, childrenOf, unlessGone, walk } from "./walk.ts";
@@ -20,6 +20,8 @@ export interface Entry {
   readonly quota?: Quota | undefined;
   /** Why the znode could not be read. */
   readonly problem?: string | undefined;
+  /** Set if the only problem is that the ACL lacks its password hashes. */
+  readonly isMasked?: true;
 }
 
 /** Entries in the order of {@link walk}. */
@@ -62,8 +64,30 @@ export async function* entriesOf(zk: Client, root: string, signal: AbortSignal, 
       sequence: children.some((name) => SEQUENTIAL.test(name)) ? (stat.cversion + stat.numChildren) / 2 : undefined,
       quota: quotas.get(path),
       problem,
+      ...(problem === undefined &&
+        typeof acl !== "string" &&
+        isMasked(acl.acl) &&
+        masked("use addauth with an identity that may administer it")),
     };
   }
+}
+
+/**
+ * Whether this is an ACL as a server shows it to a client without the admin permission, with `x` for every password
+ * hash. No password matches such an entry.
+ */
+export function isMasked(acl: readonly Acl[]): boolean {
+  const digests = acl.filter(({ scheme }) => scheme === "digest");
+  return digests.length > 0 && digests.every(({ id }) => id.endsWith(":x")) && !letsAnybody(acl, Permission.ADMIN);
+}
+
+/** The fields of an entry whose ACL {@link isMasked}. */
+export function masked(remedy: string): Pick<Entry, "problem" | "isMasked"> {
+  return { isMasked: true, problem: `the password hashes in its ACL are masked (${remedy})` };
+}
+
+export function letsAnybody(acl: readonly Acl[], permission: number): boolean {
+  return acl.some(({ scheme, id, perms }) => scheme === "world" && id === "anyone" && (perms & permission) !== 0);
 }
 
 /** If an ACL forbids the read, returns that as a text, so that the rest can be copied. */

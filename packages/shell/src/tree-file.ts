@@ -16,7 +16,7 @@ import { aclEntryOf, aclText } from "./acl-text.ts";
 import { dataJson, dataOfJson } from "./data-text.ts";
 import { Failure } from "./failure.ts";
 import { QUOTA_FIELDS, type Quota, type QuotaField } from "./quota.ts";
-import { type Entries, type Entry, sameAcl } from "./tree-entry.ts";
+import { type Entries, type Entry, isMasked, masked, sameAcl } from "./tree-entry.ts";
 import { comparePaths } from "./walk.ts";
 
 const FORMAT = "rookery-tree";
@@ -65,7 +65,8 @@ export class TreeFileWriter {
     // Only the owner may read the file, since ACLs and data may be secrets.
     const file = await open(`${path}.part`, "w", 0o600);
     return new TreeFileWriter(path, root, file, async (text) => {
-      await file.write(text);
+      // Unlike `write`, this continues after a short write.
+      await file.writeFile(text);
     });
   }
 
@@ -223,10 +224,13 @@ function entryOf(znode: ZnodeJson, where: string): Entry {
     throw refuse('ttlMs, above 0, belongs to mode "ttl"');
   if (quota !== undefined && !isQuota(quota))
     throw refuse(`quota must have integers for one or more of ${QUOTA_FIELDS.join(", ")}`);
+  const entries =
+    acl === undefined ? OPEN_ACL : (acl as readonly string[]).flatMap((each) => aclEntry(each, refuse) ?? []);
   return {
     path,
     data: bytes,
-    acl: acl === undefined ? OPEN_ACL : (acl as readonly string[]).flatMap((each) => aclEntry(each, refuse) ?? []),
+    acl: entries,
+    ...(isMasked(entries) && masked("replace each x in the file by the hash that rookery digest prints")),
     isEphemeral: false,
     sequence: sequence as number | undefined,
     mode,

@@ -28,7 +28,7 @@ export async function* join(sources: Entries, targets: Entries): AsyncGenerator<
         left === undefined ? source : next(sources),
         right === undefined ? target : next(targets),
       ]);
-      if (left?.problem !== undefined) hidden = path;
+      if (left?.problem !== undefined && left.isMasked !== true) hidden = path;
       if (left === undefined && hidden !== undefined && isBelow(path, hidden)) continue;
       yield { path, source: left, target: right, hasBelow: source !== undefined && isBelow(source.path, path) };
     }

@@ -12,7 +12,7 @@ import {
 } from "@rookery/client";
 import { Failure, failureOf } from "./failure.ts";
 import { deleteQuota, type Quota, replaceQuota, sameQuota } from "./quota.ts";
-import { type Entry, sameAcl, sameData } from "./tree-entry.ts";
+import { type Entry, letsAnybody, sameAcl, sameData } from "./tree-entry.ts";
 import type { Pair } from "./tree-join.ts";
 import { again, childPath, isBelow } from "./walk.ts";
 
@@ -44,6 +44,8 @@ export interface WriterOptions {
   readonly deletes: boolean;
   readonly signal: AbortSignal;
   readonly failed: (text: string) => void;
+  /** Sets the ACL of the cluster's root. @throws {@link Failure} */
+  readonly setRootAcl: (acl: readonly Acl[]) => Promise<void>;
 }
 
 interface Step {
@@ -91,8 +93,8 @@ export class TreeWriter {
     while (this.open.length > 0 && !isBelow(path, (this.open.at(-1) as Open).path)) await this.close();
     const { counts } = this;
     if (source === undefined) this.extra(path, target as Entry);
-    else if (source.problem !== undefined) this.fail(path, `the source cannot be read: ${source.problem}`);
     else if (source.isEphemeral) counts.ephemerals++;
+    else if (source.problem !== undefined) this.fail(path, `the source cannot be read: ${source.problem}`);
     else if (target === undefined) await this.create(source, hasBelow);
     else if (target.isEphemeral) this.fail(path, "the target has an ephemeral there, which belongs to a session");
     else await this.change(source, target, hasBelow);
@@ -151,17 +153,17 @@ export class TreeWriter {
     const { zk, signal } = this.options;
     const { path, data, acl, sequence, quota } = source;
     const at = this.absolute(path);
-    const isData = target.problem !== undefined || !sameData(data, target.data);
+    const isData = (target.problem !== undefined && target.isMasked !== true) || !sameData(data, target.data);
     const isAcl = target.problem !== undefined || !sameAcl(acl, target.acl);
     if (isData) this.push(path, data, () => zk.set(at, data, { signal }));
     // An ACL that forbids creating children is set after all znodes below exist.
-    const isLater = isAcl && hasBelow && !letsAnybodyCreate(acl);
+    const isLater = isAcl && (this.isClusterRoot(path) || (hasBelow && !letsAnybody(acl, Permission.CREATE)));
     if (isAcl && !isLater) this.push(path, null, () => zk.setAcl(at, acl, { signal }));
     const isSurplus = quota === undefined && !this.options.deletes;
     const isQuota = !isSurplus && !sameQuota(quota, target.quota);
     this.counts[isData || isAcl || isQuota ? "changed" : "same"]++;
     const isRaised = sequence !== undefined && (target.sequence ?? 0) < sequence;
-    if (hasBelow || isRaised || isQuota)
+    if (hasBelow || isLater || isRaised || isQuota)
       this.open.push({
         path,
         acl: isLater ? acl : undefined,
@@ -203,7 +205,24 @@ export class TreeWriter {
       await this.flush();
       await this.limit(at, quota);
     }
-    if (acl !== undefined) this.push(path, null, () => zk.setAcl(at, acl, { signal }));
+    if (acl === undefined) return;
+    if (this.isClusterRoot(path)) await this.closeRoot(acl);
+    else this.push(path, null, () => zk.setAcl(at, acl, { signal }));
+  }
+
+  private isClusterRoot(path: string): boolean {
+    return this.absolute(path) === "/" && this.options.zk.chroot === "";
+  }
+
+  private async closeRoot(acl: readonly Acl[]): Promise<void> {
+    const { setRootAcl, signal } = this.options;
+    await this.flush();
+    try {
+      await again(signal, () => setRootAcl(acl));
+    } catch (error) {
+      if (signal.aborted) throw error;
+      this.fail("/", `its ACL was not copied: ${failureOf(error).message}`);
+    }
   }
 
   private async limit(at: string, quota: Quota | null): Promise<void> {
@@ -246,7 +265,7 @@ export class TreeWriter {
    * ACL says.
    */
   private async temporaryAcl(acl: readonly Acl[]): Promise<readonly Acl[]> {
-    if (letsAnybodyCreate(acl)) return acl;
+    if (letsAnybody(acl, Permission.CREATE)) return acl;
     this.own ??= this.ownAddress();
     const own = await this.own;
     return own === undefined ? acl : [...acl, own];
@@ -303,10 +322,4 @@ export class TreeWriter {
     const { root } = this.options;
     return path === "/" ? root : root === "/" ? path : root + path;
   }
-}
-
-function letsAnybodyCreate(acl: readonly Acl[]): boolean {
-  return acl.some(
-    ({ scheme, id, perms }) => scheme === "world" && id === "anyone" && (perms & Permission.CREATE) !== 0,
-  );
 }

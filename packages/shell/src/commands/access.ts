@@ -49,10 +49,12 @@ export const setAcl: Command = {
       return { path, stat: statJson(stat) };
     }
     let count = 0;
-    for await (const { path: at } of walkStats(zk, path, signal)) {
+    for await (const { path: at, value } of walkStats(zk, path, signal)) {
       try {
-        await zk.setAcl(at, acl, { version, signal });
+        const { numChildren } = await zk.setAcl(at, acl, { version, signal });
         count++;
+        if (value.isRefused === true && numChildren > 0)
+          failed(`Insufficient permission to list the children of ${at}`);
       } catch (error) {
         // The other znodes are changed all the same, as in zkCli.
         if (!isCoordinationError(error, "NO_AUTH", "BAD_VERSION", "NO_NODE", "INVALID_ACL")) throw error;

@@ -1,9 +1,10 @@
 /** Commands for whole subtrees, also between clusters and files: cp, diff. */
-import type { Client } from "@rookery/client";
+import type { Acl, Client } from "@rookery/client";
 import type { Command, Run } from "../command.ts";
 import { Failure, failureOf } from "../failure.ts";
 import { byteText } from "../quantities.ts";
 import { sameQuota } from "../quota.ts";
+import { copyRootAcl } from "../root-acl.ts";
 import { type Entries, entriesOf, sameAcl, sameData } from "../tree-entry.ts";
 import { entriesOfFile, TreeFileWriter } from "../tree-file.ts";
 import { join, type Pair } from "../tree-join.ts";
@@ -16,7 +17,13 @@ const ERROR_EXIT_CODE = 2;
 
 /** Where a subtree is. */
 type Endpoint =
-  | { readonly type: "znode"; readonly zk: Client; readonly path: string; readonly text: string }
+  | {
+      readonly type: "znode";
+      readonly zk: Client;
+      readonly servers: string;
+      readonly path: string;
+      readonly text: string;
+    }
   | { readonly type: "file"; readonly path: string; readonly text: string };
 
 /**
@@ -26,13 +33,14 @@ type Endpoint =
 async function endpointOf(text: string, { shell, signal }: Run, opened: Client[]): Promise<Endpoint> {
   const own =
     /^zk:(\/(?!\/).*)$/s.exec(text)?.[1] ?? (text.startsWith("/") && !text.endsWith(".json") ? text : undefined);
-  if (own !== undefined) return { type: "znode", path: checkPath(own), zk: await shell.ownClient(signal), text };
+  if (own !== undefined)
+    return { type: "znode", path: checkPath(own), zk: await shell.ownClient(signal), servers: shell.servers, text };
   const [, servers, path = "/"] = /^zk:\/\/([^/]+)(\/.*)?$/s.exec(text) ?? [];
   if (servers === undefined) return { type: "file", path: text.replace(/^file:/, ""), text };
   checkPath(path);
   const other = await shell.open(servers, signal);
   opened.push(other);
-  return { type: "znode", zk: other, path, text };
+  return { type: "znode", zk: other, servers, path, text };
 }
 
 function entriesAt(endpoint: Endpoint, signal: AbortSignal, mayBeMissing: boolean): Entries {
@@ -58,6 +66,7 @@ export const cp: Command = {
   notes: [
     "Data, ACLs, quotas and the numbers of sequential znodes are copied. Ephemerals, versions and times are not.",
     "Servers do not report which znodes are containers or have a TTL: their copies are persistent.",
+    "A znode fails if the server masks the password hashes in its ACL: use addauth to get the admin permission.",
   ],
   isLocal: true,
   opensSessions: true,
@@ -86,11 +95,16 @@ function refuseNested(from: string, to: string): void {
 }
 
 async function intoCluster(run: Run, source: Endpoint, target: Extract<Endpoint, { type: "znode" }>): Promise<object> {
-  const { options, signal, progress, failed, line, output } = run;
+  const { options, signal, progress, failed, line, note, output, shell } = run;
   const { zk, path: root } = target;
   if (source.type === "file" && source.path !== "-") await check(source.path, run);
   if (root !== "/") await zk.ensurePath(root.slice(0, root.lastIndexOf("/")) || "/", { signal });
-  const writer = new TreeWriter({ zk, root, deletes: options.has("delete"), signal, failed });
+  const openAnonymous = () => shell.open(target.servers, signal, "anonymous");
+  const setRootAcl = async (acl: readonly Acl[]) => {
+    if (await copyRootAcl(acl, { zk, openAnonymous, signal }))
+      note("The copied ACL of / names no operators on Rookery until a super user checks it and sets it again.");
+  };
+  const writer = new TreeWriter({ zk, root, deletes: options.has("delete"), signal, failed, setRootAcl });
   const { counts } = writer;
   let seen = 0;
   for await (const pair of join(entriesAt(source, signal, false), entriesAt(target, signal, true))) {
@@ -135,11 +149,13 @@ async function intoFile(run: Run, source: Endpoint, target: Extract<Endpoint, { 
   const writer = isDry ? undefined : await TreeFileWriter.create(target.path, root, print);
   try {
     for await (const entry of entriesAt(source, signal, false)) {
-      if (entry.problem !== undefined) {
+      if (entry.problem !== undefined && !entry.isEphemeral) {
         counts.failed++;
         failed(`${entry.path}: ${entry.problem}`);
-      } else if (entry.isEphemeral) counts.ephemerals++;
-      else {
+      }
+      if (entry.isEphemeral) counts.ephemerals++;
+      // The data of a masked znode is kept. Whatever reads the file sees the mask, and fails for that znode too.
+      else if (entry.problem === undefined || entry.isMasked === true) {
         await writer?.add(entry);
         if (++counts.znodes % PROGRESS_EVERY === 0) progress(`${counts.znodes} znodes so far, at ${entry.path}`);
       }
@@ -150,7 +166,8 @@ async function intoFile(run: Run, source: Endpoint, target: Extract<Endpoint, { 
     throw error;
   }
   const left = counts.ephemerals > 0 ? `, ${leftOut(counts.ephemerals)}` : "";
-  const text = `${isDry ? "Would copy" : "Copied"} ${output.part(source.text)} to ${output.part(target.text)}: ${counts.znodes} znodes${left}.`;
+  const failures = counts.failed > 0 ? `, ${counts.failed} failed` : "";
+  const text = `${isDry ? "Would copy" : "Copied"} ${output.part(source.text)} to ${output.part(target.text)}: ${counts.znodes} znodes${left}${failures}.`;
   // The file itself may go to standard output.
   if (target.path === "-") output.error(text);
   else run.line(text);
@@ -158,10 +175,12 @@ async function intoFile(run: Run, source: Endpoint, target: Extract<Endpoint, { 
 }
 
 async function dryRun(run: Run, source: Endpoint, target: Endpoint): Promise<object> {
-  const { options, signal, line } = run;
+  const { options, signal, line, failed } = run;
   const counts = { created: 0, changed: 0, deleted: 0, same: 0, ephemerals: 0 };
   for await (const pair of join(entriesAt(source, signal, false), entriesAt(target, signal, true))) {
     if (pair.source?.isEphemeral === true || pair.target?.isEphemeral === true) counts.ephemerals++;
+    else if (pair.source?.problem !== undefined)
+      failed(`${pair.path}: the source cannot be read: ${pair.source.problem}`);
     else if (pair.source === undefined) {
       if (!options.has("delete")) continue;
       counts.deleted++;
@@ -227,12 +246,12 @@ export const diff: Command = {
       const [a, b] = [await endpointOf(left, run, opened), await endpointOf(right, run, opened)];
       for await (const pair of join(entriesAt(a, signal, false), entriesAt(b, signal, false))) {
         if (++seen % PROGRESS_EVERY === 0) progress(`${seen} znodes compared, at ${pair.path}`);
-        const problem = pair.source?.problem ?? pair.target?.problem;
-        if (problem !== undefined)
-          throw new Failure(`${pair.path}: ${problem}`, { exitCode: ERROR_EXIT_CODE, path: pair.path });
         const [source, target] = [pair.source, pair.target].map((each) =>
           each?.isEphemeral === true ? undefined : each,
         );
+        const problem = source?.problem ?? target?.problem;
+        if (problem !== undefined)
+          throw new Failure(`${pair.path}: ${problem}`, { exitCode: ERROR_EXIT_CODE, path: pair.path });
         if (source === undefined && target === undefined) continue;
         const what = whatDiffers({ ...pair, source, target }, true);
         if (source === undefined) counts.onlyRight++;
