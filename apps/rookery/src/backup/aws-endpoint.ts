@@ -1,4 +1,7 @@
-/** The standard AWS settings that decide where requests go, and whom they trust. Each is honoured or refused. */
+/**
+ * The standard AWS settings that decide where requests go, and whom they trust, with botocore's precedence. Other
+ * programs share them, so one that cannot apply is ignored. Only a demand for security that cannot be met is refused.
+ */
 import { readFile } from "node:fs/promises";
 import { isIP } from "node:net";
 import type { S3Options } from "@rookery/backup";
@@ -6,51 +9,73 @@ import { expanded, type Section } from "./aws-files.ts";
 import { type Environment, hostOf } from "./proxy.ts";
 import { Refusal } from "./refusal.ts";
 
-type Endpoint = Pick<S3Options, "endpoint" | "addressingStyle" | "useFips" | "useDualStack" | "useAccelerate">;
+export interface AwsSettings {
+  readonly profile: Section;
+  readonly env: Environment;
+  readonly warn: (message: string) => void;
+}
 
-/** @throws {@link Refusal} for a value that is invalid, or a combination that Amazon's SDKs refuse too. */
-export function endpointOf(bucket: string, profile: Section, env: Environment): Endpoint {
-  const isOn = (key: string, variable?: string) => {
-    // Compose files and charts often set a variable to nothing. The SDK takes that for unset.
-    const [name, value] = variable && env[variable] ? [variable, env[variable]] : [key, profile[key]];
-    return value === undefined ? undefined : oneOf(name, value, ["true", "false"]) === "true";
-  };
-  const endpoint = isOn("ignore_configured_endpoint_urls", "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS")
-    ? undefined
-    : env.AWS_ENDPOINT_URL_S3 || env.AWS_ENDPOINT_URL || profile["s3.endpoint_url"] || profile.endpoint_url;
-  const style = oneOf("addressing_style", profile["s3.addressing_style"] ?? "auto", ["auto", "path", "virtual"]);
-  oneOf("signature_version", profile["s3.signature_version"] ?? "s3v4", ["s3v4", "v4"]);
-  const useFips = isOn("use_fips_endpoint", "AWS_USE_FIPS_ENDPOINT");
-  const useDualStack =
-    isOn("use_dualstack_endpoint", "AWS_USE_DUALSTACK_ENDPOINT") ?? isOn("s3.use_dualstack_endpoint");
-  const useAccelerate = isOn("s3.use_accelerate_endpoint");
-  const isAddress = endpoint !== undefined && isIP(hostOf(checked(endpoint))) !== 0;
-  if (endpoint !== undefined && (useFips || useDualStack || useAccelerate)) {
-    const name = useFips
-      ? "AWS_USE_FIPS_ENDPOINT"
-      : useDualStack
-        ? "AWS_USE_DUALSTACK_ENDPOINT"
-        : "use_accelerate_endpoint";
-    throw new Refusal(
-      `${name} selects one of Amazon's endpoints, and AWS_ENDPOINT_URL names another. Remove one of the two settings.`,
-    );
+type Endpoint = Pick<
+  S3Options,
+  "region" | "endpoint" | "addressingStyle" | "useFips" | "useDualStack" | "useAccelerate"
+>;
+
+/** The regions of the partitions that have no Transfer Acceleration. */
+const NOT_ACCELERATED = /^(cn|eusc|us-gov|(us|eu)-iso[a-z]?)-/;
+
+/** @throws {@link Refusal} */
+export function endpointOf(bucket: string, settings: AwsSettings): Endpoint {
+  const { profile, env, warn } = settings;
+  const named = env.AWS_REGION || env.AWS_DEFAULT_REGION || profile.region;
+  const endpoint = configuredUrlOf("s3", settings);
+  const style = oneOf(settings, "s3.addressing_style", undefined, ["auto", "path", "virtual"]);
+  const addressingStyle = style === "auto" ? undefined : style;
+  const variant = variantOf(settings);
+  if (endpoint !== undefined) {
+    // An IP address has no subdomains, so the AWS CLI uses the path there too.
+    const isAddress = isIP(hostOf(checked(endpoint))) !== 0;
+    return { region: named, endpoint, addressingStyle: isAddress ? undefined : addressingStyle };
   }
-  if (useAccelerate && (useFips || style === "path" || bucket.includes(".")))
-    throw new Refusal(
-      "use_accelerate_endpoint works neither with FIPS, nor with addressing_style = path, nor with dots in the bucket's name.",
-    );
-  // An IP address has no subdomains, so the AWS CLI uses the path there too.
+  // `aws-global` and `fips-us-east-1` are names of endpoints, which older tools take for regions.
+  const region = named === "aws-global" ? undefined : named?.replace(/^fips-|-fips$/, "");
+  const useFips = variant.useFips || /^fips-|-fips$/.test(named ?? "");
+  if (useFips && region?.startsWith("cn-"))
+    throw new Refusal(`AWS_USE_FIPS_ENDPOINT is set, and S3 has no FIPS endpoint in ${region}.`);
+  const useDualStack = isOn(settings, "s3.use_dualstack_endpoint") || variant.useDualStack;
+  if (isOn(settings, "s3.use_accelerate_endpoint")) {
+    if (!useFips && !/[^a-z0-9-]/.test(bucket) && !NOT_ACCELERATED.test(region ?? ""))
+      return { region, useDualStack, useAccelerate: true };
+    warn("use_accelerate_endpoint is ignored: it does not work with FIPS, in this region, or with this bucket's name.");
+  }
+  return { region, addressingStyle, useFips, useDualStack };
+}
+
+/** Which of Amazon's endpoints of STS to use. Its client refuses both variants beside a configured endpoint. */
+export function stsVariantOf(settings: AwsSettings): Variant {
+  return configuredUrlOf("sts", settings) === undefined ? variantOf(settings) : { useFips: false, useDualStack: false };
+}
+
+export interface Variant {
+  readonly useFips: boolean;
+  readonly useDualStack: boolean;
+}
+
+function variantOf(settings: AwsSettings): Variant {
   return {
-    endpoint,
-    addressingStyle: style === "auto" || isAddress ? undefined : style,
-    useFips,
-    useDualStack,
-    useAccelerate,
+    useFips: isOn(settings, "use_fips_endpoint", "AWS_USE_FIPS_ENDPOINT"),
+    useDualStack: isOn(settings, "use_dualstack_endpoint", "AWS_USE_DUALSTACK_ENDPOINT"),
   };
 }
 
+function configuredUrlOf(service: "s3" | "sts", settings: AwsSettings): string | undefined {
+  const { profile, env } = settings;
+  if (isOn(settings, "ignore_configured_endpoint_urls", "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS")) return undefined;
+  const fromEnvironment = env[`AWS_ENDPOINT_URL_${service.toUpperCase()}`] || env.AWS_ENDPOINT_URL;
+  return fromEnvironment || profile[`${service}.endpoint_url`] || profile.endpoint_url;
+}
+
 /** The certificates that replace the system's CAs. Undefined if none are configured. @throws {@link Refusal} */
-export async function caBundleOf(profile: Section, env: Environment): Promise<string | undefined> {
+export async function caBundleOf({ profile, env }: AwsSettings): Promise<string | undefined> {
   const path = env.AWS_CA_BUNDLE || profile.ca_bundle;
   if (path === undefined) return undefined;
   const name = `${env.AWS_CA_BUNDLE ? "AWS_CA_BUNDLE" : "ca_bundle"} names ${path}`;
@@ -62,16 +87,31 @@ export async function caBundleOf(profile: Section, env: Environment): Promise<st
   return text;
 }
 
-/** @throws {@link Refusal} */
-export function attemptsOf(profile: Section, env: Environment): number | undefined {
+export function attemptsOf({ profile, env, warn }: AwsSettings): number | undefined {
   const text = env.AWS_MAX_ATTEMPTS || profile.max_attempts;
-  if (text === undefined || /^[1-9]\d{0,5}$/.test(text)) return text === undefined ? undefined : Number(text);
-  throw new Refusal("AWS_MAX_ATTEMPTS and max_attempts must be positive integers.");
+  if (text === undefined) return undefined;
+  if (/^[1-9]\d{0,5}$/.test(text)) return Number(text);
+  warn(
+    `The AWS setting ${env.AWS_MAX_ATTEMPTS ? "AWS_MAX_ATTEMPTS" : "max_attempts"} is ignored: it must be a positive integer.`,
+  );
+  return undefined;
 }
 
-function oneOf<Value extends string>(name: string, text: string, values: readonly Value[]): Value {
-  const value = values.find((one) => one === text.toLowerCase());
-  if (value === undefined) throw new Refusal(`The AWS setting ${name} must be ${values.join(" or ")}.`);
+function isOn(settings: AwsSettings, key: string, variable?: string): boolean {
+  return oneOf(settings, key, variable, ["true", "false"]) === "true";
+}
+
+function oneOf<Value extends string>(
+  { profile, env, warn }: AwsSettings,
+  key: string,
+  variable: string | undefined,
+  values: readonly Value[],
+): Value | undefined {
+  // Compose files and charts often set a variable to nothing. The SDK takes that for unset.
+  const [name, text] = variable && env[variable] ? [variable, env[variable]] : [key, profile[key]];
+  const value = values.find((one) => one === text?.toLowerCase());
+  if (text !== undefined && value === undefined)
+    warn(`The AWS setting ${name} is ignored: it must be ${values.join(" or ")}.`);
   return value;
 }
 

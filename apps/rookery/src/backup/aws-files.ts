@@ -43,7 +43,9 @@ export function profileOf(name: string, files: SharedFiles): Section | undefined
   ];
   if (found.every((section) => section === undefined)) return undefined;
   const own: Section = Object.assign({}, ...found);
-  return { ...config.get(normalized(`services ${own.services}`)), ...own };
+  const services = config.get(normalized(`services ${own.services}`));
+  // botocore reads a service's endpoint only from that section. Earlier releases also accept it in the profile.
+  return { ...services, ...own, "s3.endpoint_url": services?.["s3.endpoint_url"] ?? own["s3.endpoint_url"] };
 }
 
 function sectionsOf(text: string): ReadonlyMap<string, Section> {

@@ -4,10 +4,15 @@
  */
 import { Readable } from "node:stream";
 import type { S3Credentials } from "@rookery/backup";
-import { fetchWith, type Route } from "./proxy-fetch.ts";
+import type { Variant } from "./aws-endpoint.ts";
+import { type Environment, usesTls } from "./proxy.ts";
+import { fetchWith } from "./proxy-fetch.ts";
 import { Refusal } from "./refusal.ts";
 
-export interface ProviderRequest extends Route {
+export interface ProviderRequest extends Variant {
+  readonly env: Environment;
+  /** Reads the CAs that replace the system's. */
+  readonly readCa: () => Promise<string | undefined>;
   readonly profile: string;
   /** The region of STS. */
   readonly region: string | undefined;
@@ -30,15 +35,21 @@ interface SdkRequest {
 const REQUEST_MS = 20_000;
 
 /** @throws {@link Refusal} */
-export async function fromProviders({ profile, region, env, ca, signal }: ProviderRequest): Promise<S3Credentials> {
+export async function fromProviders(asked: ProviderRequest): Promise<S3Credentials> {
+  const { profile, region, useFips, useDualStack, signal } = asked;
   // The SDK announces on standard error which versions of Node its later releases will drop. cron would mail that after
   // each backup.
   process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED ??= "true";
   const { defaultProvider } = await import("@aws-sdk/credential-provider-node");
   // STS and single sign-on use this handler. The providers for containers and instances have their own, without a
   // proxy.
-  const requestHandler = { handle: (request: SdkRequest) => send(request, { env, ca }) };
-  const clientConfig = { requestHandler, ...(region !== undefined && { region }) };
+  const requestHandler = { handle: (request: SdkRequest) => send(request, asked) };
+  const clientConfig = {
+    requestHandler,
+    useFipsEndpoint: useFips,
+    useDualstackEndpoint: useDualStack,
+    ...(region !== undefined && { region }),
+  };
   try {
     const provided = defaultProvider({ profile, clientConfig, ignoreCache: true })();
     const { accessKeyId, secretAccessKey, sessionToken, expiration } = await unlessAborted(provided, signal);
@@ -54,12 +65,16 @@ export async function fromProviders({ profile, region, env, ca, signal }: Provid
   }
 }
 
-async function send({ method, protocol, hostname, port, path, query, headers, body }: SdkRequest, route: Route) {
+async function send(
+  { method, protocol, hostname, port, path, query, headers, body }: SdkRequest,
+  { env, readCa }: ProviderRequest,
+) {
   const url = new URL(`${protocol}//${hostname}${port === undefined ? "" : `:${port}`}${path}`);
   url.search = `${new URLSearchParams(query)}`;
   const request = new Request(url, { method, headers, body: body ?? null, redirect: "manual" });
+  const ca = usesTls(url.href, env) ? await readCa() : undefined;
   const signal = AbortSignal.timeout(REQUEST_MS);
-  const response = await fetchWith(route, request, { signal }).catch(
+  const response = await fetchWith({ env, ca }, request, { signal }).catch(
     // The SDK retries by the error's code, which `fetch` has in the cause.
     (error: Error) => Promise.reject(error.cause ?? error),
   );

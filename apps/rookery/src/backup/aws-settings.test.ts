@@ -2,8 +2,13 @@ import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { s3Bucket } from "@rookery/backup";
 import { temporaryDirectory } from "@rookery/testkit/cleanup";
-import { describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
 import { type AwsSources, bucketAt } from "./aws-settings.ts";
+
+let warnings: string[] = [];
+beforeEach(() => {
+  warnings = [];
+});
 
 /** The files are in a new home directory. No provider is asked. */
 function sources(env: Record<string, string>, files: Record<string, string> = {}, printed = ""): AwsSources {
@@ -16,6 +21,7 @@ function sources(env: Record<string, string>, files: Record<string, string> = {}
     env: { HOME: home, ...env },
     run: async () => printed,
     provide: async ({ profile }) => ({ accessKeyId: `provided for ${profile}`, secretAccessKey: "" }),
+    warn: (message) => void warnings.push(message),
   };
 }
 
@@ -42,7 +48,8 @@ describe("the place of a bucket", () => {
         "[default]\r\nAWS_ACCESS_KEY_ID = d\r\naws_secret_access_key = e\r\n[nightly]\naws_access_key_id=n\naws_secret_access_key=a=b+/==\naws_session_token = t\n",
     };
     const first = await bucketAt("s3://backups", sources({}, files));
-    expect(first).toMatchObject({ prefix: "", region: "us-west-2", endpoint: undefined });
+    expect(first).toMatchObject({ prefix: "", region: "us-west-2" });
+    expect(first.endpoint).toBeUndefined();
     expect(await first.credentials()).toMatchObject({ accessKeyId: "d", secretAccessKey: "e" });
     const other = await bucketAt("s3://backups", sources({ AWS_PROFILE: "nightly" }, files));
     expect(other).toMatchObject({ region: "eu-west-1", endpoint: "http://127.0.0.1:9000" });
@@ -118,18 +125,27 @@ describe("the place of a bucket", () => {
 describe("the standard settings of AWS", () => {
   const OWN = { AWS_ENDPOINT_URL: "https://minio.example.com:9000" };
   /** The URLs of a listing's requests, which never leave the process. */
-  async function requested(env: Record<string, string>, config = "", status = 200): Promise<string[]> {
+  async function requested(
+    env: Record<string, string>,
+    config = "",
+    status = 200,
+    name = "backups",
+  ): Promise<string[]> {
     const given = sources({ ...KEYS, AWS_REGION: "us-east-2", ...env }, { ".aws/config": `[default]\n${config}` });
     const urls: string[] = [];
     const fetch = async ({ url }: Request) => {
       urls.push(url.replace(/\/?\?.*/, ""));
       return new Response("<ListBucketResult></ListBucketResult>", { status });
     };
-    const bucket = s3Bucket({ ...(await bucketAt("s3://backups", given)), fetch, retryDelayMs: 0 });
+    const bucket = s3Bucket({ ...(await bucketAt(`s3://${name}`, given)), fetch, retryDelayMs: 0 });
     await bucket.list().catch(() => {});
     return urls;
   }
 
+  const ACCELERATE = "s3 =\n  use_accelerate_endpoint = true";
+  const DUAL_STACK = { AWS_USE_DUALSTACK_ENDPOINT: "true" };
+
+  // botocore 1.45 chooses the same URLs, except that it refuses acceleration beside an endpoint.
   it.each([
     [{}, "", "backups.s3.us-east-2.amazonaws.com"],
     [{ AWS_USE_FIPS_ENDPOINT: "true" }, "", "backups.s3-fips.us-east-2.amazonaws.com"],
@@ -145,19 +161,55 @@ describe("the standard settings of AWS", () => {
     [OWN, "s3 =\n  addressing_style = virtual", "backups.minio.example.com:9000"],
     [{ AWS_ENDPOINT_URL: "https://127.0.0.1" }, "s3 =\n  addressing_style = virtual", "127.0.0.1/backups"],
     [{ ...OWN, AWS_IGNORE_CONFIGURED_ENDPOINT_URLS: "true" }, "", "backups.s3.us-east-2.amazonaws.com"],
+    [{ ...OWN, ...DUAL_STACK, AWS_USE_FIPS_ENDPOINT: "true" }, ACCELERATE, "minio.example.com:9000/backups"],
+    [OWN, "s3 =\n  signature_version = s3", "minio.example.com:9000/backups"],
+    [{}, "services = x\ns3 =\n  endpoint_url = https://a\n[services x]\ns3 =\n  endpoint_url = https://b", "b/backups"],
+    [
+      { AWS_USE_DUALSTACK_ENDPOINT: "false" },
+      "s3 =\n  use_dualstack_endpoint = true",
+      "backups.s3.dualstack.us-east-2.amazonaws.com",
+    ],
+    [DUAL_STACK, "s3 =\n  use_dualstack_endpoint = false", "backups.s3.dualstack.us-east-2.amazonaws.com"],
+    [DUAL_STACK, ACCELERATE, "backups.s3-accelerate.dualstack.amazonaws.com"],
+    [{}, `${ACCELERATE}\n  addressing_style = path`, "backups.s3-accelerate.amazonaws.com"],
+    [{ AWS_REGION: "fips-us-gov-west-1" }, "", "backups.s3-fips.us-gov-west-1.amazonaws.com"],
+    [{ ...DUAL_STACK, AWS_REGION: "aws-global" }, "", "backups.s3.dualstack.us-east-1.amazonaws.com"],
+    [{ ...DUAL_STACK, AWS_REGION: "eusc-de-east-1" }, "", "backups.s3.dualstack.eusc-de-east-1.amazonaws.eu"],
+    [{ AWS_REGION: "cn-north-1" }, "", "backups.s3.cn-north-1.amazonaws.com.cn"],
+    [{ AWS_REGION: "us-iso-east-1" }, "", "backups.s3.us-iso-east-1.c2s.ic.gov"],
+    [{ AWS_REGION: "us-isob-east-1" }, "", "backups.s3.us-isob-east-1.sc2s.sgov.gov"],
+    [{ AWS_REGION: "eu-isoe-west-1" }, "", "backups.s3.eu-isoe-west-1.cloud.adc-e.uk"],
+    [{ AWS_REGION: "us-isof-south-1" }, "", "backups.s3.us-isof-south-1.csp.hci.ic.gov"],
   ])("%j with %j lead to %s", async (env, config, url) => {
     expect(await requested(env, config)).toEqual([`https://${url}`]);
+    expect(warnings).toEqual([]);
+  });
+
+  it.each(["a.b", "Old_Name"])("put the bucket %s into the path at Amazon", async (name) => {
+    const urls = await requested({}, "s3 =\n  addressing_style = virtual", 200, name);
+    expect(urls).toEqual([`https://s3.us-east-2.amazonaws.com/${name}`]);
   });
 
   it.each([
-    [{ ...OWN, AWS_USE_FIPS_ENDPOINT: "true" }, "", "AWS_USE_FIPS_ENDPOINT selects one of Amazon's endpoints"],
-    [{ AWS_USE_FIPS_ENDPOINT: "yes" }, "", "must be true or false"],
-    [{}, "s3 =\n  addressing_style = host", "addressing_style must be"],
-    [{}, "s3 =\n  signature_version = s3", "signature_version must be"],
-    [{ AWS_USE_FIPS_ENDPOINT: "true" }, "s3 =\n  use_accelerate_endpoint = true", "neither with FIPS"],
+    [{ AWS_USE_FIPS_ENDPOINT: "yes" }, "", "must be true or false", "s3.us-east-2"],
+    [{}, "s3 =\n  addressing_style = host", "addressing_style is ignored", "s3.us-east-2"],
+    [{ AWS_MAX_ATTEMPTS: "0" }, "", "positive integer", "s3.us-east-2"],
+    [{ AWS_USE_FIPS_ENDPOINT: "true" }, ACCELERATE, "use_accelerate_endpoint is ignored", "s3-fips.us-east-2"],
+    [{ AWS_REGION: "us-gov-west-1" }, ACCELERATE, "use_accelerate_endpoint is ignored", "s3.us-gov-west-1"],
+  ])("%j with %j cause a warning", async (env, config, warning, host) => {
+    expect(await requested(env, config)).toEqual([`https://backups.${host}.amazonaws.com`]);
+    expect(warnings).toEqual([expect.stringContaining(warning)]);
+  });
+
+  it("need no CAs for an endpoint without TLS", async () => {
+    expect(await requested({ AWS_ENDPOINT_URL: "http://minio", AWS_CA_BUNDLE: "~/none.pem" })).toHaveLength(1);
+  });
+
+  it.each([
+    [{ AWS_REGION: "cn-north-1", AWS_USE_FIPS_ENDPOINT: "true" }, "", "no FIPS endpoint in cn-north-1"],
+    [{ ...OWN, AWS_CA_BUNDLE: "~/none.pem" }, "", "cannot be read"],
     [{ AWS_CA_BUNDLE: "~/none.pem" }, "", "AWS_CA_BUNDLE names ~/none.pem, which cannot be read"],
     [{}, "ca_bundle = ~/.aws/config", "has no certificate"],
-    [{ AWS_MAX_ATTEMPTS: "0" }, "", "positive integers"],
   ])("%j with %j are refused", async (env, config, reason) => {
     await expect(requested(env, config)).rejects.toThrow(reason);
   });

@@ -3,10 +3,11 @@
  * shared files in `~/.aws/`. Credentials are never printed. Roles and single sign-on are in `aws-providers.ts`.
  */
 import type { S3Credentials, S3Options } from "@rookery/backup";
-import { attemptsOf, caBundleOf, endpointOf } from "./aws-endpoint.ts";
+import { complain } from "../errors.ts";
+import { attemptsOf, caBundleOf, endpointOf, stsVariantOf } from "./aws-endpoint.ts";
 import { profileOf, readSharedFiles, type Section } from "./aws-files.ts";
 import { fromProviders, type ProviderRequest } from "./aws-providers.ts";
-import type { Environment } from "./proxy.ts";
+import { type Environment, usesTls } from "./proxy.ts";
 import { fetchWith } from "./proxy-fetch.ts";
 import { Refusal } from "./refusal.ts";
 
@@ -17,15 +18,23 @@ export interface AwsSources {
   run(command: string): Promise<string>;
   /** Asks Amazon's credential providers. */
   provide(request: ProviderRequest): Promise<S3Credentials>;
+  readonly warn: (message: string) => void;
 }
+
+/** A command reads the settings for each file that it opens. */
+const warned = new Set<string>();
 
 const AWS_SOURCES: AwsSources = {
   env: process.env,
   run,
   provide: fromProviders,
+  warn(message) {
+    if (!warned.has(message)) complain(message);
+    warned.add(message);
+  },
 };
 
-/** @throws {@link Refusal} if the target is not one, or the settings contradict each other. */
+/** @throws {@link Refusal} if the target is not one, or the settings cannot be met. */
 export async function bucketAt(
   target: string,
   sources: AwsSources = AWS_SOURCES,
@@ -38,27 +47,35 @@ export async function bucketAt(
       `${target.replace(/\/\/.*@/, "//…@")} is not a valid bucket URL: use s3://BUCKET or s3://BUCKET/PREFIX.`,
     );
   const prefix = key === "" || key.endsWith("/") ? key : `${key}/`;
-  const { env } = sources;
-  const settings = await profileIn(env);
-  const endpoint = endpointOf(bucket, settings, env);
-  const ca = await caBundleOf(settings, env);
-  const region = env.AWS_REGION || env.AWS_DEFAULT_REGION || settings.region;
-  const request = { profile: settings.profile as string, region, env, ca, signal };
+  const { env, warn } = sources;
+  const profile = await profileIn(env);
+  const settings = { profile, env, warn };
+  const endpoint = endpointOf(bucket, settings);
+  const ca = usesTls(endpoint.endpoint, env) ? await caBundleOf(settings) : undefined;
+  const provide = async () =>
+    sources.provide({
+      profile: profile.profile as string,
+      region: endpoint.region,
+      ...stsVariantOf(settings),
+      env,
+      // The roles of containers and instances need no TLS, so only a request that does may fail for the CAs.
+      readCa: () => caBundleOf(settings),
+      signal,
+    });
   return {
     bucket,
     prefix,
-    region,
     ...endpoint,
-    attemptsMax: attemptsOf(settings, env),
-    credentials: () => credentialsFrom(settings, sources, request),
+    attemptsMax: attemptsOf(settings),
+    credentials: () => credentialsFrom(profile, sources, provide),
     fetch: (signed, init) => fetchWith({ env, ca }, signed, init),
   };
 }
 
 async function credentialsFrom(
   settings: Section,
-  { env, run, provide }: AwsSources,
-  request: ProviderRequest,
+  { env, run }: AwsSources,
+  provide: () => Promise<S3Credentials>,
 ): Promise<S3Credentials> {
   const { AWS_ACCESS_KEY_ID: own, AWS_SECRET_ACCESS_KEY: secret, AWS_SESSION_TOKEN: sessionToken } = env;
   if (own && secret) return { accessKeyId: own, secretAccessKey: secret, sessionToken: sessionToken || undefined };
@@ -69,10 +86,10 @@ async function credentialsFrom(
   } = settings;
   // The keys of such a profile serve only to assume its role.
   if (settings.role_arn && (settings.source_profile || settings.credential_source || settings.web_identity_token_file))
-    return provide(request);
+    return provide();
   if (accessKeyId && secretAccessKey) return { accessKeyId, secretAccessKey, sessionToken: settings.aws_session_token };
   if (command !== undefined) return credentialsIn(await run(command));
-  return provide(request);
+  return provide();
 }
 
 /** What a `credential_process` prints. An error never shows any of it. */

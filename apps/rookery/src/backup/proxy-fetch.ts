@@ -9,7 +9,7 @@ import { type Environment, proxyFor } from "./proxy.ts";
 const CONNECT_MS = 20_000;
 const WITHOUT_BODY: readonly number[] = [204, 205, 304];
 
-export interface Route {
+interface Route {
   /** Has the proxy's variables. */
   readonly env: Environment;
   /** The CA certificates to trust in place of the system's, in PEM format. */

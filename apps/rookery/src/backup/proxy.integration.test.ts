@@ -131,6 +131,19 @@ describe("a command that uses a bucket", () => {
     expect(aws.signers).toEqual(["role"]);
   });
 
+  it("assumes a role at a configured endpoint, beside settings that cannot apply to it", async () => {
+    const aws = await startAws("http");
+    const problem = await verify(`http://127.0.0.1:${aws.port}`, {
+      AWS_ROLE_ARN: "arn:aws:iam::123456789012:role/backup",
+      AWS_WEB_IDENTITY_TOKEN_FILE: file("token", "hidden"),
+      AWS_USE_DUALSTACK_ENDPOINT: "true",
+      AWS_USE_FIPS_ENDPOINT: "true",
+      AWS_CA_BUNDLE: "absent.pem",
+    });
+    expect(problem).toContain("contains neither backups");
+    expect(aws.signers).toEqual(["role"]);
+  });
+
   it("verifies the bucket's certificate inside the tunnel", async () => {
     const aws = await startAws("https", "127.0.0.1");
     const proxy = await startProxy("http", aws.port);

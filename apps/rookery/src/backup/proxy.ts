@@ -50,3 +50,9 @@ function isInRange(host: string, network: string, bits: number): boolean {
   range.addSubnet(network, bits, family);
   return range.check(host, family);
 }
+
+/** Whether a request needs TLS, to the server or to the proxy. Without a URL it goes to Amazon, and does. */
+export function usesTls(address: string | undefined, env: Environment): boolean {
+  const url = address === undefined ? undefined : new URL(address);
+  return url?.protocol !== "http:" || proxyFor(url, env)?.protocol === "https:";
+}

@@ -15,6 +15,15 @@ const RETRY_DELAY_MS = 200;
 const RETRY_AFTER_MS_MAX = 60_000;
 /** Credentials are renewed when they expire within this time. */
 const RENEW_MS = 300_000;
+/** The domains of Amazon's other partitions, by the beginning of their regions' names. Source: botocore 1.45. */
+const PARTITIONS: readonly (readonly [prefix: string, domain: string])[] = [
+  ["cn-", "amazonaws.com.cn"],
+  ["eusc-", "amazonaws.eu"],
+  ["us-iso-", "c2s.ic.gov"],
+  ["us-isob-", "sc2s.sgov.gov"],
+  ["eu-isoe-", "cloud.adc-e.uk"],
+  ["us-isof-", "csp.hci.ic.gov"],
+];
 const DEFAULT_REGION = "us-east-1";
 
 export interface S3Request {
@@ -65,16 +74,13 @@ export class S3Client {
     const { bucket, endpoint, addressingStyle, useFips, useDualStack, useAccelerate } = this.#options;
     const region = this.#region;
     const service = useAccelerate ? "s3-accelerate" : useFips ? "s3-fips" : "s3";
-    const labels = [
-      service,
-      useDualStack && "dualstack",
-      !useAccelerate && region,
-      "amazonaws.com",
-      region.startsWith("cn-") && "cn",
-    ];
+    const [, domain = "amazonaws.com"] = PARTITIONS.find(([prefix]) => region.startsWith(prefix)) ?? [];
+    const labels = [service, useDualStack && "dualstack", !useAccelerate && region, domain];
     const server = endpoint?.replace(/\/+$/, "") ?? `https://${labels.filter(Boolean).join(".")}`;
-    // A certificate for *.s3.amazonaws.com does not hold for a bucket with dots in its name.
-    const style = addressingStyle ?? (endpoint !== undefined || bucket.includes(".") ? "path" : "virtual");
+    // A certificate for *.s3.amazonaws.com does not hold for a bucket with dots in its name. Old buckets may also have
+    // underscores and capitals, which a host name cannot.
+    const isHostName = /^[a-z0-9-]+$/.test(bucket);
+    const style = endpoint !== undefined ? (addressingStyle ?? "path") : isHostName ? addressingStyle : "path";
     return style === "path" ? `${server}/${bucket}` : server.replace("//", `//${bucket}.`);
   }
 

@@ -18,7 +18,7 @@ export interface S3Options {
   readonly endpoint?: string | undefined;
   /**
    * Where the bucket's name goes: into the path, or into the host name. By default it is in the path with an
-   * `endpoint`, or if it has dots.
+   * `endpoint`. At Amazon it is always in the path if it has dots, underscores or capitals.
    */
   readonly addressingStyle?: "path" | "virtual" | undefined;
   /** Use Amazon's FIPS, dual-stack or Transfer Acceleration endpoints. They have no effect with an `endpoint`. */
