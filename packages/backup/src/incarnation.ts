@@ -10,7 +10,7 @@
  * has the higher epochs.
  */
 import { FORMAT } from "@rookery/protocol/peer";
-import type { StorageEngine } from "@rookery/storage";
+import type { Installation, LogPosition, StorageEngine } from "@rookery/storage";
 import { rowOfFormat } from "@rookery/tree";
 
 /** The time, and a way to wait for it. */
@@ -43,11 +43,6 @@ export function firstEpoch(known: number, nowMs: number): number {
   return second > known ? second : known + EPOCHS_SKIPPED;
 }
 
-/** The time by which an incarnation with this {@link firstEpoch} had begun. */
-export function beganBy(epoch: number): number {
-  return BEGINNING_MS + 1000 * epoch;
-}
-
 /**
  * Lets the next leader open a {@link firstEpoch}. Resolves when the second is over, so that no later incarnation begins
  * with the same epoch.
@@ -67,4 +62,10 @@ export async function beginIncarnation(
  */
 export async function useNewestFormat({ state }: StorageEngine): Promise<void> {
   await state.commit([rowOfFormat(FORMAT)], state.applied);
+}
+
+/** Begins to install a state. With the newest format, the engine gives a large state its final layout at once. */
+export async function beginInstallation(engine: StorageEngine, position: LogPosition): Promise<Installation> {
+  await engine.useFormat?.(FORMAT);
+  return engine.install(position);
 }

@@ -60,15 +60,19 @@ export async function* takeFull(
       let rows: Buffer[] = [];
       let bytes = 0;
       for (let from: Buffer | undefined = ZERO; from !== undefined; ) {
-        const range = { from, to: END };
         const untilMs = performance.now() + SLICE_MS;
+        const goesOn = (key: Uint8Array): boolean => {
+          if (bytes >= BLOCK_BYTES || performance.now() > untilMs) from = Buffer.concat([key, ZERO]);
+          return from === undefined;
+        };
+        // After a mass delete, most of a scan's time goes into deleted rows.
+        const range = { from, to: END, onSkipped: goesOn };
         from = undefined;
         snapshot.scan(table, range, (key, value) => {
           const row = encodeRow(table, key, value);
           rows.push(row);
           bytes += row.length;
-          if (bytes >= BLOCK_BYTES || performance.now() > untilMs) from = Buffer.concat([key, ZERO]);
-          return from === undefined;
+          return goesOn(key);
         });
         // A block may take several time slices, so that the backup's bytes do not depend on the disk's speed.
         if (bytes >= BLOCK_BYTES || (from === undefined && bytes > 0)) {

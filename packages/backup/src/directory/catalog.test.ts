@@ -105,26 +105,27 @@ describe("a backup directory", () => {
     expect(namesOf(backups(RESTORED).plan(minute(70)))).toEqual(["full 3", "3-5"]);
   });
 
-  it("neither prefers a plain restore to a source that was backed up after it, nor prunes that source", () => {
-    const old = [full(900, 0), full(950, 58)];
-    const beside = (more: Partial<Backup>) => new Catalog([...old, full(903, 60, more), full(904, 70, more)]);
-    expect(() => beside(RESTORED).plan()).toThrow("--ensemble");
-    expect(namesOf(beside(RESTORED).surplus(1, RESTORED.clusterId))).toEqual(["full 903"]);
-    const replaced = beside({ ...RESTORED, lineage: { ...RESTORED.lineage, replaces: RESTORED.lineage.sources } });
-    expect(namesOf(replaced.plan())).toEqual(["full 904"]);
+  it("takes a moved ensemble for the successor of a source that was backed up once more, but not of one that goes on", () => {
+    const moved = [full(900, 0), full(950, 58), full(903, 60, RESTORED), full(904, 70, RESTORED)];
+    expect(namesOf(new Catalog(moved).plan())).toEqual(["full 904"]);
+    expect(namesOf(new Catalog(moved).plan(minute(60)))).toEqual(["full 903"]);
+    expect(namesOf(new Catalog(moved).surplus(1, RESTORED.clusterId))).toEqual(["full 900", "full 903"]);
+    const beside = new Catalog([...moved, full(960, 65)]);
+    expect(() => beside.plan()).toThrow("--ensemble");
+    expect(namesOf(beside.surplus(1, RESTORED.clusterId))).toEqual(["full 903"]);
   });
 
   it("does not give the source of a restored ensemble whose clock is behind", () => {
     expect(() => new Catalog([full(900, 60), full(903, 0, RESTORED)]).plan()).toThrow("--ensemble");
   });
 
-  // kills mutation: retention-follows-lineage
-  it("prunes nothing of an unrelated ensemble, and never the last backup of a source", () => {
+  // kills mutation: retention-keeps-last-backup
+  it("prunes an earlier ensemble down to its last backup, whether or not it is the source", () => {
     const surplus = (more: Partial<Backup>) => {
       const old = [full(900, 0), full(950, 10), increment(950, 960, 20)];
       return namesOf(new Catalog([...old, full(3, 60, more), full(4, 70, more)]).surplus(1, RESTORED.clusterId));
     };
-    expect(surplus({ clusterId: RESTORED.clusterId })).toEqual(["full 3"]);
+    expect(surplus({ clusterId: RESTORED.clusterId })).toEqual(["full 900", "full 3"]);
     expect(surplus(RESTORED)).toEqual(["full 900", "full 3"]);
   });
 

@@ -7,10 +7,9 @@
  * positions, which a restore verifies by the hash chain. The one exception is the tail of a full backup (`tails.ts`).
  */
 import type { Lineage } from "@rookery/protocol/peer";
-import { ancestorsOf, isSuccessor } from "@rookery/server/internal";
+import { isSuccessor } from "@rookery/server/internal";
 import type { LogPosition } from "@rookery/storage";
 import { BackupError, zxidOf, zxidText } from "@rookery/zookeeper-files";
-import { beganBy } from "../incarnation.ts";
 import { isAfter } from "../positions.ts";
 import type { Until } from "../restore.ts";
 import type { Backup } from "./facts.ts";
@@ -161,16 +160,14 @@ export class Catalog {
 
   /**
    * The files that may be pruned if this ensemble's last `keep` full backups are retained. Every point in time since
-   * the oldest of those stays restorable. The backups of its sources count too, but the last one of each stays. Other
-   * ensembles are left alone.
+   * the oldest of those stays restorable. The backups of ensembles that ended before this one began count too, but the
+   * last one of each stays. Other ensembles are left alone.
    * @param mayGo - Whether a file may be removed. Those that may not do not count either.
    */
   surplus(keep: number, clusterId: string, mayGo: (backup: Backup) => boolean = () => true): readonly Backup[] {
     const own = this.history(clusterId);
     if (own === undefined) return [];
-    const sources = ancestorsOf(own);
-    // mutation: retention-follows-lineage
-    const line = this.histories.filter((one) => one === own || (sources.includes(one.clusterId) && one.gaveWayTo(own)));
+    const line = this.histories.filter((one) => one === own || one.endedBefore(own));
     const kept = new Set(
       line
         .flatMap((history) => history.fulls.filter((full) => !history.hasDiscardedTail(full)))
@@ -185,7 +182,8 @@ export class Catalog {
     // bridges a gap.
     const oldest = Math.min(...own.fulls.filter((full) => kept.has(full)).map(({ from }) => from.index));
     for (const full of own.fulls) if (own.hasDiscardedTail(full) && full.from.index > oldest) kept.add(full);
-    // A source may have writes that the restore has left out.
+    // An earlier ensemble may have writes that this one lacks, as when empty servers have bootstrapped in its place.
+    // mutation: retention-keeps-last-backup
     for (const history of line) kept.add(history.newest()?.path[0] ?? (history.fulls[0] as Backup));
     return line.flatMap(({ fulls, increments }) => {
       const needed = fulls.filter((full) => kept.has(full));
@@ -234,19 +232,15 @@ export class History {
   /** Whether this ensemble has taken the place of the other one. */
   continues(other: History): boolean {
     // mutation: restore-follows-lineage
-    return isSuccessor(this, other) && other.gaveWayTo(this);
+    return isSuccessor(this, other) && other.endedBefore(this);
   }
 
-  /**
-   * Whether these backups end before the restored ensemble began. A source that was backed up after a plain restore
-   * goes on beside a copy, however often that copy was backed up since.
-   */
+  /** @deprecated Use {@link History.endedBefore}. */
   gaveWayTo(restored: History): boolean {
-    const { lineage } = restored;
-    const wentOn = lineage !== undefined && lineage.replaces === undefined && this.untilMs > beganBy(lineage.epoch);
-    return this.endedBefore(restored) && !wentOn;
+    return this.endedBefore(restored);
   }
 
+  /** Whether the last of these backups is older than the first of the other ensemble. */
   endedBefore({ firstMs }: History): boolean {
     return this.untilMs < firstMs;
   }
