@@ -63,7 +63,7 @@ describe("a backup of a running server", { timeout: 120_000 }, () => {
     await zk.set("/orders", "second");
     for (const { problem } of await Promise.all(runs)) expect(problem).toBeUndefined();
     expect((await run({ incremental: true })).problem).toBeUndefined();
-    expect(await restored("again")).toMatch(/^Restored/);
+    expect((await restored("again")).line).toMatch(/^Restored/);
     const lines: string[] = [];
     await verify(target, (line) => lines.push(line));
     expect(lines).toEqual([
@@ -104,6 +104,12 @@ describe("a backup of a running server", { timeout: 120_000 }, () => {
     const socket = join(directory, "control");
     await expect(run({ target: socket })).rejects.toThrow("is not a regular file");
     expect((await stat(socket)).isSocket()).toBe(true);
+  });
+
+  it("is refused by a terminal, and not recorded as a success", async () => {
+    const stdout = vi.spyOn(process, "stdout", "get").mockReturnValue({ isTTY: true } as never);
+    await expect(run({ target: "-" }).finally(() => stdout.mockRestore())).rejects.toThrow("is a terminal");
+    expect(await readdir(directory)).not.toContain("last-backup");
   });
 
   it("is compressed on request when it goes to standard output", async () => {

@@ -1,5 +1,5 @@
 /** `rookery backup`: writes a backup to a file, to a backup directory, or to standard output. */
-import { statSync } from "node:fs";
+import { createWriteStream, fstatSync, statSync } from "node:fs";
 import { relative } from "node:path";
 import { pipeline } from "node:stream/promises";
 import {
@@ -127,11 +127,22 @@ async function readAgain(draft: string): Promise<void> {
 }
 
 async function toStandardOutput(directory: string, compress: boolean, signal: AbortSignal): Promise<Outcome> {
+  const { stdout } = process;
+  if (stdout.isTTY) {
+    throw new Refusal(
+      "Standard output is a terminal, which would corrupt the backup. Redirect it to a file or a pipe, and omit -t from docker exec, kubectl exec and ssh.",
+    );
+  }
   const source = await openSource(directory, undefined, signal);
   const check = new Check("The backup");
   try {
     const bytes = checked(source.bytes, check);
-    await pipeline(compress ? compressed(bytes) : bytes, process.stdout, { signal, end: false });
+    // If standard output is a file, Node's stream ignores a short write, as on a disk that is filling up.
+    const output =
+      stdout.fd !== undefined && fstatSync(stdout.fd).isFile()
+        ? createWriteStream("", { fd: stdout.fd, autoClose: false })
+        : stdout;
+    await pipeline(compress ? compressed(bytes) : bytes, output, { signal, end: output !== stdout });
   } finally {
     await source.close();
   }

@@ -23,14 +23,16 @@ function addRecover(program: Command, done: (code: number) => void): void {
     .description("rebuild an ensemble that has lost its quorum from the data of this stopped server")
     .addOption(new Option("--dry-run", "show what this server has, and change nothing"))
     .addOption(new Option("--clone", "the data directory is a copy, and the original ensemble goes on"))
+    .addOption(new Option("--force", "recover although the other servers still serve; that stops them"))
     .addHelpText("after", RECOVER_NOTES)
-    .action(async (options: ServerFlags & { dryRun?: true; clone?: true }) => {
+    .action(async (options: ServerFlags & { dryRun?: true; clone?: true; force?: true }) => {
       const { recover } = await import("./recover.ts");
       const server = await settingsToRead(options);
       if (server === undefined) return done(INVALID_INVOCATION);
       await run(done, async (signal) => {
-        const { dryRun: isDryRun = false, clone: isClone = false } = options;
-        for (const line of await recover({ directory: server.directory, isDryRun, isClone, signal })) say(line);
+        const { dryRun: isDryRun = false, clone: isClone = false, force: isForced, config } = options;
+        const request = { directory: server.directory, isDryRun, isClone, isForced, config, signal };
+        for (const line of await recover(request)) say(line);
       });
     });
 }
@@ -109,19 +111,10 @@ function addCopying(program: Command, done: (code: number) => void): void {
           const { ensemble: clusterId, identity } = options;
           const { directory, sid, storageEngine } = server;
           const intent = { isClone: options.clone, replaces: options.replace };
-          say(
-            await restore({
-              directory,
-              from,
-              until,
-              clusterId,
-              sid,
-              signal,
-              storageEngine,
-              keys: { identity },
-              intent,
-            }),
-          );
+          const request = { directory, from, until, clusterId, sid, signal, storageEngine, keys: { identity }, intent };
+          const { line, effect } = await restore(request);
+          process.stderr.write(`${effect}\n`);
+          say(line);
         });
       },
     );
@@ -358,7 +351,7 @@ pod, container or instance.
 const RESTORE_NOTES = `
 The data directory must be new or empty, except for myid. No server starts from it until the restore is complete.
 In an ensemble, restore one server and start it. Then start the others with nothing but myid in their data
-directories: they replicate the data from the first.
+directories, and with no log in dataLogDir: they replicate the data from the first.
 
 Without --replace or --clone, the backup's ensemble is replaced only if the restored one serves at the address
 of one of its voters.
@@ -372,7 +365,9 @@ Examples:
 const RECOVER_NOTES = `
 The server becomes the first member of a new ensemble, with a new cluster id and the members of its server.N
 lines. Writes that it lacks are lost, so choose the survivor for which --dry-run shows the highest zxid. Its
-old data stays in a subdirectory. The other servers join with nothing but myid in their data directories.
+old data stays in a subdirectory. The other servers join with nothing but myid in their data directories,
+and with no log in dataLogDir. The command first asks the other servers, for up to four seconds, and refuses if
+the ensemble still serves.
 
 Examples:
   rookery recover --config zoo.cfg --dry-run

@@ -1,7 +1,10 @@
 /** What commands print reaches a reader that is slower than they are. */
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
+import { statSync } from "node:fs";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { useRookery } from "../../test/processes.ts";
 
 const MAIN = fileURLToPath(new URL("../../dist/main.js", import.meta.url));
 const BACKUP = fileURLToPath(
@@ -12,4 +15,25 @@ it("prints the whole state into a pipe", { timeout: 120_000 }, () => {
   const script = `"$0" "$1" state "$2" --json | { read -r first; cat; } | wc -c`;
   const piped = execFileSync("bash", ["-c", script, process.execPath, MAIN, BACKUP], { encoding: "utf8" });
   expect(Number(piped)).toBeGreaterThan(600_000);
+});
+
+describe("a backup to standard output", { timeout: 120_000 }, () => {
+  const at = useRookery();
+
+  it("fails if the file cannot take its last bytes, and restore names only its zxid", () => {
+    const { out, problem } = at.run("restore", BACKUP, "--data-dir=data");
+    expect(out).toMatch(/^Restored \d+ records up to zxid 0x100000050 into .*\n$/);
+    expect(problem).toMatch(/^This replaces ensemble/);
+    const backUp = (before: string) => {
+      const script = `{ ${before}; "$0" "$1" backup - --data-dir=data; } > copy`;
+      return spawnSync("bash", ["-c", script, process.execPath, MAIN], { cwd: at.directory, encoding: "utf8" });
+    };
+    expect(backUp("true").status).toBe(0);
+    expect(at.run("verify", "copy").code).toBe(0);
+    // The limit is in KiB. Bytes before the backup put only its last byte beyond the limit.
+    const { size } = statSync(join(at.directory, "copy"));
+    const padding = 1024 - ((size - 1) % 1024);
+    const limited = backUp(`ulimit -f ${(size + padding - 1) / 1024}; head -c ${padding} /dev/zero`);
+    expect([limited.status, limited.stderr]).toEqual([1, expect.stringContaining("EFBIG")]);
+  });
 });

@@ -40,8 +40,14 @@ export interface RestoreRequest {
   readonly intent?: RestoreOptions;
 }
 
-/** Returns the lines that say what was done, and what that means for the backup's ensemble. */
-export async function restore(request: RestoreRequest): Promise<string> {
+export interface RestoreOutcome {
+  /** What was done. Scripts read the zxid from this line. */
+  readonly line: string;
+  /** What the restore means for the backup's ensemble. */
+  readonly effect: string;
+}
+
+export async function restore(request: RestoreRequest): Promise<RestoreOutcome> {
   const { directory, from, until, clusterId, sid, signal, storageEngine, keys, intent = {} } = request;
   const progress = new Progress("restoring", signal);
   const fill = (parts: readonly Part[]) =>
@@ -63,10 +69,11 @@ export async function restore(request: RestoreRequest): Promise<string> {
     : await fill(from.map((path) => partAt(path, keys, signal)));
   const { position, rows, entries } = restored;
   const changes = entries === 0 ? "" : ` and ${entries} ${entries === 1 ? "change" : "changes"}`;
-  return `Restored ${rows} records${changes} up to zxid ${zxidText(position)} into ${directory} (${progress.end()}).\n${effectOf(restored, intent)}`;
+  const line = `Restored ${rows} records${changes} up to zxid ${zxidText(position)} into ${directory} (${progress.end()}).`;
+  return { line, effect: effectOf(restored, intent) };
 }
 
-function effectOf({ source, position }: Restored, { isClone, replaces }: RestoreOptions): string {
+function effectOf({ source }: Restored, { isClone, replaces }: RestoreOptions): string {
   const ensemble = `ensemble ${source?.clusterId}`;
   if (isClone === true) return `This is a clone: ${ensemble} is not affected.`;
   const when =
@@ -74,7 +81,7 @@ function effectOf({ source, position }: Restored, { isClone, replaces }: Restore
       ? "its servers stop when they meet the restored one."
       : "its servers stop if the restored one serves at a voter's address. To stop them on any contact, restore with --replace. For a copy, use --clone.";
   return (
-    `This replaces ${ensemble}: ${when}\nIts writes after zxid ${zxidText(position)} (${timeText(source?.untilMs ?? 0)}) are lost. ` +
+    `This replaces ${ensemble}: ${when}\nIts writes after the restored zxid (${timeText(source?.untilMs ?? 0)}) are lost. ` +
     'To keep them, do not start this data while that ensemble serves, and prefer "rookery recover" on a server that has them.'
   );
 }
