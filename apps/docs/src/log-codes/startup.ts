@@ -8,7 +8,7 @@ export const STARTUP: readonly Topic[] = [
       {
         text: "One setting is invalid, so the server cannot start",
         action:
-          "Correct the setting. Each line of the error shows the value, where it came from and what is allowed. An invalid [security setting](security.md#invalid-settings) is never ignored.",
+          "Correct the setting. Each line of the error shows the value, where it came from and what is allowed. An invalid [security setting](security.md#invalid-settings) stops the start, unless ZooKeeper serves with it.",
       },
       {
         code: "SETTING_COERCED",
@@ -27,9 +27,23 @@ export const STARTUP: readonly Topic[] = [
       },
       {
         code: "JVM_SCRIPT_NOT_RUN",
-        text: "scripts are parsed, not executed",
-        action:
-          "Move the setting into `zoo.cfg`. `java.env` or `zookeeper-env.sh` sets the flag under a condition or by a command.",
+        text: "ignoreEnvScripts is set, so this script is not run",
+        action: "Move the script's settings into `zoo.cfg`, and remove the script.",
+      },
+      {
+        code: "JVM_SCRIPT_COMMAND_FAILED",
+        text: "a command of a script failed",
+        action: "Fix the line of `java.env` or `zookeeper-env.sh`. The flags that it would set are missing.",
+      },
+      {
+        code: "JVM_SCRIPT_WRITABLE",
+        text: "every user can change this script",
+        action: "Remove the write permission. Any local user could run commands as the server.",
+      },
+      {
+        code: "JAAS_SECTION_MISSING",
+        text: "no client can authenticate with SASL",
+        action: "Correct `sasl.serverconfig`, or add that section to the JAAS file.",
       },
       {
         code: "SETTING_IGNORED",
