@@ -1,6 +1,12 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { defineConfig } from "tsup";
 
+/**
+ * Both formats share one set of declarations, so that a class is one type in a project that mixes them. With
+ * `"module": "node16"`, TypeScript resolves this import but reports it (TS1479).
+ */
+const COMMONJS_TYPES = '// @ts-ignore\nexport * from "./index.js";\n';
+
 const NAMES = "ACL, CreateMode, Event, Exception, Id, Permission, State, createClient";
 
 /** The declarations of each file below `lib/`. `src/bundle.ts` has the values. */
@@ -32,7 +38,7 @@ export default defineConfig({
       "export default zookeeper;\n",
     ];
     await writeFile("dist/index.js", wrapper.join("\n"));
-    await writeFile("dist/index.d.cts", 'export * from "./index.js";\n');
+    await writeFile("dist/index.d.cts", COMMONJS_TYPES);
     await mkdir("dist/lib", { recursive: true });
     for (const [name, declarations] of Object.entries(LIB)) {
       await writeFile(`dist/lib/${name}.cjs`, `module.exports = require("../index.cjs").lib.${name};\n`);

@@ -1,6 +1,12 @@
 import { copyFile, writeFile } from "node:fs/promises";
 import { defineConfig } from "tsup";
 
+/**
+ * Both formats share one set of declarations, so that a class is one type in a project that mixes them. With
+ * `"module": "node16"`, TypeScript resolves this import but reports it (TS1479).
+ */
+const COMMONJS_TYPES = '// @ts-ignore\nexport * from "./index.js";\n';
+
 export default defineConfig([
   // The builds run side by side, so this one spares the other's files.
   {
@@ -28,7 +34,7 @@ export default defineConfig([
       options.logOverride = { "empty-import-meta": "silent" };
     },
     async onSuccess() {
-      await writeFile("dist/testing/index.d.cts", 'export * from "./index.js";\n');
+      await writeFile("dist/testing/index.d.cts", COMMONJS_TYPES);
       await copyFile("node_modules/@rookery/protocol/dist/peer/LICENSES.txt", "dist/testing/LICENSES.txt");
     },
   },

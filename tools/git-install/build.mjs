@@ -138,7 +138,8 @@ async function buildCommonJs(name, { types, require: target }) {
   const declarations = relative(dirname(target.types), types)
     .replaceAll("\\", "/")
     .replace(/\.d\.ts$/, ".js");
-  writeFileSync(target.types, `export * from "${declarations}";\n`);
+  // As in packages/client/tsup.config.ts.
+  writeFileSync(target.types, `// @ts-ignore\nexport * from "${declarations}";\n`);
 }
 
 /**
