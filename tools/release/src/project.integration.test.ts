@@ -3,7 +3,7 @@
  * with the real packages.
  */
 import { execSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
@@ -33,7 +33,7 @@ function pack(name: string, label: string, [dependency, spec]: readonly string[]
     "package/package.json": { name, version: "1.0.0", dependencies: dependency ? { [dependency]: spec } : {} },
     "package/index.js": `module.exports = "${label}"${dependency ? ` + " " + require("${dependency}")` : ""};`,
   });
-  const archive = join(scratch, `${label}.tgz`);
+  const archive = join(scratch, `rookery-${label}.tgz`);
   sh(directory, `tar czf "${archive}" package`);
   return archive;
 }
@@ -45,28 +45,37 @@ const dropIn = { name: OLD_NAME, path: above(OLD_NAME, "drop-in") };
 const library = pack("library", "library", [OLD_NAME, `file:${pack(OLD_NAME, "old")}`]);
 const dependencies = { library: `file:${library}` };
 const FROZEN = { npm: "npm ci --no-audit", pnpm: "pnpm install --frozen-lockfile" };
+const AUTHOR = "-c user.name=test -c user.email=test@example.org -c commit.gpgsign=false";
 const exportOf = (directory: string, name: string) => sh(directory, `node -p "require('${name}')"`);
 
-it.for(["npm", "pnpm"] as const)("installs into a project of %s, which then needs only its own files", (manager) => {
-  const directory = directoryWith({ "package.json": { private: true, dependencies } });
-  sh(directory, `${manager} install`);
-  expect(exportOf(directory, "library")).toBe("library old");
-  const project = findProject(directory);
-  expect(project.manager).toBe(manager);
-  installInto(project, [client, dropIn]);
-  expect(exportOf(directory, "library")).toBe("library drop-in client");
+it.for(["npm", "pnpm"] as const)(
+  "installs into a project of %s, whose clone then needs only its own files",
+  (manager) => {
+    const directory = directoryWith({
+      "package.json": { private: true, dependencies },
+      ".gitignore": "node_modules\n*.tgz\n",
+    });
+    sh(directory, `${manager} install`);
+    expect(exportOf(directory, "library")).toBe("library old");
+    const project = findProject(directory);
+    expect(project.manager).toBe(manager);
+    installInto(project, [client, dropIn]);
+    expect(exportOf(directory, "library")).toBe("library drop-in client");
 
-  // A later run brings other contents under the same version.
-  installInto(project, [{ ...client, path: pack(client.name, "newer") }, recipes]);
-  const moved = directoryWith({});
-  cpSync(directory, moved, { recursive: true, filter: (path) => !path.endsWith("node_modules") });
-  rmSync(directory, { recursive: true });
-  sh(moved, FROZEN[manager]);
-  expect([exportOf(moved, "library"), exportOf(moved, recipes.name)]).toEqual([
-    "library drop-in newer",
-    "recipes newer",
-  ]);
-});
+    // A later run brings other contents under the same version.
+    installInto(project, [{ ...client, path: pack(client.name, "newer") }, recipes]);
+    const archives = readdirSync(join(directory, "vendor")).map((name) => name.replace(/-\w{8}\.tgz$/, ""));
+    expect(archives.sort()).toEqual([".gitignore", "rookery-drop-in", "rookery-newer", "rookery-recipes"]);
+    const moved = directoryWith({});
+    sh(directory, `git init -q && git add --all && git ${AUTHOR} commit -qm Install && git clone -q . "${moved}"`);
+    rmSync(directory, { recursive: true });
+    sh(moved, FROZEN[manager]);
+    expect([exportOf(moved, "library"), exportOf(moved, recipes.name)]).toEqual([
+      "library drop-in newer",
+      "recipes newer",
+    ]);
+  },
+);
 
 it.for([
   ["npm", { "package.json": { private: true, workspaces: ["apps/*"] } }],
@@ -77,6 +86,17 @@ it.for([
   installInto(findProject(join(root, "apps/a")), [client, dropIn]);
   expect(exportOf(join(root, "apps/a"), "library")).toBe("library drop-in client");
   if (manager === "pnpm") expect(readFileSync(join(root, "pnpm-workspace.yaml"), "utf8")).toContain("1.0.0 # kept");
+});
+
+it("warns if Git ignores the whole vendor directory, and keeps what else is in it", () => {
+  const own = { "vendor/.gitignore": "*.log", "vendor/other-12345678.tgz": "" };
+  const directory = directoryWith({ "package.json": {}, ".gitignore": "vendor/\n", ...own });
+  sh(directory, "git init -q");
+  using warn = vi.spyOn(console, "error").mockImplementation(() => {});
+  installInto(findProject(directory), [client]);
+  expect(warn.mock.calls.join()).toMatch(/Git ignores.*git add --force vendor\/rookery-client-/s);
+  expect(readFileSync(join(directory, "vendor/.gitignore"), "utf8")).toMatch(/^\*\.log\n#/);
+  expect(readdirSync(join(directory, "vendor"))).toContain("other-12345678.tgz");
 });
 
 it("restores the project's files when the installation fails", () => {

@@ -2,9 +2,9 @@
  * Installs packed packages into a user's project, with the project's npm or pnpm. The archives stay in its `vendor`
  * directory under relative paths, so the project installs again on a machine without this repository.
  */
-import { execSync } from "node:child_process";
+import { execSync, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, delimiter, dirname, join, relative, resolve, sep } from "node:path";
 import { parseDocument } from "yaml";
 
@@ -22,6 +22,11 @@ export const OLD_NAME = "node-zookeeper-client";
 const SECTIONS = ["dependencies", "devDependencies", "optionalDependencies"];
 const MARKS = { pnpm: ["pnpm-lock.yaml", "pnpm-workspace.yaml"], yarn: ["yarn.lock"], bun: ["bun.lock", "bun.lockb"] };
 const NPM_LOCKFILES = ["package-lock.json", "npm-shrinkwrap.json"];
+const LOCKFILES = [...NPM_LOCKFILES, "pnpm-lock.yaml"];
+/** The names that {@link vendorNameOf} gives to our archives. */
+const OUR_ARCHIVE = /^rookery-.+-[0-9a-f]{8}\.tgz$/;
+/** The usual .gitignore of a Node project has `*.tgz`. */
+const UNIGNORE = "!rookery-*.tgz";
 
 /** @param {string} directory @returns {Project} */
 export function findProject(directory) {
@@ -42,7 +47,8 @@ export function installInto(project, packed) {
   const archives = new Map(packed.map(({ name, path }) => [name, join(root, "vendor", vendorNameOf(path))]));
   try {
     for (const { name, path } of packed) files.write(archives.get(name) ?? "", readFileSync(path));
-    for (const lockfile of [...NPM_LOCKFILES, "pnpm-lock.yaml"]) files.remember(join(root, lockfile));
+    unignore(files, join(root, "vendor/.gitignore"));
+    for (const lockfile of LOCKFILES) files.remember(join(root, lockfile));
     // npm's override refers to a dependency of the root.
     for (const each of new Set(manager === "npm" ? [directory, root] : [directory])) depend(files, each, archives);
     if (manager === "pnpm") overrideForPnpm(files, root, archives);
@@ -54,6 +60,43 @@ export function installInto(project, packed) {
     const advice = `The project's files are as before. Run "${manager} install" there to restore node_modules.`;
     throw new Error(`${/** @type {Error} */ (error).message}\n${advice}`, { cause: error });
   }
+  removeReplaced(project);
+  warnIfIgnored(root, [...archives.values()]);
+}
+
+/** @param {Files} files @param {string} path */
+function unignore(files, path) {
+  const before = existsSync(path) ? readFileSync(path, "utf8") : "";
+  if (before.split(/\r?\n/).includes(UNIGNORE)) return;
+  files.write(path, `${before.replace(/(?<=[^\n])$/, "\n")}# package.json needs these archives.\n${UNIGNORE}\n`);
+}
+
+/**
+ * A rule in `vendor` has no effect if Git ignores the directory itself. @param {string} root @param {string[]} paths
+ */
+function warnIfIgnored(root, paths) {
+  const names = paths.map((path) => pathFrom(root, path));
+  // Without Git, or outside a repository, the status is not 0.
+  const { status, stdout } = spawnSync("git", ["check-ignore", "--", ...names], { cwd: root, encoding: "utf8" });
+  if (status !== 0) return;
+  console.error(
+    `Warning: Git ignores the archives, so a clone of the project cannot be installed. Run this in ${root}:\n` +
+      `  git add --force ${stdout.trim().split("\n").join(" ")}`,
+  );
+}
+
+/**
+ * Another member of a workspace may still use an older archive, and the lockfile then names it.
+ * @param {Project} project
+ */
+function removeReplaced({ directory, root }) {
+  const lists = [...LOCKFILES, "node_modules/.package-lock.json", "package.json", "pnpm-workspace.yaml"];
+  const named = [...lists.map((name) => join(root, name)), join(directory, "package.json")]
+    .filter((path) => existsSync(path))
+    .map((path) => readFileSync(path, "utf8"))
+    .join("\n");
+  for (const name of readdirSync(join(root, "vendor")))
+    if (OUR_ARCHIVE.test(name) && !named.includes(name)) rmSync(join(root, "vendor", name));
 }
 
 /** The nearest workspace that has the directory as a member. @param {string} directory */
