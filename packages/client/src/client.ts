@@ -26,7 +26,7 @@ import { childPages, type ListOptions } from "./calls/child-pages.ts";
 import { deleteGuaranteed } from "./calls/guaranteed-delete.ts";
 import { compress, decompress } from "./calls/gzip.ts";
 import { setIdempotent } from "./calls/idempotent-set.ts";
-import { type Creator, createOnce } from "./calls/protected-create.ts";
+import { type Create, createOnce } from "./calls/protected-create.ts";
 import {
   readAcl,
   readChildren,
@@ -52,6 +52,7 @@ import {
 import {
   CALL_RULES,
   CLOSE_RULES,
+  CREATE_OR_SET_RULES,
   CREATE_RULES,
   DELETE_RECURSIVE_RULES,
   DELETE_RULES,
@@ -86,6 +87,7 @@ import type {
   ClientStats,
   CloseOptions,
   CreateOptions,
+  CreateOrSetOptions,
   CreateResult,
   DeleteOptions,
   EnsureOptions,
@@ -359,7 +361,10 @@ export class Client implements AsyncDisposable {
     return new Client(this.session, path === "/" ? this.chroot : this.absolute(path), this.acl);
   }
 
-  /** Adds an identity to this and every later connection. `digest` credentials are `user:password`. */
+  /**
+   * Adds an identity to this and every later connection. `digest` credentials are `user:password`. Without a connection
+   * it resolves at once, and a later refusal leads to `auth-failed`.
+   */
   async addAuth(scheme: string, credentials: string | Uint8Array): Promise<void> {
     await this.session.addAuth(authInfo(scheme, credentials));
   }
@@ -446,15 +451,32 @@ export class Client implements AsyncDisposable {
   async create(path: string, data?: Uint8Array | string | null, options?: CreateOptions): Promise<CreateResult> {
     checkCall("create", options, CREATE_RULES, path);
     if (options?.protect !== undefined && options.protect !== false) return this.createProtected(path, data, options);
+    return this.sendCreate(path, data, options, undefined);
+  }
+
+  private sendCreate(
+    path: string,
+    data: Uint8Array | string | null | undefined,
+    options: CreateOptions | undefined,
+    hooks: Hooks | undefined,
+  ): Promise<CreateResult> {
     const { type, request } = this.createOperation(path, data, options);
     const call = requestOf(
       type,
       path,
       request,
       this.chroot === "" ? readCreated : (input) => this.readCreatedBelow(input),
+      hooks,
     );
-    const parents = options?.parents ?? false;
-    if (parents === false) return this.session.call(call, options);
+    if (options?.parents === undefined || options.parents === false) return this.session.call(call, options);
+    return this.sendWithParents(call, path, options);
+  }
+
+  private async sendWithParents(
+    call: Request<CreateResult>,
+    path: string,
+    options: CreateOptions,
+  ): Promise<CreateResult> {
     const limits = this.session.sharedLimits(options);
     try {
       return await this.session.call(call, expecting(limits, "NO_NODE"));
@@ -462,7 +484,7 @@ export class Client implements AsyncDisposable {
       if (!isCoordinationError(error, "NO_NODE")) throw error;
     }
     const above = parentPath(path);
-    await this.ensure(above, { container: parents === "container", acl: options?.acl }, limits);
+    await this.ensure(above, { container: options.parents === "container", acl: options.acl }, limits);
     return this.session.call(call, limits);
   }
 
@@ -477,16 +499,9 @@ export class Client implements AsyncDisposable {
     const { request } = this.createOperation(path, data, { mode, sequential, ttlMs, acl, gzip });
     const how = { mode, sequential, ttlMs, parents, acl: acl && aclOption(acl) };
     const limits = this.session.sharedLimits({ signal, timeoutMs, expectedCodes });
-    const creator: Creator = {
-      sessionId: () => this.sessionId,
-      isClosed: () => this.state === "closed",
-      create: (named) => this.create(named, request.data, { ...how, ...limits }),
-      delete: (named) => this.delete(named),
-      exists: (named, options) => this.exists(named, options),
-      listChildren: (parent, options) => this.listChildren(parent, options),
-      sync: (parent, options) => this.sync(parent, options),
-    };
-    return createOnce(creator, path, limits, onGivenUp);
+    const create: Create = (named, onAbandoned) =>
+      this.sendCreate(named, request.data, { ...how, ...limits }, { onAbandoned });
+    return createOnce(this.session, this, create, path, limits, onGivenUp);
   }
 
   private readCreatedBelow(input: JuteReader): CreateResult {
@@ -501,6 +516,33 @@ export class Client implements AsyncDisposable {
     if (options?.idempotent === true)
       return setIdempotent(this, path, record.data, record.version, this.session.sharedLimits(options));
     return this.session.call(requestOf(OpCode.setData, path, record, readStat), options);
+  }
+
+  /**
+   * Creates a persistent znode, or replaces its data if it exists, as Curator's `orSetData()` does. An existing znode
+   * costs one request and keeps its ACL. Await the call before the next write to the same znode, since it may take
+   * several requests.
+   *
+   * @throws CoordinationError `NO_NODE` if the parent is missing, `NO_AUTH` …
+   */
+  async createOrSet(path: string, data: Uint8Array | string | null, options?: CreateOrSetOptions): Promise<Stat> {
+    checkCall("createOrSet", options, CREATE_OR_SET_RULES, path);
+    const bytes = bytesOf(data, options);
+    const how = { parents: options?.parents, acl: options?.acl && aclOption(options.acl) };
+    const limits = this.session.sharedLimits(options);
+    // Another client may create or delete the znode between the two requests.
+    for (;;) {
+      try {
+        return await this.set(path, bytes, expecting(limits, "NO_NODE"));
+      } catch (error) {
+        if (!isCoordinationError(error, "NO_NODE")) throw error;
+      }
+      try {
+        return (await this.create(path, bytes, { ...how, ...expecting(limits, "NODE_EXISTS") })).stat;
+      } catch (error) {
+        if (!isCoordinationError(error, "NODE_EXISTS")) throw error;
+      }
+    }
   }
 
   /** Deletes a znode without children. @throws CoordinationError `NO_NODE`, `BAD_VERSION`, `NOT_EMPTY` */
@@ -581,7 +623,7 @@ export class Client implements AsyncDisposable {
   /**
    * The names of a znode's children, sorted by their UTF-8 bytes and read in pages as the loop advances. A child that
    * exists throughout is listed exactly once; one that is created or deleted meanwhile may be missing. ZooKeeper has no
-   * pagination, and sends the whole list at once.
+   * pagination, and sends the whole list at once. Names above 1,800 bytes come first.
    */
   async *listChildren(path: string, options?: ListOptions): AsyncGenerator<string, void, undefined> {
     checkCall("listChildren", options, LIST_RULES, path);
@@ -886,7 +928,7 @@ export class Client implements AsyncDisposable {
 
   private absolute(path: string): string {
     const problem = pathProblem(typeof path === "string" ? path : null);
-    if (problem !== undefined) throw badArgument(problem, path);
+    if (problem !== undefined) throw badArgument(`${problem}${segmentAdvice(path)}`, path);
     if (this.chroot === "") return path;
     return path === "/" ? this.chroot : this.chroot + path;
   }
@@ -969,6 +1011,11 @@ export class Client implements AsyncDisposable {
       },
     };
   }
+}
+
+/** A malformed absolute path often contains a key, such as a URL. */
+function segmentAdvice(path: unknown): string {
+  return typeof path === "string" && path.startsWith("/") ? " pathSegment(key) turns any string into one segment." : "";
 }
 
 /** The limits of one step, with the errors that the call handles itself. */

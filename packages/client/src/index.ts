@@ -41,9 +41,11 @@ export {
   isCoordinationError,
   type Outcome,
 } from "./errors.ts";
+export { checkedEmitter } from "./events.ts";
 export type { ConnectOptions, Servers } from "./options/options.ts";
 export { checkArgument, checkOptions, type OptionRules, type Rule, type Rules, rules } from "./options/validation.ts";
 export type { SessionEvents } from "./session/states.ts";
+export { jsonReplacer, pathSegment } from "./text.ts";
 export { type TraceContext, type Tracer, tracer } from "./tracing.ts";
 export type {
   AclResult,
@@ -53,6 +55,7 @@ export type {
   CloseOptions,
   CreateMode,
   CreateOptions,
+  CreateOrSetOptions,
   CreateResult,
   DeleteOptions,
   EnsureOptions,

@@ -2,7 +2,7 @@
 import type { Acl, SessionId, Zxid } from "@rookery/protocol/client";
 import type { CoordinationErrorCode } from "./errors.ts";
 
-/** What a server knows about a znode besides its data. */
+/** What a server knows about a znode besides its data. It has bigints, so `JSON.stringify` needs `jsonReplacer`. */
 export interface Stat {
   /** The zxid that created the znode. */
   readonly czxid: Zxid;
@@ -56,14 +56,18 @@ export interface RetryPolicy {
 }
 
 export interface GzipOptions {
-  /** The znode holds the data compressed, as with Curator's `compressed()` and `decompressed()`. Default false. */
+  /**
+   * The znode holds the data compressed, as with Curator's `compressed()` and `decompressed()`. Reading other data
+   * fails with `MARSHALLING_ERROR`, and `replyBytesMax` bounds the decompressed size. Default false.
+   */
   readonly gzip?: boolean | undefined;
 }
 
 export interface WatchableOptions extends CallOptions {
   /**
    * Called once, at the next change of what the call read. The watch survives reconnects. If the session expires, the
-   * listener gets a `gap`. The same function for the same path is registered once.
+   * listener gets a `gap`. The same function for the same path is registered once. Distinct functions accumulate until
+   * the znode changes. An error in a listener becomes an uncaught exception, and does not harm the client.
    */
   readonly watch?: WatchListener | undefined;
 }
@@ -100,6 +104,9 @@ export interface CreateOptions extends CallOptions, GzipOptions {
   readonly protect?: boolean | ProtectOptions | undefined;
 }
 
+/** `acl` and `parents` apply only if the znode is created. */
+export type CreateOrSetOptions = CallOptions & Pick<CreateOptions, "acl" | "parents" | "gzip">;
+
 export interface ProtectOptions {
   /**
    * Gets the function that removes a znode which may have been created although the call has failed. It is safe to call
@@ -122,7 +129,8 @@ export interface VersionOptions extends CallOptions {
 export interface SetOptions extends VersionOptions, GzipOptions {
   /**
    * Repeats the set after a broken connection, as Curator's `idempotent()` does. With a `version`, the call succeeds
-   * also if the znode has the next version and the same data, whoever wrote it. Default false.
+   * also if the znode has the next version and the same data, whoever wrote it. So do not build a counter on it. It
+   * fails with `SESSION_EXPIRED` if the session ends. Default false.
    */
   readonly idempotent?: boolean | undefined;
 }
@@ -132,6 +140,14 @@ export interface DeleteOptions extends VersionOptions {
    * Repeats the delete until the znode is gone or the client is closed, as Curator's `guaranteed()` does. `signal` and
    * `timeoutMs` end only the caller's wait. A missing znode counts as deleted, and one that was created after the call
    * is spared. Default false.
+   *
+   * - It keeps its place in the order of calls. After an outage it first reads the znode, and later calls wait for
+   *   those three round trips. It loses its place if the session expires, the server is overloaded or read-only, or the
+   *   connection breaks four times.
+   * - It recognises the znode by its zxid. Another client's znode that is newer than this client's last reply is dated
+   *   by the clocks, so keep those in sync. The check is not atomic with the delete.
+   * - After an outage, it fails with `NO_AUTH` for a znode that it may not read, unless the parent's children are
+   *   unchanged.
    */
   readonly guaranteed?: boolean | undefined;
 }
@@ -246,7 +262,7 @@ export interface WatchOptions extends CallOptions {
  * - `suspended`: there is no connection, and the session may be alive or over. Stop doing what only its holder may do.
  *   Calls wait.
  * - `expired`: the session is over, with its ephemerals and locks. The next one begins by itself, unless `renewSession`
- *   is false.
+ *   is false. If only the server's answers were lost, it keeps the ephemerals for up to one more session timeout.
  * - `auth-failed`: a server refused the credentials. This state is final: make another client.
  * - `closed`: this state is final, too.
  */

@@ -21,6 +21,45 @@ afterAll(async () => {
   await server.stop();
 });
 
+describe("createOrSet", () => {
+  it("creates a missing znode, and replaces the data of one that exists", async () => {
+    await expect(zk.createOrSet("/put/a", "1")).rejects.toMatchObject({ code: "NO_NODE" });
+    expect(await zk.createOrSet("/put/a", "1", { parents: true })).toMatchObject({ version: 0 });
+    expect(await zk.createOrSet("/put/a", "2", { gzip: true })).toMatchObject({ version: 1 });
+    expect(`${(await zk.get("/put/a", { gzip: true })).data}`).toBe("2");
+  });
+
+  it("succeeds for all callers that race to create the znode", async () => {
+    const stats = await Promise.all(["1", "2", "3"].map((data) => zk.createOrSet("/raced", data)));
+    expect(stats.map(({ version }) => version)).toEqual([0, 1, 2]);
+    expect(`${(await zk.get("/raced")).data}`).toBe("3");
+  });
+
+  it.each([{ version: 1 }, { mode: "ephemeral" }, { sequential: true }])("refuses %o", async (options) => {
+    await expect(zk.createOrSet("/refused", "", options as object)).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
+  });
+});
+
+it("onConnectError gets each failed attempt while connect goes on trying", async () => {
+  await using gate = await startTestGate({ server: server.port });
+  gate.refuseConnections(true);
+  const errors: Error[] = [];
+  const onConnectError = (error: Error) => gate.refuseConnections(errors.push(error) < 2);
+  await using client = await connect(gate.connectString, { onConnectError });
+  expect(client.state).toBe("connected");
+  expect(errors.map(({ message }) => message)).toEqual(Array(2).fill(expect.stringContaining(gate.connectString)));
+});
+
+it("onConnectError gets the failure of a function that gives the servers", async () => {
+  let calls = 0;
+  const failure = new Error("no registry");
+  const onConnectError = vi.fn();
+  await using _ = await connect(() => (++calls === 2 ? Promise.reject(failure) : server.connectString), {
+    onConnectError,
+  });
+  expect(onConnectError.mock.calls).toEqual([[failure]]);
+});
+
 describe("gzip", () => {
   it("writes the bytes that Curator writes, and reads them in every call", async () => {
     await zk.create("/zipped", "hello hello hello", { gzip: true });

@@ -81,6 +81,12 @@ describe("the caller is told the truth by", () => {
     check: onSuccess((tree) => expect(tree.get("/a")).toMatchObject({ data: "1", version: 1 })),
   });
 
+  survives("createOrSet", {
+    act: ({ client, limits }) => client.createOrSet("/a/new", "1", limits),
+    rival: ({ client }) => client.create("/a/new", "2"),
+    check: onSuccess((tree) => expect(tree.get("/a/new")?.data).toBe("1")),
+  });
+
   survives("an idempotent set", {
     act: ({ client, limits }) => client.set("/a", "1", { version: 0, idempotent: true, ...limits }),
     pairs: Math.max(PAIRS, 20),

@@ -4,7 +4,7 @@ import { inspect } from "node:util";
 import { EventType, OpCode } from "@rookery/protocol/client";
 import { startTestEnsemble, startTestServer, type TestServer } from "@rookery/server/testing";
 import { FakeServer, type Peer } from "@rookery/testkit/fake-server";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { connectIn } from "../src/client.ts";
 import { type Environment, realEnvironment } from "../src/environment.ts";
 import { type Client, type ConnectionMessage, connect, isTransient, retry, type WatchEvent } from "../src/index.ts";
@@ -444,6 +444,46 @@ describe("a create that is protected", () => {
     await lost;
     server.refuseConnections(false);
     await expect.poll(async () => (await zk.getChildren("/")).children).toEqual(["zookeeper"]);
+  });
+
+  /** The operations that any client begins from now on. */
+  function operations(): string[] {
+    const seen: string[] = [];
+    const onStart = (message: unknown) => void seen.push((message as { operation: string }).operation);
+    subscribe("rookery:client:call:start", onStart);
+    onTestFinished(() => void unsubscribe("rookery:client:call:start", onStart));
+    return seen;
+  }
+
+  // kills mutation: late-reply-names
+  it("that is given up on a live connection is removed without a search", async () => {
+    const seen = operations();
+    const removals: Promise<void>[] = [];
+    const protect = { onGivenUp: (remove: () => Promise<void>) => void removals.push(remove()) };
+    server.pause();
+    for (const path of ["/member-", "/missing/member-"])
+      await expect(zk.create(path, "", { ...how, protect, timeoutMs: 1 })).rejects.toMatchObject({ code: "TIMEOUT" });
+    server.resume();
+    await Promise.all(removals);
+    expect(seen).toEqual(["create", "create", "delete"]);
+    expect((await zk.getChildren("/")).children).toEqual(["zookeeper"]);
+  });
+
+  it("shares one search with the other creates of a broken connection, and they keep their order", async () => {
+    const seen = operations();
+    void server.loseNextReply({ opcode: OpCode.create2, session: zk.sessionId });
+    const created = await Promise.all(Array.from({ length: 50 }, () => zk.create("/member-", "", how)));
+    expect(seen.filter((operation) => operation === "getChildren")).toHaveLength(1);
+    const numbers = created.map(({ path }) => path.slice(-10));
+    expect(numbers).toEqual(numbers.toSorted());
+    expect((await zk.getChildren("/")).children).toHaveLength(51);
+  });
+
+  it("keeps its own timeout while it waits for the shared search", async () => {
+    void server.loseNextReply({ opcode: OpCode.create2, session: zk.sessionId });
+    server.refuseConnections(true);
+    const error = await errorOf(zk.create("/member-", "", { ...how, timeoutMs: 300 }));
+    expect(error).toMatchObject({ code: "TIMEOUT", outcome: "unknown", operation: "create" });
   });
 
   it("refuses what is no protection before anything is sent", async () => {

@@ -118,6 +118,7 @@ export {
   type SemaphoreCount,
   type SemaphoreOptions,
   type WaitOptions,
+  type Work,
   type WriteLease,
   WriteLock,
 } from "./locks/index.ts";

@@ -26,7 +26,7 @@ it("the README's example runs", async () => {
   await run(async (of) => {
     reports.push(of);
   });
-  expect(reports).toEqual([{ signal: expect.any(AbortSignal), fencingToken: expect.any(BigInt) }]);
+  expect(reports).toEqual([{ signal: expect.any(AbortSignal), fencingToken: expect.stringMatching(/^\d+$/) }]);
 });
 
 const [, examples = ""] = /\n## Examples\n([\s\S]*?)\n## /.exec(readme) ?? [];

@@ -1,6 +1,6 @@
 /** Every public entry point refuses a likely mistake, and ignores other fields of its options. */
-import type { Client } from "@rookery/client";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { type Client, pathSegment } from "@rookery/client";
+import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import * as recipes from "../src/index.ts";
 import { startWorld, type World } from "./world.ts";
 
@@ -230,4 +230,22 @@ it("a SharedCount may stand for the limit of a Semaphore", async () => {
 
 it("an item that is no bytes needs a codec", async () => {
   await expect(new recipes.Queue(zk, "/a").offer({} as never)).rejects.toEqual(refusal("jsonCodec"));
+});
+
+it("a path with a URL in it is refused for its empty segment, and pathSegment repairs it", async () => {
+  const url = "https://example.org/a";
+  expect(() => new recipes.Mutex(zk, `/locks/${url}`)).toThrow(/empty segment.*pathSegment/);
+  await expect(zk.get(`/locks/${url}`)).rejects.toThrow(/empty component.*pathSegment/);
+  await using lease = await new recipes.Mutex(zk, `/locks/${pathSegment(url)}`).acquire();
+  expect(lease.path).toMatch(/^\/locks\/[^/]+\/[^/]+$/);
+});
+
+it("a cache warns of a codec that it ignores, and of a listener for an event that it lacks", async () => {
+  using warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  await using cache = new recipes.NodeCache(zk, "/coded", { codec: recipes.textCodec } as object);
+  (cache.events as NodeJS.EventEmitter).on("changed", () => {});
+  expect(warn.mock.calls.map(([text]) => text)).toEqual([
+    expect.stringContaining("NodeCache ignores the option codec"),
+    'A cache has no event "changed". Its events are: change, problem.',
+  ]);
 });

@@ -12,6 +12,9 @@ export interface Turn {
   readonly connection: object | undefined;
 }
 
+/** What became of a request after its caller gave up. `refused`: it was not applied. `lost`: that is unknown. */
+export type LateReply<T> = { readonly value: T } | "refused" | "lost";
+
 /** An operation, its record, and how to read the reply. */
 export interface Request<T> {
   readonly op: number;
@@ -31,6 +34,8 @@ export interface Request<T> {
   readonly onReply?: ((err: number) => void) | undefined;
   /** Called in place of `onReply` if the caller has given up. */
   readonly onLateReply?: ((err: number) => void) | undefined;
+  /** Called before the promise is rejected, if the caller gives up after the request was sent. */
+  readonly onAbandoned?: ((late: Promise<LateReply<unknown>>) => void) | undefined;
   readonly turn?: Turn | undefined;
 }
 
@@ -42,6 +47,8 @@ export class Call {
   xid = 0;
   /** Called with the reply's error code (0 for none), even if the caller has given up. */
   onAnswer: ((err: number) => void) | undefined;
+  /** Resolves the promise that `onAbandoned` was given. */
+  resolveLate: ((reply: LateReply<unknown>) => void) | undefined;
   /** True once the promise is settled. A reply that comes later is dropped. */
   settled = false;
   /** When the call was made, in milliseconds; −1 if nobody listens to the diagnostics channels. */

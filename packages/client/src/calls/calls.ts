@@ -157,7 +157,7 @@ export class Calls {
     this.submit(call);
   }
 
-  /** Fails the call for its caller. A reply that comes later is dropped. */
+  /** Fails the call for its caller. A reply that comes later goes only to the request's hooks. */
   private giveUp(call: Call, code: "ABORTED" | "TIMEOUT", text: string, cause: unknown): void {
     if (call.settled) return;
     const sent = call.xid !== 0;
@@ -167,7 +167,12 @@ export class Calls {
       const { waiting } = this;
       if (waiting.length - this.waitingCount > Math.max(SETTLED_MAX, this.waitingCount))
         waiting.keep((each) => !each.settled && each !== call);
-    }
+    } else
+      call.request.onAbandoned?.(
+        new Promise((resolve) => {
+          call.resolveLate = resolve;
+        }),
+      );
     this.settle(call, callError(call, code, text, sent && call.request.isWrite ? "unknown" : "not-applied", cause));
   }
 
@@ -280,6 +285,7 @@ export class Calls {
     call.onAnswer?.(err);
     if (call.settled) {
       request.onLateReply?.(err);
+      call.resolveLate?.(err === 0 ? { value: this.read(call, input) } : lateError(call, err));
     } else if (err === 0) {
       const value = this.read(call, input);
       if (request.isWrite) this.leaderClock.onWrite(request.operation, value);
@@ -304,6 +310,7 @@ export class Calls {
     try {
       return call.request.read(input);
     } catch (error) {
+      call.resolveLate?.("lost");
       this.settle(call, protocolError(error as Error));
       throw error;
     }
@@ -326,6 +333,7 @@ export class Calls {
     const text = `is answered by ${bytes} bytes, and replyBytesMax is ${this.options.replyBytesMax}`;
     const outcome = call.request.isWrite ? "unknown" : "not-applied";
     this.settle(call, callError(call, "REPLY_TOO_LARGE", text, outcome));
+    call.resolveLate?.("lost");
     header.skip(8);
     call.request.onLateReply?.(header.int());
     if (this.waitingCount > 0) this.pump();
@@ -349,6 +357,7 @@ export class Calls {
       const { turn, isWrite } = call.request;
       if (turn !== undefined && !call.settled) this.turns.add(turn);
       if (createsOf(call.request).length > 0) this.lostCreates.push(call);
+      call.resolveLate?.("lost");
       this.settle(call, callError(call, code, text, isWrite ? "unknown" : "not-applied", cause));
     }
     this.lostCreates = this.lostCreates.slice(-this.options.inFlightMax);
@@ -380,6 +389,10 @@ export class Calls {
     const durationMs = this.environment.nowMs() - call.startedMs;
     callEnd.publish({ call, operation, path, durationMs, ...(error === undefined ? {} : { error }) });
   }
+}
+
+function lateError({ request }: Call, err: number): "refused" | "lost" {
+  return serverError(err, request.operation, request.path, request.isWrite).outcome === "unknown" ? "lost" : "refused";
 }
 
 const NO_CREATES: readonly CreateRequest[] = [];

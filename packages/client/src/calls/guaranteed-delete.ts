@@ -12,10 +12,9 @@ import type { Session } from "../session/session.ts";
 import type { CallOptions, Stat } from "../types.ts";
 import { offAbort, onAbort } from "./aborts.ts";
 import type { Turn } from "./call.ts";
-import { RETRYABLE } from "./protected-create.ts";
 import { readData, readNothing, readStat } from "./replies.ts";
 import { requestOf } from "./requests.ts";
-import { pause } from "./retry.ts";
+import { isTransient, pause } from "./retry.ts";
 import { TargetZnode } from "./target-znode.ts";
 
 export interface Deletion {
@@ -71,7 +70,7 @@ async function deleteUntilGone(session: Session, deletion: Deletion): Promise<vo
         return;
       } catch (error) {
         if (isCoordinationError(error, "NO_NODE")) return;
-        if (!isCoordinationError(error, ...RETRYABLE, "NOT_READ_ONLY"))
+        if (!isCoordinationError(error) || !(isTransient(error) || error.code === "NOT_READ_ONLY"))
           throw isUncertain ? afterEarlierWrite(error, "delete", path) : error;
         isUncertain ||= error.outcome === "unknown";
         if (error.code === "CONNECTION_LOSS" && inTurn++ < ATTEMPTS_IN_TURN) continue;

@@ -1,36 +1,34 @@
 /**
  * A create that is safe to repeat. The name carries a random id. After a broken connection, the client looks for a
  * znode with that id before it creates another. The layout is Curator's: `_c_<uuid>-<name>`.
+ *
+ * A create that its caller gives up needs no search while the connection lives: its late reply names the znode.
  */
 import { randomUUID } from "node:crypto";
-import { joinPath } from "@rookery/protocol/client";
-import { afterEarlierWrite, CoordinationError, type CoordinationErrorCode, isCoordinationError } from "../errors.ts";
+import { baseName, joinPath } from "@rookery/protocol/client";
+import { afterEarlierWrite, CoordinationError, isCoordinationError } from "../errors.ts";
+import type { Session } from "../session/session.ts";
 import type { CallOptions, CreateResult, Stat } from "../types.ts";
-import type { ListOptions } from "./child-pages.ts";
-import { retry } from "./retry.ts";
+import { offAbort, onAbort } from "./aborts.ts";
+import type { LateReply, Request } from "./call.ts";
+import { type Lister, LostCreate } from "./lost-creates.ts";
+import { isTransient, pause, retry } from "./retry.ts";
 
 /** The client methods that {@link createOnce} uses. */
-export interface Creator {
-  sessionId(): bigint;
-  isClosed(): boolean;
-  create(path: string): Promise<CreateResult>;
+export interface Creator extends Lister {
   delete(path: string): Promise<void>;
-  exists(path: string, options?: CallOptions): Promise<Stat | undefined>;
-  listChildren(path: string, options: ListOptions): AsyncIterable<string>;
-  sync(path: string, options?: CallOptions): Promise<void>;
+  exists(path: string, options: CallOptions): Promise<Stat | undefined>;
 }
 
-/** The longest pause before another try, in milliseconds. */
+/** Sends one create, and first creates missing parents if the caller has asked for that. */
+export type Create = (path: string, onAbandoned: Request<unknown>["onAbandoned"]) => Promise<CreateResult>;
+
+/** Resolves with the name of the znode that an unanswered create has made; undefined if it has made none. */
+type Lookup = () => Promise<string | undefined>;
+
+/** The first pause and the longest pause before another try, in milliseconds. */
+const PAUSE_MS = 50;
 const PAUSE_MS_MAX = 1000;
-/** Errors after which the removal of a leftover znode is retried. */
-export const RETRYABLE: readonly CoordinationErrorCode[] = [
-  "CONNECTION_LOSS",
-  "SESSION_EXPIRED",
-  "SESSION_MOVED",
-  "THROTTLED",
-  "TIMEOUT",
-  "OVERLOADED",
-];
 
 /**
  * Creates the znode exactly once, however often the connection breaks.
@@ -39,7 +37,9 @@ export const RETRYABLE: readonly CoordinationErrorCode[] = [
  * @param onGivenUp - Gets the removal of a znode that may have been created although the call has failed.
  */
 export async function createOnce(
+  session: Session,
   client: Creator,
+  create: Create,
   path: string,
   limits: CallOptions,
   onGivenUp: (remove: () => Promise<void>) => void,
@@ -49,94 +49,111 @@ export async function createOnce(
   const parent = path.slice(0, slash) || "/";
   const id = `_c_${randomUUID()}-`;
   const named = joinPath(parent, `${id}${path.slice(slash + 1)}`);
-  let isUncertain = false;
-  let session = 0n;
+  /** Set while a create may have been applied. */
+  let lookup: Lookup | undefined;
+  let sentIn = 0n;
+  const search = (): Lookup => {
+    const lost = new LostCreate(session, client, parent, id);
+    return () => lost.find();
+  };
+  const onAbandoned = (late: Promise<LateReply<unknown>>) => {
+    const known = late.then((reply): Lookup => {
+      // mutation: late-reply-names
+      if (reply === "lost") return search();
+      return async () => (reply === "refused" ? undefined : baseName((reply.value as CreateResult).path));
+    });
+    lookup = async () => (await known)();
+  };
   const act = async () => {
-    if (isUncertain) {
-      const found = await find(client, parent, id, limits);
+    if (lookup !== undefined) {
+      const name = await within(session, limits, path, lookup());
+      const found = name === undefined ? undefined : joinPath(parent, name);
+      const stat = found === undefined ? undefined : await client.exists(found, limits);
       // The servers may still have the session that this client has given up. A znode that it created is about to be
       // deleted, and its create request may still arrive.
-      if (client.sessionId() !== session)
-        throw new CoordinationError("SESSION_EXPIRED", "the session that sent it has expired");
-      if (found !== undefined) return found;
-      isUncertain = false;
+      if (session.id !== sentIn) throw new CoordinationError("SESSION_EXPIRED", "the session that sent it has expired");
+      if (found !== undefined && stat !== undefined) return { path: found, stat };
+      lookup = undefined;
     }
     try {
-      return await client.create(named);
+      return await create(named, onAbandoned);
     } catch (error) {
-      isUncertain = isCoordinationError(error) && error.outcome === "unknown";
-      session = client.sessionId();
+      // An error with another path comes from the creation of a parent.
+      if (isCoordinationError(error) && error.outcome === "unknown" && (error.path ?? named) === named)
+        lookup ??= search();
+      sentIn = session.id;
       throw error;
     }
   };
   try {
-    return await retryForever(act, ["CONNECTION_LOSS"], limits.signal);
+    return await untilAnswered(act, limits.signal);
   } catch (error) {
-    if (isUncertain) onGivenUp(() => remove(client, parent, id));
+    const left = lookup;
+    if (left !== undefined) onGivenUp(() => remove(session, client, parent, left));
     const { signal } = limits;
     if (signal?.aborted !== true || error !== signal.reason)
-      throw isUncertain ? afterEarlierWrite(error, "create", path) : error;
-    // The signal was aborted during a pause.
-    const outcome = isUncertain ? "unknown" : "not-applied";
+      throw left === undefined ? error : afterEarlierWrite(error, "create", path);
     throw new CoordinationError("ABORTED", `create ${path} was aborted`, {
       path,
       operation: "create",
-      outcome,
+      outcome: left === undefined ? "not-applied" : "unknown",
       cause: error,
     });
   }
 }
 
-async function find(
-  client: Creator,
-  parent: string,
-  id: string,
-  limits?: CallOptions,
-): Promise<CreateResult | undefined> {
-  // The server that answers now may be behind the one that was asked first.
-  await client.sync(parent, limits);
-  try {
-    for await (const name of client.listChildren(parent, { ...limits, expectedCodes: ["NO_NODE"] })) {
-      if (!name.startsWith(id)) continue;
-      const path = joinPath(parent, name);
-      const stat = await client.exists(path, limits);
-      return stat === undefined ? undefined : { path, stat };
+/**
+ * Repeats `act` after each broken connection. The first repetition has no random pause, so that the creates of one
+ * connection are sent again in their order.
+ */
+async function untilAnswered<T>(act: () => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  for (let attempt = 0; ; attempt++) {
+    signal?.throwIfAborted();
+    try {
+      return await act();
+    } catch (error) {
+      if (!isCoordinationError(error, "CONNECTION_LOSS")) throw error;
     }
-    return undefined;
-  } catch (error) {
-    if (isCoordinationError(error, "NO_NODE")) return undefined;
-    throw error;
+    if (attempt > 0) await pause(Math.random() * Math.min(PAUSE_MS * 2 ** Math.min(attempt, 10), PAUSE_MS_MAX), signal);
   }
+}
+
+/** Waits for shared work within one caller's limits. @throws The signal's reason; CoordinationError `TIMEOUT`. */
+function within<T>(session: Session, { signal, timeoutMs }: CallOptions, path: string, work: Promise<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const fail = (error: unknown) => {
+      stop();
+      reject(error);
+    };
+    const abort = () => fail(signal?.reason);
+    const onTime = () => fail(new CoordinationError("TIMEOUT", "its znode was not found in time", { path }));
+    const timer = timeoutMs === undefined ? undefined : session.environment.after(timeoutMs, onTime);
+    const stop = () => {
+      timer?.stop();
+      if (signal !== undefined) offAbort(signal, abort);
+    };
+    if (signal !== undefined) onAbort(signal, abort);
+    work.then((result) => {
+      stop();
+      resolve(result);
+    }, fail);
+  });
 }
 
 /**
  * Resolves when the znode is known not to exist, or when the client has ended, so that the znode is deleted with the
  * session.
  */
-async function remove(client: Creator, parent: string, id: string): Promise<void> {
+async function remove(session: Session, client: Creator, parent: string, lookup: Lookup): Promise<void> {
   const act = async () => {
     // A client that does not renew its session answers `SESSION_EXPIRED` for ever.
-    if (client.isClosed()) return;
-    const found = await find(client, parent, id);
-    if (found === undefined) return;
-    try {
-      await client.delete(found.path);
-    } catch (error) {
-      if (!isCoordinationError(error, "NO_NODE")) throw error;
-    }
+    if (session.state === "closed") return;
+    const name = await lookup();
+    if (name !== undefined) await client.delete(joinPath(parent, name));
   };
   try {
-    await retryForever(act, RETRYABLE, undefined);
+    await retry(act, { retries: Number.POSITIVE_INFINITY, pauseMsMax: PAUSE_MS_MAX, when: isTransient });
   } catch (error) {
-    if (!isCoordinationError(error, "CLOSED", "AUTH_FAILED")) throw error;
+    if (!isCoordinationError(error, "NO_NODE", "CLOSED", "AUTH_FAILED")) throw error;
   }
-}
-
-function retryForever<T>(
-  act: () => Promise<T>,
-  codes: readonly CoordinationErrorCode[],
-  signal: AbortSignal | undefined,
-): Promise<T> {
-  const when = (error: unknown) => isCoordinationError(error, ...codes);
-  return retry(act, { retries: Number.POSITIVE_INFINITY, pauseMsMax: PAUSE_MS_MAX, when, signal });
 }

@@ -3,7 +3,7 @@ import { kindOf, OpCode, type RequestOf, type RequestOpCode, requestCodecs } fro
 import type { Request } from "./call.ts";
 
 /** Optional callbacks and ordering of a request. */
-export type Hooks = Pick<Request<unknown>, "onReply" | "onLateReply" | "turn">;
+export type Hooks = Pick<Request<unknown>, "onReply" | "onLateReply" | "onAbandoned" | "turn">;
 
 /** Errors and diagnostics have one name for all forms of an operation. */
 const NAMES: Partial<Record<keyof typeof OpCode, string>> = {
@@ -48,6 +48,7 @@ export function requestOf<O extends RequestOpCode, T>(
     noneError,
     onReply: hooks?.onReply,
     onLateReply: hooks?.onLateReply,
+    onAbandoned: hooks?.onAbandoned,
     turn: hooks?.turn,
   };
 }

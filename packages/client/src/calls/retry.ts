@@ -34,9 +34,19 @@ const RETRY_RULES: OptionRules<RetryOptions> = {
   when: rules.function,
 };
 
-const TRANSIENT: readonly CoordinationErrorCode[] = ["CONNECTION_LOSS", "THROTTLED", "TIMEOUT", "SESSION_EXPIRED"];
+const TRANSIENT: readonly CoordinationErrorCode[] = [
+  "CONNECTION_LOSS",
+  "SESSION_EXPIRED",
+  "SESSION_MOVED",
+  "THROTTLED",
+  "TIMEOUT",
+  "OVERLOADED",
+];
 
-/** Whether a retry may succeed: the connection broke, the session expired, or the server was overloaded. */
+/**
+ * Whether a retry may succeed: the connection broke, the session expired or moved, a call timed out, or the server or
+ * the client was overloaded. The client and all recipes use this one list.
+ */
 export function isTransient(error: unknown): boolean {
   return isCoordinationError(error, ...TRANSIENT);
 }

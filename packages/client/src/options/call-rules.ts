@@ -4,6 +4,7 @@ import type {
   CallOptions,
   CloseOptions,
   CreateOptions,
+  CreateOrSetOptions,
   DeleteOptions,
   EnsureOptions,
   GetOptions,
@@ -77,6 +78,22 @@ export const CREATE_RULES: OptionRules<CreateOptions> = {
     must: "true, false or { onGivenUp }",
     allows: (value) => typeof value === "boolean" || typeof (value as ProtectOptions | null)?.onGivenUp === "function",
   },
+};
+
+const PERSISTENT_ONLY = unsupported("It creates a persistent znode at exactly this path: use create.");
+
+export const CREATE_OR_SET_RULES: OptionRules<CreateOrSetOptions> & Table = {
+  ...LIMITS,
+  ...GZIP_RULES,
+  acl: rules.acl,
+  parents: CREATE_RULES.parents,
+  mode: PERSISTENT_ONLY,
+  ephemeral: PERSISTENT_ONLY,
+  sequential: PERSISTENT_ONLY,
+  ttlMs: PERSISTENT_ONLY,
+  protect: PERSISTENT_ONLY,
+  version: unsupported("It replaces any version: use set."),
+  idempotent: unsupported("Wrap it in retry, with isTransient as when."),
 };
 
 export const TRANSACTION_CREATE_RULES = ZNODE_RULES;

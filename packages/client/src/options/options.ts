@@ -32,6 +32,11 @@ export interface ConnectOptions {
   readonly callTimeoutMs?: number | undefined;
   /** Aborting it ends the attempt to connect. */
   readonly signal?: AbortSignal | undefined;
+  /**
+   * Called for each failed attempt to reach a server, during `connect` and at every later reconnect. The message names
+   * the server and the reason. The client goes on trying.
+   */
+  readonly onConnectError?: ((error: Error) => void) | undefined;
   /** Accepts a read-only server while no other one can be reached. Default false. */
   readonly readOnly?: boolean | undefined;
   /** Whether a new session begins by itself after an expiry. Default true; false closes the client instead. */
@@ -45,7 +50,8 @@ export interface ConnectOptions {
   readonly auth?: readonly { readonly scheme: string; readonly credentials: string | Uint8Array }[] | undefined;
   /**
    * SASL authentication on every connection: `{ user, password }` for DIGEST-MD5, or `{ mechanism: "GSSAPI" }` for
-   * Kerberos. Kerberos needs the npm package `kerberos` beside this one.
+   * Kerberos. Kerberos needs the npm package `kerberos` beside this one, even if the application is bundled. The
+   * session opens only if the server accepts the credentials. While the KDC is unreachable, the client keeps trying.
    */
   readonly sasl?: SaslCredentials | undefined;
   /** TLS options of `node:tls`. A function is called for each connection, so that renewed certificates are used. */
@@ -58,7 +64,10 @@ export interface ConnectOptions {
   readonly waitingMax?: number | undefined;
   /** The longest request, in bytes, as in the servers' `jute.maxbuffer`. Default 1_048_575. */
   readonly requestBytesMax?: number | undefined;
-  /** The longest reply, in bytes. A call with a longer reply fails with `REPLY_TOO_LARGE`. Default 16 MiB. */
+  /**
+   * The longest reply, in bytes. A call with a longer reply fails with `REPLY_TOO_LARGE`, and a longer event closes the
+   * client. Default 16 MiB.
+   */
   readonly replyBytesMax?: number | undefined;
   /**
    * Repeats a request that fails with `CONNECTION_LOSS` or `THROTTLED`, unless it is a write that may have been
@@ -67,7 +76,9 @@ export interface ConnectOptions {
   readonly retry?: RetryPolicy | undefined;
   /**
    * Follows changes of the ensemble's members. `config` watches `/zookeeper/config`, and keeps the given servers as a
-   * last resort. `dns` looks the given SRV names up every `dnsRefreshMs`. Default: neither.
+   * last resort. The configuration must have client ports, secure ones with `tls`. A client that is connected by an
+   * address which it does not list, such as a load balancer's, tries the given servers first. `dns` looks the given SRV
+   * names up every `dnsRefreshMs`. Default: neither.
    */
   readonly followEnsemble?: "config" | "dns" | undefined;
   /** For `followEnsemble: "dns"`, in milliseconds. Default 30_000. */
@@ -77,6 +88,11 @@ export interface ConnectOptions {
 /**
  * The servers of one ensemble: a connect string, a list of connect strings, or a function that is called before each
  * round of attempts.
+ *
+ * They are tried in random order, and names are resolved each time. While one server does not respond, the next is
+ * tried in parallel. An address may be a load balancer's. An SRV name, `dns-srv://zk.example.org` or Kubernetes'
+ * `_client._tcp.zk.default.svc.cluster.local`, stands for all its targets, with priorities and weights as in RFC 2782.
+ * If a lookup fails or takes a second, the client uses the last known addresses.
  */
 export type Servers = string | readonly string[] | (() => string | Promise<string>);
 
@@ -91,6 +107,7 @@ const CONNECT_RULES: OptionRules<ConnectOptions> = {
   connectTimeoutMs: orNull(rules.integer(1, INT32_MAX)),
   callTimeoutMs: rules.integer(1, INT32_MAX),
   signal: rules.signal,
+  onConnectError: rules.function,
   readOnly: orNull(rules.boolean),
   renewSession: orNull(rules.boolean),
   session: { must: "{ id: bigint, password: 16 bytes }, as another client's credentials are", allows: isSession },
@@ -132,6 +149,7 @@ export function sessionOptions(options: ConnectOptions): SessionOptions {
     sasl,
     tls: tls === undefined ? undefined : typeof tls === "function" ? () => tlsOptionsOf(tls) : () => tls,
     retry: options.retry,
+    onConnectError: options.onConnectError,
   };
 }
 

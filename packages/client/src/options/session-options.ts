@@ -23,4 +23,5 @@ export interface SessionOptions {
   readonly sasl: SaslCredentials | undefined;
   readonly tls: (() => ConnectionOptions | Promise<ConnectionOptions>) | undefined;
   readonly retry: RetryPolicy | undefined;
+  readonly onConnectError?: ((error: Error) => void) | undefined;
 }

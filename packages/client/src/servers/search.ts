@@ -11,6 +11,7 @@ import type { Environment } from "../environment.ts";
 import type { SessionOptions } from "../options/session-options.ts";
 import { Connection } from "../session/connection.ts";
 import { Handshake, type HandshakeHost } from "../session/handshake.ts";
+import { throwLater } from "../watches/watch.ts";
 import { formatHost, type Host } from "./connect-string.ts";
 import type { ServerList } from "./server-list.ts";
 import { byWeight } from "./spread.ts";
@@ -64,6 +65,8 @@ export class Search {
   private readonly environment: Environment;
   private isRunning = false;
   private readonly attempts = new Set<Connection>();
+  /** The errors of attempts that were ended because another server was faster. */
+  private readonly overtaken = new WeakSet<Error>();
   private isFallingBack = false;
   /** The functions that end the current pauses early. */
   private readonly pauses = new Set<() => void>();
@@ -116,7 +119,11 @@ export class Search {
    */
   granted(connection: Connection): void {
     for (const attempt of [...this.attempts])
-      if (attempt !== connection) attempt.end(new Error(`${connection.name} was faster than ${attempt.name}`));
+      if (attempt !== connection) {
+        const error = new Error(`${connection.name} was faster than ${attempt.name}`);
+        this.overtaken.add(error);
+        attempt.end(error);
+      }
   }
 
   /** Called when the handshake with this server has succeeded. */
@@ -168,6 +175,7 @@ export class Search {
   private async round(): Promise<void> {
     const { host } = this;
     const found = await host.servers.find(host.timeoutMs);
+    for (const error of found.errors) this.report(error);
     const hasFallbacks = found.fallbacks.length > 0;
     const timer = hasFallbacks ? this.environment.after(this.staggerMs, () => void this.fallBack()) : undefined;
     const errors = [...found.errors, ...(await this.tryAll(found.hosts))];
@@ -191,6 +199,7 @@ export class Search {
         addresses = await host.servers.addressesOf(each, host.timeoutMs);
       } catch (error) {
         errors.push(error as Error);
+        this.report(error as Error);
       }
       for (const address of this.inOrder(addresses, (one) => nameOf(each, one))) {
         if (!host.needsServer) return errors;
@@ -200,6 +209,7 @@ export class Search {
           },
           (error: Error) => {
             errors.push(error);
+            this.report(error, formatHost(each));
           },
         );
         running.add(attempt);
@@ -209,6 +219,19 @@ export class Search {
     }
     await Promise.all(running);
     return errors;
+  }
+
+  /** An attempt that ends because another has succeeded, or because the client is closed, is no failure. */
+  private report(error: Error, server = ""): void {
+    if (!this.host.needsServer || this.overtaken.has(error)) return;
+    // Some errors of a socket, such as `read ECONNRESET`, do not name their server.
+    const isNamed = server === "" || String(error?.message).includes(server);
+    const named = isNamed ? error : new Error(`${server}: ${error?.message}`, { cause: error });
+    try {
+      this.options.onConnectError?.(named);
+    } catch (thrown) {
+      throwLater(thrown);
+    }
   }
 
   /** How long a server may be silent before the next one is tried in parallel. */

@@ -1,7 +1,7 @@
 /** The state of a session as programs see it, and the listeners to its changes. */
-import { EventEmitter } from "node:events";
 import type { SessionId } from "@rookery/protocol/client";
 import { stateChanged } from "../diagnostics.ts";
+import { checkedEmitter } from "../events.ts";
 import type { SessionState } from "../types.ts";
 import { throwLater } from "../watches/watch.ts";
 
@@ -10,7 +10,7 @@ export interface SessionEvents {
 }
 
 export class States {
-  readonly events = new EventEmitter<SessionEvents>();
+  readonly events = checkedEmitter<SessionEvents>("The client", { state: true });
   current: SessionState = "connecting";
   /** Changes that the listeners have not been notified of yet. */
   private readonly changes: [state: SessionState, previous: SessionState][] = [];

@@ -8,10 +8,11 @@
  * applied.
  */
 
-import { EventEmitter } from "node:events";
+import type { EventEmitter } from "node:events";
 import {
   type Client,
   CoordinationError,
+  checkedEmitter,
   type GapEvent,
   isCoordinationError,
   type OptionRules,
@@ -155,7 +156,7 @@ export const CACHE_RULES: OptionRules<CacheOptions> = {
 /** What the caches have in common. */
 export abstract class Cache implements AsyncDisposable {
   readonly path: string;
-  readonly events: EventEmitter<CacheEvents> = new EventEmitter<CacheEvents>();
+  readonly events: EventEmitter<CacheEvents> = checkedEmitter<CacheEvents>("A cache", { change: true, problem: true });
   private readonly client: Client;
   private readonly scope: Scope;
   private readonly withData: boolean;

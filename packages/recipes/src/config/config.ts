@@ -1,10 +1,11 @@
 /** Configuration that all processes share and that changes while they run. */
 
-import { EventEmitter } from "node:events";
+import type { EventEmitter } from "node:events";
 import {
   type Client,
   CoordinationError,
   checkArgument,
+  checkedEmitter,
   checkOptions,
   isCoordinationError,
   type OptionRules,
@@ -124,7 +125,10 @@ const SET_ALL_RULES: OptionRules<SetAllOptions<ConfigSchema>> = { ...WAIT_RULES,
  */
 export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
   readonly path: string;
-  readonly events: EventEmitter<ConfigEvents<Schema>> = new EventEmitter<ConfigEvents<Schema>>();
+  readonly events: EventEmitter<ConfigEvents<Schema>> = checkedEmitter<ConfigEvents<Schema>>("A Config", {
+    change: true,
+    problem: true,
+  });
   private readonly client: Client;
   private readonly schema: Schema;
   private readonly names: readonly (keyof Schema & string)[];

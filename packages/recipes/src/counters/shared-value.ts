@@ -1,10 +1,11 @@
 /** A value that all processes see soon after one of them has changed it. */
 
-import { EventEmitter } from "node:events";
+import type { EventEmitter } from "node:events";
 import {
   type Acl,
   type Client,
   CoordinationError,
+  checkedEmitter,
   checkOptions,
   type OptionRules,
   rules,
@@ -55,7 +56,7 @@ const SHARED_RULES: OptionRules<SharedValueOptions<unknown>> = { ...COUNT_RULES,
 export class SharedValue<T> implements AsyncDisposable {
   readonly client: Client;
   readonly path: string;
-  readonly events: EventEmitter<ProblemEvents> = new EventEmitter<ProblemEvents>();
+  readonly events: EventEmitter<ProblemEvents> = checkedEmitter<ProblemEvents>("A SharedValue", { problem: true });
   private readonly report: (error: Error) => void;
   private readonly options: SharedValueOptions<T>;
   private readonly stored: AtomicValue<T>;

@@ -3,11 +3,12 @@
  * the instances.
  */
 
-import { EventEmitter } from "node:events";
+import type { EventEmitter } from "node:events";
 import {
   type Client,
   CoordinationError,
   checkArgument,
+  checkedEmitter,
   checkOptions,
   isCoordinationError,
   type OptionRules,
@@ -92,7 +93,9 @@ const DOWN_RULES: OptionRules<DownPolicy> = { errors: rules.any, downMs: rules.a
  */
 export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
   readonly path: string;
-  readonly events: EventEmitter<DiscoveryEvents> = new EventEmitter<DiscoveryEvents>();
+  readonly events: EventEmitter<DiscoveryEvents> = checkedEmitter<DiscoveryEvents>("A ServiceDiscovery", {
+    problem: true,
+  });
   private readonly client: Client;
   private readonly codec: InstanceCodec<Payload>;
   private readonly leftovers = new Leftovers();
@@ -284,7 +287,10 @@ export interface ServiceCacheEvents<Payload> {
 
 /** The instances of one service. While there is no connection, they are those that were seen last. */
 export class ServiceCache<Payload = unknown> implements AsyncDisposable {
-  readonly events: EventEmitter<ServiceCacheEvents<Payload>> = new EventEmitter<ServiceCacheEvents<Payload>>();
+  readonly events: EventEmitter<ServiceCacheEvents<Payload>> = checkedEmitter<ServiceCacheEvents<Payload>>(
+    "A ServiceCache",
+    { change: true, problem: true },
+  );
   private readonly cache: ChildrenCache;
   private readonly codec: InstanceCodec<Payload>;
   private readonly onClose: () => void;

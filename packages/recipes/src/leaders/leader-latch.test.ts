@@ -251,3 +251,15 @@ describe("a leader latch", () => {
     expect(await world.children(PATH)).toEqual(["kept"]);
   });
 });
+
+it("the waiting latches of one client keep their order after an expiry", async () => {
+  await using leader = await latch("leader");
+  await leader.start();
+  const zk = await world.client();
+  const latches = ["a", "b", "c"].map((id) => new LeaderLatch(zk, PATH, { id }));
+  await Promise.all(latches.map((each) => each.start()));
+  await world.server.expireSession(zk.sessionId);
+  await expect.poll(() => world.children(PATH)).toHaveLength(4);
+  expect((await leader.participants()).map(({ id }) => id)).toEqual(["leader", "a", "b", "c"]);
+  await Promise.all(latches.map((each) => each.close()));
+});

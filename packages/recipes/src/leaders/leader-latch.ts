@@ -1,7 +1,7 @@
 /** Leadership that is held until the latch is closed. */
 
-import { EventEmitter } from "node:events";
-import { type Client, CoordinationError, checkOptions, type OptionRules, rules } from "@rookery/client";
+import type { EventEmitter } from "node:events";
+import { type Client, CoordinationError, checkedEmitter, checkOptions, type OptionRules, rules } from "@rookery/client";
 import { badArgument, checkRecipe, SIGNAL_RULES } from "../support/checks.ts";
 import { cleanedUp } from "../support/cleaned-up.ts";
 import {
@@ -11,6 +11,7 @@ import {
   contenderOptions,
 } from "../support/contender-options.ts";
 import { limitTurn } from "../support/contenders.ts";
+import { Place } from "../support/entrance.ts";
 import { Hold } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
 import type { Leftovers } from "../support/leftovers.ts";
@@ -68,7 +69,12 @@ const LATCH_RULES: OptionRules<LeaderLatchOptions> = { ...CONTENDER_RULES, close
 export class LeaderLatch implements AsyncDisposable {
   readonly path: string;
   readonly id: string;
-  readonly events = new EventEmitter<LeaderLatchEvents>();
+  readonly events: EventEmitter<LeaderLatchEvents> = checkedEmitter<LeaderLatchEvents>("A LeaderLatch", {
+    elected: true,
+    deposed: true,
+    failed: true,
+    problem: true,
+  });
   private readonly client: Client;
   private readonly options: CheckedContender;
   private readonly closeMode: CloseMode;
@@ -76,6 +82,7 @@ export class LeaderLatch implements AsyncDisposable {
   private readonly leftovers: Leftovers;
   private readonly closing = new AbortController();
   private readonly recovery: Recovery;
+  private place = new Place();
   private hold: Hold | undefined;
   private currentTicket: Ticket | undefined;
   private started: Promise<void> | undefined;
@@ -215,11 +222,12 @@ export class LeaderLatch implements AsyncDisposable {
 
   private async begin(options: WaitOptions): Promise<void> {
     const ended = new AbortController();
+    this.place = new Place();
     try {
       this.currentTicket = await limit(about(this.client, "starting", this.path), options, async (signal) => {
         const unfollow = follow(ended, [signal, this.closing.signal]);
         try {
-          return await this.recovery.run(ended.signal, () => Ticket.take(this.queue, ended.signal));
+          return await this.recovery.run(ended.signal, () => Ticket.take(this.queue, ended.signal, this.place));
         } finally {
           unfollow();
         }
@@ -235,10 +243,11 @@ export class LeaderLatch implements AsyncDisposable {
     const { signal } = this.closing;
     for (let ticket: Ticket | undefined = first; ; ticket = undefined)
       try {
-        ticket ??= await Ticket.take(this.queue, signal);
+        ticket ??= await Ticket.take(this.queue, signal, this.place);
         this.currentTicket = ticket;
         await this.leadWith(ticket);
       } catch (error) {
+        this.place = new Place();
         await this.recovery.after(error, signal);
       }
   }
@@ -251,6 +260,8 @@ export class LeaderLatch implements AsyncDisposable {
       this.recovery.onSuccess();
       this.onElected(hold);
       await aborted(hold.signal);
+      // A latch that has led queues again behind the others of its session.
+      this.place = new Place();
     }
   }
 

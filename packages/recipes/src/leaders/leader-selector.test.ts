@@ -1,3 +1,4 @@
+import { CoordinationError } from "@rookery/client";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { OPCODE, startWorld, untilAborted, type World } from "../../test/world.ts";
 import type { Lease } from "../support/lease.ts";
@@ -184,4 +185,17 @@ describe("a leader selector", () => {
     refused(() => new LeaderSelector(client, PATH, undefined as never));
     refused(() => new LeaderSelector(client, PATH, untilLost, { autoRequeue: "yes" as never }));
   });
+});
+
+// kills mutation: selector-transient
+it("a selector with autoRequeue reports the transient errors of its function and leads again", async () => {
+  const transient = (["TIMEOUT", "THROTTLED", "OVERLOADED"] as const).map((code) => new CoordinationError(code, code));
+  const survived = [...transient, new Error("wrapped", { cause: transient[0] })];
+  const lasting = new CoordinationError("NO_NODE", "a mistake");
+  const errors = [...survived, lasting];
+  const each = await selector(() => Promise.reject(errors.shift()), { autoRequeue: true });
+  const problems: Error[] = [];
+  each.events.on("problem", (error) => problems.push(error));
+  await expect(each.run()).rejects.toBe(lasting);
+  expect(problems).toEqual(survived);
 });

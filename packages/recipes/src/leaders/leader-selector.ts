@@ -1,10 +1,11 @@
 /** Leadership as a function that runs while the leadership lasts. */
 
-import { EventEmitter } from "node:events";
+import type { EventEmitter } from "node:events";
 import {
   type Client,
   CoordinationError,
   checkArgument,
+  checkedEmitter,
   type OptionRules,
   offAbort,
   onAbort,
@@ -22,7 +23,7 @@ import { Hold } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
 import type { Leftovers } from "../support/leftovers.ts";
 import { problemsTo } from "../support/notify.ts";
-import { insistentLeftovers, isTemporary, type ProblemEvents, Recovery } from "../support/recovery.ts";
+import { hasTemporaryCause, insistentLeftovers, type ProblemEvents, Recovery } from "../support/recovery.ts";
 import { contend, type Queue } from "../support/ticket.ts";
 import { checkWait, follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { type Participant, participants } from "./participants.ts";
@@ -52,14 +53,15 @@ const SELECTOR_RULES: OptionRules<LeaderSelectorOptions> = { ...CONTENDER_RULES,
  * - **After a loss**, `lead` should return or throw. With `autoRequeue` the selector queues again, whatever `lead`
  *   threw.
  * - **A server refuses a request**, as with a full disk: the selector reports a `problem`, and queues again after a
- *   backoff. With `autoRequeue` it also does so if `lead` throws `SYSTEM_ERROR`, `NOT_READ_ONLY` or `QUOTA_EXCEEDED`.
+ *   backoff. With `autoRequeue` it also does so if `lead` throws an error that passes by itself, or one with such a
+ *   `cause`: those of `isTransient`, such as `TIMEOUT`, and `SYSTEM_ERROR`, `NOT_READ_ONLY` or `QUOTA_EXCEEDED`.
  *
  * Layout: that of a {@link Mutex} with the id as data, as in Curator's LeaderSelector.
  */
 export class LeaderSelector implements AsyncDisposable {
   readonly path: string;
   readonly id: string;
-  readonly events: EventEmitter<ProblemEvents> = new EventEmitter<ProblemEvents>();
+  readonly events: EventEmitter<ProblemEvents> = checkedEmitter<ProblemEvents>("A LeaderSelector", { problem: true });
   private readonly client: Client;
   private readonly lead: (lease: Lease) => Promise<void>;
   private readonly options: CheckedContender;
@@ -107,9 +109,9 @@ export class LeaderSelector implements AsyncDisposable {
    * called again after that. `timeoutMs` and `signal` limit the whole call. If they end it while `lead` runs, the lease
    * is aborted, and the call waits for `lead` to return.
    *
-   * @throws What `lead` throws, though with `autoRequeue` only while its lease was good. CoordinationError `TIMEOUT`,
-   *   `ABORTED`; `CLOSED` if the selector or the client is closed before it led; `NO_AUTH` … if its first attempt to
-   *   queue is refused; `BAD_ARGUMENTS` if the selector runs already.
+   * @throws What `lead` throws, though with `autoRequeue` only a lasting error while its lease was good.
+   *   CoordinationError `TIMEOUT`, `ABORTED`; `CLOSED` if the selector or the client is closed before it led; `NO_AUTH`
+   *   … if its first attempt to queue is refused; `BAD_ARGUMENTS` if the selector runs already.
    */
   run(options: WaitOptions = {}): Promise<void> {
     if (this.running !== undefined)
@@ -189,8 +191,9 @@ export class LeaderSelector implements AsyncDisposable {
       recovery.onSuccess();
       return hasLed;
     } catch (error) {
-      if (hold !== undefined && !(this.autoRequeue && isTemporary(error))) throw error;
-      await recovery.after(error, signal);
+      // mutation: selector-transient
+      if (hold !== undefined && !(this.autoRequeue && hasTemporaryCause(error))) throw error;
+      await recovery.after(error, signal, hold === undefined ? "request" : "callback");
       return false;
     }
   }

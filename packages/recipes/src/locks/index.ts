@@ -2,7 +2,7 @@
 export type { ContenderOptions } from "../support/contender-options.ts";
 export type { Contender } from "../support/contenders.ts";
 export type { LockLease } from "../support/hold.ts";
-export type { Lease, LossPolicy } from "../support/lease.ts";
+export type { Lease, LossPolicy, Work } from "../support/lease.ts";
 export type { WaitOptions } from "../support/waiting.ts";
 export { type MultiLease, MultiLock } from "./multi-lock.ts";
 export { Mutex, type MutexOptions } from "./mutex.ts";

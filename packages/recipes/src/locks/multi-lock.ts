@@ -3,7 +3,8 @@
 import { CoordinationError, checkArgument, isCoordinationError, rules, type Zxid } from "@rookery/client";
 import { badArgument, withMethods } from "../support/checks.ts";
 import { cleanedUp, NO_TIMEOUT } from "../support/cleaned-up.ts";
-import type { Lease } from "../support/lease.ts";
+import { keepPlace, Place, placeOf } from "../support/entrance.ts";
+import type { Lease, Work } from "../support/lease.ts";
 import { checkWait, follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { during, type Lock } from "./queue-lock.ts";
 
@@ -63,7 +64,7 @@ export class MultiLock implements Lock {
           missing = lock.path;
           return lock.acquire({ signal: each });
         };
-        return (await this.take(signal, acquire)) as MultiLease;
+        return (await this.take(signal, placeOf(options?.signal), acquire)) as MultiLease;
       });
     } catch (error) {
       if (!isCoordinationError(error, "TIMEOUT")) throw error;
@@ -75,17 +76,18 @@ export class MultiLock implements Lock {
   /** Does not wait for other holders. Returns undefined if somebody else holds one of the locks. */
   tryAcquire(options: WaitOptions = {}): Promise<MultiLease | undefined> {
     return limit("acquiring several locks", options, (signal) =>
-      this.take(signal, (lock, each) => lock.tryAcquire({ signal: each })),
+      this.take(signal, placeOf(options?.signal), (lock, each) => lock.tryAcquire({ signal: each })),
     );
   }
 
   /** Acquires all locks, calls `act` and releases all locks. */
-  withLock<T>(act: (lease: MultiLease) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
-    return during(undefined, () => this.acquire(options), act);
+  withLock<T>(act: (lease: MultiLease & Work) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
+    return during(undefined, () => this.acquire(options), act, options);
   }
 
   private async take(
     signal: AbortSignal,
+    place: Place,
     acquire: (lock: Lock, signal: AbortSignal) => Promise<Lease | undefined>,
   ): Promise<MultiLease | undefined> {
     for (;;) {
@@ -97,6 +99,8 @@ export class MultiLock implements Lock {
       let result: MultiLease | undefined;
       try {
         for (const lock of this.inOrder) {
+          // The queue of the first lock decides the order of this object's callers, also after a loss.
+          keepPlace(attempt.signal, held.size === 0 ? place : new Place());
           const lease = await acquire(lock, attempt.signal);
           if (lease === undefined) return undefined;
           held.set(lock, lease);

@@ -30,6 +30,7 @@ const MUTEX_RULES: OptionRules<MutexOptions> = { ...CONTENDER_RULES, reentrant: 
  *
  * - **Fair.** Each waiter waits only for the one before it, and a release wakes one waiter.
  * - **Many callers** of one client have a znode each, and share their reads: a call costs the same however many wait.
+ *   They keep their order under every fault: if one must queue again, the later ones follow it to the end.
  * - **A connection breaks** while the lock is held: `lease.signal` is aborted, since the servers may give the lock to
  *   another client when the session's time is over (see {@link LossPolicy}). A waiter keeps its place.
  * - **The session expires** while the lock is held: `lease.signal` is aborted. A waiter takes another place, at the

@@ -9,10 +9,11 @@ import { checkRecipe } from "../support/checks.ts";
 import { whileConnected } from "../support/cleaned-up.ts";
 import { type CheckedContender, type ContenderOptions, contenderOptions } from "../support/contender-options.ts";
 import { type Contender, contenders, limitTurn } from "../support/contenders.ts";
+import { placeOf } from "../support/entrance.ts";
 import { Hold, type LockLease } from "../support/hold.ts";
-import type { Lease } from "../support/lease.ts";
+import type { Lease, Work } from "../support/lease.ts";
 import { contend, type Queue, REVOKE, type Ticket } from "../support/ticket.ts";
-import { about, checkWait, limit, type WaitOptions } from "../support/waiting.ts";
+import { about, checkWait, follow, limit, type WaitOptions } from "../support/waiting.ts";
 import type { Reentry } from "./reentry.ts";
 
 /**
@@ -73,8 +74,9 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
     const again = this.reentry?.again();
     if (again !== undefined) return again;
     this.reentry?.checkMayWait();
+    const place = placeOf(options.signal);
     return limitTurn(about(this.client, "acquiring", this.path), this.queue, options, async (signal) => {
-      return (await contend(this.queue, signal, (ticket) => this.leaseOf(ticket))) as L;
+      return (await contend(this.queue, signal, (ticket) => this.leaseOf(ticket), undefined, place)) as L;
     });
   }
 
@@ -92,20 +94,21 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
         signal,
         (ticket) => this.leaseOf(ticket),
         async () => false,
+        placeOf(options.signal),
       ),
     );
   }
 
   /**
    * Acquires the lock, calls `act` and releases the lock. Resolves or rejects as `act` does, whether or not the lease
-   * was lost meanwhile. So pass `lease.signal` on to the work. If the servers do not answer the release, it goes on in
-   * the background.
+   * was lost meanwhile. So pass `lease.signal` on to the work, or `lease.workSignal`, which the caller's `signal`
+   * aborts too. If the servers do not answer the release, it goes on in the background.
    */
-  async withLock<T>(act: (lease: L) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
+  async withLock<T>(act: (lease: L & Work) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
     checkArgument("The function of withLock", act, rules.function);
     checkWait("withLock", options);
     const { client, reentry } = this;
-    if (reentry === undefined) return during(client, () => this.acquire(options), act);
+    if (reentry === undefined) return during(client, () => this.acquire(options), act, options);
     let run = (inner: () => T | Promise<T>) => inner();
     const acquire = async () => {
       const again = reentry.again();
@@ -114,7 +117,7 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
       run = entered.run;
       return entered.lease;
     };
-    return during(client, acquire, (lease) => run(() => act(lease)));
+    return during(client, acquire, (lease) => run(() => act(lease)), options);
   }
 
   /** All holders and waiters, in order. */
@@ -137,16 +140,20 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
 export async function during<L extends Lease, T>(
   client: Client | undefined,
   acquire: () => L | Promise<L>,
-  act: (lease: L) => T | Promise<T>,
+  act: (lease: L & Work) => T | Promise<T>,
+  options: WaitOptions,
 ): Promise<T> {
   checkArgument("The function of withLock", act, rules.function);
   let lease = await acquire();
   for (; lease.signal.aborted; lease = await acquire()) lease.release().catch(() => {});
+  const work = options?.signal === undefined ? undefined : new AbortController();
+  const unfollow = work && follow(work, [lease.signal, options.signal]);
   try {
-    return await act(lease);
+    return await act(Object.assign(lease, { workSignal: work?.signal ?? lease.signal }));
   } finally {
     const lost = lease.signal.aborted;
     const released = lease.release();
+    unfollow?.();
     if (lost) released.catch(() => {});
     else await whileConnected(client, released);
   }

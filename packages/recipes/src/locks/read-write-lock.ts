@@ -59,6 +59,7 @@ export interface WriteLease extends LockLease {
  * - **Fair.** Requests are served in order. A reader waits for the last writer before it, and a writer waits for
  *   everybody before it. So writers are not starved. A writer wakes one writer, or the readers up to the next writer.
  * - **A connection breaks, the session expires:** as with a {@link Mutex}.
+ * - **Many callers.** A client with more than 16 watches the whole queue, and lists it again after each downgrade.
  * - **Tokens.** A reader's token may be equal to an earlier reader's, or lower. So a resource should compare only the
  *   tokens of writers.
  * - **Downgrades.** A writer that wants to go on as a reader uses {@link WriteLease.downgrade}. A reader cannot become
@@ -144,7 +145,7 @@ class WriteHold extends Hold implements WriteLease {
     ticket.isDowngrading = true;
     const { sessionId } = queue.client;
     try {
-      const reader = new Ticket(queue, await this.swap(queue, signal), ticket.token);
+      const reader = new Ticket(queue, await this.swap(queue, signal), ticket.rank, ticket.token);
       // Nobody can be ahead in the queue. This only waits for the watch, and for a connection if that has broken.
       const lease = await reader.grant(signal, (each) => Hold.of(each, this.lossPolicy));
       if (typeof lease === "string") throw reader.signal.reason;

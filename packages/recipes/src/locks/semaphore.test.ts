@@ -197,3 +197,28 @@ describe("a semaphore", () => {
       );
   });
 });
+
+describe("a semaphore's try", () => {
+  it("gives up behind a request for more leases than are free", async () => {
+    const [one, other] = (await semaphores(2, { limit: 2 })) as [Semaphore, Semaphore];
+    await using _ = await other.acquire();
+    const stop = new AbortController();
+    const waiting = one.acquireMany(2, stop).catch(() => {});
+    expect(await one.tryAcquire()).toBeUndefined();
+    stop.abort();
+    await waiting;
+  });
+
+  it("gives up behind a request that is stuck although leases are free", { timeout: 60_000 }, async () => {
+    const zk = await world.client();
+    await zk.create(`${LOCKS}/lock-`, "", { mode: "ephemeral", sequential: true, protect: true, parents: true });
+    expect(await new Semaphore(zk, PATH, { limit: 2 }).tryAcquire()).toBeUndefined();
+    await queued(1);
+  });
+
+  it("succeeds for as many concurrent callers as there are leases", async () => {
+    const [one] = (await semaphores(1, { limit: 5 })) as [Semaphore];
+    const leases = await Promise.all(Array.from({ length: 7 }, () => one.tryAcquire()));
+    expect(leases.map((lease) => lease !== undefined)).toEqual([true, true, true, true, true, false, false]);
+  });
+});

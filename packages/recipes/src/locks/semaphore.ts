@@ -9,7 +9,7 @@ import {
   rules,
   type WatchableOptions,
 } from "@rookery/client";
-import { expectedCodes, persist, unwatchAfter } from "../support/calls.ts";
+import { connected, expectedCodes, persist, unwatchAfter } from "../support/calls.ts";
 import { checkRecipe, PATH } from "../support/checks.ts";
 import {
   type CheckedContender,
@@ -18,11 +18,15 @@ import {
   contenderOptions,
 } from "../support/contender-options.ts";
 import { type Contender, contenders, limitTurn } from "../support/contenders.ts";
+import { type Place, placeOf } from "../support/entrance.ts";
 import { Hold, isReliable, type LockLease } from "../support/hold.ts";
-import { connected, contend, type Queue, Ticket } from "../support/ticket.ts";
-import { childPath } from "../support/ticket-names.ts";
+import type { Work } from "../support/lease.ts";
+import { errorOfCall } from "../support/progress.ts";
+import { contend, type Queue, Ticket } from "../support/ticket.ts";
+import { childPath, queueKey } from "../support/ticket-names.ts";
 import { aborted, about, follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { during, type Lock } from "./queue-lock.ts";
+import { type Capacity, superviseTry } from "./tries.ts";
 
 export interface SemaphoreOptions extends ContenderOptions {
   /** How many leases there are: a number that all users of the path agree on, or the znode that holds the number. */
@@ -46,6 +50,8 @@ interface CheckedCount {
 }
 
 const INT32_MAX = 2 ** 31 - 1;
+/** The reason with which a try leaves the queue. */
+const WOULD_WAIT = Symbol("would wait");
 
 const SEMAPHORE_RULES: OptionRules<SemaphoreOptions & { reentrant: never }> = {
   reentrant: rules.unsupported("Use a Mutex or a ReadWriteLock."),
@@ -102,7 +108,7 @@ export class Semaphore implements Lock {
 
   /**
    * Waits for the servers, but not for other holders. Returns undefined if no lease is free, or if somebody waits
-   * already.
+   * already. It gives up, too, if a request ahead of it makes no progress for two seconds.
    */
   async tryAcquire(options: WaitOptions = {}): Promise<LockLease | undefined> {
     return (await this.tryAcquireMany(1, options))?.[0];
@@ -112,7 +118,7 @@ export class Semaphore implements Lock {
   acquireMany(count: number, options: WaitOptions = {}): Promise<readonly LockLease[]> {
     return limitTurn(about(this.client, "acquiring", this.path), this.leases, options, async (signal) => {
       this.checkCount(count);
-      return (await this.take(count, signal, true)) as readonly LockLease[];
+      return (await this.take(count, signal, placeOf(options?.signal), true)) as readonly LockLease[];
     });
   }
 
@@ -120,13 +126,13 @@ export class Semaphore implements Lock {
   tryAcquireMany(count: number, options: WaitOptions = {}): Promise<readonly LockLease[] | undefined> {
     return limit(about(this.client, "acquiring", this.path), options, (signal) => {
       this.checkCount(count);
-      return this.take(count, signal, false);
+      return this.take(count, signal, placeOf(options?.signal), false);
     });
   }
 
   /** Acquires a lease, acts and releases it. */
-  withLock<T>(act: (lease: LockLease) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
-    return during(this.client, () => this.acquire(options), act);
+  withLock<T>(act: (lease: LockLease & Work) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
+    return during(this.client, () => this.acquire(options), act, options);
   }
 
   /** The holders of the leases, the oldest first. The last one may still be waiting for its turn. */
@@ -136,15 +142,16 @@ export class Semaphore implements Lock {
     );
   }
 
-  private async take(count: number, signal: AbortSignal, waits: boolean): Promise<readonly LockLease[] | undefined> {
+  private async take(
+    count: number,
+    signal: AbortSignal,
+    place: Place,
+    waits: boolean,
+  ): Promise<readonly LockLease[] | undefined> {
     for (;;) {
-      // A brief disconnection does not cost the position in the queue, since only the leases must be reliable.
-      const turn = await contend(
-        this.queue,
-        signal,
-        (ticket) => Hold.of(ticket, "session"),
-        async () => waits || !(await this.isFull(count, signal)),
-      );
+      const turn = await (waits
+        ? contend(this.queue, signal, turnOf, undefined, place)
+        : this.tryTurn(count, signal, place));
       if (turn === undefined) return undefined;
       try {
         const leases = await this.takeInTurn(turn, count, signal, waits);
@@ -152,16 +159,39 @@ export class Semaphore implements Lock {
       } finally {
         turn.release().catch(() => {});
       }
-      // A read-only server would refuse the next ticket.
-      await connected(this.client, signal);
     }
   }
 
-  /** Whether too few leases are free. If enough are free, a request that is ahead in the queue will soon leave it. */
-  private async isFull(count: number, signal: AbortSignal): Promise<boolean> {
-    const taken =
-      (await persist(this.client, signal, () => this.client.exists(this.leases.path, { signal })))?.numChildren ?? 0;
-    return taken + count > (await this.readLimit(signal));
+  /** Waits in the queue only for as long as enough leases are free. */
+  private async tryTurn(count: number, signal: AbortSignal, place: Place): Promise<Hold | undefined> {
+    const { client } = this;
+    const ended = new AbortController();
+    const unfollow = follow(ended, [signal]);
+    const key = JSON.stringify([
+      queueKey(client, this.path),
+      this.count,
+      typeof this.count === "number" || client.chroot,
+    ]);
+    const giveUp = (error: unknown = WOULD_WAIT) => ended.abort(error);
+    let unsupervise: (() => void) | undefined;
+    const stays = async () => {
+      unsupervise ??= superviseTry(client, key, (each) => this.readCapacity(each), { count, giveUp });
+      return true;
+    };
+    try {
+      return await contend(this.queue, ended.signal, turnOf, stays, place);
+    } catch (error) {
+      if (error === WOULD_WAIT) return undefined;
+      throw errorOfCall(ended.signal, error);
+    } finally {
+      unfollow();
+      unsupervise?.();
+    }
+  }
+
+  private async readCapacity(signal: AbortSignal): Promise<Capacity> {
+    const stat = await persist(this.client, signal, () => this.client.exists(this.leases.path, { signal }));
+    return { free: (await this.readLimit(signal)) - (stat?.numChildren ?? 0), zxid: stat?.pzxid };
   }
 
   /**
@@ -259,6 +289,11 @@ export class Semaphore implements Lock {
     const most = typeof this.count === "number" ? this.count : INT32_MAX;
     checkArgument("The number of leases", count, rules.integer(1, most));
   }
+}
+
+/** A brief disconnection does not cost the position in the queue, since only the leases must be reliable. */
+function turnOf(ticket: Ticket): Hold | undefined {
+  return Hold.of(ticket, "session");
 }
 
 /** A call that sets a watch must not be aborted once it was sent. The watch can only be removed after the reply. */

@@ -1,12 +1,13 @@
 /** A znode that exists for as long as a program wants it: if anything removes it, it is created again. */
 
-import { EventEmitter } from "node:events";
+import type { EventEmitter } from "node:events";
 import {
   type Acl,
   type Client,
   CoordinationError,
   type CreateMode,
   checkArgument,
+  checkedEmitter,
   checkOptions,
   formatSessionId,
   isCoordinationError,
@@ -108,7 +109,10 @@ const PREFIX: Rule = { must: PATH.must, allows: (value) => typeof value === "str
 export class PersistentNode implements AsyncDisposable {
   /** The path as it was given. */
   readonly path: string;
-  readonly events: EventEmitter<PersistentNodeEvents> = new EventEmitter<PersistentNodeEvents>();
+  readonly events: EventEmitter<PersistentNodeEvents> = checkedEmitter<PersistentNodeEvents>("A PersistentNode", {
+    created: true,
+    problem: true,
+  });
   private readonly client: Client;
   private readonly mode: PersistentNodeMode;
   private readonly ttlMs: number;

@@ -1,12 +1,13 @@
 /** Divides a set of items among the members that there are. Each item has one owner at most. */
 
 import { randomUUID } from "node:crypto";
-import { EventEmitter } from "node:events";
+import type { EventEmitter } from "node:events";
 import { hostname } from "node:os";
 import {
   type Client,
   CoordinationError,
   checkArgument,
+  checkedEmitter,
   checkOptions,
   isCoordinationError,
   type OptionRules,
@@ -103,7 +104,7 @@ export class SetPartitioner implements AsyncDisposable {
   readonly identifier: string;
   /** All of them, sorted. */
   readonly items: readonly string[];
-  readonly events: EventEmitter<ProblemEvents> = new EventEmitter<ProblemEvents>();
+  readonly events: EventEmitter<ProblemEvents> = checkedEmitter<ProblemEvents>("A SetPartitioner", { problem: true });
   private readonly recovery: Recovery;
   private readonly client: Client;
   private readonly settleMs: number;

@@ -3,12 +3,13 @@
  * options of a new item.
  */
 
-import { EventEmitter } from "node:events";
+import type { EventEmitter } from "node:events";
 import {
   type Acl,
   type Client,
   CoordinationError,
   checkArgument,
+  checkedEmitter,
   checkOptions,
   type OptionRules,
   rules,
@@ -103,7 +104,14 @@ export abstract class BaseQueue<T> {
   readonly locksPath: string;
   readonly failedPath: string;
   /** Reports the runs of this object's consumers. */
-  readonly events: EventEmitter<QueueEvents> = new EventEmitter<QueueEvents>();
+  readonly events: EventEmitter<QueueEvents> = checkedEmitter<QueueEvents>("A queue", {
+    started: true,
+    completed: true,
+    failed: true,
+    interrupted: true,
+    deadLettered: true,
+    problem: true,
+  });
   /** @internal */
   protected readonly host: QueueHost<T>;
   /** @internal */

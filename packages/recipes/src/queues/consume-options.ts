@@ -43,6 +43,14 @@ export type Handler<T> = (item: T, context: ItemContext) => Promise<unknown> | u
  */
 export type FailureDecision = "retry" | "fail" | "requeue" | "release" | "delete";
 
+/**
+ * - A handler that throws after it has lost its lock or its connection, or because of `signal`, was interrupted. Its
+ *   item runs again at once. From its third interruption on one consumer, it waits behind other items for a doubling
+ *   pause.
+ * - A backoff takes no slot. It is stored in `<locksPath>/<item>.state`, which Curator and kazoo do not read.
+ * - If its ACL or `replyBytesMax` hides an item, `consume` reports a `problem` and tries it again after a backoff of up
+ *   to a minute. `peek`, `poll` and `take` fail only if there is no other item.
+ */
 export interface ConsumeOptions<T = unknown> {
   /** Aborting it ends `consume`: no further item is begun. */
   readonly signal?: AbortSignal | undefined;
@@ -72,7 +80,8 @@ export interface ConsumeOptions<T = unknown> {
   readonly jobTimeoutMs?: number | ((item: T) => number | undefined) | undefined;
   /**
    * Decides about an item whose handler has thrown, or that cannot be decoded. An error of this function ends
-   * `consume`. Default: `retry`. It is not called for an interruption. Without this function or a listener of `failed`,
+   * `consume`, unless it is temporary, such as `TIMEOUT`: that is reported as a `problem`, and counts as `retry`.
+   * Default: `retry`. It is not called for an interruption. Without this function or a listener of `failed`,
    * each error is shown as a warning of the process.
    */
   readonly onFailure?:

@@ -1,5 +1,5 @@
 /** What becomes of items whose handler throws. */
-import { type Client, isCoordinationError, Permission } from "@rookery/client";
+import { type Client, CoordinationError, isCoordinationError, Permission } from "@rookery/client";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { OPCODE, worldOfTest } from "../../test/world.ts";
 import { textCodec } from "../support/codec.ts";
@@ -256,4 +256,18 @@ it("a consumer without places ends with its client", async () => {
   const ended = new Queue(zk, "/queue").consume(() => {}, { concurrency: () => 0 }).catch((error) => error);
   await zk.close();
   expect(await ended).toMatchObject({ code: "CLOSED" });
+});
+
+it("a transient error of onFailure is reported, and the consumer retries the job", async () => {
+  const zk = await (await worldOfTest()).client();
+  const queue = new Queue(zk, "/queue");
+  await queue.offer("job");
+  const timeout = new CoordinationError("TIMEOUT", "a pause");
+  const problems: Error[] = [];
+  queue.events.on("problem", (error) => problems.push(error));
+  const stop = new AbortController();
+  const handle = (_: unknown, { attempt }: { attempt: number }) =>
+    attempt === 1 ? Promise.reject(new Error("no")) : stop.abort();
+  await queue.consume(handle, { signal: stop.signal, failurePauseMs: 0, onFailure: () => Promise.reject(timeout) });
+  expect(problems).toEqual([timeout]);
 });

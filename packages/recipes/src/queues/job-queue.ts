@@ -28,7 +28,11 @@ export interface JobOptions extends WaitOptions {
   readonly notBefore?: Date | number | undefined;
 }
 
-/** Either `everyMs` or `cron` is required. */
+/**
+ * Either `everyMs` or `cron` is required. Each occurrence adds one job, however many workers run. Occurrences that pass
+ * without a worker are coalesced into one job. A change of the timing keeps an occurrence that is due. A worker whose
+ * clock is ahead fires schedules early, but the others correct the times that it has stored.
+ */
 export interface ScheduleOptions extends WaitOptions {
   /** The interval in milliseconds. The first job comes one interval after the schedule was created. */
   readonly everyMs?: number | undefined;

@@ -13,11 +13,12 @@ import {
   type SessionState,
   type WatchEvent,
 } from "@rookery/client";
-import { expectedCodes, ifThere, isOutage, persist, unwatchAfter } from "../support/calls.ts";
+import { expectedCodes, ifThere, isInterruption, isOutage, persist, unwatchAfter } from "../support/calls.ts";
 import { badArgument } from "../support/checks.ts";
 import { withCauses } from "../support/describe-error.ts";
-import { notify, warn } from "../support/notify.ts";
+import { notify, problemsTo, warn } from "../support/notify.ts";
 import { deleteGuaranteed } from "../support/protected-create.ts";
+import { hasTemporaryCause } from "../support/recovery.ts";
 import { jobs } from "../support/tracing.ts";
 import type { AttemptContext, ConsumeSettings, FailureDecision, Handler, JobEvent } from "./consume-options.ts";
 import type { Cooldowns } from "./cooldowns.ts";
@@ -196,7 +197,7 @@ export class Job<T> {
     if (this.abort.signal.aborted) return true;
     const isStop = (cause: unknown) => signal?.aborted === true && cause === signal.reason;
     // With the policy `session` the lock outlasts a broken connection, but the handler's own calls do not.
-    const isBreak = (cause: unknown) => this.wasDisconnected && isCoordinationError(cause, "CONNECTION_LOSS");
+    const isBreak = (cause: unknown) => this.wasDisconnected && isInterruption(cause);
     return withCauses(error).some((cause) => isStop(cause) || isBreak(cause));
   }
 
@@ -209,8 +210,12 @@ export class Job<T> {
     try {
       wanted = checkDecision((await onFailure?.(error, context)) ?? "retry");
     } catch (thrown) {
-      this.worker.fail(thrown);
-      return () => this.run.release();
+      if (!hasTemporaryCause(thrown)) {
+        this.worker.fail(thrown);
+        return () => this.run.release();
+      }
+      problemsTo(host.events, `${context.path}: onFailure has failed, so the job is retried`)(thrown as Error);
+      wanted = "retry";
     }
     const decision = wanted === "retry" && context.attempt >= attemptsMax ? "fail" : wanted;
     if (onFailure === undefined && host.events.listenerCount("failed") === 0)

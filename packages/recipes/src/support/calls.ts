@@ -5,9 +5,11 @@ import {
   type CoordinationError,
   type CreateOptions,
   isCoordinationError,
+  isTransient,
   offAbort,
   onAbort,
   retry,
+  type SessionState,
   type WatchListener,
 } from "@rookery/client";
 import { noteWrite } from "./progress.ts";
@@ -50,17 +52,8 @@ export function persist<T>(
  * that of a single call. When the caller's own time is over, the error is the reason of the caller's signal.
  */
 export function isInterruption(error: unknown): error is CoordinationError {
-  return isCoordinationError(error, ...TRANSIENT);
+  return isTransient(error);
 }
-
-const TRANSIENT = [
-  "CONNECTION_LOSS",
-  "SESSION_EXPIRED",
-  "SESSION_MOVED",
-  "THROTTLED",
-  "TIMEOUT",
-  "OVERLOADED",
-] as const;
 
 /** Whether the server takes no writes at present: its disk is full, or it has no quorum. */
 export function isOutage(error: unknown): boolean {
@@ -120,6 +113,34 @@ export function createUnlessThere(
       const found = await client.exists(path, { signal }).catch((next) => isRefusal(next) || Promise.reject(next));
       if (found === undefined) throw error;
     }
+  });
+}
+
+/** Resolves as soon as the client has a server that takes writes. @throws The signal's reason. */
+export async function connected(client: Client, signal: AbortSignal): Promise<void> {
+  if (client.state === "connected") return;
+  await new Promise<void>((resolve, reject) => {
+    const done = () => {
+      client.events.off("state", onState);
+      offAbort(signal, abort);
+    };
+    const onState = (state: SessionState) => {
+      if (state === "connecting" || state === "suspended" || state === "expired" || state === "read-only") return;
+      // If the client has ended, the next call fails with the reason.
+      done();
+      resolve();
+    };
+    const abort = () => {
+      done();
+      reject(signal.reason);
+    };
+    if (signal.aborted) {
+      reject(signal.reason);
+      return;
+    }
+    client.events.on("state", onState);
+    onAbort(signal, abort);
+    onState(client.state);
   });
 }
 

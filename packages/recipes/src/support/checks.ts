@@ -15,7 +15,7 @@ export const OWN_PATH: Rule = {
 };
 
 export const PATH: Rule = {
-  must: 'a path that begins with a "/", and does not end with one',
+  must: 'a path that begins with a "/", does not end with one, and has no "//"',
   allows: (value) => value === "/" || OWN_PATH.allows(value),
 };
 
@@ -64,8 +64,24 @@ export function checkRecipe(
   pathRule: Rule = PATH,
 ): void {
   checkArgument(`The client of ${what}`, client, CLIENT);
+  if (typeof path === "string" && path.startsWith("/") && path.includes("//")) {
+    const text = `The path of ${what} has an empty segment: ${JSON.stringify(path)} contains "//".`;
+    const advice = "pathSegment(key) of the client turns any string, such as a URL, into one segment.";
+    throw new CoordinationError("BAD_ARGUMENTS", `${text} ${advice}`, { path });
+  }
   checkArgument(`The path of ${what}`, path, pathRule, typeof path === "string" ? path : undefined);
   checkOptions(what, options, table, path);
+  if (Object(options).codec !== undefined && !Object.hasOwn(table, "codec")) warnOfCodec(what);
+}
+
+const warnedOfCodec = new Set<string>();
+
+/** A warning and no error, because programs that pass a codec in vain have always worked. */
+function warnOfCodec(what: string): void {
+  if (warnedOfCodec.has(what)) return;
+  warnedOfCodec.add(what);
+  const text = `${what} ignores the option codec: its data are bytes. Call codec.decode(data), or use a SharedValue.`;
+  process.emitWarning(text, { type: "CoordinationWarning", code: "ROOKERY_IGNORED_OPTION" });
 }
 
 /**

@@ -32,6 +32,15 @@ export interface Lease extends AsyncDisposable {
   release(options?: WaitOptions): Promise<void>;
 }
 
+/** What a lease has in addition while `withLock` runs a function with it. */
+export interface Work {
+  /**
+   * Aborted with the lease's `signal`, and also with the `signal` that was given to `withLock`. In the second case the
+   * lock is still held until the function returns. `timeoutMs` limits only the wait, and does not abort it.
+   */
+  readonly workSignal: AbortSignal;
+}
+
 /**
  * When a lease counts as lost:
  *

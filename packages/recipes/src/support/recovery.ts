@@ -8,6 +8,7 @@
 import { type Client, isCoordinationError } from "@rookery/client";
 import { Bell } from "./bell.ts";
 import { hasEnded, isInterruption, isOutage } from "./calls.ts";
+import { withCauses } from "./describe-error.ts";
 import { Leftovers } from "./leftovers.ts";
 
 /** What every recipe that runs until it is closed reports. */
@@ -31,14 +32,22 @@ export function backoffMs(failures: number, pauseMsMax = PAUSE_MS_MAX): number {
 }
 
 /** Whether the condition that caused the error passes without a change of the program or its ACLs. */
-export function isTemporary(error: unknown): boolean {
-  return isOutage(error) || isCoordinationError(error, "QUOTA_EXCEEDED");
+function isTemporary(error: unknown): boolean {
+  return isInterruption(error) || isOutage(error) || isCoordinationError(error, "QUOTA_EXCEEDED");
+}
+
+/** The same rule for an error that comes out of a program's callback, which may have wrapped it. */
+export function hasTemporaryCause(error: unknown): boolean {
+  return withCauses(error).some(isTemporary);
 }
 
 /** Whether a server has refused a request, for now or until somebody changes an ACL. */
 export function isRefusal(error: unknown): boolean {
   return isTemporary(error) || isCoordinationError(error, "NO_AUTH");
 }
+
+/** Where an error comes from. The program always hears of those of its own callbacks. */
+type Source = "request" | "callback";
 
 export interface RecoveryOptions {
   /** True if no caller waits for the first attempt, so that no refusal is final. */
@@ -77,7 +86,7 @@ export class Recovery {
    *
    * @throws The error, if it ends the recipe.
    */
-  onFailure(error: unknown, signal: AbortSignal | undefined): number {
+  onFailure(error: unknown, signal: AbortSignal | undefined, source: Source = "request"): number {
     if (signal?.aborted === true) throw error;
     // mutation: recovery-retries
     if (hasEnded(this.client, error)) {
@@ -86,7 +95,8 @@ export class Recovery {
       this.hasSeenEnd = true;
       return 0;
     }
-    if (isInterruption(error)) return backoffMs(this.failures++, Math.min(INTERRUPTION_PAUSE_MS_MAX, this.pauseMsMax));
+    if (source === "request" && isInterruption(error))
+      return backoffMs(this.failures++, Math.min(INTERRUPTION_PAUSE_MS_MAX, this.pauseMsMax));
     // mutation: recovery-final
     if (!this.isStarted && !isTemporary(error)) throw error;
     // mutation: recovery-reports
@@ -100,8 +110,8 @@ export class Recovery {
    *
    * @throws The error, if it ends the recipe; the signal's reason.
    */
-  async after(error: unknown, signal: AbortSignal | undefined): Promise<void> {
-    const ms = this.onFailure(error, signal);
+  async after(error: unknown, signal: AbortSignal | undefined, source?: Source): Promise<void> {
+    const ms = this.onFailure(error, signal, source);
     const { events } = this.client;
     const bell = new Bell();
     events.on("state", bell.ring);

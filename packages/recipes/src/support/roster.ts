@@ -12,7 +12,7 @@ import { expectedCodes, ifThere } from "./calls.ts";
 import { Listing } from "./listing.ts";
 import { isEphemeral } from "./owner.ts";
 import { creationsBelow } from "./same-node.ts";
-import { childPath, isTicketName, isWriter, sequenceOf } from "./ticket-names.ts";
+import { childPath, isTicketName, isWriter, queueKey, sequenceOf } from "./ticket-names.ts";
 
 /** A ticket of this session that is neither lost nor left. */
 export interface OwnTicket {
@@ -21,7 +21,12 @@ export interface OwnTicket {
   readonly isShared: boolean;
   /** Whether a reader may take its place. */
   readonly isDowngrading: boolean;
+  /** The rank of its caller's `Place`. */
+  readonly rank: number;
+  /** Whether it has had the turn. */
+  readonly isGranted: boolean;
   readonly signal: AbortSignal;
+  leaveSoon(): void;
   onState(state: SessionState): void;
 }
 
@@ -57,11 +62,16 @@ export class Roster {
   static join(client: Client, path: string, ticket: OwnTicket): Roster {
     const all = rosters.get(client.events) ?? new Map<string, Roster>();
     rosters.set(client.events, all);
-    const key = path === "/" ? client.chroot : `${client.chroot}${path}`;
+    const key = queueKey(client, path);
     const roster = all.get(key) ?? new Roster(client, path, () => all.delete(key));
     all.set(key, roster);
     roster.add(ticket);
     return roster;
+  }
+
+  /** Undefined if the session has no ticket in the queue. */
+  static of(client: Client, path: string): Roster | undefined {
+    return rosters.get(client.events)?.get(queueKey(client, path));
   }
 
   private constructor(client: Client, path: string, onEmpty: () => void) {
@@ -80,6 +90,13 @@ export class Roster {
     if (this.own.length > 0) return;
     this.client.events.off("state", this.onState);
     this.onEmpty();
+  }
+
+  /** Ends the waiting tickets of callers after this rank. They queue again. */
+  evictAfter(rank: number): void {
+    const from = this.own.findLastIndex((ticket) => ticket.rank <= rank) + 1;
+    // The last first, so that none is woken by the end of its predecessor.
+    for (const ticket of this.own.slice(from).reverse()) if (!ticket.isGranted) ticket.leaveSoon();
   }
 
   /** Records that a ticket of this session has been deleted. */

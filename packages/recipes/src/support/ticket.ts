@@ -20,7 +20,8 @@ import {
   type WatchEvent,
   type Zxid,
 } from "@rookery/client";
-import { expectedCodes, persist, unwatchAfter } from "./calls.ts";
+import { connected, expectedCodes, persist, unwatchAfter } from "./calls.ts";
+import { enter, Place } from "./entrance.ts";
 import { Leftovers } from "./leftovers.ts";
 import { deleteGuaranteed, protectedCreate } from "./protected-create.ts";
 import { type OwnTicket, type Position, Roster } from "./roster.ts";
@@ -52,6 +53,8 @@ export class Ticket implements OwnTicket {
   readonly name: string;
   readonly token: Zxid;
   readonly isShared: boolean;
+  readonly rank: number;
+  isGranted = false;
   /** Set it before the znode is exchanged for a reader's. */
   isDowngrading = false;
   private readonly roster: Roster;
@@ -62,23 +65,28 @@ export class Ticket implements OwnTicket {
   private left: Promise<void> | undefined;
 
   /**
-   * Takes a ticket at the end of the queue, however often the connection breaks. @throws The signal's reason once it is
-   * aborted.
+   * Takes a ticket at the end of the queue, however often the connection breaks.
+   *
+   * @param place - If the caller has queued before, this session's later callers that still wait queue again behind it.
+   * @throws The signal's reason once it is aborted.
    */
-  static async take(queue: Queue, signal: AbortSignal): Promise<Ticket> {
+  static take(queue: Queue, signal: AbortSignal, place = new Place()): Promise<Ticket> {
     const { client, path, name, id, acl, leftovers } = queue;
     const options = { mode: "ephemeral", sequential: true, acl, signal, leftovers } as const;
-    const create = () => protectedCreate(client, path, name, id, options);
-    try {
-      return new Ticket(queue, await persist(client, signal, create));
-    } catch (error) {
-      signal.throwIfAborted();
-      throw error;
-    }
+    // mutation: later-callers-follow
+    if (place.hasQueued && !signal.aborted) Roster.of(client, path)?.evictAfter(place.rank);
+    return enter(client, path, {
+      place,
+      signal,
+      create: async () => protectedCreate(client, path, name, id, options),
+      discard: (created) => (leftovers ?? new Leftovers()).clear(() => deleteGuaranteed(client, created.path)),
+      admit: (created) => new Ticket(queue, created, place.rank),
+    });
   }
 
   /** For a znode that this session has just created. `token` is given if the ticket takes over from another one. */
-  constructor(queue: Queue, { path, stat }: CreateResult, token = stat.czxid) {
+  constructor(queue: Queue, { path, stat }: CreateResult, rank: number, token = stat.czxid) {
+    this.rank = rank;
     this.queue = queue;
     this.path = path;
     this.name = path.slice(path.lastIndexOf("/") + 1);
@@ -149,6 +157,7 @@ export class Ticket implements OwnTicket {
         if (turn !== "first") return turn;
         result = granted(this);
       }
+      this.isGranted = true;
       return result;
     } finally {
       offAbort(signal, leave);
@@ -230,7 +239,7 @@ export class Ticket implements OwnTicket {
 
 /**
  * Takes a ticket and waits for its turn. If the ticket is lost, since the session expired or somebody deleted the
- * znode, takes another one at the end of the queue.
+ * znode, takes another one at the end of the queue. The callers of one session keep their order.
  *
  * @param granted - Turns a ticket that has the turn into the result. If it returns undefined, checks the queue again.
  * @param stays - See {@link Ticket.turn}. If it returns false, the result is undefined.
@@ -240,42 +249,14 @@ export async function contend<T extends object>(
   signal: AbortSignal,
   granted: (ticket: Ticket) => T | undefined,
   stays?: () => Promise<boolean>,
+  place = new Place(),
 ): Promise<T | undefined> {
   for (;;) {
-    const ticket = await Ticket.take(queue, signal);
+    // mutation: requeue-keeps-rank
+    const ticket = await Ticket.take(queue, signal, place);
     const outcome = await ticket.grant(signal, granted, stays);
     if (outcome !== "over") return outcome === "behind" ? undefined : outcome;
-    // A read-only server would refuse the next ticket.
-    await connected(queue.client, signal);
   }
-}
-
-/** Resolves as soon as the client has a server that takes writes. @throws The signal's reason. */
-export async function connected(client: Client, signal: AbortSignal): Promise<void> {
-  if (client.state === "connected") return;
-  await new Promise<void>((resolve, reject) => {
-    const done = () => {
-      client.events.off("state", onState);
-      offAbort(signal, abort);
-    };
-    const onState = (state: SessionState) => {
-      if (state === "connecting" || state === "suspended" || state === "expired" || state === "read-only") return;
-      // If the client has ended, the next call fails with the reason.
-      done();
-      resolve();
-    };
-    const abort = () => {
-      done();
-      reject(signal.reason);
-    };
-    if (signal.aborted) {
-      reject(signal.reason);
-      return;
-    }
-    client.events.on("state", onState);
-    onAbort(signal, abort);
-    onState(client.state);
-  });
 }
 
 /** Resolves when the znode changes or goes, or if there is none. Also resolves when the signal is aborted. */

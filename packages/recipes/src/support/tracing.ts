@@ -1,4 +1,7 @@
-/** The `TracingChannel`s of the recipes. The README lists them. */
+/**
+ * The `TracingChannel`s of the recipes. Each context also has `serverAddress` and `serverPort`. A recipe's requests
+ * often get errors such as `NO_NODE` as a normal answer. Their spans then have an `expectedCode`, and no error.
+ */
 import { type Tracer, tracer } from "@rookery/client";
 
 /** The context of `rookery:recipes:wait`: one call of a recipe, such as the wait for a lock. */

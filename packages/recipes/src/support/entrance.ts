@@ -1,0 +1,215 @@
+/**
+ * Creates the znodes of one session's callers in one queue, in the order of the calls.
+ *
+ * The creates are pipelined, and a server carries them out in order. But one of them may need a second try while later
+ * ones succeed: the queue's path was missing, the connection broke, or the request timed out. So the order is verified
+ * afterwards. A znode that has overtaken an earlier caller is deleted, and its caller sends another create.
+ *
+ * **Invariant**: callers are admitted by ascending rank, and with ascending zxids.
+ */
+import { type Client, type CreateResult, isCoordinationError, offAbort, onAbort } from "@rookery/client";
+import { pause } from "./bell.ts";
+import { connected, hasEnded, isInterruption } from "./calls.ts";
+import { noteWrite } from "./progress.ts";
+import { backoffMs } from "./recovery.ts";
+import { queueKey } from "./ticket-names.ts";
+
+/** A call's position among the calls of this process. The call keeps it when it must queue again. */
+export class Place {
+  private static count = 0;
+  readonly rank = ++Place.count;
+  /** Whether the call has had a znode before. */
+  hasQueued = false;
+}
+
+const places = new WeakMap<AbortSignal, Place>();
+
+/** Lets the call that is made with this signal stand in for an earlier call. */
+export function keepPlace(signal: AbortSignal, place: Place): void {
+  places.set(signal, place);
+}
+
+/** The place of a call that is made now. */
+export function placeOf(signal: AbortSignal | undefined): Place {
+  return (signal && places.get(signal)) ?? new Place();
+}
+
+export interface Applicant<T> {
+  readonly place: Place;
+  readonly signal: AbortSignal;
+  /** One protected create, which the signal aborts. */
+  create(): Promise<CreateResult>;
+  /** Removes a znode that is out of order, in the background. */
+  discard(created: CreateResult): void;
+  /** Called synchronously, in the order of admission. */
+  admit(created: CreateResult): T;
+}
+
+interface Entry {
+  readonly applicant: Applicant<unknown>;
+  isInFlight: boolean;
+  resolve(result: unknown): void;
+  reject(error: unknown): void;
+}
+
+/**
+ * After a fault this many creates are sent, and one more for each admission. So a further fault wastes no more creates
+ * than have succeeded, and the cost stays linear.
+ */
+const RESTART_WINDOW = 32;
+const PAUSE_MS_MAX = 1000;
+
+/** The entrances of each session, by queue. */
+const entrances = new WeakMap<Client["events"], Map<string, Entrance>>();
+
+/**
+ * Creates a znode behind those of all earlier callers, however often the connection breaks.
+ *
+ * @throws The error with which the create failed permanently; the signal's reason.
+ */
+export function enter<T>(client: Client, path: string, applicant: Applicant<T>): Promise<T> {
+  if (applicant.signal.aborted) return Promise.reject(applicant.signal.reason);
+  const all = entrances.get(client.events) ?? new Map<string, Entrance>();
+  entrances.set(client.events, all);
+  const key = queueKey(client, path);
+  const entrance = all.get(key) ?? new Entrance(client, () => all.delete(key));
+  all.set(key, entrance);
+  return entrance.add(applicant) as Promise<T>;
+}
+
+class Entrance {
+  private readonly client: Client;
+  private readonly onEmpty: () => void;
+  /** By rank. While the state is `open`, the first `inFlight` of them have a create under way. */
+  private readonly entries: Entry[] = [];
+  /** `draining`: a caller needs another create, and those under way are awaited. `pausing`: the next round is due. */
+  private state: "open" | "draining" | "pausing" = "open";
+  private inFlight = 0;
+  private window = Number.POSITIVE_INFINITY;
+  /** The zxid of the last znode that was admitted. */
+  private lastZxid = 0n;
+  /** Whether a create of this round has failed, and how many rounds in a row have failed before. */
+  private hasFailed = false;
+  private failures = 0;
+  private pausing: AbortController | undefined;
+
+  constructor(client: Client, onEmpty: () => void) {
+    this.client = client;
+    this.onEmpty = onEmpty;
+  }
+
+  add(applicant: Applicant<unknown>): Promise<unknown> {
+    const { place, signal } = applicant;
+    const { entries } = this;
+    return new Promise((resolve, reject) => {
+      const abort = () => {
+        // A create that is under way fails by itself, and reports its outcome.
+        if (entry.isInFlight) return;
+        entry.reject(signal.reason);
+        this.advance();
+      };
+      const settle = (act: (value: unknown) => void) => (value: unknown) => {
+        offAbort(signal, abort);
+        entries.splice(indexOf(entries, place), 1);
+        act(value);
+      };
+      const entry: Entry = { applicant, isInFlight: false, resolve: settle(resolve), reject: settle(reject) };
+      onAbort(signal, abort);
+      const at = indexOf(entries, place);
+      entries.splice(at, 0, entry);
+      // Callers that lose their znodes together come back in any order, so none is sent before all are here.
+      if (place.hasQueued || at < this.inFlight) this.halt();
+      this.advance();
+    });
+  }
+
+  private halt(): void {
+    if (this.state === "open") this.state = "draining";
+  }
+
+  private advance(): void {
+    const { entries } = this;
+    if (entries.length === 0) {
+      this.pausing?.abort();
+      this.onEmpty();
+    } else if (this.state === "open") {
+      while (this.inFlight < Math.min(this.window, entries.length)) this.send(entries[this.inFlight] as Entry);
+    } else if (this.state === "draining" && this.inFlight === 0) void this.restart();
+  }
+
+  private async restart(): Promise<void> {
+    this.state = "pausing";
+    this.pausing = new AbortController();
+    const { signal } = this.pausing;
+    try {
+      await pause(this.hasFailed ? backoffMs(this.failures++, PAUSE_MS_MAX) : 1, signal);
+      // A read-only server would refuse the creates.
+      await connected(this.client, signal);
+    } catch {
+      // All callers have given up.
+      return;
+    }
+    if (signal.aborted) return;
+    this.hasFailed = false;
+    this.window = RESTART_WINDOW;
+    this.state = "open";
+    this.advance();
+  }
+
+  private send(entry: Entry): void {
+    // A try that the end of the client cuts off is followed by one more, which fails with the reason.
+    const isLastTry = hasEnded(this.client);
+    entry.isInFlight = true;
+    this.inFlight++;
+    const after =
+      <Value>(act: (value: Value) => void) =>
+      (value: Value) => {
+        entry.isInFlight = false;
+        this.inFlight--;
+        act(value);
+        this.advance();
+      };
+    entry.applicant.create().then(
+      after((created) => this.onCreated(entry, created)),
+      after((error) => this.onFailed(entry, error, isLastTry)),
+    );
+  }
+
+  private onCreated(entry: Entry, created: CreateResult): void {
+    const { applicant } = entry;
+    // mutation: entrance-order
+    if (entry === this.entries[0] && created.stat.czxid > this.lastZxid) {
+      this.lastZxid = created.stat.czxid;
+      this.failures = 0;
+      this.window++;
+      applicant.place.hasQueued = true;
+      entry.resolve(applicant.admit(created));
+      return;
+    }
+    applicant.discard(created);
+    if (applicant.signal.aborted) entry.reject(applicant.signal.reason);
+    else this.halt();
+  }
+
+  private onFailed(entry: Entry, error: unknown, isLastTry: boolean): void {
+    const { signal } = entry.applicant;
+    if (isCoordinationError(error) && error.outcome === "unknown") noteWrite(signal);
+    if (signal.aborted) entry.reject(signal.reason);
+    else if (isLastTry || !isInterruption(error)) entry.reject(error);
+    else {
+      this.hasFailed = true;
+      this.halt();
+    }
+  }
+}
+
+/** The index of the first entry whose rank is not below that of `place`. */
+function indexOf(entries: readonly Entry[], { rank }: Place): number {
+  let [low, high] = [0, entries.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((entries[middle] as Entry).applicant.place.rank < rank) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
