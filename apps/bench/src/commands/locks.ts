@@ -1,12 +1,16 @@
-/** `locks`: lock handovers per second, and the time from a write to its watch event on another server. */
+/**
+ * `locks`: lock handovers per second, and the time from a write to its watch event on another server. With `--freeze`,
+ * how soon a busy lock recovers after its server was frozen.
+ */
 import { readFlags, seconds, someOf, text, UsageError, whether, wholeNumber } from "@rookery/testkit/flags";
 import type { Command } from "@rookery/testkit/process";
 import { curator, type LockClient, type LockRun, startLockClient } from "../load/lock-client.ts";
+import { FREEZE, type FreezeRun, measureFreeze } from "../load/lock-freeze.ts";
 import { inTurn, withSides, writeBack } from "../measure/turns.ts";
 import { type WarmUp, WINDOW_SECONDS, warmUp, warmUpCell } from "../measure/warm-up.ts";
 import type { Peer } from "../peers/peer.ts";
 import { peerOf } from "../peers/peers.ts";
-import { followersFirst } from "../peers/servers.ts";
+import { followersFirst, type Server } from "../peers/servers.ts";
 import { layOut, spread, times, timesBetter } from "../report/comparison.ts";
 import { progress } from "../report/progress.ts";
 import { describeMachine, machine } from "../system/machine.ts";
@@ -27,10 +31,12 @@ const CASES: Readonly<Record<string, LockCase>> = {
 };
 
 const PEERS = "zookeeper,etcd,rookery";
+const FREEZE_PEERS = "zookeeper,rookery";
 
 export const LOCKS_FLAGS = {
   peers: text(`zookeeper, etcd, rookery or commits; the last is compared with the others (${PEERS})`, "peer,…"),
   cases: someOf("which cases", Object.keys(CASES)),
+  freeze: whether("instead of the cases: how soon read locks of our client recover after a server was frozen"),
   delay: DELAY_FLAG,
   rounds: wholeNumber("runs of each case on each peer", 3, 1, 99),
   seconds: wholeNumber("seconds of each run", 3, 1, 20),
@@ -64,11 +70,13 @@ const LATER_WARM_UP_SHARE = 1 / 6;
 export async function locks(words: readonly string[]): Promise<number> {
   const options = readLocksFlags(words);
   const peers: Peer[] = [];
-  for (const word of (options.peers ?? PEERS).split(",")) {
+  for (const word of (options.peers ?? (options.freeze ? FREEZE_PEERS : PEERS)).split(",")) {
     if (word === "floor" || word.includes(":"))
       throw new UsageError(`--peers must be zookeeper, etcd, rookery or commits of this repository, not '${word}'`);
+    if (options.freeze && word === "etcd") throw new UsageError("--freeze uses our client, which cannot talk to etcd");
     peers.push(await peerOf(word, options.heap ?? "1000m"));
   }
+  if (options.freeze) return freeze(options, peers);
   const programs: Command[] = [];
   for (const { lockClient } of peers) programs.push(lockClient ?? (await curator()));
   return withPeerDelay(options.delay, (delayed) => compare(options, peers.map(delayed), programs));
@@ -96,6 +104,36 @@ async function compare(options: Options, peers: readonly Peer[], programs: reado
   const json = { machine: machine(), delayMs: options.delay, cases };
   process.stdout.write(options.json ? `${JSON.stringify(json)}\n` : table(cases, options));
   return 0;
+}
+
+/** Freezes a standalone server of each peer in turn. Fails if a run of the last peer recovers too slowly. */
+async function freeze({ rounds, data, json }: Options, peers: readonly Peer[]): Promise<number> {
+  const results = await withSides(Object.fromEntries(peers.entries()), 1, data, async (started) => {
+    const sides = started.map((side) => ({ ...side, runs: [] as FreezeRun[] }));
+    for (let round = 1; round <= rounds; round++)
+      for (const { peer, servers, runs } of inTurn(sides, round)) {
+        progress(`a frozen server, ${peer.name}, round ${round} of ${rounds}`);
+        runs.push(await measureFreeze(servers[0] as Server, `/freeze-${round}`));
+      }
+    return sides.map(({ peer, runs }) => ({ peer: peer.name, runs }));
+  });
+  const row = (name: string, key: keyof FreezeRun) => [
+    name,
+    ...results.map(({ runs }) => spread(runs.map((run) => run[key]))),
+  ];
+  const rows = [
+    ["", ...results.map(({ peer }) => peer)],
+    row("back to normal after, ms", "recoveryMs"),
+    row("callers that timed out", "timeouts"),
+    row("received from the freeze on, MB", "receivedMegabytes"),
+  ];
+  const { perSecond, timeoutMs, frozenMs, recoveryMsMax } = FREEZE;
+  const isMet = results.at(-1)?.runs.every(({ recoveryMs }) => recoveryMs <= recoveryMsMax) === true;
+  const text =
+    `\n${layOut(rows)}\n${perSecond} read locks a second with a timeout of ${timeoutMs} ms, frozen for ${frozenMs} ms. ` +
+    `Medians of ${rounds} (least–most).\nThe goal of ${recoveryMsMax} ms is ${isMet ? "met" : "missed"}.\n${describeMachine()}\n`;
+  process.stdout.write(json ? `${JSON.stringify({ machine: machine(), freeze: results })}\n` : text);
+  return isMet ? 0 : 1;
 }
 
 function readLocksFlags(words: readonly string[]) {
