@@ -3,10 +3,12 @@
  * with the real packages.
  */
 import { execSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
+import { reproducible } from "./archive.mjs";
 import { findProject, installInto, OLD_NAME } from "./project.mjs";
 
 const scratch = mkdtempSync(join(tmpdir(), "rookery-install-"));
@@ -97,6 +99,19 @@ it("warns if Git ignores the whole vendor directory, and keeps what else is in i
   expect(warn.mock.calls.join()).toMatch(/Git ignores.*git add --force vendor\/rookery-client-/s);
   expect(readFileSync(join(directory, "vendor/.gitignore"), "utf8")).toMatch(/^\*\.log\n#/);
   expect(readdirSync(join(directory, "vendor"))).toContain("other-12345678.tgz");
+});
+
+it("gives the same archive for manifests that differ only in the order of their dependencies", () => {
+  const archiveWith = (devDependencies: object) => {
+    const manifest = JSON.stringify({ exports: { b: "./b", a: "./a" }, devDependencies }, undefined, 2);
+    const directory = directoryWith({ "package/index.js": "x".repeat(600), "package/package.json": manifest });
+    const files = ["package/index.js", "package/package.json"];
+    for (const file of files) utimesSync(join(directory, file), 1, 1);
+    return execSync(`tar czf - ${files.join(" ")}`, { cwd: directory });
+  };
+  const [sorted, unsorted] = [archiveWith({ a: "1", bb: "2" }), archiveWith({ bb: "2", a: "1" })];
+  expect(reproducible(unsorted).equals(reproducible(sorted))).toBe(true);
+  expect(gunzipSync(reproducible(unsorted)).equals(gunzipSync(sorted))).toBe(true);
 });
 
 it("restores the project's files when the installation fails", () => {

@@ -7,6 +7,7 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, delimiter, dirname, join, relative, resolve, sep } from "node:path";
 import { parseDocument } from "yaml";
+import { reproducible } from "./archive.mjs";
 
 /**
  * @typedef {object} Project
@@ -44,9 +45,15 @@ export function findProject(directory) {
 export function installInto(project, packed) {
   const { directory, root, manager } = project;
   const files = new Files();
-  const archives = new Map(packed.map(({ name, path }) => [name, join(root, "vendor", vendorNameOf(path))]));
+  /** @type {Map<string, string>} */
+  const archives = new Map();
   try {
-    for (const { name, path } of packed) files.write(archives.get(name) ?? "", readFileSync(path));
+    for (const { name, path } of packed) {
+      const contents = reproducible(readFileSync(path));
+      const archive = join(root, "vendor", vendorNameOf(path, contents));
+      archives.set(name, archive);
+      files.write(archive, contents);
+    }
     unignore(files, join(root, "vendor/.gitignore"));
     for (const lockfile of LOCKFILES) files.remember(join(root, lockfile));
     // npm's override refers to a dependency of the root.
@@ -120,9 +127,12 @@ function matches(pattern, path) {
   return new RegExp(`^${escaped.replace(/\*+/g, (stars) => (stars === "*" ? "[^/]*" : ".*"))}$`).test(path);
 }
 
-/** Package managers cache a file by its path, so other contents need another name. @param {string} path */
-function vendorNameOf(path) {
-  return `${basename(path, ".tgz")}-${createHash("sha256").update(readFileSync(path)).digest("hex").slice(0, 8)}.tgz`;
+/**
+ * Package managers cache a file by its path, so other contents need another name.
+ * @param {string} path @param {Buffer} contents
+ */
+function vendorNameOf(path, contents) {
+  return `${basename(path, ".tgz")}-${createHash("sha256").update(contents).digest("hex").slice(0, 8)}.tgz`;
 }
 
 /** @param {Files} files @param {string} directory @param {Map<string, string>} archives */

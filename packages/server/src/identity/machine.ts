@@ -130,7 +130,8 @@ function onMeet(state: State, view: View, rival: Contact): readonly Effect[] {
       ...stop(state, own, { ...other, isSuccessor: true, isRecorded: relation === "replaced" }),
       refuse("replaced"),
     ];
-  // Only a call shows that the other ensemble looks for its members on this machine. An answer may be that of a namesake.
+  // Only a call shows that the other ensemble looks for its members on this machine. An answer may be that of a
+  // namesake.
   if (rival.dialledSid !== undefined) return [refuse("foreign")];
   // mutation: leftovers-stop-nobody
   if (rival.serving !== true || !confirm(state, view, rival)) return [refuse("overlaps")];

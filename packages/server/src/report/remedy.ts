@@ -52,7 +52,10 @@ export type Remedy =
   | { readonly action: "keep"; readonly clusterId: string; readonly instead: string }
   /** Remove `clusterId` from the settings, if that ensemble is gone. */
   | { readonly action: "unsetClusterId" }
-  /** Of two machines with this id, stop the one that the lines of the other servers do not lead to. If there is only one machine, correct those lines. */
+  /**
+   * Of two machines with this id, stop the one that the lines of the other servers do not lead to. If there is only one
+   * machine, correct those lines.
+   */
   | { readonly action: "stopTwin"; readonly sid: number }
   /** Like `empty` for this server, whose data is unusable, once the others serve with all acknowledged writes. */
   | { readonly action: "replaceDisk" }
