@@ -88,8 +88,9 @@ function sourcesOf(input: ConfigurationInput, keys: readonly SettingKey[] = SETT
 }
 
 /**
- * An invalid value causes only a warning if it is among a JVM's flags, where scripts may set anything, and security does
- * not depend on it. So does one that ZooKeeper never reads, because it has no key store or JAAS file to apply it to.
+ * An invalid value causes only a warning if it is among a JVM's flags, where scripts may set anything, and security
+ * does not depend on it. So does one that ZooKeeper never reads, because it has no key store or JAAS file to apply it
+ * to.
  */
 function isIgnorable({ key, near, source }: Problem, values: Values): boolean {
   if (values.strictConfig === true || source === "flag" || source === "variable") return false;

@@ -60,7 +60,7 @@ A setting can come from four sources, in this order of precedence:
   unless it holds data already. A trailing comment then still causes a warning.
 - Settings marked ◆ are Rookery's own.
 - Settings marked ▲ concern security. An [invalid value](../docs/pages/security.md#invalid-settings) stops the start, also in a JVM flag,
-  unless ZooKeeper starts with it and admits no fewer clients.
+  unless ZooKeeper serves with it.
 `;
 
 const ZOOKEEPER = `## Server lines

@@ -62,7 +62,9 @@ function kadmin(realm: string, ...lines: readonly string[]): void {
   kerberosTool("kadmin.local", ["-r", realm], `${lines.join("\n")}\n`);
 }
 
-/** Runs the KDCs for the tests of a file. `realms.conf` names them, and `krb5.conf` adds the default realm and paths. */
+/**
+ * Runs the KDCs for the tests of a file. `realms.conf` names them, and `krb5.conf` adds the default realm and paths.
+ */
 export function useRealms(): void {
   const kdcs: Process[] = [];
   afterAll(async () => {

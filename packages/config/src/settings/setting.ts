@@ -68,8 +68,8 @@ export interface Setting<T = unknown, D extends Destination = Destination> exten
   /** The value is never printed. */
   readonly secret?: true;
   /**
-   * Marks a security setting: a value that ZooKeeper would not start with stops the start, even in a JVM flag. A setting
-   * that `restricts` protects something. Without one that `permits`, the server only admits less.
+   * Marks a security setting: a value that ZooKeeper would not start with stops the start, even in a JVM flag. A
+   * setting that `restricts` protects something. Without one that `permits`, the server only admits less.
    */
   readonly security?: "restricts" | "permits";
   /** ZooKeeper has no such key. */

@@ -4,6 +4,9 @@
  *
  * The real handshake cannot give that verdict. It reports only its last error, which may hide another behind an expired
  * anchor, and it tries only the first CA of a name.
+ *
+ * A validation takes 15 to 35 ms of CPU time. Certificates of one CA with the same extensions share its verdict, unless
+ * they are pinned or under name constraints.
  */
 import { generateKeyPairSync } from "node:crypto";
 import { duplexPair } from "node:stream";

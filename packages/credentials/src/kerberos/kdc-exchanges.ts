@@ -126,7 +126,9 @@ function grantsIn({ service }: Ticket): string {
   return service.slice("krbtgt/".length, service.lastIndexOf("@"));
 }
 
-/** Gets a TGT for the realm that is nearest to `target`. A KDC's own choice counts if no realm of the path can be had. */
+/**
+ * Gets a TGT for the realm that is nearest to `target`. A KDC's own choice counts if no realm of the path can be had.
+ */
 async function towards(target: string, granter: Ticket, home: string, ports: KdcPorts): Promise<Ticket> {
   const here = grantsIn(granter);
   const configured = configuredPath(ports.conf, home, target);

@@ -48,8 +48,8 @@ export function policyOf(conf: Krb5Conf, service: string): KerberosPolicy {
 }
 
 /**
- * The types that a client asks for, the best first. A list without a permitted AES type is older than the KDC's keys, so
- * it does not count. Throws {@link SaslError}.
+ * The types that a client asks for, the best first. A list without a permitted AES type is older than the KDC's keys,
+ * so it does not count. Throws {@link SaslError}.
  */
 export function requestedTypes(
   conf: Krb5Conf,
