@@ -151,6 +151,7 @@ export const messagesByType: { readonly [Type in WireMessage["type"]]: fc.Arbitr
       wantsCompaction: positive,
       endsCompaction: fc.constant(true as const),
       electionTimeoutMs: fc.integer({ min: 1, max: 2 ** 31 }),
+      earlierEpochAgoMs: fc.integer({ min: 1, max: 2 ** 31 }),
     },
     { requiredKeys: ["type", "sessions"] },
   ),

@@ -72,6 +72,8 @@ export type ServerMessage =
        * 1.3 neither send nor read it.
        */
       readonly electionTimeoutMs?: number;
+      /** How long ago the sender last exchanged replication messages in another epoch than the receiver's. */
+      readonly earlierEpochAgoMs?: number;
     }
   /** Answers `wantsCompaction`. Releases up to 1.0 refuse this message, and never ask for it. */
   | { readonly type: "compactionLease"; readonly id: number; readonly granted: boolean };

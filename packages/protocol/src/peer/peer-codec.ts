@@ -182,8 +182,8 @@ function isBody(field: number): boolean {
 function envelopeOf(message: Exclude<WireMessage, { type: HandCodedType }>): peer.Envelope.$Shape {
   switch (message.type) {
     case "touch": {
-      const { sessions, wantsCompaction = 0, endsCompaction = false, electionTimeoutMs = 0 } = message;
-      return { touch: { sessions, wantsCompaction: longOfNumber(wantsCompaction), endsCompaction, electionTimeoutMs } };
+      const { type: _, wantsCompaction = 0, ...fields } = message;
+      return { touch: { ...fields, wantsCompaction: longOfNumber(wantsCompaction) } };
     }
     case "compactionLease":
       return { compactionLease: { id: longOfNumber(message.id), granted: message.granted } };
@@ -366,7 +366,8 @@ function messageOf(
 ): Exclude<WireMessage, { type: HandCodedType | "hail" | "ackEpoch" | "snapshotOffer" }> {
   switch (field) {
     case 6: {
-      const { sessions, wantsCompaction, endsCompaction, electionTimeoutMs } = peer.Touch.decode(bytes);
+      const { sessions, wantsCompaction, endsCompaction, electionTimeoutMs, earlierEpochAgoMs } =
+        peer.Touch.decode(bytes);
       if (sessions.length % 8 !== 0) fail(`sessions in ${sessions.length} bytes`);
       const id = safeIntegerOf(wantsCompaction);
       return {
@@ -375,6 +376,7 @@ function messageOf(
         ...(id > 0 && { wantsCompaction: id }),
         ...(endsCompaction && { endsCompaction }),
         ...(electionTimeoutMs > 0 && { electionTimeoutMs }),
+        ...(earlierEpochAgoMs > 0 && { earlierEpochAgoMs }),
       };
     }
     case 7:

@@ -3335,6 +3335,9 @@ export namespace peer {
         /** Touch electionTimeoutMs. */
         electionTimeoutMs: number;
 
+        /** Touch earlierEpochAgoMs. */
+        earlierEpochAgoMs: number;
+
         /**
          * Creates a new Touch instance using the specified properties.
          * @param [properties] Properties to set
@@ -3378,6 +3381,9 @@ export namespace peer {
 
             /** Touch electionTimeoutMs */
             electionTimeoutMs?: (number|null);
+
+            /** Touch earlierEpochAgoMs */
+            earlierEpochAgoMs?: (number|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];

@@ -4882,6 +4882,7 @@ export const peer = $root.peer = (() => {
         Touch.prototype.wantsCompaction = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Touch.prototype.endsCompaction = false;
         Touch.prototype.electionTimeoutMs = 0;
+        Touch.prototype.earlierEpochAgoMs = 0;
 
         Touch.create = function(properties) {
             return new Touch(properties);
@@ -4902,6 +4903,8 @@ export const peer = $root.peer = (() => {
                 writer.uint32(24).bool(message.endsCompaction);
             if (message.electionTimeoutMs != null && $Object.hasOwnProperty.call(message, "electionTimeoutMs") && message.electionTimeoutMs !== 0)
                 writer.uint32(32).uint32(message.electionTimeoutMs);
+            if (message.earlierEpochAgoMs != null && $Object.hasOwnProperty.call(message, "earlierEpochAgoMs") && message.earlierEpochAgoMs !== 0)
+                writer.uint32(40).uint32(message.earlierEpochAgoMs);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -4969,6 +4972,15 @@ export const peer = $root.peer = (() => {
                             message.electionTimeoutMs = value;
                         else
                             delete message.electionTimeoutMs;
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.uint32())
+                            message.earlierEpochAgoMs = value;
+                        else
+                            delete message.earlierEpochAgoMs;
                         continue;
                     }
                 }

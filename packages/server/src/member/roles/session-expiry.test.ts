@@ -56,6 +56,16 @@ describe("the session of a client that has stopped", () => {
     expect(livesAt(leader)).toBe(false);
   });
 
+  it("ends one timeout after the election if the earlier leader has been silent for long enough", async () => {
+    const { cluster, leader, follower, other, livesAt } = await start(7000);
+    const client = await cluster.open(leader, { timeoutMs: 7000 });
+    await cluster.advance(1000);
+    for (const sid of [follower, other]) cluster.hold(leader, sid);
+    await cluster.until(() => cluster.leader !== leader && cluster.leader !== 0);
+    const lives = () => cluster.member(other).sessions.all.has(client.sessionId);
+    expect([await cluster.until(() => !lives()), livesAt(other)]).toEqual([expect.closeTo(7500, -3), false]);
+  });
+
   it("ends one timeout after a transfer, since every server follows the new leader", async () => {
     const { cluster, leader, other, livesAt } = await start(2000);
     cluster.member(leader).replication.transfer(other);
@@ -122,6 +132,23 @@ describe("the session of a client that keeps pinging", () => {
       }
     }
     const lives = () => cluster.member(other).sessions.all.has(client.sessionId);
+    expect(await isTrustedAtEnd(cluster, client, 2000, lives)).toBe(false);
+  });
+
+  it("is not trusted when it ends under a new leader that lost the earlier one long before its voter did", async () => {
+    const cluster = await Cluster.start({ ensemble: { electionTimeoutMs: 4500 } });
+    const { leader } = cluster;
+    const [early, late] = cluster.followers.reverse() as [number, number];
+    const client = await cluster.open(leader, { timeoutMs: 2000 });
+    cluster.cut([leader, early]);
+    for (let round = 0; round < 40; round++) {
+      client.send(requests.ping());
+      await cluster.advance(500);
+    }
+    cluster.hold(leader, late);
+    cluster.hold(late, leader);
+    cluster.member(late).base.peers?.handlers.onLinkDown(leader);
+    const lives = () => cluster.member(late).sessions.all.has(client.sessionId);
     expect(await isTrustedAtEnd(cluster, client, 2000, lives)).toBe(false);
   });
 

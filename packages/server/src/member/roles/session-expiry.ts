@@ -7,6 +7,7 @@
  * **Invariant**: only a client's own bytes renew a session. A client that has stopped loses its session within two
  * session timeouts, two election timeouts, a heartbeat and a tick, whatever its server does.
  */
+import { Membership } from "@rookery/consensus";
 import { OpCode } from "@rookery/protocol/client";
 import type { MemberContext } from "../base/context.ts";
 import type { Timer } from "../base/ports.ts";
@@ -50,6 +51,8 @@ export class SessionExpiry {
   /** When each server's last report came over its present connection. Releases up to 1.3 send none while idle. */
   private readonly reportedMs = new Map<number, number>();
   private readonly disconnectedMs = new Map<number, number>();
+  /** When each server last had contact in an earlier epoch, as far as it has reported that. */
+  private readonly earlierContactMs = new Map<number, number>();
   private timer: Timer | undefined;
 
   constructor(
@@ -64,6 +67,7 @@ export class SessionExpiry {
     const { runtime, turn, checkMs } = base;
     this.reports = reports;
     this.beganMs = turn.nowMs;
+    this.earlierContactMs.set(base.sid, replication.contact.outside(replication.role.epoch));
     this.timer = runtime.every(checkMs, () => turn.run(() => this.expire()));
   }
 
@@ -95,14 +99,18 @@ export class SessionExpiry {
   }
 
   /** Another member reports which of its clients it has heard. */
-  touched(from: number, { sessions: ids, electionTimeoutMs }: Touch): void {
-    if (electionTimeoutMs !== undefined && this.replication.core.learners.get(from)?.active === true)
-      this.reportedMs.set(from, this.base.turn.nowMs);
+  touched(from: number, { sessions: ids, electionTimeoutMs, earlierEpochAgoMs }: Touch): void {
+    const { nowMs } = this.base.turn;
+    if (electionTimeoutMs !== undefined && this.replication.core.learners.get(from)?.active === true) {
+      this.reportedMs.set(from, nowMs);
+      if (earlierEpochAgoMs !== undefined && !this.earlierContactMs.has(from))
+        this.earlierContactMs.set(from, nowMs - earlierEpochAgoMs);
+    }
     const view = Buffer.from(ids.buffer, ids.byteOffset, ids.length);
     for (let at = 0; at + 8 <= view.length; at += 8) {
       const session = this.sessions.all.get(view.readBigInt64BE(at));
       if (session === undefined) continue;
-      this.sessions.heard(session, this.base.turn.nowMs);
+      this.sessions.heard(session, nowMs);
       if (this.leader.owners.of(session).owner === 0) this.leader.owners.assign(session, from);
     }
   }
@@ -168,7 +176,11 @@ export class SessionExpiry {
     const isKnown = ({ sid }: { sid: number }) => sid === this.base.sid || learners.get(sid)?.active === true;
     // mutation: expiry-waits-for-earlier-leader
     if (configurations.every(({ members }) => members.every(isKnown))) return Number.NEGATIVE_INFINITY;
-    return this.beganMs + this.answeringMs + TRUSTED_SHARE * timeoutMs;
+    // Every quorum of the earlier leader had a server of this quorum.
+    const agoMs = new Membership(configurations).quorumIndex((sid) =>
+      Math.max(0, Math.floor(this.beganMs - (this.earlierContactMs.get(sid) ?? this.beganMs))),
+    );
+    return this.beganMs - agoMs + this.answeringMs + TRUSTED_SHARE * timeoutMs;
   }
 
   private trustedAt(sid: number, session: ServerSession): number {

@@ -12,6 +12,7 @@ export type Touch = Extract<PeerMessage, { type: "touch" }>;
 
 /** How many sessions go into one message. */
 const SESSIONS_MAX = 16_384;
+const AGO_MS_MAX = 2 ** 31 - 1;
 
 export class SessionReports {
   /** Half a tick, or less if sessions may be shorter than two ticks. */
@@ -63,7 +64,14 @@ export class SessionReports {
   private send(to: number, heard: readonly ServerSession[], isLast: boolean): void {
     const sessions = Buffer.allocUnsafe(8 * heard.length);
     for (const [at, { id }] of heard.entries()) sessions.writeBigInt64BE(id, 8 * at);
-    const electionTimeoutMs = this.replication.timeouts.electionMs;
-    this.replication.send(to, { type: "touch", sessions, ...(isLast && { electionTimeoutMs }) });
+    const { replication } = this;
+    const { canServe, epoch, leader } = replication.role;
+    const earlierEpochAgoMs = Math.min(replication.now() - replication.contact.outside(epoch), AGO_MS_MAX);
+    replication.send(to, {
+      type: "touch",
+      sessions,
+      ...(isLast && { electionTimeoutMs: replication.timeouts.electionMs }),
+      ...(canServe && to === leader && { earlierEpochAgoMs }),
+    });
   }
 }

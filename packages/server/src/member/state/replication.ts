@@ -28,6 +28,7 @@ import type { Runtime, Timer } from "../base/ports.ts";
 import { ConsensusError } from "./consensus-error.ts";
 import { Delivery, type StateMachine } from "./delivery.ts";
 import type { Driver } from "./driver.ts";
+import { EpochContact } from "./epoch-contact.ts";
 import { LogSpace } from "./log-space.ts";
 import { ANY_SNAPSHOT } from "./snapshot-rows.ts";
 import { StoreQueue } from "./store-queue.ts";
@@ -82,6 +83,7 @@ export class Replication implements Driver {
   readonly core: Core;
   readonly timeouts: Timeouts;
   readonly logSpace: LogSpace;
+  readonly contact: EpochContact;
   screen: Screen | undefined;
   private mayBootstrap: boolean;
   readonly ports: ReplicationPorts;
@@ -135,6 +137,7 @@ export class Replication implements Driver {
     }
     this.core = new Core(config, boot, this.now());
     this.logSpace = new LogSpace(ports.engine, this.core, ports.runtime);
+    this.contact = new EpochContact(this.now());
     this.mayBootstrap = boot.mayBootstrap ?? true;
   }
 
@@ -414,13 +417,16 @@ export class Replication implements Driver {
     this.heard.add(from);
     if (isConsensus(message)) {
       if (message.type === "hail" && this.screen?.admits(from, message) === false) return;
+      const nowMs = this.now();
+      if (message.type === "append" || message.type === "appendAck" || message.type === "heartbeat")
+        this.contact.note(message.epoch, nowMs);
       // mutation: stalled-quorum-leaves
       if (this.logSpace.ignores(from) && message.type !== "hail") return;
       if (message.type === "heartbeat" && message.digestIndex > 0 && from === this.core.role.leader)
         this.delivery.expectDigest(message.digestIndex, message.digest);
       // mutation: follower-awaits-space
       const admitted = message.type === "append" ? this.logSpace.admit(message) : message;
-      if (admitted !== undefined) this.guard(() => this.core.receive(this.now(), from, admitted));
+      if (admitted !== undefined) this.guard(() => this.core.receive(nowMs, from, admitted));
     } else if (this.core.admits(from)) this.guard(() => this.events.onPeerMessage(from, message));
   }
 
