@@ -121,9 +121,12 @@ async function compare(
     for (const [entry, expected] of values.filter(([entry]) => modules.includes(entry)))
       for (const name of expected)
         if (!names.has(entry, `value ${name}`)) breaks.push(`${entry}: ${name} is not exported at run time`);
-    for (const line of breaks)
-      if (![...REPORT_ARTIFACTS, ...Object.keys(accepted)].some((start) => line.startsWith(start)))
-        context.report(`${commit}: ${line}`);
+    const starts = [...REPORT_ARTIFACTS, ...Object.keys(accepted)];
+    for (const line of breaks) {
+      // A shared type is reported under the first entry point that leads to it, so `accepted` may leave that out.
+      const forms = [line, line.slice(line.indexOf(": ") + 2)];
+      if (!starts.some((start) => forms.some((form) => form.startsWith(start)))) context.report(`${commit}: ${line}`);
+    }
   }
   return exports;
 }

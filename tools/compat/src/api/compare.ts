@@ -115,8 +115,6 @@ export class Comparison {
       // A parameter may ask for less of a type than before, as in `Pick<AclList, "entries">`.
       if (is === undefined && flow === "in" && now.aliasSymbol?.name === "Pick" && old.aliasSymbol?.name !== "Pick")
         continue;
-      // Programs from before a member existed may leave it out, and later ones may use it without a check.
-      if (is !== undefined && isOptionalAny(is)) continue;
       if (is === undefined) found.push(`${path}.${name} was removed`);
       else if (isOptional(was) !== isOptional(is) && isOptional(was) === (flow === "in"))
         found.push(`${path}.${name} became ${isOptional(is) ? "optional" : "required"}`);
@@ -213,11 +211,6 @@ export function isPublic(node: ts.Declaration | undefined): boolean {
 
 export function isOptional(member: ts.Symbol): boolean {
   return (member.flags & ts.SymbolFlags.Optional) !== 0;
-}
-
-function isOptionalAny({ valueDeclaration: node }: ts.Symbol): boolean {
-  const { questionToken, type } = (node ?? {}) as Partial<ts.PropertySignature>;
-  return questionToken !== undefined && type?.kind === ts.SyntaxKind.AnyKeyword;
 }
 
 function isReadonly({ valueDeclaration: node }: ts.Symbol): boolean {
