@@ -178,8 +178,9 @@ server.3=zk3:2888:3888;2181`;
     expect(refused(input, server(`${KERBEROS} required useKeyTab=true keyTab="/k"`))[0]).toContain("has no principal=");
     expect(refused(input, server("com.example.Ldap required"))[0]).toContain("cannot be loaded");
     expect(refused(`${input}\nsasl.serverconfig=Other\nstrictConfig=true`, { "/jaas": USERS })).toEqual([
-      "zoo.cfg:2 | sasl.serverconfig | names no section of the JAAS file with users or a keytab",
+      "zoo.cfg:2 | sasl.serverconfig | is not in the JAAS file /jaas, which has Server",
     ]);
+    expect(refused("sasl.serverconfig=Other\nstrictConfig=true")).toEqual([]);
     expect(refused("sessionRequireClientSASLAuth=true")).toEqual([
       "zoo.cfg:1 | sessionRequireClientSASLAuth | needs java.security.auth.login.config, which defines the credentials",
     ]);

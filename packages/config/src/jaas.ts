@@ -43,12 +43,13 @@ export function* resolveSasl(
     if (!(error instanceof SaslError)) throw error;
     blame(JAAS_FILE, `needs the Kerberos configuration, but ${error.message}`);
   }
-  yield* problems;
-  const section = chosen.origins.get("sasl.serverconfig");
-  if (section !== undefined && problems.length === 0 && !logins.sasl?.users && !logins.sasl?.kerberos) {
-    const message = "names no section of the JAAS file with users or a keytab";
-    const text = `no client can authenticate with SASL: sasl.serverconfig ${message} (${section.place})`;
-    yield doubt({ ...section, message }, warning("JAAS_SECTION_MISSING", text));
+  // ZooKeeper serves without SASL if the named section is missing.
+  for (const one of problems) {
+    if (one.type !== "problem" || one.problem.key !== "sasl.serverconfig") yield one;
+    else {
+      const text = `no client can authenticate with SASL: sasl.serverconfig ${one.problem.message}`;
+      yield doubt(one.problem, warning("JAAS_SECTION_MISSING", text));
+    }
   }
   const password = chosen.origins.get("SASLAuthenticationProvider.superPassword");
   if (password !== undefined && logins.sasl?.users?.has("super") !== true)
@@ -69,6 +70,8 @@ function saslOf({ read }: ConfigurationInput, values: Values, java: JavaLogins, 
   // A standalone server has no use for the sections of peers.
   const peers = settlePeers(values, sections, java, isEnsemble ? blame : () => undefined);
   const modules = sections?.get(name);
+  if (sections !== undefined && modules === undefined)
+    blame("sasl.serverconfig", `is not in the JAAS file ${values[JAAS_FILE]}, which has ${[...sections.keys()]}`);
   const secrets =
     modules === undefined ? {} : secretsOf(modules, java, (message) => blame(JAAS_FILE, `${name}: ${message}`));
   const { users } = secrets;
