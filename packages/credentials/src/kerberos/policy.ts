@@ -1,4 +1,10 @@
-/** The settings of krb5.conf that decide which tickets are accepted and requested. */
+/**
+ * The settings of krb5.conf that decide which tickets are accepted and requested.
+ *
+ * The JDK also reads these, which admit nobody: `ticket_lifetime`, `renew_lifetime`, `renewable`, `forwardable`,
+ * `proxiable`, `kdc_default_options`, `noaddresses`, `no_addresses`, `extra_addresses`, `canonicalize`,
+ * `dns_canonicalize_hostname`, `dns_lookup_realm`, `kdc_timeout`, `max_retries` and `udp_preference_limit`.
+ */
 import { SaslError } from "../logins/exchange.ts";
 import { TYPES } from "./kerberos-crypto.ts";
 import { realmOf } from "./kerberos-values.ts";
