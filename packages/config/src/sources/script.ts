@@ -9,7 +9,7 @@ import { type ConfigurationInput, type Finding, problem, warning } from "../inpu
 /** `stats` is undefined for a script that only the caller's `read` knows. */
 type Script = { readonly path: string; readonly text: string; readonly stats: Stats | undefined };
 /** The values of the requested variables after the script at `path`. */
-export type Stage = { readonly type: "stage"; readonly path: string; readonly values: readonly string[] };
+type Stage = { readonly type: "stage"; readonly path: string; readonly values: readonly string[] };
 
 /**
  * Prints NUL-separated records: for each script its error messages, and then the variables. The loop at the end relays
