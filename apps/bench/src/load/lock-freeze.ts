@@ -47,7 +47,8 @@ export async function measureFreeze({ address, process: server }: Server, path: 
   const nextDueMs = () => startMs + (calls.length * 1000) / perSecond;
   const load = async (ms: number) => {
     for (const endMs = performance.now() + ms; performance.now() < endMs; await sleep(TICK_MS))
-      while (nextDueMs() <= performance.now()) calls.push(call(nextDueMs()));
+      // The clock is read once, so that a starved process still gets to its replies.
+      for (const nowMs = performance.now(); nextDueMs() <= nowMs; ) calls.push(call(nextDueMs()));
   };
 
   await load(WARM_MS);
