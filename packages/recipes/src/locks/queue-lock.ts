@@ -104,6 +104,9 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
    * was lost meanwhile. So pass `lease.signal` on to the work, or `lease.workSignal`, which the caller's `signal`
    * aborts too. If the servers do not answer the release, it goes on in the background.
    */
+  withLock<T>(act: (lease: L & Work) => T | Promise<T>, options?: WaitOptions): Promise<T>;
+  /** The signature of releases before `workSignal`. */
+  withLock<T>(act: (lease: L) => T | Promise<T>, options?: WaitOptions): Promise<T>;
   async withLock<T>(act: (lease: L & Work) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
     checkArgument("The function of withLock", act, rules.function);
     checkWait("withLock", options);

@@ -164,9 +164,10 @@ class Entrance {
     const after =
       <Value>(act: (value: Value) => void) =>
       (value: Value) => {
+        // An admission may run the program's listeners, and they may abort this caller. So it counts as in flight.
+        act(value);
         entry.isInFlight = false;
         this.inFlight--;
-        act(value);
         this.advance();
       };
     entry.applicant.create().then(
