@@ -112,7 +112,7 @@ interface Work {
   readonly calls: readonly string[];
 }
 
-/** The writes that acknowledgements rest on. Files and directories of a copy, and all removals, are none of them. */
+/** The writes that acknowledgements rest on. Runs, the files of a copy, and all removals are none of them. */
 function isEssential({ call, path }: Fault, subject: Subject): boolean {
   const [top] = relative(subject.directory, path).split(sep);
   return (
@@ -131,7 +131,7 @@ const WORK: Record<string, Work> = {
         await mediumOf(subject).state.sweep();
       }
     },
-    isFatal: ({ call }) => call !== "remove",
+    isFatal: isEssential,
     calls: ["commit", "create", "flush", "remove", "rename", "write"],
   },
   "a compaction beside commits": {

@@ -7,6 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import {
   EPOCH_START,
   type Expiry,
+  GENESIS,
   type KeyRange,
   type LogEntry,
   type LogPosition,
@@ -39,6 +40,7 @@ import { DiskSpace } from "./space/disk-space.ts";
 import { Readers } from "./space/readers.ts";
 import { Compactor } from "./state/compactor.ts";
 import { LmdbState, type StateOptions } from "./state/state.ts";
+import { type CopyOptions, StateCopy } from "./state/state-copy.ts";
 import { StateDraft } from "./state/state-draft.ts";
 import type { State } from "./state/state-in-memory.ts";
 
@@ -47,6 +49,9 @@ const SCRUB_PAUSE_MS = { summing: 20, checking: 5 };
 
 /** How long a compaction waits for the removal of the old file, in milliseconds. */
 const REMOVAL_MS = 5000;
+
+/** A larger installation keeps its pages, since its sender waits while the rows move. */
+const REPAGED_BYTES_MAX = 64 << 20;
 
 /** The value of `damage` in the meta record for a state that was discarded on purpose. */
 export const DISCARDED = "the state was discarded to make space for that of another server";
@@ -80,6 +85,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
   readonly readers: Readers;
   readonly compactor: Compactor;
   readonly #parts: MediumParts;
+  readonly #copying: CopyOptions & SpaceOptions;
   readonly #meta: MetaFile;
   #state: State;
   /** True while the state is lost and no installation has replaced it. */
@@ -124,12 +130,12 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
       recovered,
     );
     this.diskSpace = new DiskSpace(this, parts);
-    const copying = {
+    this.#copying = {
       ...parts,
       hasSpaceFor: (bytes: number) => this.diskSpace.compactions.hasSpaceForCopy(bytes),
       nextPageBytes: () => this.diskSpace.compactions.nextPageBytes(),
     };
-    this.readers = new Readers(() => this.#state, copying);
+    this.readers = new Readers(() => this.#state, this.#copying);
     this.compactor = new Compactor(
       {
         state: () => this.#state,
@@ -142,8 +148,10 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
           !this.#isCorrupt &&
           parts.stateOptions.hasChecksums(),
         putInForce: () => this.#putCopyInForce(),
+        loggedIndex: () => this.log.last.index,
+        isUrgent: () => this.diskSpace.space !== "ok",
       },
-      copying,
+      this.#copying,
     );
     this.found = { meta: meta.meta, base: this.log.base, last: recovered.last, applied: state.applied, recovery };
   }
@@ -391,10 +399,39 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     try {
       this.#draft ??= await this.#newDraft();
       await this.#draft.put(rows);
+      const { fileBytes, pageBytes } = this.#draft;
+      const wanted = this.diskSpace.compactions.nextPageBytes(fileBytes, this.#draft.rows);
+      if (wanted > pageBytes && fileBytes < REPAGED_BYTES_MAX) await this.#repage(this.#draft, wanted);
     } catch (error) {
       // Nothing depends on the draft yet, so only the installation fails.
       const message = `cannot write the state of another member to ${this.name} (${(error as Error).message})`;
       throw new StagingError(new StorageError(isFull(error) ? "FULL" : "UNUSABLE", message, { cause: error }));
+    }
+  }
+
+  /**
+   * The first rows of an installation show that it is large. They move to larger pages now, so that no compaction has
+   * to copy all rows later.
+   */
+  async #repage(draft: StateDraft, pageBytes: number): Promise<void> {
+    const { files, stateOptions } = this.#parts;
+    const [path, aside] = [1, 2].map((n) => stateDirectory(this.name, this.#meta.state + n)) as [string, string];
+    await draft.finish(files, GENESIS);
+    await files.removeFolder(aside);
+    let source: LmdbState | undefined;
+    let copy: StateCopy | undefined;
+    try {
+      await files.rename(path, aside);
+      source = new LmdbState({ ...stateOptions, path: aside, onCorruption: () => {} });
+      copy = new StateCopy(path, { ...this.#copying, nextPageBytes: () => pageBytes });
+      while (await copy.step(source));
+      this.#draft = await copy.release();
+    } catch (error) {
+      await copy?.remove();
+      throw error;
+    } finally {
+      await source?.close();
+      await this.#removeState(aside);
     }
   }
 
@@ -490,6 +527,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
       stateBytes,
       stateUsedBytes: Math.min(stateBytes, this.#state.pages.usedBytes + this.#state.runs.unsweptBytes || stateBytes),
       logBytes: this.log.bytes,
+      runs: this.#state.runStatus,
     };
     if (!Number.isFinite(freeBytes)) return sizes;
     return this.#parts.isOneDisk ? { ...sizes, freeBytes } : { ...sizes, freeBytes, logFreeBytes };

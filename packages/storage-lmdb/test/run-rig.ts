@@ -17,6 +17,8 @@ export const IDLE_SWEEP: Partial<RunLimits> = { inPlaceLeaves: 0, stepLeaves: 4 
 export class RunRig {
   engine!: StorageEngine;
   freeBytes = AMPLE_BYTES;
+  /** Whether a run can be created. */
+  hasInodes = true;
   failure: Error | undefined;
   /** Files that a power cut would lose, since their directory was not flushed. */
   readonly #unflushed = new Set<string>();
@@ -41,8 +43,11 @@ export class RunRig {
     const files: Files = {
       ...realFiles,
       freeBytes: async () => this.freeBytes,
-      open: (path, mode) => {
-        if (mode === "create" && path.endsWith(".run")) this.#unflushed.add(path);
+      open: async (path, mode) => {
+        if (mode === "create" && path.endsWith(".run")) {
+          if (!this.hasInodes) throw Object.assign(new Error(`ENOSPC: open ${path}`), { code: "ENOSPC" });
+          this.#unflushed.add(path);
+        }
         return realFiles.open(path, mode);
       },
       syncFolder: async (directory) => {

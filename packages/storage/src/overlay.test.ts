@@ -22,6 +22,18 @@ function rowsOf(reader: MediumReader, range: KeyRange): string[] {
   return rows;
 }
 
+/** Begins a new scan behind each skipped row. */
+function rowsInSteps(reader: MediumReader, from: Uint8Array = ALL.from): string[] {
+  let next: Uint8Array | undefined;
+  const onSkipped = (key: Uint8Array): boolean => {
+    expect(next).toBeUndefined();
+    next = Buffer.concat([key, Buffer.of(0)]);
+    return false;
+  };
+  const rows = rowsOf(reader, { from, to: ALL.to, onSkipped });
+  return next === undefined ? rows : [...rows, ...rowsInSteps(reader, next)];
+}
+
 it("shows changed rows among the stored ones, in order, and leaves the stored ones alone", () => {
   for (let seed = 1; seed <= 10; seed++) {
     let state = seed;
@@ -68,6 +80,7 @@ it("shows changed rows among the stored ones, in order, and leaves the stored on
       expect(rowsOf(overlay, range)).toEqual(expected(from, to));
       expect(rowsOf(overlay, { ...range, limit })).toEqual(expected(from, to, limit));
     }
+    expect(rowsInSteps(new Overlay(overlay, [new Table()]))).toEqual(expected(0, KEYS));
     for (let key = 0; key < KEYS; key++) expect(overlay.get(0, keyOf(key))?.toString()).toBe(model.get(key));
     expect(rowsOf(base, ALL)).toEqual(before);
   }

@@ -41,16 +41,17 @@ export class Overlay implements MediumReader {
     return changed === REMOVED ? undefined : changed;
   }
 
-  scan(table: number, { from, to, limit = Number.POSITIVE_INFINITY }: KeyRange, values: boolean, visit: Visit): void {
+  scan(table: number, range: KeyRange, values: boolean, visit: Visit): void {
+    const { from, to, limit = Number.POSITIVE_INFINITY, onSkipped } = range;
     if (limit <= 0) return;
     let left = limit;
     let goesOn = true;
     const give = ([key, value]: Row): void => {
-      if (value !== REMOVED) goesOn = visit(key, value) !== false && --left > 0;
+      goesOn = value === REMOVED ? onSkipped?.(key) !== false : visit(key, value) !== false && --left > 0;
     };
     const changed = rowsIn(this.#table(table), from, to);
     let next = changed.next().value;
-    this.#base.scan(table, { from, to }, values, (key, value) => {
+    const reach = (key: Uint8Array, value: Uint8Array = REMOVED): boolean => {
       for (; goesOn && next && Buffer.compare(next[0], key) < 0; next = changed.next().value) give(next);
       if (!goesOn) return false;
       if (next && Buffer.compare(next[0], key) === 0) {
@@ -58,7 +59,8 @@ export class Overlay implements MediumReader {
         next = changed.next().value;
       } else give([key, value]);
       return goesOn;
-    });
+    };
+    this.#base.scan(table, { from, to, onSkipped: reach }, values, reach);
     for (; goesOn && next; next = changed.next().value) give(next);
   }
 

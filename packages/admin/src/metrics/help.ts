@@ -41,6 +41,13 @@ export const HELP: Readonly<Record<string, string>> = {
   process_memory_bytes_max: "The memory limit of the container, or the machine's memory.",
   quorum_size: "Servers that vote.",
   serving: "1 while this server answers clients.",
+  state_commits_in_place:
+    "1 while commits cannot use sorted runs: within the rollback window, or when disk space, inodes or descriptors are short.",
+  state_runs: "Sorted runs, which hold scattered changes until the sweep merges them into the state's file.",
+  state_run_bytes: "Size of the sorted runs' files.",
+  state_unswept_rows: "Rows of sorted runs that the sweep has yet to merge.",
+  state_sweep_debt_percent:
+    "The sorted runs as a share of their nearest limit. From 125 on, writes wait for the sweep.",
   state_file_bytes: "Size of the state's file, with free pages.",
   state_free_bytes: "Free pages in the state's file. New data reuses them, and a compaction releases them.",
   state_used_bytes: "The part of the state's file that holds data.",

@@ -152,7 +152,7 @@ function withoutCertificate({ member }: Report) {
 
 /** The disks to which the server writes, if its engine can measure them. */
 function diskOf(sizes: Sizes): Record<string, number> {
-  const { freeBytes, logFreeBytes = freeBytes, stateBytes, stateUsedBytes = stateBytes, logBytes } = sizes;
+  const { freeBytes, logFreeBytes = freeBytes, stateBytes, stateUsedBytes = stateBytes, logBytes, runs } = sizes;
   if (freeBytes === undefined || logFreeBytes === undefined) return {};
   return {
     disk_free_bytes: freeBytes,
@@ -161,6 +161,13 @@ function diskOf(sizes: Sizes): Record<string, number> {
     state_used_bytes: stateUsedBytes,
     state_free_bytes: stateBytes - stateUsedBytes,
     log_bytes: logBytes,
+    ...(runs && {
+      state_runs: runs.count,
+      state_run_bytes: runs.bytes,
+      state_unswept_rows: runs.unsweptRows,
+      state_sweep_debt_percent: Math.round(100 * runs.debt),
+      state_commits_in_place: runs.isInUse ? 0 : 1,
+    }),
   };
 }
 

@@ -1,5 +1,5 @@
 /**
- * Compares a state with a plain map, through commits, sweeps, compactions, a disk that fills, restarts and power cuts.
+ * Compares a state with a plain map, through commits, sweeps, compactions, a disk without space or inodes, restarts and power cuts.
  * `RUN_SEEDS=200 SEED=7` tries more.
  */
 import { mkdirSync, rmSync } from "node:fs";
@@ -8,13 +8,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { StateChange, StateReader, StateSnapshot } from "@rookery/storage";
 import { Chance } from "@rookery/testkit/chance";
 import { testDirectory } from "@rookery/testkit/vitest";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { AMPLE_BYTES, RunRig, TABLES } from "../../test/run-rig.ts";
 import { keyOf, MIB } from "../../test/small-disk.ts";
 import { openLmdbEngine, readLmdbEngine } from "../index.ts";
 import { LARGE_PAGE_BYTES, PAGE_BYTES } from "../space/commit-space.ts";
 import { openEnvironment } from "../state/environment.ts";
-import { END } from "../state/tables.ts";
+import { END, LEAST, Tables } from "../state/tables.ts";
+import { Merge } from "./merge.ts";
 
 const FIRST_SEED = Number(process.env.SEED ?? 1);
 const SEEDS = Array.from({ length: Number(process.env.RUN_SEEDS ?? 4) }, (_, at) => FIRST_SEED + at);
@@ -34,6 +35,36 @@ function rowsOf(reader: StateReader): string {
   return rows.join();
 }
 
+/**
+ * Reads a table in steps of `budget` rows. No step may do more work than that, however many rows are deleted. It counts
+ * the rows that LMDB reads and the keys that the runs pass.
+ */
+function rowsInSteps(reader: StateReader, table: number, budget: number): string {
+  const { scan } = Tables.prototype;
+  let reads = 0;
+  using passes = vi.spyOn(Merge.prototype, "next");
+  using _base = vi.spyOn(Tables.prototype, "scan").mockImplementation(function (this: Tables, ...asked) {
+    const visit = asked[3];
+    asked[3] = (key, value) => ++reads > 0 && visit(key, value);
+    scan.apply(this, asked);
+  });
+  const rows: string[] = [];
+  for (let from: Uint8Array | undefined = LEAST; from !== undefined; ) {
+    let left = budget;
+    const examine = (key: Uint8Array): boolean => {
+      if (--left === 0) from = Buffer.concat([key, LEAST]);
+      return left > 0;
+    };
+    const range = { from, to: END, onSkipped: examine };
+    from = undefined;
+    reader.scan(table, range, (key, value) => rows.push(`${key},${textOf(value)}`) > 0 && examine(key));
+    const work = Math.max(reads, passes.mock.calls.splice(0).length);
+    if (work > budget) expect.fail(`a step of ${budget} rows examined ${work}`);
+    reads = 0;
+  }
+  return rows.join();
+}
+
 const expectedOf = (rows: Rows) => [...TABLES.keys()].flatMap((table) => sorted(rows, table)).join();
 
 class Model {
@@ -49,9 +80,8 @@ class Model {
   ) {}
 
   /** Reads, a snapshot and a power cut during the commit must find all of it, or none. */
-  async commit(): Promise<void> {
+  async commit(changes = [...this.#changes(), ...this.#changes()]): Promise<void> {
     const { rig, chance } = this;
-    const changes = [...this.#changes(), ...this.#changes()];
     const after = this.rows.map((rows) => new Map(rows));
     for (const { table, key, value } of changes) {
       if (value === undefined) after[table]?.delete(`${key}`);
@@ -74,6 +104,7 @@ class Model {
         })
         .join();
     const cutAt = chance.happens(0.2) ? chance.below(6) : -1;
+    const scanAt = chance.below(8);
     const cut = `${rig.directory}.cut`;
     let isDone = false;
     let isCut = false;
@@ -86,6 +117,9 @@ class Model {
       if (sampleOf(snapshot) !== wanted) expect.fail("a snapshot has part of a commit");
       snapshot.close();
       if (![sampleBefore, sampleAfter].includes(sampleOf(rig.engine.state))) expect.fail("reads see part of a commit");
+      // What this scan learns about deleted rows must not hide the rows that the commit adds.
+      if (look === scanAt && ![...byIndex.values()].includes(rowsOf(rig.engine.state)))
+        expect.fail("a scan sees part of a commit");
       if (look === cutAt) rig.cutPower(cut);
       isCut ||= look === cutAt;
       // lmdb-js renews its read transaction with a timer.
@@ -122,6 +156,8 @@ class Model {
     const keys: string[] = [];
     reader.scanKeys(table, range, (key) => keys.push(`${key}`) < 20);
     expect(keys).toEqual(wanted.slice(0, Math.min(limit, 20)).map(([key]) => key));
+    const inSteps = rowsInSteps(reader, table, chance.one([3, 20, 100]));
+    expect(inSteps === sorted(rows, table).join(), "a scan in steps").toBe(true);
     expect(rowsOf(reader) === expectedOf(rows), "a scan of all rows").toBe(true);
   }
 
@@ -129,6 +165,28 @@ class Model {
     const held = this.snapshots.shift();
     if (held !== undefined) this.check(held.snapshot, held.rows);
     held?.snapshot.close();
+  }
+
+  /** Deletes nearly all rows of a range, in an order that scatters each commit's share. */
+  async deleteMany(): Promise<void> {
+    const [table, first] = [this.chance.below(2), this.chance.below(KEYS / 2)];
+    for (let pass = 0; pass < 4; pass++) {
+      const keys = sorted(this.rows, table).filter(([key], at) => key > keyOf(first) && at % (4 - pass) === 0);
+      await this.commit(keys.slice(0, -1).map(([key]) => ({ table, key: Buffer.from(key), value: undefined })));
+    }
+  }
+
+  /** Takes the first rows of a table and adds as many behind the last, as a queue does. */
+  async advanceQueue(): Promise<void> {
+    const table = this.chance.below(2);
+    await this.commit(
+      sorted(this.rows, table)
+        .slice(0, this.chance.one([5, 150]))
+        .flatMap(([key]) => [
+          { table, key: Buffer.from(key), value: undefined },
+          { table, key: Buffer.from(keyOf(KEYS + this.#values++)), value: Buffer.from(key) },
+        ]),
+    );
   }
 
   /** Scattered or adjacent rows. A few keys change often, so that runs and changes in place meet. */
@@ -139,8 +197,9 @@ class Model {
     return Array.from({ length: chance.one([1, 20, 60, 200]) }, (_, at) => {
       const number = stride === 0 ? chance.below(KEYS) : stride === 1 ? (first + at) % KEYS : 50 * chance.below(30);
       const bytes = chance.happens(0.01) ? chance.one([0, 3000, 16_383, 16_384]) : chance.between(8, 400);
-      const value = chance.happens(deleted) ? undefined : Buffer.alloc(bytes, `${this.#values++} `);
-      return { table, key: Buffer.from(keyOf(number)), value };
+      const spareBytes = 2 * (at % 3);
+      const memory = chance.happens(deleted) ? undefined : Buffer.alloc(bytes + spareBytes, `${this.#values++} `);
+      return { table, key: Buffer.from(keyOf(number)), value: memory?.subarray(0, bytes), spareBytes };
     });
   }
 }
@@ -150,6 +209,13 @@ const ACTIONS: readonly ((model: Model) => unknown)[] = [
   ({ rig, rows, snapshots }) => snapshots.length < 3 && snapshots.push({ snapshot: rig.engine.state.snapshot(), rows }),
   (model) => model.closeSnapshot(),
   (model) => model.closeSnapshot(),
+  (model) => model.deleteMany(),
+  (model) => model.advanceQueue(),
+  async (model) => {
+    model.rig.hasInodes = false;
+    await model.commit();
+    model.rig.hasInodes = true;
+  },
   ({ rig, chance }) => rig.setFreeBytes(chance.happens(0.25) ? 15 * MIB : AMPLE_BYTES),
   async (model) => {
     if (model.chance.happens(0.5)) return;

@@ -46,6 +46,11 @@ export function debtOf(runs: RunUsage, base: BaseSize, limits: RunLimits): numbe
   );
 }
 
+/** Background work leaves half of the disk's time to the log, in pauses of at most 50 ms. */
+export function pauseMsAfter(stepMs: number): number {
+  return Math.min(50, stepMs);
+}
+
 /** From this debt on the sweep makes no pauses, and commits wait for it. */
 export const BEHIND = 1.25;
 /** No commit adds to this debt, unless the disk has no space for the sweep. */

@@ -6,8 +6,10 @@
  * dropped it. Files that the manifest does not name are leftovers of a crash.
  */
 import { type KeyRange, type StateChange, StorageError } from "@rookery/storage";
+import { hasSpareDescriptors } from "@rookery/storage/internal";
 import type { Files } from "../directory/files.ts";
 import { withChecksum, withoutChecksum } from "../state/checksums.ts";
+import { Gaps } from "./gaps.ts";
 import { Merge } from "./merge.ts";
 import { newestRowOf, Run, type RunHead, runIdOf, runPath } from "./run.ts";
 import { KIND } from "./run-index.ts";
@@ -53,9 +55,14 @@ export class RunSet {
   cursor = FIRST;
   /** Whether a manifest is stored. It precedes the first run, so that a lost manifest does not pass for none. */
   hasManifest = false;
+  /** Whether the last run could not be written. */
+  isFailing = false;
+  readonly gaps = new Gaps();
   readonly #files: Files;
   readonly #directory: string;
   #nextId = 1;
+  /** The run of the commit in progress, which a failure may keep out of {@link list}. */
+  #written: Run | undefined;
 
   constructor(files: Files, directory: string) {
     this.#files = files;
@@ -104,10 +111,23 @@ export class RunSet {
     return found !== undefined && found.run.index.kindOf(found.row) !== KIND.inBase;
   }
 
-  /** Writes a run that does not count until the manifest names it. */
-  async write(changes: readonly StateChange[]): Promise<Run> {
-    const run = await Run.write(this.#files, this.#directory, this.#nextId++, changes);
-    run.addToFilter(this.list.at(-1));
+  /**
+   * Writes a run that does not count until the manifest names it. Resolves to undefined if that fails, for whatever
+   * reason: nothing depends on the file yet.
+   * @param isEssential - Without this run, the commit is refused.
+   */
+  async write(changes: readonly StateChange[], isEssential: boolean): Promise<Run | undefined> {
+    const id = this.#nextId++;
+    // Each run keeps its file open, and the log must still be able to open its next segment.
+    // mutation: runs-leave-descriptors
+    const mayOpenFile = isEssential || hasSpareDescriptors();
+    const run = mayOpenFile
+      ? await Run.write(this.#files, this.#directory, id, changes).catch(() => undefined)
+      : undefined;
+    this.#written = run;
+    this.isFailing = run === undefined;
+    if (run === undefined) await this.#remove(runPath(this.#directory, id));
+    else run.addToFilter(this.list.at(-1));
     return run;
   }
 
@@ -124,6 +144,7 @@ export class RunSet {
   /** Removes runs that the manifest has dropped. Open snapshots still read them. Never rejects. */
   async discard(runs: readonly Run[]): Promise<void> {
     for (const run of runs) {
+      if (run === this.#written) this.#written = undefined;
       await this.#remove(run.path);
       await run.done();
     }
@@ -158,9 +179,10 @@ export class RunSet {
   }
 
   async close(): Promise<void> {
-    const { list } = this;
+    const open = new Set([...this.list, this.#written]);
     this.list = [];
-    for (const run of list) await run.done();
+    this.#written = undefined;
+    for (const run of open) await run?.done();
   }
 
   /** If a file stays, the next start removes it. */

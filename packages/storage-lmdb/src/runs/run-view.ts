@@ -1,4 +1,4 @@
-/** Reads of runs in front of the base. The newest run that has a key decides. */
+/** Reads of runs in front of the base. The newest run that has a key decides. Skipped keys stay valid. */
 import type { KeyRange, MediumReader } from "@rookery/storage";
 import { CHECKSUM_BYTES } from "../space/commit-space.ts";
 import { withoutChecksum } from "../state/checksums.ts";
@@ -50,18 +50,21 @@ export class RunView implements MediumReader {
     };
     const giveTop = ({ run, row }: Cursor): void => {
       merge.next();
-      if (run.index.kindOf(row) !== KIND.value) return;
       const key = run.index.keyOf(row);
-      give(key, values ? this.#valueOf(run, row, key, false) : NO_VALUE);
+      if (run.index.kindOf(row) === KIND.value) give(key, values ? this.#valueOf(run, row, key, false) : NO_VALUE);
+      else if (range.onSkipped?.(key) === false) left = 0;
     };
     if (left <= 0) return;
     this.#base.scan(table, { from: range.from, to: range.to }, values, (key, value) => {
       for (let top = merge.top(); top !== undefined; top = merge.top()) {
         const order = top.run.index.compare(top.row, table, key);
         if (order > 0) break;
-        const hidesBase = order === 0 && top.run.index.kindOf(top.row) !== KIND.inBase;
+        if (order === 0 && top.run.index.kindOf(top.row) === KIND.inBase) {
+          merge.next();
+          break;
+        }
         giveTop(top);
-        if (hidesBase || left <= 0) return left > 0;
+        if (order === 0 || left <= 0) return left > 0;
       }
       give(key, value);
       return left > 0;

@@ -1,16 +1,20 @@
 import { execFileSync } from "node:child_process";
-import { closeSync, openSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { closeSync, openSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { devNull } from "node:os";
 import { basename, join } from "node:path";
 import { GENESIS, type StateChange } from "@rookery/storage";
+import { entriesAfter } from "@rookery/storage/conformance";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it, vi } from "vitest";
-import { IDLE_SWEEP, RunRig } from "../../test/run-rig.ts";
+import { AMPLE_BYTES, IDLE_SWEEP, RunRig } from "../../test/run-rig.ts";
 import { differences, keyOf, MIB, SmallDisk } from "../../test/small-disk.ts";
 import type { LmdbEngineOptions } from "../index.ts";
 import { Prefetcher } from "../prefetch/prefetcher.ts";
-import { LARGE_PAGE_BYTES } from "../space/commit-space.ts";
+import { LARGE_PAGE_BYTES, PAGE_BYTES } from "../space/commit-space.ts";
 import { Exclusive } from "../state/exclusive.ts";
+import { StateCopy } from "../state/state-copy.ts";
+import { END, LEAST } from "../state/tables.ts";
+import * as pacing from "./pacing.ts";
 import { Run } from "./run.ts";
 
 const ROWS = 4000;
@@ -120,6 +124,33 @@ it.runIf(process.platform === "linux")("a process that is short of file descript
   expect([rig.runPaths, textAt(rig, 50)]).toEqual([[], "again"]);
 });
 
+describe("when a run cannot be written", () => {
+  it("the commit goes in place, past older runs, and later commits use runs again", async () => {
+    await using rig = await filled();
+    await rig.commit(rows(50, "later"));
+    rig.hasInodes = false;
+    await rig.commit(rows(100, "again"));
+    expect([rig.runPaths, textAt(rig, 50), textAt(rig, 100)]).toEqual([[], "later", "again"]);
+    expect(rig.engine.sizes().runs).toMatchObject({ count: 0, isInUse: false });
+    rig.hasInodes = true;
+    await rig.commit(rows(50, "third"));
+    expect(rig.engine.sizes().runs).toMatchObject({ count: 1, unsweptRows: 80, debt: 1 / 64, isInUse: true });
+  });
+
+  it("and the sweep has no space, a commit that older runs would hide is refused, and can be repeated", async () => {
+    await using rig = await filled();
+    await rig.commit(rows(20, "later", 0, ROWS, 9000));
+    await rig.setFreeBytes(2.9 * MIB);
+    rig.hasInodes = false;
+    const deletion = rows(1, undefined, ROWS - 20, 1);
+    await expect(rig.commit(deletion)).rejects.toMatchObject({ code: "FULL" });
+    expect([rig.failure, textAt(rig, ROWS - 20)]).toEqual([undefined, "later"]);
+    await rig.setFreeBytes(AMPLE_BYTES);
+    await rig.commit(deletion);
+    expect(textAt(rig, ROWS - 20)).toBeUndefined();
+  });
+});
+
 it("a state is cold when the reads of its runs wait for the disk", async () => {
   await using rig = await filled();
   await rig.commit(rows(50, "later"));
@@ -191,6 +222,24 @@ describe("a read", () => {
     await rig.engine.close();
     await rig.open();
     expect(texts()).toEqual(["run36", "run38", "run3.", "run6.", "run34", "first"]);
+  });
+
+  it("jumps over deleted rows that an earlier scan has crossed, and finds rows that were added among them", async () => {
+    await using rig = await filled();
+    for (let first = 0; first < 20; first++) await rig.commit(rows(20, undefined, first, ROWS - 20));
+    const scan = (budget: number, from: Uint8Array = Buffer.from(keyOf(0))) => {
+      const seen = { keys: [] as string[], skipped: [] as Uint8Array[] };
+      const onSkipped = (key: Uint8Array) => seen.skipped.push(Buffer.from(key)) < budget;
+      rig.engine.state.scanKeys(0, { from, to: END, limit: 2, onSkipped }, (key) => void seen.keys.push(`${key}`));
+      return seen;
+    };
+    let steps = 1;
+    for (let seen = scan(50); seen.keys.length === 0; steps++)
+      seen = scan(50, Buffer.concat([seen.skipped.at(-1) as Uint8Array, LEAST]));
+    expect(steps).toBe(80);
+    expect(scan(50)).toEqual({ keys: [keyOf(ROWS - 20), keyOf(ROWS - 19)], skipped: [expect.anything()] });
+    await rig.commit(rows(1, "again", 2000, 1));
+    expect(scan(3).keys).toEqual([keyOf(2000), keyOf(ROWS - 20)]);
   });
 
   it("that is prefetched takes the run or the leaf, and not both", async () => {
@@ -334,4 +383,54 @@ it("a large state gets large pages by a compaction, from format 5 on", async () 
   await rig.open();
   expect(rig.medium.state.layout.pageBytes).toBe(LARGE_PAGE_BYTES);
   expect(differences(rig.engine.state, new Map(all.map(({ key, value }) => [`${key}`, value as Buffer])))).toEqual([]);
+});
+
+describe("an installation", () => {
+  const POSITION = { index: 100, epoch: 9, counter: 9, chain: 9 };
+  const all = rows(1, "many", 0, 9000, 4000);
+  const install = async ({ engine }: RunRig, count: number) => {
+    const installation = await engine.install(POSITION);
+    try {
+      for (let at = 0; at < count; at += 200) await installation.put(all.slice(at, at + 200));
+      await installation.finish();
+    } finally {
+      await installation.abort();
+    }
+  };
+  const statesOf = (rig: RunRig) => readdirSync(rig.directory).filter((name) => name.startsWith("state"));
+
+  it.each([
+    [9000, 5, LARGE_PAGE_BYTES],
+    [9000, 4, PAGE_BYTES],
+    [1000, 5, PAGE_BYTES],
+  ])("of %i rows in format %i gets pages of %i bytes at once", async (count, format, pageBytes) => {
+    await using rig = await filled({ lowBytes: 32 * MIB }, format);
+    await install(rig, count);
+    await rig.engine.close();
+    await rig.open(format);
+    expect([rig.medium.state.layout.pageBytes, statesOf(rig)]).toEqual([pageBytes, ["state.1"]]);
+    const wanted = new Map(all.slice(0, count).map(({ key, value }) => [`${key}`, value as Buffer]));
+    expect(differences(rig.engine.state, wanted)).toEqual([]);
+  });
+
+  it("whose rows cannot move to large pages fails alone, and leaves nothing behind", async () => {
+    await using rig = await filled({ lowBytes: 32 * MIB });
+    const { step } = StateCopy.prototype;
+    using steps = vi.spyOn(StateCopy.prototype, "step").mockRejectedValue(new Error("EIO"));
+    steps.mockImplementationOnce(step);
+    await expect(install(rig, 9000)).rejects.toMatchObject({ code: "UNUSABLE" });
+    expect([rig.failure, statesOf(rig), textAt(rig, 1)]).toEqual([undefined, ["state"], "first"]);
+  });
+});
+
+it("a compaction pauses between its steps only while clients write", async () => {
+  await using rig = await filled();
+  using pauses = vi.spyOn(pacing, "pauseMsAfter");
+  expect([await rig.engine.compact?.(), pauses.mock.calls.length]).toEqual([undefined, 0]);
+  const { step } = StateCopy.prototype;
+  using steps = vi.spyOn(StateCopy.prototype, "step").mockImplementation(async function (this: StateCopy, source) {
+    await rig.engine.log.append(entriesAfter(rig.engine.log.last, 1), 0);
+    return step.call(this, source);
+  });
+  expect([await rig.engine.compact?.(), pauses.mock.calls.length]).toEqual([undefined, steps.mock.calls.length - 1]);
 });

@@ -31,7 +31,7 @@ type LeafOf = (table: number, key: Uint8Array) => Promise<LeafCursor>;
 
 /**
  * Its buffers are reused. They outlive V8's young generation, and for each 64 MiB of such buffers V8 collects the whole
- * heap, which takes most of a second with a million cached znodes.
+ * heap.
  */
 export class StepReader {
   /** The bytes that were read last of each run. The sweep reads a run from its first value to its last. */

@@ -10,13 +10,11 @@ import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import type { StateChange } from "@rookery/storage";
 import type { Exclusive } from "../state/exclusive.ts";
 import type { StoredChange } from "../state/parts.ts";
-import { type BaseSize, BEHIND, debtOf, type RunLimits, rowsOwedPerRow } from "./pacing.ts";
+import { type BaseSize, BEHIND, debtOf, pauseMsAfter, type RunLimits, rowsOwedPerRow } from "./pacing.ts";
 import type { Placing } from "./placement.ts";
 import type { RunSet } from "./run-set.ts";
 import { type Step, StepReader } from "./sweep-step.ts";
 
-/** The longest pause between two steps, in milliseconds. */
-const PAUSE_MS_MAX = 50;
 /** The smaller steps that are tried on a disk that is nearly full. */
 const SMALL_STEPS = [
   { leaves: 8, rows: 256 },
@@ -78,7 +76,7 @@ export class Sweep {
 
   /** Sweeps what a commit owes before it adds `rows` to the runs. The caller must have the turn. */
   async catchUp(rows: number): Promise<void> {
-    for (let swept = 0; swept < rows * rowsOwedPerRow(this.#debt()); ) {
+    for (let swept = 0; swept < rows * rowsOwedPerRow(this.debt); ) {
       const passed = await this.#step();
       if (passed === undefined) return;
       swept += passed;
@@ -96,7 +94,8 @@ export class Sweep {
     await this.#stepping?.catch(() => {});
   }
 
-  #debt(): number {
+  /** See {@link debtOf}. */
+  get debt(): number {
     return debtOf(this.#runs.usage, this.#base.size(), this.#host.limits);
   }
 
@@ -107,7 +106,7 @@ export class Sweep {
     if (oldest === undefined || this.#isStopped || this.#base.hasSnapshots() || host.isCompacting()) return false;
     // mutation: drain-when-short
     if (!host.hasSpaceForRun(0)) return true;
-    return oldest.unswept === 0 || performance.now() - oldest.sinceMs >= host.limits.ageMsMax || this.#debt() > 1;
+    return oldest.unswept === 0 || performance.now() - oldest.sinceMs >= host.limits.ageMsMax || this.debt > 1;
   }
 
   async #run(): Promise<void> {
@@ -116,10 +115,8 @@ export class Sweep {
       const beganMs = performance.now();
       const passed = await (this.#isDue() ? this.#step() : Promise.resolve(undefined)).finally(release);
       if (passed === undefined || !this.#isDue()) return;
-      // Unless it is behind, the sweep leaves half of the disk's time to the log.
-      const isHurried = this.#debt() > BEHIND || !this.#host.hasSpaceForRun(0);
-      const pauseMs = Math.min(PAUSE_MS_MAX, performance.now() - beganMs);
-      await (isHurried ? setImmediate() : sleep(pauseMs, undefined, { ref: false }));
+      const isHurried = this.debt > BEHIND || !this.#host.hasSpaceForRun(0);
+      await (isHurried ? setImmediate() : sleep(pauseMsAfter(performance.now() - beganMs), undefined, { ref: false }));
     }
   }
 

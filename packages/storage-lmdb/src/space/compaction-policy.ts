@@ -45,12 +45,11 @@ export class CompactionPolicy {
     return true;
   }
 
-  /** The size of the pages of a state that replaces the present one. */
-  nextPageBytes(): number {
-    const { pages, usage } = this.#disk.meter;
-    const { state, durableFormat } = this.#medium;
+  /** The size of the pages for a state of this size. By default it is like the present one. */
+  nextPageBytes(usedBytes = this.#disk.meter.pages.usedBytes, rows = this.#medium.state.layout.rows): number {
+    const { usage } = this.#disk.meter;
     const isLarge =
-      durableFormat >= FORMAT_WITH_RUNS && wantsLargePages(pages.usedBytes, state.layout.rows, usage, this.#options);
+      this.#medium.durableFormat >= FORMAT_WITH_RUNS && wantsLargePages(usedBytes, rows, usage, this.#options);
     return isLarge ? LARGE_PAGE_BYTES : PAGE_BYTES;
   }
 

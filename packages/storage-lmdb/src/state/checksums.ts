@@ -11,8 +11,16 @@ import { checksumOf, word } from "@rookery/storage/internal";
 
 const CHECKSUM_BYTES = 4;
 
-/** The value as it is stored, followed by its checksum. */
-export function withChecksum(key: Uint8Array, value: Uint8Array): Buffer {
+/**
+ * The value as it is stored, followed by its checksum.
+ * @param spareBytes - See `StateChange.spareBytes`.
+ */
+export function withChecksum(key: Uint8Array, value: Uint8Array, spareBytes = 0): Buffer {
+  if (spareBytes >= CHECKSUM_BYTES) {
+    const shared = Buffer.from(value.buffer, value.byteOffset, value.length + CHECKSUM_BYTES);
+    shared.writeUInt32LE(recordChecksum(key, value), value.length);
+    return shared;
+  }
   const stored = Buffer.allocUnsafe(value.length + CHECKSUM_BYTES);
   putWithChecksum(stored, 0, key, value);
   return stored;

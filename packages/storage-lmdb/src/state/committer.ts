@@ -3,11 +3,11 @@
  *
  * A commit puts its scattered changes into a sorted run, and makes the others in place (`runs/placement.ts`). The run
  * counts from the transaction that also stores the applied position, so a commit of any size is atomic. Before format
- * 5, and on a disk that is nearly full, all changes are made in place.
+ * 5, on a disk that is nearly full, and when the run cannot be written, all changes are made in place.
  */
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import { type LogPosition, type MediumReader, type StateChange, StorageError } from "@rookery/storage";
-import { hasSpareDescriptors, invariant, Overlay } from "@rookery/storage/internal";
+import { invariant, Overlay } from "@rookery/storage/internal";
 import type { LogOffset } from "../log/recovery.ts";
 import { placingOf } from "../prefetch/leaves.ts";
 import type { Prefetcher } from "../prefetch/prefetcher.ts";
@@ -80,10 +80,11 @@ export interface Committed {
   hasSnapshots(): boolean;
 }
 
-interface PlannedCommit {
+interface Prepared {
   readonly placement: Placement;
   readonly plan: Plan;
-  readonly release: () => void;
+  /** It is durable, and does not count yet. */
+  readonly run: Run | undefined;
 }
 
 export class Committer {
@@ -99,7 +100,7 @@ export class Committer {
   readonly #turns = new Exclusive();
   #sweep: Sweep | undefined;
   #host: RunHost | undefined;
-  #planned: PlannedCommit | undefined;
+  #planned: (Prepared & { readonly release: () => void }) | undefined;
   #migrating: Promise<void> | undefined;
   #transactions = 0;
   #inPlaceRowsMax = IN_PLACE.rowsMax;
@@ -127,9 +128,13 @@ export class Committer {
     await this.#sweep?.wake();
   }
 
-  /** Whether scattered changes go to a run of so many bytes. */
-  takesRun(bytes: number): boolean {
-    return this.#state.tables.checksums.all && bytes < RUN_BYTES_MAX && this.#host?.hasSpaceForRun(bytes) === true;
+  get debt(): number {
+    return this.#sweep?.debt ?? 0;
+  }
+
+  /** Whether scattered changes go to runs. */
+  get usesRuns(): boolean {
+    return !this.#state.runs.isFailing && this.#takesRun(0);
   }
 
   /** How many changes a commit without runs should have at most. A small state has too few leaves to take long. */
@@ -140,7 +145,7 @@ export class Committer {
   }
 
   /**
-   * Chooses a way to commit these changes that fits on the disk. If it resolves to 0, {@link commit} must follow, or
+   * Chooses a way to commit these changes that fits on the disk, and writes their run. If it resolves to 0, {@link commit} must follow, or
    * the end of the engine. Otherwise it resolves to the bytes of disk space that are missing.
    */
   async plan(changes: readonly StateChange[]): Promise<number> {
@@ -151,10 +156,14 @@ export class Committer {
     const ordered = isSorted ? await sortedChanges(changes) : changes;
     const release = await this.#turns.acquire();
     try {
+      await this.#sweep?.catchUp(ordered.length);
       const placement = await this.#place(ordered, host);
-      const plan = await this.#planFor(placement);
-      if (plan.way === "none") return plan.lackBytes;
-      this.#planned = { placement, plan, release };
+      const planned = (await this.#prepare(placement)) ?? (await this.#prepareWithoutRun(ordered));
+      if (typeof planned === "number") return planned;
+      this.#planned = { ...planned, release };
+      // Changes that are not sorted come only while there is no run.
+      if (isSorted) this.#state.runs.gaps.exclude(ordered);
+      else this.#state.runs.gaps.clear();
       return 0;
     } catch (error) {
       throw this.#failureOf(error as Error);
@@ -167,20 +176,16 @@ export class Committer {
   async commit(applied: LogPosition, logOffset: LogOffset): Promise<void> {
     const planned = this.#planned;
     invariant(planned !== undefined, () => "a commit that was not planned");
-    const { inPlace, inRun } = planned.placement;
+    const { inPlace } = planned.placement;
     const beganMs = performance.now();
-    let run: Run | undefined;
-    try {
-      run = inRun.length === 0 ? undefined : await this.#writeRun(inRun);
-      await this.#commitInPlace(planned, run, applied, logOffset);
-    } catch (error) {
-      if (run !== undefined && !this.#state.runs.list.includes(run)) await run.done();
-      throw this.#failureOf(error as Error);
-    }
+    await this.#commitInPlace(planned, applied, logOffset).catch((error: Error) => {
+      throw this.#failureOf(error);
+    });
     if (inPlace.length >= IN_PLACE.measuredMin) {
       const rows = Math.floor((inPlace.length * IN_PLACE.ms) / (performance.now() - beganMs));
       this.#inPlaceRowsMax = Math.max(IN_PLACE.rowsMin, Math.min(IN_PLACE.rowsMax, rows));
     }
+    this.#state.runs.gaps.exclude([]);
     this.#state.prefetcher.noteCommit();
     this.planner.claimedBytes = 0;
     this.#planned = undefined;
@@ -209,33 +214,53 @@ export class Committer {
     return runs.list.length === 0 && tables.leafBytes < bytesMax;
   }
 
+  /**
+   * Claims a commit's disk space and writes its run. Resolves to the bytes of disk space that are
+   * missing, or to undefined if the run cannot be written.
+   */
+  async #prepare(placement: Placement, isLastTry = false): Promise<Prepared | number | undefined> {
+    const { runs, tables } = this.#state;
+    const { inPlace, inRun, leaves } = placement;
+    if (this.#host !== undefined && inRun.length > 0 && this.#hasMostRuns(this.#host)) return this.#host.keptBytes;
+    await this.#beforeWrite(inPlace, leaves);
+    const { valueBytes, indexBytes } = sizesOf(inRun);
+    const runBytes = inRun.length === 0 ? 0 : valueBytes + indexBytes;
+    const plan = await this.planner.plan(inPlace, tables.shapesWithin(leaves), runBytes);
+    if (plan.way === "none") return plan.lackBytes;
+    if (inRun.length === 0) return { placement, plan, run: undefined };
+    if (!runs.hasManifest)
+      await this.#batch(() => void tables.environment.control.put(MANIFEST_KEY, runs.manifestOf([])));
+    runs.hasManifest = true;
+    const run = await runs.write(inRun, isLastTry);
+    return run && { placement, plan, run };
+  }
+
+  /** Changes in place need no marker once the runs are drained. That also frees their inodes and descriptors. */
+  async #prepareWithoutRun(changes: readonly StateChange[]): Promise<Prepared | number> {
+    this.planner.claimedBytes = 0;
+    await this.#sweep?.drain();
+    const prepared = await this.#prepare(await this.#place(changes, undefined), true);
+    if (prepared !== undefined) return prepared;
+    // The sweep has no space, and the markers cannot be written either.
+    this.planner.claimedBytes = 0;
+    return Math.max(1, this.#host?.keptBytes ?? 0);
+  }
+
+  /** @param host - Without it, all changes are made in place. */
   async #place(changes: readonly StateChange[], host: RunHost | undefined): Promise<Placement> {
     const { runs, tables, prefetcher } = this.#state;
-    const maySplit = host !== undefined && changes.length > host.limits.inPlaceLeaves && this.takesRun(0);
-    // Each run keeps its file open, and a server with nearly all its connections must still open other files.
-    // mutation: runs-leave-descriptors
-    const mayOpenFile = (!maySplit && runs.list.length === 0) || hasSpareDescriptors();
-    // Without runs, no change needs a marker.
-    await (mayOpenFile ? this.#sweep?.catchUp(changes.length) : this.#sweep?.drain());
     let placement = allInPlace(changes);
-    if (maySplit && mayOpenFile) {
+    if (host !== undefined && changes.length > host.limits.inPlaceLeaves && this.#takesRun(0)) {
       const both = await split(changes, placingOf(tables, prefetcher), host.limits.inPlaceLeaves);
       // Markers may add all other keys to the run.
       const bytes = sizesOf(both.inRun).valueBytes + sizesOf(changes).indexBytes;
-      if (both.inRun.length === 0 || this.takesRun(bytes)) placement = both;
+      if (both.inRun.length === 0 || this.#takesRun(bytes)) placement = both;
     }
     return runs.list.length === 0 ? placement : withMarkers(placement, changes, (change) => runs.hides(change));
   }
 
-  async #planFor({ inPlace, inRun, leaves }: Placement): Promise<Plan> {
-    const { tables } = this.#state;
-    const host = this.#host;
-    if (host !== undefined && inRun.length > 0 && this.#hasMostRuns(host))
-      return { way: "none", lackBytes: host.keptBytes };
-    const shapes = tables.shapesWithin(leaves);
-    await this.#beforeWrite(inPlace, leaves);
-    const { valueBytes, indexBytes } = sizesOf(inRun);
-    return this.planner.plan(inPlace, shapes, inRun.length === 0 ? 0 : valueBytes + indexBytes);
+  #takesRun(bytes: number): boolean {
+    return this.#state.tables.checksums.all && bytes < RUN_BYTES_MAX && this.#host?.hasSpaceForRun(bytes) === true;
   }
 
   #hasMostRuns({ limits }: RunHost): boolean {
@@ -249,21 +274,8 @@ export class Committer {
     await this.#options.beforeWrite?.((scattered + together) * tables.pageBytes);
   }
 
-  async #writeRun(changes: readonly StateChange[]): Promise<Run> {
-    const { runs, tables } = this.#state;
-    if (!runs.hasManifest)
-      await this.#batch(() => void tables.environment.control.put(MANIFEST_KEY, runs.manifestOf([])));
-    runs.hasManifest = true;
-    return runs.write(changes);
-  }
-
   /** Makes the changes in place, together with the applied position and the manifest that names `run`. */
-  async #commitInPlace(
-    { placement, plan }: PlannedCommit,
-    run: Run | undefined,
-    applied: LogPosition,
-    logOffset: LogOffset,
-  ): Promise<void> {
+  async #commitInPlace({ placement, plan, run }: Prepared, applied: LogPosition, logOffset: LogOffset): Promise<void> {
     const { tables, runs } = this.#state;
     const { root, control } = tables.environment;
     const stored = await storedChanges(placement.inPlace, tables.checksums);
@@ -389,11 +401,11 @@ export class Committer {
 async function storedChanges(changes: readonly StateChange[], checksums: Checksums): Promise<StoredChange[]> {
   const stored: StoredChange[] = [];
   let bytes = 0;
-  for (const { table, key, value } of changes) {
+  for (const { table, key, value, spareBytes } of changes) {
     stored.push({
       table,
       key: bufferOf(key),
-      value: value && (checksums.has(table, key) ? withChecksum(key, value) : bufferOf(value)),
+      value: value && (checksums.has(table, key) ? withChecksum(key, value, spareBytes) : bufferOf(value)),
     });
     bytes += value?.length ?? 0;
     if (stored.length % CHECKSUMS_AT_ONCE.rows !== 0 && bytes < CHECKSUMS_AT_ONCE.bytes) continue;

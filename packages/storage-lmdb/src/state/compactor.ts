@@ -1,11 +1,14 @@
 /**
  * Online compaction. LMDB's file never shrinks, so the state is copied to a new one while commits continue. The copy
- * reads the live state, and so pins no pages. Each commit is repeated on the rows that are copied already.
+ * reads the live state, and so pins no pages. Each commit is repeated on the rows that are copied already. Freezing the
+ * base instead would need runs for all changes, and a disk that is nearly full, which needs compaction most, has none.
  *
  * **Invariant**: the copy replaces the state between two commits, when both have the same rows. Until the meta record
  * names it, it is a directory that the next start removes.
  */
+import { setTimeout as sleep } from "node:timers/promises";
 import type { StateChange } from "@rookery/storage";
+import { pauseMsAfter } from "../runs/pacing.ts";
 import { type CopyOptions, StateCopy } from "./state-copy.ts";
 import type { State } from "./state-in-memory.ts";
 
@@ -16,6 +19,10 @@ export interface Compacted {
   isAllowed(): boolean;
   /** Never rejects: a failure ends the engine. */
   putInForce(): Promise<void>;
+  /** The last entry of the log. */
+  loggedIndex(): number;
+  /** Whether writes wait for the space that the compaction frees. */
+  isUrgent(): boolean;
 }
 
 export class Compactor {
@@ -95,7 +102,7 @@ export class Compactor {
     this.#copy = copy;
     let reason = "the compaction was cancelled, or writes needed its disk space";
     try {
-      while (!this.#isStopping && (await copy.step(state)));
+      while (!this.#isStopping && (await this.#step(copy, state)));
       if (await this.#switchTo(copy, state)) {
         logger?.info(
           { code: "COMPACTION_DONE", ...pages, ms: Math.round(performance.now() - beganMs) },
@@ -111,6 +118,15 @@ export class Compactor {
     }
     await copy.remove();
     return reason;
+  }
+
+  /** While clients write, the copy leaves half of the time to them. Resolves to whether more rows are left. */
+  async #step(copy: StateCopy, state: State): Promise<boolean> {
+    const [index, beganMs] = [this.#medium.loggedIndex(), performance.now()];
+    const hasMore = await copy.step(state);
+    if (hasMore && this.#medium.loggedIndex() !== index && !this.#medium.isUrgent())
+      await sleep(pauseMsAfter(performance.now() - beganMs));
+    return hasMore;
   }
 
   /** Resolves to false if the compaction was stopped before. */

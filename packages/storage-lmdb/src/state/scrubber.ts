@@ -33,12 +33,13 @@ export class Scrubber {
         let bytes = 0;
         let isCut = false;
         const untilMs = performance.now() + STEP.ms;
-        this.#scan(table, { from, to: to ?? END }, true, (key, value) => {
+        const examine = (key: Uint8Array, value?: Uint8Array): boolean => {
           last = key;
-          bytes += value.length;
+          bytes += value?.length ?? 0;
           isCut = ++count === STEP.rows || bytes > STEP.bytes || performance.now() > untilMs;
           return !isCut;
-        });
+        };
+        this.#scan(table, { from, to: to ?? END, onSkipped: examine }, true, examine);
         from = last && isCut ? Buffer.concat([last, LEAST]) : to;
         this.#next = from && { table, from, to: isCut ? to : undefined };
         yield;

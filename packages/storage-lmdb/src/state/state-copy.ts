@@ -11,7 +11,7 @@ const STEP = { rows: 1000, bytes: 256 * 1024, ms: 4 };
 /**
  * The copy is flushed after this many bytes. One large flush at its end would hold up the log, and commits wait for it.
  */
-const FLUSH_BYTES = 16 * 1024 * 1024;
+const FLUSH_BYTES = 4 * 1024 * 1024;
 
 export interface CopyOptions {
   readonly directory: string;
@@ -80,6 +80,12 @@ export class StateCopy {
     });
   }
 
+  /** Ends the copy. Its draft belongs to the caller, who may append further rows. */
+  async release(): Promise<StateDraft> {
+    await this.#work;
+    return this.#draft as StateDraft;
+  }
+
   /** Never rejects. If the directory stays, the next start removes it. */
   async remove(): Promise<void> {
     const working = this.#work.catch(() => {});
@@ -116,17 +122,22 @@ export class StateCopy {
     const rows: StateChange[] = [];
     const untilMs = performance.now() + STEP.ms;
     let bytes = 0;
-    let isFull = false;
-    source.scan(table, { from: this.#from, to: END }, true, (key, value) => {
+    let count = 0;
+    let next: Buffer | undefined;
+    const examine = (key: Uint8Array): boolean => {
+      if (++count === STEP.rows || bytes >= STEP.bytes || performance.now() >= untilMs)
+        next = Buffer.concat([key, LEAST]);
+      return next === undefined;
+    };
+    source.scan(table, { from: this.#from, to: END, onSkipped: examine }, true, (key, value) => {
       rows.push({ table, key: Buffer.from(key), value: Buffer.from(value) });
       bytes += key.length + value.length;
-      isFull = rows.length === STEP.rows || bytes >= STEP.bytes || performance.now() >= untilMs;
-      return !isFull;
+      return examine(key);
     });
     this.#unflushedBytes += bytes;
     this.copiedBytes += bytes;
-    this.#from = isFull ? Buffer.concat([(rows.at(-1) as StateChange).key, LEAST]) : LEAST;
-    if (!isFull) this.#table++;
+    this.#from = next ?? LEAST;
+    if (next === undefined) this.#table++;
     return rows;
   }
 

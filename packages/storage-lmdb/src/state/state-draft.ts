@@ -19,6 +19,9 @@ import {
  * caller puts it in force.
  */
 export class StateDraft {
+  readonly pageBytes: number;
+  /** How many rows {@link put} has got. */
+  rows = 0;
   readonly #path: string;
   readonly #names: readonly string[];
   readonly #environment: Environment;
@@ -26,14 +29,20 @@ export class StateDraft {
   #closing: Promise<void> | undefined;
 
   constructor(path: string, tables: readonly string[], hasChecksums: boolean, pageBytes: number) {
+    this.pageBytes = pageBytes;
     this.#path = path;
     this.#hasChecksums = hasChecksums;
     this.#names = tables;
     this.#environment = openEnvironment(path, tables, false, pageBytes);
   }
 
+  get fileBytes(): number {
+    return (this.#environment.root.getStats() as { lastPageNumber: number }).lastPageNumber * this.pageBytes;
+  }
+
   async put(rows: readonly StateChange[]): Promise<void> {
     const { root, tables } = this.#environment;
+    this.rows += rows.length;
     const appends: Promise<boolean>[] = [];
     const batch = root.batch(() => {
       // Append the rows, so that pages become full. Inserts in the middle of a table would split pages in halves.

@@ -26,6 +26,7 @@ export type State = Pick<
   | "readAhead"
   | "recover"
   | "runs"
+  | "runStatus"
   | "stopWriting"
   | "sweep"
   | "get"
@@ -47,6 +48,7 @@ export class StateInMemory implements State {
   readonly claimedBytes = 0;
   readonly isCold = false;
   readonly runs = NO_RUNS;
+  readonly runStatus = undefined;
   readonly layout = { pageBytes: PAGE_BYTES, rows: 0 };
   readonly inPlaceRowsMax = undefined;
   readonly #stored: LmdbState | undefined;

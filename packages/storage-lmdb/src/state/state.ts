@@ -1,7 +1,6 @@
 /**
  * The durable state: ordered tables in LMDB, the base, behind sorted runs of newer changes. This file has its reads and
- * snapshots, and `committer.ts` its writes. The choices here follow the measurements in bench/README.md and the
- * behaviour of lmdb-js.
+ * snapshots, and `committer.ts` its writes.
  */
 import { join } from "node:path";
 import type {
@@ -10,6 +9,7 @@ import type {
   MediumReader,
   MediumSnapshot,
   PrefetchOptions,
+  Sizes,
   StateChange,
 } from "@rookery/storage";
 import { GENESIS, StorageError } from "@rookery/storage";
@@ -201,7 +201,9 @@ export class LmdbState implements MediumReader {
 
   #scan(base: MediumReader, table: number, range: KeyRange, values: boolean, visit: Visit): void {
     const beganMs = this.#stalls.isWatching ? this.#stalls.begin() : -1;
-    (this.#committer.after?.rows ?? this.#before(base)).scan(table, range, values, visit);
+    const { after } = this.#committer;
+    if (after !== undefined || this.#runs.list.length === 0) (after?.rows ?? base).scan(table, range, values, visit);
+    else this.#runs.gaps.scan(this.#before(base), table, range, values, visit);
     if (beganMs >= 0) this.#stalls.end(beganMs);
   }
 
@@ -281,6 +283,12 @@ export class LmdbState implements MediumReader {
     return this.#runs.usage;
   }
 
+  get runStatus(): Sizes["runs"] {
+    if (this.isClosed) return undefined;
+    const { count, fileBytes, unsweptRows } = this.#runs.usage;
+    return { count, bytes: fileBytes, unsweptRows, debt: this.#committer.debt, isInUse: this.#committer.usesRuns };
+  }
+
   /** The size of the pages, and the number of rows in the base. */
   get layout(): Layout {
     const { pageBytes } = this.#tables;
@@ -294,7 +302,7 @@ export class LmdbState implements MediumReader {
 
   /** How many changes a commit should have at most. Undefined while scattered changes go to runs. */
   get inPlaceRowsMax(): number | undefined {
-    return this.isClosed || this.#committer.takesRun(0) ? undefined : this.#committer.inPlaceRowsMax;
+    return this.isClosed || this.#committer.usesRuns ? undefined : this.#committer.inPlaceRowsMax;
   }
 
   /** See {@link Committer.allowRuns}. */
