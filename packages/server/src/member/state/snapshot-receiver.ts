@@ -3,9 +3,9 @@
  * complete.
  */
 import type { Position } from "@rookery/consensus";
-import type { PeerMessage } from "@rookery/protocol/peer";
+import { FORMAT, type PeerMessage } from "@rookery/protocol/peer";
 import { INSTALL_BYTES_MAX, type Installation, type StateChange, StorageError } from "@rookery/storage";
-import { STATE_TABLES } from "@rookery/tree";
+import { allowedFormatIn, STATE_TABLES } from "@rookery/tree";
 import type { Timer } from "../base/ports.ts";
 import { readMembers } from "./boot.ts";
 import { Checksum, decodeRows } from "./snapshot-rows.ts";
@@ -165,6 +165,7 @@ export class SnapshotReceiver {
     const last = rows.at(-1);
     if (last !== undefined) receiving.cursor = { table: last.table, key: Buffer.from(last.key) };
     receiving.done = chunk.done;
+    this.adoptFormat(from, rows);
     receiving.writing++;
     this.put(receiving, rows).then(
       () => this.written(receiving),
@@ -179,6 +180,17 @@ export class SnapshotReceiver {
         else this.base.fail(error);
       },
     );
+  }
+
+  /**
+   * Gives the engine the snapshot's format at once, so that it need not convert the state afterwards. An earlier
+   * release may send a record that is out of date (`forgetLaterRelease`).
+   */
+  private adoptFormat(from: number, rows: readonly StateChange[]): void {
+    const format = allowedFormatIn(rows);
+    if (format === undefined || (this.base.peers?.formatOf?.(from) ?? 0) < FORMAT) return;
+    // A failure ends the engine, which reports it.
+    void this.base.engine.useFormat?.(format).catch(() => {});
   }
 
   /**

@@ -300,7 +300,13 @@ export class SnapshotSender {
     while (cursor.table < STATE_TABLES.length) {
       let full = false;
       const from = cursor.key.length === 0 ? cursor.key : Buffer.concat([cursor.key, ZERO]);
-      snapshot.scan(cursor.table, { from, to: END }, (key, value) => {
+      // Among many deleted rows a chunk may stay empty. It still shows the receiver that the transfer is alive.
+      const onSkipped = (key: Uint8Array): boolean => {
+        full = runtime.monotonicMs() > untilMs;
+        if (full) cursor.key = Buffer.from(key);
+        return !full;
+      };
+      snapshot.scan(cursor.table, { from, to: END, onSkipped }, (key, value) => {
         // A row that is larger than a chunk gets a chunk of its own.
         full = bytes > 0 && (bytes + key.length + value.length > snapshotChunkBytes || runtime.monotonicMs() > untilMs);
         if (full) return false;

@@ -10,7 +10,7 @@ export type Carrier = Pick<Replication, "send" | "installing" | "install" | "sna
   readonly core: Pick<Replication["core"], "epochs">;
 };
 export type Ports = Pick<MemberContext, "engine" | "runtime" | "logger" | "fail"> &
-  Partial<Pick<MemberContext, "bounds">>;
+  Partial<Pick<MemberContext, "bounds" | "peers">>;
 
 /** How many chunks may be in flight. A receiver may have to buffer all of them. */
 export const CREDITS = 8;
