@@ -2,8 +2,8 @@
  * Small files beside the segments, which take an append while a flush of the segment is under way.
  *
  * A second write to the segment would gain nothing. It shares a page with the first, and the system writes a page once
- * at a time (results in bench/README.md). A file of its own also has its own errors: the system reports a failed write
- * once for each open file.
+ * at a time: on a disk with a latency of 1 ms, four threads made 1,000 writes a second, and 3,800 when far apart. A
+ * file of its own also has its own errors: the system reports a failed write once for each open file.
  *
  * **Invariant**: a side write holds every entry that the segment lacks. So it is enough by itself, whichever write ends
  * first, and no hole can lie before it. The next write of the segment holds these entries again.
