@@ -4,7 +4,7 @@ import { GENESIS, type LogEntry, type StateChange, type StorageEngine, type Stor
 import { entriesAfter } from "@rookery/storage/conformance";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { open } from "lmdb";
-import { beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it, vi } from "vitest";
 import { openLmdbEngine } from "../index.ts";
 
 let directory: string;
@@ -182,6 +182,8 @@ describe("a directory from before there were checksums", { timeout: 120_000 }, (
     await migrated();
     await engine.close();
     await flip("table");
+    // The check at the start has a time limit, which a busy machine would reach before the last table.
+    using _clock = vi.spyOn(performance, "now").mockReturnValue(performance.now());
     await using again = await openHere();
     expect(again.state.applied, "the flipped bit was found").toEqual(GENESIS);
   });
