@@ -3,23 +3,12 @@
  * starts until that is complete, and a second run continues an interrupted one.
  */
 import { createReadStream, existsSync } from "node:fs";
-import {
-  lstat,
-  mkdir,
-  readdir,
-  readFile,
-  readlink,
-  realpath,
-  rename,
-  rm,
-  stat,
-  symlink,
-  writeFile,
-} from "node:fs/promises";
-import { isAbsolute, join, resolve } from "node:path";
+import { lstat, mkdir, readdir, readFile, readlink, rename, rm, symlink, writeFile } from "node:fs/promises";
+import { join, resolve } from "node:path";
 import { type Head, type Part, readBlocks, restore, takeFull, zxidText } from "@rookery/backup";
 import { DEFAULT_ENGINE } from "@rookery/config/internal";
 import type { StorageEngine } from "@rookery/storage";
+import { checkLogOwner } from "@rookery/storage-lmdb";
 import { DRAFT, RECOVERING } from "../data-directory.ts";
 import { ownerOf } from "../engine.ts";
 import { codeOf } from "../errors.ts";
@@ -62,7 +51,7 @@ export async function recover(request: RecoverRequest): Promise<readonly string[
   const isClone = request.isClone || wasClone;
   const path = join(aside, BACKUP);
   const backup: Part = { name: path, open: () => createReadStream(path) };
-  await refuseSharedLog(directory);
+  await checkLogOwner(directory);
   if (isClone && !wasClone && isRestored(directory))
     throw new Refusal(
       `An interrupted run without --clone has already restored ${directory}. Complete it by running rookery recover without --clone, ` +
@@ -132,24 +121,6 @@ function describe(head: Head, id: string | undefined, isClone: boolean) {
       ? "The clone gets a cluster id of its own, and the original ensemble is not affected."
       : "Later writes, which only other servers have, are lost. Old servers stop when they meet the recovered ensemble.",
   ];
-}
-
-/**
- * A copy of a data directory has a copy of its link to `dataLogDir`. That log belongs to the original, whose path is in
- * its file `owner`.
- */
-async function refuseSharedLog(directory: string): Promise<void> {
-  const logOf = (data: string) => realpath(join(data, "log")).catch(() => undefined);
-  const log = await logOf(directory);
-  const owner = log && (await readFile(join(log, "owner"), "utf8").catch(() => undefined));
-  if (owner === undefined || !isAbsolute(owner) || (await logOf(owner)) !== log) return;
-  const [ours, theirs] = await Promise.all([stat(directory), stat(owner)]);
-  if (ours.dev === theirs.dev && ours.ino === theirs.ino) return;
-  const link = join(directory, "log");
-  throw new Refusal(
-    `${directory} is a copy of ${owner}, whose log is in ${log}. Copy the log, too, while that server is stopped: ` +
-      `rm ${link}; cp -r ${log} ${link}. Nothing was changed.`,
-  );
 }
 
 /** Gives `use` the bytes of a backup with the server's complete log, unless `check` rejects. */

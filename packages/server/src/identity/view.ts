@@ -27,6 +27,8 @@ export interface View {
   readonly reconfigured: readonly EnsembleMember[] | undefined;
   /** The members in /zookeeper/config. Empty while that may still be the znode of imported data. */
   readonly published: readonly EnsembleMember[];
+  /** All lines that the data has. They name servers that the settings may lack. */
+  readonly otherLines?: readonly EnsembleMember[];
   /** The members of all configurations that count. */
   readonly known: readonly number[];
   /** The voters of the newest configuration. */
@@ -42,8 +44,11 @@ export interface View {
 }
 
 /** A server's id as its `myid` has it. Operators do not know the internal one, which differs for 0 and above 255. */
-export function idIn({ settings, members, published }: View, sid: number): number {
-  return [...settings.members, ...members, ...published].find((member) => member.sid === sid)?.id ?? sid;
+export function idIn(view: View, sid: number): number {
+  const isWanted = (member: EnsembleMember) => member.sid === sid;
+  return (
+    (view.settings.members.find(isWanted) ?? view.members.find(isWanted) ?? view.otherLines?.find(isWanted))?.id ?? sid
+  );
 }
 
 /** A member's seat: the checksum of its id, host and port, by which ensembles compare their addresses. */

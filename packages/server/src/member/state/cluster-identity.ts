@@ -2,7 +2,7 @@
 import { type Hail, quorumSystemOf } from "@rookery/consensus";
 import type { Lineage } from "@rookery/protocol/peer";
 import { StorageError } from "@rookery/storage";
-import { CONFIG_PATH } from "../../ensemble/configuration-data.ts";
+import { CONFIG_PATH, membersOf } from "../../ensemble/configuration-data.ts";
 import { exists } from "../../identity/bootstrap.ts";
 import { introductionOf } from "../../identity/introduction.ts";
 import { type Effect, type Event, step } from "../../identity/machine.ts";
@@ -202,6 +202,7 @@ export class ClusterIdentity implements EnsembleGuard {
     const { core, role, timeouts } = this.replication;
     const { promises, configurations } = core;
     const newest = configurations.at(-1);
+    const recorded = this.recorded?.members ?? [];
     // mutation: listen-before-bootstrap
     const hasListened = base.turn.nowMs >= this.listensUntilMs;
     // mutation: restored-copy-names-nobody
@@ -221,7 +222,10 @@ export class ClusterIdentity implements EnsembleGuard {
       get reconfigured() {
         return newest !== undefined && newest.version.epoch > 0 ? membership.published(newest) : undefined;
       },
-      published: mayBeImported ? [] : (this.recorded?.members ?? []),
+      published: mayBeImported ? [] : recorded,
+      get otherLines() {
+        return [...configurations.filter(({ version }) => version.epoch > 0).flatMap(membersOf), ...recorded];
+      },
       known: configurations.flatMap(({ members }) => members.map(({ sid }) => sid)),
       voters: quorumSystemOf(newest?.members ?? []).voters,
       missing: core.missing,
