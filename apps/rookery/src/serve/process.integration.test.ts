@@ -7,7 +7,7 @@ import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { describe, expect, it } from "vitest";
-import { ask, createZnode, readZnode, useRookery } from "../../test/processes.ts";
+import { ask, createZnode, freePorts, readZnode, useRookery } from "../../test/processes.ts";
 
 const at = useRookery();
 const { run, start, startIn } = at;
@@ -100,11 +100,20 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     ["ssl.keyStore.location=own.pem\nssl.crl=true", 2, "need CRL files"],
     ["ssl.keyStore.location=own.pem\nssl.ocspResponder=http://127.0.0.1/", 2, "needs ocsp=true"],
     ["", 2, "TLS needs a key and a certificate"],
+    ["clientPort=2181\nclient.portUnification=true", 2, "TLS needs a key and a certificate"],
+    ["clientPort=2181", 0, "# Warning: secureClientPort stays closed"],
     ["ssl.keyStore.location=own.pem", 0, "# Warning: the server would not start here with its settings ssl.*: own.pem"],
   ])("--show-config tells that TLS would fail the start with %j", (lines, status, message) => {
     writeFileSync(join(at.directory, "zoo.cfg"), `dataDir=data\nsecureClientPort=2281\n${lines}\n`);
     const { code, out, problem } = run("serve", "--config=zoo.cfg", "--show-config");
     expect([code, problem + out]).toEqual([status, expect.stringContaining(message)]);
+  });
+
+  it("leaves a secure port without a key store closed, if there is a plaintext one", async () => {
+    const secure = await freePorts();
+    const { port } = await start("--client-port=0", `--secure-client-port=${secure}`);
+    expect(await ask(port, "srvr")).toContain("Mode: standalone");
+    await expect(ask(secure, "srvr")).rejects.toThrow("ECONNREFUSED");
   });
 
   it("accepts x509 ACLs without a secure port if the provider is named", async () => {
