@@ -7,7 +7,7 @@ import type { Story } from "../ensembles/world.ts";
 import { askOnce } from "../members/operator.ts";
 import { ConfigFile, serverLine, WILDCARD } from "./file.ts";
 import type { Machine } from "./machine.ts";
-import { type Machines, SIDS } from "./machines.ts";
+import { type Machines, SITE_SIZE } from "./machines.ts";
 import { rebuild, restoreOn, survivorsAmong } from "./recovery.ts";
 
 export type Action = (world: Machines) => Story | void;
@@ -83,7 +83,7 @@ function editOne(world: Machines): void {
 function* editAll(world: Machines): Story {
   const edit = anyEdit(world);
   const pauseMs = world.chance.one([0, 100, 1500]);
-  for (const machine of world.chance.some(world.production, SIDS.length)) {
+  for (const machine of world.chance.some(world.production, SITE_SIZE)) {
     machine.file = edit(machine);
     if (isListed(world, machine)) world.restart(machine);
     yield* world.wait(pauseMs);
@@ -92,20 +92,20 @@ function* editAll(world: Machines): Story {
 
 function anyEdit(world: Machines): (machine: Machine) => ConfigFile {
   const { chance } = world;
-  const { sid, address } = chance.one(world.production);
-  const some = chance.some(SIDS, chance.between(1, SIDS.length));
+  const { id, address } = chance.one(world.production);
+  const some = chance.some(world.ids, chance.between(1, SITE_SIZE));
   const nowhere = world.newAddress(0);
   const weight = chance.one(["0", "3", undefined]);
   return chance.one<(machine: Machine) => ConfigFile>([
-    ({ file }) => file.withServer(sid, address, false),
-    ({ file }) => file.withServer(sid, address, false),
-    ({ file }) => file.withServer(sid, address, true),
-    ({ file, sid: self }) => file.withoutServers(sid === self ? [] : [sid]),
-    ({ file, sid: self }) => file.withoutServers(SIDS.filter((other) => other !== self)),
-    ({ file, sid: self }) => world.withLines(file, [...new Set([...some, self])]),
-    ({ file, sid: self }) => (sid === self ? file : file.withServer(sid, nowhere)),
-    ({ file, sid: self }) => file.withServer(self, WILDCARD),
-    ({ file }) => (file.sids.includes(sid) ? file.with(`weight.${sid}`, weight) : file),
+    ({ file }) => file.withServer(id, address, false),
+    ({ file }) => file.withServer(id, address, false),
+    ({ file }) => file.withServer(id, address, true),
+    ({ file, id: self }) => file.withoutServers(id === self ? [] : [id]),
+    ({ file, id: self }) => file.withoutServers(world.ids.filter((other) => other !== self)),
+    ({ file, id: self }) => world.withLines(file, [...new Set([...some, self])]),
+    ({ file, id: self }) => (id === self ? file : file.withServer(id, nowhere)),
+    ({ file, id: self }) => file.withServer(self, WILDCARD),
+    ({ file }) => (file.ids.includes(id) ? file.with(`weight.${id}`, weight) : file),
   ]);
 }
 
@@ -114,7 +114,7 @@ export function addObserver(world: Machines): void {
   if (observer === undefined) return;
   observer.file = anyRunning(world).file;
   for (const machine of world.production) {
-    machine.file = machine.file.withServer(observer.sid, observer.address, true);
+    machine.file = machine.file.withServer(observer.id, observer.address, true);
     if (world.isUp(machine) || machine === observer) world.restart(machine);
   }
 }
@@ -123,7 +123,7 @@ export function addObserver(world: Machines): void {
 function renumber(world: Machines): void {
   const { chance, production } = world;
   const running = production.filter((machine) => world.isUp(machine));
-  for (const moved of chance.some(production, chance.one([1, 2, SIDS.length, SIDS.length]))) {
+  for (const moved of chance.some(production, chance.one([1, 2, SITE_SIZE, SITE_SIZE]))) {
     moved.address = world.newAddress(moved.host);
     for (const machine of production) machine.file = withAddress(machine.file, moved);
   }
@@ -138,8 +138,8 @@ function reconfigure(world: Machines): void {
   const isLeaving = chance.happens(0.3);
   if (!isLeaving && !world.isUp(server)) world.restart(server);
   const request = {
-    joiningServers: isLeaving ? null : `server.${server.sid}=${serverLine(server.address, chance.happens(0.3))}`,
-    leavingServers: isLeaving ? `${server.sid}` : null,
+    joiningServers: isLeaving ? null : `server.${server.id}=${serverLine(server.address, chance.happens(0.3))}`,
+    leavingServers: isLeaving ? `${server.id}` : null,
     newMembers: null,
     curConfigId: -1n,
   };
@@ -158,7 +158,8 @@ function wipe(world: Machines): void {
   for (const machine of world.chance.some(world.production, world.chance.one([1, 1, 1, 2]))) {
     world.hasLostDisks = true;
     const wasUp = world.isUp(machine);
-    world.replaceDisk(machine);
+    if (world.habits.hasLogDirectory && world.chance.happens(0.5)) world.emptyOneDirectory(machine);
+    else world.replaceDisk(machine);
     if (wasUp) world.restart(machine);
   }
 }
@@ -169,9 +170,8 @@ function wipe(world: Machines): void {
  */
 function* createInitialize(world: Machines): Story {
   const machine = world.chance.one(world.production);
-  const { file, sid, host } = machine;
-  if (!file.sids.some((other) => other !== sid && !file.isObserver(other) && file.get(`weight.${other}`) !== "0"))
-    return;
+  const { file, id, host } = machine;
+  if (!file.ids.some((other) => other !== id && !file.isObserver(other) && file.get(`weight.${other}`) !== "0")) return;
   const process = world.process(host);
   process.vouched = true;
   world.restart(machine);
@@ -220,13 +220,13 @@ function backUp(world: Machines): void {
 function* clone(world: Machines): Story {
   const { chance, production } = world;
   const [survivor] = survivorsAmong(world, [anyRunning(world)]);
-  if (world.inUse("spare").length < SIDS.length || survivor === undefined) return;
+  if (world.inUse("spare").length < SITE_SIZE || survivor === undefined) return;
   const isRecovered = chance.happens(0.3);
   for (const original of production) {
     const copy = world.twinOf(original);
     copy.use = "staging";
     copy.file = production.reduce((file, one) => withAddress(file, world.twinOf(one)), original.file);
-    if (!isRecovered) copy.file = copy.file.withServer(copy.sid, copy.address);
+    if (!isRecovered) copy.file = copy.file.withServer(copy.id, copy.address);
     if (!isRecovered) world.replaceDisk(copy, world.process(original.host).copyDisk());
   }
   if (isRecovered)
@@ -241,10 +241,10 @@ function* clone(world: Machines): Story {
 function* restoreElsewhere(world: Machines): Story {
   const { chance } = world;
   const [survivor] = survivorsAmong(world, [anyRunning(world)]);
-  if (world.inUse("spare").length < SIDS.length || survivor === undefined) return;
+  if (world.inUse("spare").length < SITE_SIZE || survivor === undefined) return;
   const copies = world.inUse("spare");
   const voters = copies.slice(0, 3);
-  const file = voters.reduce((next, { sid, address }) => next.withServer(sid, address), new ConfigFile(""));
+  const file = voters.reduce((next, { id, address }) => next.withServer(id, address), new ConfigFile(""));
   for (const copy of copies) Object.assign(copy, { use: "staging", file });
   const first = chance.one(voters);
   const kept = yield* restoreOn(world, first, world.process(survivor.host).copyDisk());
@@ -290,8 +290,8 @@ function* recoverTwo(world: Machines): Story {
 /** Some machines are lost with their disks intact, and their twins at the second site take their ids. */
 export function* failOver(world: Machines, name: (lost: readonly Machine[]) => void = () => {}): Story {
   const { chance } = world;
-  if (world.inUse("spare").length < SIDS.length) return;
-  const lost = chance.some(world.production, chance.between(2, SIDS.length));
+  if (world.inUse("spare").length < SITE_SIZE) return;
+  const lost = chance.some(world.production, chance.between(2, SITE_SIZE));
   for (const machine of lost) {
     world.process(machine.host).crash("is lost with its site");
     machine.use = "retired";
@@ -299,15 +299,15 @@ export function* failOver(world: Machines, name: (lost: readonly Machine[]) => v
   }
   name(lost);
   const [survivor] = survivorsAmong(world, world.production);
-  const voters = [...new Set([survivor?.sid ?? 1, ...chance.some(SIDS, chance.between(0, 4))])];
+  const voters = [...new Set([(survivor ?? world.first).id, ...chance.some(world.ids, chance.between(0, 4))])];
   for (const machine of world.production)
-    machine.file = world.withLines(machine.file, [...new Set([...voters, machine.sid])]);
+    machine.file = world.withLines(machine.file, [...new Set([...voters, machine.id])]);
   for (const { host } of world.production) world.process(host).crash("is stopped");
   world.hasLostDisks = true;
   yield* rebuild(
     world,
     survivor,
-    voters.map((sid) => world.withId(sid)),
+    voters.map((id) => world.withId(id)),
   );
 }
 
@@ -323,9 +323,9 @@ export function anyRunning(world: Machines): Machine {
 }
 
 /** Whether the server runs, or a running server's file names it. */
-function isListed(world: Machines, machine: Machine): boolean {
+export function isListed(world: Machines, machine: Machine): boolean {
   const running = world.production.filter((other) => world.isUp(other));
-  return running.length === 0 || running.some(({ file }) => file.sids.includes(machine.sid));
+  return running.length === 0 || running.some(({ file }) => file.ids.includes(machine.id));
 }
 
 /** Whether every running server of production serves, and none is paused or cut off. */
@@ -339,6 +339,6 @@ export function isCalm(world: Machines): boolean {
 }
 
 /** Corrects the line of a machine, if the file has one with an address. */
-export function withAddress(file: ConfigFile, { sid, address }: Machine): ConfigFile {
-  return [undefined, WILDCARD].includes(file.hostOf(sid)) ? file : file.withServer(sid, address);
+export function withAddress(file: ConfigFile, { id, address }: Machine): ConfigFile {
+  return [undefined, WILDCARD].includes(file.hostOf(id)) ? file : file.withServer(id, address);
 }

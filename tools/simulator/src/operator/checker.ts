@@ -50,6 +50,13 @@ export class Checker {
     return [...this.historyOf(this.clusterId, false).writes.values()].some((epoch) => epoch > 0);
   }
 
+  /** The writes that any ensemble at production's site has acknowledged, the newest first. */
+  get acknowledged(): string[] {
+    const histories = [...this.histories].filter(([key]) => key.endsWith(" false"));
+    const paths = new Set(histories.flatMap(([, { writes }]) => [...writes.keys()]));
+    return [...paths].sort((a, b) => Number(b.slice("/w".length)) - Number(a.slice("/w".length)));
+  }
+
   isOfStaging(clusterId: string | undefined): boolean {
     return this.staged.has(clusterId);
   }
@@ -64,6 +71,7 @@ export class Checker {
     }
     if (this.clusterId !== undefined) this.replaced.add(this.clusterId);
     this.clusterId = clusterId;
+    this.replaced.delete(clusterId);
   }
 
   /**
@@ -74,7 +82,11 @@ export class Checker {
     const own = [...this.historyOf(this.clusterId, false).writes].find(([, epoch]) => epoch > 0);
     this.world.check("I26", own !== undefined && `a remedy gives up the ensemble that has acknowledged ${own[0]}`);
     this.onMade(clusterId, [], true);
-    this.replaced.delete(clusterId);
+  }
+
+  /** An ensemble was bootstrapped by mistake, and may stop for production. */
+  onUnwanted(clusterId: string): void {
+    this.replaced.add(clusterId);
   }
 
   /** Compares each entry that this member applies with what the others have applied. */

@@ -19,25 +19,25 @@ export class ConfigFile {
   }
 
   /** The ids in the `server.N` lines. */
-  get sids(): number[] {
+  get ids(): number[] {
     return this.lines.flatMap(({ key }) => (key.startsWith("server.") ? [Number(key.slice("server.".length))] : []));
   }
 
-  hostOf(sid: number): string | undefined {
-    return this.get(`server.${sid}`)?.split(":")[0];
+  hostOf(id: number): string | undefined {
+    return this.get(`server.${id}`)?.split(":")[0];
   }
 
-  isObserver(sid: number): boolean {
-    return this.get(`server.${sid}`)?.includes(":observer") === true;
+  isObserver(id: number): boolean {
+    return this.get(`server.${id}`)?.includes(":observer") === true;
   }
 
-  withServer(sid: number, host: string, isObserver = this.isObserver(sid)): ConfigFile {
-    return this.with(`server.${sid}`, serverLine(host, isObserver));
+  withServer(id: number, host: string, isObserver = this.isObserver(id)): ConfigFile {
+    return this.with(`server.${id}`, serverLine(host, isObserver));
   }
 
-  withoutServers(sids: readonly number[]): ConfigFile {
-    return sids.reduce<ConfigFile>(
-      (file, sid) => file.with(`server.${sid}`, undefined).with(`weight.${sid}`, undefined),
+  withoutServers(ids: readonly number[]): ConfigFile {
+    return ids.reduce<ConfigFile>(
+      (file, id) => file.with(`server.${id}`, undefined).with(`weight.${id}`, undefined),
       this,
     );
   }

@@ -1,12 +1,14 @@
 /** What the random operator does with names, standalone servers, drills and a backup directory. */
 import { BackupError, type Part, restoreFromDirectory } from "@rookery/backup";
+import type { MemoryDisk } from "@rookery/storage";
 import { backUpTo, restored, writesIn } from "../ensembles/backups.ts";
 import type { Story } from "../ensembles/world.ts";
-import { type Action, addObserver, anyRunning, failOver, isCalm, SETTLE_MS } from "./actions.ts";
+import { type Action, addObserver, anyRunning, failOver, isCalm, isListed, SETTLE_MS } from "./actions.ts";
 import { ConfigFile } from "./file.ts";
 import type { Machine } from "./machine.ts";
-import { type Machines, SIDS } from "./machines.ts";
+import { type Machines, SITE_SIZE } from "./machines.ts";
 import { rebuild, restoreOn, survivorsAmong } from "./recovery.ts";
+import { followRemedies } from "./remedies.ts";
 
 export const HARSH_ACTIONS: readonly (readonly [Action, number])[] = [
   [failOverByName, 2],
@@ -15,6 +17,8 @@ export const HARSH_ACTIONS: readonly (readonly [Action, number])[] = [
   [drill, 2],
   [copyInNamespace, 1],
   [loseAllDisks, 1],
+  [restoreEverywhere, 2],
+  [startWithoutVolumes, 2],
 ];
 
 /** How many full backups cron keeps. */
@@ -43,16 +47,16 @@ function emptyRetired(world: Machines): void {
   }
 }
 
-/** Server 1 is recovered, and serves standalone while the others return. Then it becomes an ensemble of one. */
+/** A server is recovered, and serves standalone while the others return. Then it becomes an ensemble of one. */
 function* goOnStandalone(world: Machines): Story {
   const { production, checker } = world;
-  const [survivor] = survivorsAmong(world, [world.withId(1)]);
+  const [survivor] = survivorsAmong(world, [world.chance.one(production)]);
   if (survivor === undefined) return;
   const source = checker.clusterId;
   const others = production.filter((machine) => machine !== survivor && world.isUp(machine));
   for (const { host } of production) world.process(host).crash("is stopped");
   world.hasLostDisks = true;
-  const alone = world.withLines(survivor.file, [1]);
+  const alone = world.withLines(survivor.file, [survivor.id]);
   survivor.file = alone.with("standaloneEnabled", "true");
   yield* rebuild(world, survivor, []);
   for (const machine of others) world.restart(machine);
@@ -77,7 +81,7 @@ export function callsInVain(world: Machines, { host, sid }: Machine, other: Mach
  */
 function* drill(world: Machines): Story {
   const { chance } = world;
-  if (world.inUse("spare").length < SIDS.length) return;
+  if (world.inUse("spare").length < SITE_SIZE) return;
   if (chance.happens(0.5)) addObserver(world);
   yield* world.wait(BESIDE_MS);
   const [source] = survivorsAmong(world, [anyRunning(world)]);
@@ -90,7 +94,7 @@ function* drill(world: Machines): Story {
   const copy = world.twinOf(lender);
   world.process(lender.host).crash("is stopped");
   [lender.address, copy.address] = [copy.address, address];
-  Object.assign(copy, { use: "staging", file: new ConfigFile("").withServer(copy.sid, address) });
+  Object.assign(copy, { use: "staging", file: new ConfigFile("").withServer(copy.id, address) });
   yield* restoreOn(world, copy, backup, { isClone: observers.length === 0 });
   world.restart(copy);
   yield* world.wait(BESIDE_MS);
@@ -102,10 +106,10 @@ function* drill(world: Machines): Story {
 }
 
 /** Whether the server is a member, and no file, log or running server of production gives it a vote. */
-function isObserver(world: Machines, { sid }: Machine): boolean {
+function isObserver(world: Machines, { id, sid }: Machine): boolean {
   const members = world.leader?.membership.ensemble?.members ?? [];
   const hasNoVote = ({ host, file }: Machine) =>
-    (file.isObserver(sid) || !file.sids.includes(sid)) &&
+    (file.isObserver(id) || !file.ids.includes(id)) &&
     (world.member(host)?.replication.core.configurations ?? []).every((one) =>
       one.members.every((member) => member.sid !== sid || member.role === "observer"),
     );
@@ -116,10 +120,10 @@ function isObserver(world: Machines, { sid }: Machine): boolean {
 function* copyInNamespace(world: Machines): Story {
   const { chance } = world;
   const [source] = survivorsAmong(world, [anyRunning(world)]);
-  if (world.inUse("spare").length < SIDS.length || source === undefined) return;
+  if (world.inUse("spare").length < SITE_SIZE || source === undefined) return;
   const copies = world.inUse("spare");
   for (const copy of copies) copy.address = world.twinOf(copy).address;
-  const file = copies.reduce((next, { sid, address }) => next.withServer(sid, address), new ConfigFile(""));
+  const file = copies.reduce((next, { id, address }) => next.withServer(id, address), new ConfigFile(""));
   for (const copy of copies) {
     Object.assign(copy, { use: "staging", file });
     for (const { address, host } of copies) copy.names.set(address, host);
@@ -179,15 +183,16 @@ export function* cron(
  */
 function* loseAllDisks(world: Machines): Story {
   const { checker, production } = world;
-  const leader = production.find(({ sid }) => sid === world.leader?.base.sid);
-  if (leader === undefined || world.inUse("spare").length < SIDS.length) return;
+  const leader = world.leading;
+  if (leader === undefined || world.inUse("spare").length < SITE_SIZE) return;
   const saved = yield* cron(world, leader, true);
   if (saved.length === 0) return;
   const lost = checker.clusterId;
   const voters = production.slice(0, 3);
   world.hasLostDisks = true;
   for (const machine of production) world.replaceDisk(machine);
-  for (const machine of production) machine.file = world.withLines(machine.file, [...new Set([1, 2, 3, machine.sid])]);
+  for (const machine of production)
+    machine.file = world.withLines(machine.file, [...new Set([...voters, machine].map(({ id }) => id))]);
   checker.mayBootstrap = true;
   for (const machine of voters) world.restart(machine);
   yield* world.until("L1", "the empty servers bootstrap", 2 * SETTLE_MS, () => {
@@ -206,4 +211,54 @@ function* loseAllDisks(world: Machines): Story {
   });
   const missing = saved.find((path) => !checker.expected.includes(path));
   world.check("I28", missing !== undefined && `the restore lacks ${missing}, which was backed up`);
+}
+
+/** As etcd would require, every server is restored from one backup, or recovered from its own data. */
+function* restoreEverywhere(world: Machines): Story {
+  const { chance } = world;
+  const survivors = survivorsAmong(
+    world,
+    world.production.filter((machine) => world.isUp(machine) && isListed(world, machine)),
+  );
+  for (const { host } of survivors) world.process(host).crash("is stopped");
+  const disks = survivors.map(({ host }) => world.process(host).copyDisk());
+  const [isRecovery, replaces] = [chance.happens(0.5), chance.happens(0.7)];
+  world.hasLostDisks = true;
+  for (const [at, machine] of survivors.entries())
+    yield* restoreOn(world, machine, disks[isRecovery ? at : 0] as MemoryDisk, { replaces: isRecovery || replaces });
+  for (const machine of survivors) world.restart(machine);
+  if (chance.happens(0.5)) yield* followRemedies(world);
+}
+
+/** All servers start without their volumes, and bootstrap an unrelated ensemble. Then only some volumes are back. */
+function* startWithoutVolumes(world: Machines): Story {
+  const { chance, checker } = world;
+  const members = world.leader?.membership.ensemble?.members ?? [];
+  const running = world.production.filter((machine) => world.isUp(machine));
+  const isPlain = ({ sid, address }: Machine) =>
+    members.some((one) => one.sid === sid && one.host === address && one.role === "participant" && one.weight === 1);
+  const isWhole = running.length === members.length && running.every(isPlain) && isCalm(world);
+  if (!isWhole || running.length < 3 || survivorsAmong(world, running).length < running.length) return;
+  const ids = running.map(({ id }) => id);
+  for (const { host } of running) world.process(host).crash("is stopped");
+  const volumes = running.map(({ host }) => world.process(host).copyDisk());
+  world.hasLostDisks = true;
+  checker.mayBootstrap = true;
+  for (const machine of running) {
+    world.replaceDisk(machine);
+    machine.file = world.withLines(machine.file, ids);
+    world.restart(machine);
+  }
+  yield* world.until("L1", "the empty servers bootstrap", 2 * SETTLE_MS, () => {
+    for (const { host } of running) world.member(host)?.identity?.permit();
+    return running.every(({ host }) => world.votes(host));
+  });
+  checker.mayBootstrap = false;
+  checker.onUnwanted(world.clusterId((running[0] as Machine).host) as string);
+  yield* world.wait(1500);
+  for (const { host } of running) world.process(host).crash("is stopped");
+  for (const machine of chance.some(running, chance.between(1, running.length - 1)))
+    world.replaceDisk(machine, volumes[running.indexOf(machine)]);
+  for (const machine of running) world.restart(machine);
+  yield* followRemedies(world);
 }

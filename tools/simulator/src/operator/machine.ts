@@ -4,6 +4,9 @@ import type { ConfigFile } from "./file.ts";
 
 export interface Machine {
   readonly host: number;
+  /** The id in its `myid` file, by which files and remedies name it. */
+  readonly id: number;
+  /** The id that the servers use internally. */
   readonly sid: number;
   /** `retired`: its operator has given it up, and it still has its disk and its file. */
   use: "production" | "staging" | "retired" | "spare";

@@ -11,6 +11,7 @@ import {
   type Member,
   type ServerOptions,
   SupersededError,
+  sidOf,
   standaloneGuard,
 } from "@rookery/server/internal";
 import type { MemoryDisk } from "@rookery/storage";
@@ -20,24 +21,23 @@ import { Checker, clusterIdOf } from "./checker.ts";
 import { ConfigFile, WILDCARD } from "./file.ts";
 import type { Machine } from "./machine.ts";
 
-export const SIDS: readonly number[] = [1, 2, 3, 4, 5];
+export const SITE_SIZE = 5;
+
+/** How the operator has set the machines up, and how they follow remedies. */
+export interface Habits {
+  readonly firstId: number;
+  /** Each server has a `dataLogDir`. */
+  readonly hasLogDirectory: boolean;
+  /** The operator follows the first remedy of every server at the same time, and does not choose. */
+  readonly isObedient: boolean;
+}
+
+export const PLAIN: Habits = { firstId: 1, hasLogDirectory: false, isObedient: false };
 
 export class Machines extends World {
-  readonly all: readonly Machine[] = [...SIDS, ...SIDS].map((sid, at) => {
-    const file = new ConfigFile("");
-    const use = at < SIDS.length ? "production" : "spare";
-    return {
-      host: at + 1,
-      sid,
-      use,
-      address: this.newAddress(at + 1),
-      names: new Map(),
-      file,
-      loaded: file,
-      exitRemedies: undefined,
-      clusterId: undefined,
-    };
-  });
+  /** The server ids of a site, in ascending order. */
+  readonly ids: readonly number[];
+  readonly all: readonly Machine[];
   readonly checker: Checker = new Checker(this);
   /** The newest backup of production. */
   backup: MemoryDisk | undefined;
@@ -46,22 +46,57 @@ export class Machines extends World {
   /** A disk of production was lost since all its members last served. */
   hasLostDisks = false;
 
+  constructor(
+    seed: number,
+    trace: ((line: string) => void) | undefined,
+    readonly habits = PLAIN,
+  ) {
+    super(seed, trace);
+    this.ids = Array.from({ length: SITE_SIZE }, (_, at) => habits.firstId + at);
+    const file = new ConfigFile("");
+    this.all = [...this.ids, ...this.ids].map((id, at) => ({
+      host: at + 1,
+      id,
+      sid: sidOf(id),
+      use: at < SITE_SIZE ? "production" : "spare",
+      address: this.newAddress(at + 1),
+      names: new Map(),
+      file,
+      loaded: file,
+      exitRemedies: undefined,
+      clusterId: undefined,
+    }));
+  }
+
   inUse(use: Machine["use"]): Machine[] {
     return this.all.filter((machine) => machine.use === use);
   }
 
   get production(): Machine[] {
-    return this.inUse("production").sort((a, b) => a.sid - b.sid);
+    return this.inUse("production").sort((a, b) => a.id - b.id);
   }
 
   /** The machine of production with this server id. */
-  withId(sid: number): Machine {
-    return this.production[sid - 1] as Machine;
+  withId(id: number): Machine {
+    const machine = this.production.find((one) => one.id === id);
+    this.check("L10", machine === undefined && `no server has the id ${id} in its myid file`);
+    return machine as Machine;
+  }
+
+  /** The machine of production with the lowest id. */
+  get first(): Machine {
+    return this.production[0] as Machine;
+  }
+
+  /** The machine on which {@link leader} runs. */
+  get leading(): Machine | undefined {
+    const { leader } = this;
+    return this.production.find(({ sid }) => sid === leader?.base.sid);
   }
 
   /** The machine with the same id at the other site. */
-  twinOf({ host, sid }: Machine): Machine {
-    return this.all.find((other) => other.sid === sid && other.host !== host) as Machine;
+  twinOf({ host, id }: Machine): Machine {
+    return this.all.find((other) => other.id === id && other.host !== host) as Machine;
   }
 
   /** The established leader of production with the highest epoch. */
@@ -81,8 +116,8 @@ export class Machines extends World {
   /** The file with lines for these servers alone, at their addresses in production. */
   withLines(file: ConfigFile, voters: readonly number[], observers: readonly number[] = []): ConfigFile {
     return [...voters, ...observers].reduce(
-      (next, sid) => next.withServer(sid, this.withId(sid).address, !voters.includes(sid)),
-      file.withoutServers(SIDS),
+      (next, id) => next.withServer(id, this.withId(id).address, !voters.includes(id)),
+      file.withoutServers(this.ids),
     );
   }
 
@@ -92,10 +127,10 @@ export class Machines extends World {
 
   /** Restarts the server. It stays down if it refuses its file, or cannot listen where its own line says. */
   restart(machine: Machine): void {
-    const { host, sid, file, address } = machine;
+    const { host, id, file, address } = machine;
     const process = this.process(host);
     process.crash("is killed");
-    const isStartable = typeof file.members !== "string" && [address, WILDCARD].includes(file.hostOf(sid) ?? "");
+    const isStartable = typeof file.members !== "string" && [address, WILDCARD].includes(file.hostOf(id) ?? "");
     if (!isStartable || machine.exitRemedies !== undefined) return;
     this.say(host, () => `${process.vouched ? "initialize, " : ""}${file.text.replaceAll("\n", " ")}`);
     machine.loaded = file;
@@ -112,10 +147,19 @@ export class Machines extends World {
     machine.clusterId = undefined;
   }
 
+  /**
+   * Empties only the data directory or only `dataLogDir`. The two no longer fit together, so the server refuses to
+   * start, with the remedy for corrupt data.
+   */
+  emptyOneDirectory(machine: Machine): void {
+    this.replaceDisk(machine);
+    machine.exitRemedies = [{ action: "replaceDisk" }];
+  }
+
   override optionsOf(host: number): ServerOptions {
     const options = this.peerOptionsOf(host);
     const { loaded: file } = this.all[host - 1] as Machine;
-    const isStandalone = file.sids.length === 1 && file.get("standaloneEnabled") === "true";
+    const isStandalone = file.ids.length === 1 && file.get("standaloneEnabled") === "true";
     return isStandalone ? { ...options, ensemble: undefined } : options;
   }
 

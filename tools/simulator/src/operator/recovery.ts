@@ -18,7 +18,11 @@ export function recoverable(world: Machines): Machine[] {
   return survivors.length > 0 ? survivors : withData(world, world.production, () => true);
 }
 
-function withData(world: Machines, machines: readonly Machine[], isWanted: (clusterId?: string) => boolean): Machine[] {
+export function withData(
+  world: Machines,
+  machines: readonly Machine[],
+  isWanted: (clusterId?: string) => boolean,
+): Machine[] {
   const found = machines.flatMap((machine) => {
     const disk = world.process(machine.host).copyDisk();
     const hasData = Math.max(disk.applied.index, Math.min(disk.commitHint, disk.base.index + disk.entries.length)) > 0;
@@ -67,7 +71,7 @@ export function* restoreOn(
   return kept;
 }
 
-/** The runbook for a lost quorum. Without a survivor, it restores a backup on server 1, with or without `--replace`. */
+/** The runbook for a lost quorum. Without a survivor, it restores a backup on the first server, with or without `--replace`. */
 export function* rebuild(
   world: Machines,
   survivor: Machine | undefined,
@@ -75,7 +79,7 @@ export function* rebuild(
   backup: Source = world.backup as MemoryDisk,
 ): Story {
   for (const { host } of members) world.process(host).crash("is stopped");
-  const first = survivor ?? world.withId(1);
+  const first = survivor ?? world.first;
   const source = survivor === undefined ? backup : world.process(survivor.host).copyDisk();
   yield* restoreOn(world, first, source, { replaces: survivor !== undefined || world.plan.seed % 2 === 1 });
   world.restart(first);

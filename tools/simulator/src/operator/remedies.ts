@@ -2,13 +2,14 @@
  * After the faults, the operator does only what the servers ask for. That must lead to an ensemble that serves the data
  * (L10).
  */
-import type { Loss, Member, Remedy } from "@rookery/server/internal";
+import { type Loss, type Member, type Remedy, textOf } from "@rookery/server/internal";
+import { restoredCopy, writesIn } from "../ensembles/backups.ts";
 import type { Story } from "../ensembles/world.ts";
 import { withAddress } from "./actions.ts";
 import type { ConfigFile } from "./file.ts";
 import type { Machine } from "./machine.ts";
 import type { Machines } from "./machines.ts";
-import { rebuild, recoverable, survivorsAmong } from "./recovery.ts";
+import { rebuild, recoverable, survivorsAmong, withData } from "./recovery.ts";
 
 /**
  * How long the operator gives the servers before asking them again, in milliseconds. It is longer than an election
@@ -28,6 +29,10 @@ export function* followRemedies(world: Machines): Story {
     for (let left = ROUND_MS; left > 0; left -= 100) {
       if (isHealthy(world)) return;
       yield* world.wait(100);
+    }
+    if (world.habits.isObedient && (yield* obeyAll(world))) {
+      idleRounds = 0;
+      continue;
     }
     const advice = [...world.production, ...world.inUse("retired")].flatMap((machine) =>
       chosen(world, machine, adviceOf(world, machine)).map((remedy) => ({ machine, remedy })),
@@ -49,7 +54,7 @@ export function* followRemedies(world: Machines): Story {
     const offers = isAllLost ? advice.filter(({ remedy }) => remedy.action === "recover") : best;
     const decisive = (offers.find(({ machine }) => machine === newest) ?? (isAllLost ? offers[0] : undefined))?.remedy;
     if (decisive?.action === "recover" && world.leader === undefined) {
-      yield* recover(world, [decisive.servers]);
+      yield* recover(world, [decisive]);
       idleRounds = 0;
       continue;
     }
@@ -67,7 +72,7 @@ export function* followRemedies(world: Machines): Story {
       performed(advice.filter(isAlignment));
     world.counts.remedies += done;
     idleRounds = done > 0 ? 0 : idleRounds + 1;
-    const recoveries = advice.flatMap(({ remedy }) => (remedy.action === "recover" ? [remedy.servers] : []));
+    const recoveries = advice.flatMap(({ remedy }) => (remedy.action === "recover" ? [remedy] : []));
     if (idleRounds < 2 || world.leader !== undefined) continue;
     yield* recover(world, recoveries);
     idleRounds = 0;
@@ -83,8 +88,8 @@ function isHealthy(world: Machines): boolean {
   const { expected } = checker;
   const hasData = ({ identity, role, base: { tree } }: Member) =>
     identity?.own === checker.clusterId && role.serving && !tree.busy && expected.every((path) => tree.find(path));
-  return members.every(({ sid }) => {
-    const member = world.member(world.withId(sid).host);
+  return members.every(({ sid, id = sid }) => {
+    const member = world.member(world.withId(id).host);
     return (
       member !== undefined && hasData(member) && !leader.replication.core.lostDisks.some((lost) => lost.sid === sid)
     );
@@ -143,14 +148,14 @@ function perform(world: Machines, machine: Machine, remedy: Remedy): boolean {
   switch (remedy.action) {
     case "connect":
     case "checkLines":
-      return remedy.servers.filter((sid) => connect(world, machine, world.withId(sid))).length > 0;
+      return remedy.servers.filter((id) => connect(world, machine, world.withId(id))).length > 0;
     case "restoreLines": {
-      const observers = remedy.servers.includes(machine.sid) ? [] : [machine.sid];
+      const observers = remedy.servers.includes(machine.id) ? [] : [machine.id];
       return save(world, machine, world.withLines(machine.file, remedy.servers, observers));
     }
     case "promote": {
-      const { sid, address } = machine;
-      const promoted = ({ file }: Machine) => file.withServer(sid, address, false).with(`weight.${sid}`, undefined);
+      const { id, address } = machine;
+      const promoted = ({ file }: Machine) => file.withServer(id, address, false).with(`weight.${id}`, undefined);
       return world.production.filter((one) => save(world, one, promoted(one))).length > 0;
     }
     case "alignLines":
@@ -158,11 +163,11 @@ function perform(world: Machines, machine: Machine, remedy: Remedy): boolean {
     case "empty":
       return discard(
         world,
-        remedy.servers.map((sid) => world.withId(sid)),
-        remedy.loss,
+        remedy.servers.map((id) => world.withId(id)),
+        remedy,
       );
     case "discard":
-      return discard(world, world.production, remedy.loss);
+      return discard(world, world.production, remedy);
     case "rejoin":
     case "join":
       return rejoin(world, machine, remedy);
@@ -172,10 +177,10 @@ function perform(world: Machines, machine: Machine, remedy: Remedy): boolean {
       world.restart(machine);
       return true;
     case "replaceDisk":
-      empty(world, machine);
+      empty(world, machine, remedy);
       return true;
     case "stopTwin": {
-      const twins = world.inUse("retired").filter((twin) => twin.sid === remedy.sid && world.isUp(twin));
+      const twins = world.inUse("retired").filter((twin) => twin.id === remedy.sid && world.isUp(twin));
       for (const twin of twins) {
         world.process(twin.host).crash("is switched off");
         twin.use = "spare";
@@ -203,12 +208,13 @@ function perform(world: Machines, machine: Machine, remedy: Remedy): boolean {
 }
 
 /** Empties those of these machines that belong to the ensemble which the remedy names. */
-function discard(world: Machines, machines: readonly Machine[], { clusterId }: Loss): boolean {
+function discard(world: Machines, machines: readonly Machine[], remedy: Remedy & { readonly loss: Loss }): boolean {
+  const { clusterId } = remedy.loss;
   // An earlier remedy of this round may have made that ensemble production.
   if (clusterId === world.checker.clusterId) return false;
   const servers = machines.filter(({ host }) => world.clusterId(host) === clusterId);
   for (const { host } of servers) world.process(host).crash("is stopped");
-  for (const server of servers) empty(world, server);
+  for (const server of servers) empty(world, server, remedy);
   return servers.length > 0;
 }
 
@@ -223,21 +229,87 @@ function rejoin(world: Machines, machine: Machine, remedy: Extract<Remedy, { act
     if (clusterId === world.checker.clusterId) return false;
     world.checker.onRejoined(clusterId);
   }
-  empty(world, machine, "needsSetting" in remedy ? clusterId : undefined);
+  empty(world, machine, remedy);
   return true;
 }
 
-function empty(world: Machines, machine: Machine, clusterId?: string): void {
+/** Empties the directories that the remedy's text names, and no other. */
+function empty(world: Machines, machine: Machine, remedy: Remedy): void {
   world.hasLostDisks = true;
-  world.replaceDisk(machine);
-  machine.clusterId = clusterId;
+  if (leavesLog(world, remedy)) world.emptyOneDirectory(machine);
+  else world.replaceDisk(machine);
+  if ("needsSetting" in remedy) machine.clusterId = remedy.clusterId;
   start(world, machine);
+}
+
+function leavesLog({ habits }: Machines, remedy: Remedy): boolean {
+  return habits.hasLogDirectory && !textOf({ problem: "", remedies: [remedy] }).includes("dataLogDir");
+}
+
+/** A remedy that discards the data of these machines, in favour of the ensemble `kept`. */
+interface Erasure {
+  readonly remedy: Remedy & { readonly loss: Loss | undefined };
+  readonly machines: readonly Machine[];
+  readonly kept: string | undefined;
+}
+
+/**
+ * Asks all servers, and then follows each first remedy that discards data, all at the same time. The newest acknowledged
+ * write must survive, unless a remedy has named its loss in favour of an ensemble that does survive (I26). Returns
+ * whether there was such a remedy.
+ */
+function* obeyAll(world: Machines): Story<boolean> {
+  const { production, checker } = world;
+  const erasures = production.flatMap((machine) => erasureOf(world, machine) ?? []);
+  if (erasures.length === 0) return false;
+  world.say(0, () => `obeys ${erasures.map(({ remedy }) => JSON.stringify(remedy)).join("; ")}`);
+  const erased = new Map(erasures.flatMap(({ machines, remedy }) => machines.map((one) => [one, remedy] as const)));
+  const disks = withData(world, production, () => true).map((machine) => ({
+    machine,
+    disk: world.process(machine.host).copyDisk(),
+  }));
+  const { acknowledged } = checker;
+  const hadProduction = survivorsAmong(world, production).length > 0;
+  for (const { host } of erased.keys()) world.process(host).crash("is stopped");
+  for (const [machine, remedy] of erased) empty(world, machine, remedy);
+  world.counts.remedies += erasures.length;
+  const reading = disks.map(async ({ machine, disk }) => ({
+    clusterId: disk.meta?.clusterId,
+    isErased: erased.has(machine),
+    paths: await writesIn(await restoredCopy(disk, machine.sid, 1), acknowledged),
+  }));
+  const before = yield* world.command(Promise.all(reading));
+  const after = before.filter(({ isErased }) => !isErased);
+  // An ensemble may have lost its last disk to a fault, or may have none at this site.
+  const isLost = (id: string | undefined) =>
+    before.some(({ clusterId }) => clusterId === id) && !after.some(({ clusterId }) => clusterId === id);
+  const newest = acknowledged.find((path) => before.some(({ paths }) => paths.includes(path)));
+  const holders = before.filter(({ paths }) => paths.includes(newest as string));
+  const isAnnounced = erasures.some(
+    ({ remedy, kept }) => holders.some(({ clusterId }) => clusterId === remedy.loss?.clusterId) && !isLost(kept),
+  );
+  const isGone = holders.length > 0 && holders.every(({ isErased }) => isErased);
+  world.check("I26", isGone && !isAnnounced && `the remedies together discard the acknowledged ${newest}`);
+  const [heir] = after;
+  if (hadProduction && heir?.clusterId !== undefined && isLost(checker.clusterId))
+    checker.onMade(heir.clusterId, [], true);
+  return true;
+}
+
+function erasureOf(world: Machines, machine: Machine): Erasure | undefined {
+  const [remedy] = adviceOf(world, machine);
+  if (remedy === undefined || !("loss" in remedy)) return undefined;
+  if (remedy.action === "rejoin" || remedy.action === "join")
+    return { remedy, machines: [machine], kept: remedy.clusterId };
+  const named = remedy.action === "empty" ? remedy.servers.map((id) => world.withId(id)) : world.production;
+  const machines = named.filter(({ host }) => world.clusterId(host) === remedy.loss.clusterId);
+  return machines.length === 0 ? undefined : { remedy, machines, kept: world.clusterId(machine.host) };
 }
 
 /** Corrects the addresses of both servers. PEER_REJECTED asks for a line that one of them lacks. */
 function connect(world: Machines, one: Machine, other: Machine): boolean {
-  const named = ({ file }: Machine, { sid, address }: Machine, by: Machine) =>
-    file.withServer(sid, address, (file.sids.includes(sid) ? file : by.file).isObserver(sid));
+  const named = ({ file }: Machine, { id, address }: Machine, by: Machine) =>
+    file.withServer(id, address, (file.ids.includes(id) ? file : by.file).isObserver(id));
   const changes = [save(world, one, named(one, other, other)), save(world, other, named(other, one, one))];
   return changes.includes(true);
 }
@@ -247,25 +319,28 @@ function connect(world: Machines, one: Machine, other: Machine): boolean {
  * observers.
  */
 function alignLines(world: Machines): boolean {
-  const { production, leader } = world;
-  const model =
-    production.find(({ sid }) => sid === leader?.base.sid) ?? survivorsAmong(world, production)[0] ?? world.withId(1);
+  const { production } = world;
+  const model = world.leading ?? survivorsAmong(world, production)[0] ?? world.first;
   const file = production.reduce(
-    (next, { sid, address }) => next.withServer(sid, address, !next.sids.includes(sid) || next.isObserver(sid)),
+    (next, { id, address }) => next.withServer(id, address, !next.ids.includes(id) || next.isObserver(id)),
     model.file,
   );
   return production.filter((machine) => save(world, machine, file)).length > 0;
 }
 
-function* recover(world: Machines, advised: readonly (readonly number[])[]): Story {
+function* recover(world: Machines, remedies: readonly Extract<Remedy, { action: "recover" }>[]): Story {
+  const advised = remedies.map(({ servers }) => servers);
   const { production } = world;
   const survivors = survivorsAmong(world, production);
   // With no data left, only disaster-recovery.md can help.
   world.check("L10", advised.length === 0 && survivors.length > 0 && "there is no leader, and no server has a remedy");
   world.check("L10", !world.hasLostDisks && "only a recovery helps, although no disk was lost");
-  const named = recoverable(world).filter(({ sid }) => advised.some((sids) => sids.length === 0 || sids.includes(sid)));
+  const named = recoverable(world).filter(({ id }) => advised.some((ids) => ids.length === 0 || ids.includes(id)));
   world.check("L10", named.length === 0 && survivors.length > 0 && "the recovery names no server with data");
   world.counts.remedies++;
+  const [remedy] = remedies;
+  const isVague = remedy !== undefined && leavesLog(world, remedy);
+  world.check("L10", isVague && "the recovery leaves the old logs in dataLogDir");
   yield* rebuild(world, named[0], production);
 }
 
@@ -279,9 +354,9 @@ function save(world: Machines, machine: Machine, file: ConfigFile): boolean {
 
 /** Starts a server. If it refuses its file, the message names the line, and the operator corrects that. */
 function start(world: Machines, machine: Machine): void {
-  const { sid, address } = machine;
+  const { id, address } = machine;
   machine.file = withAddress(machine.file, machine);
-  if (!machine.file.sids.includes(sid)) machine.file = machine.file.withServer(sid, address);
-  if (typeof machine.file.members === "string") machine.file = world.withLines(machine.file, machine.file.sids);
+  if (!machine.file.ids.includes(id)) machine.file = machine.file.withServer(id, address);
+  if (typeof machine.file.members === "string") machine.file = world.withLines(machine.file, machine.file.ids);
   world.restart(machine);
 }

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { runStory } from "../ensembles/run.ts";
 import type { Machine } from "./machine.ts";
-import { Machines } from "./machines.ts";
-import { rebuild } from "./recovery.ts";
+import { Machines, PLAIN } from "./machines.ts";
+import { rebuild, restoreOn } from "./recovery.ts";
 import { followRemedies } from "./remedies.ts";
 import { bootstrap, runOperator } from "./run.ts";
 
@@ -37,9 +37,12 @@ describe("a random operator", { timeout: RUN_MS }, () => {
     expect(counts.writes).toBeGreaterThan(0);
   });
 
-  it.each([260, 713, 853304724, 853304889])("breaks no rule in the harsh world with seed %i", async (seed) => {
-    expect((await runOperator(seed)).violation).toBeUndefined();
-  });
+  it.each([260, 713, 853304724, 853304889, 930000187])(
+    "breaks no rule in the harsh world with seed %i",
+    async (seed) => {
+      expect((await runOperator(seed)).violation).toBeUndefined();
+    },
+  );
 
   it("recovers the remaining server of the source, if the only disk of a recovery is lost", async () => {
     const world = new Machines(1, undefined);
@@ -72,6 +75,37 @@ describe("a random operator", { timeout: RUN_MS }, () => {
     });
     expect(violation).toBeUndefined();
     expect([1, 2, 3].filter((host) => world.has(host, ["/first", "/between"]))).toEqual([1, 2, 3]);
+  });
+
+  it("keeps the newest data, if all three servers were recovered and all are obeyed at once", async () => {
+    const world = new Machines(1, undefined, { firstId: 0, hasLogDirectory: true, isObedient: true });
+    const { violation } = await runStory(world, function* () {
+      yield* bootstrap(world, 3);
+      const [first, second, third] = world.production as [Machine, Machine, Machine];
+      world.process(third.host).crash("is stopped");
+      yield* world.write(first.host, "/newest");
+      for (const { host } of [first, second]) world.process(host).crash("is stopped");
+      for (const machine of [first, second, third])
+        yield* restoreOn(world, machine, world.process(machine.host).copyDisk(), { replaces: true });
+      yield* followRemedies(world);
+    });
+    expect(violation).toBeUndefined();
+    expect([1, 2, 3].filter((host) => world.has(host, ["/first", "/newest"]))).toEqual([1, 2, 3]);
+  });
+
+  it("corrects a misspelt line that keeps the only machine with an id out, after a recovery", async () => {
+    const world = new Machines(1, undefined, { ...PLAIN, firstId: 0 });
+    const { violation } = await runStory(world, function* () {
+      yield* bootstrap(world, 3);
+      const [first, second, third] = world.production as [Machine, Machine, Machine];
+      for (const machine of [first, second]) machine.file = machine.file.withServer(third.id, world.newAddress(0));
+      yield* rebuild(world, first, [first, second, third]);
+      yield* world.wait(3000);
+      expect(world.member(third.host)?.leaderless.diagnosis.remedies).toEqual([{ action: "stopTwin", sid: 2 }]);
+      yield* followRemedies(world);
+    });
+    expect(violation).toBeUndefined();
+    expect(world.has(3, ["/first"])).toBe(true);
   });
 
   it("does the same in two runs of one seed", async () => {

@@ -2,13 +2,14 @@
  * The swarm `operator` of tier 2: a random operator, the usual faults, and then the remedies that the servers print.
  */
 import { lineageIn, type Member } from "@rookery/server/internal";
+import { stream } from "@rookery/stage";
 import { type EnsemblesResult, runStory } from "../ensembles/run.ts";
 import type { Story } from "../ensembles/world.ts";
 import { ACTIONS, MORE_ACTIONS, SETTLE_MS } from "./actions.ts";
 import { ConfigFile } from "./file.ts";
 import { callsInVain, cron, HARSH_ACTIONS } from "./harsh-actions.ts";
 import type { Machine } from "./machine.ts";
-import { Machines, SIDS } from "./machines.ts";
+import { type Habits, Machines, PLAIN } from "./machines.ts";
 import { followRemedies } from "./remedies.ts";
 
 /** How often a client writes through some server, in milliseconds. */
@@ -16,14 +17,21 @@ const WRITE_MS = 400;
 
 /**
  * Runs a seed to its end or to the first violation. Never rejects.
- * @param isMild - Without TLS, cron and {@link HARSH_ACTIONS}, so that the seeds which guard fixes keep their actions.
+ * @param isMild - Without TLS, cron, {@link Habits} and {@link HARSH_ACTIONS}, so that the seeds which guard fixes keep their actions.
  */
 export function runOperator(
   seed: number,
   { trace, isMild = false }: { readonly trace?: (line: string) => void; readonly isMild?: boolean } = {},
 ): Promise<EnsemblesResult> {
-  const world = new Machines(seed, trace);
+  const world = new Machines(seed, trace, isMild ? PLAIN : habitsOf(seed));
   return runStory(world, () => operate(world, isMild));
+}
+
+function habitsOf(seed: number): Habits {
+  const chance = stream(seed, "habits");
+  // The servers map 0 and ids above 255 to internal ones.
+  const firstId = chance.one([1, 0, 0, 11, 1001]);
+  return { firstId, hasLogDirectory: chance.happens(0.5), isObedient: chance.happens(0.5) };
 }
 
 function* operate(world: Machines, isMild: boolean): Story {
@@ -63,18 +71,18 @@ export function* bootstrap(world: Machines, size?: number): Story {
   const { chance, checker } = world;
   const growth = chance.one(["none", "none", "reconfigEnabled", "autoJoin"]);
   const count = size ?? chance.one([1, 3, 3, 3, 5]);
-  const voters = SIDS.slice(0, count);
+  const voters = world.production.slice(0, count);
   // Without this setting, consistency.md has the exception "Empty servers bootstrap".
   const settings = new ConfigFile("db.autocreate=false");
   for (const machine of world.all) world.install(machine.host, { sid: machine.sid, lines: new Map() });
   for (const machine of world.production) {
     const file = growth === "none" ? settings : settings.with(growth, "true");
-    machine.file = world.withLines(file, [...new Set([...voters, machine.sid])]);
-    if (machine.sid <= count || (growth === "autoJoin" && chance.happens(0.7))) world.restart(machine);
+    machine.file = world.withLines(file, [...new Set([...voters, machine].map(({ id }) => id))]);
+    if (voters.includes(machine) || (growth === "autoJoin" && chance.happens(0.7))) world.restart(machine);
   }
   yield* world.until("L1", "the servers bootstrap", SETTLE_MS, () => {
-    for (const sid of voters) world.member(sid)?.identity?.permit();
-    return voters.every((sid) => world.votes(sid));
+    for (const { host } of voters) world.member(host)?.identity?.permit();
+    return voters.every(({ host }) => world.votes(host));
   });
   checker.onMade(world.clusterId(1) as string, [], true);
   yield* world.write(1, "/first");
