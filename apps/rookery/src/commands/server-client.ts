@@ -61,8 +61,8 @@ export async function openClientPort(
   isSecure: boolean,
   flags: ClientFlags,
 ): Promise<ClientPort> {
-  const configured = await tlsOf(flags, false);
-  const secure = async () => configured ?? (await tlsOf(flags, true));
+  const configured = await tlsOf(flags);
+  const secure = async () => configured ?? (await demandedTls(flags));
   const order = isSecure ? [secure] : configured === undefined ? [plain, secure] : [secure, plain];
   return negotiate(order, async (tls) => {
     const options = { timeoutMs: ANSWER_MS, tls };
@@ -99,7 +99,7 @@ export async function openAdminPort(
   flags: ClientFlags,
   signal?: AbortSignal,
 ): Promise<AdminPort> {
-  const secure = async () => withDefaultTrust(await tlsOf(flags, true));
+  const secure = async () => withDefaultTrust(await demandedTls(flags));
   const order = hasScheme ? [url.protocol === "https:" ? secure : plain] : [plain, secure];
   return negotiate(order, async (tls) => {
     const probe = (stop: AbortSignal | undefined) => exchange(url, "ruok", { tls, signal: stop, timeoutMs: ANSWER_MS });
@@ -234,20 +234,26 @@ function failureOf(error: Error, isSecure: boolean): Unreachable["kind"] | "othe
   return isSecure && !isOfNetwork ? "tls" : "down";
 }
 
-/** @param isNeeded - Also if the settings do not switch TLS on. */
-async function tlsOf({ clientConfiguration }: ClientFlags, isNeeded: boolean): Promise<ConnectionOptions | undefined> {
-  const { env } = process;
-  const more = `-Dzookeeper.sasl.client=false${isNeeded ? " -Dzookeeper.client.secure=true" : ""}`;
-  const { tls } = await connectOptionsOf(clientConfiguration, {
-    ...env,
-    CLIENT_JVMFLAGS: `${env.CLIENT_JVMFLAGS ?? ""} ${more}`,
-  });
-  return typeof tls === "object" ? tls : isNeeded ? {} : undefined;
+/** Key stores are slow to decrypt, and a command may ask many servers many times. */
+const loaded = new WeakMap<ClientFlags, Promise<ConnectionOptions | undefined>>();
+
+/** The options for a port that demands TLS, also if the settings do not switch TLS on. */
+async function demandedTls(flags: ClientFlags): Promise<ConnectionOptions> {
+  const tls = loaded.get(flags) ?? tlsOf(flags, "-Dzookeeper.client.secure=true");
+  loaded.set(flags, tls);
+  return (await tls) ?? {};
+}
+
+/** Undefined unless the settings, with these JVM flags, switch TLS on. */
+async function tlsOf({ clientConfiguration }: ClientFlags, more = ""): Promise<ConnectionOptions | undefined> {
+  const CLIENT_JVMFLAGS = `${process.env.CLIENT_JVMFLAGS ?? ""} -Dzookeeper.sasl.client=false ${more}`;
+  const { tls } = await connectOptionsOf(clientConfiguration, { ...process.env, CLIENT_JVMFLAGS });
+  return typeof tls === "object" ? tls : undefined;
 }
 
 /** The admin port may have another CA than the client port, so a trust store adds to the CAs that Node trusts. */
-function withDefaultTrust(tls: ConnectionOptions | undefined): ConnectionOptions | undefined {
-  if (tls?.ca === undefined) return tls;
+function withDefaultTrust(tls: ConnectionOptions): ConnectionOptions {
+  if (tls.ca === undefined) return tls;
   const extra = process.env.NODE_EXTRA_CA_CERTS;
   return { ...tls, ca: [tls.ca, rootCertificates, extra ? readFileSync(extra) : []].flat() };
 }

@@ -3,6 +3,7 @@ import { openMemoryEngine } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
 import { describe, expect, it } from "vitest";
 import { membersIn } from "../ensemble/ensemble-text.ts";
+import { sidOf } from "../ensemble/members.ts";
 import type { Rival } from "../member/base/peers.ts";
 import { type Intent, lineageIn, rowOfLineage } from "../member/state/lineage.ts";
 import { type Diagnosis, textOf } from "../report/remedy.ts";
@@ -10,7 +11,7 @@ import { introductionOf } from "./introduction.ts";
 import { type Effect, step } from "./machine.ts";
 import { SupersededError, whyMissing, whyNoBootstrap, whyRefused } from "./messages.ts";
 import { initialState } from "./state.ts";
-import { seatOf, type View } from "./view.ts";
+import { idIn, seatOf, type View } from "./view.ts";
 
 /** The lineage after these restores, each from the ensemble that it names, one second apart. */
 async function lineageAfter(firstEpoch: number, ...restores: readonly (readonly [string, Intent])[]) {
@@ -266,6 +267,15 @@ describe("the advice after a meeting", () => {
     const [zero, one, large] = lines.map(({ sid }) => sid) as [number, number, number];
     const own = viewOf("source", one, lines, { serving: false, missing: [zero, large] });
     expect(adviceOf(own, viewOf("stranger", zero, lines))?.problem).toMatch(/^Server 0 .* to server 300\.$/);
+  });
+
+  it.each([
+    { own: 1, other: 0 },
+    { own: 1001, other: 1003 },
+    { own: 200, other: 5 },
+  ])("names a server whose line is gone by the id that fits its own: %j", ({ own, other }) => {
+    const view = viewOf("source", sidOf(own), membersIn(`server.${own}=a:2888:3888`));
+    expect(idIn(view, sidOf(other))).toBe(other);
   });
 
   it("tells an empty server to start over, once the server that had data is empty too", () => {

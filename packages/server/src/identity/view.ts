@@ -1,6 +1,7 @@
 /** What the rules of cluster identity know about this server: one read-only value, which the driver builds. */
 import type { Lineage } from "@rookery/protocol/peer";
 import { checksumOf } from "@rookery/storage/internal";
+import { sidOf } from "../ensemble/members.ts";
 import type { EnsembleMember, EnsembleOptions } from "../options.ts";
 
 export interface View {
@@ -45,11 +46,18 @@ export interface View {
 
 /** A server's id as its `myid` has it. Operators do not know the internal one, which differs for 0 and above 255. */
 export function idIn(view: View, sid: number): number {
+  const { settings, members } = view;
   const isWanted = (member: EnsembleMember) => member.sid === sid;
-  return (
-    (view.settings.members.find(isWanted) ?? view.members.find(isWanted) ?? view.otherLines?.find(isWanted))?.id ?? sid
-  );
+  const line = settings.members.find(isWanted) ?? members.find(isWanted) ?? view.otherLines?.find(isWanted);
+  if (line !== undefined) return line.id ?? sid;
+  // An epoch's first entry has only internal ids, and an edit may have removed the line. Servers are usually numbered
+  // consecutively, so an id near this server's own is taken.
+  const own = settings.members.find((member) => member.sid === settings.sid)?.id ?? settings.sid;
+  for (let id = Math.max(0, own - NEARBY_IDS); id <= own + NEARBY_IDS; id++) if (sidOf(id) === sid) return id;
+  return sid;
 }
+
+const NEARBY_IDS = 16;
 
 /** A member's seat: the checksum of its id, host and port, by which ensembles compare their addresses. */
 export function seatOf({ sid, host, peerPort }: Pick<EnsembleMember, "sid" | "host" | "peerPort">): number {
