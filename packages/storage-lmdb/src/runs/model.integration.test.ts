@@ -1,6 +1,6 @@
 /**
- * Compares a state with a plain map, through commits, sweeps, compactions, a disk without space or inodes, restarts and power cuts.
- * `RUN_SEEDS=200 SEED=7` tries more.
+ * Compares a state with a plain map, through commits, sweeps, compactions, a disk without space or inodes, restarts and
+ * power cuts. `RUN_SEEDS=200 SEED=7` tries more.
  */
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";

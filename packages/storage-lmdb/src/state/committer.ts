@@ -145,8 +145,9 @@ export class Committer {
   }
 
   /**
-   * Chooses a way to commit these changes that fits on the disk, and writes their run. If it resolves to 0, {@link commit} must follow, or
-   * the end of the engine. Otherwise it resolves to the bytes of disk space that are missing.
+   * Chooses a way to commit these changes that fits on the disk, and writes their run. If it resolves to 0,
+   * {@link commit} must follow, or the end of the engine. Otherwise it resolves to the bytes of disk space that are
+   * missing.
    */
   async plan(changes: readonly StateChange[]): Promise<number> {
     // Runs may be allowed while this waits for its turn. Changes that are not sorted must stay out of them.

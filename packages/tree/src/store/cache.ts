@@ -9,7 +9,8 @@
  *   lookup never sees an older state than the applied one.
  * - **Invariant**: any other znode has no child change that the store lacks.
  * - **Invariant**: nothing is evicted in the middle of an operation, only by {@link ZnodeCache.shed} and
- *   {@link ZnodeCache.unpin}. So a znode that an operation has looked up is still in the cache when the operation changes it.
+ *   {@link ZnodeCache.unpin}. So a znode that an operation has looked up is still in the cache when the operation
+ *   changes it.
  */
 
 import type { LogPosition, StateStore } from "@rookery/storage";
