@@ -83,6 +83,7 @@ export interface Diagnosis {
 }
 
 /** A log that stays in `dataLogDir` would not fit an emptied data directory, so every remedy names both. */
+// mutation: remedies-name-log
 const DIRECTORIES = "data directory and dataLogDir (if set)";
 const EMPTY = `move everything but myid out of its ${DIRECTORIES}`;
 const EMPTY_ALL = `move everything but myid out of each one's ${DIRECTORIES}`;

@@ -267,8 +267,8 @@ export class Faults {
     world.settings.setLines(sid, [sid]);
     victim.start();
     this.endAfter(ms, () => {
+      this.completeLines(sid);
       if (!this.completeOptions.delete(sid)) return;
-      world.settings.options.set(sid, own);
       world.dirty = true;
       victim.crash("gets its lines again");
       victim.start();

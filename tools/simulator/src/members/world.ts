@@ -227,7 +227,7 @@ export class World implements Host, WorldView {
       isAlive,
       resolve: (name) => Number(name.slice("sim".length)),
       rewrite: (message) => asSentBy(sid, message, localCommits),
-      formatMax: () => (this.now < 1000 * upgradeAtMs ? FORMAT_BY_ID : undefined),
+      oldFormat: () => (this.now < 1000 * upgradeAtMs ? FORMAT_BY_ID : undefined),
       onMessage: (from, message) => this.say(sid, () => `<- ${from} ${briefly(message)}`),
     });
   }

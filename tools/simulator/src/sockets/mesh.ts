@@ -36,8 +36,11 @@ interface Owner extends Pick<MemberPorts, "engine" | "runtime" | "logger"> {
   resolve(name: string): number;
   /** Changes a message before it leaves, for example to what an earlier release would send. */
   rewrite(message: PeerMessage): PeerMessage;
-  /** The newest format that peers seem to know, as before an upgrade. Undefined: the handshake decides. */
-  formatMax(): number | undefined;
+  /**
+   * The format of all peers before an upgrade. Undefined: the handshake decides. It also counts for a disconnected
+   * peer, since it stands in for the format in use, which is always the newest here.
+   */
+  oldFormat(): number | undefined;
   onMessage(from: number, message: PeerMessage): void;
 }
 
@@ -78,8 +81,7 @@ export class SimulatedMesh extends PeerMesh {
   }
 
   override formatOf(sid: number): number | undefined {
-    const format = super.formatOf(sid);
-    return format && (this.process.formatMax() ?? format);
+    return this.process.oldFormat() ?? super.formatOf(sid);
   }
 }
 
