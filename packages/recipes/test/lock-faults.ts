@@ -109,10 +109,15 @@ export const LOCK_FAULTS = {
   },
   "callers that give up before a break": {
     async inject({ server, client, wave, giveUp }) {
-      const lost = server.loseNextReply({ opcode: OPCODE.create, session: client.sessionId });
+      server.delayReplies(60_000);
       for (let count = 0; count < 3; count++) wave();
       giveUp();
-      await lost;
+      // When the server has answered this later request, it has applied all creates.
+      const answered = server.loseNextReply({ opcode: OPCODE.setData, session: client.sessionId });
+      client.set("/", "").catch(() => {});
+      await answered;
+      await server.dropConnections({ session: client.sessionId });
+      server.delayReplies(0);
     },
   },
   "callers that give up in the queue": {
