@@ -71,7 +71,7 @@ export function* restoreOn(
   return kept;
 }
 
-/** The runbook for a lost quorum. Without a survivor, it restores a backup on the first server, with or without `--replace`. */
+/** The runbook for a lost quorum. Without a survivor, it restores a backup, with or without `--replace`. */
 export function* rebuild(
   world: Machines,
   survivor: Machine | undefined,

@@ -254,9 +254,9 @@ interface Erasure {
 }
 
 /**
- * Asks all servers, and then follows each first remedy that discards data, all at the same time. The newest acknowledged
- * write must survive, unless a remedy has named its loss in favour of an ensemble that does survive (I26). Returns
- * whether there was such a remedy.
+ * Asks all servers, and then follows each first remedy that discards data, all at the same time. The newest
+ * acknowledged write must survive, unless a remedy has named its loss in favour of an ensemble that does survive (I26).
+ * Returns whether there was such a remedy.
  */
 function* obeyAll(world: Machines): Story<boolean> {
   const { production, checker } = world;

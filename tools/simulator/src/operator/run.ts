@@ -17,7 +17,8 @@ const WRITE_MS = 400;
 
 /**
  * Runs a seed to its end or to the first violation. Never rejects.
- * @param isMild - Without TLS, cron, {@link Habits} and {@link HARSH_ACTIONS}, so that the seeds which guard fixes keep their actions.
+ * @param isMild - Without TLS, cron, {@link Habits} and {@link HARSH_ACTIONS}, so that the seeds which guard fixes
+ *   keep their actions.
  */
 export function runOperator(
   seed: number,
