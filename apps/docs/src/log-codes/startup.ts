@@ -276,8 +276,10 @@ export const STARTUP: readonly Topic[] = [
       },
       {
         text: "… holds the log of another data directory",
-        meaning: "Two servers share a `dataLogDir`, or this server's data was removed without its log. It also happens when a data directory was moved aside, and its link `log` now leads to a new server's log.",
-        action: "Choose another directory, or remove the old log too. For a directory that was moved aside, run the `ln` command in the message.",
+        meaning:
+          "Two servers share a `dataLogDir`, or this server's data was removed without its log. It also happens when a data directory was moved aside, and its link `log` now leads to a new server's log.",
+        action:
+          "Choose another directory, or remove the old log too. For a directory that was moved aside, run the `ln` command in the message.",
       },
       {
         text: "This server's data is empty, but … belongs to an ensemble that does not know this disk",
