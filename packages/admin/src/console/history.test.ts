@@ -1,6 +1,6 @@
 import type { MemberSample } from "@rookery/server";
 import { describe, expect, it } from "vitest";
-import { History, MARKS_MAX, LEADER_PERIODS_MAX } from "./history.ts";
+import { History, LEADER_PERIODS_MAX, MARKS_MAX } from "./history.ts";
 
 const START = 1_000_000;
 

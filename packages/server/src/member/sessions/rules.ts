@@ -6,8 +6,8 @@
  * - K1: when a session is resumed on another server, the leader logs that move.
  * - K2: a server that applies a move no longer keeps its older connection of that session without a leader.
  * - K3: the session's entries answer the connection's writes, in order.
- * - K4: under the next leader, the server reclaims the session. The leader proposes a write only for the server that has
- *   created, resumed or reclaimed the session under it.
+ * - K4: under the next leader, the server reclaims the session. The leader proposes a write only for the server that
+ *   has created, resumed or reclaimed the session under it.
  * - K5: the leader's answer names an index behind the session's entries. Once that is applied, the server sends the
  *   remaining writes again.
  * - K6: a server that cannot know the outcome of a write closes the connection.

@@ -5,7 +5,9 @@ import type { Timed } from "./clock.ts";
 /** `closing`: a close is in flight, and further requests are dropped. `gone`: this member has forgotten the session. */
 type State = "open" | "closing" | "gone";
 
-/** `local`: the session lives on this member alone. `upgrading`: it is local, and its creation is on its way to the log. */
+/**
+ * `local`: the session lives on this member alone. `upgrading`: it is local, and its creation is on its way to the log.
+ */
 export type Scope = "global" | "local" | "upgrading";
 
 export class MutableSession<Connection> implements Timed {
