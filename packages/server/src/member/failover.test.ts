@@ -182,6 +182,13 @@ describe("a client of a server that keeps running", () => {
   });
 });
 
+it("a transfer to 0 goes to any voter if no server has that id", async () => {
+  const { cluster, follower, other } = await start();
+  const transfer = transferLeadership(cluster.member(cluster.leader), 0);
+  await cluster.settle();
+  expect([follower, other]).toContain(await transfer);
+});
+
 it("a transfer is refused by a follower, and for a server that cannot lead", async () => {
   const { cluster, old, follower } = await start({ observers: 1 });
   expect(await transferLeadership(cluster.member(follower), 0)).toMatch(`server ${old} is the leader`);

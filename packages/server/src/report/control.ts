@@ -29,14 +29,14 @@ export function finishUpgrade(member: Member): string | undefined {
 }
 
 /**
- * Hands the leadership to the voter whose `myid` is `id`, or to any. Resolves to the id of the next leader, or to the
- * obstacle.
+ * Hands the leadership to the voter whose `myid` is `id`, or to any. If no server has the id 0, that means any too.
+ * Resolves to the id of the next leader, or to the obstacle.
  */
 export async function transferLeadership(member: Member, id?: number): Promise<number | string> {
   const { base, role, replication, membership } = member;
   if (role.leading === undefined) return whoLeads(member);
   // Earlier releases took the internal id of a server whose own is 0 or above 255.
-  const to = membership.ensemble?.members.find((one) => one.id !== undefined && one.id === id)?.sid ?? id;
+  const to = membership.ensemble?.members.find((one) => one.id !== undefined && one.id === id)?.sid ?? (id || undefined);
   if (to === base.sid) return idOf(member, to);
   // A transfer holds up all writes until it succeeds or times out.
   const voters = [...replication.core.learners.values()].filter(({ voter, active }) => voter && active);
