@@ -16,7 +16,7 @@ export interface ConfigurationInput {
   /** Reads the files that settings lead to, such as myid and java.env. Bash runs a script that it finds. */
   readonly read: (path: string) => FileRead;
   /** The files in a directory, for `includedir` in krb5.conf. */
-  readonly list?: (directory: string) => readonly string[];
+  readonly list?: (directory: string) => readonly string[] | undefined;
   /** Whether a server keeps its data in a directory already. */
   readonly holdsData?: (directory: string) => boolean;
   /** The settings describe other servers, not this process, so `myid` is not read. */

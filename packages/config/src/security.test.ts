@@ -131,15 +131,13 @@ describe("a protection", () => {
   });
 });
 
-it.each([
-  ["/etc/krb5.conf", ["java.security.auth.login.config"]],
-  ["/included", []],
-])("of the Kerberos configuration, only the main file must be readable: %s", (closed, keys) => {
+it.each(["/etc/krb5.conf", "/included"])("every file of the Kerberos configuration must be readable: %s", (closed) => {
   const input = inputOf("java.security.auth.login.config=/jaas", undefined, {
     "/jaas": 'Server { a.Krb5LoginModule required useKeyTab=true keyTab="/k" principal="zookeeper/h"; };',
     "/etc/krb5.conf": "include /included\n[libdefaults]\ndefault_realm = R",
+    "/included": "",
   });
   const read: ConfigurationInput["read"] = (path) =>
     path === closed ? { text: undefined, missing: false, reason: "permission is denied" } : input.read(path);
-  expect(refused({ ...input, read })).toEqual(keys);
+  expect([refused(input), refused({ ...input, read })]).toEqual([[], ["java.security.auth.login.config"]]);
 });

@@ -4,6 +4,8 @@ import { SaslError } from "../logins/exchange.ts";
 import type { Files } from "../logins/files.ts";
 
 const FILES_MAX = 256;
+/** The copies that editors and package managers leave behind do not count. */
+const INCLUDED_NAME = /^([\w-]+|[^.].*\.conf)$/;
 
 /** The values in file order, keyed by section path, such as `realms EXAMPLE.COM kdc`. */
 export type Krb5Conf = ReadonlyMap<string, readonly string[]>;
@@ -11,15 +13,22 @@ export type Krb5Conf = ReadonlyMap<string, readonly string[]>;
 /**
  * Throws {@link SaslError}.
  * @param paths - Files with colons between, as in KRB5_CONFIG. Those that do not exist are passed over.
+ * @param needsIncludes - Whether every included file and directory must exist and be readable, as in the JDK.
  */
-export function readKrb5Conf(paths: string, files: Files): Krb5Conf {
+export function readKrb5Conf(paths: string, files: Files, needsIncludes = false): Krb5Conf {
   const values = new Map<string, string[]>();
   let count = 0;
-  const take = (path: string): void => {
+  const filesIn = (directory: string): readonly string[] => {
+    const names = files.list(directory);
+    if (names === undefined && needsIncludes) throw new SaslError(`the included directory ${directory} cannot be read`);
+    return (names?.filter((name) => INCLUDED_NAME.test(name)).sort() ?? []).map((name) => join(directory, name));
+  };
+  const take = (path: string, isIncluded: boolean): void => {
     if (++count > FILES_MAX) throw new SaslError(`${paths} includes itself, or more than ${FILES_MAX} files`);
     let keyPath: string[] = [];
     const { text = "", missing, reason } = files.read(path);
-    if (missing === false) throw new SaslError(`${path} cannot be read: ${reason}`);
+    if (missing === false || (missing && isIncluded && needsIncludes))
+      throw new SaslError(`${isIncluded ? "the included file " : ""}${path} cannot be read: ${reason}`);
     for (const line of text
       .replace(/=\s+\{/g, "= {")
       .split("\n")
@@ -27,7 +36,7 @@ export function readKrb5Conf(paths: string, files: Files): Krb5Conf {
       const [, directory, included] = /^include(dir)?\s+([^=].*)$/.exec(line) ?? [];
       const [, section] = /^\[(.+?)\]/.exec(line) ?? [];
       const [, key, value = ""] = /^([^#;=\s]+?)\*?\s*=\s*(.*)$/.exec(line) ?? [];
-      if (included !== undefined) for (const one of directory ? filesIn(included, files) : [included]) take(one);
+      if (included !== undefined) for (const one of directory ? filesIn(included) : [included]) take(one, true);
       else if (section !== undefined) keyPath = [section.trim().toLowerCase()];
       else if (line.startsWith("}")) keyPath.pop();
       else if (key !== undefined && value.startsWith("{")) keyPath.push(key);
@@ -38,7 +47,7 @@ export function readKrb5Conf(paths: string, files: Files): Krb5Conf {
       }
     }
   };
-  for (const path of paths.split(":")) take(path);
+  for (const path of paths.split(":")) take(path, false);
   return values;
 }
 
@@ -54,13 +63,4 @@ export function realmOfHost(conf: Krb5Conf, host: string): string | undefined {
   const domains = labels.map((_, at) => labels.slice(at).join("."));
   const names = domains.flatMap((domain, at) => (at === 0 ? [domain] : [`.${domain}`, domain]));
   return names.map((name) => conf.get(`domain_realm ${name}`)?.[0]).find((realm) => realm !== undefined);
-}
-
-/** The copies that editors and package managers leave behind do not count. */
-function filesIn(directory: string, files: Files): readonly string[] {
-  return files
-    .list(directory)
-    .filter((name) => /^([\w-]+|[^.].*\.conf)$/.test(name))
-    .sort()
-    .map((name) => join(directory, name));
 }

@@ -2,6 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { REAL_FILES } from "../logins/files.ts";
+import { JavaLogins } from "../logins/java-login.ts";
 import { Fields, itemsOf, makeDer, makeInteger, numberOf, readDer } from "./fields.ts";
 import { GssapiServer, ReplayCache } from "./gssapi.ts";
 import { granterOf, serviceTicket } from "./kdc-exchanges.ts";
@@ -64,6 +66,20 @@ describe("a service under krb5.conf", () => {
     [capaths("OTHER.TEST = HUB.ORG"), { through: "HUB.ORG" }, "other realms"],
   ])("with %j refuses a ticket (%#)", (conf, change, reason) => {
     expect(() => serviceWith(conf)(tokenOf(change))).toThrow(reason);
+  });
+
+  it.each([
+    ["include", "closed"],
+    ["include", "absent"],
+    ["includedir", "absent"],
+  ])("has no policy if the %s is %s, which a client passes over", (directive, name) => {
+    const [path, included] = [join(directory, "krb5.conf"), join(directory, name)];
+    writeFileSync(path, `${directive} ${included}\n[libdefaults]\ndefault_realm = R`);
+    const read = (file: string) =>
+      file.endsWith("closed") ? { text: undefined, missing: false, reason: "EACCES" } : REAL_FILES.read(file);
+    const java = new JavaLogins(new Map(), { KRB5_CONFIG: path }, { ...REAL_FILES, read });
+    expect(() => java.policyOf(SERVICE)).toThrow(`${included} cannot be read`);
+    expect(java.defaultRealm).toBe("R");
   });
 
   it("remembers an authenticator for as long as a larger clock skew admits it", () => {

@@ -4,8 +4,8 @@ import { readdirSync, readFileSync } from "node:fs";
 export interface Files {
   /** A file's text, or why there is none. */
   read(path: string): { readonly text: string | undefined; readonly missing?: boolean; readonly reason?: string };
-  /** The names in a directory, without its subdirectories. Empty if it cannot be read. */
-  list(directory: string): readonly string[];
+  /** The names in a directory, without its subdirectories. Undefined if it cannot be read. */
+  list(directory: string): readonly string[] | undefined;
 }
 
 export const REAL_FILES: Files = {
@@ -21,7 +21,7 @@ export const REAL_FILES: Files = {
     try {
       return readdirSync(directory, { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? [] : [one.name]));
     } catch {
-      return [];
+      return undefined;
     }
   },
 };

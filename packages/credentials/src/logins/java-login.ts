@@ -71,9 +71,10 @@ export class JavaLogins {
     return this.properties.get(KERBEROS_PROPERTIES.realm) ?? this.conf.get("libdefaults default_realm")?.[0];
   }
 
-  /** What krb5.conf demands of the tickets that a service accepts. */
+  /** What krb5.conf demands of the tickets that a service accepts. Any included file may hold that policy. */
   policyOf(service: string): KerberosPolicy {
-    return policyOf(this.conf, service);
+    const files = { ...this.files, read: (path: string) => this.files.read(resolve(path)) };
+    return policyOf(readKrb5Conf(this.confPaths, files, true), service);
   }
 
   /** The credentials with which a section authenticates to others. Undefined if it has none. */
