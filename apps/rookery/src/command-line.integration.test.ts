@@ -1,12 +1,15 @@
 /** What the built command prints and how it ends, without a server. */
 import { spawnSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { buildVersion } from "../build-version.mjs";
-import { useRookery } from "../test/processes.ts";
+import { freePorts, useRookery } from "../test/processes.ts";
 
 const REPOSITORY = fileURLToPath(new URL("../../..", import.meta.url));
-const { run } = useRookery();
+const rookery = useRookery();
+const { run } = rookery;
 
 describe("rookery", { timeout: 120_000 }, () => {
   it("prints its version and its help", () => {
@@ -29,6 +32,23 @@ describe("rookery", { timeout: 120_000 }, () => {
     expect(run("serve", "--tick-tim=1")).toMatchObject({ code: 2, problem: expect.stringContaining("--tick-time") });
     expect(run("serve", "zoo.cfg")).toMatchObject({ code: 2, problem: expect.stringContaining("--config zoo.cfg") });
     expect(run("completion", "csh")).toMatchObject({ code: 2, problem: expect.stringContaining("bash, zsh, fish") });
+  });
+
+  it("warns in takeover check of Kerberos rules that reject clients whom ZooKeeper admits", async () => {
+    const [jaas, config] = [join(rookery.directory, "jaas.conf"), join(rookery.directory, "zoo.cfg")];
+    const module = 'com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true keyTab="k" principal="z/h@R"';
+    writeFileSync(jaas, `Server { ${module}; };`);
+    const lines = [
+      ...["dataDir=data", `clientPort=${await freePorts()}`, "clientPortAddress=127.0.0.1"],
+      ...[`java.security.auth.login.config=${jaas}`, "java.security.krb5.conf=absent"],
+    ];
+    const checked = (rules: string) => {
+      writeFileSync(config, [...lines, `security.auth_to_local=${rules}`].join("\n"));
+      return run("takeover", "check", "--config", config);
+    };
+    expect(checked("RULE:[1:$1](svc-.*)").out).toMatch(/^note .*append the rule DEFAULT$/m);
+    const problem = expect.stringContaining("No server serves");
+    expect(checked("RULE:[1:$1](svc-.*) DEFAULT")).toMatchObject({ out: "", problem });
   });
 
   it("prints completions that shells take", () => {
