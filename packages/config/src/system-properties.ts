@@ -19,6 +19,8 @@ const PARSED_FAMILIES = /^(quorum\.auth|jvm\.pause|metricsProvider)\./;
 /** Properties that ZooKeeper reads without `zookeeper.` before them. It reads those of `fsync.` both ways. */
 const BARE = /^(jute|java|readonlymode|znode\.container)\./;
 
+export const DISABLES_ACLS = /^(zookeeper\.)?(skipACL|IPAuthenticationProvider\.usexforwardedfor)$/;
+
 /** Switches that only one exact value toggles, and the meaning of every other value. */
 const OTHERWISE: Partial<Record<SettingKey, string>> = {
   skipACL: "no",
@@ -39,11 +41,9 @@ export function isPropertyName(name: string): boolean {
  */
 export function* checkIgnoredName(name: string, given: Assignment): Generator<Finding, boolean> {
   const { key, place } = given;
-  if (key === "skipACL" || key === "IPAuthenticationProvider.usexforwardedfor") {
-    yield idle(
-      { ...given, key: name },
-      `ZooKeeper also ignores this name, so ACLs stay enforced. The key in zoo.cfg is ${key}`,
-    );
+  if (DISABLES_ACLS.test(key)) {
+    const reason = `ZooKeeper also ignores this name, so ACLs stay enforced. The key in zoo.cfg is ${key}`;
+    yield idle({ ...given, key: name }, reason);
     return false;
   }
   yield warning(

@@ -45,14 +45,15 @@ describe("the scripts beside zoo.cfg", () => {
     ["an argument file", "JVMFLAGS=@$ZOOCFGDIR/arguments"],
     ["a file of VM options", "JVMFLAGS=-XX:VMOptionsFile=$ZOOCFGDIR/options"],
     ["apostrophes around the flag", `${SET}; JVMFLAGS="-Da=it's $JVMFLAGS -Db=it's"`],
+    ["binary error output", `printf '\\0\\1x\\0\\2\\0' >&2; ${SET}`],
     ["input, tracing and a background process", `set -x; read x; echo ${SET}0; (sleep 25; :) &\n${SET}`],
   ])("set a flag with %s", (_, script) => {
     const { values, warnings } = started(inputOf(script));
     expect([values, warnings]).toEqual([{ maxCnxns: 7 }, []]);
   });
 
-  it("are the origin of their flags, and override the environment without removing its other flags", () => {
-    const variables = { JVMFLAGS: "-Djute.maxbuffer=2000000 -Dzookeeper.superUser=ann" };
+  it("are the origin of their flags, and override the environment whose other flags stay, except skipACL", () => {
+    const variables = { JVMFLAGS: "-Djute.maxbuffer=2000000 -Dzookeeper.superUser=ann -Dzookeeper.skipACL=yes" };
     const first = { "zookeeper-env.sh": "N=7 SERVER_JVMFLAGS=-Djute.maxbuffer=4194304" };
     const input = inputOf(SET.replace("7", "$N"), variables, first);
     expect([...started(input).origins.values()].map(({ value, place }) => [value, place])).toEqual([

@@ -9,7 +9,7 @@ import { type Assignment, type ConfigurationInput, note, problem, type SourceIte
 import { isSetting, typed, wouldProtect } from "../keys.ts";
 import { listOfKey } from "../settings/sasl.ts";
 import { SETTING_KEYS } from "../settings.ts";
-import { checkIgnoredName, isPropertyName } from "../system-properties.ts";
+import { checkIgnoredName, DISABLES_ACLS, isPropertyName } from "../system-properties.ts";
 import { argumentsOf, jaasFilePath, propertyOf, wordsOf } from "../text/jvm-flags.ts";
 import { classifyZookeeperKey } from "../zookeeper-keys.ts";
 import { gathered } from "./file.ts";
@@ -49,8 +49,9 @@ export function jvmOf(input: ConfigurationInput, scripts: "run" | "ignored" | "u
     findings.push(problem(where, `The file of JVM options ${path} cannot be read: ${file.reason}`));
     return [];
   };
-  // A script that overwrites a variable does not remove the flags that the operator has given to this process.
-  const flags: readonly Flag[] = [...inherited.filter((flag) => !final.includes(flag)), ...final]
+  // A script that overwrites a variable removes only those flags of this process that would disable ACLs.
+  const isKept = ({ word }: Flag) => stages.length === 0 || !DISABLES_ACLS.test(propertyOf(word)?.[0] ?? "");
+  const flags: readonly Flag[] = [...inherited.filter((flag) => !final.includes(flag) && isKept(flag)), ...final]
     .flatMap(expand(/^@([^@].*)/, argumentsOf))
     .flatMap(expand(/^-XX:VMOptionsFile=(.+)/, wordsOf));
   const properties = new Map(flags.map(({ word }) => propertyOf(word)).filter((property) => property !== undefined));

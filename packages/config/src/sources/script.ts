@@ -17,7 +17,7 @@ type Stage = { readonly type: "stage"; readonly path: string; readonly values: r
  */
 const driverFor = (names: readonly string[]) => String.raw`
 for zoo_name in zoo_config zoo_file{0,1} zoo_text{0,1}; do IFS= read -r -d '' "$zoo_name"; done
-zoo_report() { builtin printf '${"\\0\\1%s".repeat(names.length)}\0' ${names.map((name) => `"\${${name}-}"`).join(" ")} >&97; }
+zoo_report() { builtin printf '${"\\0zoo=%s".repeat(names.length)}\0' ${names.map((name) => `"\${${name}-}"`).join(" ")} >&97; }
 exec 3< <(
   exec 97>&1 2>&1 >/dev/null </dev/null
   ZOOBIN=$ZOOBINDIR ZOOKEEPER_PREFIX=$ZOOBINDIR/.. zoo_directory=$ZOOCFGDIR
@@ -26,9 +26,9 @@ exec 3< <(
   ZOOCFG=$ZOOCFGDIR/${"$"}{ZOOCFG:-$zoo_config}
   if [ "$ZOOCFGDIR" != "$zoo_directory" ] && [ -f "$ZOOCFGDIR/java.env" ]; then . "$ZOOCFGDIR/java.env"
   elif [ -n "$zoo_text1" ]; then . <(builtin printf %s "$zoo_text1"); elif [ -n "$zoo_file1" ]; then . "$zoo_file1"; fi
-  zoo_report; builtin printf '\0\2\0' >&97
+  zoo_report; builtin printf '\0zoo.\0' >&97
 )
-while IFS= read -r -d '' zoo_record <&3; do printf '%s\0' "$zoo_record"; [ "$zoo_record" != $'\2' ] || break; done`;
+while IFS= read -r -d '' zoo_record <&3; do printf '%s\0' "$zoo_record"; [ "$zoo_record" != zoo. ] || break; done`;
 
 /** Yields the values of the variables `names` after each script. Without scripts, no shell starts. */
 export function* runScripts(
@@ -72,14 +72,14 @@ export function* runScripts(
   const { code } = (error ?? {}) as NodeJS.ErrnoException;
   if (code !== undefined && pid > 0) killGroup(pid);
   const records = `${stdout ?? ""}`.split("\0");
-  if (!records.includes("\x02")) {
+  if (!records.includes("zoo.")) {
     const reason = code === "ETIMEDOUT" ? `did not finish within ${timeoutMs / 1000} s` : `failed in bash (${code})`;
     return yield failure(all, code === undefined ? "ended the shell, as exit, exec and set -e do" : reason);
   }
   for (const path of paths) {
-    const start = records.findIndex((record) => record.startsWith("\x01"));
+    const start = records.findIndex((record) => record.startsWith("zoo="));
     yield* checkErrors(records.splice(0, start).join(""), path, read);
-    yield { type: "stage", path, values: records.splice(0, names.length).map((record) => record.slice(1)) };
+    yield { type: "stage", path, values: records.splice(0, names.length).map((record) => record.slice(4)) };
   }
 }
 
