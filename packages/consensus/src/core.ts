@@ -180,8 +180,8 @@ export class Core {
    * Whether this member can expect to find a leader soon, judging by the voters that are connected and responsive.
    * - `plausible`: it has a leader, or they can elect one.
    * - `noQuorum`: they are no quorum.
-   * - `leftOut`: too many of them follow a leader that this member has not found, or it has not promised its leader an
-   *   epoch within an election timeout.
+   * - `leftOut`: too many of them lead or follow without this member, or it has not promised its leader an epoch within
+   *   an election timeout.
    */
   electionOutlook(isResponsive: (sid: number) => boolean): "plausible" | "noQuorum" | "leftOut" {
     const { membership, links, views, sid: self, now, config } = this.context;
@@ -190,12 +190,21 @@ export class Core {
     const isReached = (sid: number) => sid === self || (links.has(sid) && isResponsive(sid));
     if (!membership.isQuorum(isReached)) return "noQuorum";
     if (this.follower !== undefined) return now - this.follower.beganAt > electionMs ? "leftOut" : "plausible";
-    const isLed = (sid: number) => {
+    const reportOf = (sid: number) => {
       const view = views.get(sid);
-      if (view === undefined || now - view.heardAt > 2 * electionMs) return false;
-      return view.notify.state === "following" && view.notify.established && view.notify.leader !== self;
+      return view === undefined || now - view.heardAt > 2 * electionMs ? undefined : view.notify;
     };
-    return membership.isQuorum((sid) => isReached(sid) && !isLed(sid)) ? "plausible" : "leftOut";
+    const taken = new Set<number>();
+    for (const sid of membership.voters) {
+      const report = reportOf(sid);
+      if (report?.state !== "following" || !report.established || report.leader === self) continue;
+      taken.add(sid);
+      // Its leader will not vote either, though a silent connection to it looks sound for a while.
+      const leader = reportOf(report.leader);
+      const hasSteppedDown = leader?.state === "looking" && leader.acceptedEpoch >= report.acceptedEpoch;
+      if (!hasSteppedDown) taken.add(report.leader);
+    }
+    return membership.isQuorum((sid) => isReached(sid) && !taken.has(sid)) ? "plausible" : "leftOut";
   }
 
   /** The entry at `index`, if it is still in memory. */

@@ -228,6 +228,21 @@ describe("a server without a leader", () => {
     expect(await cluster.until(() => client.closed !== "")).toBeLessThan(electionMs);
   });
 
+  it.each([
+    { voters: 3, lost: "both" },
+    { voters: 3, lost: "inbound" },
+    { voters: 3, lost: "outbound" },
+    { voters: 5, lost: "both" },
+  ])("waits briefly if its link to the leader of $voters voters loses $lost messages", async ({ voters, lost }) => {
+    const { cluster, old, follower } = await start({ voters });
+    const client = await cluster.open(follower, { timeoutMs: 20_000 });
+    if (lost !== "outbound") cluster.hold(old, follower);
+    if (lost !== "inbound") cluster.hold(follower, old);
+    await cluster.until(() => !cluster.serves(follower));
+    const { electionMs } = cluster.member(follower).replication.timeouts;
+    expect(await cluster.until(() => client.closed !== "")).toBeLessThan(electionMs);
+  });
+
   it.each(["closed", "silent"])("waits briefly in a minority whose links to the others are %s", async (links) => {
     const { cluster, follower, other } = await start({ voters: 5 });
     const client = await cluster.open(follower, { timeoutMs: 20_000 });

@@ -203,7 +203,7 @@ export class Handshakes {
     client.state = "opening";
     const reopen = (valid: boolean | undefined) => this.reopen(client, valid, id, timeoutMs, { index: 0, isLogged });
     const revalidate = () => leading.revalidate(base.sid, id, timeoutMs, (isGranted) => reopen(isGranted || undefined));
-    if (!base.turn.isLeadershipUnconfirmed && sessions.all.get(id)?.tree !== undefined && revalidate()) return;
+    if (leading.expiry.mayResumeAtOnce(timeoutMs) && sessions.all.get(id)?.tree !== undefined && revalidate()) return;
     this.whenDecided(leading, id, (decided) => {
       if (!decided) reopen(undefined);
       else if (!revalidate()) reopen(false);
@@ -224,15 +224,15 @@ export class Handshakes {
       replication.send(from, { type: "revalidateReply", id: question, valid, index });
     };
     const revalidate = () => leading.revalidate(from, id, timeoutMs, (isGranted) => isGranted && answer(true));
-    if (!this.base.turn.isLeadershipUnconfirmed && revalidate()) return;
+    if (leading.expiry.mayResumeAtOnce(timeoutMs) && revalidate()) return;
     this.whenDecided(leading, id, (decided) => {
       if (decided && !revalidate()) answer(false);
     });
   }
 
   /**
-   * Only the current leader may declare a session gone. A leader that was paused may have been replaced without
-   * noticing, and its successor may have given the session to another server. So a quorum is asked first. Then
+   * Only the current leader may declare a session gone. A leader that was paused or cut off may have been replaced
+   * without noticing, and its successor may have given the session to another server. So a quorum is asked first. Then
    * everything that the log held at that time is applied, because it may create the session or end it. A proposed close
    * may also never be committed. `then` gets false if there is no answer.
    */

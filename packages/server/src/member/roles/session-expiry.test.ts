@@ -109,6 +109,53 @@ describe("the session of a client that keeps pinging", () => {
     expect(livesAt(leader)).toBe(true);
   });
 
+  it("survives when its server's reports begin to lag by more than its timeout", async () => {
+    const { cluster, leader, client, livesAt } = await start(6000);
+    await cluster.advance(1000);
+    cluster.network.pass = (message, from, to) => {
+      if (message.type !== "touch") return message;
+      cluster.runtime.after(7000, () => cluster.member(to).roleChanges.onPeerMessage(from, message));
+      return undefined;
+    };
+    for (let round = 0; round < 6; round++) {
+      await cluster.advance(2000);
+      client.send(requests.ping());
+    }
+    expect(livesAt(leader)).toBe(true);
+  });
+
+  it("is not trusted when it ends within two heartbeats of a reset that only the leader has seen", async () => {
+    const settings = { options: { tickTimeMs: 200, minSessionTimeoutMs: 60 }, ensemble: { electionTimeoutMs: 2000 } };
+    const { cluster, leader, follower, client, livesAt } = await start(60, settings);
+    const { ms } = cluster.runtime;
+    // The next tick comes just after the session's timeout.
+    await cluster.until(() => {
+      client.send(requests.ping());
+      return cluster.runtime.ms > ms + 200 && cluster.runtime.ms % 200 === 130;
+    });
+    cluster.hold(leader, follower);
+    cluster.hold(follower, leader);
+    cluster.member(leader).base.peers?.handlers.onLinkDown(follower);
+    expect(await isTrustedAtEnd(cluster, client, 60, () => livesAt(leader))).toBe(false);
+  });
+
+  it("is not resumed just before its end by a leader that does not know of its successor", async () => {
+    const { cluster, leader, follower, other, client, livesAt } = await start(2000, {
+      ensemble: { electionTimeoutMs: 4500 },
+    });
+    for (const sid of [follower, other]) {
+      cluster.hold(leader, sid);
+      cluster.hold(sid, leader);
+      cluster.member(sid).base.peers?.handlers.onLinkDown(leader);
+    }
+    await cluster.until(() => cluster.leader !== leader && cluster.serves(follower));
+    client.disconnect();
+    await cluster.advance(1900);
+    const moved = await cluster.connect(leader, { session: client, timeoutMs: 2000 });
+    await cluster.until(() => !livesAt(other));
+    expect([cluster.serves(leader), moved.take()]).toEqual([true, []]);
+  });
+
   // kills mutation: expiry-waits-for-earlier-leader
   it.each([
     { all: 2000, own: 2000 },

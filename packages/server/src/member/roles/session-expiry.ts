@@ -5,7 +5,8 @@
  * clients until it notices that, so expiry waits for that server's report, or until it must have stopped.
  *
  * **Invariant**: only a client's own bytes renew a session. A client that has stopped loses its session within two
- * session timeouts, two election timeouts, a heartbeat and a tick, whatever its server does.
+ * session timeouts, two election timeouts, a heartbeat and a tick, whatever its server does. Reports that stall while
+ * heartbeats pass add the time until their connection is closed for silence.
  */
 import { Membership } from "@rookery/consensus";
 import { OpCode } from "@rookery/protocol/client";
@@ -77,20 +78,37 @@ export class SessionExpiry {
   }
 
   /**
-   * A member's connection has ended, and its last report may be lost. So its sessions count as heard now, once for each
-   * time that they were really heard. A live client then has its full timeout to move.
+   * A member's connection has ended, and its last report may be lost. So its sessions count as heard now, and a live
+   * client has its full timeout to move.
    */
   linkDown(sid: number): void {
-    const { owners } = this.leader;
     const nowMs = this.base.runtime.monotonicMs();
     this.reportedMs.delete(sid);
     this.disconnectedMs.set(sid, nowMs);
-    for (const session of owners.ownedBy(sid)) {
-      // mutation: excuse-once
-      if (this.reallyHeardMs(session) < session.heardMs) continue;
-      owners.excused(session, session.heardMs, nowMs);
-      this.sessions.heard(session, nowMs);
+    for (const session of this.leader.owners.ownedBy(sid)) this.excuse(session, nowMs);
+  }
+
+  /**
+   * A report that ends a long gap may be as old as the gap, and the one that names a live client may still be queued.
+   * So a session lives on for as long as a client may take to ping.
+   */
+  private reported(sid: number, nowMs: number): void {
+    const gapMs = nowMs - (this.reportedMs.get(sid) ?? nowMs);
+    this.reportedMs.set(sid, nowMs);
+    if (gapMs < LATE_INTERVALS * this.reports.intervalMs) return;
+    for (const session of this.leader.owners.ownedBy(sid)) {
+      const spareMs = spareMsOf(session.timeoutMs);
+      if (gapMs > spareMs && session.heardMs < nowMs - spareMs)
+        this.excuse(session, Math.min(session.heardMs + gapMs, nowMs - spareMs));
     }
+  }
+
+  /** The session counts as heard at this time, once for each time that it was really heard. */
+  private excuse(session: ServerSession, atMs: number): void {
+    // mutation: excuse-once
+    if (this.reallyHeardMs(session) < session.heardMs) return;
+    this.leader.owners.excused(session, session.heardMs, atMs);
+    this.sessions.heard(session, atMs);
   }
 
   private reallyHeardMs(session: ServerSession): number {
@@ -102,7 +120,7 @@ export class SessionExpiry {
   touched(from: number, { sessions: ids, electionTimeoutMs, earlierEpochAgoMs }: Touch): void {
     const { nowMs } = this.base.turn;
     if (electionTimeoutMs !== undefined && this.replication.core.learners.get(from)?.active === true) {
-      this.reportedMs.set(from, nowMs);
+      this.reported(from, nowMs);
       if (earlierEpochAgoMs !== undefined && !this.earlierContactMs.has(from))
         this.earlierContactMs.set(from, nowMs - earlierEpochAgoMs);
     }
@@ -113,6 +131,20 @@ export class SessionExpiry {
       this.sessions.heard(session, nowMs);
       if (this.leader.owners.of(session).owner === 0) this.leader.owners.assign(session, from);
     }
+  }
+
+  /**
+   * Whether a session may be resumed without asking a quorum. Another leader may have been elected since the quorum was
+   * last heard, and must not end the session while the client trusts the answer.
+   */
+  mayResumeAtOnce(timeoutMs: number): boolean {
+    const { sid: self, turn } = this.base;
+    if (turn.isLeadershipUnconfirmed) return false;
+    const { learners, configurations } = this.replication.core;
+    const sinceMs = turn.nowMs - spareMsOf(timeoutMs);
+    return new Membership(configurations).isQuorum(
+      (sid) => sid === self || (learners.get(sid)?.ackAt ?? sinceMs) > sinceMs,
+    );
   }
 
   private expire(): void {
@@ -192,7 +224,7 @@ export class SessionExpiry {
     const reportedMs = this.reportedMs.get(sid);
     const contactMs = reportedMs ?? server?.ackAt ?? this.beganMs;
     const lateMs = reportedMs === undefined ? 2 * timeouts.heartbeatMs : LATE_INTERVALS * this.reports.intervalMs;
-    const isInContact = this.base.turn.nowMs - contactMs < lateMs;
+    const isInContact = this.base.turn.nowMs - contactMs < Math.min(lateMs, spareMsOf(timeoutMs));
     if (isInContact || contactMs >= this.reallyHeardMs(session) + timeoutMs) return Number.NEGATIVE_INFINITY;
     const untilMs = (server?.ackAt ?? contactMs) + this.answeringMs + timeoutMs;
     if (server?.link !== "broken") return untilMs;
@@ -200,4 +232,9 @@ export class SessionExpiry {
     const noticedMs = (this.disconnectedMs.get(sid) ?? contactMs) + this.reports.electionMsMax;
     return Math.min(untilMs, noticedMs + TRUSTED_SHARE * timeoutMs);
   }
+}
+
+/** For how long a session outlives its client's trust. Only a shorter loss of contact is harmless. */
+function spareMsOf(timeoutMs: number): number {
+  return (1 - TRUSTED_SHARE) * timeoutMs;
 }
