@@ -60,6 +60,12 @@ describe("the memory budget", () => {
     expect(withThreads).not.toEqual(budgetOf(container(1024), {}));
   });
 
+  it("bounds the znode cache's objects only while its size is not set", () => {
+    expect(budgetOf(container(8192), {}).bounds).not.toHaveProperty("cacheHeapBytesMax");
+    const { bounds } = budgetOf(container(8192), { cacheBytesMax: 1024 * MIB });
+    expect(bounds.cacheHeapBytesMax).toBe(Number.POSITIVE_INFINITY);
+  });
+
   it("lets a setting win, and names it if it cannot fit", () => {
     const { options, excess } = budgetOf(container(512), { watchBytesMax: 400 * MIB });
     expect(options.watchBytesMax).toBe(400 * MIB);

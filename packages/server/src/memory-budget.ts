@@ -85,6 +85,8 @@ export function budgetOf(
       undecidedBytesMax: within(DEFAULT_BOUNDS.undecidedBytesMax, 1.25),
       dirtyBytesCommit: Math.min(DEFAULT_BOUNDS.dirtyBytesCommit, dirtyBytesMax / 2),
       dirtyBytesMax,
+      // An operator who sets the cache's size gets all of it, and accepts longer garbage collections.
+      ...(given.cacheBytesMax !== undefined && { cacheHeapBytesMax: Number.POSITIVE_INFINITY }),
     },
     limits: { tailBytes: within(DEFAULT_LIMITS.tailBytes, 2) },
     replyCacheBytesMax,

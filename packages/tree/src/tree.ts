@@ -60,6 +60,11 @@ export interface TreeOptions {
   /** How much memory znodes may take that could be dropped, in estimated bytes. */
   readonly cacheBytesMax: number;
   /**
+   * How much of that their objects, paths and names may take, which each full garbage collection must mark. With this
+   * bound, a cache beyond a small size admits only znodes that are used repeatedly. None by default.
+   */
+  readonly cacheHeapBytesMax?: number;
+  /**
    * How many names of children are held in memory per znode. If a znode has more, listing
    * reads the store. {@link CHILDREN_HELD_MAX} by default.
    */
@@ -148,6 +153,7 @@ export class Tree {
     this.acls = new AclRegister(store, this.digests.sum);
     this.openAcl = this.acls.open;
     this.cache = new ZnodeCache(store, this.acls, this, options.cacheBytesMax);
+    this.cache.heapBytesMax = options.cacheHeapBytesMax ?? Number.POSITIVE_INFINITY;
     if (options.clock !== undefined) this.cache.clock = options.clock;
     this.commits = new Commits(this.acls, this.cache, this.step, this.applied.index);
     this.listings = new Listings(store, this.cache, this.step, options.replyCacheBytesMax ?? REPLY_CACHE_BYTES_MAX);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { Member } from "../../test/member.ts";
 import { CHANGED_EVEN } from "../znode.ts";
-import { HEAP_BYTES_MAX, type ZnodeCache } from "./cache.ts";
+import type { ZnodeCache } from "./cache.ts";
 
 it("keeps a changed znode when its hand, in a Map that has been divided, meets an earlier znode of that path", () => {
   const cache = Reflect.get(new Member({ tree: { cacheBytesMax: 0 } }).tree, "cache") as ZnodeCache;
@@ -15,12 +15,13 @@ it("keeps a changed znode when its hand, in a Map that has been divided, meets a
 });
 
 describe("a cache that is past its open size", () => {
+  const HEAP_BYTES_MAX = 48 << 20;
   const PATHS = Array.from({ length: 1000 }, (_, at) => `/n${at}`);
   const cacheOf = ({ tree }: Member) => Reflect.get(tree, "cache") as ZnodeCache;
 
   /** The znodes would fit, and take more than a quarter of the limit. */
-  async function written() {
-    const member = new Member({ tree: { cacheBytesMax: 1 << 20 } });
+  async function written(bounds: { cacheHeapBytesMax?: number } = { cacheHeapBytesMax: HEAP_BYTES_MAX }) {
+    const member = new Member({ tree: { cacheBytesMax: 1 << 20, ...bounds } });
     member.createSession(1n);
     for (const path of PATHS) member.do({ op: "create", path });
     await member.commit();
@@ -48,8 +49,22 @@ describe("a cache that is past its open size", () => {
     expect(fresh.held(changed)?.data()?.toString()).toBe("new");
   });
 
+  it("fills its limit if its objects have no bound", async () => {
+    const { member, cache } = await written({});
+    expect(PATHS.filter((path) => cache.held(path) === undefined)).toEqual([]);
+    await member.restart();
+    const fresh = cacheOf(member);
+    for (const path of PATHS) expect(fresh.read(path)).toBe(fresh.held(path));
+    fresh.bytesMax = 2 ** 40;
+    for (let count = 0; count < 3000; count++) {
+      fresh.placeholder(`/${count}${"x".repeat(10_000)}`, fresh.root);
+      fresh.shed();
+    }
+    expect(fresh.bytes).toBeGreaterThan(1.1 * HEAP_BYTES_MAX);
+  });
+
   it("keeps its objects within their bound, however large its limit is", () => {
-    const cache = cacheOf(new Member({ tree: { cacheBytesMax: 2 ** 40 } }));
+    const cache = cacheOf(new Member({ tree: { cacheBytesMax: 2 ** 40, cacheHeapBytesMax: HEAP_BYTES_MAX } }));
     const name = "x".repeat(10_000);
     for (let count = 0; count < 3000; count++) {
       cache.placeholder(`/${count}${name}`, cache.root);

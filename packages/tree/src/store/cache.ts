@@ -3,7 +3,7 @@
  * read for a while leave again.
  *
  * The page cache holds the rows anyway, and each full garbage collection must mark every znode that is held here. So
- * beyond a small size a znode stays only if it is used repeatedly, and the objects have a bound that no setting raises.
+ * the objects may have a bound of their own. With it, a znode stays beyond a small size only if it is used repeatedly.
  *
  * - **Invariant**: a znode that changed since the last commit, or is in the commit in flight, is never evicted. So a
  *   lookup never sees an older state than the applied one.
@@ -25,10 +25,10 @@ import { nodeKey, TABLE } from "./schema.ts";
 /** Estimated memory of a znode, beside its bytes and path, and of a child's name that is held. */
 export const ZNODE_COST = 400;
 const CHILD_COST = 80;
-/** Up to this size, and this share of its limit, the cache admits every znode. */
+/** Up to this size, and this share of its limit, a cache with a bound on its objects admits every znode. */
 const OPEN = { bytes: 32 << 20, share: 1 / 4 };
-/** Estimated bytes of objects, paths and names that could be evicted: about 100,000 znodes. Data is not on the heap. */
-export const HEAP_BYTES_MAX = 48 << 20;
+/** Any other cache does so until it is nearly full. */
+const OPEN_SHARE_UNBOUNDED = 15 / 16;
 /**
  * How many entries the CLOCK hand visits for each insertion, and how many at most at a
  * time. So no operation stalls for what others brought in.
@@ -58,6 +58,8 @@ export class ZnodeCache {
   private readonly acls: AclRegister;
   private readonly progress: Progress;
   bytesMax: number;
+  /** See `TreeOptions.cacheHeapBytesMax`. */
+  heapBytesMax = Number.POSITIVE_INFINITY;
   private readonly nodes: LargeMap<Znode> = new LargeMap(() => {
     // The old Map would keep deleted znodes alive, and show the CLOCK hand stale znodes whose paths were reused.
     this.hand = this.nodes.values();
@@ -173,7 +175,10 @@ export class ZnodeCache {
   }
 
   private admits(parentId: number, name: string): boolean {
-    return this.bytes < Math.min(OPEN.bytes, OPEN.share * this.bytesMax) || this.recent.repeats(parentId, name);
+    const openBytes = Number.isFinite(this.heapBytesMax)
+      ? Math.min(OPEN.bytes, OPEN.share * this.bytesMax)
+      : OPEN_SHARE_UNBOUNDED * this.bytesMax;
+    return this.bytes < openBytes || this.recent.repeats(parentId, name);
   }
 
   /**
@@ -317,7 +322,7 @@ export class ZnodeCache {
   }
 
   private get isOverfull(): boolean {
-    return this.bytes > this.bytesMax || this.heapBytes - this.pinnedBytes > HEAP_BYTES_MAX;
+    return this.bytes > this.bytesMax || this.heapBytes - this.pinnedBytes > this.heapBytesMax;
   }
 
   /** The next znode, or undefined at the end of a round. */

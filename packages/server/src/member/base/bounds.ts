@@ -51,6 +51,8 @@ export interface Bounds {
   readonly snapshotChunkBytes: number;
   /** How many bytes of encoded child lists are kept for their next reader. */
   readonly replyCacheBytesMax: number;
+  /** How much of the znode cache may be on the heap. The default holds about 100,000 znodes. */
+  readonly cacheHeapBytesMax: number;
 }
 
 export const DEFAULT_BOUNDS: Bounds = {
@@ -72,4 +74,5 @@ export const DEFAULT_BOUNDS: Bounds = {
   step: 1000,
   snapshotChunkBytes: 256 << 10,
   replyCacheBytesMax: 32 << 20,
+  cacheHeapBytesMax: 48 << 20,
 };

@@ -98,8 +98,8 @@ export class MemberContext {
       evict: (watcher: Watcher, bytes: number) => this.onEviction(watcher, bytes),
     };
     const clock = () => this.runtime.monotonicMs();
-    const { step, replyCacheBytesMax } = this.bounds;
-    return new Tree(this.engine.state, { cacheBytesMax, replyCacheBytesMax, step, watches, clock });
+    const { step, replyCacheBytesMax, cacheHeapBytesMax } = this.bounds;
+    return new Tree(this.engine.state, { cacheBytesMax, cacheHeapBytesMax, replyCacheBytesMax, step, watches, clock });
   }
 
   /** Whether the member has failed or is stopping. */
