@@ -478,6 +478,8 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     this.#switchTo(next, number);
     this.#lacksState = false;
     this.#isInstalling = false;
+    // The format may have been raised after the draft was begun without checksums.
+    void this.scrub(NO_CHECK);
   }
 
   /** Waits until nothing reads from a replaced state any more. Then removes its directory. */

@@ -7,6 +7,7 @@ import { testDirectory } from "@rookery/testkit/vitest";
 import { open } from "lmdb";
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { openLmdbEngine } from "../index.ts";
+import type { LmdbMedium } from "../medium.ts";
 
 let directory: string;
 const tables = ["t"];
@@ -38,9 +39,9 @@ async function formats(): Promise<number[]> {
 }
 
 /** The values as the first release reads them: it knows no checksums. */
-async function valuesOfOld(): Promise<string[]> {
+async function valuesOfOld(state = "state"): Promise<string[]> {
   const root = open<Buffer, Buffer>({
-    ...{ path: join(directory, "state"), noSubdir: false, encoding: "binary", keyEncoding: "binary", maxDbs: 8 },
+    ...{ path: join(directory, state), noSubdir: false, encoding: "binary", keyEncoding: "binary", maxDbs: 8 },
     readOnly: true,
   });
   const table = root.openDB<Buffer, Buffer>({ name: "t", encoding: "binary", keyEncoding: "binary" });
@@ -104,6 +105,22 @@ describe("a directory", () => {
     await engine.close();
     await using again = await openHere();
     expect([again.format, overlaps(again)]).toEqual([4, true]);
+  });
+
+  it("whose format is raised during an installation adds checksums to the installed state", async () => {
+    await age();
+    await using engine = await openHere();
+    await commit(engine, "two");
+    const [entry] = entriesAfter(engine.log.last, 1) as [LogEntry];
+    const installation = await engine.install(entry);
+    await installation.put([{ table: 0, key: Buffer.from("a"), value: Buffer.from("installed") }]);
+    await engine.useFormat?.(3);
+    const patiently = { timeout: 20_000 };
+    await vi.waitFor(async () => expect((await valuesOfOld())[0]).toHaveLength("two".length + 4), patiently);
+    await (engine as unknown as { medium: LmdbMedium }).medium.scrub((function* () {})());
+    await installation.finish();
+    await vi.waitFor(async () => expect((await valuesOfOld("state.1"))[0]).not.toBe("installed"), patiently);
+    expect(Buffer.from(engine.state.get(0, Buffer.from("a")) ?? []).toString()).toBe("installed");
   });
 
   it("of an installed state is that of the directory", async () => {

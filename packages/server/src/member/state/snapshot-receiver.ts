@@ -5,7 +5,7 @@
 import type { Position } from "@rookery/consensus";
 import { FORMAT, type PeerMessage } from "@rookery/protocol/peer";
 import { INSTALL_BYTES_MAX, type Installation, type StateChange, StorageError } from "@rookery/storage";
-import { allowedFormatIn, STATE_TABLES } from "@rookery/tree";
+import { allowedFormatIn, EPOCH_MEMBERS_KEY, STATE_TABLES, TABLE } from "@rookery/tree";
 import type { Timer } from "../base/ports.ts";
 import { readMembers } from "./boot.ts";
 import { Checksum, decodeRows } from "./snapshot-rows.ts";
@@ -27,6 +27,8 @@ interface IncomingTransfer {
   checksum: Checksum;
   /** How many chunks are being written. */
   writing: number;
+  /** Whether the snapshot's record of the formats may be out of date. */
+  doubtsFormat: boolean;
   done: boolean;
   over: boolean;
 }
@@ -108,6 +110,7 @@ export class SnapshotReceiver {
           cursor: { table: 0, key: NO_KEY },
           checksum: new Checksum(),
           writing: 0,
+          doubtsFormat: false,
           done: false,
           over: false,
         };
@@ -165,7 +168,7 @@ export class SnapshotReceiver {
     const last = rows.at(-1);
     if (last !== undefined) receiving.cursor = { table: last.table, key: Buffer.from(last.key) };
     receiving.done = chunk.done;
-    this.adoptFormat(from, rows);
+    this.adoptFormat(receiving, rows);
     receiving.writing++;
     this.put(receiving, rows).then(
       () => this.written(receiving),
@@ -183,11 +186,17 @@ export class SnapshotReceiver {
   }
 
   /**
-   * Gives the engine the snapshot's format at once, so that it need not convert the state afterwards. An earlier
-   * release may send a record that is out of date (`forgetLaterRelease`).
+   * Gives the engine the snapshot's format at once, so that it need not convert the state afterwards.
+   *
+   * After a rollback by restore, the record may be out of date: an earlier release keeps it, and this one corrects it
+   * only with its first commit (`forgetLaterRelease`). Such a state records members, in a row before that of the
+   * formats, which its sender's epochs do not name.
    */
-  private adoptFormat(from: number, rows: readonly StateChange[]): void {
-    const format = allowedFormatIn(rows);
+  private adoptFormat(receiving: IncomingTransfer, rows: readonly StateChange[]): void {
+    const { from, offer } = receiving;
+    if (rows.some(({ table, key }) => table === TABLE.meta && Buffer.compare(key, EPOCH_MEMBERS_KEY) === 0))
+      receiving.doubtsFormat = offer.epochs.every(({ members }) => members === undefined);
+    const format = receiving.doubtsFormat ? undefined : allowedFormatIn(rows);
     if (format === undefined || (this.base.peers?.formatOf?.(from) ?? 0) < FORMAT) return;
     // A failure ends the engine, which reports it.
     void this.base.engine.useFormat?.(format).catch(() => {});
