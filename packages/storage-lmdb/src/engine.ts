@@ -238,6 +238,8 @@ async function openLocked(
       tables,
       files,
       onFailure: (error: StorageError) => medium?.engine?.fail(error),
+      onRunsFailing: (error: Error) =>
+        logger?.warn({ code: "RUN_WRITE_FAILED", error }, "cannot write a sorted run; committing in place"),
       beforeWrite: (bytes: number) => medium?.diskSpace.reclaimer.enforceReaders(bytes),
       freeBytes: () => medium?.diskSpace.meter.freeForState() ?? files.freeBytes(directory),
       copiesOnWrite: disks.copiesOnWrite,

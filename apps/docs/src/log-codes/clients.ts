@@ -50,6 +50,12 @@ export const CLIENTS: readonly Topic[] = [
         action: "Provide `neededBytes` of free space, and restart the server.",
       },
       {
+        code: "RUN_WRITE_FAILED",
+        text: "cannot write a sorted run",
+        meaning: "No data is lost, but writes to a large tree are slower.",
+        action: "Check the disk, its free inodes, and the limit of open files.",
+      },
+      {
         code: "COPY_ON_WRITE_DISK",
         text: "… is on a copy-on-write file system",
         meaning: "On btrfs or ZFS, the server refuses writes earlier when the disk fills up.",

@@ -60,11 +60,14 @@ export class RunSet {
   readonly gaps = new Gaps();
   readonly #files: Files;
   readonly #directory: string;
+  readonly #onFailing: ((cause: Error) => void) | undefined;
   #nextId = 1;
   /** The run of the commit in progress, which a failure may keep out of {@link list}. */
   #written: Run | undefined;
 
-  constructor(files: Files, directory: string) {
+  /** @param onFailing - Called when a run cannot be written, unless the one before it could not be either. */
+  constructor(files: Files, directory: string, onFailing?: (cause: Error) => void) {
+    this.#onFailing = onFailing;
     this.#files = files;
     this.#directory = directory;
   }
@@ -121,9 +124,11 @@ export class RunSet {
     // Each run keeps its file open, and the log must still be able to open its next segment.
     // mutation: runs-leave-descriptors
     const mayOpenFile = isEssential || hasSpareDescriptors();
-    const run = mayOpenFile
-      ? await Run.write(this.#files, this.#directory, id, changes).catch(() => undefined)
-      : undefined;
+    const result = mayOpenFile
+      ? await Run.write(this.#files, this.#directory, id, changes).catch((error: Error) => error)
+      : new Error("too few file descriptors are free");
+    const run = result instanceof Run ? result : undefined;
+    if (run === undefined && !this.isFailing) this.#onFailing?.(result as Error);
     this.#written = run;
     this.isFailing = run === undefined;
     if (run === undefined) await this.#remove(runPath(this.#directory, id));

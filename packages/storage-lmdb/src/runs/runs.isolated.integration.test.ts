@@ -137,6 +137,17 @@ describe("when a run cannot be written", () => {
     expect(rig.engine.sizes().runs).toMatchObject({ count: 1, unsweptRows: 80, debt: 1 / 64, isInUse: true });
   });
 
+  it("the engine warns once, and again only after a run has been written", async () => {
+    const warnings: object[] = [];
+    await using rig = await filled({ logger: { info: () => {}, warn: (fields) => void warnings.push(fields) } });
+    const warning = { code: "RUN_WRITE_FAILED", error: expect.objectContaining({ code: "ENOSPC" }) };
+    for (const hasInodes of [false, false, true, false]) {
+      rig.hasInodes = hasInodes;
+      await rig.commit(rows(50, "later"));
+    }
+    expect(warnings).toEqual([warning, warning]);
+  });
+
   it("and the sweep has no space, a commit that older runs would hide is refused, and can be repeated", async () => {
     await using rig = await filled();
     await rig.commit(rows(20, "later", 0, ROWS, 9000));

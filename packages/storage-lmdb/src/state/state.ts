@@ -44,6 +44,8 @@ export interface StateOptions extends TablesOptions, CommitterOptions {
   readonly files: Files;
   /** Called when a run cannot be read. The read throws the same error. */
   readonly onFailure?: (error: StorageError) => void;
+  /** Called when runs can no longer be written. Commits continue in place. */
+  readonly onRunsFailing?: (cause: Error) => void;
 }
 
 /** A commit that the last run had begun in parts: its changes, and the position that they belong to. */
@@ -79,7 +81,7 @@ export class LmdbState implements MediumReader {
     this.#environment = environment;
     this.#tables = tables;
     this.#prefetcher = prefetcher;
-    this.#runs = new RunSet(options.files, options.path);
+    this.#runs = new RunSet(options.files, options.path, options.onRunsFailing);
     this.#stalls = new ReadStalls(gaugesWith(() => prefetcher.syncMisses));
     this.#readAhead = new ReadAhead({
       pageBytes: tables.pageBytes,
