@@ -86,7 +86,7 @@ function addCopying(program: Command, done: (code: number) => void): void {
     )
     .addOption(new Option("--clone", "make a copy, as for a drill or staging: the backup's ensemble goes on"))
     .addOption(
-      new Option("--myid <id>", "the server id to write to myid (default: the existing myid)").argParser(count),
+      new Option("--myid <id>", "the server id to write to myid (default: the existing myid)").argParser(serverId),
     )
     .addOption(identityOption())
     .addOption(engineOption())
@@ -123,7 +123,7 @@ function addCopying(program: Command, done: (code: number) => void): void {
     .argument("<dataDir>", "ZooKeeper's data directory, which contains version-2, or a single snapshot")
     .addOption(new Option("--log-dir <dir>", "its dataLogDir, if it has one"))
     .addOption(
-      new Option("--myid <id>", "the server id to write to myid (default: the existing myid)").argParser(count),
+      new Option("--myid <id>", "the server id to write to myid (default: the existing myid)").argParser(serverId),
     )
     .addOption(new Option("--until <zxid>", "the last transaction to import, such as 0x100000abc").argParser(zxid))
     .addOption(engineOption())
@@ -306,6 +306,11 @@ function explained(error: unknown): number {
 
 function say(line: string): void {
   process.stdout.write(`${line}\n`);
+}
+
+function serverId(text: string): number {
+  if (/^\d{1,10}$/.test(text) && Number(text) < 2 ** 31) return Number(text);
+  throw new InvalidArgumentError("It must be N of a server.N line.");
 }
 
 function count(text: string): number {
