@@ -272,7 +272,7 @@ async function openLocked(
       directory: logDirectory,
       segmentBytes,
       meta: found?.meta,
-      identity,
+      identity: { ...identity, nonce: found?.logNonce ?? identity.nonce },
       clean: found?.clean,
       start: found?.start,
       applied,

@@ -119,7 +119,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
           bytesMax: logBytesMax,
           overlapMs: parts.overlapMs,
         },
-        identity: () => meta.meta,
+        identity: () => ({ ...meta.meta, nonce: meta.logNonce }),
         // Where overwriting takes new space, a reused file reserves none.
         reusesSegments: () => meta.durableFormat >= FORMAT_WITH_RUNS && !parts.logCopiesOnWrite,
         nextSegmentBytes: (isEssential) => this.diskSpace.nextSegmentBytes(isEssential),

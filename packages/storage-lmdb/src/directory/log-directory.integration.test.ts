@@ -260,6 +260,24 @@ describe("a data directory whose link leads to another log", { timeout: 120_000 
     expect(await write()).toBe(3);
   });
 
+  it("is told from one whose nonce has changed since it wrote its log, as in a takeover", async () => {
+    for (const nonce of [7, 8]) {
+      await using engine = await open();
+      await engine.log.append(entriesAfter(engine.log.last, 1), 0);
+      await engine.writeMeta({ ...engine.meta, nonce });
+    }
+    expect(await write({ logFolder: disk })).toBe(3);
+    expect(await write({ logFolder: disk })).toBe(4);
+    {
+      await using engine = await open();
+      expect(engine.meta.nonce).toBe(8);
+      // A truncation begins a segment.
+      await engine.log.truncate(3);
+      await engine.writeMeta({ ...engine.meta, nonce: 9 });
+    }
+    expect(await lastIndexIn(directory)).toBe(3);
+  });
+
   it("is removed without that log", async () => {
     const old = await replaceServer();
     await removeLmdbData(old);

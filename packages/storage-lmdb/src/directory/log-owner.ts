@@ -2,7 +2,7 @@
  * Ties a log in another directory to its data directory. The link `log` has only a path, and that path may since have
  * been given to another server's log, or be shared with a copy of the data directory.
  *
- * - Each segment's header has the nonce of its data directory. Releases up to 1.3 wrote 0 there, and ignore it.
+ * - Each segment's header has the first nonce of its data directory. Releases up to 1.3 wrote 0 there, and ignore it.
  * - The log's file `owner` has the path of its data directory. Only the path tells a copy from its original.
  */
 import { promises as fs } from "node:fs";
@@ -38,8 +38,8 @@ export async function refuseOthersLog(directory: string, log: string, use: "read
   const own = await recordOf(directory);
   const original = await otherUserOf(directory, log);
   const theirs = original === undefined ? undefined : await recordOf(original);
-  const nonce = (await nonceOf(log)) || theirs?.meta.nonce;
-  if (nonce && own?.meta.nonce && nonce !== own.meta.nonce) {
+  const nonce = (await nonceOf(log)) || theirs?.logNonce;
+  if (nonce && own?.logNonce && nonce !== own.logNonce) {
     throw new StorageError(
       "UNUSABLE",
       `${directory} cannot be used: ${log} holds the log of another data directory. ${relinkAdvice(directory)} Nothing was changed.`,

@@ -67,6 +67,8 @@ interface Body {
    * field.
    */
   readonly keepsCopySpace?: boolean | undefined;
+  /** The first nonce, once `meta` has another. It is stored inside `meta`, where earlier releases keep it. */
+  readonly logNonce?: number | undefined;
 }
 
 export class MetaFile {
@@ -94,6 +96,11 @@ export class MetaFile {
 
   get meta(): Meta {
     return this.#body.meta;
+  }
+
+  /** The nonce in the log's headers. Unlike that of `meta`, which a takeover replaces, it never changes. */
+  get logNonce(): number {
+    return this.#body.logNonce ?? this.#body.meta.nonce;
   }
 
   get clean(): CleanEnd | undefined {
@@ -184,7 +191,7 @@ export class MetaFile {
    * find out.
    */
   assertFits(meta: Meta): void {
-    encode({ ...this.#body, meta }, this.#sequence, this.#format);
+    encode(this.#bodyWith({ meta }), this.#sequence, this.#format);
   }
 
   /**
@@ -192,10 +199,16 @@ export class MetaFile {
    * unless `changes` has a new one.
    */
   write(changes: Partial<Body>): Promise<void> {
-    const body = { ...this.#body, clean: undefined, ...changes };
+    const body = this.#bodyWith({ clean: undefined, ...changes });
     // mutation: renew-both-slots
     void this.#writeSlot(body);
     return this.#writeSlot(body);
+  }
+
+  #bodyWith(changes: Partial<Body>): Body {
+    const { logNonce } = this;
+    const body = { ...this.#body, ...changes };
+    return logNonce === 0 || logNonce === body.meta.nonce ? body : { ...body, logNonce };
   }
 
   #writeSlot(body: Body): Promise<void> {
@@ -213,8 +226,8 @@ export class MetaFile {
   }
 }
 
-function encode(body: Body, sequence: number, format: number): Buffer {
-  const text = Buffer.from(JSON.stringify(body));
+function encode({ logNonce, ...body }: Body, sequence: number, format: number): Buffer {
+  const text = Buffer.from(JSON.stringify({ ...body, meta: { ...body.meta, logNonce } }));
   invariant(
     text.length <= SLOT_BYTES - HEADER_BYTES,
     () => `a meta record of ${text.length} bytes; there is space for ${SLOT_BYTES - HEADER_BYTES}`,
@@ -242,9 +255,17 @@ function decode(slot: Buffer, path: string): { body: Body; sequence: number; ver
   const length = slot.readUInt32LE(12);
   if (length > SLOT_BYTES - HEADER_BYTES || slot.readUInt32LE(24) !== checksum(slot, length)) return undefined;
   if (!isZero(slot, HEADER_BYTES + length, SLOT_BYTES)) return undefined;
-  const { meta, clean, state, start, damage, keepsCopySpace } = JSON.parse(
-    slot.toString("utf8", HEADER_BYTES, HEADER_BYTES + length),
-  ) as Partial<Body> & { meta: Meta };
+  const {
+    meta: stored,
+    clean,
+    state,
+    start,
+    damage,
+    keepsCopySpace,
+  } = JSON.parse(slot.toString("utf8", HEADER_BYTES, HEADER_BYTES + length)) as Partial<Body> & {
+    meta: Meta & Pick<Body, "logNonce">;
+  };
+  const { logNonce, ...meta } = stored;
   return {
     body: {
       meta: { ...meta, nonce: meta.nonce ?? 0, founders: meta.founders ?? [], belongs: meta.belongs ?? false },
@@ -253,6 +274,7 @@ function decode(slot: Buffer, path: string): { body: Body; sequence: number; ver
       start,
       damage,
       keepsCopySpace,
+      logNonce,
     },
     sequence: Number(slot.readBigUInt64LE(16)),
     version,
