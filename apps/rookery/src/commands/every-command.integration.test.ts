@@ -120,9 +120,11 @@ it("every command works, or names the cause, with TLS only, dataLogDir, ids from
   };
   await Promise.all([
     inspect(),
-    expect(run("import", "zookeeper", "--data-dir=imported")).resolves.toMatch(/^exit 0/),
-    expect(run("restore", "last.backup", "--clone", "--data-dir=restored")).resolves.toMatch(/^exit 0/),
+    expect(run("import", "zookeeper", "--data-dir=imported", "--myid=0")).resolves.toMatch(/^exit 0/),
+    expect(run("restore", "last.backup", "--clone", "--data-dir=restored", "--myid=0")).resolves.toMatch(/^exit 0/),
   ]);
+  for (const name of ["imported", "restored"])
+    expect(readFileSync(join(rookery.directory, name, "myid"), "utf8")).toBe("0\n");
   configure(0, [0]);
   expect(await run("recover", config(0))).toMatch(/^exit 0: Server 0 of ensemble/);
   await serve(0);
