@@ -19,6 +19,12 @@ interface PeerReport {
   readonly isServing: boolean;
 }
 
+interface PeerReports {
+  readonly reports: readonly PeerReport[];
+  /** The peers that have neither answered nor are known to be down. */
+  readonly silent: readonly EnsembleMember[];
+}
+
 const POLL_MS = 50;
 
 /**
@@ -29,7 +35,7 @@ export async function askPeers(
   engine: StorageEngine,
   ensemble: EnsembleOptions,
   timeoutMs: number,
-): Promise<readonly PeerReport[]> {
+): Promise<PeerReports> {
   const peers = ensemble.members.filter(({ sid }) => sid !== ensemble.sid);
   // This server's own port stays closed, so that the command also works on another machine.
   const members = ensemble.members.map((member) => (peers.includes(member) ? member : onLoopback(member)));
@@ -53,10 +59,10 @@ export async function askPeers(
     const endMs = RUNTIME.monotonicMs() + timeoutMs;
     const isKnown = ({ sid }: EnsembleMember) => reports.has(sid) || mesh.isAbsent?.(sid) === true;
     while (!peers.every(isKnown) && RUNTIME.monotonicMs() < endMs) await sleep(POLL_MS);
+    return { reports: [...reports.values()], silent: peers.filter((peer) => !isKnown(peer)) };
   } finally {
     await mesh.close();
   }
-  return [...reports.values()];
 }
 
 function onLoopback({ otherAddresses: _, ...member }: EnsembleMember): EnsembleMember {

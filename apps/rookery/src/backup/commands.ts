@@ -31,7 +31,8 @@ function addRecover(program: Command, done: (code: number) => void): void {
       if (server === undefined) return done(INVALID_INVOCATION);
       await run(done, async (signal) => {
         const { dryRun: isDryRun = false, clone: isClone = false, force: isForced, config } = options;
-        const request = { directory: server.directory, isDryRun, isClone, isForced, config, signal };
+        const warn = (line: string) => void process.stderr.write(`${line}\n`);
+        const request = { directory: server.directory, isDryRun, isClone, isForced, config, warn, signal };
         for (const line of await recover(request)) say(line);
       });
     });

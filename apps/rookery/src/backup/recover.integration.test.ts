@@ -1,5 +1,7 @@
+import { once } from "node:events";
 import { existsSync, lstatSync, readdirSync, writeFileSync } from "node:fs";
 import { cp, mkdir, rename } from "node:fs/promises";
+import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { connect } from "@rookery/client";
 import { STATE_TABLES, startServer } from "@rookery/server";
@@ -79,6 +81,21 @@ describe("rookery recover", () => {
     await recovered(directory);
     expect(await prepareDirectory(directory, false)).toBeUndefined();
     expect((await visit(directory, "/new")).names).toContain("kept");
+  });
+
+  it("warns, before it changes anything, of a peer that accepts connections and does not answer", async () => {
+    const work = testDirectory();
+    const [directory, config] = [join(work, "data"), join(work, "zoo.cfg")];
+    await visit(directory, "/kept");
+    await using peer = createServer((socket) => socket.destroy()).listen(0, "127.0.0.1");
+    await once(peer, "listening");
+    const lines = ["server.1=127.0.0.1:1:2", `server.0=127.0.0.1:${(peer.address() as AddressInfo).port}:3`];
+    writeFileSync(config, [`dataDir=${directory}`, "clientPort=2181", ...lines].join("\n"));
+    writeFileSync(join(directory, "myid"), "1\n");
+    const warnings: [string, boolean][] = [];
+    const warn = (line: string) => void warnings.push([line, existsSync(join(directory, "recovering"))]);
+    expect((await recovered(directory, { config, warn }))[2]).toMatch(/^Recovered/);
+    expect(warnings).toEqual([["Server 0 did not answer, and may still be serving clients.", false]]);
   });
 
   it.each([

@@ -29,6 +29,8 @@ export interface RecoverRequest {
   readonly config?: string | undefined;
   /** Recover although the ensemble serves. */
   readonly isForced?: boolean | undefined;
+  /** Called before anything is changed, if it remains unknown whether the ensemble serves. */
+  readonly warn?: (line: string) => void;
   readonly signal: AbortSignal;
 }
 
@@ -81,7 +83,6 @@ export async function recover(request: RecoverRequest): Promise<readonly string[
   await syncDirectory(directory);
   return [
     ...describe(head, id, isClone),
-    ...notes,
     `Recovered ${directory} as a new ensemble (${progress.end()}). The old data is in ${join(directory, name)}.`,
     "Remove clusterId from the settings, if it is set. Start this server as a participant, and then the others of its server.N lines with nothing but " +
       "myid in their data directories and dataLogDir (if set). It serves when a majority of these lines runs.",
@@ -94,12 +95,21 @@ function isRestored(directory: string): boolean {
   return isMoved && !existsSync(join(directory, DRAFT)) && ownerOf(directory) !== undefined;
 }
 
-/** Refuses if the ensemble serves, except in a dry run. Returns what the operator should know. */
-async function lookAtPeers(engine: StorageEngine, { config, isDryRun }: RecoverRequest): Promise<readonly string[]> {
+/** Refuses if the ensemble serves, except in a dry run. Then it returns the objection. */
+async function lookAtPeers(engine: StorageEngine, request: RecoverRequest): Promise<readonly string[]> {
+  const { config, isDryRun, warn } = request;
   const sources = await sourcesOf({ flags: {}, numberedFlags: {}, configPath: config });
   const serving = sources ? await servingPeers(engine, sources) : { failure: "the configuration file cannot be read" };
-  if ("failure" in serving) return [`The other servers were not asked whether they still serve: ${serving.failure}.`];
-  if (serving.ids.length === 0) return [];
+  if ("failure" in serving) {
+    warn?.(`The other servers were not asked whether they still serve: ${serving.failure}.`);
+    return [];
+  }
+  if (serving.ids.length === 0) {
+    const advice = config === undefined ? " If the servers use TLS or SASL between them, pass --config." : "";
+    if (serving.silent.length > 0)
+      warn?.(`Server ${serving.silent.join(", ")} did not answer, and may still be serving clients.${advice}`);
+    return [];
+  }
   const objection =
     `The ensemble has a quorum: server ${serving.ids.join(", ")} is serving clients. A recovery would stop it, and lose the writes that ` +
     'this server lacks. Start this server instead, and follow what "rookery status" reports. If this directory is a copy, use --clone. ' +

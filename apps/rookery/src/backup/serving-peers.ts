@@ -7,8 +7,13 @@ import type { StorageEngine } from "@rookery/storage";
 /** How long the peers may take to answer. A lost site never does. */
 const ANSWER_MS = 4000;
 
-/** The ids of the peers that serve, if they show that there is a quorum, or why the peers cannot be asked. */
-export type Serving = { readonly ids: readonly number[] } | { readonly failure: string };
+/**
+ * The ids of the peers that serve, if they show that there is a quorum, and of those that may be running but have not
+ * answered. Or why the peers cannot be asked.
+ */
+export type Serving =
+  | { readonly ids: readonly number[]; readonly silent: readonly number[] }
+  | { readonly failure: string };
 
 /**
  * One serving server of the same ensemble proves that it has a quorum. Servers of another ensemble count only if they
@@ -17,13 +22,15 @@ export type Serving = { readonly ids: readonly number[] } | { readonly failure: 
 export async function servingPeers(engine: StorageEngine, sources: ConfigurationInput): Promise<Serving> {
   const ensemble = ensembleOf(engine, sources);
   if (typeof ensemble === "string") return { failure: ensemble };
-  if (ensemble === undefined) return { ids: [] };
+  if (ensemble === undefined) return { ids: [], silent: [] };
   try {
-    const reports = (await askPeers(engine, ensemble, ANSWER_MS)).filter(({ isServing }) => isServing);
+    const { reports: all, silent } = await askPeers(engine, ensemble, ANSWER_MS);
+    const reports = all.filter(({ isServing }) => isServing);
     const serving = ensemble.members.filter((member) => reports.some(({ sid }) => sid === member.sid));
     const votes = (members: EnsembleOptions["members"]) => members.filter(({ role }) => role === "participant").length;
     const isOwn = reports.some(({ clusterId }) => clusterId === engine.meta.clusterId);
-    return { ids: isOwn || 2 * votes(serving) > votes(ensemble.members) ? serving.map(idOf) : [] };
+    const hasQuorum = isOwn || 2 * votes(serving) > votes(ensemble.members);
+    return { ids: hasQuorum ? serving.map(idOf) : [], silent: silent.map(idOf) };
   } catch (error) {
     return { failure: (error as Error).message };
   }
