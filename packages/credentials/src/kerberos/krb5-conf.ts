@@ -13,7 +13,7 @@ export type Krb5Conf = ReadonlyMap<string, readonly string[]>;
 /**
  * Throws {@link SaslError}.
  * @param paths - Files with colons between, as in KRB5_CONFIG. Those that do not exist are passed over.
- * @param needsIncludes - Whether every included file and directory must exist and be readable, as in the JDK.
+ * @param needsIncludes - Whether an included directory must be readable. One that does not exist hides no setting.
  */
 export function readKrb5Conf(paths: string, files: Files, needsIncludes = false): Krb5Conf {
   const values = new Map<string, string[]>();
@@ -27,7 +27,7 @@ export function readKrb5Conf(paths: string, files: Files, needsIncludes = false)
     if (++count > FILES_MAX) throw new SaslError(`${paths} includes itself, or more than ${FILES_MAX} files`);
     let keyPath: string[] = [];
     const { text = "", missing, reason } = files.read(path);
-    if (missing === false || (missing && isIncluded && needsIncludes))
+    if (missing === false)
       throw new SaslError(`${isIncluded ? "the included file " : ""}${path} cannot be read: ${reason}`);
     for (const line of text
       .replace(/=\s+\{/g, "= {")

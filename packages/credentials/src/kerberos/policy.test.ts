@@ -68,18 +68,25 @@ describe("a service under krb5.conf", () => {
     expect(() => serviceWith(conf)(tokenOf(change))).toThrow(reason);
   });
 
-  it.each([
-    ["include", "closed"],
-    ["include", "absent"],
-    ["includedir", "absent"],
-  ])("has no policy if the %s is %s, which a client passes over", (directive, name) => {
-    const [path, included] = [join(directory, "krb5.conf"), join(directory, name)];
-    writeFileSync(path, `${directive} ${included}\n[libdefaults]\ndefault_realm = R`);
-    const read = (file: string) =>
-      file.endsWith("closed") ? { text: undefined, missing: false, reason: "EACCES" } : REAL_FILES.read(file);
-    const java = new JavaLogins(new Map(), { KRB5_CONFIG: path }, { ...REAL_FILES, read });
-    expect(() => java.policyOf(SERVICE)).toThrow(`${included} cannot be read`);
-    expect(java.defaultRealm).toBe("R");
+  describe.each(["include", "includedir"])("with an %s", (directive) => {
+    function including(name: string) {
+      const path = join(directory, "krb5.conf");
+      writeFileSync(path, `${directive} ${join(directory, name)}\n[libdefaults]\ndefault_realm = R\nclockskew = 9`);
+      const read = (file: string) =>
+        file.endsWith("closed") ? { text: undefined, missing: false, reason: "EACCES" } : REAL_FILES.read(file);
+      const list = (file: string) => (file.endsWith("closed") ? undefined : REAL_FILES.list(file));
+      return new JavaLogins(new Map(), { KRB5_CONFIG: path }, { read, list });
+    }
+
+    it("that cannot be read has no policy, though a client passes it over", () => {
+      const java = including("closed");
+      expect(() => java.policyOf(SERVICE)).toThrow("closed cannot be read");
+      expect(java.defaultRealm).toBe("R");
+    });
+
+    it("that does not exist has the policy of the other files", () => {
+      expect(including("absent").policyOf(SERVICE).clockSkewMs).toBe(9000);
+    });
   });
 
   it("remembers an authenticator for as long as a larger clock skew admits it", () => {

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 export interface Files {
   /** A file's text, or why there is none. */
   read(path: string): { readonly text: string | undefined; readonly missing?: boolean; readonly reason?: string };
-  /** The names in a directory, without its subdirectories. Undefined if it cannot be read. */
+  /** The names in a directory, without its subdirectories. Undefined if it exists and cannot be read. */
   list(directory: string): readonly string[] | undefined;
 }
 
@@ -20,8 +20,8 @@ export const REAL_FILES: Files = {
   list(directory) {
     try {
       return readdirSync(directory, { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? [] : [one.name]));
-    } catch {
-      return undefined;
+    } catch (error) {
+      return (error as NodeJS.ErrnoException).code === "ENOENT" ? [] : undefined;
     }
   },
 };
