@@ -4,7 +4,7 @@
  */
 import type { Hello } from "@rookery/protocol/peer";
 import type { Contact } from "../identity/state.ts";
-import { replaces } from "../identity/succession.ts";
+import { areKin, replaces } from "../identity/succession.ts";
 import { type EnsembleGuard, FOREIGN, type Introduction, NO_CLUSTER } from "../member/base/peers.ts";
 import type { Runtime } from "../member/base/ports.ts";
 import { type Refusal, type Rejection, rejection } from "./rejection.ts";
@@ -81,9 +81,12 @@ export class Admission {
   /**
    * Whether a refusal must introduce this server, whatever its reason: the caller belongs to another ensemble, and this
    * server may never call it.
+   * @param isMismatched - The caller's certificate could be a client's. It must then know this ensemble's lineage.
    */
-  owesIntroduction({ clusterId }: Caller): boolean {
+  owesIntroduction(caller: Caller, isMismatched = false): boolean {
+    const { clusterId } = caller;
     const ours = this.introduction.clusterId;
+    if (isMismatched && !areKin(this.introduction, caller)) return false;
     return clusterId !== ours && clusterId !== NO_CLUSTER && ours !== NO_CLUSTER;
   }
 

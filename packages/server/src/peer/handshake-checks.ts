@@ -59,17 +59,23 @@ export class HandshakeChecks {
 
   /** The checks of a hello that asks for a connection. */
   checkHello(hello: Hello, connection: PeerConnection): Rejection | undefined {
-    const { dialled, proof } = connection;
+    const { dialled } = connection;
     const { fromSid } = hello;
     const line = this.peers.members.find((member) => member.sid === fromSid);
     return this.admission.check(hello, {
       dialled,
       wrongId: this.checkIds(hello, connection),
-      mismatch: dialled || proof === undefined ? undefined : this.certificateMismatch(fromSid, line, proof),
+      mismatch: this.mismatchOf(hello, connection),
       stranger: this.checkMembership(fromSid, line),
       isProven: () => this.isOfEnsemble(connection, hello),
       connectedBootId: this.bootIdOf(fromSid),
     });
+  }
+
+  /** Why the caller's certificate does not fit the server that it claims to be, if it does not. */
+  mismatchOf({ fromSid }: Hello, { dialled, proof }: PeerConnection): string | undefined {
+    const line = this.peers.members.find((member) => member.sid === fromSid);
+    return dialled || proof === undefined ? undefined : this.certificateMismatch(fromSid, line, proof);
   }
 
   /** Repeats the checks whose outcome another handshake may have changed since this one's hello. */

@@ -224,8 +224,9 @@ export class PeerMesh implements PeerNetwork {
       hello.announces === true || discovery.isAnnouncement(connection)
         ? rejection("an announcement opens no connection", "announcement")
         : checks.checkHello(hello, connection);
+    const isMismatched = refused !== undefined && checks.mismatchOf(hello, connection) !== undefined;
     // mutation: refusal-introduces
-    if (refused === undefined || !this.admission.owesIntroduction(hello)) return refused;
+    if (refused === undefined || !this.admission.owesIntroduction(hello, isMismatched)) return refused;
     return { ...refused, hello: checks.helloTo(hello.fromSid, hello.plane, connection) };
   }
 

@@ -81,6 +81,19 @@ describe("TLS between members", () => {
     expect(await met).toMatchObject({ clusterId: successor, lineage, isDialled: sid === 2 });
   });
 
+  it("does not introduce a server to an unrelated caller whose certificate fits no line", async () => {
+    const [a = 0, b = 0] = await freePorts(2);
+    const caller = station(1, [member(1, a), member(2, b)], await security("TLS"));
+    const called = station(2, [{ ...member(1, a), host: "localhost" }, member(2, b)], await security("TLS"));
+    const guard = { isNew: false, rejectionReason: () => undefined, meet: () => "", onStopping: () => {} };
+    const meet = vi.fn((_: Rival) => "");
+    called.mesh.guardWith({ ...guard, introduction: { clusterId: "f".repeat(16) } });
+    caller.mesh.guardWith({ ...guard, introduction: { clusterId: "e".repeat(16) }, meet });
+    for (const { mesh } of [called, caller]) await mesh.start();
+    await tells(caller, /certificate.*localhost/);
+    expect(meet.mock.calls.filter(([rival]) => rival.isDialled !== undefined)).toEqual([]);
+  });
+
   it("refuses a member without it, and tells both why", async () => {
     const [first, second] = await pair({}, await security("TLS"));
     await Promise.all([tells(first, /over TLS only: set sslQuorum=true there/), tells(second, /over TLS only/)]);
