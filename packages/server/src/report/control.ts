@@ -36,7 +36,8 @@ export async function transferLeadership(member: Member, id?: number): Promise<n
   const { base, role, replication, membership } = member;
   if (role.leading === undefined) return whoLeads(member);
   // Earlier releases took the internal id of a server whose own is 0 or above 255.
-  const to = membership.ensemble?.members.find((one) => one.id !== undefined && one.id === id)?.sid ?? (id || undefined);
+  const to =
+    membership.ensemble?.members.find((one) => one.id !== undefined && one.id === id)?.sid ?? (id || undefined);
   if (to === base.sid) return idOf(member, to);
   // A transfer holds up all writes until it succeeds or times out.
   const voters = [...replication.core.learners.values()].filter(({ voter, active }) => voter && active);
