@@ -126,6 +126,9 @@ async function freeze({ rounds, data, json }: Options, peers: readonly Peer[]): 
     row("back to normal after, ms", "recoveryMs"),
     row("callers that timed out", "timeouts"),
     row("received from the freeze on, MB", "receivedMegabytes"),
+    row("callers under way before the freeze", "backlog"),
+    row("client's CPU per caller before, ms", "cpuMsBefore"),
+    row("client's CPU per caller after, ms", "cpuMsAfter"),
   ];
   const { perSecond, timeoutMs, frozenMs, recoveryMsMax } = FREEZE;
   const isMet = results.at(-1)?.runs.every(({ recoveryMs }) => recoveryMs <= recoveryMsMax) === true;

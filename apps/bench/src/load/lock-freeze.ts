@@ -15,6 +15,11 @@ export interface FreezeRun {
   readonly recoveryMs: number;
   readonly timeouts: number;
   readonly receivedMegabytes: number;
+  /** The client's CPU time for each caller. It rises after the freeze if the clean-up costs more than a lock. */
+  readonly cpuMsBefore: number;
+  readonly cpuMsAfter: number;
+  /** The callers that were under way when the freeze began. If there are hundreds, the machine is too slow. */
+  readonly backlog: number;
 }
 
 const WARM_MS = 5000;
@@ -29,7 +34,7 @@ export async function measureFreeze({ address, process: server }: Server, path: 
   await zk.ensurePath(path);
   const { read } = new ReadWriteLock(zk, path);
   const calls: Promise<void>[] = [];
-  let [timeouts, lastSlowMs] = [0, 0];
+  let [timeouts, ended, lastSlowMs] = [0, 0, 0];
   let failure: unknown;
   const call = async (dueMs: number) => {
     const onLease = () => {
@@ -42,16 +47,22 @@ export async function measureFreeze({ address, process: server }: Server, path: 
       else failure ??= error;
       lastSlowMs = Math.max(lastSlowMs, dueMs);
     }
+    ended++;
   };
   const startMs = performance.now();
   const nextDueMs = () => startMs + (calls.length * 1000) / perSecond;
+  /** Resolves with the CPU time for each caller that has arrived, in milliseconds. */
   const load = async (ms: number) => {
+    const [cpu, count] = [process.cpuUsage(), calls.length];
     for (const endMs = performance.now() + ms; performance.now() < endMs; await sleep(TICK_MS))
       // The clock is read once, so that a starved process still gets to its replies.
       for (const nowMs = performance.now(); nextDueMs() <= nowMs; ) calls.push(call(nextDueMs()));
+    const { user, system } = process.cpuUsage(cpu);
+    return (user + system) / 1000 / (calls.length - count);
   };
 
-  await load(WARM_MS);
+  const cpuMsBefore = await load(WARM_MS);
+  const backlog = calls.length - ended;
   const before = { timeouts, bytes: zk.stats.bytesReceived };
   process.kill(server.pid, "SIGSTOP");
   try {
@@ -60,12 +71,15 @@ export async function measureFreeze({ address, process: server }: Server, path: 
     process.kill(server.pid, "SIGCONT");
   }
   const resumedMs = performance.now();
-  await load(AFTER_MS);
+  const cpuMsAfter = await load(AFTER_MS);
   await Promise.all(calls);
   if (failure !== undefined) throw failure;
   return {
     recoveryMs: Math.max(0, lastSlowMs - resumedMs),
     timeouts: timeouts - before.timeouts,
     receivedMegabytes: (zk.stats.bytesReceived - before.bytes) / 1e6,
+    cpuMsBefore,
+    cpuMsAfter,
+    backlog,
   };
 }
