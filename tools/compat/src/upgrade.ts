@@ -5,7 +5,7 @@
 import { readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { OpCode } from "@rookery/protocol/client";
+import { CreateFlag, OpCode } from "@rookery/protocol/client";
 import { RawClient } from "@rookery/testkit/client";
 import { checkoutOf } from "@rookery/testkit/history";
 import { until } from "@rookery/testkit/process";
@@ -58,7 +58,10 @@ async function upgradeEnsemble(context: Context, earlier: Program, current: Prog
       const written = [...acknowledged];
       const client = await context.client(port);
       await client.call(OpCode.sync, { path: "/" });
-      const present = new Set(await childrenOf(client, "/load"));
+      const names = (await childrenOf(client, "/load")).map((name) => name.slice(0, name.indexOf(".")));
+      const present = new Set(names);
+      if (present.size < names.length)
+        context.report(`server ${at + 1} applied ${names.length - present.size} writes twice`);
       const lost = written.filter((name) => !present.has(name));
       if (lost.length > 0) context.report(`server ${at + 1} lost ${lost.length} writes, such as ${lost[0]}`);
     }
@@ -81,13 +84,16 @@ async function upgradeEnsemble(context: Context, earlier: Program, current: Prog
   await Promise.all(servers.map((server) => server.kill()));
 }
 
-/** Creates znodes until the signal, and moves to another server when its own is gone. */
+/**
+ * Creates znodes until the signal, and moves to another server when its own is gone. They are sequential, so a write
+ * that is applied twice leaves two.
+ */
 async function write(writer: number, first: number, acknowledged: string[], signal: AbortSignal): Promise<void> {
   let client: RawClient | undefined;
   for (let count = 0; !signal.aborted; count++) {
     try {
       client ??= (await RawClient.open(first + 1 + ((writer + count) % 3), { waitMs: 1000 })).keepAlive();
-      await create(client, `/load/${writer}-${count}`, `${count}`);
+      await create(client, `/load/${writer}-${count}.`, `${count}`, CreateFlag.PERSISTENT_SEQUENTIAL);
       acknowledged.push(`${writer}-${count}`);
     } catch {
       client?.drop();
