@@ -27,7 +27,7 @@ describe("the pages", () => {
 
   it("mark every command to be run by a test, but those that need what a test has not", () => {
     const needed =
-      /git\+file|systemctl|sudo |docker |helm |kadmin|s3:\/\/|zk:\/\/old|\/var\/lib\/zookeeper|\/datalog\/|rookery dev/;
+      /git\+file|systemctl|sudo |docker |helm |kadmin|s3:\/\/|zk:\/\/old|\/var\/lib\/zookeeper|rookery dev/;
     const idle = pages.flatMap((page) =>
       [...readFileSync(new URL(page, PAGES), "utf8").matchAll(/^ *```sh\n([\s\S]*?)```/gm)]
         .filter(([, script = ""]) => !needed.test(script))
