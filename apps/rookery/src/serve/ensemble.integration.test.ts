@@ -129,7 +129,7 @@ describe("an ensemble of three processes", { timeout: 300_000 }, () => {
     });
     expect(run("serve", "--client-port=0", "--data-dir=2")).toMatchObject({
       code: 3,
-      problem: expect.stringContaining("This server has no server.N lines, so it is standalone"),
+      problem: expect.stringContaining("The data belongs to server 2 of an ensemble with the servers 1, 3."),
     });
   });
 });
