@@ -307,7 +307,7 @@ export const DIFFERENCES = {
     subject: "configuration",
     title: "java.env and zookeeper-env.sh",
     zookeeper: "starts without a script that it cannot read or parse. A script can remove flags of the environment",
-    rookery: "does not start without the script. Flags of the environment stay, with the lowest precedence",
+    rookery: "does not start without the script. Flags of the environment stay, unless they disable ACLs",
     why: "the lost flags may require authentication",
     untested: "packages/config/src/sources/jvm.integration.test.ts has both",
   },
