@@ -202,10 +202,10 @@ export class SessionExpiry {
     return 2 * this.reports.electionMsMax + this.replication.timeouts.heartbeatMs;
   }
 
-  /** No server has claimed the session. Any server that does not follow this leader may still have it. */
+  /** No server has claimed the session. Any server that has not yet reported to this leader may have it. */
   private trustedUnderEarlierLeader({ timeoutMs }: ServerSession): number {
-    const { learners, configurations } = this.replication.core;
-    const isKnown = ({ sid }: { sid: number }) => sid === this.base.sid || learners.get(sid)?.active === true;
+    const { configurations } = this.replication.core;
+    const isKnown = ({ sid }: { sid: number }) => this.earlierContactMs.has(sid);
     // mutation: expiry-waits-for-earlier-leader
     if (configurations.every(({ members }) => members.every(isKnown))) return Number.NEGATIVE_INFINITY;
     // Every quorum of the earlier leader had a server of this quorum.

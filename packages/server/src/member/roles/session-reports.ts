@@ -20,6 +20,8 @@ export class SessionReports {
   /** The election timeout of each server that has named its own. */
   private readonly electionTimeouts = new Map<number, number>();
   private reportedMs: number;
+  /** The epoch in which this member has last reported while it served. */
+  private epoch = 0;
 
   constructor(
     private readonly base: MemberContext,
@@ -48,15 +50,20 @@ export class SessionReports {
   /** Must be called every {@link intervalMs}. What is heard without a leader is reported to the next one. */
   report(): void {
     const { base, connections } = this;
-    const { leader } = this.replication.role;
+    const { leader, epoch, canServe } = this.replication.role;
     if (leader === 0) return;
     const since = this.reportedMs;
+    // The reports of an earlier epoch may have gone to a leader that was already replaced.
+    const repeats = canServe && epoch !== this.epoch;
+    if (canServe) this.epoch = epoch;
+    const isHeard = ({ heardMs, timeoutMs }: ServerSession) =>
+      heardMs >= since || (repeats && base.turn.nowMs - heardMs < timeoutMs);
     this.reportedMs = base.turn.nowMs;
     const left = connections.left.splice(0);
     if (leader === base.sid) return;
-    const heard = left.filter(({ heardMs }) => heardMs >= since);
+    const heard = left.filter(isHeard);
     for (const { session } of connections.clients)
-      if (session !== undefined && !session.isLocal && session.heardMs >= since) heard.push(session);
+      if (session !== undefined && !session.isLocal && isHeard(session)) heard.push(session);
     while (heard.length > SESSIONS_MAX) this.send(leader, heard.splice(0, SESSIONS_MAX), false);
     this.send(leader, heard, true);
   }
