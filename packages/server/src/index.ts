@@ -15,10 +15,10 @@ export { STATE_TABLES } from "@rookery/tree";
 export { SERVER_USER } from "./audit/audit.ts";
 export type { AuditEvent, AuditedOperation, AuditLog } from "./audit/event.ts";
 export { type AuditSink, type AuditSinkOptions, openAuditSink } from "./audit/sink.ts";
+export type { PeerHandlers, PeerNetwork } from "./ensemble/peers.ts";
 export { changeLimits, LIMITS_PATH, type LimitsDocument, LimitsError, readLimits } from "./limits-document.ts";
 export { type Logger, SILENT } from "./logger.ts";
 export type { PathLoad } from "./member/base/hot-paths.ts";
-export type { PeerHandlers, PeerNetwork } from "./member/base/peers.ts";
 export {
   DEFAULT_OPTIONS,
   type EnsembleMember,

@@ -11,18 +11,18 @@ export { addressesOf, isCallable } from "./ensemble/addresses.ts";
 export { configWriteOf, membersOf, newestOf } from "./ensemble/configuration-data.ts";
 export { membersIn } from "./ensemble/ensemble-text.ts";
 export { type MemberEntry, membership, sidOf } from "./ensemble/members.ts";
+export {
+  NO_HANDLERS,
+  type PeerHandlers,
+  type PeerNetwork,
+} from "./ensemble/peers.ts";
+export { type Loss, type Remedy, textOf } from "./ensemble/remedy.ts";
 export { SupersededError } from "./identity/messages.ts";
 export { standaloneGuard } from "./identity/standalone.ts";
 export { ancestorsOf, isSuccessor } from "./identity/succession.ts";
 export { LOG_LEVELS, logLevelOf } from "./log-levels.ts";
 export type { Bounds } from "./member/base/bounds.ts";
 export { IdentityReader } from "./member/base/identities.ts";
-export {
-  NO_HANDLERS,
-  type PeerHandlers,
-  type PeerNetwork,
-} from "./member/base/peers.ts";
-export type { Runtime, Timer, Transport } from "./member/base/ports.ts";
 export type { Client } from "./member/clients/client.ts";
 export { Member, type MemberPorts } from "./member/member.ts";
 export { othersIn, publishedIn } from "./member/state/belonging.ts";
@@ -41,20 +41,20 @@ export { isChange, keepsMembers } from "./member/state/membership.ts";
 export { ConsensusError } from "./member/state/replication.ts";
 export { budgetOf } from "./memory-budget.ts";
 export { DescriptorBudget } from "./net/descriptor-budget.ts";
-export { listenOnce } from "./net/listen.ts";
 export { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type ServerOptions } from "./options.ts";
 export { Admission, type Caller } from "./peer/admission.ts";
 export { meshSettingsOf } from "./peer/mesh-options.ts";
 export { PeerMesh, type PeerMeshOptions } from "./peer/peer-mesh.ts";
 export type { Rejection } from "./peer/rejection.ts";
+export type { Runtime, Timer, Transport } from "./ports.ts";
 export { type Memory, memoryOfProcess } from "./process-memory.ts";
 export { runProgram, startProgram } from "./programs.ts";
-export { type Loss, type Remedy, textOf } from "./report/remedy.ts";
 export { RUNTIME } from "./runtime.ts";
 export { kerberosOf, PeerLogin, serviceAt } from "./sasl/peer-login.ts";
 export { checkTlsSettings, loadMaterial } from "./secure/material.ts";
 export { isSecurePortIdle } from "./secure/tls-options.ts";
 export { peerTls } from "./server.ts";
+export { listenOnce } from "./sockets/listen.ts";
 export { openStandalonePort } from "./standalone-port.ts";
 export { type ReservedPorts, reservePorts } from "./testing/reserved-ports.ts";
 export { beginSlice } from "./time-slice.ts";

@@ -1,7 +1,7 @@
 /** How much memory the process may use. */
 import { getHeapStatistics } from "node:v8";
 import { memoryLimit } from "@rookery/storage/internal";
-import type { Runtime, Timer } from "./member/base/ports.ts";
+import type { Runtime, Timer } from "./ports.ts";
 
 /** A container can be resized while it runs. Its limit is read at this interval, in milliseconds. */
 const WATCH_MS = 2000;

@@ -3,7 +3,7 @@
  * most one warning per limit, address and minute, with the number of refusals that were not logged.
  */
 import type { Logger } from "./logger.ts";
-import type { Runtime } from "./member/base/ports.ts";
+import type { Runtime } from "./ports.ts";
 
 const REPEAT_MS = 60_000;
 /** How many addresses are named per limit and minute. */

@@ -6,15 +6,12 @@ import { type StorageEngine, StorageError } from "@rookery/storage";
 import type { Tree } from "@rookery/tree";
 import type { AuditLog } from "./audit/event.ts";
 import { hostsOf } from "./ensemble/addresses.ts";
+import type { PeerNetwork } from "./ensemble/peers.ts";
 import { type Logger, SILENT } from "./logger.ts";
-import type { PeerNetwork } from "./member/base/peers.ts";
-import type { Runtime } from "./member/base/ports.ts";
 import { Member } from "./member/member.ts";
 import { fetchState } from "./member/state/lost-state.ts";
 import { budgetOf, type MemoryBudget } from "./memory-budget.ts";
 import type { AnswerWord } from "./net/client-link.ts";
-import { LargeFrames } from "./net/large-frames.ts";
-import { isEveryAddress } from "./net/listen.ts";
 import { type ClientAddresses, Listener } from "./net/listener.ts";
 import { canTransferSockets } from "./net/threads/io-threads.ts";
 import { UtilizationMonitor } from "./net/threads/utilization.ts";
@@ -22,6 +19,7 @@ import { DEFAULT_OPTIONS, type EnsembleOptions, type ServerOptions, type Settled
 import { meshSettingsOf } from "./peer/mesh-options.ts";
 import { PeerMesh } from "./peer/peer-mesh.ts";
 import { PeerSecurity } from "./peer/peer-security.ts";
+import type { Runtime } from "./ports.ts";
 import { type Memory, memoryOfProcess, watchMemory } from "./process-memory.ts";
 import { type AdminPort, adminPortOf } from "./report/admin-port.ts";
 import { Report } from "./report/report.ts";
@@ -30,6 +28,8 @@ import { RUNTIME } from "./runtime.ts";
 import { PeerLogin } from "./sasl/peer-login.ts";
 import { TlsIdentity } from "./secure/tls-identity.ts";
 import { isSecurePortIdle } from "./secure/tls-options.ts";
+import { LargeFrames } from "./sockets/large-frames.ts";
+import { isEveryAddress } from "./sockets/listen.ts";
 import { checkedOptions, type StartOptions } from "./start-options.ts";
 
 export interface RunningServer extends AsyncDisposable {

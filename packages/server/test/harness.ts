@@ -16,10 +16,10 @@ import { Clock, timersOn } from "@rookery/stage";
 import { MemoryDisk, type MemoryEngine, openMemoryEngine } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
 import { SILENT } from "../src/logger.ts";
-import type { Runtime, Transport } from "../src/member/base/ports.ts";
 import type { Client } from "../src/member/clients/client.ts";
 import { Member, type MemberPorts } from "../src/member/member.ts";
 import { DEFAULT_OPTIONS, type ServerOptions } from "../src/options.ts";
+import type { Runtime, Transport } from "../src/ports.ts";
 
 export class HandRuntime implements Runtime {
   private readonly clock = new Clock();

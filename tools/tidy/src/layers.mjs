@@ -5,16 +5,16 @@ import { importsOf } from "./checks.mjs";
 /** @import { Member } from "./checks.mjs" */
 
 /**
- * The parts of `packages/server/src`, from the bottom up. Parts of one layer may import each other. A file belongs to
- * the longest path that matches it, so a file that lower parts share is listed apart from its directory.
+ * The parts of `packages/server/src`, from the bottom up. Parts of one layer may import each other. A part is a
+ * directory without the subdirectories that are listed, or a file directly in `src`.
  */
 const SERVER_LAYERS = [
-  ["log-levels.ts", "logger.ts", "limits-document.ts", "member/base/ports.ts", "report/text.ts"],
+  ["log-levels.ts", "logger.ts", "limits-document.ts", "ports.ts", "java-text.ts"],
   ["process-memory.ts", "programs.ts", "refusals.ts", "runtime.ts"],
-  ["net/connection.ts", "net/descriptors.ts", "net/large-frames.ts", "net/listen.ts"],
+  ["sockets/"],
   ["secure/"],
   ["options.ts", "sasl/"],
-  ["ensemble/", "member/base/peers.ts", "report/no-leader.ts", "report/remedy.ts", "start-options.ts"],
+  ["ensemble/", "start-options.ts"],
   ["identity/"],
   ["member/base/"],
   ["member/state/", "memory-budget.ts", "time-slice.ts"],

@@ -23,9 +23,9 @@ describe("the layers of the server", () => {
     ]);
   });
 
-  it("place a listed file apart from its directory, both as importer and as target", () => {
-    expect(problemsOf({ "src/secure/a.ts": 'import type { B } from "../member/base/ports.ts";' })).toEqual([]);
-    expect(problemsOf({ "src/member/base/ports.ts": 'import { b } from "./turn.ts";' })).toHaveLength(1);
+  it("place a listed subdirectory below its parent, both as importer and as target", () => {
+    expect(problemsOf({ "src/member/a.ts": 'import type { B } from "./base/b.ts";' })).toEqual([]);
+    expect(problemsOf({ "src/member/base/b.ts": 'import { a } from "../a.ts";' })).toHaveLength(1);
   });
 
   it("ask for the layer of a new part, and ignore tests", () => {

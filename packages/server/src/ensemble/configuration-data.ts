@@ -5,8 +5,8 @@
  */
 import { type Configuration, type ConfigurationRow, configurationsOf } from "@rookery/consensus";
 import { decodeTransaction, encodeTransaction, type Transaction } from "@rookery/tree";
+import { hex64 } from "../java-text.ts";
 import type { EnsembleMember } from "../options.ts";
-import { hex64 } from "../report/text.ts";
 import { linesOf, membersIn } from "./ensemble-text.ts";
 
 /** The znode from which clients read the ensemble's members. */

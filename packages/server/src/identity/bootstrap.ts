@@ -1,5 +1,5 @@
 /** Whether an empty server may bootstrap an ensemble, and which one it may join. */
-import type { Rival } from "../member/base/peers.ts";
+import type { Rival } from "../ensemble/peers.ts";
 import type { State } from "./state.ts";
 import { coversMost } from "./succession.ts";
 import { ownSeat, seatOf, type View } from "./view.ts";

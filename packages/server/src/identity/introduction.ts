@@ -1,6 +1,6 @@
 /** What a server reports of its ensemble in a handshake. */
 import { quorumSystemOf } from "@rookery/consensus";
-import { type Introduction, NO_CLUSTER } from "../member/base/peers.ts";
+import { type Introduction, NO_CLUSTER } from "../ensemble/peers.ts";
 import type { EnsembleMember } from "../options.ts";
 import { isUnled, lineageOf, type State, writesOf } from "./state.ts";
 import { seatOf, type View } from "./view.ts";

@@ -3,7 +3,7 @@
  * it stops for another (DESIGN.md of the consensus, §13.5). `member/state/cluster-identity.ts` performs the effects.
  */
 import { WILDCARDS } from "../ensemble/addresses.ts";
-import { NO_CLUSTER, type Older, type Rival } from "../member/base/peers.ts";
+import { NO_CLUSTER, type Older, type Rival } from "../ensemble/peers.ts";
 import { exists, isAbandoned, mayBootstrap, mayJoin } from "./bootstrap.ts";
 import { type Contact, lineageOf, type State } from "./state.ts";
 import { areKin, isSuccessor, relationTo } from "./succession.ts";

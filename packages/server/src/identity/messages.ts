@@ -1,7 +1,7 @@
 /** The decisions of `machine.ts` for operators: facts as text, and remedies as data. */
 import { quorumSystemOf } from "@rookery/consensus";
-import { FOREIGN, NO_CLUSTER, type Older, type Rival } from "../member/base/peers.ts";
-import { type Diagnosis, type Loss, type Remedy, textOf } from "../report/remedy.ts";
+import { FOREIGN, NO_CLUSTER, type Older, type Rival } from "../ensemble/peers.ts";
+import { type Diagnosis, type Loss, type Remedy, textOf } from "../ensemble/remedy.ts";
 import type { Reason } from "./machine.ts";
 import { type Candidate, isIdle, preferred } from "./precedence.ts";
 import { isUnled, lineageOf, type Met, type Occupant, type State, writesOf } from "./state.ts";

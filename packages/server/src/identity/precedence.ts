@@ -2,7 +2,7 @@
  * Which of several related ensembles the advice keeps. All servers rank them in the same order, so that the data of one
  * survives even if every server's advice is followed at the same time.
  */
-import type { Rival } from "../member/base/peers.ts";
+import type { Rival } from "../ensemble/peers.ts";
 import { replaces } from "./succession.ts";
 
 /** What is known of an ensemble. `writes` is the newest end of a log among its servers. */

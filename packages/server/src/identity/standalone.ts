@@ -3,7 +3,7 @@
  * peer port, so that the servers of that ensemble learn of the replacement.
  */
 import type { Lineage } from "@rookery/protocol/peer";
-import type { EnsembleGuard } from "../member/base/peers.ts";
+import type { EnsembleGuard } from "../ensemble/peers.ts";
 
 /** Undefined unless a command has recorded a replacement. */
 export function standaloneGuard(clusterId: () => string, lineage: Lineage | undefined): EnsembleGuard | undefined {

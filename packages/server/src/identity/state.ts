@@ -1,6 +1,6 @@
 /** What a process remembers of other servers and ensembles. Only `step` in `machine.ts` changes it. */
 import type { Lineage } from "@rookery/protocol/peer";
-import { NO_CLUSTER, type Older, type Rival } from "../member/base/peers.ts";
+import { NO_CLUSTER, type Older, type Rival } from "../ensemble/peers.ts";
 import type { View } from "./view.ts";
 
 /** A server of another ensemble, and when it was met. */

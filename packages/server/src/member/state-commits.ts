@@ -5,8 +5,8 @@
 
 import { StorageError } from "@rookery/storage";
 import type { Transaction, TreeCommit } from "@rookery/tree";
+import type { Timer } from "../ports.ts";
 import type { MemberContext } from "./base/context.ts";
-import type { Timer } from "./base/ports.ts";
 import { BUDGET } from "./base/turn.ts";
 import { commitReasonOf, dirtyShareAt, replayMicrosOf, replayZnodesAt } from "./commit-pacing.ts";
 import type { Syncs } from "./roles/syncs.ts";

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { HandTransport, rig } from "../../test/harness.ts";
 import { inChunks } from "../report/chunks.ts";
+import { LargeFrames } from "../sockets/large-frames.ts";
 import { ClientLink } from "./client-link.ts";
-import { LargeFrames } from "./large-frames.ts";
 
 describe("a long answer to a four-letter word", () => {
   const lines = Array.from({ length: 300 }, (_, n) => `${n}\n`.padStart(1000));

@@ -3,8 +3,8 @@ import type { Client } from "../member/clients/client.ts";
 import { whoIs } from "../member/clients/refusing.ts";
 import type { Member } from "../member/member.ts";
 import type { Text } from "../report/chunks.ts";
-import type { ClientTransport, ConnectionEvents, FrameError } from "./connection.ts";
-import type { LargeFrame, LargeFrames } from "./large-frames.ts";
+import type { ClientTransport, ConnectionEvents, FrameError } from "../sockets/connection.ts";
+import type { LargeFrame, LargeFrames } from "../sockets/large-frames.ts";
 
 /** Returns the answer to a four-letter word. If it returns undefined, the connection is closed without an answer. */
 export type AnswerWord = (word: string, argument: Buffer, asker: Client) => Text | undefined;

@@ -7,7 +7,7 @@
  */
 import type { Socket } from "node:net";
 import { DESCRIPTORS_LEFT_FREE, descriptorLimit, nextDescriptor } from "@rookery/storage/internal";
-import { descriptorOf } from "./descriptors.ts";
+import { descriptorOf } from "../sockets/descriptors.ts";
 
 /**
  * How many descriptors each consumer must leave. Operators can still connect when clients cannot, and other servers

@@ -4,7 +4,7 @@
  */
 import type { Server } from "node:net";
 import type { Logger } from "../logger.ts";
-import type { ListenAddress } from "./listen.ts";
+import type { ListenAddress } from "../sockets/listen.ts";
 
 export interface MovedPortHost {
   /** Whom the port serves, for the log: clients, or other servers. */

@@ -4,7 +4,7 @@
  */
 import type { Server } from "node:net";
 import type { Logger } from "../logger.ts";
-import { type ListenAddress, listen } from "./listen.ts";
+import { type ListenAddress, listen } from "../sockets/listen.ts";
 
 export class OtherPorts {
   private readonly makeServer: () => Server;

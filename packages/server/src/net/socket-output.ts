@@ -1,6 +1,6 @@
 /** Collects what is sent to a socket during an event-loop iteration, and hands it to the kernel in one call. */
 import type { Socket } from "node:net";
-import { writeAtOnce } from "./descriptors.ts";
+import { writeAtOnce } from "../sockets/descriptors.ts";
 
 export class SocketOutput {
   private parts: Uint8Array[] = [];

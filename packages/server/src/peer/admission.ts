@@ -3,10 +3,10 @@
  * (DESIGN.md of the consensus, §13.5). It knows no sockets, so the simulator runs it too.
  */
 import type { Hello } from "@rookery/protocol/peer";
+import { type EnsembleGuard, FOREIGN, type Introduction, NO_CLUSTER } from "../ensemble/peers.ts";
 import type { Contact } from "../identity/state.ts";
 import { areKin, replaces } from "../identity/succession.ts";
-import { type EnsembleGuard, FOREIGN, type Introduction, NO_CLUSTER } from "../member/base/peers.ts";
-import type { Runtime } from "../member/base/ports.ts";
+import type { Runtime } from "../ports.ts";
 import { type Refusal, type Rejection, rejection } from "./rejection.ts";
 
 /**

@@ -19,9 +19,9 @@ import {
   type Ping,
 } from "@rookery/protocol/peer";
 import { addressesOf, hasSeveralAddresses, isWildcard } from "../ensemble/addresses.ts";
-import { NO_CLUSTER } from "../member/base/peers.ts";
-import type { Timer } from "../member/base/ports.ts";
+import { NO_CLUSTER } from "../ensemble/peers.ts";
 import type { EnsembleMember } from "../options.ts";
+import type { Timer } from "../ports.ts";
 import type { Admission } from "./admission.ts";
 import type { HandshakeChecks } from "./handshake-checks.ts";
 import type { Links } from "./links.ts";

@@ -3,8 +3,8 @@
  */
 import { BlockList, isIP, isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
-import { plainAddress } from "../net/connection.ts";
-import { isEveryAddress } from "../net/listen.ts";
+import { plainAddress } from "../sockets/connection.ts";
+import { isEveryAddress } from "../sockets/listen.ts";
 
 /** Addresses that no packet from the internet reaches. Source: RFC 6890. */
 const PRIVATE_RANGES = new BlockList();

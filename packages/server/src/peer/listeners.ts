@@ -5,10 +5,10 @@
 import { createServer, type Server, type Socket } from "node:net";
 import { addressesOf, hasSeveralAddresses } from "../ensemble/addresses.ts";
 import { DescriptorBudget } from "../net/descriptor-budget.ts";
-import { type ListenAddress, listen } from "../net/listen.ts";
 import { MovedPort } from "../net/moved-port.ts";
 import { OtherPorts } from "../net/other-ports.ts";
 import type { EnsembleMember } from "../options.ts";
+import { type ListenAddress, listen } from "../sockets/listen.ts";
 import { publicAddresses } from "./exposure.ts";
 import type { PeerMeshOptions } from "./mesh-options.ts";
 import type { PeerPorts } from "./sockets.ts";

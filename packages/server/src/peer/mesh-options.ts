@@ -2,9 +2,9 @@
 import type { Socket } from "node:net";
 import type { StorageEngine } from "@rookery/storage";
 import type { Logger } from "../logger.ts";
-import type { Runtime } from "../member/base/ports.ts";
 import { configHash, configurationOf } from "../member/state/boot.ts";
 import type { EnsembleMember, EnsembleOptions, ServerOptions } from "../options.ts";
+import type { Runtime } from "../ports.ts";
 import type { Founder } from "./ensemble-proof.ts";
 import type { FindAddresses } from "./names.ts";
 import { type PeerBounds, peerBoundsFor } from "./peer-bounds.ts";

@@ -13,10 +13,10 @@ import {
   ProtocolError,
   type WireMessage,
 } from "@rookery/protocol/peer";
-import type { Runtime, Timer } from "../member/base/ports.ts";
-import { plainAddress } from "../net/connection.ts";
 import { SocketOutput } from "../net/socket-output.ts";
+import type { Runtime, Timer } from "../ports.ts";
 import type { Proof } from "../secure/acceptor.ts";
+import { plainAddress } from "../sockets/connection.ts";
 import { ensembleProof, type Founder } from "./ensemble-proof.ts";
 import type { PeerBounds } from "./peer-bounds.ts";
 import type { Dialled, Secured } from "./peer-security.ts";

@@ -11,15 +11,9 @@ import {
   type LeaderAddresses,
   type PeerMessage,
 } from "@rookery/protocol/peer";
-import {
-  type EnsembleGuard,
-  NO_HANDLERS,
-  type Older,
-  type PeerHandlers,
-  type PeerNetwork,
-} from "../member/base/peers.ts";
-import type { Timer } from "../member/base/ports.ts";
+import { type EnsembleGuard, NO_HANDLERS, type Older, type PeerHandlers, type PeerNetwork } from "../ensemble/peers.ts";
 import type { EnsembleMember } from "../options.ts";
+import type { Timer } from "../ports.ts";
 import { Admission } from "./admission.ts";
 import { Dialler } from "./dialler.ts";
 import { Discovery } from "./discovery.ts";

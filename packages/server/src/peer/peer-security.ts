@@ -5,7 +5,7 @@
 import { isIP, type Socket } from "node:net";
 import { connect, createSecureContext, type SecureContext } from "node:tls";
 import { isFor } from "@rookery/credentials/internal";
-import type { Runtime } from "../member/base/ports.ts";
+import type { Runtime } from "../ports.ts";
 import { type Proof, TlsAcceptor } from "../secure/acceptor.ts";
 import { describeHandshakeError } from "../secure/handshake-error.ts";
 import type { Material } from "../secure/material.ts";

@@ -3,10 +3,10 @@
  * ServerCnxn.dumpConnectionInfo; specification §10.4.
  */
 import { kinOf, OPERATION_CODES } from "@rookery/protocol/client";
-import type { Transport } from "../member/base/ports.ts";
+import { hex64 } from "../java-text.ts";
 import type { Client } from "../member/clients/client.ts";
+import type { Transport } from "../ports.ts";
 import type { Report } from "./report.ts";
-import { hex64 } from "./text.ts";
 
 export function cons({ member }: Report, asker: Client): string {
   let text = "";

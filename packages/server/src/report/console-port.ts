@@ -8,7 +8,7 @@ import { addIdentities, authenticate, KIND, permits } from "@rookery/tree";
 import type { LatencyCounts } from "../member/base/latency-counts.ts";
 import type { Client } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
-import { isEveryAddress } from "../net/listen.ts";
+import { isEveryAddress } from "../sockets/listen.ts";
 import { hasAuthentication, isLoopback } from "./permit.ts";
 import type { Report } from "./report.ts";
 

@@ -2,9 +2,10 @@
  * The four-letter word `mntr`: every metric, one per line. Source: ZooKeeper HEAD, DefaultMetricsProvider;
  * specification §10.5.
  */
+
+import { javaAverage } from "../java-text.ts";
 import { type Metric, metrics } from "./metrics.ts";
 import type { Report } from "./report.ts";
-import { javaAverage } from "./text.ts";
 
 export function mntr(report: Report): string {
   let text = "";

@@ -1,7 +1,7 @@
 /** What the four-letter words report on, and the little that they must remember between calls. */
 
-import type { Runtime } from "../member/base/ports.ts";
 import type { Member } from "../member/member.ts";
+import type { Runtime } from "../ports.ts";
 import { type Host, THIS_HOST } from "./host.ts";
 
 /** The default of ZooTrace in ZooKeeper. Nothing here depends on the mask; it is kept for tools that ask for it. */

@@ -6,12 +6,12 @@
  * one by one.
  */
 import type { TreeSession } from "@rookery/tree";
+import { hex64, javaDate } from "../java-text.ts";
 import type { Client } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
 import { inChunks, type Text } from "./chunks.ts";
 import { addressOf } from "./connections.ts";
 import type { Report } from "./report.ts";
-import { hex64, javaDate } from "./text.ts";
 
 type Lines = Iterable<string>;
 

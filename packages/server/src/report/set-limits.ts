@@ -18,9 +18,9 @@ import {
 } from "@rookery/protocol/client";
 import type { Identity } from "@rookery/tree";
 import { changeLimits, isWellFormed, LIMITS_PATH, type LimitsDocument, readLimits } from "../limits-document.ts";
-import type { Transport } from "../member/base/ports.ts";
 import type { Client } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
+import type { Transport } from "../ports.ts";
 
 /** How often a change is tried when it conflicts with another, and its total timeout in milliseconds. */
 const ATTEMPTS = 10;

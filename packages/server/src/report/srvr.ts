@@ -1,9 +1,10 @@
 /** The four-letter words `srvr` and `stat`. Source: ZooKeeper 3.9, StatCommand and ServerStats; specification §10.2. */
+
+import { textOf } from "../ensemble/remedy.ts";
+import { hex64, javaAverage } from "../java-text.ts";
 import type { Client } from "../member/clients/client.ts";
 import { clientLines } from "./connections.ts";
-import { textOf } from "./remedy.ts";
 import type { Report } from "./report.ts";
-import { hex64, javaAverage } from "./text.ts";
 import { VERSION } from "./version.ts";
 
 export function srvr(report: Report): string {

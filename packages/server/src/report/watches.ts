@@ -3,11 +3,11 @@
  * specification §10.1.
  */
 import type { Watcher } from "@rookery/tree";
+import { hex64 } from "../java-text.ts";
 import type { Client } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
 import { inChunks, type Text } from "./chunks.ts";
 import type { Report } from "./report.ts";
-import { hex64 } from "./text.ts";
 
 export function wchs({ member }: Report): string {
   const { watchers, paths, total } = member.base.tree.watches.summary();

@@ -3,6 +3,7 @@
  * and §10.1.
  */
 import type { RecordedDigest } from "@rookery/tree";
+import { hex64 } from "../java-text.ts";
 import type { Client } from "../member/clients/client.ts";
 import type { ServerOptions } from "../options.ts";
 import type { Text } from "./chunks.ts";
@@ -14,7 +15,6 @@ import { mntr } from "./mntr.ts";
 import type { Report } from "./report.ts";
 import { dump } from "./sessions.ts";
 import { srvr, stat } from "./srvr.ts";
-import { hex64 } from "./text.ts";
 import { wchc, wchp, wchs } from "./watches.ts";
 import type { FourLetterWord } from "./word-names.ts";
 

@@ -6,7 +6,7 @@
 import { X509Certificate } from "node:crypto";
 import type { TLSSocket } from "node:tls";
 import { Certificate, type Path, type ValidationContext } from "@rookery/credentials/internal";
-import type { Runtime } from "../member/base/ports.ts";
+import type { Runtime } from "../ports.ts";
 import type { Material } from "./material.ts";
 import { type PeerChain, UnorderedChains } from "./peer-chain.ts";
 import { Responders } from "./responders.ts";

@@ -6,7 +6,7 @@
  * of the client's reply runs when that reply is read. Replies come at the pace of the answers, unless the network
  * delivers them in a bunch. Then reading stops, and resumes a few connections at a time.
  */
-import type { Runtime } from "../member/base/ports.ts";
+import type { Runtime } from "../ports.ts";
 
 /** A time slice is half as long as the rest of the event-loop iteration, within these bounds in milliseconds. */
 const SLICE_MS = { least: 1, most: 10 };

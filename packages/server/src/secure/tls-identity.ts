@@ -6,7 +6,7 @@
 import { stat } from "node:fs/promises";
 import { usableSuites } from "@rookery/credentials";
 import type { Logger } from "../logger.ts";
-import type { Runtime, Timer } from "../member/base/ports.ts";
+import type { Runtime, Timer } from "../ports.ts";
 import { Examiner } from "./examiner.ts";
 import { warnOfExpiry } from "./expiry-warnings.ts";
 import { filesOf, loadMaterial, type Material } from "./material.ts";

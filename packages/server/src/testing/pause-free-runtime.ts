@@ -3,7 +3,7 @@
  * synchronous test, or on a busy machine. On the real clock each would then blame the others, elect a new leader and
  * drop its clients.
  */
-import type { Runtime } from "../member/base/ports.ts";
+import type { Runtime } from "../ports.ts";
 import { RUNTIME } from "../runtime.ts";
 
 const SAMPLE_MS = 20;

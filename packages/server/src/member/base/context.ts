@@ -4,15 +4,15 @@
  */
 import type { StorageEngine } from "@rookery/storage";
 import { type AuthConfig, Tree, type Watcher } from "@rookery/tree";
+import type { PeerNetwork } from "../../ensemble/peers.ts";
 import type { Logger } from "../../logger.ts";
 import { DEFAULT_OPTIONS, type ServerOptions } from "../../options.ts";
+import type { Runtime } from "../../ports.ts";
 import { Refusals } from "../../refusals.ts";
 import { aclSchemes } from "../../sasl/acl-schemes.ts";
 import { type Bounds, DEFAULT_BOUNDS } from "./bounds.ts";
 import { Insight } from "./insight.ts";
 import { LongWork } from "./long-work.ts";
-import type { PeerNetwork } from "./peers.ts";
-import type { Runtime } from "./ports.ts";
 import { Stats } from "./stats.ts";
 import { Turn } from "./turn.ts";
 

@@ -3,8 +3,8 @@ import { MemoryDisk, openMemoryEngine } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
 import { describe, expect, it } from "vitest";
 import { ask, frame, type HandTransport, type Rig, request, rig } from "../../../test/harness.ts";
+import type { Runtime } from "../../ports.ts";
 import { LongWork } from "./long-work.ts";
-import type { Runtime } from "./ports.ts";
 import { Turn } from "./turn.ts";
 
 const EPHEMERAL = 1;

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { type Logger, SILENT } from "../../logger.ts";
 import { DEFAULT_OPTIONS } from "../../options.ts";
+import type { Runtime } from "../../ports.ts";
 import { Pauses } from "./pauses.ts";
-import type { Runtime } from "./ports.ts";
 import { Stats } from "./stats.ts";
 
 it("warns of a slow disk when clients have waited for it, and counts it in any case", () => {

@@ -3,8 +3,9 @@
  * a tick. A pass is one event-loop iteration. It has many turns, which share {@link PASS_MS}.
  * **Invariant**: work that yields is resumed in the next pass.
  */
+
+import type { Runtime } from "../../ports.ts";
 import { type ArrivalState, Arrivals } from "./arrivals.ts";
-import type { Runtime } from "./ports.ts";
 
 /**
  * Once a pass has lasted so many milliseconds, all work yields as soon as it has had its minimum time. A write takes

@@ -4,7 +4,7 @@
 import { type JuteWriter, Permission } from "@rookery/protocol/client";
 import type { AclList, AuthConfig, Identity, KeeperReader, ReadBound, Transaction, TreeSession } from "@rookery/tree";
 import { permits } from "@rookery/tree";
-import type { Transport } from "../base/ports.ts";
+import type { Transport } from "../../ports.ts";
 import type { Stats } from "../base/stats.ts";
 import type { Continuity } from "../sessions/rules.ts";
 import type { Session } from "../sessions/session.ts";

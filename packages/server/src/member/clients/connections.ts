@@ -4,8 +4,8 @@
  * if its events, which cannot wait, exceed their limit.
  */
 import { Fifo } from "@rookery/protocol/internal";
+import type { Transport } from "../../ports.ts";
 import type { MemberContext } from "../base/context.ts";
-import type { Transport } from "../base/ports.ts";
 import { BUDGET } from "../base/turn.ts";
 import { Client, type Held, type ServerSession, type Sessions } from "./client.ts";
 import { Inbox } from "./inbox.ts";

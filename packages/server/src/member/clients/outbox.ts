@@ -6,7 +6,7 @@
 import { JuteWriter } from "@rookery/protocol/client";
 import { Fifo } from "@rookery/protocol/internal";
 import type { ReplyParts } from "@rookery/tree";
-import type { OutputPart, Transport } from "../base/ports.ts";
+import type { OutputPart, Transport } from "../../ports.ts";
 import { CHUNK_BYTES, chunkBytesFor, PROBE_BYTES } from "./chunks.ts";
 import { writeEvent } from "./events.ts";
 import type { ReplyMemory } from "./reply-memory.ts";

@@ -1,7 +1,7 @@
 /** What a leader writes to the log about the ensemble itself: the data format that it may use, and its members. */
 import { CONFIG_PATH } from "../../ensemble/configuration-data.ts";
 import { configText } from "../../ensemble/ensemble-text.ts";
-import type { Timer } from "../base/ports.ts";
+import type { Timer } from "../../ports.ts";
 import type { Formats } from "../state/formats.ts";
 import type { Proposer, ProposerParts } from "./proposer.ts";
 import type { Chores } from "./work.ts";

@@ -1,8 +1,8 @@
 /** Deletes empty containers and expired TTL znodes. Only the leader does that. */
 import { OpCode } from "@rookery/protocol/client";
 import { KIND } from "@rookery/tree";
+import type { Timer } from "../../ports.ts";
 import type { MemberContext } from "../base/context.ts";
-import type { Timer } from "../base/ports.ts";
 import type { Replication } from "../state/replication.ts";
 import type { Proposer } from "./proposer.ts";
 import type { Chores } from "./work.ts";

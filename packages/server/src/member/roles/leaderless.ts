@@ -3,8 +3,8 @@
  * read-only mode if that is enabled.
  */
 import type { RoleState } from "@rookery/consensus";
-import { whyNoLeader } from "../../report/no-leader.ts";
-import { type Diagnosis, textOf } from "../../report/remedy.ts";
+import { whyNoLeader } from "../../ensemble/no-leader.ts";
+import { type Diagnosis, textOf } from "../../ensemble/remedy.ts";
 import type { MemberContext } from "../base/context.ts";
 import type { ClusterIdentity } from "../state/cluster-identity.ts";
 import type { Replication } from "../state/replication.ts";

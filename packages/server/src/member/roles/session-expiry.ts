@@ -10,8 +10,8 @@
  */
 import { Membership } from "@rookery/consensus";
 import { OpCode } from "@rookery/protocol/client";
+import type { Timer } from "../../ports.ts";
 import type { MemberContext } from "../base/context.ts";
-import type { Timer } from "../base/ports.ts";
 import { proposalOf, type ServerSession, type Sessions } from "../clients/client.ts";
 import type { SessionClock } from "../sessions/clock.ts";
 import type { Owners } from "../sessions/owners.ts";

@@ -3,7 +3,7 @@
  * else shows that the ensemble tolerates one failure fewer than its operator expects.
  */
 import { quorumSystemOf } from "@rookery/consensus";
-import { type Diagnosis, textOf } from "../../report/remedy.ts";
+import { type Diagnosis, textOf } from "../../ensemble/remedy.ts";
 import type { MemberContext } from "../base/context.ts";
 import { recordedConfiguration } from "../state/belonging.ts";
 import type { Replication } from "../state/replication.ts";

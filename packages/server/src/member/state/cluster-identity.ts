@@ -3,6 +3,15 @@ import { type Hail, quorumSystemOf } from "@rookery/consensus";
 import type { Lineage } from "@rookery/protocol/peer";
 import { StorageError } from "@rookery/storage";
 import { CONFIG_PATH, membersOf } from "../../ensemble/configuration-data.ts";
+import {
+  type EnsembleGuard,
+  FOREIGN,
+  type Introduction,
+  NO_CLUSTER,
+  type Older,
+  type Rival,
+} from "../../ensemble/peers.ts";
+import { type Diagnosis, textOf } from "../../ensemble/remedy.ts";
 import { exists } from "../../identity/bootstrap.ts";
 import { introductionOf } from "../../identity/introduction.ts";
 import { type Effect, type Event, step } from "../../identity/machine.ts";
@@ -17,9 +26,7 @@ import {
 import { type Contact, initialState, writesOf } from "../../identity/state.ts";
 import { idIn, type View } from "../../identity/view.ts";
 import type { EnsembleMember, EnsembleOptions } from "../../options.ts";
-import { type Diagnosis, textOf } from "../../report/remedy.ts";
 import type { MemberContext } from "../base/context.ts";
-import { type EnsembleGuard, FOREIGN, type Introduction, NO_CLUSTER, type Older, type Rival } from "../base/peers.ts";
 import { recordedMembers } from "./belonging.ts";
 import { clusterIdOf } from "./boot.ts";
 import { LastWrite } from "./last-write.ts";

@@ -1,5 +1,5 @@
 import type { Fatal } from "@rookery/consensus";
-import { type Remedy, textOf } from "../../report/remedy.ts";
+import { type Remedy, textOf } from "../../ensemble/remedy.ts";
 
 const REMEDIES: Partial<Record<Fatal["code"], readonly Remedy[]>> = {
   emptied: [{ action: "vouch" }],

@@ -3,8 +3,8 @@
  * the disk budget: if writes need the pages that it pins, the recount starts over later.
  */
 import type { StateSnapshot } from "@rookery/storage";
+import type { Timer } from "../../ports.ts";
 import type { MemberContext } from "../base/context.ts";
-import type { Timer } from "../base/ports.ts";
 
 /** The pause between two steps of a recount, and the one after its snapshot has expired, in milliseconds. */
 const STEP_PAUSE_MS = 5;

@@ -1,6 +1,6 @@
 import type { Core, Position } from "@rookery/consensus";
 import type { Installation, StorageEngine } from "@rookery/storage";
-import type { Runtime } from "../base/ports.ts";
+import type { Runtime } from "../../ports.ts";
 import type { LogSpace } from "./log-space.ts";
 
 /** What the store queue and the delivery need of `Replication`, which owns them. */

@@ -6,8 +6,8 @@ import type { Lineage } from "@rookery/protocol/peer";
 import type { StateChange, StateStore } from "@rookery/storage";
 import { LINEAGE_KEY, TABLE, Tree } from "@rookery/tree";
 import { isWildcard } from "../../ensemble/addresses.ts";
+import { NO_CLUSTER } from "../../ensemble/peers.ts";
 import { seatOf } from "../../identity/view.ts";
-import { NO_CLUSTER } from "../base/peers.ts";
 import { recordedMembers } from "./belonging.ts";
 
 /** How many successive restores are recorded. */

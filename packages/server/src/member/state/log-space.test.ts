@@ -2,7 +2,7 @@ import { type Core, ENTRY } from "@rookery/consensus";
 import { type LogEntry, type MemoryEngine, type StorageEngine, StorageError } from "@rookery/storage";
 import { describe, expect, it } from "vitest";
 import { Cluster, type ClusterClient, requests } from "../../../test/cluster.ts";
-import type { Runtime } from "../base/ports.ts";
+import type { Runtime } from "../../ports.ts";
 import { LogSpace } from "./log-space.ts";
 
 const ENTRY_BYTES = 1000;

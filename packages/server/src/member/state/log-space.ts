@@ -15,7 +15,7 @@
 import { type Core, ENTRY, type Entry, Membership } from "@rookery/consensus";
 import type { PeerMessage } from "@rookery/protocol/peer";
 import type { StorageEngine } from "@rookery/storage";
-import type { Runtime } from "../base/ports.ts";
+import type { Runtime } from "../../ports.ts";
 
 type Append = Extract<PeerMessage, { type: "append" }>;
 

@@ -4,9 +4,9 @@
  * **Invariant**: every entry that the member has acknowledged is in its log or in the fetched state.
  */
 import type { Installation, LogPosition, StorageEngine } from "@rookery/storage";
+import type { PeerNetwork } from "../../ensemble/peers.ts";
 import type { Logger } from "../../logger.ts";
-import type { PeerNetwork } from "../base/peers.ts";
-import type { Runtime } from "../base/ports.ts";
+import type { Runtime } from "../../ports.ts";
 import { ANY_SNAPSHOT } from "./snapshot-rows.ts";
 import type { Carrier } from "./snapshot-transfer.ts";
 import { Snapshots } from "./snapshots.ts";

@@ -22,9 +22,9 @@ import {
 } from "@rookery/consensus";
 import { isConsensus, type PeerMessage } from "@rookery/protocol/peer";
 import type { Installation, StorageEngine } from "@rookery/storage";
+import type { PeerNetwork } from "../../ensemble/peers.ts";
 import type { Logger } from "../../logger.ts";
-import type { PeerNetwork } from "../base/peers.ts";
-import type { Runtime, Timer } from "../base/ports.ts";
+import type { Runtime, Timer } from "../../ports.ts";
 import { ConsensusError } from "./consensus-error.ts";
 import { Delivery, type StateMachine } from "./delivery.ts";
 import type { Driver } from "./driver.ts";

@@ -1,7 +1,7 @@
 /** Logs when the disk runs short of space and when there is space again, and which znodes hold the most data. */
 import type { Space } from "@rookery/storage";
+import type { Timer } from "../../ports.ts";
 import type { MemberContext } from "../base/context.ts";
-import type { Timer } from "../base/ports.ts";
 
 /**
  * How many subtrees are named when the disk is nearly full, and the pause between two steps of the search for them, in

@@ -7,7 +7,7 @@
  */
 import { ENTRY, type Entry, type StoreOperation } from "@rookery/consensus";
 import { type Installation, StorageError } from "@rookery/storage";
-import { NO_CLUSTER } from "../base/peers.ts";
+import { NO_CLUSTER } from "../../ensemble/peers.ts";
 import { clusterIdOf } from "./boot.ts";
 import type { Driver } from "./driver.ts";
 

@@ -7,8 +7,8 @@ import { Socket } from "node:net";
 import { extname } from "node:path";
 import { MessageChannel, type TransferListItem, Worker } from "node:worker_threads";
 import type { TlsIdentity } from "../../secure/tls-identity.ts";
+import { type ClientTransport, type Framing, plainAddress } from "../../sockets/connection.ts";
 import type { ClientLink } from "../client-link.ts";
-import { type ClientTransport, type Framing, plainAddress } from "../connection.ts";
 import { Channel, createChannel, type Receiver } from "./channel.ts";
 import { Offers } from "./offers.ts";
 import {

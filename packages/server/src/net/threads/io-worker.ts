@@ -13,7 +13,7 @@ import { TlsAcceptor } from "../../secure/acceptor.ts";
 import { Examiner } from "../../secure/examiner.ts";
 import { loadMaterial, type Material } from "../../secure/material.ts";
 import type { TlsCredentials } from "../../secure/tls-identity.ts";
-import { Connection } from "../connection.ts";
+import { Connection } from "../../sockets/connection.ts";
 import { Channel, type Receiver } from "./channel.ts";
 import {
   ARENA_BYTES,

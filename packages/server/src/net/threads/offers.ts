@@ -3,7 +3,7 @@
  * handles records in order: a short reply waits for all offers before it.
  */
 import { Fifo } from "@rookery/protocol/internal";
-import type { OutputPart } from "../../member/base/ports.ts";
+import type { OutputPart } from "../../ports.ts";
 import type { Channel } from "./channel.ts";
 import { ARENA_BYTES, type MainMessage, ToWorker, type WorkerMessage } from "./protocol.ts";
 import { ReplyArena } from "./reply-arena.ts";

@@ -5,7 +5,7 @@
 import type { Socket } from "node:net";
 import type { Material } from "../../secure/material.ts";
 import type { SettledTlsOptions } from "../../secure/tls-options.ts";
-import type { FrameError, Framing } from "../connection.ts";
+import type { FrameError, Framing } from "../../sockets/connection.ts";
 import type { ChannelEnd } from "./channel.ts";
 
 /** Whether a port takes connections without TLS, with TLS, or both. */

@@ -3,7 +3,7 @@
  * calls.
  */
 import { PROBE_BYTES } from "../../member/clients/chunks.ts";
-import { type Connection, type ConnectionEvents, type FrameError, LENGTH_BYTES } from "../connection.ts";
+import { type Connection, type ConnectionEvents, type FrameError, LENGTH_BYTES } from "../../sockets/connection.ts";
 import type { Channel } from "./channel.ts";
 import {
   type MainMessage,

@@ -7,10 +7,10 @@
  */
 import { Fifo, intAt } from "@rookery/protocol/internal";
 import type { Identity } from "@rookery/tree";
-import type { OutputPart } from "../../member/base/ports.ts";
 import { CHUNK_BYTES, chunkBytesFor } from "../../member/clients/chunks.ts";
+import type { OutputPart } from "../../ports.ts";
+import { type ClientTransport, LENGTH_BYTES, LINGER_MS, TAKEN_BYTES_PER_MS_MIN } from "../../sockets/connection.ts";
 import type { ClientLink } from "../client-link.ts";
-import { type ClientTransport, LENGTH_BYTES, LINGER_MS, TAKEN_BYTES_PER_MS_MIN } from "../connection.ts";
 import type { Channel } from "./channel.ts";
 import type { Offers } from "./offers.ts";
 import {

@@ -1,7 +1,7 @@
 import { Chance } from "@rookery/testkit/chance";
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import type { OutputPart } from "../../member/base/ports.ts";
+import type { OutputPart } from "../../ports.ts";
 import { OFFER_BYTES_MAX, ReplyArena } from "./reply-arena.ts";
 
 function arenaOf(size: number) {

@@ -2,8 +2,9 @@
  * Holds clients to the rates of their address, identity and chroot. Clients that share a rate take turns.
  * **Invariant**: no request waits here for longer than its session's timeout.
  */
+
+import type { Timer } from "../../../ports.ts";
 import type { MemberContext } from "../../base/context.ts";
-import type { Timer } from "../../base/ports.ts";
 import type { Client } from "../../clients/client.ts";
 import { type ClientLimits, isFree } from "../../clients/client-limits.ts";
 import type { Request } from "../../clients/inbox.ts";

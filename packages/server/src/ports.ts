@@ -1,6 +1,6 @@
 /**
  * The interfaces through which a member gets time, scheduling and client connections. Those for peers are in
- * `peers.ts`.
+ * `ensemble/peers.ts`.
  */
 import type { Identity } from "@rookery/tree";
 

@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { SocketOutput } from "../net/socket-output.ts";
 import { writeAtOnce } from "./descriptors.ts";
-import { SocketOutput } from "./socket-output.ts";
 
 async function pair(): Promise<{ readonly own: Socket; readonly other: Socket }> {
   const server = createServer().listen(0, "127.0.0.1");

@@ -5,7 +5,7 @@
  * A client that is rate-limited, or does not read, may keep its frame for a long time. Such frames have a lane of their
  * own, so that no other client waits behind them.
  */
-import type { Runtime, Timer } from "../member/base/ports.ts";
+import type { Runtime, Timer } from "../ports.ts";
 
 /** A longer frame needs a reservation. */
 export const LARGE_FRAME_BYTES = 16 * 1024;

@@ -1,6 +1,6 @@
 /** The connections to the other members: messages to and from each, and whether it is connected. */
 import type { Hello, LeaderAddresses, PeerMessage, Ping } from "@rookery/protocol/peer";
-import type { EnsembleMember } from "../../options.ts";
+import type { EnsembleMember } from "../options.ts";
 
 /** The cluster id of a server that belongs to no ensemble. */
 export const NO_CLUSTER = "0".repeat(16);

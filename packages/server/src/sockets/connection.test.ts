@@ -3,7 +3,7 @@ import { Duplex } from "node:stream";
 import { setImmediate as nextIteration } from "node:timers/promises";
 import { expect, it } from "vitest";
 import { ask, rig } from "../../test/harness.ts";
-import { ClientLink } from "./client-link.ts";
+import { ClientLink } from "../net/client-link.ts";
 import { Connection } from "./connection.ts";
 import { LargeFrames } from "./large-frames.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { hex64, javaAverage, javaDate, javaDouble } from "./text.ts";
+import { hex64, javaAverage, javaDate, javaDouble } from "./java-text.ts";
 
 describe("numbers and times as Java prints them", () => {
   it.each([

@@ -5,7 +5,7 @@
  * them. Remedies name servers by the ids in their `myid` files.
  */
 import type { Hello } from "@rookery/protocol/peer";
-import { hex64 } from "./text.ts";
+import { hex64 } from "../java-text.ts";
 
 /** The data that a remedy discards. */
 export interface Loss {
