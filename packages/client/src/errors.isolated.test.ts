@@ -2,7 +2,7 @@ import { describe, expect, it, vi } from "vitest";
 import * as here from "./index.ts";
 
 describe("an error of another installed copy", () => {
-  it("is one of this copy's class, and of no class that it does not belong to", async () => {
+  it("an error from another installed copy is an instance of the same class here, and of no other", async () => {
     vi.resetModules();
     const other: typeof here = await import("./index.ts");
     expect(other.CoordinationError).not.toBe(here.CoordinationError);

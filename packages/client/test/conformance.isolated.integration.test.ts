@@ -68,7 +68,7 @@ function code(expected: string, also: object = {}): unknown {
 }
 
 describe("znodes", () => {
-  it("are created with data, read, changed and deleted", async () => {
+  it("a znode can be created, read, changed and deleted", async () => {
     await using zk = await open();
     const { path, stat } = await zk.create("/a", "one");
     expect(path).toBe("/a");
@@ -86,7 +86,7 @@ describe("znodes", () => {
     expect(await zk.exists("/a")).toBeUndefined();
   });
 
-  it("may be empty, and as large as a request", async () => {
+  it("a znode may be empty, and as large as a request", async () => {
     await using zk = await open();
     await zk.create("/empty");
     const empty = await zk.get("/empty");
@@ -100,7 +100,7 @@ describe("znodes", () => {
     expect((await zk.get("/large")).data.equals(large)).toBe(true);
   });
 
-  it("fail with a code, the path as the caller wrote it, and whether the write may have been applied", async () => {
+  it("a failed call reports its code, the caller's path, and whether the write may have been applied", async () => {
     await using zk = await open();
     await zk.create("/a/b", "", { parents: true });
     const not = { outcome: "not-applied" };
@@ -114,7 +114,7 @@ describe("znodes", () => {
     await expect(zk.getChildren("/nope")).rejects.toBeInstanceOf(CoordinationError);
   });
 
-  it("fail with the line of the program that waits for them", async () => {
+  it("the stack of a failed call has the line that awaited it", async () => {
     await using zk = await open();
     const readSettings = async () => (await zk.get("/settings")).data;
     const startService = async () => void (await Promise.all([zk.sync(), readSettings()]));
@@ -124,14 +124,14 @@ describe("znodes", () => {
     expect(stack).toMatch(/at (async )?startService .*conformance[\w.]*\.test\.ts/);
   });
 
-  it("say which parent is missing above them", async () => {
+  it("a create without a parent names the missing ancestor", async () => {
     await using zk = await open();
     await expect(zk.create("/x/y/z")).rejects.toThrow("its parent /x/y does not exist");
     await expect(zk.transaction().create("/x/job-", "", { sequential: true }).commit()).rejects.toThrow("parent /x ");
     await expect(zk.namespace("/none").create("/a")).rejects.toThrow("the chroot of this client does not exist");
   });
 
-  it("have children, in numbers too", async () => {
+  it("the children of a znode can be listed and counted", async () => {
     await using zk = await open();
     await Promise.all(["b", "a", "c"].map((name) => zk.create(`/${name}`)));
     await zk.create("/a/deep");
@@ -141,7 +141,7 @@ describe("znodes", () => {
     expect(await zk.getAllChildrenNumber("/")).toBe(4);
   });
 
-  it("are numbered in sequence", async () => {
+  it("sequential znodes are numbered in order", async () => {
     await using zk = await open();
     const first = await zk.create("/job-", "", { sequential: true });
     const second = await zk.create("/job-", "", { sequential: true });
@@ -149,7 +149,7 @@ describe("znodes", () => {
     expect([first.path, second.path, bare.path]).toEqual(["/job-0000000000", "/job-0000000001", "/0000000002"]);
   });
 
-  it("are ephemeral, and belong to the session until it ends", async () => {
+  it("an ephemeral znode belongs to its session until the session ends", async () => {
     await using zk = await open();
     const owner = await connect(`${address}${zk.chroot}`);
     const { stat } = await owner.create("/mine", "", { mode: "ephemeral" });
@@ -166,7 +166,7 @@ describe("znodes", () => {
     expect(await gone).toEqual({ type: "deleted", path: "/mine" });
   });
 
-  it("are containers or have a time to live", async () => {
+  it("a znode can be a container, or have a time to live", async () => {
     await using zk = await open();
     expect((await zk.create("/box", "", { mode: "container" })).path).toBe("/box");
     expect((await zk.create("/soon", "", { mode: "ttl", ttlMs: 60_000 })).path).toBe("/soon");
@@ -175,7 +175,7 @@ describe("znodes", () => {
     );
   });
 
-  it("are created with what is missing above them, and deleted with what is below", async () => {
+  it("a znode can be created with its missing ancestors, and deleted with its descendants", async () => {
     await using zk = await open();
     await zk.create("/a/b/c/d", "x", { parents: true });
     await zk.ensurePath("/a/b/c/d");
@@ -188,7 +188,7 @@ describe("znodes", () => {
     expect(await zk.deleteRecursive("/a")).toBe(0);
   });
 
-  it("are below the chroot, which can be created", async () => {
+  it("paths are relative to the chroot, which the client can create", async () => {
     await using zk = await open();
     await using deep = await connect(`${address}${zk.chroot}/new/chroot`);
     await expect(deep.create("/a")).rejects.toThrow(code("NO_NODE", { path: "/a" }));
@@ -201,7 +201,7 @@ describe("znodes", () => {
     expect(await view.getEphemerals()).toEqual([]);
   });
 
-  it.each(["/a", undefined])("show everything committed before a sync of %s", async (path) => {
+  it.each(["/a", undefined])("reads show everything committed before a sync of %s", async (path) => {
     await using writer = await open();
     await using reader = await connect(`${address}${writer.chroot}`);
     await writer.create("/a", "old");
@@ -217,7 +217,7 @@ describe("znodes", () => {
     expect(await reader.exists("/b")).toEqual(stat);
   });
 
-  it("take a thousand calls at once, and answer them in order", async () => {
+  it("a thousand pipelined calls are answered in order", async () => {
     await using zk = await open({ inFlightMax: 100 });
     const order: number[] = [];
     await Promise.all(Array.from({ length: 1000 }, (_, at) => zk.create(`/${at}`).then(() => order.push(at))));
@@ -227,7 +227,7 @@ describe("znodes", () => {
 });
 
 describe("transactions", () => {
-  it("apply all, with a typed result for each operation", async () => {
+  it("a transaction applies all operations, with a typed result for each", async () => {
     await using zk = await open();
     await zk.create("/a", "1");
     const [none, created, box, stat, numbered, , last] = await zk
@@ -251,7 +251,7 @@ describe("transactions", () => {
     expect(await zk.exists("/b")).toBeUndefined();
   });
 
-  it("apply nothing if one operation fails, and say which", async () => {
+  it("a transaction applies nothing if one operation fails, and names that operation", async () => {
     await using zk = await open();
     const failed = zk.transaction().create("/a").delete("/missing").create("/b").commit();
     await expect(failed).rejects.toBeInstanceOf(TransactionError);
@@ -261,13 +261,13 @@ describe("transactions", () => {
     expect((await zk.getChildren("/")).children).toEqual([]);
   });
 
-  it("of no operations are done at once", async () => {
+  it("a transaction without operations succeeds at once", async () => {
     await using zk = await open();
     expect(await zk.transaction().commit()).toEqual([]);
     expect(await zk.reads().commit()).toEqual([]);
   });
 
-  it("read several znodes at one moment, and report those that are missing in their place", async () => {
+  it("a read batch reads several znodes atomically, with an error in the place of each missing one", async () => {
     await using zk = await open();
     await zk.create("/a", "1");
     const [data, missing, children] = await zk.reads().get("/a").get("/nope").getChildren("/").commit();
@@ -278,7 +278,7 @@ describe("transactions", () => {
 });
 
 describe("one-shot watches", () => {
-  it("are called once, before the reply that shows the change", async () => {
+  it("a one-shot watch fires once, before the reply that shows the change", async () => {
     await using zk = await open();
     await zk.create("/a");
     const said: unknown[] = [];
@@ -299,14 +299,14 @@ describe("one-shot watches", () => {
     expect(said.splice(0)).toEqual([{ type: "deleted", path: "/b" }]);
   });
 
-  it("warn when they pile up, as they do when each poll passes a new one", async () => {
+  it("the client warns when one-shot watchers accumulate, as when each poll passes a new one", async () => {
     await using zk = await open();
     const warned = new Promise<Error>((resolve) => process.once("warning", resolve));
     await Promise.all(Array.from({ length: 1000 }, () => zk.exists("/settings", { watch: () => {} })));
     expect(await warned).toMatchObject({ code: "ROOKERY_MANY_WATCHES", message: expect.stringContaining("/settings") });
   });
 
-  it("are not called after unwatch, while others on the same path still are", async () => {
+  it("a one-shot watch does not fire after unwatch, while others on the same path still do", async () => {
     await using zk = await open();
     await zk.create("/a");
     const said: string[] = [];
@@ -326,7 +326,7 @@ describe("one-shot watches", () => {
     expect(said).toEqual(["two"]);
   });
 
-  it("that were asked for before another one's unwatch and answered after it are not lost", async () => {
+  it("a one-shot watch survives another listener's unwatch between its request and its reply", async () => {
     await using zk = await open();
     await zk.create("/a");
     const said: string[] = [];
@@ -341,7 +341,7 @@ describe("one-shot watches", () => {
 });
 
 describe("watches that stay", () => {
-  it("tell every change of a znode and of its children, in order", async () => {
+  it("a persistent watch reports every change of a znode and of its children, in order", async () => {
     await using zk = await open();
     await using watch = await zk.watch("/a");
     await zk.create("/a");
@@ -359,7 +359,7 @@ describe("watches that stay", () => {
     expect(said).toEqual(["created", "changed", "childrenChanged", "childrenChanged", "deleted"]);
   });
 
-  it("tell every change below, if they are recursive", async () => {
+  it("a recursive watch reports every change below its path", async () => {
     await using zk = await open();
     const said: WatchEvent[] = [];
     const watch = await zk.watch("/", { recursive: true, onEvent: (event) => said.push(event) });
@@ -378,7 +378,7 @@ describe("watches that stay", () => {
     expect(said).toEqual([]);
   });
 
-  it("of different kinds on one path are told and closed apart", async () => {
+  it("persistent watches of different kinds on one path fire and close independently", async () => {
     await using zk = await open();
     const said: string[] = [];
     const of = (name: string, recursive: boolean) =>
@@ -399,7 +399,7 @@ describe("watches that stay", () => {
     expect(said).toEqual([]);
   });
 
-  it("are forgotten by the server when they are closed, and so are one-shot watches", async () => {
+  it("closing a persistent or one-shot watch removes it from the server", async () => {
     await using zk = await open();
     await zk.create("/a");
     const errors: unknown[] = [];
@@ -425,7 +425,7 @@ describe("watches that stay", () => {
     expect(zk.stats.eventsReceived).toBe(eventsReceived);
   });
 
-  it("become a gap when their reader lags behind", async () => {
+  it("a persistent watch reports a gap when its reader lags behind", async () => {
     await using zk = await open();
     await zk.create("/a");
     const watch = await zk.watch("/a", { bufferMax: 3 });
@@ -436,7 +436,7 @@ describe("watches that stay", () => {
     expect(await watch.next()).toEqual({ done: true, value: undefined });
   });
 
-  it("end their loops when the client is closed", async () => {
+  it("a persistent watch ends its iterator when the client is closed", async () => {
     const zk = await open();
     const watch = await zk.watch("/a");
     const ended = (async () => {
@@ -449,7 +449,7 @@ describe("watches that stay", () => {
 });
 
 describe("access", () => {
-  it("is given to whoever the ACL names", async () => {
+  it("an ACL grants access to the identities that it names", async () => {
     await using zk = await open({ auth: [{ scheme: "digest", credentials: "ann:secret" }] });
     await using other = await connect(`${address}${zk.chroot}`);
     await zk.create("/private", "", { acl: CREATOR_ALL_ACL });
@@ -464,7 +464,7 @@ describe("access", () => {
     expect(await other.whoAmI()).toContainEqual({ scheme: "digest", id: "ann" });
   });
 
-  it("is what the client's acl says, unless a create says otherwise", async () => {
+  it("a create uses the client's acl option unless it has its own", async () => {
     await using zk = await open({ acl: READ_ACL });
     await using other = await connect(`${address}${zk.chroot}`);
     await other.setAcl("/", [{ perms: Permission.ALL, scheme: "world", id: "anyone" }]);
@@ -472,31 +472,31 @@ describe("access", () => {
     expect((await zk.getAcl("/a")).acl).toEqual(READ_ACL);
   });
 
-  it("is refused for a malformed ACL by the server", async () => {
+  it("the server refuses a malformed ACL", async () => {
     await using zk = await open();
     await expect(zk.create("/a", "", { acl: [{ perms: 31, scheme: "nope", id: "" }] })).rejects.toThrow(
       code("INVALID_ACL"),
     );
   });
 
-  it.runIf(sasl !== undefined)("is given after SASL DIGEST-MD5, with passwords of any characters", async () => {
+  it.runIf(sasl !== undefined)("SASL DIGEST-MD5 grants access, with passwords of any characters", async () => {
     const [user = "", password = ""] = sasl as string[];
     await using zk = await open({ sasl: { user, password } });
     expect(await zk.whoAmI()).toContainEqual({ scheme: "sasl", id: user });
   });
 
-  it.runIf(sasl !== undefined)("is refused permanently after a wrong SASL password", async () => {
+  it.runIf(sasl !== undefined)("a wrong SASL password fails permanently", async () => {
     const refused = connect(address, { sasl: { user: sasl?.[0] ?? "", password: "wrong" } });
     await expect(refused).rejects.toThrow(code("AUTH_FAILED"));
   });
 
-  it.runIf(sasl === undefined)("is refused permanently by a server that speaks no SASL", async () => {
+  it.runIf(sasl === undefined)("SASL fails permanently with a server that does not support it", async () => {
     await expect(connect(address, { sasl: { user: "u", password: "p" } })).rejects.toThrow(code("AUTH_FAILED"));
   });
 });
 
 describe("sessions", () => {
-  it("are taken up by another client with their credentials", async () => {
+  it("another client can resume a session with its credentials", async () => {
     const first = await open();
     await first.create("/mine", "", { mode: "ephemeral" });
     const { sessionId, chroot } = first;
@@ -507,7 +507,7 @@ describe("sessions", () => {
     expect((await second.exists("/mine"))?.ephemeralOwner).toBe(sessionId);
   });
 
-  it("that are over cannot be taken up: the next one begins, or connect fails", async () => {
+  it("an expired session cannot be resumed: a new one begins, or connect fails", async () => {
     const first = await open();
     const session = first.credentials;
     await first.close();
@@ -516,14 +516,14 @@ describe("sessions", () => {
     await expect(connect(address, { session, renewSession: false })).rejects.toThrow(code("SESSION_EXPIRED"));
   });
 
-  it("have the timeout that the server grants", async () => {
+  it("a session has the timeout that the server grants", async () => {
     await using zk = await open({ sessionTimeoutMs: 5000 });
     expect(zk.sessionTimeoutMs).toBe(5000);
     expect(zk.state).toBe("connected");
     expect(zk.server).toContain(address);
   });
 
-  it("show the ensemble's configuration, or that there is none", async () => {
+  it("getConfig returns the ensemble's configuration, or shows that there is none", async () => {
     await using zk = await open();
     const said = await zk.getConfig({ watch: () => {} }).catch((error: CoordinationError) => error.code);
     expect(typeof said === "string" ? said : said.data.toString()).toMatch(/^$|NO_NODE|server\.|version=/);

@@ -22,20 +22,20 @@ afterAll(async () => {
 });
 
 describe("createOrSet", () => {
-  it("creates a missing znode, and replaces the data of one that exists", async () => {
+  it("createOrSet creates a missing znode, and replaces the data of one that exists", async () => {
     await expect(zk.createOrSet("/put/a", "1")).rejects.toMatchObject({ code: "NO_NODE" });
     expect(await zk.createOrSet("/put/a", "1", { parents: true })).toMatchObject({ version: 0 });
     expect(await zk.createOrSet("/put/a", "2", { gzip: true })).toMatchObject({ version: 1 });
     expect(`${(await zk.get("/put/a", { gzip: true })).data}`).toBe("2");
   });
 
-  it("succeeds for all callers that race to create the znode", async () => {
+  it("createOrSet succeeds for all callers that race to create the znode", async () => {
     const stats = await Promise.all(["1", "2", "3"].map((data) => zk.createOrSet("/raced", data)));
     expect(stats.map(({ version }) => version)).toEqual([0, 1, 2]);
     expect(`${(await zk.get("/raced")).data}`).toBe("3");
   });
 
-  it.each([{ version: 1 }, { mode: "ephemeral" }, { sequential: true }])("refuses %o", async (options) => {
+  it.each([{ version: 1 }, { mode: "ephemeral" }, { sequential: true }])("createOrSet refuses %o", async (options) => {
     await expect(zk.createOrSet("/refused", "", options as object)).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
   });
 });
@@ -61,7 +61,7 @@ it("onConnectError gets the failure of a function that gives the servers", async
 });
 
 describe("gzip", () => {
-  it("writes the bytes that Curator writes, and reads them in every call", async () => {
+  it("the option gzip writes the bytes that Curator writes, and reads them in every call", async () => {
     await zk.create("/zipped", "hello hello hello", { gzip: true });
     expect((await zk.get("/zipped")).data.toString("hex")).toBe(
       "1f8b08000000000000ffcb48cdc9c957c84090008088f9e511000000",
@@ -73,7 +73,7 @@ describe("gzip", () => {
     expect(results).toMatchObject([{ data: Buffer.from("three") }, { data: Buffer.from("four") }]);
   });
 
-  it("refuses data that is not compressed, or expands beyond replyBytesMax", async () => {
+  it("the option gzip refuses data that is not compressed, or expands beyond replyBytesMax", async () => {
     await zk.create("/plain", "text");
     await expect(zk.get("/plain", { gzip: true })).rejects.toMatchObject({ code: "MARSHALLING_ERROR", path: "/plain" });
     await using small = await connect(server.connectString, { replyBytesMax: 1024 });
@@ -115,7 +115,7 @@ describe("a guaranteed delete that is called during an outage", () => {
     return { gate, client, cut };
   }
 
-  it("spares a successor although this machine's clock is a day ahead", async () => {
+  it("a guaranteed delete during an outage spares a recreated znode although the local clock is a day ahead", async () => {
     const { gate, client, cut } = await behindGate();
     await client.create("/skewed");
     await cut();
@@ -129,7 +129,7 @@ describe("a guaranteed delete that is called during an outage", () => {
   });
 
   it.each(["ephemeral", "persistent"] as const)(
-    "deletes the %s znode of a create whose reply was lost, although this machine's clock is behind",
+    "a guaranteed delete during an outage deletes the %s znode of a create whose reply was lost, although the local clock is behind",
     async (mode) => {
       const { gate, client } = await behindGate();
       const path = `/lost-${mode}`;
@@ -143,7 +143,7 @@ describe("a guaranteed delete that is called during an outage", () => {
     },
   );
 
-  it("spares another client's znode, although a create of this client was waiting", async () => {
+  it("a guaranteed delete during an outage spares another client's znode, although a create of this client was waiting", async () => {
     const { gate, client, cut } = await behindGate();
     await cut();
     const calls = Promise.allSettled([client.create("/waited"), client.delete("/waited", { guaranteed: true })]);
@@ -156,7 +156,7 @@ describe("a guaranteed delete that is called during an outage", () => {
   it.each([
     { mode: "ephemeral", data: "ours" },
     { mode: "persistent", data: "next" },
-  ] as const)("spares the successor of a pipelined create's znode: %j", async ({ mode, data }) => {
+  ] as const)("a guaranteed delete during an outage spares the successor of a pipelined create's znode: %j", async ({ mode, data }) => {
     const { gate, client, cut } = await behindGate();
     const path = `/pipelined-${mode}`;
     await zk.create(`${path}-sent`);
@@ -174,7 +174,7 @@ describe("a guaranteed delete that is called during an outage", () => {
     expect(await zk.exists(path)).toBeDefined();
   });
 
-  it("deletes a znode that it may not read only if that cannot be a successor", async () => {
+  it("a guaranteed delete during an outage deletes a znode that it may not read only if that cannot be a successor", async () => {
     const { gate, client, cut } = await behindGate();
     const acl = [{ perms: Permission.WRITE, scheme: "world", id: "anyone" }];
     for (const parent of ["/unread-same", "/unread-next"]) {
@@ -193,7 +193,7 @@ describe("a guaranteed delete that is called during an outage", () => {
     expect((await zk.getChildren("/unread-next")).children).toEqual(["a"]);
   });
 
-  it("keeps its place among the calls that wait", async () => {
+  it("a guaranteed delete during an outage keeps its place among the calls that wait", async () => {
     const { gate, client, cut } = await behindGate();
     await client.ensurePath("/ordered/child");
     await cut();
@@ -208,7 +208,7 @@ describe("a guaranteed delete that is called during an outage", () => {
   });
 });
 
-it("a call sends the bytes and the ACL that it was given, whatever the caller does with them afterwards", async () => {
+it("a call sends the bytes and the ACL that it was given, even if the caller changes them afterwards", async () => {
   await using narrow = await connect(server.connectString, { inFlightMax: 1 });
   await narrow.create("/copies");
   const data = Buffer.from("given");
@@ -287,7 +287,7 @@ it("a retry policy repeats a read as often as it says", async () => {
 });
 
 describe("createClient", () => {
-  it("connects at the first call", async () => {
+  it("createClient connects at the first call", async () => {
     await using own = await startTestServer();
     await using lazy = createClient(own.connectString);
     await using eager = await connect(own.connectString);
@@ -296,13 +296,13 @@ describe("createClient", () => {
     expect(await lazy.exists("/")).toBeDefined();
   });
 
-  it("connects for a listener to its state", async () => {
+  it("createClient connects when a state listener is added", async () => {
     await using lazy = createClient(server.connectString);
     await untilState(lazy, "connected");
     expect(lazy.stats.sessions).toBe(1);
   });
 
-  it("fails calls after connectTimeoutMs, and connects when a server is there", async () => {
+  it("createClient fails calls after connectTimeoutMs, and connects once a server is up", async () => {
     server.refuseConnections(true);
     await using lazy = createClient(server.connectString, { connectTimeoutMs: 20 });
     await expect(lazy.create("/never")).rejects.toMatchObject({ code: "CONNECTION_LOSS", outcome: "not-applied" });
@@ -329,7 +329,7 @@ it("each request is a span with the server's address", async () => {
 });
 
 describe("a client that follows the configuration", () => {
-  it("keeps its session when the only server that it was given dies", async () => {
+  it("a client that follows the configuration keeps its session when the only server that it was given dies", async () => {
     await using ensemble = await startTestEnsemble();
     const first = ensemble.servers[0] as TestServer;
     await using client = await connect(first.connectString, { followEnsemble: "config" });
@@ -339,7 +339,7 @@ describe("a client that follows the configuration", () => {
     expect(client.stats.sessions).toBe(1);
   });
 
-  it("learns of a change, and leaves a server that is no longer listed", async () => {
+  it("a client that follows the configuration learns of a change, and leaves a server that is no longer listed", async () => {
     await using ensemble = await startTestEnsemble({ reconfigEnabled: true, skipAcl: true });
     const leader = await ensemble.leader();
     const own = ensemble.servers.find((each) => each !== leader) as TestServer;

@@ -34,7 +34,7 @@ async function gate() {
 }
 
 describe.each(["fails", "silent"] as const)("with a name server in mode %s", (mode) => {
-  it.each(["dns-srv://zk.test.", "one.test:PORT"])("a client of %s reconnects in its session", async (servers) => {
+  it.each(["dns-srv://zk.test.", "one.test:PORT"])("a client of %s reconnects in the same session", async (servers) => {
     const names = await startNameServer();
     names.hosts.add("one.test");
     names.services.set("zk.test", [[0, 1, server.port, "one.test"]]);
@@ -45,7 +45,7 @@ describe.each(["fails", "silent"] as const)("with a name server in mode %s", (mo
     await expect.poll(() => states).toEqual(["suspended", "connected"]);
   });
 
-  it("names without an answer hide no other server", async () => {
+  it("host names that do not resolve hide no other server", async () => {
     (await startNameServer()).mode = mode;
     await using zk = await connectIn(environment, `_client._tcp.zk.test.,one.test,${server.connectString}`);
     expect(zk.state).toBe("connected");
@@ -53,7 +53,7 @@ describe.each(["fails", "silent"] as const)("with a name server in mode %s", (mo
 });
 
 describe("SRV records", () => {
-  it("are looked up by the search list, unless the name ends in a dot", async () => {
+  it("SRV records are looked up by the search list, unless the name ends in a dot", async () => {
     const names = await startNameServer();
     names.services.set("_client._tcp.zk.test", [[1, 2, 2181, "one.test"]]);
     expect(await environment.serversOf("_client._tcp.zk")).toEqual([
@@ -63,12 +63,12 @@ describe("SRV records", () => {
     expect(names.asked).toEqual(["_client._tcp.zk.ns.test", "_client._tcp.zk.test", "_client._tcp.zk"]);
   });
 
-  it("with the target . offer no server", async () => {
+  it("SRV records with the target . offer no server", async () => {
     (await startNameServer()).services.set("zk.test", [[0, 0, 0, "."]]);
     await expect(environment.serversOf("zk.test.")).rejects.toThrow("the service is not available");
   });
 
-  it("of a lower priority are used only when no other server answers", async () => {
+  it("SRV records of a lower priority are used only when no other server answers", async () => {
     const [names, best, backup] = await Promise.all([startNameServer(), gate(), gate()]);
     names.hosts.add("one.test");
     names.services.set("zk.test", [
@@ -84,7 +84,7 @@ describe("SRV records", () => {
     await expect.poll(() => zk.server).toContain(`:${backup.port} `);
   });
 
-  it("share clients by weight", () => {
+  it("SRV records distribute clients by weight", () => {
     const chance = new Chance(1);
     const hosts = [1, 3, 0].map((weight) => ({ host: "h", port: 1, weight }));
     const firsts = Array.from({ length: 4000 }, () => byWeight(hosts, () => chance.fraction())[0]?.weight);
@@ -93,7 +93,7 @@ describe("SRV records", () => {
     ]);
   });
 
-  it("are followed when they change", async () => {
+  it("SRV records are followed when they change", async () => {
     const [names, next] = await Promise.all([startNameServer(), gate()]);
     names.hosts.add("one.test");
     names.services.set("zk.test", [[0, 1, server.port, "one.test"]]);
@@ -106,7 +106,7 @@ describe("SRV records", () => {
 });
 
 describe("a client that updateServers moves", () => {
-  it("stays connected, so that its leases last", async () => {
+  it("a client that updateServers moves stays connected, so that its leases last", async () => {
     const next = await gate();
     await using zk = await connectIn(environment, server.connectString);
     const states = statesOf(zk);
@@ -115,7 +115,7 @@ describe("a client that updateServers moves", () => {
     expect([zk.server, states]).toEqual([`${next.connectString} (127.0.0.1)`, []]);
   });
 
-  it("is suspended before its session can expire, if it finds no server", async () => {
+  it("a client that updateServers moves is suspended before its session can expire, if it finds no server", async () => {
     const next = await gate();
     next.refuseConnections(true);
     let aheadMs = 0;
@@ -129,7 +129,7 @@ describe("a client that updateServers moves", () => {
   });
 });
 
-it("reads the client addresses of a configuration", () => {
+it("parseMembers reads the client addresses of a configuration", () => {
   const text = [
     "server.1=zk1:2888:3888:participant;0.0.0.0:2181",
     "server.2=[fd00::2]:2888:3888|b:2888:3888:observer;[0:0:0:0:0:0:0:0]:2182;2282",

@@ -33,14 +33,14 @@ async function behindBalancer() {
   return { zk, gate, dials };
 }
 
-it("tries the address that has worked before the members", async () => {
+it("a client that follows the configuration tries the last working address before the members' addresses", async () => {
   const { zk, gate, dials } = await behindBalancer();
   await Promise.all([untilState(zk, "suspended"), gate.dropConnections()]);
   await zk.sync();
   expect(dials).toEqual(["balancer"]);
 });
 
-it("tries that address again while a member is silent", async () => {
+it("a client that follows the configuration retries the last working address while a member is silent", async () => {
   const { zk, gate, dials } = await behindBalancer();
   gate.refuseConnections(true);
   await Promise.all([untilState(zk, "suspended"), gate.dropConnections()]);

@@ -8,7 +8,7 @@ it.each([
   { timeoutMs: 30_000, lost: ["unread"], backMs: 16_000 },
   { timeoutMs: 6000, lost: ["unopened"], backMs: 3500 },
 ] as const)(
-  "keeps a session of $timeoutMs ms when the next connections are $lost",
+  "a client behind a load balancer keeps a session of $timeoutMs ms when the next connections are $lost",
   async ({ timeoutMs, lost, backMs }) => {
     const world = new World(timeoutMs, 1);
     const connecting = connectIn(world.environment, "balancer:2181", { sessionTimeoutMs: timeoutMs });

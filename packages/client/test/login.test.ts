@@ -9,7 +9,7 @@ import { connect } from "../src/index.ts";
 const sasl = { users: new Map([["bob", "bobsecret"]]) };
 
 describe("SASL authentication", () => {
-  it("gives this client what ACLs give its user", async () => {
+  it("SASL authentication gives the client the permissions of its user", async () => {
     await using server = await startTestServer({ sasl });
     await using bob = await connect(server.connectString, { sasl: { user: "bob", password: "bobsecret" } });
     await using other = await connect(server.connectString);
@@ -18,7 +18,7 @@ describe("SASL authentication", () => {
     await expect(other.get("/mine")).rejects.toMatchObject({ code: "NO_AUTH" });
   });
 
-  it("that is refused, or not understood, fails with the reason and without the password", async () => {
+  it("SASL authentication that is refused or unsupported fails with the reason, and does not reveal the password", async () => {
     await using server = await startTestServer({ sasl });
     await using plain = await startTestServer();
     const wrong = connect(server.connectString, { sasl: { user: "bob", password: "hunter2" } });
@@ -28,7 +28,7 @@ describe("SASL authentication", () => {
     await expect(unknown).rejects.toMatchObject({ message: expect.stringContaining("does not support SASL") });
   });
 
-  it("by Kerberos names what is missing, where it is", async () => {
+  it("Kerberos authentication without the package `kerberos` fails with advice on what to install", async () => {
     await using server = await startTestServer({ sasl });
     const missing = connect(server.connectString, { sasl: { mechanism: "GSSAPI" } });
     await expect(missing).rejects.toMatchObject({
@@ -59,7 +59,7 @@ describe("a session with Kerberos", () => {
     new Error(
       "Unspecified GSS failure.  Minor code may provide more information: Cannot contact any KDC for realm 'R'",
     ),
-  ])("begins and survives while the KDC is briefly unreachable: $message", async (failure) => {
+  ])("a Kerberos session begins and survives while the KDC is briefly unreachable: $message", async (failure) => {
     await using started = await start();
     const { server, failures, options } = started;
     failures.push(failure);
@@ -72,7 +72,7 @@ describe("a session with Kerberos", () => {
     expect(await bob.exists("/mine")).toBeDefined();
   });
 
-  it("ends when the KDC refuses the client", async () => {
+  it("a Kerberos session ends when the KDC refuses the client", async () => {
     await using started = await start();
     started.failures.push(new Error("the client principal is locked"));
     await expect(connect(started.server.connectString, started.options)).rejects.toMatchObject({ code: "AUTH_FAILED" });

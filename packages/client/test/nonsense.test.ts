@@ -50,7 +50,7 @@ describe("a server that talks nonsense", () => {
     ["sends an event without a path", (peer) => peer.reply(Xid.notification)],
     ["sends an event that is too large", (peer) => peer.event(1, `/${"x".repeat(4000)}`)],
     ["speaks HTTP", (peer) => void peer.socket.write("HTTP/1.1 400 Bad Request\r\n\r\n".repeat(9))],
-  ])("that %s ends the session with PROTOCOL_ERROR", (_, act) =>
+  ])("a server that %s ends the session with PROTOCOL_ERROR", (_, act) =>
     withScript(
       async (peer) => act(peer, (await peer.request()).xid),
       async (zk, server) => {
@@ -67,7 +67,7 @@ describe("a server that talks nonsense", () => {
     ),
   );
 
-  it("that gives fewer results than a transaction has operations ends the session with PROTOCOL_ERROR", () =>
+  it("a server that gives fewer results than a transaction has operations ends the session with PROTOCOL_ERROR", () =>
     withScript(
       async (peer) => {
         const { xid } = await peer.request();
@@ -85,13 +85,13 @@ describe("a server that talks nonsense", () => {
     ["greets with half a frame's worth", (peer) => peer.send((out) => out.int(0))],
     ["greets with a negative length", (peer) => void peer.socket.write(Buffer.from([0x80, 0, 0, 0]))],
     ["grants a session without an id", async (peer) => void (await peer.grant({ id: 0n }))],
-  ])("that %s fails connect with PROTOCOL_ERROR", async (_, script) => {
+  ])("a server that %s fails connect with PROTOCOL_ERROR", async (_, script) => {
     await using server = await FakeServer.start(script);
     expect(await errorOf(connect(server.connectString))).toMatchObject({ code: "PROTOCOL_ERROR" });
     expect(server.peers).toHaveLength(1);
   });
 
-  it("is passed over where there is another one", async () => {
+  it("a server that violates the protocol is skipped if there is another", async () => {
     await using bad = await FakeServer.start((peer) => void peer.socket.write("220 smtp ready\r\n    "));
     await using good = await FakeServer.start(async (peer) => {
       await peer.grant();
@@ -103,7 +103,7 @@ describe("a server that talks nonsense", () => {
     }
   });
 
-  it("never makes the process fail, however its replies are corrupt", { timeout: 300_000 }, async () => {
+  it("corrupt replies never crash the client's process", { timeout: 300_000 }, async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.nat(200),
@@ -141,7 +141,7 @@ describe("a server that talks nonsense", () => {
 });
 
 describe("a reply above replyBytesMax", () => {
-  it("fails that call only, and the connection goes on", () =>
+  it("a reply above replyBytesMax fails only its call, and the connection stays open", () =>
     withScript(
       async (peer) => {
         const { xid } = await peer.request();
@@ -169,14 +169,14 @@ describe("a reply above replyBytesMax", () => {
 });
 
 describe("a server that is silent", () => {
-  it("at the greeting is given up for another one, and named in the error if there is none", async () => {
+  it("a server that does not answer the handshake is skipped, and named in the error if there is no other", async () => {
     await using server = await FakeServer.start(() => {});
     const error = await errorOfTrying(server.connectString, { sessionTimeoutMs: 500 });
     expect(error).toMatchObject({ code: "CONNECTION_LOSS" });
     expect(String(error)).toContain(`${server.connectString} (127.0.0.1) did not answer within 500 ms`);
   });
 
-  it("is left by a deadline or an abort of the call, which say whether a write may have been applied", () =>
+  it("a timeout or an abort ends a call to a silent server, and reports whether a write may have been applied", () =>
     withScript(
       () => {},
       async (zk) => {
@@ -202,7 +202,7 @@ describe("a server that is silent", () => {
       },
     ));
 
-  it("may answer later: nobody is told, and the calls after it get their own answers", () =>
+  it("a late reply to an abandoned call is dropped, and later calls get their own replies", () =>
     withScript(
       async (peer) => {
         const first = await peer.request();
@@ -221,7 +221,7 @@ describe("a server that is silent", () => {
 });
 
 describe("a server that turns clients away", () => {
-  it("while it is read-only is taken only by a client that may read", async () => {
+  it("a read-only server is accepted only by a client with the option readOnly", async () => {
     await using readOnly = await FakeServer.start(async (peer) => {
       const asked = await peer.grant({ readOnly: true });
       if (asked.readOnly !== true) peer.socket.destroy();
@@ -231,7 +231,7 @@ describe("a server that turns clients away", () => {
     expect(zk.state).toBe("read-only");
   });
 
-  it("with ZooKeeper's bare header for it is passed over", async () => {
+  it("a server that refuses with ZooKeeper's bare NOTREADONLY header is skipped", async () => {
     await using readOnly = await FakeServer.start(async (peer) => {
       await peer.frame();
       peer.reply(0, { err: -119 });
@@ -241,7 +241,7 @@ describe("a server that turns clients away", () => {
     expect(String(error)).toContain("is read-only");
   });
 
-  it("is left for one that takes writes, which is found by asking, and gets a session of its own", async () => {
+  it("a client leaves a read-only server for a read-write one that it finds by probing, and gets a new session", async () => {
     await using readOnly = await FakeServer.start(async (peer) => {
       await peer.grant({ readOnly: true, id: 1n });
       await peer.answerAll();
@@ -270,7 +270,7 @@ describe("a server that turns clients away", () => {
     expect(await said.next()).toEqual({ type: "gap", path: watch.path, reason: "reconnected" } satisfies WatchEvent);
   });
 
-  it("by closing is tried again, with pauses, until connect's time is over", async () => {
+  it("a server that closes each connection is retried with pauses until connect times out", async () => {
     await using server = await FakeServer.start((peer) => void peer.socket.destroy());
     expect(await errorOfTrying(server.connectString)).toMatchObject({ code: "CONNECTION_LOSS" });
     expect(server.peers.length).toBeGreaterThan(0);
@@ -279,7 +279,7 @@ describe("a server that turns clients away", () => {
     expect(server.peers.length).toBeLessThan(100);
   });
 
-  it("after each greeting is not stormed with reconnects", async () => {
+  it("a server that closes after each handshake causes no reconnect storm", async () => {
     await using server = await FakeServer.start(async (peer) => {
       await peer.grant();
       peer.socket.end();
@@ -290,7 +290,7 @@ describe("a server that turns clients away", () => {
     await expect.poll(() => zk.stats.connections).toBeGreaterThan(1);
   });
 
-  it("by giving another session than the one that was asked for has ended that one", async () => {
+  it("a session counts as expired if the server grants a different one in its place", async () => {
     await using server = await FakeServer.start(async (peer, index) => {
       await peer.grant({ id: BigInt(index + 1) });
       if (index > 0) return peer.answerAll();
@@ -305,7 +305,7 @@ describe("a server that turns clients away", () => {
 });
 
 describe("watches in a server that cannot set them again", () => {
-  it("end the session with the server's error rather than be lost unnoticed", async () => {
+  it("a server that cannot restore watches ends the session with its error, so that none is lost unnoticed", async () => {
     await using server = await FakeServer.start(async (peer, index) => {
       await peer.grant();
       const { xid } = await peer.request();
@@ -323,7 +323,7 @@ describe("watches in a server that cannot set them again", () => {
 });
 
 describe("limits", () => {
-  it("keep calls waiting until there is capacity, and refuse what is more than may wait", () =>
+  it("calls wait for capacity, and are refused beyond waitingMax", () =>
     withHeld(async (zk, answerNext) => {
       const calls = [zk.sync("/1"), zk.sync("/2"), zk.sync("/3"), zk.sync("/4")];
       const refused = await errorOf(zk.sync("/5"));
@@ -336,7 +336,7 @@ describe("limits", () => {
       expect(zk.stats).toMatchObject({ inFlight: 0, waiting: 0, callsSent: 4 });
     }));
 
-  it("give the capacity of a waiting call that is given up to others", () =>
+  it("a waiting call that is given up frees its capacity for others", () =>
     withHeld(async (zk, answerNext) => {
       const controller = new AbortController();
       const calls = [zk.sync("/1"), zk.sync("/2")];
@@ -355,7 +355,7 @@ describe("limits", () => {
       expect(zk.stats).toMatchObject({ inFlight: 0, waiting: 0, callsSent: 4 });
     }));
 
-  it("let calls go on when the socket takes more, though nothing is answered yet", async () => {
+  it("waiting calls are sent when the socket drains, although nothing is answered yet", async () => {
     await using server = await FakeServer.start(async (peer) => {
       await peer.grant();
       const xids: number[] = [];
@@ -369,7 +369,7 @@ describe("limits", () => {
     expect(zk.stats).toMatchObject({ inFlight: 0, waiting: 0 });
   });
 
-  it("refuse a request that is too large, and what cannot be encoded, without harm to the others", async () => {
+  it("a request that is too large or cannot be encoded fails without affecting the others", async () => {
     const seen: string[] = [];
     await using server = await FakeServer.start(async (peer) => {
       await peer.grant();
@@ -439,7 +439,7 @@ describe("SASL", () => {
       uri: "zookeeper/zk-sasl-md5",
     }).expected;
 
-  it("opens the session when each side has proved that it knows the password", async () => {
+  it("SASL opens the session when each side has proved that it knows the password", async () => {
     await using server = await saslServer((cnonce) => ({ err: 0, token: `rspauth=${expected(cnonce)}` }));
     await using zk = await connect(server.connectString, { sasl: { user: "ann", password: "p" } });
     await zk.sync();
@@ -449,14 +449,14 @@ describe("SASL", () => {
     ["the server cannot prove it", { err: 0, token: "rspauth=00000000000000000000000000000000" }, "does not prove"],
     ["the server refuses", { err: -115, token: null }, 'refuses user "ann"'],
     ["the server gives up without an error", { err: 0, token: null }, "does not support SASL"],
-  ])("ends in AUTH_FAILED if %s", async (_, answer, text) => {
+  ])("SASL ends in AUTH_FAILED if %s", async (_, answer, text) => {
     await using server = await saslServer(() => answer);
     const error = await errorOf(connect(server.connectString, { sasl: { user: "ann", password: "p" } }));
     expect(error).toMatchObject({ code: "AUTH_FAILED", message: expect.stringContaining(text) });
     expect(server.peers).toHaveLength(1);
   });
 
-  it("ends in PROTOCOL_ERROR if something else is answered", async () => {
+  it("SASL ends in PROTOCOL_ERROR after an unexpected reply", async () => {
     await using server = await FakeServer.start(async (peer) => {
       await peer.grant();
       await peer.request();
@@ -468,7 +468,7 @@ describe("SASL", () => {
 });
 
 describe("identities", () => {
-  it("that a server refuses end the client with AUTH_FAILED", async () => {
+  it("an identity that the server refuses ends the client with AUTH_FAILED", async () => {
     await using server = await FakeServer.start(async (peer) => {
       await peer.grant();
       await peer.request();
@@ -479,7 +479,7 @@ describe("identities", () => {
     expect(await errorOf(zk.get("/a"))).toMatchObject({ code: "AUTH_FAILED" });
   });
 
-  it("go out on every connection, ahead of watches and of calls that waited, and each once", async () => {
+  it("identities are sent once on every connection, ahead of watches and waiting calls", async () => {
     const seen: number[][] = [];
     await using server = await FakeServer.start(async (peer, index) => {
       await peer.grant();
@@ -507,7 +507,7 @@ describe("identities", () => {
 });
 
 describe("nobody listening", () => {
-  it("is said in the error, with what each server answered", async () => {
+  it("the error of a failed connect names the failure of each server", async () => {
     const error = await errorOfTrying("127.0.0.1:1");
     expect(error).toMatchObject({ code: "CONNECTION_LOSS", operation: "connect" });
     expect(String(error)).toContain("ECONNREFUSED");

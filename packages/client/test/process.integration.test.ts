@@ -49,7 +49,7 @@ describe("a process ends by itself", () => {
     ["after a connect that was aborted", "abort", neverAnswers],
     ["after a server's nonsense", "nonsense", nonsense],
     ["without a warning of many calls with one signal", "signals", answers],
-  ])("%s", { timeout: 20_000 }, async (_, what, script) => {
+  ])("a client's process exits by itself %s", { timeout: 20_000 }, async (_, what, script) => {
     await using server = await FakeServer.start(script);
     await using other = await FakeServer.start(neverAnswers);
     const child = start([process.execPath, program, what, server.connectString, other.connectString]);

@@ -57,7 +57,7 @@ afterEach(async () => {
 });
 
 describe("a connection that breaks", () => {
-  it("suspends the session, which goes on with the next one", async () => {
+  it("a broken connection suspends the session, which continues on the next connection", async () => {
     const states = statesOf(zk);
     const { sessionId } = zk;
     await zk.create("/mine", "", { mode: "ephemeral" });
@@ -69,7 +69,7 @@ describe("a connection that breaks", () => {
     expect(zk.stats).toMatchObject({ connections: 2, sessions: 1, inFlight: 0, waiting: 0 });
   });
 
-  it("fails what was sent, says that a write may have been applied, and sends nothing again", async () => {
+  it("a broken connection fails the writes in flight with an unknown outcome, and resends nothing", async () => {
     const lost = server.loseNextReply({ opcode: OpCode.create2 });
     const error = await errorOf(zk.create("/a"));
     expect(error).toMatchObject({ code: "CONNECTION_LOSS", outcome: "unknown", path: "/a", operation: "create" });
@@ -78,12 +78,12 @@ describe("a connection that breaks", () => {
     expect((await zk.getChildren("/")).children).toContain("a");
   });
 
-  it("fails reads, too, which are never applied", async () => {
+  it("a broken connection fails the reads in flight as not applied", async () => {
     void server.loseNextReply();
     expect(await errorOf(zk.get("/"))).toMatchObject({ code: "CONNECTION_LOSS", outcome: "not-applied" });
   });
 
-  it("makes what is called meanwhile wait, in order, until there is another one", async () => {
+  it("calls that are made without a connection wait for the next one, in order", async () => {
     server.refuseConnections(true);
     await server.dropConnections();
     await untilState(zk, "suspended");
@@ -94,7 +94,7 @@ describe("a connection that breaks", () => {
     expect((await zk.get("/a")).stat.version).toBe(2);
   });
 
-  it("is told on the diagnostics channels", async () => {
+  it("a broken connection is published on the diagnostics channels", async () => {
     const said: string[] = [];
     const onMessage = (message: unknown) => {
       const { event, server: name } = message as ConnectionMessage;
@@ -114,7 +114,7 @@ describe("a connection that breaks", () => {
 });
 
 describe("a burst of large writes", () => {
-  it("goes on as the socket takes it, without all of it in memory at once", async () => {
+  it("a burst of large writes follows the socket's back-pressure, and is not buffered all at once", async () => {
     await using client = await connect(server.connectString);
     await client.create("/large");
     const data = Buffer.alloc(500_000, "x");
@@ -128,7 +128,7 @@ describe("a burst of large writes", () => {
 
 describe("silence", () => {
   // trust.test.ts checks the timing, in simulated time.
-  it("of the server suspends the session, and ends it without any server's word", async () => {
+  it("a silent server suspends the session, and the client then expires it locally", async () => {
     await using client = await connect(server.connectString, { sessionTimeoutMs: 2000 });
     const states = statesOf(client);
     server.pause();
@@ -138,7 +138,7 @@ describe("silence", () => {
     await untilState(client, "connected");
   });
 
-  it("of the caller does not end the session", async () => {
+  it("an idle client keeps its session", async () => {
     const world = new World(2000, 1);
     const connecting = connectIn(world.environment, "server", { sessionTimeoutMs: 2000 });
     await world.run(50);
@@ -148,7 +148,7 @@ describe("silence", () => {
     expect(world.ended.size).toBe(0);
   });
 
-  it("of this process, held up for longer than a server may be silent, is not taken for the server's", async () => {
+  it("a long pause of the client's process is not mistaken for a silent server", async () => {
     // More than two thirds of the session's timeout.
     const [sessionTimeoutMs, heldMs] = [20_000, 14_000];
     const { environment, holdUp } = pausable();
@@ -167,7 +167,7 @@ describe("silence", () => {
 });
 
 describe("expiry", () => {
-  it("is told before the next session begins, and fails what had waited", async () => {
+  it("an expiry is reported before the next session begins, and fails the waiting calls", async () => {
     const states = statesOf(zk);
     const first = zk.sessionId;
     await zk.create("/mine", "", { mode: "ephemeral" });
@@ -184,7 +184,7 @@ describe("expiry", () => {
     expect(zk.stats.sessions).toBe(2);
   });
 
-  it("does not fail what a listener calls when it hears of it", async () => {
+  it("an expiry does not fail the calls that its listener makes", async () => {
     const created = new Promise((resolve, reject) => {
       zk.events.on("state", (state) => {
         if (state === "expired") zk.create("/anew", "", { mode: "ephemeral" }).then(resolve, reject);
@@ -195,7 +195,7 @@ describe("expiry", () => {
     expect((await zk.exists("/anew"))?.ephemeralOwner).toBe(zk.sessionId);
   });
 
-  it("closes a client that is not to renew its session", async () => {
+  it("an expiry closes a client with renewSession: false", async () => {
     await using once = await connect(server.connectString, { renewSession: false });
     const states = statesOf(once);
     const watch = await once.watch("/");
@@ -210,7 +210,7 @@ describe("expiry", () => {
     expect(await errorOf(once.get("/a"))).toMatchObject({ code: "SESSION_EXPIRED", path: "/a" });
   });
 
-  it("can be answered by closing the client, within the listener", async () => {
+  it("the listener of an expiry may close the client", async () => {
     zk.events.on("state", (state) => {
       if (state === "expired") void zk.close();
     });
@@ -222,7 +222,7 @@ describe("expiry", () => {
 });
 
 describe("watches", () => {
-  it("that stay are set again after a reconnect, and say so as a gap", async () => {
+  it("persistent watches are restored after a reconnect, and report a gap", async () => {
     const watch = await zk.watch("/", { recursive: true });
     await server.dropConnections();
     await untilState(zk, "suspended");
@@ -231,7 +231,7 @@ describe("watches", () => {
     expect((await watch.next()).value).toEqual({ type: "created", path: "/a" });
   });
 
-  it("that stay are set again in the next session, and say so as a gap", async () => {
+  it("persistent watches are restored in the next session, and report a gap", async () => {
     const said = listening();
     await zk.watch("/a", { onEvent: said.listener });
     await server.expireSession(zk.sessionId);
@@ -240,7 +240,7 @@ describe("watches", () => {
     expect(await said.next()).toEqual({ type: "created", path: "/a" });
   });
 
-  it("of one shot tell after a reconnect what happened meanwhile", async () => {
+  it("one-shot watches report after a reconnect what happened meanwhile", async () => {
     await using other = await connect(server.connectString);
     await zk.create("/a");
     await zk.create("/b");
@@ -267,14 +267,14 @@ describe("watches", () => {
     expect(said.at(-1)).toEqual({ type: "created", path: "/quiet" });
   });
 
-  it("of one shot end with a gap when the session expires", async () => {
+  it("one-shot watches end with a gap when the session expires", async () => {
     const said = listening();
     await zk.exists("/a", { watch: said.listener });
     await server.expireSession(zk.sessionId);
     expect(await said.next()).toEqual({ type: "gap", path: "/a", reason: "expired" });
   });
 
-  it("end with a gap when the client is closed", async () => {
+  it("watches end with a gap when the client is closed", async () => {
     const one = listening();
     const stays = listening();
     await zk.exists("/a", { watch: one.listener });
@@ -284,7 +284,7 @@ describe("watches", () => {
     expect(await stays.next()).toEqual({ type: "gap", path: "/a", reason: "closed" });
   });
 
-  it("are all set again, in as many requests as it takes", async () => {
+  it("all watches are restored, in as many requests as necessary", async () => {
     await using patient = await connect(server.connectString);
     const view = patient.namespace(`/${"long".repeat(100)}`);
     await view.ensurePath("/");
@@ -298,7 +298,7 @@ describe("watches", () => {
     expect(told).toBe(count);
   });
 
-  it("see their listeners' exceptions as the listeners' own", async () => {
+  it("an exception in a watch listener does not affect the client", async () => {
     const thrown: unknown[] = [];
     const others = process.listeners("uncaughtException");
     process.removeAllListeners("uncaughtException");
@@ -325,7 +325,7 @@ describe("watches", () => {
     }
   });
 
-  it("whose registration was given up do not stay on the server, but for those of others on the same path", async () => {
+  it("an abandoned watch is removed from the server, unless another watcher on the path needs it", async () => {
     const said = listening();
     await zk.exists("/b", { watch: said.listener });
     server.pause("replies");
@@ -351,7 +351,7 @@ describe("watches", () => {
 });
 
 describe("close", () => {
-  it("finishes what was sent, and refuses what comes after", async () => {
+  it("close completes the calls in flight, and refuses later ones", async () => {
     const sent = zk.create("/a", "", { mode: "ephemeral" });
     const closed = zk.close();
     const late = errorOf(zk.create("/b"));
@@ -364,7 +364,7 @@ describe("close", () => {
     await zk.close();
   });
 
-  it("while suspended ends at once, and fails what waits", async () => {
+  it("close of a suspended client ends at once, and fails the waiting calls", async () => {
     server.refuseConnections(true);
     await server.dropConnections();
     await untilState(zk, "suspended");
@@ -374,14 +374,14 @@ describe("close", () => {
     expect(zk.stats).toMatchObject({ inFlight: 0, waiting: 0 });
   });
 
-  it("does not wait for a silent server for longer than it is told", async () => {
+  it("close waits no longer than its timeout for a silent server", async () => {
     server.pause();
     const read = errorOf(zk.get("/"));
     await zk.close({ timeoutMs: 50 });
     expect(await read).toMatchObject({ code: "CLOSED", outcome: "not-applied" });
   });
 
-  it("is what `await using` does", async () => {
+  it("`await using` closes the client", async () => {
     let kept: Client;
     {
       await using inner = await connect(server.connectString);
@@ -392,7 +392,7 @@ describe("close", () => {
 });
 
 describe("an ensemble", () => {
-  it("carries the session on when servers are killed, the leader among them", async () => {
+  it("a session survives when servers of the ensemble are killed, the leader among them", async () => {
     await using ensemble = await startTestEnsemble();
     await using client = await connect(ensemble.connectString, { sessionTimeoutMs: 10_000 });
     await using other = await connect(ensemble.connectString, { sessionTimeoutMs: 10_000 });
@@ -412,7 +412,7 @@ describe("an ensemble", () => {
     expect((await watch.next()).value).toMatchObject({ type: expect.stringMatching(/gap|changed/) });
   });
 
-  it("can be changed under way: a server that is not in the list is left", async () => {
+  it("a client leaves a server that is no longer in its list", async () => {
     await using ensemble = await startTestEnsemble();
     await using client = await connect(ensemble.connectString);
     const left = ensemble.servers.find(({ connectString }) => client.server?.startsWith(connectString));
@@ -427,7 +427,7 @@ describe("an ensemble", () => {
 describe("a create that is protected", () => {
   const how = { mode: "ephemeral", sequential: true, protect: true } as const;
 
-  it("is applied once although its reply is lost, and has Curator's name", async () => {
+  it("a protected create is applied once although its reply is lost, and has Curator's name", async () => {
     const lost = server.loseNextReply({ opcode: OpCode.create2, session: zk.sessionId });
     const { path, stat } = await zk.create("/member-", "me", how);
     await lost;
@@ -436,7 +436,7 @@ describe("a create that is protected", () => {
     expect((await zk.getChildren("/")).children.filter((name) => name.includes("member-"))).toEqual([path.slice(1)]);
   });
 
-  it("leaves nothing behind when it is given up", async () => {
+  it("a protected create leaves nothing behind when it is given up", async () => {
     const lost = server.loseNextReply({ opcode: OpCode.create2, session: zk.sessionId });
     server.refuseConnections(true);
     const created = zk.create("/member-", "me", { ...how, signal: AbortSignal.timeout(300) });
@@ -456,7 +456,7 @@ describe("a create that is protected", () => {
   }
 
   // kills mutation: late-reply-names
-  it("that is given up on a live connection is removed without a search", async () => {
+  it("a protected create that is given up on a live connection is removed without a search", async () => {
     const seen = operations();
     const removals: Promise<void>[] = [];
     const protect = { onGivenUp: (remove: () => Promise<void>) => void removals.push(remove()) };
@@ -469,7 +469,7 @@ describe("a create that is protected", () => {
     expect((await zk.getChildren("/")).children).toEqual(["zookeeper"]);
   });
 
-  it("shares one search with the other creates of a broken connection, and they keep their order", async () => {
+  it("a protected create shares one search with the other creates of a broken connection, and they keep their order", async () => {
     const seen = operations();
     void server.loseNextReply({ opcode: OpCode.create2, session: zk.sessionId });
     const created = await Promise.all(Array.from({ length: 50 }, () => zk.create("/member-", "", how)));
@@ -479,20 +479,20 @@ describe("a create that is protected", () => {
     expect((await zk.getChildren("/")).children).toHaveLength(51);
   });
 
-  it("keeps its own timeout while it waits for the shared search", async () => {
+  it("a protected create keeps its own timeout while it waits for the shared search", async () => {
     void server.loseNextReply({ opcode: OpCode.create2, session: zk.sessionId });
     server.refuseConnections(true);
     const error = await errorOf(zk.create("/member-", "", { ...how, timeoutMs: 300 }));
     expect(error).toMatchObject({ code: "TIMEOUT", outcome: "unknown", operation: "create" });
   });
 
-  it("refuses what is no protection before anything is sent", async () => {
+  it("a protected create refuses an invalid protect option before anything is sent", async () => {
     const wrong = { protect: "yes" } as unknown as { protect: true };
     await expect(zk.create("/a", "", wrong)).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
   });
 });
 
-it("clients of one server spread over all when there are more, and no call fails", async () => {
+it("clients of one server spread out when servers are added, and no call fails", async () => {
   await using ensemble = await startTestEnsemble();
   const [first] = ensemble.servers.map(({ connectString }) => connectString) as [string];
   const clients = await Promise.all(Array.from({ length: 12 }, () => connect(first)));
@@ -505,7 +505,7 @@ it("clients of one server spread over all when there are more, and no call fails
   expect(used.size).toBeGreaterThan(1);
 });
 
-it("a name of the DNS stands for the servers that it has at the time", async () => {
+it("a DNS name stands for the servers that it currently resolves to", async () => {
   await using ensemble = await startTestEnsemble();
   const asked: string[] = [];
   let servers = ensemble.servers.slice(0, 1);
@@ -528,7 +528,7 @@ it("a name of the DNS stands for the servers that it has at the time", async () 
 });
 
 describe("a function that gives the servers", () => {
-  it("is asked before each round", async () => {
+  it("a function that gives the servers is called before each round of attempts", async () => {
     let asked = 0;
     await using client = await connect(() => {
       asked++;
@@ -542,7 +542,7 @@ describe("a function that gives the servers", () => {
     expect(() => client.updateServers("other")).toThrow(expect.objectContaining({ code: "BAD_ARGUMENTS" }));
   });
 
-  it("that never answers is given up in time, or by the signal", async () => {
+  it("connect times out or is aborted if the function that gives the servers never resolves", async () => {
     const never = () => new Promise<string>(() => {});
     expect(await errorOf(connect(never, { connectTimeoutMs: 20 }))).toMatchObject({ code: "CONNECTION_LOSS" });
     const controller = new AbortController();
@@ -552,7 +552,7 @@ describe("a function that gives the servers", () => {
   });
 });
 
-it("asks the next server for what events have told, and to set watches again from what replies have told", async () => {
+it("a reconnect sends the highest zxid of any event, and restores watches from the zxid of the last reply", async () => {
   const greetings: bigint[] = [];
   const relative: bigint[] = [];
   await using fake = await FakeServer.start(async (peer, index) => {
@@ -578,7 +578,7 @@ it("asks the next server for what events have told, and to set watches again fro
   expect(relative).toEqual([5n]);
 });
 
-it("shows where it is connected when it is printed, and no secrets", async () => {
+it("a printed client shows its server, and no secrets", async () => {
   await using own = await connect(server.connectString, { auth: [{ scheme: "digest", credentials: "ann:hidden" }] });
   const shown = inspect({ own }, { depth: 10 });
   expect(shown).toMatch(/Client \{ connected, 127\.0\.0\.1:\d+ .*session 0x[0-9a-f]{16} \}/);

@@ -54,7 +54,7 @@ afterEach(async () => {
   await once(proxy, "close");
 });
 
-it("talks TLS with certificates on both sides, to a name or to an address", async () => {
+it("a TLS client uses certificates on both sides, with a host name or an address", async () => {
   for (const host of ["localhost", "127.0.0.1"]) {
     await using zk = await connect(`${host}:${port}`, {
       tls: { ca: authority.cert, ...authority.issue(`of ${host}`) },
@@ -66,7 +66,7 @@ it("talks TLS with certificates on both sides, to a name or to an address", asyn
   }
 });
 
-it("asks for options at each connection, so that renewed certificates are used", async () => {
+it("a TLS client loads its options for each connection, so that renewed certificates are used", async () => {
   let asked = 0;
   const tls = async () => ({ ca: authority.cert, ...authority.issue(`number ${++asked}`) });
   await using zk = await connect(`localhost:${port}`, { tls });
@@ -86,26 +86,26 @@ it.each([
     () => ({ ca: certificateAuthority("another").cert, ...authority.issue("c") }),
   ],
   ["that asks for a certificate and gets none", () => ({ ca: authority.cert })],
-])("does not talk to a server %s", async (_, tls) => {
+])("a TLS client refuses a server %s", async (_, tls) => {
   const error = await errorOfTrying(`localhost:${port}`, { tls: tls() });
   expect(error).toMatchObject({ code: "CONNECTION_LOSS", cause: expect.any(Error) });
   expect(String(error)).toMatch(/certificate|alert|closed/i);
   expect(clients).toEqual([]);
 });
 
-it("does not talk to a server whose certificate is for another name", async () => {
+it("a TLS client refuses a server whose certificate is for another name", async () => {
   const tls = { ca: authority.cert, ...authority.issue("c"), servername: "elsewhere.example" };
   const error = await errorOfTrying(`localhost:${port}`, { tls });
   expect(String(error)).toContain("does not match");
 });
 
-it("fails connect with the reason if the options cannot be loaded", async () => {
+it("a TLS client fails connect with the reason if the options cannot be loaded", async () => {
   const tls = () => Promise.reject(new Error("no such file"));
   const error = await errorOfTrying(`localhost:${port}`, { tls });
   expect(String(error)).toContain("no such file");
 });
 
-it("says that a server talks no TLS", async () => {
+it("a TLS client reports a server that does not speak TLS", async () => {
   const error = await errorOf(connect(server.connectString, { tls: { ca: authority.cert }, connectTimeoutMs: 100 }));
   expect(error).toMatchObject({ code: "CONNECTION_LOSS" });
 });

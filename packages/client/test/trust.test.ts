@@ -103,14 +103,14 @@ describe("a session is not relied on any more when its server may have ended it"
         [1045, "both", 9000],
       ],
     ],
-  ])("although %s", async (_, faults) => {
+  ])("a client stops relying on a session that may have expired, although %s", async (_, faults) => {
     const { states, wrong } = await run(faults, 2);
     expect(wrong).toEqual([]);
     expect(states[0]).toBe("suspended");
     expect(states.at(-1)).toBe("connected");
   });
 
-  it("whatever breaks, stalls, sleeps and comes late, and is taken up again afterwards", async () => {
+  it("a client never relies on an expired session under random faults, and recovers afterwards", async () => {
     // A suspend is undetectable if the wall clock is set back by its length meanwhile, so here the clock is only set
     // forward.
     const fault = fc.tuple(
@@ -130,7 +130,7 @@ describe("a session is not relied on any more when its server may have ended it"
 });
 
 describe("a server that falls silent", () => {
-  it("is left before the session's timeout is over, and the session is given up after it", async () => {
+  it("a client leaves a silent server before the session timeout, and expires the session after it", async () => {
     const silentMs = 1000;
     const { changes } = await run([[silentMs, "both", 4 * TIMEOUT_MS]], 2);
     const [suspended, expired, connecting] = changes;
@@ -142,7 +142,7 @@ describe("a server that falls silent", () => {
 });
 
 describe("connect", () => {
-  it("takes the answer that came in time although the process was held up until later", async () => {
+  it("connect accepts a reply that arrived in time although the process was paused past the timeout", async () => {
     const world = new World(TIMEOUT_MS, 1);
     const connecting = connectIn(world.environment, "server", { connectTimeoutMs: 500 });
     world.at(10, () => world.hold(1000));
@@ -158,7 +158,7 @@ describe("a session goes on", () => {
     ["when the machine slept for less than the timeout", [[1000, "asleep", 1900]]],
     ["when the client moves to another server", [[1000, "move", 0]]],
     ["when the wall clock is put back", [[1000, "wall", -100_000]]],
-  ])("%s", async (_, faults) => {
+  ])("a session survives %s", async (_, faults) => {
     const { states, answers } = await run(faults);
     expect(states).toEqual([]);
     expect(answers).toBeGreaterThan(3);

@@ -31,7 +31,7 @@ async function untilClosed({ connectionManager }: Client): Promise<void> {
   while (connectionManager.state !== -2) await once(connectionManager, "state");
 }
 
-it("has the same exports, constants and methods", () =>
+it("like the original, the package has the same exports, constants and methods", () =>
   compare(async (program) => {
     const { zookeeper } = program;
     program.note(Object.keys(zookeeper).sort());
@@ -52,7 +52,7 @@ it("has the same exports, constants and methods", () =>
     program.note(client.getSessionId(), client.getSessionPassword(), client.getSessionTimeout());
   }));
 
-it("creates, reads, changes and removes znodes", () =>
+it("like the original, the package creates, reads, changes and removes znodes", () =>
   compare(async (program) => {
     const { CreateMode, ACL } = program.zookeeper;
     const client = await program.connected({ sessionTimeout: 20_000 });
@@ -108,7 +108,7 @@ it("creates, reads, changes and removes znodes", () =>
     for (const [method, ...args] of steps) await program.call(client, method, ...args);
   }));
 
-it("throws at the same wrong arguments", () =>
+it("like the original, the package throws on the same invalid arguments", () =>
   compare(async (program) => {
     const client = await program.connected();
     for (const path of [undefined, 7, "", "a", "/a/", "//a", "/a//b", "/.", "/a/..", "/./a", "/...", "/.a"])
@@ -148,7 +148,7 @@ it("throws at the same wrong arguments", () =>
       );
   }));
 
-it("applies ACLs, with credentials from before and after connecting", () =>
+it("like the original, the package applies ACLs, with credentials from before and after connecting", () =>
   compare(async (program) => {
     const { ACL, Id, Permission } = program.zookeeper;
     const ann = program.client();
@@ -168,7 +168,7 @@ it("applies ACLs, with credentials from before and after connecting", () =>
     for (const client of [ann, bob]) await program.call(client, "getACL", "/ann");
   }));
 
-it("commits transactions, and reports each operation of a failed one", () =>
+it("like the original, the package commits transactions, and reports each operation of a failed one", () =>
   compare(async (program) => {
     const client = await program.connected();
     const begin = () => client.transaction();
@@ -180,7 +180,7 @@ it("commits transactions, and reports each operation of a failed one", () =>
     await program.call(client, "getData", "/a");
   }));
 
-it("keeps paths below a chroot", () =>
+it("like the original, the package keeps paths below a chroot", () =>
   compare(async (program) => {
     await program.call(await program.connected({}, ",/"), "mkdirp", "/my/app");
     const client = await program.connected({}, "/my/app");
@@ -190,7 +190,7 @@ it("keeps paths below a chroot", () =>
     await program.call(client, "listSubTreeBFS", "/");
   }));
 
-it("calls each watcher once for each kind of watch", () =>
+it("like the original, the package calls each watcher once for each kind of watch", () =>
   compare(async (program) => {
     const client = await program.connected();
     const [one, two] = [program.watcher("one"), program.watcher("two")];
@@ -206,7 +206,7 @@ it("calls each watcher once for each kind of watch", () =>
     await program.call(client, "remove", "/a");
   }));
 
-it("keeps the order of callbacks and events among pipelined calls", async () => {
+it("like the original, the package keeps the order of callbacks and events among pipelined calls", async () => {
   const path = fc.constantFrom("/a", "/b", "/a/c");
   const method = fc.constantFrom("create", "remove", "setData", "getData", "exists", "getChildren", "getACL", "commit");
   const steps = fc.sample(fc.tuple(method, path, fc.integer({ min: 0, max: 2 })), 1500);
@@ -228,7 +228,7 @@ it("keeps the order of callbacks and events among pipelined calls", async () => 
   });
 });
 
-it("queues calls before connect, answers those before close, and refuses later ones", () =>
+it("like the original, the package queues calls before connect, answers those before close, and refuses later ones", () =>
   compare(async (program) => {
     const client = program.client();
     const data = bytes("first");
@@ -245,7 +245,7 @@ it("queues calls before connect, answers those before close, and refuses later o
     await program.call(await program.connected(), "exists", "/a");
   }));
 
-it("fails a call whose reply is lost, reconnects, and keeps its watches", () =>
+it("like the original, the package fails a call whose reply is lost, reconnects, and keeps its watches", () =>
   compare(async (program) => {
     const client = await program.connected();
     await program.call(client, "exists", "/b", program.watcher("kept"));
@@ -254,7 +254,7 @@ it("fails a call whose reply is lost, reconnects, and keeps its watches", () =>
     await program.call(client, "create", "/b");
   }));
 
-it("repeats such a call with the option retries", () =>
+it("like the original, the package repeats a call whose reply is lost with the option retries", () =>
   compare(async (program) => {
     const client = await program.connected({ retries: 1 });
     // The gate cannot lose the reply to the original's first request, whose xid is 0.
@@ -264,7 +264,7 @@ it("repeats such a call with the option retries", () =>
     await program.call(client, "exists", "/a");
   }));
 
-it("reports an expired session, and refuses calls afterwards", () =>
+it("like the original, the package reports an expired session, and refuses calls afterwards", () =>
   compare(async (program) => {
     const client = await program.connected();
     await program.call(client, "create", "/mine", 1);
@@ -281,7 +281,7 @@ it("reports an expired session, and refuses calls afterwards", () =>
     );
   }));
 
-it("reports credentials that the server refuses", () =>
+it("like the original, the package reports credentials that the server refuses", () =>
   compare(async (program) => {
     const client = await program.connected();
     client.addAuthInfo("unknown", bytes("x"));
@@ -289,7 +289,7 @@ it("reports credentials that the server refuses", () =>
     await program.call(client, "exists", "/");
   }));
 
-it("resumes another client's session, and reports a wrong password as an expiry", () =>
+it("like the original, the package resumes another client's session, and reports a wrong password as an expiry", () =>
   compare(async (program) => {
     const first = await program.connected();
     const sessionId = first.getSessionId();
@@ -309,7 +309,7 @@ it("resumes another client's session, and reports a wrong password as an expiry"
     program.note(second.getSessionId().equals(sessionId));
   }));
 
-it.for(["connected", "state"])("lets a listener of %s close the client", (event) =>
+it.for(["connected", "state"])("like the original, the package lets a listener of %s close the client", (event) =>
   compare(async (program) => {
     const client = program.client();
     client.once(event, () => client.close());
@@ -319,7 +319,7 @@ it.for(["connected", "state"])("lets a listener of %s close the client", (event)
   }),
 );
 
-it("reports an expiry when a listener connects the closed client again", () =>
+it("like the original, the package reports an expiry when a listener connects the closed client again", () =>
   compare(async (program) => {
     const client = await program.connected({ spinDelay: 1 });
     client.once("disconnected", () => setImmediate(() => client.connect()));
@@ -328,7 +328,7 @@ it("reports an expiry when a listener connects the closed client again", () =>
     await untilClosed(client);
   }));
 
-it("lets a listener of expired close the client and connect another", () =>
+it("like the original, the package lets a listener of expired close the client and connect another", () =>
   compare(async (program) => {
     const client = await program.connected();
     const next = new Promise<Client>((resolve) =>
@@ -347,7 +347,7 @@ it.for(
   (["disconnected", "state"] as const).flatMap((event) =>
     (Object.keys(DELAYS) as (keyof typeof DELAYS)[]).map((when) => [event, when] as const),
   ),
-)("ends up connected when a listener of %s replaces the client %s, during an outage", ([event, when]) =>
+)("like the original, the package ends up connected when a listener of %s replaces the client %s, during an outage", ([event, when]) =>
   compare(async (program) => {
     const { zookeeper, server } = program;
     const clients: Client[] = [];

@@ -45,7 +45,7 @@ it.for([
   expect(errorsOf(...files)).toEqual([]);
 });
 
-it("declares what @types/node-zookeeper-client lacks, and the files below lib", () => {
+it("the package declares what @types/node-zookeeper-client lacks, and the files below lib", () => {
   const file = join(projectWith(OURS), "program.cts");
   const program = `
     import { ACL, type Client, type Exception, Id } from "node-zookeeper-client";
@@ -63,7 +63,7 @@ it("declares what @types/node-zookeeper-client lacks, and the files below lib", 
   expect(errorsOf(file)).toEqual([]);
 });
 
-it("has the original's files below lib, with the objects of the main module", async () => {
+it("the package has the original's files below lib, with the objects of the main module", async () => {
   const program = `
     const zookeeper = require("node-zookeeper-client");
     const lib = (name) => require("node-zookeeper-client/lib/" + name);

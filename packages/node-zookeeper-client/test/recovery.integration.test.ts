@@ -37,7 +37,7 @@ async function untilGivenUp(client: Client): Promise<void> {
   await vi.waitFor(() => expect(inner()).not.toBe(first));
 }
 
-it("notices a silent connection, and keeps session, calls and watches through an outage longer than its timeout", async () => {
+it("the client notices a silent connection, and keeps session, calls and watches through an outage longer than its timeout", async () => {
   const { server, gate, other, client } = await behindGate();
   const events: string[] = [];
   const watcher = (event: Event) => events.push(`${event}`);
@@ -79,7 +79,7 @@ it("notices a silent connection, and keeps session, calls and watches through an
   await vi.waitFor(() => expect(events).toEqual(["NODE_DATA_CHANGED[3]@/later", "NODE_CHILDREN_CHANGED[4]@/later"]));
 });
 
-it("fails the waiting calls if the server has expired the session meanwhile", async () => {
+it("the client fails the waiting calls if the server has expired the session meanwhile", async () => {
   const { server, gate, client } = await behindGate();
   gate.refuseConnections(true);
   await Promise.all([once(client, "disconnected"), gate.dropConnections()]);
@@ -90,7 +90,7 @@ it("fails the waiting calls if the server has expired the session meanwhile", as
   expect(await waiting).toMatchObject([{ code: Exception.SESSION_EXPIRED }]);
 });
 
-it("ends a close without a connection with `disconnected`, and fails the waiting calls", async () => {
+it("the client ends a close without a connection with `disconnected`, and fails the waiting calls", async () => {
   const server = await serve();
   const client = await connected(server.connectString);
   await Promise.all([once(client, "disconnected"), server.kill()]);
@@ -100,7 +100,7 @@ it("ends a close without a connection with `disconnected`, and fails the waiting
   expect(await waiting).toMatchObject([{ code: Exception.CONNECTION_LOSS }]);
 });
 
-it("lists and removes a subtree of any depth", async () => {
+it("the client lists and removes a subtree of any depth", async () => {
   const client = await connected((await serve()).connectString);
   for (const path of ["/a/b/c", "/a/d"]) await call(client, "mkdirp", path);
   const [, paths] = (await call(client, "listSubTreeBFS", "/a")) as [null, string[]];
@@ -111,14 +111,14 @@ it("lists and removes a subtree of any depth", async () => {
   ]);
 });
 
-it("answers more calls before a close than may be in flight", async () => {
+it("the client answers more calls before a close than may be in flight", async () => {
   const client = await connected((await serve()).connectString);
   const calls = Array.from({ length: 1500 }, () => call(client, "exists", "/none"));
   client.close();
   expect(new Set((await Promise.all(calls)).flat())).toEqual(new Set([null]));
 });
 
-it("ignores connect while it runs, and reports an expiry for connect after close", async () => {
+it("the client ignores connect while it runs, and reports an expiry for connect after close", async () => {
   const client = await connected((await serve()).connectString, { spinDelay: 1 });
   const id = client.getSessionId();
   client.connect();
@@ -130,13 +130,13 @@ it("ignores connect while it runs, and reports an expiry for connect after close
   await once(client, "expired");
 });
 
-it("gives a callback the error codes that are newer than node-zookeeper-client", async () => {
+it("the client gives a callback the error codes that are newer than node-zookeeper-client", async () => {
   const server = await serve({ enforceAuthSchemes: ["digest"] });
   const [error] = await call(await connected(server.connectString), "create", "/a");
   expect(error).toMatchObject({ code: -124, name: "AUTH_REQUIRED", cause: { code: "AUTH_REQUIRED" } });
 });
 
-it("connects with TLS and SASL", async () => {
+it("the client connects with TLS and SASL", async () => {
   const validity = { from: new Date(Date.now() - 86_400_000), to: new Date(Date.now() + 86_400_000) };
   const authority = createAuthority({ commonName: "CA", ...validity });
   const { cert, key } = pemPair(issue(authority, { commonName: "server", hosts: ["127.0.0.1"], ...validity }));
@@ -158,7 +158,7 @@ it("connects with TLS and SASL", async () => {
   expect(await call(client, "create", "/a")).toEqual([null, "/a"]);
 });
 
-it("reports the close of a client that never connected only to the listeners that wait for it", async () => {
+it("the client reports the close of a client that never connected only to the listeners that wait for it", async () => {
   const server = await serve();
   server.refuseConnections(true);
   const client = createClient(server.connectString);

@@ -19,7 +19,7 @@ const UNDER_LEASE: Readonly<Record<string, (zk: Client, begin: (lease: Lease) =>
   selector: (zk, begin) => new LeaderSelector(zk, "/a", async (lease) => begin(lease), {}).run(),
 };
 
-it.each(Object.keys(UNDER_LEASE))("what a %s guards never begins under a lease that is lost already", async (name) => {
+it.each(Object.keys(UNDER_LEASE))("work under a %s never begins with a lease that is already lost", async (name) => {
   const zk = await (await worldOfTest()).client();
   const begun: boolean[] = [];
   for (let turns = 0; turns < TURNS; turns++) {

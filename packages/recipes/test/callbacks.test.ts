@@ -24,7 +24,7 @@ it.each(["discardAll", "restoreAll"] as const)(
   },
 );
 
-it("a promise or a missing result is refused, and nothing is stored", async () => {
+it("a callback's promise or missing result is refused, and nothing is stored", async () => {
   const zk = await (await worldOfTest()).client();
   const json = { codec: recipes.jsonCodec() };
   const forgetful = { codec: { encode: (() => {}) as never, decode: String as never } };
@@ -57,7 +57,7 @@ it("a provider refuses an asynchronous filter", async () => {
   expect(() => provider.get()).toThrow("is a promise");
 });
 
-it("a recipe stores the bytes that it was given, whatever the caller does with them afterwards", async () => {
+it("a recipe stores the bytes that it was given, even if the caller changes them afterwards", async () => {
   const zk = await (await worldOfTest()).client();
   const data = Buffer.from("given");
   const queue = new recipes.Queue(zk, "/q");

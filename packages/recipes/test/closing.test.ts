@@ -31,7 +31,7 @@ import {
 } from "../src/index.ts";
 import { startWorld } from "./world.ts";
 
-it("closes and releases within limits without a connection, and what was left goes when there is one", async () => {
+it("close and release end in time without a connection, and their znodes are deleted after a reconnect", async () => {
   await using world = await startWorld();
   const zk = await world.client();
   const latch = new LeaderLatch(zk, "/latch");
@@ -145,7 +145,7 @@ const WAITING: Readonly<Record<string, (zk: Client, blocker: Client) => Promise<
 };
 
 describe.each(Object.keys(WAITING))("after its client was closed, nothing waits: %s", (name) => {
-  it.each(["with a connection", "without one"])("%s", async (how) => {
+  it.each(["with a connection", "without one"])("waiting calls end after the client was closed %s", async (how) => {
     await using world = await startWorld();
     const [zk, blocker] = [await world.client(), await world.client()];
     const waiting = (await WAITING[name]?.(zk, blocker)) ?? [];
@@ -172,7 +172,7 @@ describe.each(Object.keys(WAITING))("after its client was closed, nothing waits:
 });
 
 describe("after the session of a client that does not renew it has expired", () => {
-  it.each(Object.keys(WAITING))("nothing waits: %s", async (name) => {
+  it.each(Object.keys(WAITING))("waiting calls end when the session expires and is not renewed: %s", async (name) => {
     await using world = await startWorld();
     const [zk, blocker] = [await world.client({ renewSession: false }), await world.client()];
     const waiting = (await WAITING[name]?.(zk, blocker)) ?? [];
@@ -184,7 +184,7 @@ describe("after the session of a client that does not renew it has expired", () 
   });
 
   // kills mutation: persist-ends
-  it("new calls fail with the reason", async () => {
+  it("new calls fail with the reason after a session has expired that is not renewed", async () => {
     await using world = await startWorld();
     const zk = await world.client({ renewSession: false });
     await world.server.expireSession(zk.sessionId);
@@ -204,7 +204,7 @@ describe("after the session of a client that does not renew it has expired", () 
   });
 });
 
-it("puts one listener on a signal, however many wait with it", async () => {
+it("recipes add one listener to a signal, however many calls wait with it", async () => {
   await using world = await startWorld();
   const [zk, blocker] = [await world.client(), await world.client()];
   await new Mutex(blocker, "/lock").acquire();

@@ -32,7 +32,7 @@ const TEST_MS = 120_000;
 
 /** An external server cannot be killed by these tests. */
 describe.runIf(canRestart)("while servers are killed and started", () => {
-  it("a mutex has one holder at a time, with tokens that ascend", { timeout: TEST_MS }, async () => {
+  it("a mutex has one holder at a time and ascending tokens while servers restart", { timeout: TEST_MS }, async () => {
     await underKills(async (clients, isOver) => {
       const holders = new Holders();
       const turns = await Promise.all(
@@ -48,7 +48,7 @@ describe.runIf(canRestart)("while servers are killed and started", () => {
     });
   });
 
-  it("a latch has one leader at a time, and the next ones lead in turn", { timeout: TEST_MS }, async () => {
+  it("a latch has one leader at a time, and participants lead in turn, while servers restart", { timeout: TEST_MS }, async () => {
     await underKills(async (clients, isOver) => {
       const holders = new Holders();
       const turns = await Promise.all(
@@ -64,7 +64,7 @@ describe.runIf(canRestart)("while servers are killed and started", () => {
     });
   });
 
-  it("a queue loses no acknowledged item, and its consumers see each", { timeout: TEST_MS }, async () => {
+  it("a queue loses no acknowledged item, and its consumers see each, while servers restart", { timeout: TEST_MS }, async () => {
     await underKills(async ([producer, ...consumers], isOver) => {
       const open = (client: Client) => new Queue(client, "/queue", { codec: textCodec });
       const stop = new AbortController();
@@ -83,7 +83,7 @@ describe.runIf(canRestart)("while servers are killed and started", () => {
     });
   });
 
-  it("a counter counts each once", { timeout: TEST_MS }, async () => {
+  it("a counter applies each increment once while servers restart", { timeout: TEST_MS }, async () => {
     await underKills(async (clients, isOver) => {
       let unknown = 0;
       const values: number[] = [];
@@ -105,7 +105,7 @@ describe.runIf(canRestart)("while servers are killed and started", () => {
     });
   });
 
-  it("a cache of a tree is equal to it in the end", { timeout: TEST_MS }, async () => {
+  it("a tree cache ends up equal to the tree after servers have restarted", { timeout: TEST_MS }, async () => {
     await underKills(async ([writer, reader, other], isOver) => {
       await writer.create("/tree");
       await using cache = new TreeCache(reader, "/tree");
@@ -127,7 +127,7 @@ describe.runIf(canRestart)("while servers are killed and started", () => {
     });
   });
 
-  it("a registered service stays registered, and others come and go", { timeout: TEST_MS }, async () => {
+  it("a service stays registered, and others come and go, while servers restart", { timeout: TEST_MS }, async () => {
     await underKills(async ([one, two, reader], isOver) => {
       await using stable = new ServiceDiscovery(one, "/services");
       await using changing = new ServiceDiscovery(two, "/services");
@@ -150,7 +150,7 @@ describe.runIf(canRestart)("while servers are killed and started", () => {
     });
   });
 
-  it("a transaction is committed by all or by none", { timeout: TEST_MS }, async () => {
+  it("a transaction is committed by all participants or by none while servers restart", { timeout: TEST_MS }, async () => {
     await underKills(async ([client, ...others], isOver) => {
       const done = new Map<string, Set<string>>();
       const note = (id: string, what: string) => void (done.get(id) ?? done.set(id, new Set()).get(id))?.add(what);
@@ -183,7 +183,7 @@ describe.runIf(canRestart)("while servers are killed and started", () => {
     });
   });
 
-  it("a log has dense positions, and its followers see each entry once", { timeout: TEST_MS }, async () => {
+  it("a log has dense positions, and its readers see each entry once, while servers restart", { timeout: TEST_MS }, async () => {
     await underKills(async ([reader, ...writers], isOver) => {
       const open = (client: Client) =>
         new Log<string>(client, "/log", { segmentEntries: 20, codec: jsonCodec<string>() });

@@ -20,7 +20,7 @@ const HELD = [
   "an item is worked off at least once",
 ];
 
-it(`no two hold what one may hold while one way is broken (seed ${SEED})`, { timeout: 120_000 }, async () => {
+it(`leases stay exclusive during one-way partitions (seed ${SEED})`, { timeout: 120_000 }, async () => {
   const { server, client } = await worldOfTest();
   const gates = await Promise.all([1, 2, 3].map(() => startTestGate({ server: server.port })));
   const clients = await Promise.all(

@@ -66,7 +66,7 @@ it.each(families)("the README's example runs and prints what it says: $name", as
   }
 });
 
-it("the README names every class that there is", () => {
+it("the README names every exported class", () => {
   const classes = Object.entries(recipes).filter(
     ([name, value]) =>
       typeof value === "function" &&

@@ -79,7 +79,7 @@ const USES: Readonly<Record<string, (zk: Client) => Promise<unknown>>> = {
   },
 };
 
-it.each(Object.keys(USES))("work where the globals are those of a page: %s", async (name) => {
+it.each(Object.keys(USES))("recipes work with the globals of a browser page: %s", async (name) => {
   const zk = await (await worldOfTest()).client();
   Object.assign(globalThis, {
     Uint8Array: runInNewContext("Uint8Array"),

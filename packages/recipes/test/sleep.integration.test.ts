@@ -19,7 +19,7 @@ const AWAKE_MS = 800;
 const END_MS = 90_000;
 
 it.runIf(canRestart)(
-  `keeps every promise in a process that sleeps longer than its sessions last (seed ${SEED})`,
+  `every recipe keeps its guarantees in a process that is suspended for longer than its sessions last (seed ${SEED})`,
   { timeout: SLEEPS * 10_000 + END_MS + 60_000 },
   async () => {
     const { server, children } = await worldOfTest();

@@ -229,8 +229,8 @@ async function onFakeClock(ms: number, work: () => Promise<unknown>): Promise<vo
   }
 }
 
-describe.each(Object.keys(OUTAGES))("%s", (outage) => {
-  it("everything stops within its limit", async () => {
+describe.each(Object.keys(OUTAGES))("outage: %s", (outage) => {
+  it("every recipe stops within its time limit during an outage", async () => {
     const { server, client } = await worldOfTest();
     const begun = Object.entries(RUNNING).map(async ([name, run], at) => {
       const zk = await client();
@@ -247,7 +247,7 @@ describe.each(Object.keys(OUTAGES))("%s", (outage) => {
     expect([...late]).toEqual([]);
   });
 
-  it("what one program holds takes no longer together than one thing alone", async () => {
+  it("stopping all recipes of one program takes no longer than stopping one", async () => {
     const { server, client } = await worldOfTest();
     const zk = await client();
     const leases = await Promise.all(["/a", "/b", "/c", "/d"].map((path) => new Mutex(zk, path).acquire()));
@@ -262,7 +262,7 @@ describe.each(Object.keys(OUTAGES))("%s", (outage) => {
     expect(released).toBe(leases.length);
   });
 
-  it("a znode that no session takes along is not left in silence", async () => {
+  it("closing a persistent znode during an outage fails with TIMEOUT", async () => {
     const { server, client } = await worldOfTest();
     const node = new PersistentNode(await client(), "/node", { mode: "persistent" });
     await node.ready();
@@ -271,7 +271,7 @@ describe.each(Object.keys(OUTAGES))("%s", (outage) => {
   });
 });
 
-it("what was left behind goes when there is a connection again, and the next release waits for its own", async () => {
+it("leftover znodes are deleted after a reconnect, and the next release waits for its own znode", async () => {
   const { server, client, children } = await worldOfTest();
   const zk = await client();
   const mutex = new Mutex(zk, "/lock");
@@ -284,7 +284,7 @@ it("what was left behind goes when there is a connection again, and the next rel
   expect(await children("/lock")).toEqual([]);
 });
 
-it("a release with a time limit of its own says that the znode is still there", async () => {
+it("a release with its own timeout reports that the znode still exists", async () => {
   const { server, client } = await worldOfTest();
   const lease = await new Mutex(await client(), "/lock").acquire();
   server.pause();

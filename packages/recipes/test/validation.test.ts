@@ -122,7 +122,7 @@ function refusal(text: string) {
   return expect.objectContaining({ code: "BAD_ARGUMENTS", message: expect.stringContaining(text) });
 }
 
-it("the table has every recipe that takes a client, a path and options", () => {
+it("the validation table has every recipe that takes a client, a path and options", () => {
   const others = /^(Base|QueueLock|ReadLock|WriteLock|ServiceCache|ServiceProvider|MultiLock|HashRing|Party)|Error$/;
   const classes = Object.keys(recipes).filter((name) => /^[A-Z]/.test(name) && !others.test(name));
   expect(Object.keys(RECIPES).sort()).toEqual(classes.sort());
@@ -175,7 +175,7 @@ it("a queue refuses what only another kind of queue can do", async () => {
   await Promise.all(refused.map((call) => expect(call).rejects.toEqual(refusal("is not an option"))));
 });
 
-it("options beside a job's context count, and the context's own id does not", async () => {
+it("options beside a job's context apply, and the context's own id is ignored", async () => {
   const jobs = new recipes.JobQueue(zk, "/context", { codec: recipes.textCodec });
   const next = new recipes.JobQueue(zk, "/context-next", { codec: recipes.textCodec });
   await jobs.add("first", { jobId: "first" });
@@ -228,7 +228,7 @@ it("a SharedCount may stand for the limit of a Semaphore", async () => {
   expect(await semaphore.tryAcquire()).toBeUndefined();
 });
 
-it("an item that is no bytes needs a codec", async () => {
+it("an item that is not bytes needs a codec", async () => {
   await expect(new recipes.Queue(zk, "/a").offer({} as never)).rejects.toEqual(refusal("jsonCodec"));
 });
 

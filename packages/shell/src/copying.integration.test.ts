@@ -51,7 +51,7 @@ afterEach(async () => {
 });
 
 describe("cp", () => {
-  it("copies data, ACLs and counters exactly, leaves ephemerals out, and does nothing the second time", async () => {
+  it("cp copies data, ACLs and counters exactly, leaves ephemerals out, and does nothing the second time", async () => {
     await using heard = openShell(here.connectString);
     const to = `zk://${there.connectString}/to`;
     expect(await heard.says(`cp /from ${to}`)).toMatch(/: 10 created, 0 changed, .* 1 ephemeral left out\.\n$/);
@@ -64,7 +64,7 @@ describe("cp", () => {
     expect((await zk.create("/to/queue/item-", "", { sequential: true })).path).toBe("/to/queue/item-0000000003");
   });
 
-  it("writes a file that reads back the same, and that people may format and reorder", async () => {
+  it("cp writes a file that reads back the same, also after it is reformatted and reordered", async () => {
     await using heard = openShell(here.connectString);
     await heard.says(`cp /from ${file}`);
     const document = JSON.parse(readFileSync(file, "utf8"));
@@ -77,7 +77,7 @@ describe("cp", () => {
     ).toMatch(/^Copied .* 10 created.*\n$/);
   });
 
-  it("takes quotas along, once the subtree has what they count", async () => {
+  it("cp copies quotas after the znodes that they count", async () => {
     await using heard = openShell(here.connectString);
     await using other = openShell(there.connectString);
     await heard.says("setquota -N 5 /from/queue", "setquota -b 100 /from/queue", "setquota -n 1 /from/null");
@@ -94,14 +94,14 @@ describe("cp", () => {
     await other.says("delquota /to/queue");
   });
 
-  it("takes an ACL that names somebody twice for what it is", async () => {
+  it("cp accepts an ACL with a duplicate entry", async () => {
     const twice = { perms: 31, scheme: "world", id: "anyone" };
     await session.setAcl("/from/empty", [twice, twice]);
     await using heard = openShell(here.connectString);
     expect(await heard.says("cp /from/empty /to", "diff /from/empty /to")).toMatch(/^Copied .*\n$/);
   });
 
-  it("says what it would do, and deletes what the source does not have only when it is told to", async () => {
+  it("cp has a dry run, and deletes znodes that the source lacks only on request", async () => {
     await using heard = openShell(here.connectString);
     await heard.says(
       "cp /from /to",
@@ -119,7 +119,7 @@ describe("cp", () => {
     expect(await heard.says("diff /from /to")).toBe("");
   });
 
-  it("goes on after lost connections, with nothing missing and nothing twice", async () => {
+  it("cp continues after lost connections, with nothing missing and nothing twice", async () => {
     await session.transaction().create("/many").commit();
     await Promise.all(Array.from({ length: 2000 }, (_, at) => session.create(`/many/n${at}`, `${at}`)));
     await using heard = openShell(here.connectString);
@@ -134,7 +134,7 @@ describe("cp", () => {
     await session.deleteRecursive("/many");
   });
 
-  it("deletes nothing below what it may not read at the source", async () => {
+  it("cp deletes nothing below what it may not read at the source", async () => {
     await using heard = openShell(here.connectString);
     await heard.says("cp /from /to", "setAcl /from/closed world:anyone:a");
     expect(await heard.says("cp --delete /from /to")).toContain("/closed: the source cannot be read");
@@ -142,7 +142,7 @@ describe("cp", () => {
     expect(await session.exists("/to/closed/a")).toBeDefined();
   });
 
-  it("refuses a copy into itself, and files that were cut off or changed by mistake, with their place", async () => {
+  it("cp refuses a copy into itself, and truncated or corrupt files with the position of the error", async () => {
     await using heard = openShell(here.connectString);
     expect(await heard.says("cp /from /from/copy")).toContain("one contains the other");
     await heard.says(`cp /from ${file}`);
@@ -163,7 +163,7 @@ describe("cp", () => {
     expect(await refused(text + text)).toContain("there is text after the end of the tree");
   });
 
-  it.each([0, 2])("reads a file in UTF-16 and refuses one in Windows-1252, with an indent of %i", async (indent) => {
+  it.each([0, 2])("cp reads a file in UTF-16 and refuses one in Windows-1252, with an indent of %i", async (indent) => {
     await using heard = openShell(here.connectString);
     const inLines = '{"format":"rookery-tree","znodes":[\r\n{"path":"/","data":"Köln"}\r\n]}';
     const text = indent === 0 ? inLines : JSON.stringify(JSON.parse(inLines), undefined, indent);
@@ -191,7 +191,7 @@ describe("an ACL whose password hashes the server masks", () => {
     return () => Promise.all([source.stop(), target.stop()]);
   });
 
-  it.each(["cp", "cp --dry-run"])("fails %s, and a second run with the password copies it", async (command) => {
+  it.each(["cp", "cp --dry-run"])("an ACL with masked password hashes fails %s, and a second run with the password copies it", async (command) => {
     await using reader = openShell(source.connectString);
     expect(await reader.says(`${command} /orders ${to}`)).toContain(`/a: the source cannot be read: ${MASKED}`);
     expect(reader.shell.exitCode).toBe(1);
@@ -200,7 +200,7 @@ describe("an ACL whose password hashes the server masks", () => {
     expect(await owner.says(ADDAUTH, "set /orders/a two")).toBe("");
   });
 
-  it("fails an export, and no server gets the masks of that file", async () => {
+  it("an ACL with masked password hashes fails an export, and no server gets the masks of that file", async () => {
     await using reader = openShell(source.connectString);
     expect(await reader.says(`cp /orders ${file}`)).toContain("2 znodes, 2 failed.");
     expect(reader.shell.exitCode).toBe(1);
@@ -208,7 +208,7 @@ describe("an ACL whose password hashes the server masks", () => {
     expect(reader.shell.exitCode).toBe(1);
   });
 
-  it("is not reported as equal to another one", async () => {
+  it("an ACL with masked password hashes is not reported as equal to another one", async () => {
     await using owner = openShell(target.connectString);
     await owner.says(`create /orders top digest:${digestOf("app:other")}:cdrwa,world:anyone:r`);
     await using reader = openShell(source.connectString);
@@ -216,7 +216,7 @@ describe("an ACL whose password hashes the server masks", () => {
     expect(reader.shell.exitCode).toBe(2);
   });
 
-  it("is not confused with a stored x that everybody may see", async () => {
+  it("an ACL with masked password hashes is not confused with a stored x that everybody may see", async () => {
     await using reader = openShell(source.connectString);
     await reader.says("create /open data digest:app:x:r,world:anyone:ra");
     expect(await reader.says("cp /open /copy", "diff /open /copy")).toMatch(/^Copied .* 1 created.* B\.\n$/);
@@ -228,7 +228,7 @@ describe("a copy of the root's ACL", () => {
   const CLAIM = `world:anyone:cdrw,digest:${digestOf("me:invented")}:cdrwa`;
   const start = () => startTestServer({ superDigest: digestOf("super:real") });
 
-  it.each(["directly", "through a file"])("is exact, and comes with a note about operators, %s", async (how) => {
+  it.each(["directly", "through a file"])("a copy of the root's ACL is exact, and comes with a note about operators, %s", async (how) => {
     await using source = await start();
     await using target = await start();
     await using stranger = openShell(source.connectString);
@@ -241,7 +241,7 @@ describe("a copy of the root's ACL", () => {
     expect(await operator.says(...lines, `diff / ${to}`)).toMatch(/0 changed, 0 deleted, 2 the same, 0 B\.\n$/);
   });
 
-  it("fails where only an operator could set it, and the rest is copied", async () => {
+  it("a copy of the root's ACL fails where only an operator could set it, and the rest is copied", async () => {
     await using target = await start();
     await using operator = openShell(target.connectString);
     await operator.says(SUPER, "setAcl / world:anyone:cdrw");

@@ -22,13 +22,13 @@ beforeEach(() => {
 const texts = (line: string) => splitLine(line).map(({ text }) => text);
 
 describe("a line", () => {
-  it("is taken apart as zkCli does it", () => {
+  it("a command line is split as in zkCli", () => {
     expect(texts(`  set /a 'two words' "it's" it's  x"y "open end`)).toEqual([
       ...["set", "/a", "two words", "it's", "it's", 'x"y', "open", "end"],
     ]);
   });
 
-  it("has any word that quotes can hold", () => {
+  it("any argument that quotes can hold survives quoting and splitting", () => {
     fc.assert(
       fc.property(fc.array(fc.string({ unit: "grapheme" })), (words) => {
         const known = words.map((word) => ({ word, text: quoted(word) })).filter(({ text }) => text !== undefined);
@@ -41,7 +41,7 @@ describe("a line", () => {
 describe("options", () => {
   const specs = { s: { help: "" }, w: { help: "" }, v: { value: "version", help: "" } };
 
-  it("stand anywhere, together, and with their values behind or in them", () => {
+  it("options may stand anywhere, be combined, and have separate or attached values", () => {
     for (const line of ["-sw -v 3 /a", "/a -v3 -s -w", "/a -wsv 3", "-v=3 -s /a -w"]) {
       const { options, words } = parseArguments(specs, line.split(" "));
       expect([[...options].sort(), words]).toEqual([
@@ -57,12 +57,12 @@ describe("options", () => {
     expect(parseArguments(specs, ["--", "-s"]).words).toEqual(["-s"]);
   });
 
-  it("that there are not, or that lack their value, are refused in Java's words", () => {
+  it("unknown options and missing values are refused with zkCli's messages", () => {
     expect(() => parseArguments(specs, ["-q", "/a"])).toThrow("Unrecognized option: -q");
     expect(() => parseArguments(specs, ["/a", "-v"])).toThrow("Missing argument for option: v");
   });
 
-  it("of the shell itself end where the command begins", () => {
+  it("the shell's own options end where the command begins", () => {
     const invocation = parseInvocation(["-server", "a:1/b", "--json", "-timeout", "5", "ls", "-s", "/"]);
     expect(invocation).toMatchObject({ servers: "a:1/b", timeoutMs: 5, json: true, command: ["ls", "-s", "/"] });
     vi.stubEnv("ROOKERY_SERVERS", "a:1,b:2/c");
@@ -82,7 +82,7 @@ describe("options", () => {
   });
 });
 
-it("the history keeps commands for their owner, and neither passwords nor what may have been one", () => {
+it("the history file is private, and omits passwords and lines that may contain one", () => {
   const path = join(directory, "new", "history");
   const history = new HistoryFile(path, ["ls", "addauth"]);
   for (const line of ["ls /", "addauth digest ann:secret", "adauth digest ann:secret", "  addauth x y", "ls /a"])

@@ -39,14 +39,14 @@ it("`limits` shows the limits to everybody, and lets super change them", async (
 });
 
 describe("a line", () => {
-  it("is taken apart at blanks, and quotes keep them", async () => {
+  it("a command line is split at spaces, except within quotes", async () => {
     await using heard = openShell(server.connectString);
     expect(await heard.says("create '/line one' \"it's here\"", 'get "/line one"', "delete '/line one'")).toBe(
       "Created /line one\nit's here\n",
     );
   });
 
-  it("ends with 127 when there is no such command, and names the nearest to a person", async () => {
+  it("an unknown command exits with 127, and a terminal gets the nearest command's name", async () => {
     await using person = openShell(server.connectString, {}, true);
     expect(await person.says("getacl /")).toContain("Did you mean `getAcl`?");
     expect(await person.says("fnd /")).toContain("Did you mean `find`?");
@@ -55,7 +55,7 @@ describe("a line", () => {
     expect(await script.says("crate /x")).toBe("Command not found: Command not found crate\n");
   });
 
-  it("answers in JSON, failures too, with one shape for every command", async () => {
+  it("JSON output has one shape for every command, also for failures", async () => {
     await using heard = openShell(server.connectString);
     const said = await heard.says("get /app --json", "get /nope --json", "ls -R /app/two --json");
     expect(
@@ -72,7 +72,7 @@ describe("a line", () => {
     ]);
   });
 
-  it("can be run again by its number", async () => {
+  it("a command can be run again by its history number", async () => {
     await using heard = openShell(server.connectString);
     expect(await heard.says("ls /app/two", "redo 0", "history")).toBe(
       "[deep]\n[deep]\n0 - ls /app/two\n1 - ls /app/two\n2 - history\n",
@@ -80,7 +80,7 @@ describe("a line", () => {
   });
 });
 
-it("every command has a summary, an example that is its own, and help", async () => {
+it("every command has a summary, its own example, and help", async () => {
   await using heard = openShell(server.connectString);
   for (const { name, summary, examples } of heard.shell.commands) {
     expect(summary, name).not.toBe("");
@@ -89,7 +89,7 @@ it("every command has a summary, an example that is its own, and help", async ()
   }
 });
 
-it("makes what is missing above a znode on request, and names it otherwise", async () => {
+it("create makes missing ancestors on request, and names them otherwise", async () => {
   await using heard = openShell(server.connectString);
   expect(await heard.says("create /app/new/deep/er x")).toBe("Node does not exist: /app/new\n");
   expect(await heard.says("create /nowhere/near x --json")).toContain('"path":"/nowhere"');
@@ -102,20 +102,20 @@ it("makes what is missing above a znode on request, and names it otherwise", asy
   expect(await below.says("create /a x")).toMatch(/Node does not exist: \/\n.*create -p/);
 });
 
-it("shows a terminal nothing that could steer it", async () => {
+it("the shell escapes control characters on a terminal", async () => {
   await using heard = openShell(server.connectString, {}, true);
   await heard.shell.run(["create", "/steer", "\u001b]0;title\u0007 \u009b2J \u202e ok 漢字"]);
   expect(await heard.says("get /steer")).toBe("\\x1b]0;title\\x07 \\x9b2J \\u202e ok 漢字\n");
   await heard.says("delete /steer");
 });
 
-it("tells of a server that cannot be reached, and what to do", async () => {
+it("the shell reports an unreachable server, and what to do", async () => {
   await using heard = openShell("127.0.0.1:1", {}, true);
   expect(await heard.says("ls /")).toMatch(/KeeperErrorCode = ConnectionLoss for \/\n.*ECONNREFUSED.*-server/s);
   expect(heard.shell.exitCode).toBe(1);
 });
 
-it("stops a command, and not the shell, when it is interrupted", async () => {
+it("an interrupt stops the command, and not the shell", async () => {
   await using heard = openShell(server.connectString);
   const watching = heard.says("watch -r /app");
   await using other = openShell(server.connectString);
@@ -139,7 +139,7 @@ describe("Tab", () => {
     ["addWatch -m PERSISTENT_", ["PERSISTENT_RECURSIVE"]],
     ["help hi", ["history"]],
     ["version ", []],
-  ])("offers what may stand behind %o", async (line, expected) => {
+  ])("Tab completes %o", async (line, expected) => {
     await using heard = openShell(server.connectString);
     await heard.shell.connected();
     const [offered] = await complete(line, heard.shell.commands, heard.shell.client);
@@ -148,7 +148,7 @@ describe("Tab", () => {
 });
 
 describe("looking through a subtree", () => {
-  it("draws it, finds znodes and text in them, and sums them up", async () => {
+  it("tree, find, grep and du draw, search and sum up a subtree", async () => {
     await using heard = openShell(server.connectString);
     expect(await heard.says("tree /app")).toBe("/app\n├── two\n│   └── deep\n└── two words\n");
     expect(await heard.says("tree -d 1 /app")).toBe("/app\n├── two  (1 below)\n└── two words\n");
@@ -159,7 +159,7 @@ describe("looking through a subtree", () => {
     expect((await heard.says("du /app")).split("\n")[1]).toMatch(/^ +9 B +2 znodes +\/app\/two$/);
   });
 
-  it("tells what an ACL hides, and goes on", async () => {
+  it("a subtree command reports what an ACL hides, and continues", async () => {
     await using heard = openShell(server.connectString);
     await heard.says("create /hidden x digest:ann:x:r", "create /hides x", "create /hides/a x digest:ann:x:r");
     const said = await heard.says("find /hides");

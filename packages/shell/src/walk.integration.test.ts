@@ -6,7 +6,7 @@ import { comparePaths, walk, walkStats } from "./walk.ts";
 const stat = {} as Stat;
 const ticks = () => new Promise((resolve) => setImmediate(resolve));
 
-it("visits parents first and siblings by name, with requests and lists in memory bounded, however large the tree", async () => {
+it("walk visits parents first and siblings by name, with bounded requests and memory, however large the tree", async () => {
   const count = 20_000;
   let inFlight = 0;
   let mostInFlight = 0;
@@ -42,7 +42,7 @@ it("visits parents first and siblings by name, with requests and lists in memory
   expect(furthest).toBeLessThanOrEqual(512);
 });
 
-it("leaves out what has gone in the meantime, and throws what cannot be read in its place", async () => {
+it("walk skips znodes that were deleted meanwhile, and throws a read error at its position", async () => {
   const seen: string[] = [];
   const paths = walk("/", {
     read: async (path) => {
@@ -57,12 +57,12 @@ it("leaves out what has gone in the meantime, and throws what cannot be read in 
   expect(seen).toEqual(["/", "/a"]);
 });
 
-it("orders paths so that a subtree stays together", () => {
+it("comparePaths keeps a subtree together", () => {
   const paths = ["/a", "/a/b", "/a-b", "/a b", "/", "/a/b/c", "/b"];
   expect(paths.sort(comparePaths)).toEqual(["/", "/a", "/a/b", "/a/b/c", "/a b", "/a-b", "/b"]);
 });
 
-it("walks more children than one reply can name", async () => {
+it("walk visits more children than one reply can name", async () => {
   await using server = await startTestServer();
   await using zk = await connect(server.connectString, { replyBytesMax: 40_000 });
   await zk.create("/wide");

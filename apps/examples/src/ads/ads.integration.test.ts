@@ -132,7 +132,7 @@ function expectOneAtATime(turns: readonly Turn[]): void {
 }
 
 describe("ads, nodes in one process", { timeout: TEST_MS }, () => {
-  it("gives a node that joins its share, and moves no other slot", async () => {
+  it("the ad service gives a joining node its share of the slots, and moves no other slot", async () => {
     await using server = await startTestServer();
     const { connectString } = server;
     await startNode(connectString, "a");
@@ -145,7 +145,7 @@ describe("ads, nodes in one process", { timeout: TEST_MS }, () => {
     expect(moved(before, page.owners)).toBe(3);
   });
 
-  it("hands over the slots of a node that leaves, one owner at a time", async () => {
+  it("the ad service hands over the slots of a node that leaves, one owner at a time", async () => {
     await using server = await startTestServer();
     const { connectString } = server;
     const nodes = [await startNode(connectString, "a"), await startNode(connectString, "b")];
@@ -166,7 +166,7 @@ describe("ads, nodes in one process", { timeout: TEST_MS }, () => {
     );
   });
 
-  it("does not answer for its slots while it is cut off, and does again when it is back within its session", async () => {
+  it("an ad node stops serving while it is disconnected, and resumes if its session survives", async () => {
     await using server = await startTestServer();
     const a = await startNode(server.connectString, "a");
     const { page } = await startPage(server.connectString);
@@ -180,7 +180,7 @@ describe("ads, nodes in one process", { timeout: TEST_MS }, () => {
     expect(after.map(({ token }) => token)).toEqual(before.map(({ token }) => token));
   });
 
-  it("does not serve a slot while another still claims it, and does once the claim has gone", async () => {
+  it("an ad node does not serve a slot until the previous owner's claim is gone", async () => {
     await using server = await startTestServer();
     const { client, page } = await startPage(server.connectString);
     await client.create(`${paths.claims}/slot-0`, "", { mode: "ephemeral", parents: true });
@@ -192,7 +192,7 @@ describe("ads, nodes in one process", { timeout: TEST_MS }, () => {
     expect((await page.askUntilServed(0, "ann", signal)).node).toBe("a");
   });
 
-  it("lets a coordinator that has been deposed write nothing", async () => {
+  it("a deposed coordinator cannot write the assignment", async () => {
     await using server = await startTestServer();
     await using client = await connect(server.connectString);
     const empty = { generation: 0, token: 0n, owners: [undefined, undefined] };
@@ -207,7 +207,7 @@ describe("ads, nodes in one process", { timeout: TEST_MS }, () => {
     expect(decodeAssignment((await client.get(paths.assignment)).data).owners).toEqual(["a", "a"]);
   });
 
-  it("takes its slots up again in the next session", async () => {
+  it("an ad node claims its slots again in its next session", async () => {
     await using server = await startTestServer();
     const a = await startNode(server.connectString, "a");
     const { page } = await startPage(server.connectString);
@@ -226,7 +226,7 @@ describe("ads, nodes in one process", { timeout: TEST_MS }, () => {
     expect(after).toHaveLength(SLOTS);
   });
 
-  it("a lost answer to a claim or to the assignment changes nothing", async () => {
+  it("a lost reply to a claim or to the assignment changes nothing", async () => {
     await using server = await startTestServer();
     const MULTI = 14;
     void server.loseNextReply({ opcode: MULTI }).catch(() => {});
@@ -249,7 +249,7 @@ describe("ads, processes that are killed", () => {
   }
 
   it(
-    "serves every slot again when the coordinator and then the ensemble's leader are killed, never twice at once",
+    "the ad service serves every slot again when the coordinator and then the ensemble's leader are killed, never twice at once",
     async () => {
       await using ensemble = await startTestEnsemble({ servers: 3 });
       const { connectString } = ensemble;
@@ -287,7 +287,7 @@ describe("ads, processes that are killed", () => {
     TEST_MS,
   );
 
-  it("says what to do when there is no server, and when it is called wrongly", async () => {
+  it("the ad service explains a missing server and invalid arguments", async () => {
     const wrong = await programs.start("127.0.0.1:1", "node").ended;
     expect(wrong.code).toBe(2);
     expect(wrong.problems).toContain("Usage: node dist/ads/main.js node NAME");

@@ -10,18 +10,18 @@ function counts(owners: readonly (string | undefined)[]): Record<string, number>
 }
 
 describe("assigning slots", () => {
-  it("spreads them evenly", () => {
+  it("assign spreads the slots evenly", () => {
     expect(counts(assign(nobody(11), ["a", "b", "c"]))).toEqual({ a: 4, b: 4, c: 3 });
   });
 
-  it("moves only the newcomer's share when a node joins", () => {
+  it("assign moves only the newcomer's share when a node joins", () => {
     const before = assign(nobody(12), ["a", "b", "c"]);
     const after = assign(before, ["a", "b", "c", "d"]);
     expect(moved(before, after)).toBe(3);
     expect(counts(after)).toEqual({ a: 3, b: 3, c: 3, d: 3 });
   });
 
-  it("moves only the lost node's slots when one goes", () => {
+  it("assign moves only the slots of a node that leaves", () => {
     const before = assign(nobody(12), ["a", "b", "c"]);
     const after = assign(before, ["a", "c"]);
     expect(after.flatMap((owner, slot) => (owner === before[slot] ? [] : [before[slot]]))).toEqual([
@@ -32,23 +32,23 @@ describe("assigning slots", () => {
     ]);
   });
 
-  it("moves nothing when the nodes are the same in another order", () => {
+  it("assign moves nothing when the nodes are the same in another order", () => {
     const before = assign(nobody(7), ["a", "b", "c"]);
     expect(assign(before, ["c", "a", "b"])).toEqual(before);
   });
 
-  it("leaves the rest of the division with those who have it", () => {
+  it("assign leaves the remainder with the nodes that already have it", () => {
     const before = ["c", "c", "c", "a", "a", "b", "b"];
     expect(assign(before, ["a", "b", "c"])).toEqual(before);
   });
 
-  it("gives slots to nobody while there is nobody, and all of them out again afterwards", () => {
+  it("assign leaves slots unassigned without nodes, and assigns all of them when nodes return", () => {
     const none = assign(["a", "b"], []);
     expect(none).toEqual([undefined, undefined]);
     expect(assign(none, ["z"])).toEqual(["z", "z"]);
   });
 
-  it("keeps shares within one of each other, whatever came before", () => {
+  it("assign keeps the shares within one slot of each other, from any earlier assignment", () => {
     let owners: readonly (string | undefined)[] = nobody(50);
     for (const nodes of [
       ["a"],
@@ -64,7 +64,7 @@ describe("assigning slots", () => {
     }
   });
 
-  it("is read as it was written", () => {
+  it("an assignment decodes as it was encoded", () => {
     const assignment = { generation: 3, token: 0x1_0000_0007n, owners: ["a", undefined] };
     expect(decodeAssignment(Buffer.from(encodeAssignment(assignment)))).toEqual(assignment);
     expect(() => decodeAssignment(Buffer.from("{}"))).toThrow("has invalid data");

@@ -66,7 +66,7 @@ function readAll(cache: CacheClient): Promise<string[]> {
 }
 
 describe("RESP", () => {
-  it("is read as it was written, however it is cut", () => {
+  it("the RESP reader decodes what was encoded, wherever the stream is split", () => {
     const bytes = Buffer.from([encodeRequest(["SET", "kéy", "a\r\nb"]), encodeReply(null), encodeReply(7)].join(""));
     const expected = [["SET", "kéy", "a\r\nb"], null, 7];
     for (let size = 1; size <= bytes.length; size++) {
@@ -77,13 +77,13 @@ describe("RESP", () => {
     }
   });
 
-  it("refuses what is not RESP", () => {
+  it("the RESP reader refuses input that is not RESP", () => {
     expect(() => [...new RespReader().push(Buffer.from("GET / HTTP/1.1\r\n"))]).toThrow("RESP does not begin with");
   });
 });
 
 describe("the store in this process", () => {
-  it("lets go of what was not used for longest", async () => {
+  it("the in-process store evicts the least recently used value", async () => {
     const store = await startInProcess({ bytesMax: 30, signal: new AbortController().signal });
     const connection = await RespConnection.open("127.0.0.1", store.port, 1000);
     const call = (...args: string[]) => connection.call(args, 1000);
@@ -102,7 +102,7 @@ describe.each([
   { store: "in-process" as const, isThere: true },
   { store: "redis" as const, isThere: redis },
 ])("cache nodes: $store", ({ store, isThere }) => {
-  it.runIf(isThere)("moves a newcomer's share of the keys and no more", async () => {
+  it.runIf(isThere)("the cache moves only a new node's share of the keys", async () => {
     await startNode("a", store);
     await startNode("b", store);
     await startNode("c", store);
@@ -123,7 +123,7 @@ describe.each([
     expect(cache.stats.misses, "only what has moved is read anew").toBe(KEYS.length + changed.length);
   });
 
-  it.runIf(isThere)("leaves everybody else's keys where they are when a node goes", async () => {
+  it.runIf(isThere)("the cache moves only the keys of a node that leaves", async () => {
     await startNode("a", store);
     await startNode("b", store);
     const c = await startNode("c", store);
@@ -139,7 +139,7 @@ describe.each([
   });
 
   it.runIf(isThere)(
-    "reads through another node while the registration of a dead one is still there",
+    "the cache reads through another node while a dead node is still registered",
     async () => {
       const words = ["--store", store, "--session-timeout-ms", "60000"];
       const started = programs.start(server.connectString, "node", "z", ...words);
@@ -165,7 +165,7 @@ describe.each([
 });
 
 describe("cache nodes that are killed", () => {
-  it("go from the ring when their session has ended, and get the same keys when they come back", async () => {
+  it("a cache node that is killed leaves the ring with its session, and gets the same keys after a restart", async () => {
     const start = () => programs.start(server.connectString, "node", "z", "--store", "in-process");
     const z = start();
     await z.said("z: in-process registered");
@@ -182,7 +182,7 @@ describe("cache nodes that are killed", () => {
     expect((await again.end("SIGTERM")).code).toBe(0);
   }, 120_000);
 
-  it.runIf(redis)("unregisters and ends with an error when its Redis has died", async () => {
+  it.runIf(redis)("a cache node unregisters and exits with an error when its Redis dies", async () => {
     const a = await startNode("a", "redis");
     const { nodesAre } = await startCache();
     await nodesAre("a");
@@ -192,13 +192,13 @@ describe("cache nodes that are killed", () => {
     await nodesAre();
   });
 
-  it.runIf(redis)("ends Redis when it cannot go on", async () => {
+  it.runIf(redis)("startRedis stops Redis and rejects when its signal is aborted", async () => {
     const ended = new AbortController();
     ended.abort(new Error("not now"));
     await expect(startRedis({ bytesMax: 1 << 20, signal: ended.signal })).rejects.toThrow("not now");
   });
 
-  it("says how it is called", async () => {
+  it("the cache example prints its usage", async () => {
     const { code, problems } = await programs.start(server.connectString, "node", "a", "--store", "disk").ended;
     expect(code).toBe(2);
     expect(problems).toContain("--store is disk: it must be redis or in-process.");

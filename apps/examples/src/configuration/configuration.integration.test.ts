@@ -8,7 +8,7 @@ import { PATH } from "./schema.ts";
 describe("the example configuration", () => {
   const programs = usePrograms("configuration");
 
-  it("obeys what is set without a restart, all of it at one moment", async () => {
+  it("the configuration example applies several new values atomically, without a restart", async () => {
     await using server = await startTestServer();
     const { service, url } = await serve(programs, server.connectString);
     expect(await (await fetch(url)).text()).toBe("Hello!\n");
@@ -27,7 +27,7 @@ describe("the example configuration", () => {
     expect(await service.end("SIGTERM")).toMatchObject({ code: 0, problems: "" });
   }, 120_000);
 
-  it("does not store a value that is not allowed, nor what was to be stored with it", async () => {
+  it("the configuration example stores neither an invalid value nor the values set together with it", async () => {
     await using server = await startTestServer();
     const words = ["set", "greeting=Good day!", "requestsPerSecond=0"];
     const { code, problems } = await programs.start(server.connectString, ...words).ended;
@@ -39,7 +39,7 @@ describe("the example configuration", () => {
     expect(await client.exists(`${PATH}/greeting`)).toBeUndefined();
   });
 
-  it("reports what others stored that is not allowed, and goes on with the last good value", async () => {
+  it("the configuration example reports an invalid value that another client stored, and keeps the last valid one", async () => {
     await using server = await startTestServer();
     const { service, url } = await serve(programs, server.connectString);
     await programs.start(server.connectString, "set", "requestsPerSecond=50").ended;
@@ -58,7 +58,7 @@ describe("the example configuration", () => {
     expect(JSON.parse(await (await fetch(`${url}/config`)).text()).problems).toEqual([]);
   }, 120_000);
 
-  it("begins with the default where what is stored is not allowed", async () => {
+  it("the configuration example starts with the default if the stored value is invalid", async () => {
     await using server = await startTestServer();
     await programs.start(server.connectString, "store", "requestsPerSecond=plenty").ended;
     const { service, url } = await serve(programs, server.connectString);
@@ -67,7 +67,7 @@ describe("the example configuration", () => {
     expect((await fetch(url)).status).toBe(200);
   });
 
-  it("answers by what it knew while no server has a quorum, and catches up afterwards", async () => {
+  it("the configuration example serves its last known values without a quorum, and catches up afterwards", async () => {
     await using ensemble = await startTestEnsemble({ servers: 3 });
     const { service, url } = await serve(programs, ensemble.connectString);
     await programs.start(ensemble.connectString, "set", "greeting=Good day!").ended;
@@ -87,7 +87,7 @@ describe("the example configuration", () => {
     );
   }, 120_000);
 
-  it("takes up what was changed while it was dead", async () => {
+  it("the configuration example reads the changes that were made while it was down", async () => {
     await using server = await startTestServer();
     const { service } = await serve(programs, server.connectString);
     await service.end("SIGKILL");
@@ -96,7 +96,7 @@ describe("the example configuration", () => {
     expect(await (await fetch(url)).text()).toBe("Good day!\n");
   });
 
-  it("turns away what is above the rate, and obeys another rate at once", () => {
+  it("the configuration example rejects requests above the rate limit, and applies a new limit at once", () => {
     const limit = new RateLimit(2, 0);
     expect([limit.take(0), limit.take(0), limit.take(0)]).toEqual([true, true, false]);
     expect([limit.take(500), limit.take(500)]).toEqual([true, false]);

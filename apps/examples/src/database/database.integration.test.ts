@@ -152,7 +152,7 @@ const postgresql: Subject = {
 };
 
 describe("who may be promoted", () => {
-  it("is the primary and its synchronous standby, and anybody before the first primary", () => {
+  it("only the primary and its synchronous standby may be promoted, or any node before the first primary", () => {
     const alone = { epoch: 3, primary: "a", standby: null };
     expect(["a", "b", "c"].map((id) => isEligible({ ...alone, standby: "b" }, id))).toEqual([true, true, false]);
     expect(["a", "b", "c"].map((id) => isEligible(alone, id))).toEqual([true, false, false]);
@@ -160,9 +160,9 @@ describe("who may be promoted", () => {
   });
 });
 
-describe.each([store, postgresql])("fail-over of $database", (subject) => {
+describe.each([store, postgresql])("failover of $database", (subject) => {
   it.runIf(subject.isThere)(
-    "loses no acknowledged write when the primary is killed, and takes it back as a replica",
+    "a failover loses no acknowledged write, and the killed primary returns as a replica",
     async () => {
       const { database } = subject;
       const a = startAgent("a", await freePort(), database);
@@ -204,7 +204,7 @@ describe.each([store, postgresql])("fail-over of $database", (subject) => {
 
 describe("a primary that has been deposed", () => {
   it(
-    "acknowledges nothing that the next primary does not have, and drops it when it comes back",
+    "a deposed primary acknowledges no write that its successor lacks, and drops such writes when it rejoins",
     async () => {
       const a = startAgent("a", await freePort(), "store");
       await a.agent.said(/a: primary of epoch 1/);
@@ -232,7 +232,7 @@ describe("a primary that has been deposed", () => {
   );
 
   it.runIf(postgresql.isThere)(
-    "is PostgreSQL without its agent: it acknowledges nothing, and is rewound when it comes back",
+    "a deposed PostgreSQL primary without its agent acknowledges nothing, and is rewound when it rejoins",
     async () => {
       const a = startAgent("a", await freePort(), "postgres");
       await a.agent.said(/a: primary of epoch 1/);
@@ -256,7 +256,7 @@ describe("a primary that has been deposed", () => {
   );
 
   it(
-    "gives the lock back when its database alone has died, and follows",
+    "an agent whose database dies releases the lock and becomes a replica",
     async () => {
       const a = startAgent("a", await freePort(), "store");
       await a.agent.said(/a: primary of epoch 1/);
@@ -278,7 +278,7 @@ describe("a primary that has been deposed", () => {
 
 describe("a replica that may lack writes", () => {
   it(
-    "is not promoted, and the primary is awaited",
+    "a replica that may lack writes is not promoted, and waits for the primary",
     async () => {
       const a = startAgent("a", await freePort(), "store");
       await a.agent.said(/a: primary of epoch 1/);

@@ -5,7 +5,7 @@ import { usePrograms } from "../support/processes.ts";
 describe("the example kv", () => {
   const programs = usePrograms("kv");
 
-  it("keeps what it acknowledged when its leader and then all members are killed, and catches up by a snapshot", async () => {
+  it("the key-value example keeps acknowledged writes when its leader and then all members are killed, and catches up by a snapshot", async () => {
     const addresses = await Promise.all([1, 2, 3].map(async () => `127.0.0.1:${await freePort()}`));
     const start = (sid: number) => programs.start("", String(sid), "--members", addresses.join(","), "--retain", "2");
     const ask = async (sid: number, key: string, init?: RequestInit) => {

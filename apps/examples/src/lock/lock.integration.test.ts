@@ -8,7 +8,7 @@ import type { Invoice } from "./book.ts";
 describe("the example lock", () => {
   const programs = usePrograms("lock");
 
-  it("numbers invoices without gaps and without duplicates though several workers write them", async () => {
+  it("the lock example numbers invoices without gaps or duplicates although several workers write them", async () => {
     await using server = await startTestServer();
     const book = await openBook(programs);
     const workers = ["anna", "ben", "cleo"].map((name) =>
@@ -22,7 +22,7 @@ describe("the example lock", () => {
     expect(new Set(invoices.slice(0, 20).map(({ by }) => by)).size).toBeGreaterThan(1);
   }, 120_000);
 
-  it("refuses what a holder writes that was paused while another one took over", async () => {
+  it("the lock example refuses the write of a holder that was paused while another took over", async () => {
     await using server = await startTestServer();
     const book = await openBook(programs);
     const words = ["--book", book, "--invoices", "1", "--work-ms", "5"];
@@ -46,7 +46,7 @@ describe("the example lock", () => {
     ]);
   }, 120_000);
 
-  it("passes the lock on when its holder is killed", async () => {
+  it("the lock example passes the lock on when its holder is killed", async () => {
     await using server = await startTestServer();
     const book = await openBook(programs);
     const words = ["--book", book, "--invoices", "1"];
@@ -59,7 +59,7 @@ describe("the example lock", () => {
     expect(invoicesIn(programs).map(({ by }) => by)).toEqual(["next"]);
   }, 120_000);
 
-  it("lets go at once when it is told to end", async () => {
+  it("the lock example releases the lock at once on shutdown", async () => {
     await using server = await startTestServer();
     const book = await openBook(programs);
     const words = ["--book", book, "--session-timeout-ms", "60000"];
@@ -70,7 +70,7 @@ describe("the example lock", () => {
     expect((await next.ended).code).toBe(0);
   }, 120_000);
 
-  it("goes on numbering when the leader of the servers dies", async () => {
+  it("the lock example keeps numbering when the ensemble's leader dies", async () => {
     await using ensemble = await startTestEnsemble({ servers: 3 });
     const book = await openBook(programs);
     const words = ["--book", book, "--invoices", "15", "--work-ms", "20"];
@@ -83,7 +83,7 @@ describe("the example lock", () => {
     expect(invoicesIn(programs).map(({ number }) => number)).toEqual(Array.from({ length: 30 }, (_, at) => at + 1));
   }, 120_000);
 
-  it("still refuses a stale token after the book was opened again", async () => {
+  it("the lock example still refuses a stale token after the book is reopened", async () => {
     await using server = await startTestServer();
     const first = programs.start(server.connectString, "book", "--port", "0");
     const [, url] = await first.said(/open at (\S+)\./);
@@ -94,7 +94,7 @@ describe("the example lock", () => {
     expect((await fetch(`${again}/last`, { headers: { "fencing-token": "20" } })).status).toBe(200);
   });
 
-  it("says what to do about a book that was written with other servers", async () => {
+  it("the lock example explains what to do about a book that was written with another ensemble", async () => {
     await using server = await startTestServer();
     const book = await openBook(programs);
     await fetch(`${book}/last`, { headers: { "fencing-token": `${2n ** 62n}` } });
@@ -103,7 +103,7 @@ describe("the example lock", () => {
     expect(problems).toContain("Move its file away");
   });
 
-  it("says how to start the book where there is none", async () => {
+  it("the lock example explains how to start the book if it is not running", async () => {
     await using server = await startTestServer();
     const words = ["worker", "anna", "--book", "http://127.0.0.1:1"];
     const { code, problems } = await programs.start(server.connectString, ...words).ended;

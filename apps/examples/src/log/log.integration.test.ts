@@ -12,7 +12,7 @@ const LINES = 60;
 describe("the example log", () => {
   const programs = usePrograms("log");
 
-  it("gives every reader the same entries in the same order, with each writer's lines in theirs", async () => {
+  it("the log example gives every reader the same entries in the same order, and keeps each writer's order", async () => {
     await using server = await startTestServer();
     const names = ["w1", "w2", "w3"];
     const readers = ["r1", "r2"].map((name) => programs.start(server.connectString, "read", name));
@@ -25,7 +25,7 @@ describe("the example log", () => {
     for (const reader of readers) expect(await reader.end("SIGTERM")).toMatchObject({ code: 0, problems: "" });
   }, 120_000);
 
-  it("has every line once though a writer is killed in the middle and started again", async () => {
+  it("the log example appends every line once although a writer is killed and restarted", async () => {
     await using server = await startTestServer();
     const reader = programs.start(server.connectString, "read", "r1");
     const words = writing(programs, "w1");
@@ -46,7 +46,7 @@ describe("the example log", () => {
     expect((await new Log(client, PATH).bounds({ sync: true })).next).toBe(LINES);
   }, 120_000);
 
-  it("is copied without holes and repetitions by a reader that is killed and started again", async () => {
+  it("the log example copies the log without gaps or duplicates although the reader is killed and restarted", async () => {
     await using server = await startTestServer();
     const killed = programs.start(server.connectString, "read", "r1");
     const writer = programs.start(server.connectString, ...writing(programs, "w1"), "--every-ms", "10");
@@ -62,7 +62,7 @@ describe("the example log", () => {
     expectAllOnce(copyOf(programs, "r1"), ["w1"]);
   }, 120_000);
 
-  it("loses and repeats nothing when the leader of the servers dies", async () => {
+  it("the log example loses and repeats nothing when the ensemble's leader dies", async () => {
     await using ensemble = await startTestEnsemble({ servers: 3 });
     const names = ["w1", "w2"];
     const reader = programs.start(ensemble.connectString, "read", "r1");
@@ -76,7 +76,7 @@ describe("the example log", () => {
     expectAllOnce(copyOf(programs, "r1"), names);
   }, 120_000);
 
-  it("takes lines from standard input, behind those that the writer wrote before", async () => {
+  it("the log example appends lines from standard input after the writer's earlier lines", async () => {
     await using server = await startTestServer();
     for (const text of ["one", "two"]) {
       const writer = programs.start(server.connectString, "write", "w1");
@@ -89,7 +89,7 @@ describe("the example log", () => {
     expect(copyOf(programs, "r1").map(({ text }) => text)).toEqual(["one", "two"]);
   });
 
-  it("tells a reader what was removed before it came to it, and goes on when told to", async () => {
+  it("the log example reports entries that were truncated before they were read, and skips them on request", async () => {
     await using server = await startTestServer();
     await using client = await connect(server.connectString);
     const log = new Log<Line>(client, PATH);
@@ -108,7 +108,7 @@ describe("the example log", () => {
     expect(copyOf(programs, "r1").map(({ position }) => position)).toEqual([0, 1, 2, 8, 9]);
   }, 120_000);
 
-  it("does not go on with the copy of another log", async () => {
+  it("the log example refuses to continue the copy of another log", async () => {
     await using server = await startTestServer();
     writeFileSync(join(programs.directory, "r1.jsonl"), '{"position":7,"writer":"w1","text":"line 7"}\n');
     const { code, problems } = await programs.start(server.connectString, "read", "r1").ended;
@@ -116,7 +116,7 @@ describe("the example log", () => {
     expect(problems).toContain("it is the copy of another log");
   });
 
-  it("does not go on with another file than the one that the writer began with", async () => {
+  it("the log example refuses to continue a writer with a different input file", async () => {
     await using server = await startTestServer();
     const words = writing(programs, "w1");
     await programs.start(server.connectString, ...words).ended;
@@ -126,7 +126,7 @@ describe("the example log", () => {
     expect(problems).toContain(`w1.txt has 1 line, and ${LINES} of w1 are in the log`);
   });
 
-  it("says which file it cannot read", async () => {
+  it("the log example names the file that it cannot read", async () => {
     await using server = await startTestServer();
     const { code, problems } = await programs.start(server.connectString, "write", "w1", "--file", "none").ended;
     expect(code).toBe(1);

@@ -32,7 +32,7 @@ describe("the example service", () => {
   }
 
   it.each(Object.keys(STATES))(
-    "ends in the middle of a job, which it finishes first: %s",
+    "the service example finishes its running job and then exits: %s",
     async (state) => {
       await using server = await startTestServer();
       const program = programs.start(server.connectString, "anna");
@@ -48,7 +48,7 @@ describe("the example service", () => {
   );
 
   it.each(Object.keys(STATES))(
-    "ends while another process leads and there is nothing to do: %s",
+    "the service example exits while it is idle and another process leads: %s",
     async (state) => {
       await using server = await startTestServer();
       await using zk = await connect(server.connectString);
@@ -65,7 +65,7 @@ describe("the example service", () => {
   );
 
   it(
-    "ends while it still looks for its first server",
+    "the service example exits while it is still connecting to its first server",
     async () => {
       const silent = createServer();
       const asked = once(silent, "connection");
@@ -80,7 +80,7 @@ describe("the example service", () => {
   );
 
   it(
-    "does every job though processes and the server are killed, and obeys new settings",
+    "the service example runs every job although processes and the server are killed, and applies new settings",
     async () => {
       await using server = await startTestServer();
       const anna = programs.start(server.connectString, "anna");

@@ -6,7 +6,7 @@ import { usePrograms } from "../support/processes.ts";
 describe("the example session", () => {
   const programs = usePrograms("session");
 
-  it("goes through its steps in order, and leaves nothing behind", async () => {
+  it("the session example runs its steps in order, and leaves no znode behind", async () => {
     await using server = await startTestServer();
     const { code, output, problems } = await programs.start(server.connectString).ended;
     expect({ code, problems }).toEqual({ code: 0, problems: "" });
@@ -24,7 +24,7 @@ describe("the example session", () => {
     expect((await observer.getChildren("/examples/session")).children).toEqual([]);
   });
 
-  it("keeps its session and its ephemeral znode when the server it is with dies", async () => {
+  it("the session example keeps its session and its ephemeral znode when its server dies", async () => {
     await using ensemble = await startTestEnsemble({ servers: 3 });
     const program = programs.start(ensemble.connectString, "--stay");
     const [, session] = await program.said(/granted session (0x[0-9a-f]+)/);
@@ -40,7 +40,7 @@ describe("the example session", () => {
     expect(output).toContain("Disconnected");
   });
 
-  it("says so when its session is over, and goes on in another", async () => {
+  it("the session example reports the expiry of its session, and continues in a new one", async () => {
     await using server = await startTestServer();
     const program = programs.start(server.connectString, "--stay");
     const [, session] = await program.said(/granted session (0x[0-9a-f]+)/);
@@ -50,7 +50,7 @@ describe("the example session", () => {
     await program.said("The znode was deleted with its session.");
   });
 
-  it("is given up by the servers after its session's time when it is killed", async () => {
+  it("the session example loses its session after the timeout when it is killed", async () => {
     await using server = await startTestServer();
     const program = programs.start(server.connectString, "--stay");
     const [, path] = await program.said(/(\/\S+) exists for as long as this session/);
@@ -60,7 +60,7 @@ describe("the example session", () => {
     expect(await watch.next()).toEqual({ done: false, value: { type: "deleted", path } });
   });
 
-  it("says how to start a server where there is none, and what it takes", async () => {
+  it("the session example explains how to start a server, and prints its usage", async () => {
     const gone = "127.0.0.1:1";
     const [nobody, unknown] = await Promise.all([programs.start(gone).ended, programs.start(gone, "--stays").ended]);
     expect(nobody.code).toBe(1);

@@ -6,7 +6,7 @@ import { signToken, tokenProvider } from "./main.ts";
 const SECRET = "a secret of the test's";
 const LATER = Date.now() + 60_000;
 
-it("gives everybody with a token a directory of their own", async () => {
+it("the token provider gives each user with a token a private directory", async () => {
   await using server = await startTestServer({ authenticationProviders: [tokenProvider(SECRET)] });
   const login = (name: string) =>
     connect(server.connectString, { auth: [{ scheme: "token", credentials: signToken(SECRET, name, LATER) }] });
@@ -21,7 +21,7 @@ it("gives everybody with a token a directory of their own", async () => {
   await bob.create("/home/bob/letter", "dear Ann", { acl });
 });
 
-it("refuses tokens that are too old, or signed by somebody else", async () => {
+it("the token provider refuses tokens that have expired or have a wrong signature", async () => {
   await using server = await startTestServer({ authenticationProviders: [tokenProvider(SECRET)] });
   for (const credentials of [signToken(SECRET, "ann", 1), signToken("guessed", "ann", LATER), "ann"]) {
     const refused = connect(server.connectString, { auth: [{ scheme: "token", credentials }] });

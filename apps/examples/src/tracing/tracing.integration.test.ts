@@ -5,7 +5,7 @@ import { usePrograms } from "../support/processes.ts";
 describe("the example tracing", () => {
   const programs = usePrograms("tracing");
 
-  it("shows calls inside a lock wait inside a job, each with the server's address", async () => {
+  it("the tracing example shows calls inside a lock wait inside a job, each with the server's address", async () => {
     await using server = await startTestServer();
     const { code, output, problems } = await programs.start(server.connectString).ended;
     expect({ code, problems }).toEqual({ code: 0, problems: "" });

@@ -8,7 +8,7 @@ import { Account } from "./account.ts";
 describe("the example transaction", () => {
   const programs = usePrograms("transaction");
 
-  it("moves an amount from one account to the other", async () => {
+  it("a transfer moves an amount from one account to the other", async () => {
     await using server = await startTestServer();
     await keepBoth(programs, server.connectString);
     expect(await programs.start(server.connectString, "transfer", "anna", "ben", "30").ended).toMatchObject({
@@ -19,7 +19,7 @@ describe("the example transaction", () => {
     expect((await programs.start(server.connectString, "list").ended).output).toContain("There are no transfers");
   }, 120_000);
 
-  it("changes neither account when there is not enough", async () => {
+  it("a transfer changes neither account if the balance is too low", async () => {
     await using server = await startTestServer();
     const [anna] = await keepBoth(programs, server.connectString);
     const { code, output, problems } = await programs.start(server.connectString, "transfer", "anna", "ben", "101")
@@ -31,7 +31,7 @@ describe("the example transaction", () => {
     expect(balances(programs)).toEqual({ anna: 100, ben: 100, pending: [] });
   }, 120_000);
 
-  it("does not spend twice what is reserved for a transfer that is not decided", async () => {
+  it("a transfer cannot spend an amount that an undecided transfer has reserved", async () => {
     await using server = await startTestServer();
     const [anna] = await keepBoth(programs, server.connectString, "ben");
     const words = ["--hold", "begun", "--decision-timeout-ms", "600000"];
@@ -42,7 +42,7 @@ describe("the example transaction", () => {
     expect(balances(programs)).toMatchObject({ anna: 60, ben: 140 });
   }, 120_000);
 
-  it("is recovered by anybody when its coordinator is killed between the votes and the decision", async () => {
+  it("a transfer is recovered by another process if its coordinator is killed between the votes and the decision", async () => {
     await using server = await startTestServer();
     const both = await keepBoth(programs, server.connectString);
     const words = ["--hold", "begun", "--decision-timeout-ms", "600000"];
@@ -59,7 +59,7 @@ describe("the example transaction", () => {
     expect(again.output).toMatch(/: (forgotten|unfinished)\.$/m);
   }, 120_000);
 
-  it("is decided by the accounts themselves when its time is over and nobody recovers it", async () => {
+  it("a transfer is decided by the accounts when it times out and no process recovers it", async () => {
     await using server = await startTestServer();
     const both = await keepBoth(programs, server.connectString);
     const words = ["--hold", "begun", "--decision-timeout-ms", "4000"];
@@ -70,7 +70,7 @@ describe("the example transaction", () => {
     expect(balances(programs)).toEqual({ anna: 70, ben: 130, pending: [] });
   }, 120_000);
 
-  it("is called off when its time is over before an account could vote, and the other gets back what it reserved", async () => {
+  it("a transfer is aborted if it times out before one account votes, and the other's reservation is released", async () => {
     await using server = await startTestServer();
     const anna = await keep(programs, server.connectString, "anna");
     const words = ["--hold", "begun", "--decision-timeout-ms", "4000"];
@@ -83,7 +83,7 @@ describe("the example transaction", () => {
     expect(balances(programs)).toEqual({ anna: 100, ben: 100, pending: [] });
   }, 120_000);
 
-  it("is carried out once by an account that was killed after its vote", async () => {
+  it("a transfer is carried out once by an account that was killed after its vote", async () => {
     await using server = await startTestServer();
     const [anna, ben] = await keepBoth(programs, server.connectString);
     const words = ["--hold", "begun", "--decision-timeout-ms", "600000"];
@@ -100,7 +100,7 @@ describe("the example transaction", () => {
     expect(balances(programs)).toMatchObject({ anna: 70, ben: 130 });
   }, 120_000);
 
-  it("goes through though the leader of the servers dies in the middle", async () => {
+  it("a transfer completes although the ensemble's leader dies during it", async () => {
     await using ensemble = await startTestEnsemble({ servers: 3 });
     const both = await keepBoth(programs, ensemble.connectString);
     const words = ["--hold", "begun", "--decision-timeout-ms", "600000"];
@@ -114,7 +114,7 @@ describe("the example transaction", () => {
     expect(balances(programs)).toEqual({ anna: 70, ben: 130, pending: [] });
   }, 120_000);
 
-  it("leaves an account to one process at a time", async () => {
+  it("only one process at a time keeps an account", async () => {
     await using server = await startTestServer();
     const first = await keep(programs, server.connectString, "anna");
     const second = programs.start(server.connectString, "account", "anna");

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { answerChallenge, digestProofs } from "./sasl.ts";
 
-it("computes the proofs of RFC 2831's example", () => {
+it("DIGEST-MD5 computes the proofs of RFC 2831's example", () => {
   const proofs = digestProofs({
     user: "chris",
     realm: "elwood.innosoft.com",
@@ -16,7 +16,7 @@ it("computes the proofs of RFC 2831's example", () => {
   });
 });
 
-it("answers ZooKeeper's challenge with all that it asks for", () => {
+it("DIGEST-MD5 answers ZooKeeper's challenge with all required directives", () => {
   const challenge = 'realm="zk-sasl-md5",nonce="N\\"1",charset=utf-8,algorithm=md5-sess';
   const answer = answerChallenge(Buffer.from(challenge), { user: 'a"b', password: "p" }, "C");
   const { response, expected } = digestProofs({
@@ -34,13 +34,13 @@ it("answers ZooKeeper's challenge with all that it asks for", () => {
   expect(answer.expected).toBe(`rspauth=${expected}`);
 });
 
-it("never answers twice with the same number used once", () => {
+it("DIGEST-MD5 never reuses a client nonce", () => {
   const challenge = Buffer.from('nonce="N"');
   const user = { user: "u", password: "p" };
   expect(answerChallenge(challenge, user).token).not.toEqual(answerChallenge(challenge, user).token);
 });
 
-it("hashes text outside ISO 8859-1 as UTF-8, and other text as ISO 8859-1", () => {
+it("DIGEST-MD5 hashes text outside ISO 8859-1 as UTF-8, and other text as ISO 8859-1", () => {
   const of = (password: string) =>
     digestProofs({ user: "u", realm: "r", password, nonce: "n", cnonce: "c", uri: "x" }).response;
   // md5-sess by hand, with the password's bytes e9, and e9 b4 89.
@@ -48,7 +48,7 @@ it("hashes text outside ISO 8859-1 as UTF-8, and other text as ISO 8859-1", () =
   expect(of("鴉")).toBe("7f94dc233ac2dc9931ea165c1f82ccb9");
 });
 
-it("refuses a challenge of another mechanism", () => {
+it("DIGEST-MD5 refuses a challenge of another mechanism", () => {
   expect(() => answerChallenge(Buffer.from("realm=x"), { user: "u", password: "p" })).toThrow(
     "does not support DIGEST-MD5",
   );

@@ -3,18 +3,18 @@ import { describe, expect, it } from "vitest";
 import { isBytes, leanCopy, ownBytes } from "./bytes.ts";
 
 describe("a copy of bytes", () => {
-  it.each([0, 1, 8, 64, 65, 500, 5000])("that is to live long holds its own length and no more: %i", (length) => {
+  it.each([0, 1, 8, 64, 65, 500, 5000])("a long-lived copy of bytes retains only its own length: %i", (length) => {
     const copy = ownBytes(Buffer.alloc(length, 7));
     expect(copy.equals(Buffer.alloc(length, 7))).toBe(true);
     expect(copy.buffer.byteLength).toBe(length);
   });
 
-  it("of text is UTF-8", () => {
+  it("a copy of text is encoded as UTF-8", () => {
     expect(ownBytes("zwölf")).toEqual(Buffer.from("zwölf"));
     expect(ownBytes("zwölf").buffer.byteLength).toBe(6);
   });
 
-  it("that was read holds at most 1 KiB beside its own length, and no other copy shares its bytes", () => {
+  it("a copy of reply data retains at most 1 KiB extra, and overlaps no other copy", () => {
     const copies = Array.from({ length: 600 }, (_, length) => leanCopy(Buffer.alloc(length, length)));
     for (const [length, copy] of copies.entries()) {
       expect(copy.buffer.byteLength).toBeLessThanOrEqual(Math.max(length, 1024));
@@ -22,7 +22,7 @@ describe("a copy of bytes", () => {
     }
   });
 
-  it("that was read takes no other along when it is moved to another thread", () => {
+  it("transferring a copy of reply data to another thread detaches no other copy", () => {
     const [one, other] = [leanCopy(Buffer.alloc(100, 1)), leanCopy(Buffer.alloc(100, 2))];
     try {
       structuredClone(one, { transfer: [one.buffer as ArrayBuffer] });
@@ -33,7 +33,7 @@ describe("a copy of bytes", () => {
   });
 });
 
-it("bytes are recognised whatever realm their class is from", () => {
+it("byte arrays from another realm are recognised", () => {
   expect(isBytes(runInNewContext("new Uint8Array([1])"))).toBe(true);
   expect(ownBytes(runInNewContext("new Uint8Array([1, 2])"))).toEqual(Buffer.of(1, 2));
   expect([null, {}, [1], new ArrayBuffer(1), new Uint16Array(1)].map(isBytes)).toEqual([

@@ -28,7 +28,7 @@ async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
 
 const namesOf = async (pages: AsyncIterable<ChildrenResult>) => (await all(pages)).map(({ children }) => children);
 
-it("lists children in order, with one request for each page that is used", async () => {
+it("a paged listing returns children in order, with one request for each page that is read", async () => {
   const before = zk.stats.callsSent;
   expect(await all(zk.namespace("/app").listChildren("/p", { pageSize: 3 }))).toEqual(NAMES);
   for await (const _ of zk.listChildren("/app/p", { pageSize: 3 })) break;
@@ -37,7 +37,7 @@ it("lists children in order, with one request for each page that is used", async
   expect(await namesOf(zk.childPages("/app/p/a"))).toEqual([[]]);
 });
 
-it.each(["", LONG, "b", "中文"])("makes the same pages of a server's whole list: case %#", async (after) => {
+it.each(["", LONG, "b", "中文"])("a paged listing makes the same pages from a server's complete list: case %#", async (after) => {
   let requests = 0;
   const withoutPages = async <T>({ read }: Request<T>) => {
     requests++;
@@ -51,7 +51,7 @@ it.each(["", LONG, "b", "中文"])("makes the same pages of a server's whole lis
   expect([pages, requests]).toEqual([await namesOf(zk.childPages("/app/p", options)), 1]);
 });
 
-it("skips nothing while children are deleted, and watches from the first page on", async () => {
+it("a paged listing skips nothing while children are deleted, and watches from the first page on", async () => {
   for (const name of "abcde") await zk.create(`/q/${name}`, "", { parents: true });
   const { listener, next } = listening();
   let seen = "";
@@ -63,12 +63,12 @@ it("skips nothing while children are deleted, and watches from the first page on
   expect(seen).toBe("abcde");
 });
 
-it("keeps a page below a megabyte", async () => {
+it("a paged listing keeps a page below a megabyte", async () => {
   for (const name of "abc") await zk.create(`/long/${name.repeat(400_000)}`, "", { parents: true });
   expect((await namesOf(zk.childPages("/long"))).map(({ length }) => length)).toEqual([2, 1]);
 });
 
-it("fails for a missing znode and for malformed options", async () => {
+it("a paged listing fails for a missing znode and for malformed options", async () => {
   await expect(all(zk.listChildren("/none"))).rejects.toMatchObject({ code: "NO_NODE" });
   for (const options of [{ pageSize: 0 }, { pageSize: 1.5 }, { after: 1 as never }])
     await expect(all(zk.listChildren("/", options))).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });

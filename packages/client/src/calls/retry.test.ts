@@ -5,7 +5,7 @@ import { isTransient, retry } from "./retry.ts";
 const lost = () => new CoordinationError("CONNECTION_LOSS", "lost");
 
 describe("retry", () => {
-  it("tries again after failures that may pass, and gives the result", async () => {
+  it("retry repeats a call after transient failures, and returns its result", async () => {
     const attempts: number[] = [];
     const result = await retry(
       async (attempt) => {
@@ -19,7 +19,7 @@ describe("retry", () => {
     expect(attempts).toEqual([0, 1, 2, 3]);
   });
 
-  it("gives up after so many, with the last failure", async () => {
+  it("retry throws the last failure when its retries are used up", async () => {
     let tries = 0;
     const failing = retry(() => Promise.reject(new CoordinationError("THROTTLED", `${++tries}`)), {
       retries: 2,
@@ -29,7 +29,7 @@ describe("retry", () => {
     expect(tries).toBe(3);
   });
 
-  it("does not try again what will not pass, or what `when` does not name", async () => {
+  it("retry does not repeat after a permanent failure, or one that `when` rejects", async () => {
     let tries = 0;
     const act = () => {
       tries++;
@@ -41,7 +41,7 @@ describe("retry", () => {
     expect(tries).toBe(3);
   });
 
-  it("ends in its pause when the signal is aborted", async () => {
+  it("retry ends its pause when the signal is aborted", async () => {
     const controller = new AbortController();
     const waiting = retry(() => Promise.reject(lost()), { pauseMs: 1e9, pauseMsMax: 1e9, signal: controller.signal });
     await Promise.resolve();
@@ -50,20 +50,20 @@ describe("retry", () => {
   });
 
   it.each([{ retries: -1 }, { retries: Number.NaN }, { pauseMs: -1 }, { pauseMsMax: Number.POSITIVE_INFINITY }])(
-    "refuses %o",
+    "retry refuses %o",
     async (options) => {
       const never = () => Promise.reject(new Error("was called"));
       await expect(retry(never, options)).rejects.toThrow(expect.objectContaining({ code: "BAD_ARGUMENTS" }));
     },
   );
 
-  it("takes only errors of this package for transient", () => {
+  it("only errors of this package count as transient", () => {
     expect(isTransient(lost())).toBe(true);
     expect(isTransient(new Error("lost"))).toBe(false);
     expect(isTransient(undefined)).toBe(false);
   });
 
-  it("does not repeat by itself what may have been applied and would be applied twice", async () => {
+  it("retry does not by default repeat a non-idempotent write that may have been applied", async () => {
     const act = (operation: string) => {
       let tries = 0;
       const failing = () => {

@@ -32,7 +32,7 @@ describe("connect", () => {
     ["TLS by a flag", { tls: true }, "node:tls"],
     ["an empty ACL", { acl: [] }, "not empty"],
     ["an ACL of text", { acl: ["world:anyone"] }, "{ perms: number"],
-  ])("refuses %s, and says what is allowed", async (_, options, says) => {
+  ])("connect refuses %s, and says what is allowed", async (_, options, says) => {
     await expect(connect(NOWHERE, options as ConnectOptions)).rejects.toThrow(
       expect.objectContaining({ code: "BAD_ARGUMENTS", message: expect.stringContaining(says) }),
     );
@@ -44,13 +44,13 @@ describe("connect", () => {
     ["a number", 2181, "Give servers"],
     ["different chroots", ["a/x", "b/y"], "/x and /y"],
     ["a function that gives nonsense", () => "a:b:c", "is not a server"],
-  ])("refuses %s in place of servers", async (_, servers, says) => {
+  ])("connect refuses %s in place of servers", async (_, servers, says) => {
     await expect(connect(servers as string)).rejects.toThrow(
       expect.objectContaining({ code: "BAD_ARGUMENTS", message: expect.stringContaining(says) }),
     );
   });
 
-  it("is not begun with a signal that is aborted already", async () => {
+  it("connect does not start with a signal that is already aborted", async () => {
     await expect(connect(NOWHERE, { signal: AbortSignal.abort() })).rejects.toThrow(
       expect.objectContaining({ code: "ABORTED", name: "AbortError" }),
     );
@@ -112,7 +112,7 @@ describe("a client refuses, as a rejection and before anything is sent,", () => 
     "a timeout of close": (zk) => zk.close({ timeoutMs: -1 }),
   };
 
-  it.each(Object.entries(bad))("%s", async (_, act) => {
+  it.each(Object.entries(bad))("a call is rejected before anything is sent: %s", async (_, act) => {
     const { FakeServer } = await import("@rookery/testkit/fake-server");
     let requests = 0;
     await using server = await FakeServer.start(async (peer) => {
@@ -131,7 +131,7 @@ describe("a client refuses, as a rejection and before anything is sent,", () => 
   });
 });
 
-it("lets calls that set no watch share their options with a watching read", async () => {
+it("a call that sets no watch may share its options with a watching read", async () => {
   const { startTestServer } = await import("@rookery/server/testing");
   await using server = await startTestServer();
   await using zk = await connect(server.connectString);

@@ -24,7 +24,7 @@ it.each<[unknown, string]>([
   [{ attemptsMax: "3" }, 'attemptsMax is "3": it must be an integer of at least 1.'],
   [{ acl: "ann:secret" }, "acl is a string: it must be a list"],
   [100, "The options of lock are 100: they must be an object"],
-])("refuses %j, and says what is allowed", (options, says) => {
+])("option validation refuses %j, and says what is allowed", (options, says) => {
   expect(() => checkOptions("lock", options, RULES)).toThrow(
     expect.objectContaining({ code: "BAD_ARGUMENTS", message: expect.stringContaining(says) }),
   );
@@ -38,24 +38,24 @@ it.each<object>([
   new (class Request {
     readonly timeout = 5;
   })(),
-])("ignores the other fields of %j", (options) => {
+])("option validation ignores the other fields of %j", (options) => {
   expect(() => checkOptions("lock", options, RULES)).not.toThrow();
 });
 
-it("takes no short word for another", () => {
+it("option validation does not take one short name for a misspelling of another", () => {
   const table = { id: rules.any, data: rules.any, mode: rules.any, version: rules.any, signal: rules.any };
   const wider = { pid: 1, ip: 1, idle: 1, date: 1, database: 1, code: 1, node: 1, model: 1, session: 1, signature: 1 };
   expect(() => checkOptions("lock", wider, table)).not.toThrow();
   expect(() => checkOptions("lock", { mdoe: 1 }, table)).toThrow("Did you mean mode?");
 });
 
-it("names a required option that is missing", () => {
+it("option validation names a required option that is missing", () => {
   expect(() => checkOptions("lock", undefined, { id: rules.required(rules.string) })).toThrow(
     "lock needs the option id: it must be a string.",
   );
 });
 
-it("lets a controller, a lease or a job's context stand for the signal of a call", async () => {
+it("option validation accepts a controller, a lease or a job's context as the options of a call", async () => {
   await using server = await startTestServer();
   await using zk = await connect(server.connectString);
   const controller = new AbortController();
@@ -77,7 +77,7 @@ it("lets a controller, a lease or a job's context stand for the signal of a call
   await expect(zk.get("/a", context)).rejects.toMatchObject({ code: "ABORTED" });
 });
 
-it("lets a program give the options of a write to the reads around it", async () => {
+it("option validation accepts the options of a write for a read", async () => {
   await using server = await startTestServer();
   await using zk = await connect(server.connectString);
   const options: CreateOptions = { mode: "ephemeral", parents: true, timeoutMs: 60_000 };

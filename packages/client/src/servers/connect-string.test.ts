@@ -29,7 +29,7 @@ describe("parseConnectString", () => {
     ["dns-srv://zk.example.org/app", [["zk.example.org", 0]], "/app"],
     ["_client._tcp.zk.default.svc/app", [["_client._tcp.zk.default.svc", 0]], "/app"],
     ["_client._tcp.zk:2182", [["_client._tcp.zk", 2182]], ""],
-  ])("reads %s", (text, hosts, chroot) => {
+  ])("parseConnectString reads %s", (text, hosts, chroot) => {
     const target = parseConnectString(text);
     expect(target.hosts.map(({ host, port }) => [host, port])).toEqual(hosts);
     expect(target.chroot).toBe(chroot);
@@ -56,17 +56,17 @@ describe("parseConnectString", () => {
     ["zk1:2181/app,zk2:2181", "The chroot goes after"],
     ["zk1/app, zk2.example.org", "The chroot goes after"],
     ["zk1/app,[::1]", "The chroot goes after"],
-  ])("refuses %j and says what is allowed", (text, says) => {
+  ])("parseConnectString refuses %j and says what is allowed", (text, says) => {
     expect(() => parseConnectString(text)).toThrow(
       expect.objectContaining({ code: "BAD_ARGUMENTS", message: expect.stringContaining(says) }),
     );
   });
 
-  it.each([undefined, null, 5, 5n, {}])("refuses %s, which is no text", (value) => {
+  it.each([undefined, null, 5, 5n, {}])("parseConnectString refuses %s, which is not a string", (value) => {
     expect(() => parseConnectString(value as string)).toThrow(expect.objectContaining({ code: "BAD_ARGUMENTS" }));
   });
 
-  it("writes a host as it is read", () => {
+  it("formatHost writes a host as parseConnectString reads it", () => {
     for (const text of ["zk1:1234", "[::1]:2182"])
       expect(parseConnectString(text).hosts.map(formatHost)).toEqual([text]);
   });

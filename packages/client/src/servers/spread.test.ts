@@ -37,7 +37,7 @@ it.each([
   ["one is replaced and one is removed", "abcd", "abe", 1 / 2],
   ["all are replaced", "abc", "def", 1],
   ["nothing changes", "abc", "cba", 0],
-])("every server has as many clients as the others, and no more than needed move: %s", (_, from, to, least) => {
+])("rebalancing spreads clients evenly, and moves no more than necessary: %s", (_, from, to, least) => {
   const { shares, total, moved } = spread([...from], [...to]);
   expect(total).toBe(to.length);
   for (const share of shares) expect(Math.abs(share - 1 / to.length)).toBeLessThan(0.02);

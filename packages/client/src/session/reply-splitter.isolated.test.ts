@@ -36,7 +36,7 @@ describe("ReplySplitter", () => {
     new Uint8Array(length).fill(length),
   );
 
-  it("gives the same frames wherever the stream is cut", () => {
+  it("ReplySplitter yields the same frames wherever the stream is split", () => {
     const bytes = framed(frames);
     const expected = frames.map(expectation);
     expect(run([bytes])).toEqual(expected);
@@ -49,7 +49,7 @@ describe("ReplySplitter", () => {
     }
   });
 
-  it("gives the same frames for any frames in any pieces", () => {
+  it("ReplySplitter yields the same frames for random frames in random chunks", () => {
     const frame = fc.uint8Array({ maxLength: 200 });
     fc.assert(
       fc.property(fc.array(frame, { maxLength: 20 }), fc.array(fc.nat(4000), { maxLength: 20 }), (some, cuts) => {
@@ -61,7 +61,7 @@ describe("ReplySplitter", () => {
     );
   });
 
-  it("never holds more than a frame may take, whatever length is claimed", () => {
+  it("ReplySplitter never buffers more than the frame limit, whatever length is announced", () => {
     const splitter = new ReplySplitter(BYTES_MAX, { onFrame() {}, onLargeFrame() {} });
     const before = process.memoryUsage().arrayBuffers;
     splitter.push(Buffer.from([0x7f, 0xff, 0xff, 0xff]));
@@ -70,14 +70,14 @@ describe("ReplySplitter", () => {
     expect((splitter as unknown as { frame: unknown }).frame).toBeUndefined();
   });
 
-  it("refuses a negative length, whole or in pieces", () => {
+  it("ReplySplitter refuses a negative length, in one chunk or in several", () => {
     for (const chunks of [[Buffer.from("ffffffff", "hex")], [Buffer.from("ff", "hex"), Buffer.from("ffffff", "hex")]])
       expect(() => run(chunks)).toThrow(
         expect.objectContaining({ code: "BAD_FRAME_LENGTH" } satisfies Partial<ProtocolError>),
       );
   });
 
-  it("hands on nothing after a stop, not even of the same chunk", () => {
+  it("ReplySplitter yields nothing after stop, not even from the same chunk", () => {
     const out: number[] = [];
     const splitter = new ReplySplitter(BYTES_MAX, {
       onFrame(buffer, start) {

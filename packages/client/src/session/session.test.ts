@@ -21,7 +21,7 @@ function environmentOf(servers: Record<string, FakeServer>, resolve: (host: stri
 }
 
 describe("names", () => {
-  it("are resolved again at each attempt", async () => {
+  it("host names are resolved again at each attempt", async () => {
     await using one = await FakeServer.start(serves);
     await using two = await FakeServer.start(serves);
     let address = "one";
@@ -40,7 +40,7 @@ describe("names", () => {
     expect(asked).toEqual(["zk.example", "zk.example"]);
   });
 
-  it("of several servers have each of them tried", async () => {
+  it("each address of a host name is tried", async () => {
     await using bad = await FakeServer.start((peer) => void peer.socket.destroy());
     await using good = await FakeServer.start(serves);
     const environment = environmentOf({ bad, good }, () => ["bad", "good", "gone"]);
@@ -50,7 +50,7 @@ describe("names", () => {
     }
   });
 
-  it("that cannot be resolved are the cause when no server can be reached", async () => {
+  it("a failed lookup is the cause of the error when no server can be reached", async () => {
     const environment = environmentOf({}, (host) => {
       throw new Error(`no ${host}`);
     });
@@ -59,7 +59,7 @@ describe("names", () => {
     expect(String(error)).toMatch(/no a\.example.*no b\.example|no b\.example.*no a\.example/);
   });
 
-  it("that have two addresses, and no server at either, have both failures in the reason", async () => {
+  it("the error names both failures when both addresses of a name are unreachable", async () => {
     const environment: Environment = { ...realEnvironment, resolve: async () => ["127.0.0.1", "127.0.0.2"] };
     const error = await errorOfTrying("zk.example:1", {}, environment);
     expect(String(error)).toMatch(/127\.0\.0\.1:1/);
@@ -68,7 +68,7 @@ describe("names", () => {
 });
 
 describe("servers", () => {
-  it("are tried in random order, but the one that was lost last", async () => {
+  it("servers are tried in random order, and the server that was just lost comes last", async () => {
     const fakes: Record<string, FakeServer> = {};
     for (const name of ["a", "b", "c"]) fakes[name] = await FakeServer.start(serves);
     const environment = environmentOf(fakes, (host) => [host]);
@@ -93,7 +93,7 @@ describe("servers", () => {
 });
 
 describe("a server that accepts connections and says nothing", () => {
-  it("does not hold up connect: the next one is tried beside it, and the slower one is left", async () => {
+  it("a silent server does not delay connect: the next is tried in parallel, and the slower one is dropped", async () => {
     await using silent = await FakeServer.start(() => {});
     await using good = await FakeServer.start(serves);
     let first = 0;
@@ -112,7 +112,7 @@ describe("a server that accepts connections and says nothing", () => {
 });
 
 describe("a session with a read-only server", () => {
-  it("goes straight to the server that says it takes writes, also among those of one name", async () => {
+  it("a read-only session moves directly to the server that reports read-write, also among the addresses of one name", async () => {
     const mode =
       (word: "ro" | "rw"): Script =>
       async (peer) => {
@@ -138,7 +138,7 @@ describe("a session with a read-only server", () => {
 });
 
 describe("calls", () => {
-  it("of one turn are written at once", async () => {
+  it("the calls of one event-loop iteration go out in one socket write", async () => {
     await using server = await FakeServer.start(serves);
     let writes = 0;
     const environment: Environment = {
@@ -161,7 +161,7 @@ describe("calls", () => {
 });
 
 describe("numbers of requests", () => {
-  it("begin again at 1 after the largest", async () => {
+  it("xids wrap around to 1 after the largest", async () => {
     const xids: number[] = [];
     await using server = await FakeServer.start(async (peer) => {
       await peer.grant();

@@ -21,7 +21,7 @@ describe("Watches", () => {
     ["child", EventType.NodeDeleted, true],
     ["child", EventType.NodeDataChanged, false],
     ["child", 99, false],
-  ] as const)("a %s watch is used up by an event of type %i: %s", (kind, type, isUsedUp) => {
+  ] as const)("a %s watch is consumed by an event of type %i: %s", (kind, type, isUsedUp) => {
     const watches = new Watches();
     const said: string[] = [];
     watches.add(kind, "/a", watcher(said));
@@ -31,7 +31,7 @@ describe("Watches", () => {
     expect(watches.has(kind, "/a")).toBe(!isUsedUp);
   });
 
-  it("tell whoever waits for several kinds once", () => {
+  it("a watcher of several kinds of watches is notified once", () => {
     const watches = new Watches();
     const said: string[] = [];
     const one = watcher(said);
@@ -41,7 +41,7 @@ describe("Watches", () => {
     expect(watches.size).toBe(2);
   });
 
-  it("tell recursive watches above, up to the root, but nothing of lists of children", () => {
+  it("recursive watches on all ancestors are notified, except of changes to lists of children", () => {
     const watches = new Watches();
     const said: string[] = [];
     for (const path of ["/", "/a", "/a/b", "/a/bc", "/x"]) watches.add("recursive", path, watcher(said, `${path}: `));
@@ -51,7 +51,7 @@ describe("Watches", () => {
     expect(said).toEqual([]);
   });
 
-  it("say when nobody is left for a mark", () => {
+  it("removing a watcher reports whether it was the last one of a server-side watch", () => {
     const watches = new Watches();
     const [one, two] = [watcher([]), watcher([])];
     watches.add("data", "/a", one);
@@ -62,7 +62,7 @@ describe("Watches", () => {
     expect(watches.size).toBe(0);
   });
 
-  it("are listed in parts whose bytes are bounded, all of them once", () => {
+  it("watches are listed once each, in batches of bounded size", () => {
     const watches = new Watches();
     const paths = Array.from({ length: 500 }, (_, at) => `/é${at}`);
     for (const path of paths) for (const kind of ["data", "persistent"] as const) watches.add(kind, path, watcher([]));
@@ -79,7 +79,7 @@ describe("Watches", () => {
     expect(new Watches().lists(1000)).toEqual([]);
   });
 
-  it("end with a gap: those of one shot at an expiry, all at the close", () => {
+  it("one-shot watches end with a gap at an expiry, and all watches at the close", () => {
     const watches = new Watches();
     const said: string[] = [];
     for (const kind of ["data", "child", "recursive"] as const) watches.add(kind, `/${kind}`, watcher(said));

@@ -37,7 +37,7 @@ async function children(client: Client, path: string): Promise<readonly string[]
 }
 
 describe("a barrier", () => {
-  it("holds back all who wait until it is removed", async () => {
+  it("a barrier blocks all waiters until it is removed", async () => {
     const [a, b] = [await newClient(), await newClient()];
     const barrier = new Barrier(a, "/gates/one");
     await barrier.set();
@@ -52,7 +52,7 @@ describe("a barrier", () => {
     await barrier.wait();
   });
 
-  it("is set and removed once although replies are lost", async () => {
+  it("a barrier is set and removed once although replies are lost", async () => {
     const client = await newClient();
     const barrier = new Barrier(client, "/gate");
     void server.loseNextReply();
@@ -63,7 +63,7 @@ describe("a barrier", () => {
     expect(await barrier.isSet()).toBe(false);
   });
 
-  it("is waited for across a lost connection and an expired session", async () => {
+  it("a wait at a barrier survives a lost connection and an expired session", async () => {
     const [a, b] = [await newClient(), await newClient()];
     await new Barrier(a, "/gate").set();
     const wait = new Barrier(b, "/gate").wait();
@@ -76,7 +76,7 @@ describe("a barrier", () => {
     await wait;
   });
 
-  it("is given up by a signal or a time, and then nobody listens any more", async () => {
+  it("a wait at a barrier ends with its signal or timeout, and leaves no listener", async () => {
     const client = await newClient();
     const barrier = new Barrier(client, "/gate");
     await barrier.set();
@@ -96,7 +96,7 @@ describe("a barrier", () => {
 });
 
 describe("a double barrier", () => {
-  it("lets all begin when the last is in, and end when the last has left", async () => {
+  it("a double barrier lets all begin when the last is in, and end when the last has left", async () => {
     const members = await Promise.all([1, 2, 3].map(async () => new DoubleBarrier(await newClient(), "/party", 3)));
     const [a, b, c] = members as [DoubleBarrier, DoubleBarrier, DoubleBarrier];
     const early = [a.enter(), b.enter()];
@@ -109,7 +109,7 @@ describe("a double barrier", () => {
     expect(await children(a.client, "/party")).toEqual([]);
   });
 
-  it("keeps its members in step round after round", async () => {
+  it("a double barrier keeps its members in step round after round", async () => {
     const members = await Promise.all([1, 2, 3].map(async () => new DoubleBarrier(await newClient(), "/party", 3)));
     const working = new Set<number>();
     await Promise.all(
@@ -125,7 +125,7 @@ describe("a double barrier", () => {
     expect(await children((members[0] as DoubleBarrier).client, "/party")).toEqual([]);
   });
 
-  it("has no member left of one who gave up waiting", async () => {
+  it("a double barrier removes a member that gives up waiting", async () => {
     const client = await newClient();
     const barrier = new DoubleBarrier(client, "/party", 2);
     const stop = new AbortController();
@@ -139,7 +139,7 @@ describe("a double barrier", () => {
     expect(client.events.listenerCount("state")).toBe(0);
   });
 
-  it("counts a member once although the reply to its creation was lost", async () => {
+  it("a double barrier counts a member once although the reply to its creation was lost", async () => {
     const [a, b] = [await newClient(), await newClient()];
     await a.ensurePath("/party");
     void server.loseNextReply({ opcode: OPCODE.create, session: a.sessionId });
@@ -150,7 +150,7 @@ describe("a double barrier", () => {
     await Promise.all([entering, new DoubleBarrier(b, "/party", 2).enter()]);
   });
 
-  it("lets a waiting member enter again when its session has expired", async () => {
+  it("a double barrier lets a waiting member enter again when its session has expired", async () => {
     const [a, b] = [await newClient(), await newClient()];
     const entering = new DoubleBarrier(a, "/party", 2).enter();
     await vi.waitFor(async () => expect(await children(b, "/party")).toHaveLength(1));
@@ -164,7 +164,7 @@ describe("a double barrier", () => {
     await Promise.all([entering, new DoubleBarrier(b, "/party", 2).enter()]);
   });
 
-  it("takes a member that died for one that has left", async () => {
+  it("a double barrier treats a member that died as one that has left", async () => {
     const [a, b] = [await newClient(), await newClient()];
     const [one, two] = [new DoubleBarrier(a, "/party", 2), new DoubleBarrier(b, "/party", 2)];
     await Promise.all([one.enter(), two.enter()]);
@@ -173,7 +173,7 @@ describe("a double barrier", () => {
     expect(await children(a, "/party")).toEqual([]);
   });
 
-  it("does not count a `ready` that dead members have left", async () => {
+  it("a double barrier ignores a `ready` znode that dead members left behind", async () => {
     const client = await newClient();
     await client.create("/party/ready", "", { parents: true });
     const entering = new DoubleBarrier(client, "/party", 2).enter();
@@ -181,7 +181,7 @@ describe("a double barrier", () => {
     await Promise.all([entering, new DoubleBarrier(await newClient(), "/party", 2).enter()]);
   });
 
-  it("refuses to enter twice, to leave before it is in, and a count that is none", async () => {
+  it("a double barrier refuses to enter twice, to leave before entering, and an invalid count", async () => {
     const client = await newClient();
     const barrier = new DoubleBarrier(client, "/party", 1);
     await expect(barrier.leave()).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
@@ -191,7 +191,7 @@ describe("a double barrier", () => {
     expect(() => new DoubleBarrier(client, "/party", 0)).toThrow(/positive integer/);
   });
 
-  it("goes on to the next round although the reply to a leaving was lost", async () => {
+  it("a double barrier goes on to the next round although the reply to a leave was lost", async () => {
     const [a, b] = [await newClient(), await newClient()];
     const rounds = async (barrier: DoubleBarrier, onLeave: (round: number) => void) => {
       for (let round = 0; round < 3; round++) {
@@ -209,7 +209,7 @@ describe("a double barrier", () => {
     expect(await children(a, "/party")).toEqual([]);
   });
 
-  it("lets nobody pass who comes when the last is leaving", async () => {
+  it("a double barrier does not let a member pass that arrives while the last one is leaving", async () => {
     const [a, b] = [await newClient(), await newClient()];
     const one = new DoubleBarrier(a, "/party", 1);
     await one.enter();
@@ -226,7 +226,7 @@ describe("a double barrier", () => {
     await Promise.all([entering, new DoubleBarrier(a, "/party", 2).enter()]);
   });
 
-  it("lets a member whose session ended while it waited pass with a znode only", async () => {
+  it("a double barrier lets a member whose session expired during the wait pass only with a new znode", async () => {
     const [a, b, c] = [await newClient(), await newClient(), await newClient()];
     const entering = new DoubleBarrier(a, "/party", 2).enter();
     await vi.waitFor(async () => expect(await children(b, "/party")).toHaveLength(1));

@@ -7,7 +7,7 @@ import type { ResyncChange } from "../support/feed.ts";
 import type { Cache, CacheChange, CachedNode } from "./cache.ts";
 import { ChildrenCache, NodeCache, TreeCache } from "./caches.ts";
 
-it("holds one znode and tells of its creation, changes and deletion", async () => {
+it("a cache holds one znode, and reports its creation, changes and deletion", async () => {
   const { zk } = await start();
   await using cache = new NodeCache(zk, "/a");
   const told = record(cache);
@@ -24,7 +24,7 @@ it("holds one znode and tells of its creation, changes and deletion", async () =
   expect(told).toEqual(["initialized", "created /a 1", "changed /a 2", "deleted /a"]);
 });
 
-it("holds the children of a znode, and nothing deeper", async () => {
+it("a cache holds the children of a znode, and nothing deeper", async () => {
   const { zk } = await start();
   await zk.create("/p/one", "1", { parents: true });
   await zk.create("/p/one/deep");
@@ -47,7 +47,7 @@ it("holds the children of a znode, and nothing deeper", async () => {
   expect(told.slice(3).sort()).toEqual(["deleted /p/one", "deleted /p/two"]);
 });
 
-it("holds the children of the root", async () => {
+it("a cache holds the children of the root", async () => {
   const { zk } = await start();
   await zk.create("/a", "1");
   await using cache = new ChildrenCache(zk, "/", { include: (name) => name !== "zookeeper" });
@@ -56,7 +56,7 @@ it("holds the children of the root", async () => {
   await vi.waitFor(() => expect([...cache.snapshot().keys()]).toEqual(["a", "b"]));
 });
 
-it("holds a tree, parents before their children", async () => {
+it("a cache holds a tree, parents before their children", async () => {
   const { zk } = await start();
   await zk.create("/t/a/b/c", "1", { parents: true });
   await using cache = new TreeCache(zk, "/t");
@@ -70,7 +70,7 @@ it("holds a tree, parents before their children", async () => {
   expect(told.slice(5)).toEqual(["deleted /t/a/b/c", "deleted /t/a/b", "deleted /t/a"]);
 });
 
-it("leaves out what is too deep or not included, and all below it", async () => {
+it("a cache leaves out znodes that are too deep or not included, with their descendants", async () => {
   const { zk } = await start();
   await zk.create("/t/a/b/c", "1", { parents: true });
   await zk.create("/t/skip/b", "1", { parents: true });
@@ -82,7 +82,7 @@ it("leaves out what is too deep or not included, and all below it", async () => 
   await vi.waitFor(() => expect([...cache.snapshot().keys()]).toEqual(["/t", "/t/a", "/t/a/b", "/t/a/e"]));
 });
 
-it("gives a snapshot that does not change, and the same one while nothing changes", async () => {
+it("a cache returns an immutable snapshot, and the same one while nothing changes", async () => {
   const { zk } = await start();
   await zk.create("/t", "1");
   await using cache = new TreeCache(zk, "/t");
@@ -94,7 +94,7 @@ it("gives a snapshot that does not change, and the same one while nothing change
   expect(text(before.get("/t"))).toBe("1");
 });
 
-it("tells of a znode that was deleted and created again as of two changes", async () => {
+it("a cache reports a znode that was deleted and created again as two changes", async () => {
   const { zk } = await start();
   await zk.create("/t/a", "1", { parents: true });
   await using cache = new TreeCache(zk, "/t");
@@ -105,7 +105,7 @@ it("tells of a znode that was deleted and created again as of two changes", asyn
   expect(told).toEqual(["deleted /t/a", "created /t/a 2"]);
 });
 
-it("reads everything again after a lost connection and tells only what differs", async () => {
+it("a cache reads everything again after a lost connection, and reports only the differences", async () => {
   const { server, zk, client } = await start();
   const other = await client();
   await zk.transaction().create("/t").create("/t/same", "1").create("/t/changes", "1").create("/t/goes", "1").commit();
@@ -123,7 +123,7 @@ it("reads everything again after a lost connection and tells only what differs",
   expect(told.at(-1)).toBe("resynchronized reconnected");
 });
 
-it("does not take a znode that was created again while it was cut off for the one before", async () => {
+it("a cache notices a znode that was recreated while it was disconnected", async () => {
   const { server, zk, client } = await start();
   const other = await client();
   await zk.create("/t/a/b", "1", { parents: true });
@@ -138,7 +138,7 @@ it("does not take a znode that was created again while it was cut off for the on
   expect(told.slice(0, -1)).toEqual(["deleted /t/a/b", "deleted /t/a", "created /t/a 2"]);
 });
 
-it("does not undo a deletion whose event overtakes the result of an earlier read", async () => {
+it("a cache does not undo a deletion whose event overtakes the result of an earlier read", async () => {
   const { zk } = await start();
   await zk.create("/t/a", "1", { parents: true });
   await using cache = new TreeCache(zk, "/t");
@@ -155,7 +155,7 @@ it("does not undo a deletion whose event overtakes the result of an earlier read
   expect(cache.get("/t/a")).toBeUndefined();
 });
 
-it("goes on in the next session after an expiry", async () => {
+it("a cache continues in the next session after an expiry", async () => {
   const { server, zk } = await start();
   await zk.create("/t");
   await zk.create("/t/mine", "1", { mode: "ephemeral" });
@@ -169,7 +169,7 @@ it("goes on in the next session after an expiry", async () => {
   await vi.waitFor(() => expect(cache.get("/t/next")).toBeDefined());
 });
 
-it("reads to the end what has to be read repeatedly during one slow read", async () => {
+it("a cache resynchronizes once for several gaps that come during one slow read", async () => {
   const { zk } = await start();
   await zk.transaction().create("/t").create("/t/a").create("/t/b").create("/t/c").commit();
   const watch = vi.spyOn(zk, "watch");
@@ -186,7 +186,7 @@ it("reads to the end what has to be read repeatedly during one slow read", async
   expect(told).toEqual(["resynchronized reconnected", "changed /t last"]);
 });
 
-it("does not tell what a read from before the last resynchronization finds", async () => {
+it("a cache ignores the result of a read from before the last resynchronization", async () => {
   const { zk } = await start();
   await zk.create("/t/a", "1", { parents: true });
   const watch = vi.spyOn(zk, "watch");
@@ -205,7 +205,7 @@ it("does not tell what a read from before the last resynchronization finds", asy
   expect(told.slice(2)).toEqual(["changed /t last"]);
 });
 
-it("becomes ready although connections break while it reads", async () => {
+it("a cache becomes ready although connections break while it reads", async () => {
   const { server, zk } = await start();
   const created = zk.transaction().create("/t");
   for (let n = 0; n < 50; n++) created.create(`/t/${n}`);
@@ -221,7 +221,7 @@ it("becomes ready although connections break while it reads", async () => {
   expect(new Set(told).size).toBe(52);
 });
 
-it("reads at most so many znodes at a time", async () => {
+it("a cache has at most readsMax reads in flight", async () => {
   const { zk } = await start();
   const created = zk.transaction().create("/t");
   for (let n = 0; n < 50; n++) created.create(`/t/${n}`);
@@ -244,7 +244,7 @@ it("reads at most so many znodes at a time", async () => {
   expect(most).toBe(3);
 });
 
-it("holds no data if it is told so, and sees changes all the same", async () => {
+it("a cache holds no data with data: false, and still sees changes", async () => {
   const { zk } = await start();
   await zk.create("/t", "1");
   await using cache = new TreeCache(zk, "/t", { data: false });
@@ -256,7 +256,7 @@ it("holds no data if it is told so, and sees changes all the same", async () => 
   await vi.waitFor(() => expect(cache.size).toBe(0));
 });
 
-it("leaves out data above the bound and makes use of space that becomes free", async () => {
+it("a cache leaves out data above dataBytesMax, and reads it when space becomes free", async () => {
   const { zk } = await start();
   await zk.create("/t");
   await zk.create("/t/a", "12345");
@@ -275,7 +275,7 @@ it("leaves out data above the bound and makes use of space that becomes free", a
   await vi.waitFor(() => expect(text(cache.get("b"))).toBe("12345678"));
 });
 
-it("fails above its bound of znodes, and says so", async () => {
+it("a cache fails with a clear error above nodesMax", async () => {
   const { zk } = await start();
   await zk.transaction().create("/t").create("/t/a").create("/t/b").commit();
   await using cache = new TreeCache(zk, "/t", { nodesMax: 2 });
@@ -285,7 +285,7 @@ it("fails above its bound of znodes, and says so", async () => {
   await expect(drain(changes)).rejects.toMatchObject({ code: "OVERLOADED" });
 });
 
-it("tells of a znode that it may not read, and keeps what it saw of it", async () => {
+it("a cache reports a znode that it may not read, and keeps its last known state", async () => {
   const { server, zk } = await start();
   await zk.create("/t", "1");
   await zk.create("/t/a", "1");
@@ -303,7 +303,7 @@ it("tells of a znode that it may not read, and keeps what it saw of it", async (
   await zk.delete("/t/a");
 });
 
-it("puts a resync in place of what a lagging reader did not take", async () => {
+it("a cache replaces the changes that a lagging reader missed by a resync", async () => {
   const { zk } = await start();
   await zk.create("/a", "0");
   await using cache = new NodeCache(zk, "/a");
@@ -318,7 +318,7 @@ it("puts a resync in place of what a lagging reader did not take", async () => {
   await changes.return();
 });
 
-it("ends its iterators when it is closed, or the client", async () => {
+it("a cache ends its iterators when it or its client is closed", async () => {
   const { zk } = await start();
   const one = new NodeCache(zk, "/a");
   const other = new NodeCache(zk, "/b");
@@ -333,7 +333,7 @@ it("ends its iterators when it is closed, or the client", async () => {
   expect(zk.events.listenerCount("state")).toBe(0);
 });
 
-it("throws what ended the client", async () => {
+it("a cache throws the error that ended its client", async () => {
   const { server, client } = await start();
   const zk = await client({ renewSession: false });
   await using cache = new NodeCache(zk, "/a");
@@ -344,7 +344,7 @@ it("throws what ended the client", async () => {
   expect(cache.state).toBe("failed");
 });
 
-it("can be given up while it waits, and closed before it is ready", async () => {
+it("a cache allows a wait for ready to be aborted, and can be closed before it is ready", async () => {
   const { server, zk } = await start();
   server.refuseConnections(true);
   await server.dropConnections();
@@ -368,7 +368,7 @@ it("can be given up while it waits, and closed before it is ready", async () => 
   server.refuseConnections(false);
 });
 
-it("refuses options and paths that make no sense", async () => {
+it("a cache refuses invalid options and paths", async () => {
   const { zk } = await start();
   expect(() => new TreeCache(zk, "/t", { readsMax: 0 })).toThrow("readsMax is 0: it must be a positive integer.");
   expect(() => new TreeCache(zk, "/t", { nodesMax: 1.5 })).toThrow("nodesMax");
@@ -382,7 +382,7 @@ it("refuses options and paths that make no sense", async () => {
   expect(zk.events.listenerCount("state")).toBe(0);
 });
 
-it("is equal to the tree after whatever happened, and tells changes that lead there one by one", async () => {
+it("a cache equals the tree after random operations, and reports the changes that lead there one by one", async () => {
   const { server, zk, client } = await start();
   const writer = await client();
   const paths = ["/t", "/t/a", "/t/b", "/t/a/a", "/t/a/b", "/t/a/a/a"];

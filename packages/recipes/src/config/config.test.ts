@@ -11,7 +11,7 @@ const schema = {
   flags: json<{ readonly beta: boolean }>({ default: { beta: false } }),
 };
 
-it("has the defaults where nothing is stored, typed and immutable", async () => {
+it("a Config has the defaults where nothing is stored, typed and immutable", async () => {
   const { zk } = await start();
   await using config = new Config(zk, "/c", { schema });
   expect(() => config.values).toThrow("wait for ready()");
@@ -27,7 +27,7 @@ it("has the defaults where nothing is stored, typed and immutable", async () => 
   expect(config.versions).toEqual({ poolSize: undefined, name: undefined, flags: undefined });
 });
 
-it("reads what is stored, and follows it", async () => {
+it("a Config reads the stored values, and follows their changes", async () => {
   const { zk } = await start();
   await zk.create("/c/poolSize", "20", { parents: true });
   await zk.create("/c/unknown", "?");
@@ -50,7 +50,7 @@ it("reads what is stored, and follows it", async () => {
   expect((await changes.next()).value).toMatchObject({ names: ["poolSize"], values: { poolSize: 10 } });
 });
 
-it("keeps the last good value where a bad one is stored, and says what is wrong and what is allowed", async () => {
+it("a Config keeps the last valid value if an invalid one is stored, and reports what is wrong and what is allowed", async () => {
   const { zk } = await start();
   await zk.create("/c/poolSize", "20", { parents: true });
   await zk.create("/c/flags", "{");
@@ -79,7 +79,7 @@ it("keeps the last good value where a bad one is stored, and says what is wrong 
   await vi.waitFor(() => expect(config.problems.get("name")?.what).toBe("it is not UTF-8"));
 });
 
-it("is not ready without a value that has no default, and is as soon as it is stored", async () => {
+it("a Config is not ready until each value without a default is stored", async () => {
   const { zk } = await start();
   await using config = new Config(zk, "/c", { schema: { ...schema, host: string(), port: number({ max: 65535 }) } });
   await expect(config.ready()).rejects.toThrow(
@@ -95,7 +95,7 @@ it("is not ready without a value that has no default, and is as soon as it is st
   expect(config.values.host).toBe("db");
 });
 
-it("sets values: those that are allowed, and shows them when it has", async () => {
+it("a Config stores only valid values, and shows them when set resolves", async () => {
   const { zk } = await start();
   await using config = new Config(zk, "/deep/down/c", { schema });
   await config.set("poolSize", 11);
@@ -109,7 +109,7 @@ it("sets values: those that are allowed, and shows them when it has", async () =
   await expect(config.set("toString" as never, 1 as never)).rejects.toThrow("toString is none of");
 });
 
-it("sets a value only at the version that is expected", async () => {
+it("a Config sets a value only at the expected version", async () => {
   const { zk } = await start();
   await using config = new Config(zk, "/c", { schema });
   await config.set("poolSize", 1, { version: "absent" });
@@ -124,7 +124,7 @@ it("sets a value only at the version that is expected", async () => {
   await expect(config.set("poolSize", 3, { version: 0 })).rejects.toMatchObject({ code: "NO_NODE" });
 });
 
-it("sets several at one moment, which others see at one moment", async () => {
+it("a Config sets several values atomically, and others see them together", async () => {
   const { zk, client } = await start();
   const other = await client();
   await using config = new Config(zk, "/c", { schema });
@@ -145,7 +145,7 @@ it("sets several at one moment, which others see at one moment", async () => {
   expect(config.values.poolSize).toBe(30);
 });
 
-it("takes note of what others have created and deleted meanwhile", async () => {
+it("a Config's write succeeds although others have created and deleted values meanwhile", async () => {
   const { server, zk, client } = await start();
   const other = await client();
   await using config = new Config(zk, "/c", { schema });
@@ -162,7 +162,7 @@ it("takes note of what others have created and deleted meanwhile", async () => {
   expect(config.values).toMatchObject({ poolSize: 2, name: "ours" });
 });
 
-it("updates a value, one after the other although they come at a time", async () => {
+it("a Config applies concurrent updates of a value one after the other", async () => {
   const { zk, client } = await start();
   const other = await client();
   await using one = new Config(zk, "/c", { schema });
@@ -176,7 +176,7 @@ it("updates a value, one after the other although they come at a time", async ()
   await vi.waitFor(() => expect([one.values.poolSize, two.values.poolSize]).toEqual([30, 30]));
 });
 
-it("follows through lost connections and expiries, and tells what differs", async () => {
+it("a Config survives lost connections and expiries, and reports the differences", async () => {
   const { server, zk, client } = await start();
   const other = await client();
   await using config = new Config(zk, "/c", { schema });
@@ -196,7 +196,7 @@ it("follows through lost connections and expiries, and tells what differs", asyn
   expect((await changes.next()).value).toMatchObject({ values: { poolSize: 21 } });
 });
 
-it("reads again when the reply to a read is lost, and tells when it is not known whether a write was applied", async () => {
+it("a Config repeats a read whose reply is lost, and reports a write whose outcome is unknown", async () => {
   const { server, zk } = await start();
   const lost = server.loseNextReply({ opcode: OPCODE.multiRead });
   await using config = new Config(zk, "/c", { schema });
@@ -207,7 +207,7 @@ it("reads again when the reply to a read is lost, and tells when it is not known
   await vi.waitFor(() => expect(config.values.poolSize).toBe(3));
 });
 
-it("can be given up while it waits, and leaves nothing behind when it is closed", async () => {
+it("a Config allows a wait to be aborted, and leaves nothing behind when it is closed", async () => {
   const { server, zk } = await start();
   await using config = new Config(zk, "/c", { schema });
   await config.ready();
@@ -231,7 +231,7 @@ it("can be given up while it waits, and leaves nothing behind when it is closed"
   server.refuseConnections(false);
 });
 
-it("ends with its client", async () => {
+it("a Config ends with its client", async () => {
   const { zk } = await start();
   const config = new Config(zk, "/c", { schema });
   await config.ready();
@@ -242,7 +242,7 @@ it("ends with its client", async () => {
   await expect(config.set("poolSize", 1)).rejects.toMatchObject({ code: "CLOSED" });
 });
 
-it("refuses names and defaults that make no sense", async () => {
+it("a Config refuses invalid names and defaults", async () => {
   const { zk } = await start();
   expect(() => new Config(zk, "/c", { schema: { "a/b": number() } })).toThrow("without slashes");
   expect(() => number({ default: 0, min: 1 })).toThrow("the default: 0 is less than 1; it must be a number from 1.");
@@ -270,7 +270,7 @@ it.each([
   [json(), "[1]", [1]],
   [json(), "[", undefined],
   [json({ check: (value) => Number(value) + 1 }), "1", 2],
-] as const)("%o takes %j as %j", (setting, text, value) => {
+] as const)("the setting %o parses %j as %j", (setting, text, value) => {
   if (value === undefined) expect(() => setting.parse(text)).toThrow();
   else expect(setting.parse(text)).toEqual(value);
 });
@@ -282,7 +282,7 @@ async function start(): Promise<{ server: RecipeServer; zk: Client; client: Worl
 
 // Only a server in this process takes the requests of two clients in the order in which they were sent.
 it.runIf(canRestart)(
-  "does not overwrite a value that was deleted and stored anew, though the versions are equal",
+  "a Config does not overwrite a value that was deleted and stored again, although the versions are equal",
   async () => {
     const { server, zk, client } = await start();
     const other = await client();
@@ -301,7 +301,7 @@ it.runIf(canRestart)(
   },
 );
 
-it("refuses the version of a value that was stored again", async () => {
+it("a Config refuses the version of a value that was stored again", async () => {
   const { server, zk } = await start();
   await zk.create("/c/poolSize", "10", { parents: true });
   await using gate = await startTestGate({ server: server.port });

@@ -29,7 +29,7 @@ function newClient(): Promise<Client> {
 }
 
 describe("an atomic value", () => {
-  it("is created, read, and set whatever it was", async () => {
+  it("an atomic value is created, read, and set unconditionally", async () => {
     const client = await newClient();
     const value = new AtomicValue(client, "/a/b/value", { codec: textCodec });
     expect(await value.get()).toBeUndefined();
@@ -40,7 +40,7 @@ describe("an atomic value", () => {
     expect((await client.get("/a/b/value")).data.toString()).toBe("two");
   });
 
-  it("is set by version, once for each", async () => {
+  it("an atomic value is set at most once for each version", async () => {
     const value = new AtomicValue(await newClient(), "/value", { codec: textCodec });
     expect(await value.trySet("x", 0)).toBeUndefined();
     expect(await value.trySet("one", -1)).toEqual({ value: "one", version: 0 });
@@ -51,7 +51,7 @@ describe("an atomic value", () => {
     await expect(value.trySet("x", -2)).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
   });
 
-  it("is compared by what stands in the znode, and set if it is the same", async () => {
+  it("an atomic value is compared with the znode's data, and set only if they are equal", async () => {
     const value = new AtomicValue(await newClient(), "/value", { codec: jsonCodec<{ n: number }>() });
     expect(await value.compareAndSet({ n: 0 }, { n: 1 })).toBe(false);
     expect(await value.compareAndSet(undefined, { n: 1 })).toBe(true);
@@ -61,7 +61,7 @@ describe("an atomic value", () => {
   });
 
   it.each([0, 1, 10, Number.POSITIVE_INFINITY])(
-    "loses no update of several clients, with %d tries before the lock",
+    "an atomic value loses no update of several clients, with %d tries before the lock",
     async (optimisticTries) => {
       const updating = [1, 2, 3].map(async () => {
         const value = new AtomicValue(await newClient(), "/value", { codec: numberCodec, optimisticTries });
@@ -78,7 +78,7 @@ describe("an atomic value", () => {
     },
   );
 
-  it("is updated once although replies are lost", async () => {
+  it("an atomic value is updated once although replies are lost", async () => {
     const client = await newClient();
     const value = new AtomicValue(client, "/value", { codec: numberCodec });
     await client.ensurePath("/value-marks");
@@ -93,7 +93,7 @@ describe("an atomic value", () => {
     }
   });
 
-  it("goes on after its session has expired", async () => {
+  it("an atomic value keeps working after its session has expired", async () => {
     const client = await newClient();
     const value = new AtomicValue(client, "/value", { codec: numberCodec });
     await value.set(1);
@@ -102,7 +102,7 @@ describe("an atomic value", () => {
     expect(await value.update((current = 0) => current + 1)).toMatchObject({ value: 2 });
   });
 
-  it("says that it does not know when the session expires before the reply comes", async () => {
+  it("an atomic value reports an unknown outcome if the session expires before the reply comes", async () => {
     const client = await newClient();
     const value = new AtomicValue(client, "/value", { codec: numberCodec });
     await value.set(1);
@@ -118,7 +118,7 @@ describe("an atomic value", () => {
     expect((await value.get())?.value).toBe(2);
   });
 
-  it("is waited for with a limit", async () => {
+  it("an atomic value limits how long a call waits", async () => {
     const client = await newClient();
     const value = new AtomicValue(client, "/value", { codec: numberCodec });
     await value.set(1);
@@ -133,13 +133,13 @@ describe("an atomic value", () => {
     expect((await value.get())?.value).toBe(1);
   });
 
-  it("refuses options that make no sense", async () => {
+  it("an atomic value refuses invalid options", async () => {
     const client = await newClient();
     expect(() => new AtomicValue(client, "/")).toThrow(/path of its own/);
     expect(() => new AtomicValue(client, "/a", { optimisticTries: -1 })).toThrow(/optimisticTries/);
   });
 
-  it("is what was set last, also while the znode above it is missing", async () => {
+  it("an atomic value keeps the value that was set last, also while its parent is missing", async () => {
     const client = await newClient();
     const value = new AtomicValue(client, "/a/value", { codec: numberCodec, marksPath: "/marks" });
     const ensurePath = client.ensurePath.bind(client);
@@ -154,7 +154,7 @@ describe("an atomic value", () => {
     expect((await value.get())?.value).toBe(3);
   });
 
-  it("is not overwritten when it was deleted and created again, though the versions are equal", async () => {
+  it("an atomic value is not overwritten after it was deleted and created again, although the versions are equal", async () => {
     const [client, other] = [await newClient(), await newClient()];
     await client.create("/value", "a");
     const value = new AtomicValue(client, "/value", { codec: textCodec });
@@ -185,7 +185,7 @@ describe("an atomic value", () => {
     expect((await value.get())?.value).toBe("c");
   });
 
-  it("leaves no more marks than some, whatever was written, and one for a path in all namespaces", async () => {
+  it("an atomic value leaves a bounded number of marker znodes, and one per path across namespaces", async () => {
     const client = await newClient();
     await Promise.all(Array.from({ length: 100 }, (_, at) => new Counter(client, `/visits/${at}`).increment()));
     await vi.waitFor(async () => expect((await client.getEphemerals("/")).length).toBeLessThanOrEqual(64));
@@ -195,7 +195,7 @@ describe("an atomic value", () => {
 });
 
 describe("a counter", () => {
-  it("counts in text as kazoo does, also from a znode without data", async () => {
+  it("a counter counts in text as kazoo does, also from a znode without data", async () => {
     const client = await newClient();
     await client.create("/n");
     const counter = new Counter(client, "/n");
@@ -212,7 +212,7 @@ describe("a counter", () => {
     expect(await counter.get()).toBe(8);
   });
 
-  it("counts in 64 bits and in 32 as Curator does", async () => {
+  it("a counter counts in 64 bits and in 32 as Curator does", async () => {
     const client = await newClient();
     const long = new Counter(client, "/long", { format: "int64", initial: 2n ** 40n });
     expect(await long.increment()).toBe(2n ** 40n + 1n);
@@ -223,7 +223,7 @@ describe("a counter", () => {
     expect(await int.add(-1)).toEqual({ previous: -2, value: -3 });
   });
 
-  it("refuses what its format cannot hold, and stays as it was", async () => {
+  it("a counter refuses a number that its format cannot hold, and keeps its value", async () => {
     const client = await newClient();
     const int = new Counter(client, "/int", { format: "int32", initial: 2 ** 31 - 1 });
     await expect(int.increment()).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
@@ -236,7 +236,7 @@ describe("a counter", () => {
     await expect(new Counter(client, "/bad").get()).rejects.toMatchObject({ code: "DATA_INCONSISTENCY" });
   });
 
-  it("counts each once while replies are lost and connections break", async () => {
+  it("a counter applies each increment once while replies are lost and connections break", async () => {
     const two = await Promise.all([newClient(), newClient()]);
     await Promise.all(
       two.map(async (client) => {
@@ -256,7 +256,7 @@ describe("a counter", () => {
 });
 
 describe("an id generator", () => {
-  it("gives each id once, whoever asks, and ascending", async () => {
+  it("an id generator gives out each id once across clients, in ascending order", async () => {
     const [a, b] = [await newClient(), await newClient()];
     const [one, two] = [new IdGenerator(a, "/ids", { blockSize: 7 }), new IdGenerator(b, "/ids", { blockSize: 5 })];
     expect(await one.next()).toBe(1n);
@@ -268,7 +268,7 @@ describe("an id generator", () => {
     expect((await a.get("/ids")).data.readBigInt64BE()).toBeGreaterThanOrEqual(81n);
   });
 
-  it("asks the servers once for each block, and once for all who wait", async () => {
+  it("an id generator reserves each block once, for all callers that wait", async () => {
     const client = await newClient();
     const ids = new IdGenerator(client, "/ids", { blockSize: 50 });
     await ids.next();
@@ -284,7 +284,7 @@ describe("an id generator", () => {
     expect(client.stats.callsSent).toBe(callsSent + 2);
   });
 
-  it("skips a block of unknown outcome", async () => {
+  it("an id generator skips a block whose reservation has an unknown outcome", async () => {
     const client = await newClient();
     const ids = new IdGenerator(client, "/ids", { blockSize: 2 });
     expect([await ids.next(), await ids.next()]).toEqual([1n, 2n]);
@@ -301,7 +301,7 @@ describe("an id generator", () => {
 });
 
 describe("a shared value", () => {
-  it("is created with its initial value, and seen by all when it changes", async () => {
+  it("a shared value is created with its initial value, and seen by all when it changes", async () => {
     const [a, b] = [await newClient(), await newClient()];
     const options = { initial: "one", codec: textCodec };
     await using here = await new SharedValue(a, "/v", options).start();
@@ -312,7 +312,7 @@ describe("a shared value", () => {
     await vi.waitFor(() => expect(there.current).toEqual({ value: "two", version: 1 }));
   });
 
-  it("is set only if it is as it was seen", async () => {
+  it("a shared value is set only if it has not changed since it was seen", async () => {
     const [a, b] = [await newClient(), await newClient()];
     await using here = await new SharedCount(a, "/v").start();
     await using there = await new SharedCount(b, "/v").start();
@@ -324,7 +324,7 @@ describe("a shared value", () => {
     expect((await a.get("/v")).data).toEqual(Buffer.from(int32Codec.encode(6) as Uint8Array));
   });
 
-  it("shows its changes in a loop, the last of those that came faster than the loop", async () => {
+  it("a shared value yields its changes, and only the last of those that came faster than the loop", async () => {
     const [a, b] = [await newClient(), await newClient()];
     await using here = await new SharedCount(a, "/v").start();
     const other = new AtomicValue(b, "/v", { codec: int32Codec });
@@ -344,7 +344,7 @@ describe("a shared value", () => {
     expect(seen).toEqual([0, 3, 4]);
   });
 
-  it("is read again after a broken connection, an expired session and a deletion", async () => {
+  it("a shared value is read again after a broken connection, an expired session and a deletion", async () => {
     const [a, b] = [await newClient(), await newClient()];
     await using here = await new SharedCount(a, "/v").start();
     const other = new AtomicValue(b, "/v", { codec: int32Codec });
@@ -363,7 +363,7 @@ describe("a shared value", () => {
     await vi.waitFor(() => expect(here.current).toEqual({ value: 3, version: 0 }));
   });
 
-  it("ends its loops when it is closed or the signal is aborted, and nobody listens any more", async () => {
+  it("a shared value ends its iterators when it is closed or the signal is aborted, and leaves no listener", async () => {
     const client = await newClient();
     const shared = await new SharedCount(client, "/v").start();
     const stop = new AbortController();
@@ -384,7 +384,7 @@ describe("a shared value", () => {
     expect(shared.value).toBe(0);
   });
 
-  it("keeps its last value while the stored one cannot be decoded, and reports that once", async () => {
+  it("a shared value keeps its last value while the stored one cannot be decoded, and reports that once", async () => {
     const client = await newClient();
     await using shared = await new SharedCount(client, "/v", { initial: 7 }).start();
     const problems: Error[] = [];
@@ -398,7 +398,7 @@ describe("a shared value", () => {
     expect(() => new SharedCount(client, "/w").value).toThrow(/not started/);
   });
 
-  it("goes on following although no more calls could wait for a while", async () => {
+  it("a shared value keeps following after the client was overloaded for a while", async () => {
     const [client, other] = [await world.client({ waitingMax: 10 }), await newClient()];
     await using shared = new SharedValue(client, "/limit", { initial: "1", codec: textCodec });
     await shared.start();
@@ -419,7 +419,7 @@ describe("a shared value", () => {
 });
 
 describe("a codec", () => {
-  it("gives back what it was given", () => {
+  it("a codec decodes what it has encoded", () => {
     const back = <T>(codec: { encode(value: T): Uint8Array | string; decode(data: Buffer): T }, value: T) =>
       codec.decode(Buffer.from(codec.encode(value) as Uint8Array));
     for (const value of [0n, -1n, 2n ** 63n - 1n, -(2n ** 63n)]) expect(back(int64Codec, value)).toBe(value);

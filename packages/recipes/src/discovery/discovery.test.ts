@@ -8,7 +8,7 @@ import { leastConnections } from "./strategies.ts";
 const one = serviceInstance({ name: "mail", id: "1", address: "10.0.0.1", port: 25 });
 const two = serviceInstance({ name: "mail", id: "2", address: "10.0.0.2", port: 25 });
 
-it("writes what Curator writes", () => {
+it("service discovery writes the same JSON as Curator", () => {
   const instance = serviceInstance({
     name: "name",
     id: "id",
@@ -30,7 +30,7 @@ it("writes what Curator writes", () => {
   expect(jsonInstances.decode(Buffer.from(disabled))).toEqual({ ...instance, enabled: false });
 });
 
-it("reads what Curator writes, of every age", () => {
+it("service discovery reads the JSON of old and new Curator versions", () => {
   const read = (json: string) => jsonInstances.decode(Buffer.from(json));
   const old =
     '{"name":"test","id":"ca2f","address":"10.20.30.40","port":1234,"sslPort":null,"payload":{"@class":"com.foo.Bar","x":1},' +
@@ -58,7 +58,7 @@ it("reads what Curator writes, of every age", () => {
     expect(() => read(wrong), wrong).toThrow();
 });
 
-it("fills in an instance's URI", () => {
+it("service discovery fills in an instance's URI", () => {
   const uriSpec = "{scheme}://{ address }:{ssl-port}/{[}{x}{]}{unknown}";
   const instance = serviceInstance({ name: "n", address: "host", port: 80, sslPort: 443, uriSpec });
   expect(buildUri(instance, { x: 1 })).toBe("https://host:443/{1}");
@@ -67,7 +67,7 @@ it("fills in an instance's URI", () => {
   expect(() => serviceInstance({ name: "n", uriSpec: "a}" })).toThrow("braces");
 });
 
-it("fills in what is not given, and checks what is", () => {
+it("service discovery fills in an instance's defaults, and validates the given fields", () => {
   const instance = serviceInstance({ name: "n" });
   expect(instance.id).toMatch(/^[0-9a-f-]{36}$/);
   expect(instance).toMatchObject({ serviceType: "DYNAMIC", enabled: true });
@@ -76,7 +76,7 @@ it("fills in what is not given, and checks what is", () => {
   expect(() => serviceInstance({ name: "n", serviceType: "X" as never })).toThrow("serviceType");
 });
 
-it("registers, updates, finds and unregisters", async () => {
+it("service discovery registers, updates, finds and unregisters an instance", async () => {
   const { zk, client } = await start();
   const other = await client();
   await using discovery = new ServiceDiscovery(zk, "/services");
@@ -99,7 +99,7 @@ it("registers, updates, finds and unregisters", async () => {
   await expect(discovery.register(one)).rejects.toMatchObject({ code: "CLOSED" });
 });
 
-it("takes the place of what an earlier run has registered", async () => {
+it("service discovery replaces an instance that an earlier run has registered", async () => {
   const { zk, client } = await start();
   const earlier = await client();
   await earlier.create("/services/mail/1", "old", { mode: "ephemeral", parents: true });
@@ -108,7 +108,7 @@ it("takes the place of what an earlier run has registered", async () => {
   expect((await zk.get("/services/mail/1")).stat.ephemeralOwner).toBe(zk.sessionId);
 });
 
-it("keeps a dynamic instance in the next session, and a static one without any", async () => {
+it("service discovery keeps a dynamic instance in the next session, and a static one without a session", async () => {
   const { server, zk, client } = await start();
   const other = await client();
   const discovery = new ServiceDiscovery(zk, "/services");
@@ -127,7 +127,7 @@ it("keeps a dynamic instance in the next session, and a static one without any",
   await vi.waitFor(() => expect(cache.instances.map(({ id }) => id)).toEqual(["2"]));
 });
 
-it("registers nothing when it is given up", async () => {
+it("service discovery registers nothing if the call is given up", async () => {
   const { server, zk, client } = await start();
   const other = await client();
   await using discovery = new ServiceDiscovery(zk, "/services");
@@ -142,7 +142,7 @@ it("registers nothing when it is given up", async () => {
   expect(discovery.instances).toEqual([]);
 });
 
-it("follows a service's instances, and leaves out what is none", async () => {
+it("service discovery follows a service's instances, and leaves out znodes that hold no instance", async () => {
   const { zk } = await start();
   await using discovery = new ServiceDiscovery(zk, "/services");
   await using cache = discovery.cache("mail");
@@ -165,7 +165,7 @@ it("follows a service's instances, and leaves out what is none", async () => {
   expect(told.filter((type) => type !== "changed")).toEqual(["added", "removed"]);
 });
 
-it("chooses among those that are enabled and let through", async () => {
+it("a provider chooses among the instances that are enabled and pass its filter", async () => {
   const { zk } = await start();
   await using discovery = new ServiceDiscovery<{ zone: string }>(zk, "/services");
   const make = (id: string, zone: string, enabled = true) =>
@@ -179,7 +179,7 @@ it("chooses among those that are enabled and let through", async () => {
   expect(discovery.provider("other").get()).toBeUndefined();
 });
 
-it("opens no cache for a provider with malformed options", async () => {
+it("service discovery opens no cache for a provider with malformed options", async () => {
   const { zk } = await start();
   await using discovery = new ServiceDiscovery(zk, "/s");
   const watch = vi.spyOn(zk, "watch");
@@ -190,7 +190,7 @@ it("opens no cache for a provider with malformed options", async () => {
   expect(watch).toHaveBeenCalledTimes(1);
 });
 
-it("leaves an instance alone for a while after errors", async () => {
+it("a provider skips an instance for a while after errors", async () => {
   const { zk } = await start();
   let now = 0;
   await using discovery = new ServiceDiscovery(zk, "/services");
@@ -218,7 +218,7 @@ it("leaves an instance alone for a while after errors", async () => {
   await vi.waitFor(() => expect(ids()).toEqual(["1", "2"]));
 });
 
-it("tells the strategy for how long an instance is used", async () => {
+it("a provider notifies its strategy when the use of an instance begins and ends", async () => {
   const { zk } = await start();
   await using discovery = new ServiceDiscovery(zk, "/services");
   await discovery.register(one);
@@ -234,7 +234,7 @@ it("tells the strategy for how long an instance is used", async () => {
   expect(third?.instance.id).toBe("2");
 });
 
-it("closes its caches and providers", async () => {
+it("service discovery closes its caches and providers", async () => {
   const { zk } = await start();
   const discovery = new ServiceDiscovery(zk, "/services");
   const cache = discovery.cache("mail");
@@ -250,7 +250,7 @@ async function start(): Promise<{ server: RecipeServer; zk: Client; client: Worl
   return { server, zk: await client(), client };
 }
 
-it("tells a process whose instance another has registered, too", async () => {
+it("service discovery reports a problem when another process registers the same instance", async () => {
   const { zk, client } = await start();
   await using first = new ServiceDiscovery(zk, "/services");
   await using second = new ServiceDiscovery(await client(), "/services");

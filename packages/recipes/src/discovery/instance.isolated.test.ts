@@ -8,7 +8,7 @@ vi.mock("node:os", async (original) => ({
   },
 }));
 
-it("a process that may not list the machine's addresses is told to give one", () => {
+it("serviceInstance asks for an address if the process may not list the network interfaces", () => {
   expect(() => serviceInstance({ name: "s" })).toThrow(
     expect.objectContaining({ code: "BAD_ARGUMENTS", message: expect.stringContaining("give `address`") }),
   );

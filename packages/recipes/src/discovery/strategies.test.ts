@@ -8,7 +8,7 @@ const instances = ["a", "b", "c"].map((id) => serviceInstance({ name: "s", id, a
 const [a, b, c] = instances as [ServiceInstance, ServiceInstance, ServiceInstance];
 
 describe("strategies", () => {
-  it("random: any, by chance", () => {
+  it("the random strategy may choose any instance", () => {
     let chance = 0;
     const strategy = random(() => chance);
     expect(strategy.choose(instances, undefined)).toBe(a);
@@ -18,7 +18,7 @@ describe("strategies", () => {
     expect(strategy.choose(instances, undefined)).toBe(c);
   });
 
-  it("round robin: one after the other, also when one goes or comes", () => {
+  it("round robin chooses the instances in turn, also when one leaves or joins", () => {
     const strategy = roundRobin();
     const next = (of: readonly ServiceInstance[]) => strategy.choose(of, undefined).id;
     expect([next(instances), next(instances), next(instances), next(instances)]).toEqual(["a", "b", "c", "a"]);
@@ -26,7 +26,7 @@ describe("strategies", () => {
     expect(next(instances)).toBe("a");
   });
 
-  it("sticky: the same until it cannot be used", () => {
+  it("the sticky strategy keeps its instance until that is unusable", () => {
     const strategy = sticky(roundRobin());
     expect([instances, instances, [b, c], instances].map((of) => strategy.choose(of, undefined).id)).toEqual([
       "a",
@@ -36,7 +36,7 @@ describe("strategies", () => {
     ]);
   });
 
-  it("weighted: each by its share, and none of weight 0", () => {
+  it("the weighted strategy chooses in proportion to weight, and never an instance of weight 0", () => {
     let chance = 0;
     const strategy = weighted(
       ({ id }) => ({ a: 1, b: 0, c: 3 })[id] as number,
@@ -59,7 +59,7 @@ describe("strategies", () => {
     expect(() => weighted(() => -1).choose(instances, undefined)).toThrow("the weight of s a is -1");
   });
 
-  it("least connections: the one that is used least", () => {
+  it("least connections chooses the instance with the fewest uses", () => {
     const strategy = leastConnections();
     const use = () => {
       const chosen = strategy.choose(instances, undefined);
@@ -73,7 +73,7 @@ describe("strategies", () => {
     expect(use()).toBe(b);
   });
 
-  it("consistent hash: the same for a key, and it must have one", () => {
+  it("consistent hashing chooses the same instance for a key, and requires a key", () => {
     const strategy = consistentHash();
     const of = (key: string, from = instances) => strategy.choose(from, key).id;
     const keys = Array.from({ length: 100 }, (_, n) => `key ${n}`);
@@ -88,7 +88,7 @@ describe("strategies", () => {
 describe("hash ring", () => {
   const id = (node: string) => node;
 
-  it("moves no key between nodes that stay", () => {
+  it("a hash ring moves no key between nodes that stay", () => {
     const names = fc.uniqueArray(fc.string({ minLength: 1 }), { minLength: 2, maxLength: 10 });
     fc.assert(
       fc.property(names, fc.array(fc.string()), (nodes, keys) => {
@@ -105,14 +105,14 @@ describe("hash ring", () => {
     );
   });
 
-  it("is the same whatever the order of the nodes", () => {
+  it("a hash ring is the same whatever the order of the nodes", () => {
     const nodes = ["x", "y", "z", "w"];
     const ring = new HashRing(nodes, { id });
     const other = new HashRing([...nodes].reverse(), { id });
     for (let n = 0; n < 200; n++) expect(ring.get(`${n}`)).toBe(other.get(`${n}`));
   });
 
-  it("gives shares by weight, about", () => {
+  it("a hash ring distributes keys roughly by weight", () => {
     const ring = new HashRing(["small", "large"], { id, weight: (node) => (node === "large" ? 3 : 1) });
     let large = 0;
     for (let n = 0; n < 4000; n++) if (ring.get(`key ${n}`) === "large") large++;
@@ -120,13 +120,13 @@ describe("hash ring", () => {
     expect(large / 4000).toBeLessThan(0.85);
   });
 
-  it("puts keys where they have always been", () => {
+  it("a hash ring maps keys to the same nodes as in earlier releases", () => {
     // After an upgrade, programs must find what was stored before.
     const ring = new HashRing(["a", "b", "c"], { id });
     expect(Array.from("0123456789", (key) => ring.get(key)).join("")).toMatchInlineSnapshot(`"bbccaccacb"`);
   });
 
-  it("gives different nodes, at most as many as there are, and none if there are none", () => {
+  it("a hash ring returns distinct nodes, at most as many as it has", () => {
     const ring = new HashRing(["a", "b"], { id });
     expect(ring.getMany("k", 5).sort()).toEqual(["a", "b"]);
     expect(new HashRing([], { id }).get("k")).toBeUndefined();

@@ -24,11 +24,11 @@ function listenTo({ events }: LeaderLatch): string[] {
 }
 
 describe("a leader latch", () => {
-  it("is not waited for before it takes part", async () => {
+  it("a leader latch refuses a wait for leadership before start", async () => {
     await expect((await latch("a")).awaitLeadership()).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
   });
 
-  it("lets the first lead, until it is closed, and then the next", async () => {
+  it("a leader latch lets the first participant lead until it is closed, and then the next", async () => {
     const [a, b, c] = [await latch("a"), await latch("b"), await latch("c")];
     for (const each of [a, b, c]) await each.start();
     const first = await a.awaitLeadership();
@@ -46,7 +46,7 @@ describe("a leader latch", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("has Curator's layout", async () => {
+  it("a leader latch has Curator's layout", async () => {
     await using one = await latch("me");
     await one.start();
     const lease = await one.awaitLeadership();
@@ -54,7 +54,7 @@ describe("a leader latch", () => {
     expect((await (await world.client()).get(lease.path)).data.toString()).toBe("me");
   });
 
-  it("tells of its own closing or not, by its mode", async () => {
+  it("a leader latch reports its own close or not, depending on closeMode", async () => {
     const [a, b] = [await latch("a"), await latch("b", { closeMode: "notify" })];
     const told = [listenTo(a), listenTo(b)];
     for (const each of [a, b]) {
@@ -72,7 +72,7 @@ describe("a leader latch", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("tells its changes to a loop, which ends when it is closed", async () => {
+  it("a leader latch yields its changes to an iterator, which ends when it is closed", async () => {
     const client = await world.client();
     const one = new LeaderLatch(client, PATH, { closeMode: "notify" });
     await one.start();
@@ -87,7 +87,7 @@ describe("a leader latch", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("ends a loop that is aborted, and one of a latch whose client is closed, with the reason", async () => {
+  it("a leader latch ends an iterator with the reason when that is aborted or the client is closed", async () => {
     const client = await world.client();
     const one = new LeaderLatch(client, PATH);
     const controller = new AbortController();
@@ -104,7 +104,7 @@ describe("a leader latch", () => {
     await one.close();
   });
 
-  it("stops leading when the connection breaks, and goes on with the same token if the session lives", async () => {
+  it("a leader latch stops leading when the connection breaks, and resumes with the same token if the session survives", async () => {
     const client = await world.client();
     const one = new LeaderLatch(client, PATH);
     const told = listenTo(one);
@@ -125,7 +125,7 @@ describe("a leader latch", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("goes on leading through a break under the policy `session`", async () => {
+  it("a leader latch keeps leading through a broken connection under the policy `session`", async () => {
     const client = await world.client();
     const one = new LeaderLatch(client, PATH, { lossPolicy: "session" });
     await one.start();
@@ -137,7 +137,7 @@ describe("a leader latch", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("queues again at the end when its session has expired", async () => {
+  it("a leader latch queues again at the end when its session has expired", async () => {
     const client = await world.client();
     const one = new LeaderLatch(client, PATH, { id: "one" });
     const other = await latch("other");
@@ -154,7 +154,7 @@ describe("a leader latch", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("steps down when its lease is released, and queues again", async () => {
+  it("a leader latch steps down when its lease is released, and queues again", async () => {
     const [a, b] = [await latch("a"), await latch("b")];
     await a.start();
     const lease = await a.awaitLeadership();
@@ -168,7 +168,7 @@ describe("a leader latch", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("leaves no orphan when the reply to its create is lost", async () => {
+  it("a leader latch leaves no orphan when the reply to its create is lost", async () => {
     const [a, b] = [await latch("a"), await latch("b")];
     await a.start();
     await a.close();
@@ -180,7 +180,7 @@ describe("a leader latch", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("leaves nothing behind when it is closed while it queues or starts", async () => {
+  it("a leader latch leaves nothing behind when it is closed while it queues or starts", async () => {
     const [a, b, c] = [await latch("a"), await latch("b"), await latch("c")];
     await a.start();
     await a.awaitLeadership();
@@ -199,7 +199,7 @@ describe("a leader latch", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("gives up waiting for leadership, but not its place", async () => {
+  it("a leader latch keeps its place when a wait for leadership is given up", async () => {
     const [a, b] = [await latch("a"), await latch("b")];
     await a.start();
     await b.start();
@@ -211,7 +211,7 @@ describe("a leader latch", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("tells its listeners when it fails, and not when it is closed", async () => {
+  it("a leader latch notifies its listeners when it fails, and not when it is closed", async () => {
     const client = await world.client();
     const [one, two] = [new LeaderLatch(client, PATH), new LeaderLatch(client, PATH)];
     const told: unknown[] = [];
@@ -226,14 +226,14 @@ describe("a leader latch", () => {
     await expect(two.awaitLeadership()).rejects.toBe(told[0]);
   });
 
-  it("refuses options that make no sense", async () => {
+  it("a leader latch refuses invalid options", async () => {
     const client = await world.client();
     const refused = (act: () => unknown) => expect(act).toThrow(expect.objectContaining({ code: "BAD_ARGUMENTS" }));
     refused(() => new LeaderLatch(client, "x"));
     refused(() => new LeaderLatch(client, PATH, { closeMode: "loud" as never }));
   });
 
-  it("leaves nothing behind when it is closed while it queues again", async () => {
+  it("a leader latch leaves nothing behind when it is closed while it queues again", async () => {
     const client = await world.client();
     const one = new LeaderLatch(client, PATH);
     await one.start();

@@ -21,7 +21,7 @@ async function selector(lead: Lead, options: LeaderSelectorOptions = {}): Promis
 const untilLost: Lead = ({ signal }) => untilAborted(signal);
 
 describe("a leader selector", () => {
-  it("leads when it is its turn, until its function returns", async () => {
+  it("a leader selector leads when it is its turn, until its function returns", async () => {
     const order: string[] = [];
     const tokens: bigint[] = [];
     const everybody = new AbortController();
@@ -49,7 +49,7 @@ describe("a leader selector", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("takes turns when it queues again by itself", async () => {
+  it("a leader selector takes turns with others under autoRequeue", async () => {
     const order: string[] = [];
     const everybody = new AbortController();
     const enough = new AbortController();
@@ -77,7 +77,7 @@ describe("a leader selector", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("says who takes part and who leads", async () => {
+  it("a leader selector lists the participants and the leader", async () => {
     const [a, b] = [await selector(untilLost, { id: "a" }), await selector(untilLost, { id: "b" })];
     const running = a.run();
     await expect.poll(() => a.isLeader).toBe(true);
@@ -98,7 +98,7 @@ describe("a leader selector", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("lets nobody else lead before its function has returned, though it was interrupted", async () => {
+  it("a leader selector lets nobody else lead before its function has returned, even after an interrupt", async () => {
     const gate = new AbortController();
     const a = await selector(async ({ signal }) => {
       await untilAborted(signal);
@@ -117,7 +117,7 @@ describe("a leader selector", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("fails with what its function throws, and can run again", async () => {
+  it("a leader selector fails with what its function throws, and can run again", async () => {
     let count = 0;
     const one = await selector(async () => {
       if (++count === 1) throw new Error("no");
@@ -131,7 +131,7 @@ describe("a leader selector", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("aborts the lease when the connection breaks, and queues again whatever its function throws then", async () => {
+  it("a leader selector aborts the lease when the connection breaks, and queues again whatever its function throws then", async () => {
     const client = await world.client();
     const leases: Lease[] = [];
     const lead: Lead = async (lease) => {
@@ -155,7 +155,7 @@ describe("a leader selector", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("leaves nothing behind when it is given up, whether it waits or leads", async () => {
+  it("a leader selector leaves nothing behind when it is given up, whether it waits or leads", async () => {
     const [a, b] = [await selector(untilLost), await selector(untilLost)];
     const controller = new AbortController();
     const leading = a.run({ signal: controller.signal });
@@ -167,7 +167,7 @@ describe("a leader selector", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("leaves no orphan when the reply to its create is lost", async () => {
+  it("a leader selector leaves no orphan when the reply to its create is lost", async () => {
     let count = 0;
     const one = await selector(async () => {
       count = (await world.children(PATH)).length;
@@ -179,7 +179,7 @@ describe("a leader selector", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("refuses options that make no sense", async () => {
+  it("a leader selector refuses invalid options", async () => {
     const client = await world.client();
     const refused = (act: () => unknown) => expect(act).toThrow(expect.objectContaining({ code: "BAD_ARGUMENTS" }));
     refused(() => new LeaderSelector(client, PATH, undefined as never));

@@ -34,7 +34,7 @@ async function costRatio(clients: readonly Client[], run: (path: string, count: 
 }
 
 describe("the cost of a call does not grow with the number of callers", () => {
-  it.each(Object.entries(LOCKS))("of %s, each with an object of its own, in two sessions", async (_, lock) => {
+  it.each(Object.entries(LOCKS))("the cost per call is constant for callers of %s, each with its own object, in two sessions", async (_, lock) => {
     const { client } = await worldOfTest();
     const clients = [await client(), await client()];
     const run = (path: string, count: number) =>
@@ -42,7 +42,7 @@ describe("the cost of a call does not grow with the number of callers", () => {
     expect(await costRatio(clients, run)).toBeLessThan(1.5);
   });
 
-  it.each(["a mutex", "a write lock"])("of %s, when each is followed by another", async (name) => {
+  it.each(["a mutex", "a write lock"])("the cost per call is constant for callers of %s, when each is followed by another", async (name) => {
     const zk = await (await worldOfTest()).client();
     const run = (path: string, count: number) => {
       const call = async () => void (await LOCKS[name]?.(zk, path).withLock(() => {}));
@@ -52,7 +52,7 @@ describe("the cost of a call does not grow with the number of callers", () => {
   });
 
   // kills mutation: roster-follows
-  it("of a write lock, when each is followed by another, in two sessions", async () => {
+  it("the cost per call is constant for callers of a write lock, when each is followed by another, in two sessions", async () => {
     const { client, expectNothingLeft } = await worldOfTest();
     const clients = [await client(), await client()];
     const run = async (path: string, count: number) => {
@@ -71,7 +71,7 @@ describe("the cost of a call does not grow with the number of callers", () => {
     expect(await costRatio(clients, run)).toBeLessThan(1.5);
   });
 
-  it.each([1, 2])("of a read lock, who come one by one and stay (sessions: %i)", async (sessions) => {
+  it.each([1, 2])("the cost per call is constant for readers that arrive one by one and stay (sessions: %i)", async (sessions) => {
     const { client } = await worldOfTest();
     const clients = await Promise.all(times(sessions, () => client()));
     const run = async (path: string, count: number) => {
@@ -80,7 +80,7 @@ describe("the cost of a call does not grow with the number of callers", () => {
     expect(await costRatio(clients, run)).toBeLessThan(1.5);
   });
 
-  it("who time out", async () => {
+  it("the cost per call is constant for callers that time out", async () => {
     const { client, children } = await worldOfTest();
     const [zk, holder] = [await client(), await client()];
     const run = async (path: string, count: number) => {

@@ -15,7 +15,7 @@ async function mutexes(...paths: readonly string[]): Promise<Mutex[]> {
 }
 
 describe("several locks as one", () => {
-  it("are held together, each with its own token", async () => {
+  it("a MultiLock holds its locks together, each with its own token", async () => {
     const all = await mutexes("/b", "/a");
     const lease = await new MultiLock(all).acquire();
     expect(lease.leases.map(({ path }) => path.slice(0, 2))).toEqual(["/b", "/a"]);
@@ -27,7 +27,7 @@ describe("several locks as one", () => {
     await world.expectNothingLeft("/a", "/b");
   });
 
-  it("are none if one is not to be had", async () => {
+  it("a MultiLock holds no lock if one is unavailable", async () => {
     const [b] = (await mutexes("/b")) as [Mutex];
     const lease = await b.acquire();
     const both = new MultiLock(await mutexes("/a", "/b"));
@@ -37,7 +37,7 @@ describe("several locks as one", () => {
     await world.expectNothingLeft("/a", "/b");
   });
 
-  it("never wait for each other, in whatever order they were given", async () => {
+  it("a MultiLock does not deadlock with another, whatever the order of their locks", async () => {
     const one = new MultiLock(await mutexes("/a", "/b"));
     const other = new MultiLock(await mutexes("/b", "/a"));
     let holders = 0;
@@ -51,7 +51,7 @@ describe("several locks as one", () => {
     await world.expectNothingLeft("/a", "/b");
   });
 
-  it("are lost when one is lost", async () => {
+  it("a MultiLock is lost when one of its locks is lost", async () => {
     const lease = await new MultiLock(await mutexes("/a", "/b")).acquire();
     await (await world.client()).delete(lease.leases[1]?.path ?? "");
     await untilAborted(lease.signal);
@@ -61,7 +61,7 @@ describe("several locks as one", () => {
     await world.expectNothingLeft("/a", "/b");
   });
 
-  it("are acquired again if one is lost while another is waited for", async () => {
+  it("a MultiLock starts over if one lock is lost while it waits for another", async () => {
     const [b] = (await mutexes("/b")) as [Mutex];
     const held = await b.acquire();
     const waiting = new MultiLock(await mutexes("/a", "/b")).acquire();
@@ -77,7 +77,7 @@ describe("several locks as one", () => {
     await world.expectNothingLeft("/a", "/b");
   });
 
-  it("must not be none, nor twice the same", async () => {
+  it("a MultiLock refuses an empty list, and the same lock twice", async () => {
     const twice = await mutexes("/a", "/a");
     for (const locks of [[], twice])
       expect(() => new MultiLock(locks)).toThrow(expect.objectContaining({ code: "BAD_ARGUMENTS" }));

@@ -41,7 +41,7 @@ class Resource {
   }
 }
 
-it("never has two holders that believe in it for long, whatever breaks, and leaves nothing behind", async () => {
+it("a mutex never has two holders for long under random faults, and leaves nothing behind", async () => {
   const property = fc.asyncProperty(fc.array(fault, { maxLength: 12 }), allTimeouts, async (faults, waits) => {
     await using world = await startWorld();
     const { server } = world;

@@ -24,7 +24,7 @@ async function queued(count: number): Promise<void> {
 }
 
 describe("a mutex", () => {
-  it("is held by one at a time, in the order in which they asked, with tokens that ascend", async () => {
+  it("a mutex has one holder at a time, in request order, with ascending tokens", async () => {
     const all = await mutexes(4);
     const order: number[] = [];
     const tokens: bigint[] = [];
@@ -50,7 +50,7 @@ describe("a mutex", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("gives leases that are JSON, with their tokens as text", async () => {
+  it("a mutex gives leases that serialise to JSON, with their tokens as text", async () => {
     const zk = await world.client();
     await using lease = await new Mutex(zk, PATH).acquire();
     const json = { path: lease.path, token: String(lease.token) };
@@ -64,7 +64,7 @@ describe("a mutex", () => {
     });
   });
 
-  it("has Curator's layout", async () => {
+  it("a mutex has Curator's layout", async () => {
     const [mutex] = (await mutexes(1)) as [Mutex];
     await using lease = await mutex.acquire();
     const name = lease.path.slice(PATH.length + 1);
@@ -72,7 +72,7 @@ describe("a mutex", () => {
     expect(plainName(name)).toMatch(/^lock-[0-9]{10}$/);
   });
 
-  it("waits for whoever has digits below, whatever its name", async () => {
+  it("a mutex waits for any contender with a lower sequence number, whatever its name", async () => {
     const client = await world.client();
     const kazoo = await client.create(`${PATH}/abc__lock__`, "", {
       mode: "ephemeral",
@@ -87,7 +87,7 @@ describe("a mutex", () => {
     await (await waiting).release();
   });
 
-  it("wakes one, when it is released", async () => {
+  it("a mutex wakes one waiter when it is released", async () => {
     const all = await mutexes(4);
     const first = await (all[0] as Mutex).acquire();
     const clients = await Promise.all([1, 2, 3].map(() => world.client()));
@@ -107,7 +107,7 @@ describe("a mutex", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("is not waited for by tryAcquire, which leaves nothing behind", async () => {
+  it("tryAcquire does not wait for a held mutex, and leaves nothing behind", async () => {
     const [a, b] = (await mutexes(2)) as [Mutex, Mutex];
     const lease = await a.tryAcquire();
     expect(lease?.path).toMatch(/^.+-lock-\d{10}$/);
@@ -120,7 +120,7 @@ describe("a mutex", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("tells who holds it and who waits", async () => {
+  it("a mutex lists its holder and its waiters", async () => {
     const a = new Mutex(await world.client(), PATH, { id: "a" });
     const b = new Mutex(await world.client(), PATH, { id: "b" });
     expect(await a.contenders()).toEqual([]);
@@ -134,7 +134,7 @@ describe("a mutex", () => {
     await (await waiting).release();
   });
 
-  it("is released when what is done under it fails", async () => {
+  it("a mutex is released when the function of withLock fails", async () => {
     const [mutex] = (await mutexes(1)) as [Mutex];
     const failing = mutex.withLock(() => {
       throw new Error("no");
@@ -143,7 +143,7 @@ describe("a mutex", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("aborts the signal of a lease that is released, and releases once", async () => {
+  it("a mutex aborts the signal of a lease that is released, and releases once", async () => {
     const [a, b] = (await mutexes(2)) as [Mutex, Mutex];
     const lease = await a.acquire();
     const released = lease.release();
@@ -155,7 +155,7 @@ describe("a mutex", () => {
     expect(next.signal.aborted).toBe(false);
   });
 
-  it("refuses options that make no sense", async () => {
+  it("a mutex refuses invalid options", async () => {
     const client = await world.client();
     const refused = (act: () => unknown) => expect(act).toThrow(expect.objectContaining({ code: "BAD_ARGUMENTS" }));
     refused(() => new Mutex(client, "locks"));
@@ -166,7 +166,7 @@ describe("a mutex", () => {
     await expect(new Mutex(client, PATH).acquire({ timeoutMs: -1 })).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
   });
 
-  it("says who holds it when the time is over", async () => {
+  it("a mutex names its holder in a timeout error", async () => {
     const [holder, other] = [
       new Mutex(await world.client(), PATH, { id: "worker 7" }),
       new Mutex(await world.client(), PATH),
@@ -180,7 +180,7 @@ describe("a mutex", () => {
     await lease.release();
   });
 
-  it("asks one holder to let go although the reply was lost", async () => {
+  it("a mutex asks only one holder to release it although the reply was lost", async () => {
     const [worker, asker] = [await world.client(), await world.client()];
     const first = await new Mutex(worker, PATH).acquire();
     first.revocation.addEventListener("abort", () => first.release());
@@ -194,7 +194,7 @@ describe("a mutex", () => {
 });
 
 describe("giving up waiting for a mutex", () => {
-  it("by a timeout leaves nothing behind, and lets the next one through", async () => {
+  it("a wait for a mutex that times out leaves nothing behind, and unblocks the next waiter", async () => {
     const [a, b, c] = (await mutexes(3)) as [Mutex, Mutex, Mutex];
     const lease = await a.acquire();
     const second = b.acquire({ timeoutMs: 60 });
@@ -206,7 +206,7 @@ describe("giving up waiting for a mutex", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("by a signal leaves nothing behind", async () => {
+  it("a wait for a mutex that is aborted leaves nothing behind", async () => {
     const [a, b] = (await mutexes(2)) as [Mutex, Mutex];
     const lease = await a.acquire();
     const controller = new AbortController();
@@ -220,13 +220,13 @@ describe("giving up waiting for a mutex", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("before anything was sent does nothing", async () => {
+  it("a wait for a mutex that is given up before anything was sent does nothing", async () => {
     const [mutex] = (await mutexes(1)) as [Mutex];
     await expect(mutex.acquire({ signal: AbortSignal.abort() })).rejects.toMatchObject({ code: "ABORTED" });
     await world.expectNothingLeft(PATH);
   });
 
-  it("while the create is under way deletes what it created", async () => {
+  it("a wait for a mutex that is given up during its create deletes its znode", async () => {
     const client = await world.client();
     const mutex = new Mutex(client, PATH);
     // The holder keeps the container from being deleted, so that the create succeeds.
@@ -243,7 +243,7 @@ describe("giving up waiting for a mutex", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("while it begins to watch a znode that has just gone leaves no watch with the server", async () => {
+  it("a wait for a mutex that is given up while it watches a znode that has just gone leaves no watch on the server", async () => {
     const lease = await new Mutex(await world.client(), PATH).acquire();
     const client = await world.client();
     const stop = new AbortController();
@@ -262,7 +262,7 @@ describe("giving up waiting for a mutex", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("without a connection is done at once, and what is left is deleted later", async () => {
+  it("a wait for a mutex that is given up without a connection ends at once, and its znode is deleted later", async () => {
     const [a, b] = (await mutexes(2)) as [Mutex, Mutex];
     const lease = await a.acquire();
     const controller = new AbortController();
@@ -278,7 +278,7 @@ describe("giving up waiting for a mutex", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("by closing the client fails with CLOSED", async () => {
+  it("a wait for a mutex fails with CLOSED when the client is closed", async () => {
     const [a] = (await mutexes(1)) as [Mutex];
     const client = await world.client();
     const lease = await a.acquire();
@@ -293,7 +293,7 @@ describe("giving up waiting for a mutex", () => {
 });
 
 describe("a mutex and an unreliable network", () => {
-  it("leaves no orphan when the reply to its create is lost", async () => {
+  it("a mutex leaves no orphan when the reply to its create is lost", async () => {
     const [a, b] = (await mutexes(2)) as [Mutex, Mutex];
     await (await a.acquire()).release();
     const lost = world.server.loseNextReply({ opcode: OPCODE.create });
@@ -306,7 +306,7 @@ describe("a mutex and an unreliable network", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("is released although the reply to the delete is lost", async () => {
+  it("a mutex is released although the reply to the delete is lost", async () => {
     const [a, b] = (await mutexes(2)) as [Mutex, Mutex];
     const lease = await a.acquire();
     void world.server.loseNextReply({ opcode: OPCODE.delete });
@@ -315,7 +315,7 @@ describe("a mutex and an unreliable network", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("leaves no orphan when the lost reply's wait is given up", async () => {
+  it("a mutex leaves no orphan when the caller gives up after a lost reply", async () => {
     const [a] = (await mutexes(1)) as [Mutex];
     await (await a.acquire()).release();
     const lost = world.server.loseNextReply({ opcode: OPCODE.create });
@@ -330,7 +330,7 @@ describe("a mutex and an unreliable network", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("aborts the lease at once when the connection breaks, though the znode stays until it is released", async () => {
+  it("a mutex aborts the lease at once when the connection breaks, although the znode stays until the release", async () => {
     const client = await world.client();
     const mutex = new Mutex(client, PATH);
     const lease = await mutex.acquire();
@@ -343,7 +343,7 @@ describe("a mutex and an unreliable network", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("keeps the lease across a break under the policy `session`", async () => {
+  it("a mutex keeps the lease across a broken connection under the policy `session`", async () => {
     const client = await world.client();
     const lease = await new Mutex(client, PATH, { lossPolicy: "session" }).acquire();
     const { connections } = client.stats;
@@ -356,7 +356,7 @@ describe("a mutex and an unreliable network", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("keeps the place of one that waits across a break", async () => {
+  it("a mutex keeps a waiter's place across a broken connection", async () => {
     const [a] = (await mutexes(1)) as [Mutex];
     const client = await world.client();
     const lease = await a.acquire();
@@ -373,7 +373,7 @@ describe("a mutex and an unreliable network", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("hears of a release that happened while the connection was broken", async () => {
+  it("a mutex notices a release that happened while the connection was broken", async () => {
     const [a] = (await mutexes(1)) as [Mutex];
     const client = await world.client();
     const lease = await a.acquire();
@@ -388,7 +388,7 @@ describe("a mutex and an unreliable network", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("aborts the lease of an expired session, and lets the next one in with a greater token", async () => {
+  it("a mutex aborts the lease of an expired session, and admits the next holder with a greater token", async () => {
     const client = await world.client();
     const [b] = (await mutexes(1)) as [Mutex];
     const lease = await new Mutex(client, PATH).acquire();
@@ -404,7 +404,7 @@ describe("a mutex and an unreliable network", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("queues again when the session of one that waits expires", async () => {
+  it("a mutex queues a waiter again when its session expires", async () => {
     const [a] = (await mutexes(1)) as [Mutex];
     const client = await world.client();
     const lease = await a.acquire();
@@ -420,7 +420,7 @@ describe("a mutex and an unreliable network", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("notices that somebody deleted its znode, as holder and as one that waits", async () => {
+  it("a mutex notices the deletion of a holder's or a waiter's znode", async () => {
     const [a, b] = (await mutexes(2)) as [Mutex, Mutex];
     const admin = await world.client();
     const lease = await a.acquire();
@@ -437,7 +437,7 @@ describe("a mutex and an unreliable network", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("aborts the lease when the client is closed", async () => {
+  it("a mutex aborts the lease when the client is closed", async () => {
     const client = await world.client();
     const lease = await new Mutex(client, PATH).acquire();
     await client.close();
@@ -448,7 +448,7 @@ describe("a mutex and an unreliable network", () => {
 });
 
 describe("asking the holder of a mutex to let go", () => {
-  it("aborts its `revocation`, and leaves the lease to it", async () => {
+  it("a revocation request aborts the holder's `revocation`, and leaves its lease valid", async () => {
     const [a, b] = (await mutexes(2)) as [Mutex, Mutex];
     expect(await b.requestRelease()).toBe(false);
     const lease = await a.acquire();
@@ -464,7 +464,7 @@ describe("asking the holder of a mutex to let go", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("is heard by one that did not hold yet", async () => {
+  it("a revocation request reaches a contender that does not hold the lock yet", async () => {
     const [a, b] = (await mutexes(2)) as [Mutex, Mutex];
     const lease = await a.acquire();
     const waiting = b.acquire();
@@ -479,7 +479,7 @@ describe("asking the holder of a mutex to let go", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("is not meant by other data", async () => {
+  it("other data in a holder's znode is not a revocation request", async () => {
     const [a] = (await mutexes(1)) as [Mutex];
     const admin = await world.client();
     const lease = await a.acquire();
@@ -492,7 +492,7 @@ describe("asking the holder of a mutex to let go", () => {
 });
 
 describe("a re-entrant mutex", () => {
-  it("is had again at once inside withLock, by every way to acquire it", async () => {
+  it("a re-entrant mutex is granted again at once inside withLock, by every method that acquires it", async () => {
     const [a, b] = (await mutexes(2, { reentrant: true })) as [Mutex, Mutex];
     await a.withLock(async (outer) => {
       await a.withLock(async (inner) => {
@@ -508,7 +508,7 @@ describe("a re-entrant mutex", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("is another's for calls outside, at the same time and in the same instance", async () => {
+  it("a re-entrant mutex excludes concurrent calls outside withLock, even on the same instance", async () => {
     const [mutex] = (await mutexes(1, { reentrant: true })) as [Mutex];
     let holders = 0;
     const act = () =>
@@ -521,7 +521,7 @@ describe("a re-entrant mutex", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("is kept until the last lease is released", async () => {
+  it("a re-entrant mutex is held until the last lease is released", async () => {
     const [a, b] = (await mutexes(2, { reentrant: true })) as [Mutex, Mutex];
     const inner = await a.withLock(() => a.acquire());
     expect(inner.signal.aborted).toBe(false);
@@ -532,7 +532,7 @@ describe("a re-entrant mutex", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("is acquired again by what was started inside and goes on after the release", async () => {
+  it("a re-entrant mutex must be acquired again by work that began inside withLock and outlives the release", async () => {
     const [mutex] = (await mutexes(1, { reentrant: true })) as [Mutex];
     const gate = new AbortController();
     let later: Promise<LockLease> | undefined;
@@ -547,7 +547,7 @@ describe("a re-entrant mutex", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("fails inside after it was lost", async () => {
+  it("a re-entrant mutex fails nested calls after it was lost", async () => {
     const client = await world.client();
     const mutex = new Mutex(client, PATH, { reentrant: true });
     await mutex.withLock(async ({ signal }) => {

@@ -20,7 +20,7 @@ async function queued(count: number): Promise<void> {
 }
 
 describe("a read-write lock", () => {
-  it("is held by many readers, and by no writer meanwhile", async () => {
+  it("a read-write lock is held by many readers, and by no writer meanwhile", async () => {
     const [a, b, c] = (await locks(3)) as [ReadWriteLock, ReadWriteLock, ReadWriteLock];
     const first = await a.read.acquire();
     const second = await b.read.acquire();
@@ -36,7 +36,7 @@ describe("a read-write lock", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("is fair: readers do not overtake a writer that waits, and come in together after it", async () => {
+  it("a read-write lock is fair: readers do not overtake a writer that waits, and come in together after it", async () => {
     const [a, b, c, d] = (await locks(4)) as [ReadWriteLock, ReadWriteLock, ReadWriteLock, ReadWriteLock];
     const reading = await a.read.acquire();
     const order: string[] = [];
@@ -62,13 +62,13 @@ describe("a read-write lock", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("has Curator's layout", async () => {
+  it("a read-write lock has Curator's layout", async () => {
     const [lock] = (await locks(1)) as [ReadWriteLock];
     await lock.read.withLock(({ path }) => expect(path).toMatch(/\/_c_[0-9a-f-]{36}-__READ__[0-9]{10}$/));
     await lock.write.withLock(({ path }) => expect(path).toMatch(/\/_c_[0-9a-f-]{36}-__WRIT__[0-9]{10}$/));
   });
 
-  it("lets readers in when a writer before them gives up", async () => {
+  it("a read-write lock lets readers in when a writer before them gives up", async () => {
     const [a, b, c] = (await locks(3)) as [ReadWriteLock, ReadWriteLock, ReadWriteLock];
     const reading = await a.read.acquire();
     const controller = new AbortController();
@@ -84,7 +84,7 @@ describe("a read-write lock", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("aborts the leases of an expired session and lets a writer in", async () => {
+  it("a read-write lock aborts the leases of an expired session and lets a writer in", async () => {
     const client = await world.client();
     const [b] = (await locks(1)) as [ReadWriteLock];
     const lock = new ReadWriteLock(client, PATH);
@@ -101,7 +101,7 @@ describe("a read-write lock", () => {
 });
 
 describe("a writer that becomes a reader", () => {
-  it("keeps writers out and lets readers in, those that wait already as well", async () => {
+  it("a downgrade keeps writers out and admits readers, including those that already wait", async () => {
     const [a, b, c, d] = (await locks(4)) as [ReadWriteLock, ReadWriteLock, ReadWriteLock, ReadWriteLock];
     const writer = await a.write.acquire();
     const reading = b.read.acquire();
@@ -132,7 +132,7 @@ describe("a writer that becomes a reader", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("is one although the reply is lost", async () => {
+  it("a downgrade succeeds although its reply is lost", async () => {
     const client = await world.client();
     const lock = new ReadWriteLock(client, PATH);
     const writer = await lock.write.acquire();
@@ -146,7 +146,7 @@ describe("a writer that becomes a reader", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("fails if the lease was lost before, and leaves nothing behind", async () => {
+  it("a downgrade fails if the lease was lost before, and leaves nothing behind", async () => {
     const client = await world.client();
     const writer = await new ReadWriteLock(client, PATH).write.acquire();
     await world.server.expireSession(client.sessionId);
@@ -155,7 +155,7 @@ describe("a writer that becomes a reader", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("fails if the session expires meanwhile, and leaves nothing behind", async () => {
+  it("a downgrade fails if the session expires meanwhile, and leaves nothing behind", async () => {
     const client = await world.client();
     const writer = await new ReadWriteLock(client, PATH).write.acquire();
     world.server.pause();
@@ -167,7 +167,7 @@ describe("a writer that becomes a reader", () => {
     await world.expectNothingLeft(PATH);
   });
 
-  it("gives the lock up when it is not done in time", async () => {
+  it("a downgrade releases the lock when it times out", async () => {
     const [a, b] = (await locks(2)) as [ReadWriteLock, ReadWriteLock];
     const writer = await a.write.acquire();
     world.server.pause();

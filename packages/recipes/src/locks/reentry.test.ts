@@ -9,7 +9,7 @@ async function open() {
 }
 
 describe("a re-entrant read-write lock", () => {
-  it("gives a writer both locks again on one znode, and nobody else any", async () => {
+  it("a re-entrant read-write lock gives a writer both locks again on one znode, and excludes everybody else", async () => {
     const { world, lock, other } = await open();
     const tokens = await lock.write.withLock((outer) =>
       lock.read.withLock((reader) =>
@@ -24,7 +24,7 @@ describe("a re-entrant read-write lock", () => {
     await world.expectNothingLeft("/lock");
   });
 
-  it("lets a reader read again while a writer waits, but not write", async () => {
+  it("a re-entrant read-write lock lets a reader read again while a writer waits, but not write", async () => {
     const { world, lock, other } = await open();
     let writing: Promise<unknown> | undefined;
     await lock.read.withLock(async () => {
@@ -38,7 +38,7 @@ describe("a re-entrant read-write lock", () => {
     await world.expectNothingLeft("/lock");
   });
 
-  it("keeps out other chains of calls on the same object", async () => {
+  it("a re-entrant read-write lock keeps out other chains of calls on the same object", async () => {
     const { lock } = await open();
     let inside = 0;
     const write = () =>
@@ -50,7 +50,7 @@ describe("a re-entrant read-write lock", () => {
     await Promise.all([write(), write(), write()]);
   });
 
-  it("is downgraded by its only lease, and the chain goes on as a reader", async () => {
+  it("a re-entrant read-write lock is downgraded by its only lease, and the chain goes on as a reader", async () => {
     const { world, lock, other } = await open();
     await lock.write.withLock(async (writer) => {
       await expect(lock.write.withLock((inner) => inner.downgrade())).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
@@ -63,7 +63,7 @@ describe("a re-entrant read-write lock", () => {
     await world.expectNothingLeft("/lock");
   });
 
-  it("is not entered again once it was lost", async () => {
+  it("a re-entrant read-write lock cannot be re-entered once it was lost", async () => {
     const { world, lock } = await open();
     await lock.write.withLock(async ({ path, signal }) => {
       await (await world.client()).delete(path);

@@ -23,7 +23,7 @@ async function queued(count: number): Promise<void> {
 }
 
 describe("a semaphore", () => {
-  it("has as many holders as its limit, each with its own token", async () => {
+  it("a semaphore has as many holders as its limit, each with its own token", async () => {
     const all = await semaphores(6, { limit: 2 });
     const tokens: bigint[] = [];
     let holders = 0;
@@ -44,7 +44,7 @@ describe("a semaphore", () => {
     await world.expectNothingLeft(LEASES, LOCKS);
   });
 
-  it("has Curator's layout", async () => {
+  it("a semaphore has Curator's layout", async () => {
     const [one] = (await semaphores(1, { limit: 1, id: "me" })) as [Semaphore];
     await using lease = await one.acquire();
     expect(lease.path).toMatch(/^\/semaphores\/one\/leases\/_c_[0-9a-f-]{36}-lease-[0-9]{10}$/);
@@ -52,7 +52,7 @@ describe("a semaphore", () => {
     await queued(0);
   });
 
-  it("gives leases in the order in which they were asked for", async () => {
+  it("a semaphore gives leases in the order in which they were asked for", async () => {
     const all = await semaphores(4, { limit: 1 });
     const first = await (all[0] as Semaphore).acquire();
     const order: number[] = [];
@@ -69,7 +69,7 @@ describe("a semaphore", () => {
     await world.expectNothingLeft(LEASES, LOCKS);
   });
 
-  it("gives several leases together or none", async () => {
+  it("a semaphore grants several leases together, or none", async () => {
     const [a, b] = (await semaphores(2, { limit: 3 })) as [Semaphore, Semaphore];
     const held = await a.acquireMany(2);
     expect(held).toHaveLength(2);
@@ -86,7 +86,7 @@ describe("a semaphore", () => {
     await world.expectNothingLeft(LEASES, LOCKS);
   });
 
-  it("does not refuse a lease that is free to several that try at once", async () => {
+  it("a semaphore grants free leases to concurrent tries", async () => {
     const all = await semaphores(4, { limit: 4 });
     const leases = await Promise.all(all.map((each) => each.tryAcquire()));
     expect(leases.every((each) => each !== undefined)).toBe(true);
@@ -98,7 +98,7 @@ describe("a semaphore", () => {
   it.each([
     ["int32", (count: number) => Buffer.from([0, 0, 0, count])],
     ["text", (count: number) => String(count)],
-  ] as const)("follows a limit that a znode holds, in the format %s", async (format, write) => {
+  ] as const)("a semaphore follows a limit that a znode holds, in the format %s", async (format, write) => {
     const client = await world.client();
     await client.create("/limit", write(1));
     const [a, b] = (await semaphores(2, { limit: { path: "/limit", format } })) as [Semaphore, Semaphore];
@@ -116,7 +116,7 @@ describe("a semaphore", () => {
     await world.expectNothingLeft(LEASES, LOCKS);
   });
 
-  it("says so if the limit's znode is missing or holds no count", async () => {
+  it("a semaphore reports a limit znode that is missing or holds no count", async () => {
     const [a] = (await semaphores(1, { limit: { path: "/limit" } })) as [Semaphore];
     await expect(a.acquire()).rejects.toMatchObject({ code: "NO_NODE" });
     await (await world.client()).create("/limit", "many");
@@ -125,7 +125,7 @@ describe("a semaphore", () => {
     await world.expectNothingLeft(LEASES, LOCKS);
   });
 
-  it("leaves nothing behind when waiting is given up, in the queue or at its head", async () => {
+  it("a semaphore leaves nothing behind when waiting is given up, in the queue or at its head", async () => {
     const [a, b, c] = (await semaphores(3, { limit: 1 })) as [Semaphore, Semaphore, Semaphore];
     const lease = await a.acquire();
     const [ofHead, ofSecond] = [new AbortController(), new AbortController()];
@@ -143,7 +143,7 @@ describe("a semaphore", () => {
     await world.expectNothingLeft(LEASES, LOCKS);
   });
 
-  it("leaves no orphan when the replies to its creates are lost", async () => {
+  it("a semaphore leaves no orphan when the replies to its creates are lost", async () => {
     const [a, b] = (await semaphores(2, { limit: 1 })) as [Semaphore, Semaphore];
     await (await a.acquire()).release();
     const lost = world.server.loseNextReply({ opcode: OPCODE.create });
@@ -158,7 +158,7 @@ describe("a semaphore", () => {
     await world.expectNothingLeft(LEASES, LOCKS);
   });
 
-  it("aborts a lease when the connection breaks, and gives it to another when the session expires", async () => {
+  it("a semaphore aborts a lease when the connection breaks, and gives it to another when the session expires", async () => {
     const client = await world.client();
     const [b] = (await semaphores(1, { limit: 1 })) as [Semaphore];
     const lease = await new Semaphore(client, PATH, { limit: 1 }).acquire();
@@ -174,7 +174,7 @@ describe("a semaphore", () => {
     await world.expectNothingLeft(LEASES, LOCKS);
   });
 
-  it("is waited for across broken connections and expired sessions", async () => {
+  it("a wait for a semaphore survives broken connections and expired sessions", async () => {
     const [a] = (await semaphores(1, { limit: 1 })) as [Semaphore];
     const client = await world.client();
     const lease = await a.acquire();
@@ -189,7 +189,7 @@ describe("a semaphore", () => {
     await world.expectNothingLeft(LEASES, LOCKS);
   });
 
-  it("refuses options that make no sense", async () => {
+  it("a semaphore refuses invalid options", async () => {
     const client = await world.client();
     for (const limit of [0, 1.5, -1, undefined, { path: "x" }, { path: "/x", format: "hex" }])
       expect(() => new Semaphore(client, PATH, { limit: limit as never })).toThrow(
@@ -199,7 +199,7 @@ describe("a semaphore", () => {
 });
 
 describe("a semaphore's try", () => {
-  it("gives up behind a request for more leases than are free", async () => {
+  it("a semaphore's try gives up behind a request for more leases than are free", async () => {
     const [one, other] = (await semaphores(2, { limit: 2 })) as [Semaphore, Semaphore];
     await using _ = await other.acquire();
     const stop = new AbortController();
@@ -209,14 +209,14 @@ describe("a semaphore's try", () => {
     await waiting;
   });
 
-  it("gives up behind a request that is stuck although leases are free", { timeout: 60_000 }, async () => {
+  it("a semaphore's try gives up behind a request that is stuck although leases are free", { timeout: 60_000 }, async () => {
     const zk = await world.client();
     await zk.create(`${LOCKS}/lock-`, "", { mode: "ephemeral", sequential: true, protect: true, parents: true });
     expect(await new Semaphore(zk, PATH, { limit: 2 }).tryAcquire()).toBeUndefined();
     await queued(1);
   });
 
-  it("succeeds for as many concurrent callers as there are leases", async () => {
+  it("a semaphore's try succeeds for as many concurrent callers as there are leases", async () => {
     const [one] = (await semaphores(1, { limit: 5 })) as [Semaphore];
     const leases = await Promise.all(Array.from({ length: 7 }, () => one.tryAcquire()));
     expect(leases.map((lease) => lease !== undefined)).toEqual([true, true, true, true, true, false, false]);

@@ -17,7 +17,7 @@ const LOCKS: Record<string, (zk: Client) => WithLock> = {
 };
 
 describe.each(Object.entries(LOCKS))("the workSignal of %s", (_, lock) => {
-  it("is aborted by the caller's signal, while the lease stays valid", async () => {
+  it("workSignal is aborted by the caller's signal, while the lease stays valid", async () => {
     const zk = await (await worldOfTest()).client();
     const stop = new AbortController();
     await lock(zk).withLock(async ({ signal, workSignal }) => {
@@ -27,7 +27,7 @@ describe.each(Object.entries(LOCKS))("the workSignal of %s", (_, lock) => {
     }, stop);
   });
 
-  it.each([{}, new AbortController()])("is aborted when the lease is lost (%#)", async (options) => {
+  it.each([{}, new AbortController()])("workSignal is aborted when the lease is lost (%#)", async (options) => {
     const zk = await (await worldOfTest()).client();
     await lock(zk).withLock(async ({ workSignal }) => {
       await zk.close();

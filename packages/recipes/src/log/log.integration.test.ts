@@ -69,7 +69,7 @@ function lease(token: number, signal?: AbortSignal) {
 }
 
 describe("appending", () => {
-  it("gives dense positions from 0, and reads back what was appended", async () => {
+  it("a log gives dense positions from 0, and reads back what was appended", async () => {
     const log = open(one);
     expect(await log.append("a")).toBe(0);
     expect(await log.appendAll(["b", "c"])).toBe(1);
@@ -87,7 +87,7 @@ describe("appending", () => {
     expect(await log.bounds()).toEqual({ first: 0, next: 4 });
   });
 
-  it("stores what a codec makes of a value", async () => {
+  it("a log stores what a codec makes of a value", async () => {
     const log = new Log<bigint>(one, path, {
       codec: { encode: (value) => String(value), decode: (data) => BigInt(data.toString()) },
     });
@@ -95,7 +95,7 @@ describe("appending", () => {
     expect((await log.read(0)).map(({ value }) => value)).toEqual([2n ** 70n]);
   });
 
-  it("says which entry cannot be decoded", async () => {
+  it("a log names the entry that cannot be decoded", async () => {
     await open(one, { codec: { encode: String, decode: String } }).append("{");
     await expect(open(one).read(0)).rejects.toMatchObject({
       code: "DATA_INCONSISTENCY",
@@ -104,7 +104,7 @@ describe("appending", () => {
     });
   });
 
-  it("sends what waits in few requests, in the order of the calls", async () => {
+  it("a log batches waiting appends into few requests, in call order", async () => {
     const log = open(one);
     await log.append("first");
     const before = one.stats.callsSent;
@@ -113,7 +113,7 @@ describe("appending", () => {
     expect(one.stats.callsSent - before).toBeLessThan(5);
   });
 
-  it("refuses an entry, and an append, that is too large, and says how large", async () => {
+  it("a log refuses an oversized entry or append, and reports its size", async () => {
     const log = open(one, { entryBytesMax: 10, appendBytesMax: 1000 });
     await expect(log.append("0123456789")).rejects.toMatchObject({
       code: "REQUEST_TOO_LARGE",
@@ -123,7 +123,7 @@ describe("appending", () => {
     expect(await log.append("01234567")).toBe(0);
   });
 
-  it("parts what waits where the client sends only little at a time", async () => {
+  it("a log splits a batch of appends if the client's request limit is low", async () => {
     await using small = await connect(server.connectString, { requestBytesMax: 1024 });
     const log = open(small);
     const positions = await Promise.all(["a", "b", "c"].map((letter) => log.append(letter.repeat(400))));
@@ -131,14 +131,14 @@ describe("appending", () => {
     await expect(log.append("d".repeat(2000))).rejects.toMatchObject({ code: "REQUEST_TOO_LARGE" });
   });
 
-  it("refuses more appends than may wait", async () => {
+  it("a log refuses appends beyond waitingMax", async () => {
     const log = open(one, { waitingMax: 2 });
     const outcomes = await Promise.allSettled(["a", "b", "c"].map((letter) => log.append(letter)));
     expect(outcomes.map(({ status }) => status)).toEqual(["fulfilled", "fulfilled", "rejected"]);
     expect(outcomes[2]).toMatchObject({ reason: { code: "OVERLOADED" } });
   });
 
-  it("puts no more than a segment's entries below one znode", async () => {
+  it("a log puts no more than a segment's entries below one znode", async () => {
     const log = open(one, { segmentEntries: 3 });
     await log.appendAll(["0", "1", "2", "3", "4", "5", "6", "7"]);
     const { children } = await one.getChildren(await segmentsPath());
@@ -150,7 +150,7 @@ describe("appending", () => {
     expect(values(await log.read(7))).toEqual(["7", "8"]);
   });
 
-  it("keeps the entries of writers that compete: each writer's in order, none lost, none twice", async () => {
+  it("a log keeps the entries of competing writers: each writer's in order, none lost, none twice", async () => {
     const writers = await Promise.all([1, 2, 3, 4].map(() => connectClient()));
     const positions = await Promise.all(
       writers.map(async (client, writer) => {
@@ -172,7 +172,7 @@ describe("appending", () => {
 });
 
 describe("exactly once", () => {
-  it("appends once when the reply is lost", async () => {
+  it("a log appends once when the reply is lost", async () => {
     const log = open(one, { segmentEntries: 2 });
     await log.append("a");
     const lost = server.loseNextReply({ opcode: OPCODE.multi });
@@ -181,7 +181,7 @@ describe("exactly once", () => {
     expect(values(await log.read(0))).toEqual(["a", "b", "c"]);
   });
 
-  it("appends once when the reply is lost and others append meanwhile", async () => {
+  it("a log appends once when the reply is lost and others append meanwhile", async () => {
     const log = open(one);
     await log.append("a");
     const lost = server.loseNextReply({ opcode: OPCODE.multi, session: one.sessionId });
@@ -194,13 +194,13 @@ describe("exactly once", () => {
     expect(values(await log.read(0, { sync: true }))).toEqual(["a", "b", "c"]);
   });
 
-  it("creates a log once when the reply of its creation is lost", async () => {
+  it("a log is created once when the reply to its creation is lost", async () => {
     const lost = server.loseNextReply({ opcode: OPCODE.multi });
     expect(await open(one).append("a")).toBe(0);
     expect(await lost).toMatchObject({ error: 0 });
   });
 
-  it.runIf(canRestart)("goes on over an expiry and a restart", async () => {
+  it.runIf(canRestart)("a log keeps appending across an expiry and a restart", async () => {
     const log = open(one);
     await log.append("a");
     await server.expireSession(one.sessionId);
@@ -210,7 +210,7 @@ describe("exactly once", () => {
     expect(values(await log.read(0))).toEqual(["a", "b", "c"]);
   });
 
-  it("goes on over the death of a leader", async () => {
+  it("a log keeps appending when the ensemble's leader dies", async () => {
     await using ensemble = await startTestEnsemble();
     await using client = await connect(ensemble.connectString, { sessionTimeoutMs: 10_000 });
     const log = new Log<number>(client, "/log", { segmentEntries: 10 });
@@ -225,7 +225,7 @@ describe("exactly once", () => {
     );
   });
 
-  it("says that the outcome is unknown where the place was truncated before it could be looked at", async () => {
+  it("a log reports an unknown outcome if the position was truncated before it could be checked", async () => {
     const log = open(one);
     await log.append("a");
     const lost = server.loseNextReply({ opcode: OPCODE.multi, session: one.sessionId });
@@ -239,7 +239,7 @@ describe("exactly once", () => {
     expect(await log.append("c")).toBe(2);
   });
 
-  it("knows a named writer's append again after a restart, even if its entries are truncated", async () => {
+  it("a log recognises a named writer's append after a restart, even if its entries are truncated", async () => {
     const log = open(one, { writer: "importer" });
     expect(await log.lastAppend()).toBeUndefined();
     expect(await log.appendAll(["a", "b"], { sequence: 10 })).toBe(0);
@@ -253,7 +253,7 @@ describe("exactly once", () => {
     expect(await log.append("e", { sequence: 22 })).toBe(4);
   });
 
-  it("appends a named writer's entry once when two processes try at the same time", async () => {
+  it("a log appends a named writer's entry once when two processes try at the same time", async () => {
     const logs = [open(one, { writer: "w" }), open(two, { writer: "w" })];
     for (let sequence = 0; sequence < 10; sequence++)
       expect(await Promise.all(logs.map((log) => log.append("x", { sequence })))).toEqual([sequence, sequence]);
@@ -263,7 +263,7 @@ describe("exactly once", () => {
     expect(await logs[0]?.bounds({ sync: true })).toEqual({ first: 0, next: 11 });
   });
 
-  it("holds for any mixture of writers, batches and mishaps", async () => {
+  it("a log appends exactly once for any mixture of writers, batches and faults", async () => {
     const step = fc.record({
       writer: fc.nat(1),
       count: fc.integer({ min: 1, max: 5 }),
@@ -329,7 +329,7 @@ describe("exactly once", () => {
 });
 
 describe("giving up", () => {
-  it("appends nothing when it was aborted before it was sent", async () => {
+  it("a log appends nothing if the call is aborted before it is sent", async () => {
     const log = open(one);
     await log.append("a");
     server.refuseConnections(true);
@@ -350,7 +350,7 @@ describe("giving up", () => {
     expect(values(await log.read(0, { sync: true }))).not.toContain("e");
   });
 
-  it("ends with the time of a signal beside a lease, also when memory is collected meanwhile", async () => {
+  it("a log honours a timeout signal beside a lease, also across a garbage collection", async () => {
     const log = open(one);
     server.refuseConnections(true);
     await server.dropConnections();
@@ -362,7 +362,7 @@ describe("giving up", () => {
     await expect(late).rejects.toMatchObject({ code: "ABORTED", cause: { name: "TimeoutError" } });
   });
 
-  it("refuses an aborted signal at once and a lease that is lost", async () => {
+  it("a log refuses an aborted signal and a lost lease at once", async () => {
     const log = open(one);
     await expect(log.append("a", { signal: AbortSignal.abort("no") })).rejects.toMatchObject({
       code: "ABORTED",
@@ -377,7 +377,7 @@ describe("giving up", () => {
     expect(await one.exists(path)).toBeUndefined();
   });
 
-  it("leaves no listener and no watch behind", async () => {
+  it("a log leaves no listener and no watch behind when a call is given up", async () => {
     const log = open(one);
     await log.append("a");
     const aborter = new AbortController();
@@ -396,7 +396,7 @@ describe("giving up", () => {
 });
 
 describe("fencing", () => {
-  it("refuses a lease that is older than one that has appended, and an append without any", async () => {
+  it("a log refuses an append with an older lease than it has seen, or without a lease", async () => {
     const log = open(one);
     await log.append("a");
     await log.append("b", { lease: lease(5) });
@@ -406,7 +406,7 @@ describe("fencing", () => {
     expect(values(await log.read(0, { sync: true }))).toEqual(["a", "b", "c"]);
   });
 
-  it("shuts earlier owners out before the new one has appended", async () => {
+  it("a log fences out earlier owners before the new one has appended", async () => {
     const log = open(one);
     await log.append("a", { lease: lease(5) });
     const successor = open(two);
@@ -419,13 +419,13 @@ describe("fencing", () => {
 });
 
 describe("reading", () => {
-  it("finds nothing in a log that is not there, and does not create it", async () => {
+  it("reading a missing log returns nothing, and does not create it", async () => {
     expect(await open(one).read("first")).toEqual([]);
     expect(await open(one).bounds()).toEqual({ first: 0, next: 0 });
     expect(await one.exists(path)).toBeUndefined();
   });
 
-  it("follows a log from before its creation, each entry once", async () => {
+  it("tail follows a log from before its creation, and yields each entry once", async () => {
     const entries = take(open(two).tail("first", { readAhead: 2 }), 5);
     await two.sync();
     const log = open(one, { segmentEntries: 2 });
@@ -435,7 +435,7 @@ describe("reading", () => {
     expect(values(await entries)).toEqual(["a", "b", "c", "d", "e"]);
   });
 
-  it("follows from the end on, over dropped connections, expiry and a restart", async () => {
+  it("tail follows from the end, across dropped connections, an expiry and a restart", async () => {
     const log = open(one);
     await log.append("old");
     const tail = open(two).tail("next");
@@ -456,7 +456,7 @@ describe("reading", () => {
     await tail.return();
   });
 
-  it("ends with the client", async () => {
+  it("tail ends with the client", async () => {
     const log = open(one);
     await log.append("a");
     const next = log.tail("next").next();
@@ -466,7 +466,7 @@ describe("reading", () => {
     await expect(next).rejects.toMatchObject({ code: "CLOSED" });
   });
 
-  it("tells of a log that was deleted and created again rather than count on", async () => {
+  it("a log that was deleted and created again fails, and does not reuse positions", async () => {
     const log = open(one);
     await log.appendAll(["a", "b"]);
     const tail = open(two).tail("first");
@@ -487,7 +487,7 @@ describe("reading", () => {
 });
 
 describe("truncating", () => {
-  it("removes what is before a position and tells readers behind it where to go on", async () => {
+  it("truncation removes the entries before a position, and gives lagging readers the new first position", async () => {
     const log = open(one, { segmentEntries: 3 });
     await log.appendAll(["0", "1", "2", "3", "4", "5", "6", "7"]);
     const tail = open(two).tail(0, { readAhead: 1 });
@@ -503,7 +503,7 @@ describe("truncating", () => {
     await expect(log.truncateBefore(9)).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
   });
 
-  it("goes on at the next position after everything was removed", async () => {
+  it("a log continues at the next position after all entries were truncated", async () => {
     const log = open(one, { segmentEntries: 2 });
     await log.appendAll(["a", "b", "c"]);
     await log.truncateBefore(3);
@@ -514,7 +514,7 @@ describe("truncating", () => {
     expect(values(await log.read("first"))).toEqual(["f"]);
   });
 
-  it("deletes what one that died in the middle left", async () => {
+  it("truncation deletes the znodes that an interrupted truncation left", async () => {
     const log = open(one, { segmentEntries: 2 });
     await log.appendAll(["a", "b", "c", "d", "e"]);
     const { data } = await one.get(`${path}/head`);
@@ -525,7 +525,7 @@ describe("truncating", () => {
     expect(await segmentZnodes()).toBe(2);
   });
 
-  it("survives a lost reply and a dropped connection", async () => {
+  it("truncation survives a lost reply and a dropped connection", async () => {
     const log = open(one, { segmentEntries: 5 });
     await log.appendAll(Array.from({ length: 200 }, (_, at) => String(at)));
     const lost = server.loseNextReply({ session: one.sessionId, opcode: OPCODE.multi });
@@ -536,7 +536,7 @@ describe("truncating", () => {
     expect(values(await log.read("first"))).toEqual(Array.from({ length: 50 }, (_, at) => String(150 + at)));
   });
 
-  it("says so when an entry is missing that should be there", async () => {
+  it("a log reports an entry that is unexpectedly missing", async () => {
     const log = open(one);
     await log.appendAll(["a", "b"]);
     await one.delete(`${await segmentsPath()}/${"0".repeat(16)}/${"1".padStart(16, "0")}`);
@@ -545,14 +545,14 @@ describe("truncating", () => {
 });
 
 describe("retention", () => {
-  it("keeps at least so many entries and removes whole segments by itself", async () => {
+  it("retention keeps the minimum number of entries, and removes complete segments automatically", async () => {
     const log = open(one, { segmentEntries: 5, retention: { entries: 7 } });
     for (let at = 0; at < 26; at++) await log.append(String(at));
     await vi.waitFor(async () => expect(await log.bounds()).toEqual({ first: 15, next: 26 }));
     await vi.waitFor(async () => expect(await segmentZnodes()).toBe(3 + 11));
   });
 
-  it("removes segments whose last entry is old enough", async () => {
+  it("retention removes segments whose last entry is old enough", async () => {
     await open(one, { segmentEntries: 2 }).appendAll(["a", "b", "c"]);
     const log = open(one, { retention: { ageMs: 100 } });
     const { mtimeMs } = (await one.exists(`${path}/head`)) as { mtimeMs: number };
@@ -562,7 +562,7 @@ describe("retention", () => {
     expect(values(await log.read("first"))).toEqual(["c"]);
   });
 
-  it("tells why it failed, and fails no append", async () => {
+  it("retention reports why it failed, and fails no append", async () => {
     const onError = vi.fn();
     const log = open(one, { segmentEntries: 1, retention: { entries: 1, onError } });
     await log.append("a");
@@ -573,7 +573,7 @@ describe("retention", () => {
     expect(await log.append("c")).toBe(2);
   });
 
-  it("goes on when the one it tells throws, whose error is an uncaught one", async () => {
+  it("retention continues when onError throws, and that error becomes an uncaught exception", async () => {
     const uncaught = uncaughtExceptions();
     const onError = vi.fn(() => {
       throw new Error("mine");
@@ -593,7 +593,7 @@ describe("retention", () => {
   });
 });
 
-it("refuses options that make no sense", () => {
+it("a log refuses invalid options", () => {
   for (const options of [
     { segmentEntries: 0 },
     { segmentEntries: 10_001 },
@@ -617,6 +617,6 @@ it.each([
   ["a readAhead of 0", (log: Log<string>) => log.tail(0, { readAhead: 0 }).next()],
   ["what JSON has nothing for", (log: Log<string>) => log.append(undefined as unknown as string)],
   ["a truncation at no position", (log: Log<string>) => log.truncateBefore(0.5)],
-])("refuses %s", async (_, act) => {
+])("a log refuses %s", async (_, act) => {
   await expect(act(open(one))).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
 });

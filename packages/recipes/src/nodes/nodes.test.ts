@@ -4,7 +4,7 @@ import { OPCODE, type RecipeServer, type World, worldOfTest } from "../../test/w
 import { Group, GroupMember, Party } from "./group.ts";
 import { PersistentNode } from "./persistent-node.ts";
 
-it("is there until it is closed", async () => {
+it("a persistent node exists until it is closed", async () => {
   const { zk } = await start();
   const node = new PersistentNode(zk, "/p/a", { data: "1" });
   await node.ready();
@@ -17,7 +17,7 @@ it("is there until it is closed", async () => {
   await expect(node.setData("2")).rejects.toMatchObject({ code: "CLOSED" });
 });
 
-it("comes back with its last data when somebody deletes it", async () => {
+it("a persistent node is recreated with its last data when somebody deletes it", async () => {
   const { zk } = await start();
   await using node = new PersistentNode(zk, "/a", { data: "1", mode: "persistent" });
   await node.ready();
@@ -28,7 +28,7 @@ it("comes back with its last data when somebody deletes it", async () => {
   }
 });
 
-it("comes back in the next session", async () => {
+it("a persistent node is recreated in the next session", async () => {
   const { server, zk } = await start();
   await using node = new PersistentNode(zk, "/a", { data: "1" });
   const created = vi.fn();
@@ -42,7 +42,7 @@ it("comes back in the next session", async () => {
   expect(stat.ephemeralOwner).toBe(zk.sessionId);
 });
 
-it("stays where it is when the connection breaks", async () => {
+it("a persistent node stays when the connection breaks", async () => {
   const { server, zk } = await start();
   await using node = new PersistentNode(zk, "/a");
   await node.ready();
@@ -52,7 +52,7 @@ it("stays where it is when the connection breaks", async () => {
   expect((await zk.get("/a")).stat.czxid).toBe(before?.czxid);
 });
 
-it("is created once although the reply is lost", async () => {
+it("a persistent node is created once although the reply is lost", async () => {
   const { server, zk } = await start();
   await zk.create("/p");
   for (const sequential of [false, true]) {
@@ -66,7 +66,7 @@ it("is created once although the reply is lost", async () => {
   expect((await zk.getChildren("/p")).children).toEqual([]);
 });
 
-it("leaves nothing behind when it is closed before the lost reply is noticed", async () => {
+it("a persistent node leaves nothing behind when it is closed before the lost reply is noticed", async () => {
   const { server, zk, client } = await start();
   const other = await client();
   await zk.create("/p");
@@ -79,7 +79,7 @@ it("leaves nothing behind when it is closed before the lost reply is noticed", a
   }
 });
 
-it("keeps a sequential name for as long as it is kept, in the next session, too", async () => {
+it("a persistent node keeps its sequential name, also in the next session", async () => {
   const { server, zk } = await start();
   await using node = new PersistentNode(zk, "/p/n-", { sequential: true });
   await node.ready();
@@ -97,7 +97,7 @@ it("keeps a sequential name for as long as it is kept, in the next session, too"
   await vi.waitFor(() => expect(node.current).toBe(path));
 });
 
-it("waits for the ephemeral of another session to go", async () => {
+it("a persistent node waits for the ephemeral of another session to go", async () => {
   const { zk, client } = await start();
   const other = await client();
   await other.create("/a", "other", { mode: "ephemeral" });
@@ -109,7 +109,7 @@ it("waits for the ephemeral of another session to go", async () => {
   expect((await zk.get("/a")).data.toString()).toBe("mine");
 });
 
-it("replaces the ephemeral of another session if it is told to", async () => {
+it("a persistent node replaces the ephemeral of another session on request", async () => {
   const { zk, client } = await start();
   const other = await client();
   await other.create("/a", "other", { mode: "ephemeral" });
@@ -118,7 +118,7 @@ it("replaces the ephemeral of another session if it is told to", async () => {
   expect((await zk.get("/a")).stat.ephemeralOwner).toBe(zk.sessionId);
 });
 
-it("does not delete what another session put in its place", async () => {
+it("a persistent node does not delete what another session put in its place", async () => {
   const { zk, client } = await start();
   const other = await client();
   const node = new PersistentNode(zk, "/a");
@@ -128,7 +128,7 @@ it("does not delete what another session put in its place", async () => {
   expect((await zk.get("/a")).data.toString()).toBe("other");
 });
 
-it("deletes its own only, once, although the reply is lost: another session's stays", async () => {
+it("a persistent node spares another session's znode when the reply to its delete is lost", async () => {
   const { server, zk, client } = await start();
   const other = await client();
   const node = new PersistentNode(zk, "/a");
@@ -144,7 +144,7 @@ it("deletes its own only, once, although the reply is lost: another session's st
   expect((await zk.get("/a")).data.toString()).toBe("other");
 });
 
-it("deletes its own only, once, although the reply is lost: a later one of its session stays", async () => {
+it("a persistent node spares a later znode of its own session when the reply to its delete is lost", async () => {
   const { server, zk } = await start();
   for (const mode of ["ephemeral", "persistent"] as const) {
     const node = new PersistentNode(zk, `/${mode}`, { mode });
@@ -159,7 +159,7 @@ it("deletes its own only, once, although the reply is lost: a later one of its s
   }
 });
 
-it("is deleted although somebody writes to it meanwhile", async () => {
+it("a persistent node is deleted although somebody writes to it meanwhile", async () => {
   const { zk, client } = await start();
   const other = await client();
   const node = new PersistentNode(zk, "/a");
@@ -174,7 +174,7 @@ it("is deleted although somebody writes to it meanwhile", async () => {
   expect(await zk.exists("/a")).toBeUndefined();
 });
 
-it("tells what a server refuses, and goes on trying", async () => {
+it("a persistent node reports a refusal by the server, and keeps trying", async () => {
   const { zk } = await start();
   await using node = new PersistentNode(zk, "/missing/a", { parents: false });
   await expect(node.ready()).rejects.toMatchObject({ code: "NO_NODE" });
@@ -182,7 +182,7 @@ it("tells what a server refuses, and goes on trying", async () => {
   await vi.waitFor(() => expect(node.current).toBe("/missing/a"));
 });
 
-it("keeps a time to live alive by a child, and the znode's watchers are not told", async () => {
+it("a persistent node renews its time to live through a child, so that the znode's watches do not fire", async () => {
   const { zk } = await start();
   await using node = new PersistentNode(zk, "/a", { mode: "ttl", ttlMs: 60, data: "1" });
   await node.ready();
@@ -194,7 +194,7 @@ it("keeps a time to live alive by a child, and the znode's watchers are not told
   expect(await zk.exists("/a")).toBeUndefined();
 });
 
-it("leaves its znode if it is closed so", async () => {
+it("a persistent node leaves its znode when it is closed with keep", async () => {
   const { zk } = await start();
   const node = new PersistentNode(zk, "/a", { mode: "persistent" });
   await node.ready();
@@ -202,7 +202,7 @@ it("leaves its znode if it is closed so", async () => {
   expect(await zk.exists("/a")).toMatchObject({ version: 0, ephemeralOwner: 0n });
 });
 
-it("fails what waits when the client is closed", async () => {
+it("a persistent node fails waiting calls when the client is closed", async () => {
   const { server, zk } = await start();
   server.refuseConnections(true);
   await server.dropConnections();
@@ -218,7 +218,7 @@ it("fails what waits when the client is closed", async () => {
   await node.close();
 });
 
-it("refuses options that do not go together", async () => {
+it("a persistent node refuses incompatible options", async () => {
   const { zk } = await start();
   expect(() => new PersistentNode(zk, "/a", { mode: "ttl" })).toThrow('ttlMs goes with mode "ttl"');
   expect(() => new PersistentNode(zk, "/a", { ttlMs: 10 })).toThrow('ttlMs goes with mode "ttl"');
@@ -226,7 +226,7 @@ it("refuses options that do not go together", async () => {
   expect(() => new GroupMember(zk, "/g", "a/b")).toThrow("without slashes");
 });
 
-it("shows a group's members to each other, with what they tell of themselves", async () => {
+it("the members of a group see each other, with their data", async () => {
   const { zk, client } = await start();
   const other = await client();
   await using group = new Group(zk, "/g");
@@ -250,7 +250,7 @@ it("shows a group's members to each other, with what they tell of themselves", a
   expect(told.filter((each) => each !== "changed two")).toEqual(["joined one", "joined two", "left two"]);
 });
 
-it("takes a member back after its session has expired", async () => {
+it("a group member rejoins after its session has expired", async () => {
   const { server, zk, client } = await start();
   const other = await client();
   await using member = new GroupMember(zk, "/g", "one");
@@ -263,7 +263,7 @@ it("takes a member back after its session has expired", async () => {
   expect((await changes.next()).value).toMatchObject({ type: "joined", member: { id: "one" } });
 });
 
-it("ends a group's iterators with it", async () => {
+it("closing a group ends its iterators", async () => {
   const { zk } = await start();
   const group = new Group(zk, "/g");
   await group.ready();
@@ -272,7 +272,7 @@ it("ends a group's iterators with it", async () => {
   expect((await changes.next()).done).toBe(true);
 });
 
-it("lists a party's participants in kazoo's layout", async () => {
+it("a party lists its participants in kazoo's layout", async () => {
   const { zk, client } = await start();
   const other = await client();
   await using one = new Party(zk, "/party", "one");
@@ -293,7 +293,7 @@ async function start(): Promise<{ server: RecipeServer; zk: Client; client: Worl
   return { server, zk: await client(), client };
 }
 
-it("is ready when it is there, although it was refused before", async () => {
+it("a persistent node becomes ready once it exists, although it was refused before", async () => {
   const { zk } = await start();
   await using node = new PersistentNode(zk, "/p/a", { parents: false });
   await expect(node.ready()).rejects.toMatchObject({ code: "NO_NODE" });
@@ -302,7 +302,7 @@ it("is ready when it is there, although it was refused before", async () => {
   expect(node.current).toBe("/p/a");
 });
 
-it("replaces another's once, and waits when it is replaced itself", async () => {
+it("a persistent node replaces a foreign znode once, and waits when it is replaced itself", async () => {
   const { zk, client } = await start();
   const one = new PersistentNode(zk, "/a", { foreign: "replace" });
   const problem = vi.fn();
@@ -320,7 +320,7 @@ it("replaces another's once, and waits when it is replaced itself", async () => 
   expect((await zk.exists("/"))?.cversion).toBeLessThan(10);
 });
 
-it("does not take an ephemeral for a persistent znode", async () => {
+it("a persistent node does not mistake an ephemeral for its persistent znode", async () => {
   const { zk, client } = await start();
   await (await client()).create("/a", "", { mode: "ephemeral" });
   const waiting = new PersistentNode(zk, "/a", { mode: "persistent" });

@@ -5,7 +5,7 @@ import { everyNth, type PartitionerOptions, SetPartitioner } from "./partitioner
 
 const ITEMS = ["a", "b", "c", "d", "e"];
 
-it("gives everything to the only member", async () => {
+it("a partitioner gives all items to the only member", async () => {
   const { zk } = await start();
   const partitioner = join(zk);
   expect(partitioner.state).toBe("allocating");
@@ -15,7 +15,7 @@ it("gives everything to the only member", async () => {
   expect(await partitioner.acquired()).toBe(share);
 });
 
-it("divides the items among members, who release them first", async () => {
+it("a partitioner divides the items among members, who release them first", async () => {
   const { zk, client } = await start();
   const one = join(zk, { identifier: "one" });
   const before = await one.acquired();
@@ -37,7 +37,7 @@ it("divides the items among members, who release them first", async () => {
   expect((await one.acquired()).items).toEqual(ITEMS);
 });
 
-it("gives a member nothing where there are more members than items", async () => {
+it("a partitioner gives a member nothing where there are more members than items", async () => {
   const { zk, client } = await start();
   const one = join(zk, { identifier: "one" }, ["a"]);
   const two = join(await client(), { identifier: "two" }, ["a"]);
@@ -45,7 +45,7 @@ it("gives a member nothing where there are more members than items", async () =>
   expect(shares.map(({ items }) => items)).toEqual([["a"], []]);
 });
 
-it("takes another function, and fails if that gives what is no item", async () => {
+it("a partitioner uses a custom function, and fails if that returns an unknown item", async () => {
   const { zk } = await start();
   const last = join(zk, { partition: (_identifier, _members, items) => items.slice(-1) });
   expect((await last.acquired()).items).toEqual(["e"]);
@@ -64,7 +64,7 @@ it("takes another function, and fails if that gives what is no item", async () =
   await expect(broken.acquired()).rejects.toThrow("the partition failed: Error: broken");
 });
 
-it("cannot rely on its share while there is no connection, and has one again afterwards", async () => {
+it("a partitioner gives up its share without a connection, and gets one again afterwards", async () => {
   const { server, zk } = await start();
   const partitioner = join(zk);
   const share = await partitioner.acquired();
@@ -75,7 +75,7 @@ it("cannot rely on its share while there is no connection, and has one again aft
   expect((await partitioner.acquired()).items).toEqual(ITEMS);
 });
 
-it("joins again after an expiry", async () => {
+it("a partitioner joins again after an expiry", async () => {
   const { server, zk, client } = await start();
   const one = join(zk, { identifier: "one" });
   const two = join(await client(), { identifier: "two" });
@@ -103,7 +103,7 @@ it("joins again after an expiry", async () => {
   await Promise.all(running);
 });
 
-it("loses its share when somebody deletes one of its locks", async () => {
+it("a partitioner loses its share when somebody deletes one of its locks", async () => {
   const { zk } = await start();
   const partitioner = join(zk);
   const share = await partitioner.acquired();
@@ -115,7 +115,7 @@ it("loses its share when somebody deletes one of its locks", async () => {
   expect((await partitioner.acquired()).items).toEqual(ITEMS);
 });
 
-it("leaves no lock behind when a reply is lost", async () => {
+it("a partitioner leaves no lock behind when a reply is lost", async () => {
   const { server, zk } = await start();
   let lost: Promise<unknown> | undefined;
   const partitioner = join(zk, {
@@ -132,7 +132,7 @@ it("leaves no lock behind when a reply is lost", async () => {
     await vi.waitFor(async () => expect((await zk.getChildren(`/w/locks/${item}`)).children).toHaveLength(1));
 });
 
-it("leaves nothing behind when it is closed, whatever it was doing", async () => {
+it("a partitioner leaves nothing behind when it is closed, whatever it was doing", async () => {
   const { zk, client } = await start();
   const other = await client();
   const holder = join(other, { identifier: "0" });
@@ -154,7 +154,7 @@ it("leaves nothing behind when it is closed, whatever it was doing", async () =>
   expect(other.events.listenerCount("state")).toBe(0);
 });
 
-it("works on each share in turn, and never two members on one item", async () => {
+it("a partitioner works on each share in turn, and never has two members on one item", async () => {
   const { server, zk, client } = await start();
   const owners = new Map<string, string>();
   const worked = new Set<string>();
@@ -191,7 +191,7 @@ it("works on each share in turn, and never two members on one item", async () =>
   expect(worked.size).toBeGreaterThan(ITEMS.length);
 });
 
-it("gives the share up when the work on it fails, and when it is aborted", async () => {
+it("a partitioner gives the share up when the work on it fails, and when it is aborted", async () => {
   const { zk } = await start();
   const partitioner = join(zk);
   const failing = partitioner.run(async () => {
@@ -210,7 +210,7 @@ it("gives the share up when the work on it fails, and when it is aborted", async
   await expect(aborted).rejects.toMatchObject({ code: "ABORTED" });
 });
 
-it("keeps its items until the work on them has ended, also when it is closed", async () => {
+it("a partitioner keeps its items until the work on them has ended, also when it is closed", async () => {
   const { zk, client } = await start();
   const other = await client();
   const partitioner = join(zk);
@@ -225,7 +225,7 @@ it("keeps its items until the work on them has ended, also when it is closed", a
   expect((await other.getChildren("/w/locks/a")).children).toEqual([]);
 });
 
-it("waits for the earlier member of the same identifier to go", async () => {
+it("a partitioner waits until an earlier member with the same identifier has gone", async () => {
   const { zk, client } = await start();
   const earlier = await client();
   const one = join(earlier, { identifier: "same" });
@@ -238,7 +238,7 @@ it("waits for the earlier member of the same identifier to go", async () => {
   expect((await two.acquired()).items).toEqual(ITEMS);
 });
 
-it("refuses names and options that make no sense", async () => {
+it("a partitioner refuses invalid names and options", async () => {
   const { zk } = await start();
   expect(() => new SetPartitioner(zk, "/w", ["a/b"])).toThrow('item "a/b": it must be a name without slashes.');
   expect(() => new SetPartitioner(zk, "/w", ["a"], { identifier: "" })).toThrow("identifier");
@@ -246,7 +246,7 @@ it("refuses names and options that make no sense", async () => {
   expect(zk.events.listenerCount("state")).toBe(0);
 });
 
-it("divides as kazoo does", () => {
+it("a partitioner divides items as kazoo does", () => {
   expect(everyNth("b", ["a", "b", "c"], ["1", "2", "3", "4", "5"])).toEqual(["2", "5"]);
 });
 

@@ -51,7 +51,7 @@ describe("a job that loses its lock at every run", () => {
     signal.throwIfAborted();
   };
 
-  it("lets the less urgent jobs run, and is not blamed", async () => {
+  it("a job that loses its lock at every run lets the less urgent jobs run, and is not blamed", async () => {
     const zk = await (await worldOfTest()).client();
     const queue = new JobQueue(zk, "/q", text);
     await queue.add("bad", { priority: 1 });
@@ -60,7 +60,7 @@ describe("a job that loses its lock at every run", () => {
     expect(await queue.counts()).toMatchObject({ waiting: 1, failed: 0 });
   });
 
-  it("becomes a dead letter if it has blocked the event loop", async () => {
+  it("a job that loses its lock at every run becomes a dead letter if it has blocked the event loop", async () => {
     const zk = await (await worldOfTest()).client({ sessionTimeoutMs: 40_000 });
     const queue = new Queue(zk, "/q", text);
     await queue.offerAll(["bad", "good"]);
@@ -91,7 +91,7 @@ describe.each([
     return { world, queue };
   }
 
-  it("is skipped by consume, with a warning", async () => {
+  it("consume skips an unreadable job, with a warning", async () => {
     const { world, queue } = await queueWithIt();
     const warning = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
     expect(await consumeUntil(queue, "good")).toEqual(["good"]);
@@ -102,7 +102,7 @@ describe.each([
     ]).toEqual([["qn-0000000000"], []]);
   });
 
-  it("fails peek and poll only when there is no other", async () => {
+  it("peek and poll fail on an unreadable job only if there is no other", async () => {
     const { queue } = await queueWithIt();
     expect([await queue.peek(), await queue.poll()]).toEqual(["good", "good"]);
     await expect(queue.poll()).rejects.toMatchObject({ code });
@@ -152,7 +152,7 @@ describe("after a worker whose clock was a day ahead", () => {
     await zk.set(path, JSON.stringify({ ...stored, ...change(stored) }));
   }
 
-  it.each([{ everyMs: 20 }, { cron: "* * * * * *" }])("a schedule of %j goes on", async (timing) => {
+  it.each([{ everyMs: 20 }, { cron: "* * * * * *" }])("a schedule of %j continues after a worker whose clock was a day ahead", async (timing) => {
     const zk = await (await worldOfTest()).client();
     const queue = new JobQueue(zk, "/q", text);
     await queue.schedule("s", "tick", timing);
@@ -160,7 +160,7 @@ describe("after a worker whose clock was a day ahead", () => {
     expect(await consumeUntil(queue, "tick")).toEqual(["tick"]);
   });
 
-  it("a backoff has its own length", async () => {
+  it("a backoff is not lengthened by a worker whose clock was a day ahead", async () => {
     const zk = await (await worldOfTest()).client();
     const queue = new Queue(zk, "/q", text);
     await queue.offer("job");

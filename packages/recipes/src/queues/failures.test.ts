@@ -12,7 +12,7 @@ afterEach(() => {
 });
 
 describe("an item whose handler throws", () => {
-  it("stays locked by the next consumer when the reply to its release was lost", async () => {
+  it("an item whose handler throws stays locked by the next consumer when the reply to its release was lost", async () => {
     const { client, server } = await worldOfTest();
     const [zk, other] = [await client(), await client()];
     const queue = new Queue(zk, "/queue");
@@ -39,7 +39,7 @@ describe("an item whose handler throws", () => {
   });
 
   it.each([1, 2])(
-    "is free for others when an ACL forbids recording its failure (attemptsMax: %i)",
+    "an item whose handler throws is free for others when an ACL forbids recording its failure (attemptsMax: %i)",
     async (attemptsMax) => {
       const zk = await (await worldOfTest()).client();
       const acl = [{ scheme: "world", id: "anyone", perms: Permission.READ }];
@@ -58,7 +58,7 @@ describe("an item whose handler throws", () => {
     },
   );
 
-  it("is tried again by a consumer that may not write to it", async () => {
+  it("an item whose handler throws is tried again by a consumer that may not write to it", async () => {
     const { client } = await worldOfTest();
     const acl = [{ scheme: "world", id: "anyone", perms: Permission.READ }];
     const zk = await client();
@@ -71,7 +71,7 @@ describe("an item whose handler throws", () => {
     expect(times).toBe(3);
   });
 
-  it("is tried again in a queue whose ACL lets nobody write", async () => {
+  it("an item whose handler throws is tried again in a queue whose ACL lets nobody write", async () => {
     const { client } = await worldOfTest();
     const acl = [{ scheme: "world", id: "anyone", perms: Permission.READ | Permission.CREATE | Permission.DELETE }];
     const zk = await client();
@@ -86,7 +86,7 @@ describe("an item whose handler throws", () => {
     expect((await zk.getChildren("/queue")).children).toEqual([]);
   });
 
-  it("stays in its place, is counted, and rests for longer each time, whoever works on it", async () => {
+  it("an item whose handler throws keeps its place and its attempt count, and backs off longer each time, on any consumer", async () => {
     const { client } = await worldOfTest();
     const queue = new Queue(await client(), "/queue", { codec: textCodec });
     await queue.offerAll(["bad", "good"]);
@@ -112,7 +112,7 @@ describe("an item whose handler throws", () => {
     expect(await queue.size()).toBe(0);
   });
 
-  it("keeps its count and its backoff when its consumer ends", async () => {
+  it("an item whose handler throws keeps its count and its backoff when its consumer ends", async () => {
     const { client, children } = await worldOfTest();
     const zk = await client();
     const queue = new Queue(zk, "/queue", { codec: textCodec });
@@ -140,7 +140,7 @@ describe("an item whose handler throws", () => {
   });
 
   it.each(["queue", "priorities", "delays"])(
-    "fails for good after `attemptsMax`, and can be put back: %s",
+    "an item whose handler throws becomes a dead letter after `attemptsMax`, and can be restored: %s",
     async (kind) => {
       vi.spyOn(process, "emitWarning").mockImplementation(() => {});
       const { client } = await worldOfTest();
@@ -173,14 +173,14 @@ describe("an item whose handler throws", () => {
     },
   );
 
-  it("is what `restore` puts back, and nothing else", async () => {
+  it("`restore` refuses a path that is not a dead letter of its queue", async () => {
     const { client } = await worldOfTest();
     const queue = new Queue(await client(), "/queue");
     for (const path of ["/queue/qn-0000000001", "/queue-failed/other", "/elsewhere/qn-0000000001-a"])
       await expect(queue.restore({ path })).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
   });
 
-  it("is seen by a warning of the process, unless `onFailure` is there to hear of it", async () => {
+  it("an item whose handler throws causes a process warning, unless there is an `onFailure`", async () => {
     const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
     const { client } = await worldOfTest();
     const queue = new Queue(await client(), "/queue");
@@ -200,7 +200,7 @@ describe("an item whose handler throws", () => {
   });
 });
 
-it("the number of items in work can change while a queue is worked off", async () => {
+it("the concurrency can change while a queue is consumed", async () => {
   const { client } = await worldOfTest();
   const queue = new Queue(await client(), "/queue");
   await queue.offerAll(["a", "b", "c", "d"]);
@@ -226,7 +226,7 @@ it("the number of items in work can change while a queue is worked off", async (
   expect(most).toBe(3);
 });
 
-it("rejects a fractional concurrency with a clear error", async () => {
+it("consume rejects a fractional concurrency with a clear error", async () => {
   const { client } = await worldOfTest();
   const queue = new Queue(await client(), "/queue");
   await queue.offer("a");
@@ -251,7 +251,7 @@ async function filled(zk: Client, kind: string) {
   return queue;
 }
 
-it("a consumer without places ends with its client", async () => {
+it("a consumer with a concurrency of 0 ends with its client", async () => {
   const zk = await (await worldOfTest()).client();
   const ended = new Queue(zk, "/queue").consume(() => {}, { concurrency: () => 0 }).catch((error) => error);
   await zk.close();

@@ -45,7 +45,7 @@ async function take(queue: BaseQueue<string>, count: number, options: ConsumeOpt
 }
 
 describe("an interruption", () => {
-  it("by the consumer's own signal uses up no attempt", async () => {
+  it("an interruption by the consumer's own signal uses up no attempt", async () => {
     const zk = await (await worldOfTest()).client();
     const queue = new Queue(zk, "/q", text);
     const events = eventsOf(queue);
@@ -60,7 +60,7 @@ describe("an interruption", () => {
     expect(await queue.counts()).toEqual({ waiting: 1, delayed: 0, active: 0, retrying: 0, failed: 0 });
   });
 
-  it("of the handler's own call uses up no attempt, although the lock outlasts it", async () => {
+  it("an interruption of the handler's own call uses up no attempt, although the lock outlasts it", async () => {
     const { client, server } = await worldOfTest();
     const zk = await client();
     const queue = new Queue(zk, "/q", text);
@@ -76,7 +76,7 @@ describe("an interruption", () => {
     expect(events).toEqual(["started 1", "interrupted 1"]);
   });
 
-  it("is no crash once it is reported, although another consumer has taken over", async () => {
+  it("an interruption is no crash once it is reported, although another consumer has taken over", async () => {
     const { client } = await worldOfTest();
     const [a, b] = [await client(), await client()];
     const [first, second] = [new Queue(a, "/q", text), new Queue(b, "/q", text)];
@@ -103,7 +103,7 @@ describe("an interruption", () => {
   });
 
   // kills mutation: job-fence
-  it("lets no late success delete the item or the lock of the consumer that took over", async () => {
+  it("an interrupted handler's late success deletes neither the item nor the lock of the consumer that took over", async () => {
     const { client } = await worldOfTest();
     const [a, b] = [await client(), await client()];
     await new Queue(b, "/q").offer("job");
@@ -132,7 +132,7 @@ describe("an interruption", () => {
 });
 
 describe("a job that kills its workers", () => {
-  it("becomes a dead letter after crashesMax of them, with no attempt counted, and the next job is done", async () => {
+  it("a job that kills its workers becomes a dead letter after crashesMax of them, with no attempt counted, and the next job is done", async () => {
     const world = await worldOfTest();
     const queue = new Queue(await world.client(), "/q", text);
     const events = eventsOf(queue);
@@ -145,7 +145,7 @@ describe("a job that kills its workers", () => {
   });
 
   // kills mutation: job-alone
-  it("is not joined by a new job during its last run", async () => {
+  it("a job that kills its workers runs alone during its last run", async () => {
     const world = await worldOfTest();
     const queue = new Queue(await world.client(), "/q", text);
     await queue.offer("huge");
@@ -164,7 +164,7 @@ describe("a job that kills its workers", () => {
     expect(events).toEqual(["huge begins", "huge ends", "new begins", "new ends"]);
   });
 
-  it("takes none of its neighbours along", async () => {
+  it("a job that kills its workers causes no other job to become a dead letter", async () => {
     const world = await worldOfTest();
     const queue = new Queue(await world.client(), "/q", text);
     const options = { crashesMax: 2, concurrency: 3 };
@@ -184,7 +184,7 @@ describe("a job that kills its workers", () => {
     expect(await queue.failures()).toMatchObject([{ item: "huge" }]);
   });
 
-  it("is not held against the next item of its name, after the queue was deleted", async () => {
+  it("a job that kills its workers does not count against a later item with the same name, after the queue was deleted", async () => {
     const world = await worldOfTest();
     const zk = await world.client();
     const queue = new Queue(zk, "/q", text);
@@ -195,7 +195,7 @@ describe("a job that kills its workers", () => {
     expect(await take(queue, 1, { crashesMax: 1 })).toEqual(["new"]);
   });
 
-  it("leaves no state behind when another program takes it", async () => {
+  it("a job that kills its workers leaves no state behind when another program takes it", async () => {
     const world = await worldOfTest();
     const zk = await world.client();
     const queue = new Queue(zk, "/q", text);
@@ -239,7 +239,7 @@ describe("a priority queue is listed once", () => {
     return () => childPages.mock.calls.filter(([path]) => path === "/q").length;
   };
 
-  it("by a consumer, while jobs keep coming", async () => {
+  it("a consumer lists a priority queue once, while jobs keep coming", async () => {
     const { client } = await worldOfTest();
     const [zk, producer] = [await client(), new PriorityQueue(await client(), "/q", text)];
     await producer.offerAll(["a", "b", "c"]);
@@ -254,7 +254,7 @@ describe("a priority queue is listed once", () => {
     expect(count()).toBe(1);
   });
 
-  it("by take, while items of known priorities keep coming", async () => {
+  it("take lists a priority queue once, while items of known priorities keep coming", async () => {
     const { client } = await worldOfTest();
     const [zk, producer] = [await client(), new PriorityQueue(await client(), "/q", text)];
     await producer.offerAll(["a", "b", "c"]);
@@ -285,7 +285,7 @@ describe("dead letters", () => {
     return { zk, queue: new Queue(zk, "/q", text) };
   }
 
-  it("keep an item that does not fit into one request together with its error", async () => {
+  it("dead letters keep an item that does not fit into one request together with its error", async () => {
     const queue = new Queue(await (await worldOfTest()).client({ requestBytesMax: 10_000 }), "/q", text);
     const [item, error] = ["i".repeat(9000), "e".repeat(3000)];
     await queue.offer(item);
@@ -295,7 +295,7 @@ describe("dead letters", () => {
     expect([await queue.size(), await queue.failures()]).toMatchObject([0, [{ item, error }]]);
   });
 
-  it("come page by page, and with a bounded number of calls under way", async () => {
+  it("dead letters are read page by page, with a bounded number of calls in flight", async () => {
     const { zk, queue } = await withDeadLetters(150);
     const first = await queue.failures({ limit: 40 });
     expect(await queue.discard(first[39] as { path: string })).toBe(true);
@@ -311,7 +311,7 @@ describe("dead letters", () => {
     expect(most).toBeLessThanOrEqual(64);
   });
 
-  it("are restored and discarded in bulk, each once although two operators try", async () => {
+  it("dead letters are restored and discarded in bulk, each once although two operators try", async () => {
     const { queue } = await withDeadLetters(80);
     const even = { where: ({ error }: { error: string }) => error === "even" };
     const [one, other] = await Promise.all([queue.restoreAll(even), queue.restoreAll(even)]);
@@ -327,7 +327,7 @@ describe("a job queue", () => {
     return new JobQueue(await (await worldOfTest()).client(), "/q", text);
   }
 
-  it("gives due jobs by priority, and takes over the items of older queues", async () => {
+  it("a job queue gives due jobs by priority, and takes over the items of older queues", async () => {
     const queue = await open();
     await new Queue(queue.client, "/q").offer("old");
     await new PriorityQueue(queue.client, "/q").offer("old and urgent", { priority: 5 });
@@ -339,7 +339,7 @@ describe("a job queue", () => {
   });
 
   it.each(["order/7", ".", "ü-0000000001", "50% \u0000"])(
-    "has one job with the id %j until that is done",
+    "a job queue has only one job with the id %j until that is done",
     async (jobId) => {
       const queue = await open();
       const other = new JobQueue(queue.client.namespace("/"), "/q", text);
@@ -361,7 +361,7 @@ describe("a job queue", () => {
     },
   );
 
-  it("keeps the id of a requeued job, frees that of a dead letter, and restores no duplicate", async () => {
+  it("a job queue keeps the id of a requeued job, frees that of a dead letter, and restores no duplicate", async () => {
     const queue = await open();
     await queue.add("first", { jobId: "id" });
     for (const decision of ["requeue", "fail"] as const) {
@@ -375,7 +375,7 @@ describe("a job queue", () => {
     expect(await queue.has("id")).toBe(true);
   });
 
-  it("gets over a job or an id that was deleted with another tool", async () => {
+  it("a job queue recovers from a job or an id that was deleted with another tool", async () => {
     const queue = await open();
     await queue.add("a", { jobId: "a" });
     await queue.add("b", { jobId: "b" });
@@ -387,7 +387,7 @@ describe("a job queue", () => {
   });
 
   // kills mutation: schedule-once
-  it("fires a schedule once for all workers, and once for all times that were missed", async () => {
+  it("a job queue fires a schedule once for all workers, and once for all times that were missed", async () => {
     const { client } = await worldOfTest();
     const queues = await Promise.all([1, 2, 3].map(async () => new JobQueue(await client(), "/q", text)));
     const [queue, late] = queues as [JobQueue<string>, JobQueue<string>];
@@ -424,7 +424,7 @@ describe("a job queue", () => {
     expect([await queue.unschedule("daily"), await queue.unschedule("daily"), await next()]).toEqual([true, false, []]);
   });
 
-  it("skips the times of a schedule with an id while its job is there", async () => {
+  it("a job queue skips the times of a schedule with an id while its job is there", async () => {
     const queue = await open();
     const stop = new AbortController();
     const consuming = queue.consume(() => {}, { signal: stop.signal, concurrency: () => 0 });
@@ -441,7 +441,7 @@ describe("a job queue", () => {
     { cron: "61 * * * *" },
     { cron: "0 0 31 2 *" },
     { cron: "* * * * *", timeZone: "Mars/Base" },
-  ])("refuses the schedule %j", async (timing) => {
+  ])("a job queue refuses the schedule %j", async (timing) => {
     await expect((await open()).schedule("s", "job", timing)).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
   });
 });

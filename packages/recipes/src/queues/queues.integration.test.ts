@@ -33,7 +33,7 @@ async function locks(client: Client): Promise<string[]> {
 }
 
 describe("a queue", () => {
-  it("gives items in the order in which they were put", async () => {
+  it("a queue gives items in the order in which they were put", async () => {
     const queue = textQueue(await newClient());
     expect(await queue.poll()).toBeUndefined();
     expect(await queue.peek()).toBeUndefined();
@@ -50,7 +50,7 @@ describe("a queue", () => {
     ]).toEqual(["a", "b", "c", "d", undefined]);
   });
 
-  it("takes bytes and strings when it has no codec, and gives bytes", async () => {
+  it("a queue accepts bytes and strings when it has no codec, and returns bytes", async () => {
     const queue = new Queue(await newClient(), "/q");
     await queue.offer("a");
     await queue.offer(Uint8Array.of(98));
@@ -58,7 +58,7 @@ describe("a queue", () => {
     expect((await queue.take()).toString()).toBe("b");
   });
 
-  it("has the layout of ZooKeeper's own recipe, and leaves alone what is no item", async () => {
+  it("a queue has the layout of ZooKeeper's own recipe, and ignores children that are no items", async () => {
     const client = await newClient();
     const queue = textQueue(client);
     await queue.offer("a");
@@ -70,7 +70,7 @@ describe("a queue", () => {
     expect([await queue.poll(), await queue.poll(), await queue.poll()]).toEqual(["a", "b", undefined]);
   });
 
-  it("gives each item to one of those who take", async () => {
+  it("a queue gives each item to exactly one taker", async () => {
     const [a, b, c] = [await newClient(), await newClient(), await newClient()];
     const items = Array.from({ length: 40 }, (_, index) => String(index));
     const taking = [a, a, b, b].map(async (client) => {
@@ -83,7 +83,7 @@ describe("a queue", () => {
     expect((await Promise.all(taking)).flat().sort()).toEqual([...items].sort());
   });
 
-  it("gets an item that another had locked when it was to be taken, as soon as it is free again", async () => {
+  it("take gets an item that another client had locked, as soon as it is free again", async () => {
     const [a, b] = [await newClient(), await newClient()];
     await textQueue(b).offer("a");
     const [name] = await names(b, "/q");
@@ -102,7 +102,7 @@ describe("a queue", () => {
     expect(await taking).toBe("a");
   });
 
-  it("waits for an item, and across an expired session", async () => {
+  it("take waits for an item, also across an expired session", async () => {
     const [a, b] = [await newClient(), await newClient()];
     const taking = textQueue(a).take();
     await vi.waitFor(async () => expect(await b.exists("/q")).toBeDefined());
@@ -112,7 +112,7 @@ describe("a queue", () => {
     expect(await taking).toBe("a");
   });
 
-  it("is waited for with a limit, and leaves nothing behind then", async () => {
+  it("a take that is given up leaves nothing behind", async () => {
     const client = await newClient();
     const queue = textQueue(client);
     const stop = new AbortController();
@@ -130,7 +130,7 @@ describe("a queue", () => {
     expect(await queue.poll()).toBe("a");
   });
 
-  it("is iterated over until the signal is aborted", async () => {
+  it("a queue can be iterated until the signal is aborted", async () => {
     const queue = textQueue(await newClient());
     await queue.offerAll(["a", "b"]);
     const stop = new AbortController();
@@ -151,7 +151,7 @@ describe("a queue", () => {
     expect(seen).toEqual(["a", "b", "c"]);
   });
 
-  it("has an item once although the reply to its offer was lost", async () => {
+  it("a queue stores an item once although the reply to its offer was lost", async () => {
     const client = await newClient();
     const queue = textQueue(client);
     for (const item of ["first", "second"]) {
@@ -167,7 +167,7 @@ describe("a queue", () => {
     expect([await queue.poll(), await queue.poll()]).toEqual(["first", "second"]);
   });
 
-  it("gives an item once although the reply to its taking was lost", async () => {
+  it("a queue returns an item once although the reply to its take was lost", async () => {
     const queue = textQueue(await newClient());
     await queue.offerAll(["a", "b"]);
     void server.loseNextReply({ opcode: OPCODE.multi });
@@ -176,7 +176,7 @@ describe("a queue", () => {
     expect(await queue.poll()).toBe("b");
   });
 
-  it("says that it does not know when the session expires before the reply comes", async () => {
+  it("a queue reports an unknown outcome if the session expires before the reply comes", async () => {
     const client = await newClient();
     const queue = textQueue(client);
     await queue.offer("a");
@@ -194,7 +194,7 @@ describe("a queue", () => {
     expect([await queue.poll(), await queue.poll(), await queue.poll()]).toEqual(["a", "b", "c"]);
   });
 
-  it("fails in time when the server is silent, without knowing, and has the item at most once", async () => {
+  it("a queue times out with an unknown outcome when the server is silent, and stores the item at most once", async () => {
     const client = await newClient();
     const queue = textQueue(client);
     await queue.offer("a");
@@ -211,7 +211,7 @@ describe("a queue", () => {
     await vi.waitFor(async () => expect(await names(client, "/q-locks")).toHaveLength(1));
   });
 
-  it("takes what it was about to take when it was given up", async () => {
+  it("a take that is given up still returns the item whose removal was in flight", async () => {
     const client = await newClient();
     const queue = textQueue(client);
     await queue.offerAll(["a", "b"]);
@@ -234,7 +234,7 @@ describe("a queue", () => {
     expect(await queue.size()).toBe(1);
   });
 
-  it("makes producers wait while it is full", async () => {
+  it("a queue makes producers wait while it is full", async () => {
     const [a, b] = [await newClient(), await newClient()];
     const queue = textQueue(a, { maxItems: 2 });
     await queue.offerAll(["a", "b"]);
@@ -250,7 +250,7 @@ describe("a queue", () => {
     await expect(queue.offerAll(["1", "2", "3"])).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
   });
 
-  it("keeps an item that cannot be decoded, and says so", async () => {
+  it("a queue keeps an item that cannot be decoded, and reports the error", async () => {
     const client = await newClient();
     await textQueue(client).offer("not JSON");
     const queue = new Queue(client, "/q", { codec: jsonCodec<number>() });
@@ -258,7 +258,7 @@ describe("a queue", () => {
     expect(await queue.size()).toBe(1);
   });
 
-  it("refuses options that make no sense", async () => {
+  it("a queue refuses invalid options", async () => {
     const client = await newClient();
     expect(() => new Queue(client, "/")).toThrow(/path of its own/);
     expect(() => new Queue(client, "/q", { maxItems: 0 })).toThrow(/positive integer/);
@@ -267,7 +267,7 @@ describe("a queue", () => {
     await expect(queue.consume(() => {}, { concurrency: 0 })).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
   });
 
-  it("gives the first items of all in the order in which they were put", async () => {
+  it("a queue keeps its very first items in the order in which they were put", async () => {
     const queue = textQueue(await newClient());
     await Promise.all(["a", "b", "c", "d"].map((item) => queue.offer(item)));
     expect([await queue.take(), await queue.take(), await queue.take(), await queue.take()]).toEqual([
@@ -278,7 +278,7 @@ describe("a queue", () => {
     ]);
   });
 
-  it("lets no item overtake one that waits for capacity, also one of another object", async () => {
+  it("a queue lets no item overtake one that waits for capacity, not even from another object", async () => {
     const client = await newClient();
     const queue = textQueue(client, { maxItems: 2 });
     await queue.offer("a");
@@ -296,7 +296,7 @@ describe("a queue", () => {
 });
 
 describe("a consumer", () => {
-  it("works items off in order, and deletes each when its handler has succeeded", async () => {
+  it("a consumer handles items in order, and deletes each when its handler has succeeded", async () => {
     const client = await newClient();
     const queue = textQueue(client);
     await queue.offerAll(["a", "b", "c"]);
@@ -317,7 +317,7 @@ describe("a consumer", () => {
     expect(client.events.listenerCount("state")).toBe(0);
   });
 
-  it("works on as many at a time as it was told, and on what comes later", async () => {
+  it("a consumer handles as many items at a time as its concurrency allows, including later ones", async () => {
     const [a, b] = [await newClient(), await newClient()];
     const stop = new AbortController();
     let active = 0;
@@ -340,7 +340,7 @@ describe("a consumer", () => {
     expect(await textQueue(b).size()).toBe(0);
   });
 
-  it("does not rely on its lock while it sees a server that may be cut off from the others", async () => {
+  it("a consumer does not rely on its lock while its server may be cut off from the quorum", async () => {
     const client = await newClient();
     for (const lossPolicy of ["connection", "session"] as const) {
       await textQueue(client).offer("a");
@@ -357,7 +357,7 @@ describe("a consumer", () => {
     }
   });
 
-  it("tells the handler when its session was given up since the server refused a credential", async () => {
+  it("a consumer aborts the handler when its session ends because the server refused a credential", async () => {
     const client = await newClient();
     await textQueue(client).offer("a");
     let lost: AbortSignal | undefined;
@@ -376,7 +376,7 @@ describe("a consumer", () => {
   });
 
   it.each(["delete", "release"] as const)(
-    "keeps no lock because too many calls waited when the handler ended: %s",
+    "a consumer releases its lock although the client was overloaded when the handler ended: %s",
     async (decision) => {
       const [a, b] = [await world.client({ waitingMax: 1 }), await newClient()];
       await textQueue(b).offer("a");
@@ -403,7 +403,7 @@ describe("a consumer", () => {
     },
   );
 
-  it("leaves its item to another when it dies", async () => {
+  it("a consumer leaves its item to another consumer when it dies", async () => {
     const [a, b] = [await newClient(), await newClient()];
     await textQueue(b).offer("a");
     let lost: AbortSignal | undefined;
@@ -432,7 +432,7 @@ describe("a consumer", () => {
     expect(await textQueue(b).size()).toBe(0);
   });
 
-  it("tells the handler when the session has expired, and does not delete what another works on by then", async () => {
+  it("a consumer aborts the handler when the session has expired, and does not delete an item that another has taken over", async () => {
     const [a, b] = [await newClient(), await newClient()];
     await textQueue(b).offer("a");
     const stop = new AbortController();
@@ -470,7 +470,7 @@ describe("a consumer", () => {
   });
 
   it.each(["connection", "session"] as const)(
-    "begins no item whose lock was lost before, and keeps the order: %s",
+    "a consumer begins no item whose lock was lost before, and keeps the order: %s",
     async (lost) => {
       const [a, b] = [await newClient(), await newClient()];
       await textQueue(b).offerAll(["1", "2", "3"]);
@@ -497,7 +497,7 @@ describe("a consumer", () => {
     },
   );
 
-  it("deletes what was finished after the session had expired if nobody else has begun", async () => {
+  it("a consumer deletes an item that it finished after an expiry, unless another consumer has begun it", async () => {
     const client = await newClient();
     const queue = textQueue(client);
     await queue.offer("a");
@@ -514,7 +514,7 @@ describe("a consumer", () => {
     expect(await locks(client)).toEqual([]);
   });
 
-  it("keeps its lock across a broken connection, which only the cautious policy minds", async () => {
+  it("a consumer keeps its lock across a broken connection, which only the policy `connection` counts as a loss", async () => {
     const client = await newClient();
     const queue = textQueue(client);
     for (const lossPolicy of ["connection", "session"] as const) {
@@ -537,7 +537,7 @@ describe("a consumer", () => {
     }
   });
 
-  it("puts a failed item at the end, releases or deletes it, as it was told", async () => {
+  it("a consumer requeues, releases or deletes a failed item, as `onFailure` decides", async () => {
     const client = await newClient();
     const queue = textQueue(client);
     const run = async (decision: "requeue" | "release" | "delete" | undefined) => {
@@ -575,7 +575,7 @@ describe("a consumer", () => {
     expect(await run("delete")).toEqual(["bad", "good"]);
   });
 
-  it("ends with what `onFailure` throws, and leaves the item to others", async () => {
+  it("a consumer ends with what `onFailure` throws, and leaves the item to others", async () => {
     const client = await newClient();
     const queue = textQueue(client);
     await queue.offer("a");
@@ -589,7 +589,7 @@ describe("a consumer", () => {
     expect(await queue.poll()).toBe("a");
   });
 
-  it("locks and finishes once although replies are lost", async () => {
+  it("a consumer locks and finishes an item once although replies are lost", async () => {
     const client = await newClient();
     const queue = textQueue(client);
     await queue.offerAll(["a", "b"]);
@@ -609,7 +609,7 @@ describe("a consumer", () => {
     await vi.waitFor(async () => expect(await locks(client)).toEqual([]));
   });
 
-  it("has no lock left of an item that it was about to begin when it was stopped", async () => {
+  it("a consumer leaves no lock on an item that it was about to begin when it was stopped", async () => {
     const client = await newClient();
     const queue = textQueue(client);
     await queue.offer("a");
@@ -623,7 +623,7 @@ describe("a consumer", () => {
     expect(await queue.poll()).toBe("a");
   });
 
-  it("has its item to itself: others who take get the next", async () => {
+  it("a consumer has its item to itself, and other takers get the next", async () => {
     const client = await newClient();
     const queue = textQueue(client);
     await queue.offerAll(["a", "b"]);
@@ -639,7 +639,7 @@ describe("a consumer", () => {
     expect(await queue.size()).toBe(0);
   });
 
-  it("ends with an error that no new connection fixes", async () => {
+  it("a consumer ends with an error that no new connection fixes", async () => {
     const client = await newClient();
     const done = textQueue(client).consume(() => {});
     const ended = expect(done).rejects.toBeInstanceOf(CoordinationError);
@@ -650,7 +650,7 @@ describe("a consumer", () => {
 });
 
 describe("a priority queue", () => {
-  it("gives the most urgent first, and those of one priority in order", async () => {
+  it("a priority queue returns the most urgent items first, and those of one priority in order", async () => {
     const client = await newClient();
     const queue = new PriorityQueue(client, "/q", { codec: textCodec });
     await queue.offerAll(["c", "d"]);
@@ -667,7 +667,7 @@ describe("a priority queue", () => {
     await expect(queue.offer("x", { priority: 1000 })).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
   });
 
-  it("lets a consumer see what has just come before what has waited", async () => {
+  it("a priority queue gives a consumer a new urgent item before those that have waited", async () => {
     const client = await newClient();
     const queue = new PriorityQueue(client, "/q", { codec: textCodec });
     await queue.offerAll(["b", "c"]);
@@ -684,7 +684,7 @@ describe("a priority queue", () => {
     expect(seen).toEqual(["b", "urgent", "c"]);
   });
 
-  it("shares its layout with kazoo's queues", async () => {
+  it("a priority queue shares its layout with kazoo's queues", async () => {
     const client = await newClient();
     await new PriorityQueue(client, "/p/entries", { locksPath: "/p/taken" }).offer("a", { priority: 5 });
     expect(await names(client, "/p/entries")).toEqual(["entry-005-0000000000"]);
@@ -695,7 +695,7 @@ describe("a priority queue", () => {
 });
 
 describe("a delay queue", () => {
-  it("gives no item before its time, and then those that were due first", async () => {
+  it("a delay queue gives no item before its time, and then those that were due first", async () => {
     const client = await newClient();
     const queue = new DelayQueue(client, "/q", { codec: textCodec });
     vi.useFakeTimers({ toFake: ["Date"], now: 1_000_000 });
@@ -721,7 +721,7 @@ describe("a delay queue", () => {
     await expect(queue.offer("x", { delayMs: Number.NaN })).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
   });
 
-  it("wakes a consumer when the time has come", async () => {
+  it("a delay queue wakes a consumer when an item becomes due", async () => {
     const client = await newClient();
     const queue = new DelayQueue(client, "/q", { codec: textCodec });
     const stop = new AbortController();
@@ -737,7 +737,7 @@ describe("a delay queue", () => {
     expect(await queue.size()).toBe(0);
   });
 
-  it("has Curator's layout, and takes an item of several one by one", async () => {
+  it("a delay queue has Curator's layout, and takes the items of a batch one by one", async () => {
     const client = await newClient();
     const queue = new DelayQueue(client, "/q", { codec: textCodec });
     await queue.offer("a", { notBefore: 0x1234 });
@@ -756,7 +756,7 @@ describe("a delay queue", () => {
 });
 
 describe("a queue by ids", () => {
-  it("gives the next of the items that Curator has put as one when another was faster with the first", async () => {
+  it("an id queue returns the next item of a Curator batch when another client took the first", async () => {
     const [a, b] = [await newClient(), await newClient()];
     await b.ensurePath("/q");
     await b.create("/q/queue-", frameAll([Buffer.from("1"), Buffer.from("2")]), { sequential: true });
@@ -771,7 +771,7 @@ describe("a queue by ids", () => {
     expect(faster).toEqual(["1"]);
   });
 
-  it("gives all items that Curator has put as one before what was put later", async () => {
+  it("an id queue returns all items of a Curator batch before later items", async () => {
     const client = await newClient();
     const queue = new IdQueue(client, "/q", { codec: textCodec });
     await queue.offer("1", "one");
@@ -784,7 +784,7 @@ describe("a queue by ids", () => {
     expect(polled).toEqual(["1", "2", "3", "4", "5", undefined]);
   });
 
-  it("removes the items of an id, but for those that somebody works on", async () => {
+  it("an id queue removes the items of an id, except those that are being handled", async () => {
     const client = await newClient();
     const queue = new IdQueue(client, "/q", { codec: textCodec });
     await queue.offer("a", "one");

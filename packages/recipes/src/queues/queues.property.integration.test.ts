@@ -23,7 +23,7 @@ const faults = fc.array(
 const SETTINGS = { seed: 20_240_607, numRuns: 12 };
 const ITEMS = 25;
 
-it("loses no acknowledged item, and gives each to one taker at most", async () => {
+it("a queue loses no acknowledged item under faults, and gives each to at most one taker", async () => {
   await fc.assert(
     fc.asyncProperty(faults, async (plan) => {
       await inTrouble(plan, async (clients, whenDone) => {
@@ -56,7 +56,7 @@ it("loses no acknowledged item, and gives each to one taker at most", async () =
   );
 }, 300_000);
 
-it("gives each acknowledged item to a consumer at least once", async () => {
+it("a queue gives each acknowledged item to a consumer at least once under faults", async () => {
   await fc.assert(
     fc.asyncProperty(faults, async (plan) => {
       await inTrouble(plan, async (clients, whenDone) => {

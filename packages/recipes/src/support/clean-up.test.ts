@@ -9,7 +9,7 @@ const ALL = 31;
 const READ = 1;
 const DELETE = 8;
 
-it("frees a place that was left while no more calls could wait", async () => {
+it("a clean-up deletes a ticket that was left while the client was overloaded", async () => {
   const { server, zk, expectNothingLeft } = await start();
   const ticket = await takeTicket(zk);
   server.refuseConnections(true);
@@ -23,7 +23,7 @@ it("frees a place that was left while no more calls could wait", async () => {
   await expectNothingLeft(PATH);
 });
 
-it("tries again to free a place when that was refused", async () => {
+it("a clean-up retries the deletion of a ticket after a refusal", async () => {
   const { zk, children } = await start();
   const ticket = await takeTicket(zk);
   await zk.setAcl(PATH, aclWithout(DELETE));
@@ -33,7 +33,7 @@ it("tries again to free a place when that was refused", async () => {
   expect(await children(PATH)).toEqual([]);
 });
 
-it("deletes what a lost reply leaves behind although no more calls could wait", async () => {
+it("a clean-up deletes the orphan of a lost reply although the client was overloaded", async () => {
   const { server, zk, children } = await start();
   await zk.create(PATH);
   server.refuseConnections(true);
@@ -46,7 +46,7 @@ it("deletes what a lost reply leaves behind although no more calls could wait", 
   await expect.poll(() => children(PATH)).toEqual([]);
 });
 
-it("ends the removal of what a lost reply leaves behind when the client does not renew its session", async () => {
+it("a clean-up after a lost reply ends when the client does not renew its session", async () => {
   const { server, client } = await worldOfTest();
   const zk = await client({ renewSession: false });
   const removals: (() => Promise<void>)[] = [];
@@ -62,7 +62,7 @@ it("ends the removal of what a lost reply leaves behind when the client does not
   expect(await Promise.all(removals.map((remove) => remove()))).toHaveLength(1);
 });
 
-it("reports nothing as unhandled of what cannot be cleaned up", async () => {
+it("a clean-up that fails causes no unhandled rejection", async () => {
   const { server, zk } = await start();
   await zk.create(PATH, "", { acl: aclWithout(READ) });
   const lost = server.loseNextReply({ opcode: OPCODE.create, session: zk.sessionId });

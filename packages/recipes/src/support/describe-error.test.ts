@@ -13,18 +13,18 @@ it.each<[string, unknown]>([
   ["an object without a prototype", Object.assign(Object.create(null), { reason: why })],
   ["a cycle", circular],
   ["a symbol", Symbol(why)],
-])("the reason is kept of %s", (_, error) => {
+])("describeError keeps the reason of %s", (_, error) => {
   expect(describeError(error)).toContain(why);
   expect(describeError(error).length).toBeLessThanOrEqual(4000);
 });
 
-it("a value that throws at every touch is described all the same", () => {
+it("describeError describes a value that throws on every access", () => {
   const { proxy, revoke } = Proxy.revocable({}, {});
   revoke();
   expect([proxy, undefined, null].map(describeError)).toEqual([expect.any(String), "undefined", "null"]);
 });
 
-it("an error keeps its code and its stack, but not the request that it carries", () => {
+it("describeError keeps an error's code and stack, but not the request that it carries", () => {
   const text = describeError(Object.assign(new Error(why), { code: "EFULL", request: { password: "secret" } }));
   expect(text).toMatch(/^Error: the mailbox is full \(code EFULL\)\n +at /);
   expect(text).not.toContain("secret");

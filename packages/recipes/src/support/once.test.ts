@@ -45,7 +45,7 @@ function inAnotherSessionAfterLoss(): Client {
   });
 }
 
-it("does not send again in another session what may have been applied", async () => {
+it("an exactly-once write that may have been applied is not resent in another session", async () => {
   const writer = new OnceWriter(inAnotherSessionAfterLoss(), "/marks", undefined);
   await client.ensurePath("/marks");
   const add = () => writer.commit((all) => all.create("/list/item-", "", { sequential: true }), undefined);
@@ -55,7 +55,7 @@ it("does not send again in another session what may have been applied", async ()
   expect((await client.getChildren("/list")).children).toHaveLength(2);
 });
 
-it("writes in the order of the calls, with one mark", async () => {
+it("exactly-once writes keep the order of their calls, and share one marker znode", async () => {
   const writer = new OnceWriter(client, "/marks", undefined);
   const add = (data: string) =>
     writer.commit((all) => all.create("/list/item-", data, { sequential: true }), undefined);
@@ -66,7 +66,7 @@ it("writes in the order of the calls, with one mark", async () => {
   expect((await client.getChildren("/marks")).children).toHaveLength(1);
 });
 
-it("goes on when somebody has deleted the mark or its directory", async () => {
+it("an exactly-once write succeeds after its marker znode or the marker's directory was deleted", async () => {
   const writer = new OnceWriter(client, "/marks", undefined);
   const add = () => writer.commit((all) => all.create("/list/item-", "", { sequential: true }), undefined);
   await add();
@@ -75,7 +75,7 @@ it("goes on when somebody has deleted the mark or its directory", async () => {
   expect((await client.getChildren("/list")).children).toHaveLength(2);
 });
 
-it("gives up its turn without having written", async () => {
+it("an exactly-once write that is given up while it waits its turn writes nothing", async () => {
   const writer = new OnceWriter(client, "/marks", undefined);
   const stop = new AbortController();
   const add = (signal?: AbortSignal) =>

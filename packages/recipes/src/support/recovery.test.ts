@@ -12,12 +12,12 @@ function start() {
 }
 
 // kills mutation: recovery-final
-it("gives a mistake in the set-up to the first caller", () => {
+it("Recovery throws a set-up error to the first caller", () => {
   expect(() => start().fail(NO_AUTH)).toThrow(NO_AUTH);
 });
 
 // kills mutation: recovery-retries, recovery-reports
-it("reports a full disk from the start, and any refusal later, but no broken connection", () => {
+it("Recovery reports a full disk from the start, and any refusal later, but no broken connection", () => {
   const { recovery, problems, fail } = start();
   fail(FULL_DISK);
   fail(new CoordinationError("CONNECTION_LOSS", "the connection broke"));
@@ -27,7 +27,7 @@ it("reports a full disk from the start, and any refusal later, but no broken con
 });
 
 // kills mutation: recovery-backoff
-it("backs off up to five seconds, and starts over after a success", () => {
+it("Recovery backs off up to five seconds, and starts over after a success", () => {
   const { recovery, fail } = start();
   for (let failures = 0; failures < 7; failures++) fail(FULL_DISK);
   expect(fail(FULL_DISK)).toBeGreaterThanOrEqual(2500);

@@ -14,7 +14,7 @@ function whenAborted(error: (reason: unknown) => unknown = (reason) => reason) {
 }
 
 describe("limits", () => {
-  it("end what waits with the signal's reason as the cause", async () => {
+  it("a limited wait ends with the signal's reason as the cause", async () => {
     const stop = new AbortController();
     const waiting = limit("baking", { signal: stop.signal }, whenAborted());
     stop.abort("burnt");
@@ -27,13 +27,13 @@ describe("limits", () => {
     await expect(waiting).rejects.toBeInstanceOf(CoordinationError);
   });
 
-  it("end what waits after a time", async () => {
+  it("a limited wait ends after its timeout", async () => {
     const error = { code: "TIMEOUT", outcome: "not-applied", message: "baking took longer than 5 ms" };
     await expect(limit("baking", { timeoutMs: 5 }, whenAborted())).rejects.toMatchObject(error);
     await expect(within("baking", { timeoutMs: 5 }, never)).rejects.toMatchObject(error);
   });
 
-  it("begin nothing when the signal was aborted before, and do not look at what is there already", async () => {
+  it("a limited wait begins nothing if the signal is already aborted, even if the result is available", async () => {
     let begun = false;
     const act = async () => {
       begun = true;
@@ -47,7 +47,7 @@ describe("limits", () => {
   it.each([
     ["ABORTED", {}],
     ["TIMEOUT", { timeoutMs: 1 }],
-  ] as const)("keep the outcome of the write that was under way: %s", async (code, options) => {
+  ] as const)("a limited wait keeps the outcome of the write in flight: %s", async (code, options) => {
     const stop = new AbortController();
     const call = whenAborted(
       (cause) => new CoordinationError("ABORTED", "setData was aborted", { cause, outcome: "unknown", path: "/a" }),
@@ -58,7 +58,7 @@ describe("limits", () => {
     await expect(waiting).rejects.toHaveProperty("cause", code === "ABORTED" ? "burnt" : undefined);
   });
 
-  it("are those of the outermost that ended it", async () => {
+  it("a limited wait reports the outermost limit that ended it", async () => {
     const inner = (signal: AbortSignal) => limit("kneading", { signal, timeoutMs: 60_000 }, whenAborted());
     await expect(limit("baking", { timeoutMs: 1 }, inner)).rejects.toMatchObject({
       code: "TIMEOUT",
@@ -66,7 +66,7 @@ describe("limits", () => {
     });
   });
 
-  it("do not hide what else was the matter, nor a result", async () => {
+  it("a limited wait hides neither another error nor a result", async () => {
     const stop = new AbortController();
     const failing = limit("baking", { signal: stop.signal }, async (signal) => {
       await aborted(signal);
@@ -82,7 +82,7 @@ describe("limits", () => {
   });
 
   it.each([-1, Number.NaN, 2 ** 31, Number.POSITIVE_INFINITY, "5", null])(
-    "refuse a timeout of %s",
+    "a limited wait refuses a timeout of %s",
     async (timeoutMs) => {
       const options = { timeoutMs: timeoutMs as number };
       await expect(limit("baking", options, async () => {})).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
@@ -90,7 +90,7 @@ describe("limits", () => {
     },
   );
 
-  it("leave no timer behind", async () => {
+  it("a limited wait leaves no timer behind", async () => {
     const timers = () => process.getActiveResourcesInfo().filter((name) => name === "Timeout").length;
     const before = timers();
     await limit("baking", { timeoutMs: 60_000 }, async () => {});
@@ -99,7 +99,7 @@ describe("limits", () => {
     expect(timers()).toBe(before);
   });
 
-  it("report nothing as unhandled of what is waited for no longer", async () => {
+  it("a limited wait causes no unhandled rejection of the work that it has given up", async () => {
     const late = () =>
       nextTurn().then(() => {
         throw new Error("late");
@@ -114,7 +114,7 @@ describe("limits", () => {
 });
 
 describe("a bell", () => {
-  it("does not forget what rang between a look and the wait, until it is silenced", async () => {
+  it("a bell remembers a ring between a read and the wait, until it is reset", async () => {
     const bell = new Bell();
     bell.ring();
     await bell.wait();
@@ -128,7 +128,7 @@ describe("a bell", () => {
     await waiting;
   });
 
-  it("lets go by a signal, with its reason", async () => {
+  it("a wait for a bell ends with the signal's reason", async () => {
     const stop = new AbortController();
     const waiting = new Bell().wait(stop.signal);
     const pausing = pause(60_000, stop.signal);
@@ -140,7 +140,7 @@ describe("a bell", () => {
 });
 
 describe("persistence", () => {
-  it("goes on through interruptions, timeouts of single calls among them", async () => {
+  it("retryTransient retries after interruptions, including timeouts of single calls", async () => {
     const codes = [
       "CONNECTION_LOSS",
       "SESSION_EXPIRED",
@@ -159,7 +159,7 @@ describe("persistence", () => {
     expect(codes.map((code) => isInterruption(new CoordinationError(code, code)))).not.toContain(false);
   });
 
-  it("does not go on after the end of a limit, which may be a timeout", async () => {
+  it("retryTransient stops when the caller's limit ends, even if that is a timeout", async () => {
     let calls = 0;
     const waiting = limit("baking", { timeoutMs: 5 }, (signal) =>
       persist(client, signal, () => {
@@ -171,7 +171,7 @@ describe("persistence", () => {
     expect(calls).toBe(1);
   });
 
-  it("is over at the first error that does not pass", async () => {
+  it("retryTransient stops at the first permanent error", async () => {
     const error = new CoordinationError("NO_AUTH", "no");
     await expect(persist(client, undefined, () => Promise.reject(error))).rejects.toBe(error);
   });

@@ -89,7 +89,7 @@ function refuse(): never {
 }
 
 describe("a transaction", () => {
-  it("is committed when all have prepared, and leaves nothing behind when it is complete", async () => {
+  it("a two-phase commit is committed when all have prepared, and leaves nothing behind when it is complete", async () => {
     const seen: ParticipantTransaction[] = [];
     const a = await start("a", { commit: (transaction) => void seen.push(transaction) });
     const b = await start("b");
@@ -107,7 +107,7 @@ describe("a transaction", () => {
     await expect(coordinator.decide(id)).rejects.toMatchObject({ code: "NO_NODE" });
   });
 
-  it("is aborted when one cannot prepare: those that can roll back", async () => {
+  it("a two-phase commit is aborted when one participant cannot prepare, and the others roll back", async () => {
     const errors: unknown[] = [];
     const a = await start("a");
     const b = await start("b", { prepare: refuse }, { onError: (error, id) => errors.push([error, id]) });
@@ -120,7 +120,7 @@ describe("a transaction", () => {
     expect(errors).toEqual([[expect.objectContaining({ message: "no" }), id]]);
   });
 
-  it("is aborted when one does not vote in time, which that one learns later", async () => {
+  it("a two-phase commit is aborted when a participant does not vote in time, which learns that later", async () => {
     const a = await start("a");
     const coordinator = new TransactionCoordinator(one, path);
     const { id, decision } = await coordinator.run(["a", "b"], { decisionTimeoutMs: SOON_MS });
@@ -131,7 +131,7 @@ describe("a transaction", () => {
     expect(late.calls).toEqual(["rollback"]);
   });
 
-  it("tells one that still prepares that it is over", async () => {
+  it("a two-phase commit notifies a participant that is still preparing of the decision", async () => {
     const a = await start("a", {
       prepare: ({ signal }) =>
         new Promise((_, reject) => signal.addEventListener("abort", () => reject(signal.reason))),
@@ -144,14 +144,14 @@ describe("a transaction", () => {
     expect(a.calls).toEqual(["prepare", "rollback"]);
   });
 
-  it("is not aborted any more when it is committed", async () => {
+  it("a two-phase commit cannot be aborted once it is committed", async () => {
     await start("a");
     const coordinator = new TransactionCoordinator(one, path);
     const { id } = await coordinator.run(["a"]);
     expect(await coordinator.abort(id)).toBe("commit");
   });
 
-  it("is decided once by coordinators that differ", async () => {
+  it("a two-phase commit is decided once although coordinators disagree", async () => {
     await start("a");
     for (let round = 0; round < 20; round++) {
       const waits = new TransactionCoordinator(one, path);
@@ -163,13 +163,13 @@ describe("a transaction", () => {
     }
   });
 
-  it("is begun once under an id", async () => {
+  it("a two-phase commit begins only once for an id", async () => {
     const coordinator = new TransactionCoordinator(one, path);
     expect(await coordinator.begin(["a"], { id: "order-17" })).toBe("order-17");
     await expect(coordinator.begin(["a"], { id: "order-17" })).rejects.toMatchObject({ code: "NODE_EXISTS" });
   });
 
-  it("goes on when callbacks fail for a while", async () => {
+  it("a two-phase commit completes although callbacks fail for a while", async () => {
     let failures = 0;
     const errors: unknown[] = [];
     const commit = () => {
@@ -227,7 +227,7 @@ describe("mishaps", () => {
     },
   );
 
-  it("a lost reply of the decision, and of the deletion, changes nothing", async () => {
+  it("a lost reply to the decision or to the deletion changes nothing", async () => {
     const coordinator = new TransactionCoordinator(one, path);
     const id = await coordinator.begin(["a"]);
     const lostDecision = server.loseNextReply({ opcode: OPCODE.multi, session: one.sessionId });
@@ -241,7 +241,7 @@ describe("mishaps", () => {
     expect(await coordinator.list()).toEqual([]);
   });
 
-  it.runIf(canRestart)("expiry and a restart of the servers change nothing", async () => {
+  it.runIf(canRestart)("a two-phase commit survives an expiry and a restart of the servers", async () => {
     const a = await start("a");
     const coordinator = new TransactionCoordinator(one, path);
     const id = await coordinator.begin(["a", "b"]);
@@ -315,7 +315,7 @@ describe("mishaps", () => {
     expect(await coordinator.list()).toMatchObject([{ id: incomplete, decision: "abort" }]);
   });
 
-  it("anybody recovers what a coordinator left", async () => {
+  it("any process can recover the transactions that a coordinator left", async () => {
     const coordinator = new TransactionCoordinator(one, path, { decisionTimeoutMs: 60_000 });
     expect(await coordinator.recover()).toMatchObject({ committed: [], undecided: [] });
     await start("a");
@@ -349,7 +349,7 @@ describe("mishaps", () => {
   it.each([
     ["its list", "getChildren", ""],
     ["a transaction", "get", "t"],
-  ] as const)("a participant that could not read %s tells so, and tries again", async (_, call, id) => {
+  ] as const)("a participant that could not read %s reports that, and tries again", async (_, call, id) => {
     const onError = vi.fn();
     const a = await start("a", {}, { onError });
     const error = new CoordinationError("NO_AUTH", "not now");
@@ -361,7 +361,7 @@ describe("mishaps", () => {
     expect(onError.mock.calls).toEqual([[error, id]]);
   });
 
-  it("a participant goes on when the one it tells throws, whose error is an uncaught one", async () => {
+  it("a participant continues when onError throws, and that error becomes an uncaught exception", async () => {
     const uncaught = uncaughtExceptions();
     await start("a", { prepare: refuse }, { onError: refuse });
     const { decision } = await new TransactionCoordinator(one, path).run(["a"], { timeoutMs: 20_000 });
@@ -369,7 +369,7 @@ describe("mishaps", () => {
     expect(uncaught).toMatchObject([{ message: "no" }]);
   });
 
-  it("a participant outlives its list", async () => {
+  it("a participant continues after its work list was deleted", async () => {
     const a = await start("a");
     await one.delete(`${path}/participants/a`);
     await vi.waitFor(async () => expect(await one.exists(`${path}/participants/a`)).toBeDefined());
@@ -378,7 +378,7 @@ describe("mishaps", () => {
     expect(a.calls[0]).toBe("prepare");
   });
 
-  it("hold for any participants: all do the same, and what the votes allow", async () => {
+  it("under any faults, all participants carry out the same decision, and the votes allow it", async () => {
     const behaviours = fc.array(
       fc.record({
         refuses: fc.boolean(),
@@ -436,7 +436,7 @@ describe("mishaps", () => {
 });
 
 describe("giving up", () => {
-  it("leaves the decision open, and no watch and no listener behind", async () => {
+  it("a coordinator that gives up leaves the decision open, and no watch or listener behind", async () => {
     const coordinator = new TransactionCoordinator(one, path);
     const aborter = new AbortController();
     const running = coordinator.run(["a"], { id: "t", signal: aborter.signal });
@@ -479,7 +479,7 @@ describe("giving up", () => {
     expect(errors).toEqual([]);
   });
 
-  it("tells a participant of what was forgotten by force", async () => {
+  it("a transaction that was forgotten by force is not carried out by a restarted participant", async () => {
     const errors: unknown[] = [];
     const a = await start("a", { commit: refuse }, { onError: (error) => errors.push(error) });
     const coordinator = new TransactionCoordinator(one, path);
@@ -500,7 +500,7 @@ it.each([
   ["an id that is no name", (coordinator: TransactionCoordinator) => coordinator.begin(["a"], { id: "" })],
   ["no time at all", (coordinator: TransactionCoordinator) => coordinator.begin(["a"], { decisionTimeoutMs: 0 })],
   ["to keep for less than nothing", (coordinator: TransactionCoordinator) => coordinator.recover({ keepMs: -1 })],
-])("refuses %s", async (_, act) => {
+])("two-phase commit refuses %s", async (_, act) => {
   await expect(act(new TransactionCoordinator(one, path))).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
   expect(() => new TransactionParticipant(one, path, "..", new Recorder())).toThrow("must be the name of a znode");
 });
