@@ -116,7 +116,7 @@ const CONFIG_PATH = "/zookeeper/config";
 /** How many calls one walk over a subtree has in flight. */
 const WALK_IN_FLIGHT_MAX = 64;
 /** A server returns these errors for a create before it checks whether the znode exists. */
-const REFUSALS = ["NO_AUTH", "NOT_READ_ONLY", "QUOTA_EXCEEDED"] as const;
+const ERRORS_BEFORE_EXISTENCE_CHECK = ["NO_AUTH", "NOT_READ_ONLY", "QUOTA_EXCEEDED"] as const;
 const DNS_REFRESH_MS = 30_000;
 const BUFFER_MAX = 4096;
 /**
@@ -479,7 +479,7 @@ export class Client implements AsyncDisposable {
   ): Promise<CreateResult> {
     const limits = this.session.sharedLimits(options);
     try {
-      return await this.session.call(call, expecting(limits, "NO_NODE"));
+      return await this.session.call(call, withExpectedCodes(limits, "NO_NODE"));
     } catch (error) {
       if (!isCoordinationError(error, "NO_NODE")) throw error;
     }
@@ -533,12 +533,12 @@ export class Client implements AsyncDisposable {
     // Another client may create or delete the znode between the two requests.
     for (;;) {
       try {
-        return await this.set(path, bytes, expecting(limits, "NO_NODE"));
+        return await this.set(path, bytes, withExpectedCodes(limits, "NO_NODE"));
       } catch (error) {
         if (!isCoordinationError(error, "NO_NODE")) throw error;
       }
       try {
-        return (await this.create(path, bytes, { ...how, ...expecting(limits, "NODE_EXISTS") })).stat;
+        return (await this.create(path, bytes, { ...how, ...withExpectedCodes(limits, "NODE_EXISTS") })).stat;
       } catch (error) {
         if (!isCoordinationError(error, "NODE_EXISTS")) throw error;
       }
@@ -803,11 +803,11 @@ export class Client implements AsyncDisposable {
     const createUnlessThere = async (at: string) => {
       const mode = container && (containerChroot || at.length > this.chroot.length) ? "container" : "persistent";
       try {
-        await root.create(at, undefined, { mode, acl, ...expecting(limits, "NO_NODE", "NODE_EXISTS", ...REFUSALS) });
+        await root.create(at, undefined, { mode, acl, ...withExpectedCodes(limits, "NO_NODE", "NODE_EXISTS", ...ERRORS_BEFORE_EXISTENCE_CHECK) });
         progress.hasWritten = true;
       } catch (error) {
         if (isCoordinationError(error, "NODE_EXISTS")) return;
-        if (!isCoordinationError(error, ...REFUSALS) || !(await root.isThere(at, limits))) throw error;
+        if (!isCoordinationError(error, ...ERRORS_BEFORE_EXISTENCE_CHECK) || !(await root.isThere(at, limits))) throw error;
       }
     };
     // Try from the bottom up, since usually only the last znode is missing.
@@ -826,7 +826,7 @@ export class Client implements AsyncDisposable {
 
   private async isThere(path: string, limits: CallOptions): Promise<boolean> {
     try {
-      return (await this.exists(path, expecting(limits, "NO_AUTH"))) !== undefined;
+      return (await this.exists(path, withExpectedCodes(limits, "NO_AUTH"))) !== undefined;
     } catch (error) {
       // NO_AUTH proves that the znode exists: only then is its ACL checked.
       if (isCoordinationError(error, "NO_AUTH")) return true;
@@ -858,7 +858,7 @@ export class Client implements AsyncDisposable {
   }
 
   private async childrenIfAny(path: string, limits: CallOptions): Promise<readonly string[] | undefined> {
-    const send = <T>(request: Request<T>) => this.session.call(request, expecting(limits, "NO_NODE"));
+    const send = <T>(request: Request<T>) => this.session.call(request, withExpectedCodes(limits, "NO_NODE"));
     try {
       const pages: (readonly string[])[] = [];
       for await (const { children } of childPages(send, path, this.absolute(path), undefined)) pages.push(children);
@@ -915,7 +915,7 @@ export class Client implements AsyncDisposable {
 
   private async deleteIfPossible(path: string, limits: CallOptions): Promise<"deleted" | "gone" | "not empty"> {
     try {
-      await this.delete(path, expecting(limits, "NO_NODE", "NOT_EMPTY"));
+      await this.delete(path, withExpectedCodes(limits, "NO_NODE", "NOT_EMPTY"));
       return "deleted";
     } catch (error) {
       if (isCoordinationError(error, "NO_NODE")) return "gone";
@@ -1019,7 +1019,7 @@ function segmentAdvice(path: unknown): string {
 }
 
 /** The limits of one step, with the errors that the call handles itself. */
-function expecting(
+function withExpectedCodes(
   { signal, timeoutMs, expectedCodes = [] }: CallOptions,
   ...codes: CoordinationErrorCode[]
 ): CallOptions {

@@ -3,7 +3,7 @@ import { connect as connectTcp, isIP, type Socket } from "node:net";
 import { type ConnectionOptions, connect as connectTls } from "node:tls";
 import type { Host } from "./servers/connect-string.ts";
 import { addressesOf, serversOfService, systemResolver } from "./servers/dns.ts";
-import { wakingClock } from "./session/clock.ts";
+import { suspendAwareClock } from "./session/clock.ts";
 
 export interface Timer {
   stop(): void;
@@ -30,7 +30,7 @@ export interface Environment {
 const TIMER_MS_MAX = 0x7fff_ffff;
 
 export const realEnvironment: Environment = {
-  nowMs: wakingClock(() => performance.now(), Date.now),
+  nowMs: suspendAwareClock(() => performance.now(), Date.now),
   after(ms, act) {
     // For a longer delay, Node would fire the timer at once.
     const timer = setTimeout(act, Math.min(ms, TIMER_MS_MAX));

@@ -53,10 +53,10 @@ export async function errorOf(call: Promise<unknown>): Promise<unknown> {
 }
 
 /** A timeout that no test reaches, in milliseconds. */
-const AGES_MS = 3_600_000;
+const NEVER_MS = 3_600_000;
 
 /** The error of a connect that times out as soon as each server has been tried once, however long that takes. */
-export function errorOfTrying(
+export function errorAfterOneRound(
   servers: string,
   options: ConnectOptions = {},
   environment: Environment = realEnvironment,
@@ -65,7 +65,7 @@ export function errorOfTrying(
   const untilTried: Environment = {
     ...environment,
     after(ms, act) {
-      if (ms === AGES_MS) endTime = act;
+      if (ms === NEVER_MS) endTime = act;
       return environment.after(ms, act);
     },
   };
@@ -75,5 +75,5 @@ export function errorOfTrying(
     if (asked++ === 2) endTime();
     return servers;
   };
-  return errorOf(connectIn(untilTried, list, { ...options, connectTimeoutMs: AGES_MS }));
+  return errorOf(connectIn(untilTried, list, { ...options, connectTimeoutMs: NEVER_MS }));
 }

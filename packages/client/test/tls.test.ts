@@ -6,7 +6,7 @@ import { createAuthority, issue, pemPair } from "@rookery/credentials";
 import { startTestServer, type TestServer } from "@rookery/server/testing";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";
 import { connect } from "../src/index.ts";
-import { errorOf, errorOfTrying, untilState } from "./support.ts";
+import { errorOf, errorAfterOneRound, untilState } from "./support.ts";
 
 /** A CA. What it issues is valid for `localhost` and 127.0.0.1, as a server or as a client. */
 function certificateAuthority(name = "test authority") {
@@ -87,7 +87,7 @@ it.each([
   ],
   ["that asks for a certificate and gets none", () => ({ ca: authority.cert })],
 ])("a TLS client refuses a server %s", async (_, tls) => {
-  const error = await errorOfTrying(`localhost:${port}`, { tls: tls() });
+  const error = await errorAfterOneRound(`localhost:${port}`, { tls: tls() });
   expect(error).toMatchObject({ code: "CONNECTION_LOSS", cause: expect.any(Error) });
   expect(String(error)).toMatch(/certificate|alert|closed/i);
   expect(clients).toEqual([]);
@@ -95,13 +95,13 @@ it.each([
 
 it("a TLS client refuses a server whose certificate is for another name", async () => {
   const tls = { ca: authority.cert, ...authority.issue("c"), servername: "elsewhere.example" };
-  const error = await errorOfTrying(`localhost:${port}`, { tls });
+  const error = await errorAfterOneRound(`localhost:${port}`, { tls });
   expect(String(error)).toContain("does not match");
 });
 
 it("a TLS client fails connect with the reason if the options cannot be loaded", async () => {
   const tls = () => Promise.reject(new Error("no such file"));
-  const error = await errorOfTrying(`localhost:${port}`, { tls });
+  const error = await errorAfterOneRound(`localhost:${port}`, { tls });
   expect(String(error)).toContain("no such file");
 });
 

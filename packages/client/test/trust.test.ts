@@ -54,8 +54,8 @@ async function run(faults: readonly (readonly [atMs: number, fault: Fault, ms: n
       else if (fault === "asleep") world.sleep(ms);
       else if (fault === "wall") world.setWallClock(ms);
       else if (fault === "move") zk.updateServers(`server-${atMs}`);
-      if (fault === "sending" || fault === "both") world.toServer.stillUntilMs = world.nowMs + ms;
-      if (fault === "receiving" || fault === "both") world.toClient.stillUntilMs = world.nowMs + ms;
+      if (fault === "sending" || fault === "both") world.toServer.stalledUntilMs = world.nowMs + ms;
+      if (fault === "receiving" || fault === "both") world.toClient.stalledUntilMs = world.nowMs + ms;
     });
   }
   await world.run(endMs + 3 * TIMEOUT_MS);

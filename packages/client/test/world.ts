@@ -8,7 +8,7 @@ import type { Socket } from "node:net";
 import { connectRequest, connectResponse, FrameSplitter, JuteReader, OpCode, Xid } from "@rookery/protocol/client";
 import { frame as frameOf } from "@rookery/testkit/client";
 import type { Environment, Timer } from "../src/environment.ts";
-import { wakingClock } from "../src/session/clock.ts";
+import { suspendAwareClock } from "../src/session/clock.ts";
 
 const LATENCY_MS = 20;
 /** The interval at which the server changes something that the client watches, in milliseconds. */
@@ -19,16 +19,16 @@ interface Due {
   readonly act: () => void;
 }
 
-/** One direction of the network. No bytes arrive before `stillUntilMs`. */
+/** One direction of the network. No bytes arrive before `stalledUntilMs`. */
 interface Direction {
-  stillUntilMs: number;
+  stalledUntilMs: number;
 }
 
 export class World {
   /** True time. */
   nowMs = 0;
-  readonly toServer: Direction = { stillUntilMs: 0 };
-  readonly toClient: Direction = { stillUntilMs: 0 };
+  readonly toServer: Direction = { stalledUntilMs: 0 };
+  readonly toClient: Direction = { stalledUntilMs: 0 };
   /** When the server ended each session. */
   readonly ended = new Map<bigint, number>();
   readonly environment: Environment;
@@ -57,7 +57,7 @@ export class World {
     this.timeoutMs = timeoutMs;
     this.dice = seed;
     this.environment = {
-      nowMs: wakingClock(
+      nowMs: suspendAwareClock(
         () => this.nowMs - this.sleptMs,
         () => this.nowMs + this.wallAheadMs,
       ),
@@ -171,8 +171,8 @@ export class World {
       const queue = direction === this.toServer ? outgoing : incoming;
       queue.push(chunk);
       const arrive = () => {
-        if (direction.stillUntilMs > this.nowMs) {
-          this.at(direction.stillUntilMs, arrive);
+        if (direction.stalledUntilMs > this.nowMs) {
+          this.at(direction.stalledUntilMs, arrive);
           return;
         }
         const next = queue.shift() as Buffer;

@@ -26,7 +26,7 @@ export class ACL {
   /** A sum of `Permission`'s values. */
   // biome-ignore lint/suspicious/noExplicitAny: programs read it as a number, and leave it out of literals
   permission?: any;
-  /** The name that `@types/node-zookeeper-client` has for `permission`. It counts only in a literal without that. */
+  /** The name that `@types/node-zookeeper-client` has for `permission`. It is read only if `permission` is missing. */
   // biome-ignore lint/suspicious/noExplicitAny: as above
   declare perms?: any;
   id: Id;

@@ -6,7 +6,7 @@ import { Transaction } from "./transaction.ts";
 
 const { createClient: _, ...exported } = zookeeper;
 
-/** By the names of node-zookeeper-client's files. Not enumerable, since they are no exports of its main module. */
+/** The modules by the names of node-zookeeper-client's files. They are not enumerable, since its main module does not export them. */
 const lib = {
   ...exported,
   ConnectionManager: Object.assign(ConnectionManager, { STATES }),

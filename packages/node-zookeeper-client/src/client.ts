@@ -26,7 +26,7 @@ import { Transaction } from "./transaction.ts";
 import type { WatchKind } from "./watchers.ts";
 
 /** The connection states that are reported to programs, each with its event. */
-const ANNOUNCED = new Map<number, readonly [State, string]>([
+const STATE_EVENTS = new Map<number, readonly [State, string]>([
   [STATES.DISCONNECTED, [State.DISCONNECTED, "disconnected"]],
   [STATES.CONNECTED, [State.SYNC_CONNECTED, "connected"]],
   [STATES.SESSION_EXPIRED, [State.EXPIRED, "expired"]],
@@ -72,7 +72,7 @@ export class Client extends EventEmitter {
     const waiters = new CloseWaiters(this);
     let wasClosing = false;
     this.connectionManager.on("state", (code: number) => {
-      const [state, event = ""] = ANNOUNCED.get(code) ?? [];
+      const [state, event = ""] = STATE_EVENTS.get(code) ?? [];
       const endsClose = wasClosing;
       wasClosing = code === STATES.CLOSING;
       if (wasClosing) waiters.onClosing();

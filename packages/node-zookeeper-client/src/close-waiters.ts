@@ -11,7 +11,7 @@ const ARGUMENTS = { disconnected: [], state: [State.DISCONNECTED] };
 
 export class CloseWaiters {
   private readonly client: EventEmitter;
-  /** The listeners that the code which is running now has added. */
+  /** The listeners that the current synchronous code has added. */
   private readonly recent = new Set<unknown>();
   /** The listeners that were there before the code that called `close` ran. */
   private standing = new Set<unknown>();
@@ -26,7 +26,7 @@ export class CloseWaiters {
   }
 
   onClosing(): void {
-    // After `removeAllListeners`, this class no longer hears of listeners, and takes them all for waiters.
+    // After `removeAllListeners`, this class is no longer notified of new listeners, and treats all of them as waiters.
     if (this.client.listenerCount("newListener") === 0) return;
     const all = Object.keys(ARGUMENTS).flatMap((event) => this.client.listeners(event));
     this.standing = new Set(all.filter((listener) => !this.recent.has(listener)));

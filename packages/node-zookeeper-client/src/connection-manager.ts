@@ -147,7 +147,7 @@ export class ConnectionManager extends EventEmitter {
   readonly onEvent: WatchListener = (event) => {
     if (event.type === "gap") return;
     const { inFlight = 0, waiting = 0 } = this.client?.stats ?? {};
-    this.deliveries.interject(() => this.watchers.fire(event), inFlight + waiting);
+    this.deliveries.insertEvent(() => this.watchers.fire(event), inFlight + waiting);
   };
 
   private open(): void {

@@ -13,7 +13,7 @@ export class Deliveries {
   /** The slot that was delivered last. The waiting ones follow it. */
   private head: Slot = { action: undefined, next: undefined, previous: undefined };
   private tail = this.head;
-  /** The newest event. No later one may go before it. */
+  /** The slot of the newest event. Later events are delivered after it. */
   private lastEvent: Slot | undefined;
 
   /**
@@ -29,7 +29,7 @@ export class Deliveries {
   }
 
   /** Delivers an event before the replies to the newest `unanswered` calls, and after all others. */
-  interject(action: () => void, unanswered: number): void {
+  insertEvent(action: () => void, unanswered: number): void {
     let before = this.tail;
     for (let left = unanswered; left > 0 && before !== this.head && before !== this.lastEvent; ) {
       if (before.action === undefined) left--;

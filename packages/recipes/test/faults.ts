@@ -19,13 +19,13 @@ export function pick<T>(chance: Chance, from: readonly T[]): T {
 }
 
 const OPCODES = Object.values(OPCODE);
-/** Between two faults, ms. */
+/** The longest pause between two faults, in milliseconds. */
 const PAUSE_MS = 250;
 /** The longest network silence, in milliseconds. It is too short to expire a session. */
 const SILENCE_MS = 60;
 
 /** Injects faults until the signal is aborted, and then heals them all. */
-export async function makeTrouble(
+export async function injectFaults(
   server: RecipeServer,
   clients: readonly Client[],
   chance: Chance,

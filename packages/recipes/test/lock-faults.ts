@@ -40,7 +40,7 @@ interface Fault {
   readonly options?: ConnectOptions;
   /** Whether the queue's path is missing at the start. */
   readonly isNew?: boolean;
-  /** The waves that it does not start follow it. */
+  /** Injects the fault. Waves that it does not start itself begin afterwards. */
   inject(crowd: Crowd): Promise<unknown>;
 }
 
@@ -154,9 +154,9 @@ export const LOCK_FAULTS = {
  */
 const BYTES_PER_CALLER_MAX = 5000;
 const WAVES = 4;
-/** One caller in this many only tries. */
+/** One caller in this many uses `tryAcquire`. */
 const TRY_EVERY = 5;
-const PATIENCE = { timeout: 60_000 };
+const POLL_OPTIONS = { timeout: 60_000 };
 
 export async function checkLock(subject: Subject, fault: Fault, count: number): Promise<void> {
   const { server, children, client: connect } = await worldOfTest();
@@ -194,12 +194,12 @@ export async function checkLock(subject: Subject, fault: Fault, count: number): 
       calls.push(call(stops.push(stop) - 1, stop));
     }
   };
-  const triesEnded = () => expect.poll(() => tries, { ...PATIENCE, message: "tries that wait" }).toBe(0);
+  const triesEnded = () => expect.poll(() => tries, { ...POLL_OPTIONS, message: "tries that wait" }).toBe(0);
   const queued = async () => {
     await triesEnded();
     const missing = async () => waiters - (await children(subject.queue)).length;
-    await expect.poll(missing, PATIENCE).toBeLessThanOrEqual(0);
-    await expect.poll(() => client.stats.inFlight, PATIENCE).toBe(0);
+    await expect.poll(missing, POLL_OPTIONS).toBeLessThanOrEqual(0);
+    await expect.poll(() => client.stats.inFlight, POLL_OPTIONS).toBe(0);
   };
   const giveUp = () => {
     for (const [at, stop] of stops.entries()) if (at % 2 === 1) stop.abort();
@@ -212,7 +212,7 @@ export async function checkLock(subject: Subject, fault: Fault, count: number): 
   over.resolve();
   await rival?.release();
   await Promise.all(calls);
-  await expect.poll(() => children(subject.queue), PATIENCE).toEqual([]);
+  await expect.poll(() => children(subject.queue), POLL_OPTIONS).toEqual([]);
 
   const order = subject.isShared ? served.toSorted((a, b) => Number(a.token - b.token)) : served;
   expect(served.length).toBeGreaterThan(count / 3);

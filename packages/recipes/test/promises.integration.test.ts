@@ -5,7 +5,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, it } from "vitest";
-import { chanceOf, makeTrouble } from "./faults.ts";
+import { chanceOf, injectFaults } from "./faults.ts";
 import { GUARANTEES } from "./promises.ts";
 import { worldOfTest } from "./world.ts";
 
@@ -35,7 +35,7 @@ it(`every recipe keeps its guarantees under random faults (seed ${SEED})`, { tim
   const results = Promise.allSettled(kept);
   const enough = new AbortController();
   setTimeout(() => enough.abort(), SECONDS * 1000);
-  await makeTrouble(server, clients, chance, enough.signal);
+  await injectFaults(server, clients, chance, enough.signal);
   over.abort();
   const ended = await Promise.race([results, sleep(END_MS, undefined, { ref: false })]);
   expect([...pending], "these have not come to an end").toEqual([]);

@@ -14,7 +14,7 @@ const SEED = Number(process.env.RECIPES_SEED ?? 1);
 const SLEEPS = Math.ceil(Number(process.env.RECIPES_SECONDS ?? 3));
 /** Long enough that a busy machine alone does not end session after session. */
 const SESSION_MS = 2000;
-/** Between two sleeps, ms. In some of these times the recipes have just started over. */
+/** The longest time between two suspensions, in milliseconds. Sometimes the recipes have only just recovered. */
 const AWAKE_MS = 800;
 const END_MS = 90_000;
 

@@ -25,7 +25,7 @@ import {
   TransactionParticipant,
   textCodec,
 } from "../src/index.ts";
-import { CLEAN_UP_MS } from "../src/support/cleaned-up.ts";
+import { CLEAN_UP_MS } from "../src/support/await-clean-up.ts";
 import { Deferred } from "../src/support/deferred.ts";
 import { type RecipeServer, worldOfTest } from "./world.ts";
 

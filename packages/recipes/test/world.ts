@@ -10,10 +10,10 @@ import { startTestGate, startTestServer, type TestGate, type TestServer } from "
 import { expect, onTestFinished } from "vitest";
 import { watches } from "./watches.ts";
 
-const ELSEWHERE = process.env.ROOKERY_TEST_SERVER;
+const EXTERNAL_SERVER = process.env.ROOKERY_TEST_SERVER;
 
 /** For `it.runIf`: an external server is shared with other tests, and must not be restarted. */
-export const canRestart = ELSEWHERE === undefined;
+export const canRestart = EXTERNAL_SERVER === undefined;
 
 /** What the client sends for its operations. Source: ZooKeeper, ZooDefs.OpCode. */
 export const OPCODE = {
@@ -34,10 +34,10 @@ export interface RecipeServer extends TestServer {
 }
 
 export async function startServer(): Promise<RecipeServer> {
-  if (ELSEWHERE === undefined) return withChroot(await startTestServer(), "", async () => {});
+  if (EXTERNAL_SERVER === undefined) return withChroot(await startTestServer(), "", async () => {});
   const chroot = `/recipes-${randomUUID()}`;
-  const gate = await startTestGate({ server: Number(ELSEWHERE.slice(ELSEWHERE.lastIndexOf(":") + 1)) });
-  const direct = () => connect(ELSEWHERE, { sessionTimeoutMs: 10_000 });
+  const gate = await startTestGate({ server: Number(EXTERNAL_SERVER.slice(EXTERNAL_SERVER.lastIndexOf(":") + 1)) });
+  const direct = () => connect(EXTERNAL_SERVER, { sessionTimeoutMs: 10_000 });
   {
     await using zk = await direct();
     await zk.create(chroot);

@@ -14,8 +14,8 @@ export interface Command {
   /** Command lines as typed, each with its purpose. */
   readonly examples: Readonly<Record<string, string>>;
   /** With fewer arguments than this, the usage is printed. */
-  readonly wordsMin?: number;
-  readonly wordsMax?: number;
+  readonly argumentsMin?: number;
+  readonly argumentsMax?: number;
   /** Whether the command works without a session. */
   readonly isLocal?: true;
   /** Whether the command opens its own sessions. The shell's session is then opened only if a path needs it. */
@@ -85,14 +85,14 @@ export interface ShellControl {
   /** Runs a line as if it had been typed. */
   again(line: string): Promise<void>;
   /** Remembers credentials that the user has added, for `open`. */
-  identify(scheme: string, credentials: string): void;
+  rememberAuth(scheme: string, credentials: string): void;
   /**
    * Opens a session with another cluster, with this session's settings and identities. An anonymous one sends no
    * passwords and uses no SASL. The caller must close it.
    */
   open(servers: string, signal: AbortSignal, as?: "anonymous"): Promise<Client>;
   /** Notes that the ephemerals of this session must outlive a script. */
-  keepsEphemerals(): void;
+  keepEphemerals(): void;
   /** Runs a program that takes over the terminal, such as an editor. Resolves with its exit code. */
   foreground(program: string, words: readonly string[]): Promise<number>;
 }

@@ -54,8 +54,8 @@ describe("cp", () => {
   it("cp copies data, ACLs and counters exactly, leaves ephemerals out, and does nothing the second time", async () => {
     await using heard = openShell(here.connectString);
     const to = `zk://${there.connectString}/to`;
-    expect(await heard.says(`cp /from ${to}`)).toMatch(/: 10 created, 0 changed, .* 1 ephemeral left out\.\n$/);
-    expect(await heard.says(`cp /from ${to}`)).toMatch(/: 0 created, 0 changed, 0 deleted, 10 the same, 0 B/);
+    expect(await heard.outputOf(`cp /from ${to}`)).toMatch(/: 10 created, 0 changed, .* 1 ephemeral left out\.\n$/);
+    expect(await heard.outputOf(`cp /from ${to}`)).toMatch(/: 0 created, 0 changed, 0 deleted, 10 the same, 0 B/);
     await using zk = await connect(there.connectString);
     expect([...(await zk.get("/to")).data]).toEqual([0, 255, 10]);
     expect((await zk.get("/to/null")).isNull).toBe(true);
@@ -66,90 +66,90 @@ describe("cp", () => {
 
   it("cp writes a file that reads back the same, also after it is reformatted and reordered", async () => {
     await using heard = openShell(here.connectString);
-    await heard.says(`cp /from ${file}`);
+    await heard.outputOf(`cp /from ${file}`);
     const document = JSON.parse(readFileSync(file, "utf8"));
     expect(document).toMatchObject({ format: "rookery-tree", version: 1, root: "/from", count: 10 });
-    expect(await heard.says(`diff ${file} /from`)).toBe("");
+    expect(await heard.outputOf(`diff ${file} /from`)).toBe("");
     document.znodes.reverse();
     writeFileSync(file, JSON.stringify(document, null, 2));
     expect(
-      await heard.says(`cp ${file} zk://${there.connectString}/to`, `diff /from zk://${there.connectString}/to`),
+      await heard.outputOf(`cp ${file} zk://${there.connectString}/to`, `diff /from zk://${there.connectString}/to`),
     ).toMatch(/^Copied .* 10 created.*\n$/);
   });
 
   it("cp copies quotas after the znodes that they count", async () => {
     await using heard = openShell(here.connectString);
     await using other = openShell(there.connectString);
-    await heard.says("setquota -N 5 /from/queue", "setquota -b 100 /from/queue", "setquota -n 1 /from/null");
+    await heard.outputOf("setquota -N 5 /from/queue", "setquota -b 100 /from/queue", "setquota -n 1 /from/null");
     const to = `zk://${there.connectString}/to`;
-    await heard.says(`cp /from ${file}`, `cp ${file} ${to}`);
-    expect(await other.says("listquota /to/queue")).toContain("count=-1,bytes=100=;byteHardLimit=-1;countHardLimit=5");
-    expect(await heard.says(`diff ${file} ${to}`)).toBe("");
-    await heard.says("delquota /from/null", "setquota -N 6 /from/queue");
-    expect(await heard.says(`diff /from ${to}`)).toBe("~ /null  (quota)\n~ /queue  (quota)\n");
-    expect(await heard.says(`cp /from ${to}`)).toContain("0 created, 1 changed");
-    expect(await heard.says(`cp --delete /from ${to}`)).toContain("0 created, 1 changed");
-    expect(await other.says("ls /zookeeper/quota/to")).toBe("[queue]\n");
-    await heard.says("delquota /from/queue");
-    await other.says("delquota /to/queue");
+    await heard.outputOf(`cp /from ${file}`, `cp ${file} ${to}`);
+    expect(await other.outputOf("listquota /to/queue")).toContain("count=-1,bytes=100=;byteHardLimit=-1;countHardLimit=5");
+    expect(await heard.outputOf(`diff ${file} ${to}`)).toBe("");
+    await heard.outputOf("delquota /from/null", "setquota -N 6 /from/queue");
+    expect(await heard.outputOf(`diff /from ${to}`)).toBe("~ /null  (quota)\n~ /queue  (quota)\n");
+    expect(await heard.outputOf(`cp /from ${to}`)).toContain("0 created, 1 changed");
+    expect(await heard.outputOf(`cp --delete /from ${to}`)).toContain("0 created, 1 changed");
+    expect(await other.outputOf("ls /zookeeper/quota/to")).toBe("[queue]\n");
+    await heard.outputOf("delquota /from/queue");
+    await other.outputOf("delquota /to/queue");
   });
 
   it("cp accepts an ACL with a duplicate entry", async () => {
     const twice = { perms: 31, scheme: "world", id: "anyone" };
     await session.setAcl("/from/empty", [twice, twice]);
     await using heard = openShell(here.connectString);
-    expect(await heard.says("cp /from/empty /to", "diff /from/empty /to")).toMatch(/^Copied .*\n$/);
+    expect(await heard.outputOf("cp /from/empty /to", "diff /from/empty /to")).toMatch(/^Copied .*\n$/);
   });
 
   it("cp has a dry run, and deletes znodes that the source lacks only on request", async () => {
     await using heard = openShell(here.connectString);
-    await heard.says(
+    await heard.outputOf(
       "cp /from /to",
       "create /to/new x",
       "create /to/new/below x",
       "set /to/empty full",
       "delete /to/null",
     );
-    const rehearsed = await heard.says("cp --dry-run --delete /from /to");
+    const rehearsed = await heard.outputOf("cp --dry-run --delete /from /to");
     expect(rehearsed.split("\n").slice(0, -2)).toEqual(["~ /empty  (data)", "- /new", "- /new/below", "+ /null"]);
-    expect(await heard.says("cp /from /to")).toContain("1 created, 1 changed, 0 deleted");
-    expect(await heard.says("diff /from /to")).toBe("+ /new\n+ /new/below\n");
+    expect(await heard.outputOf("cp /from /to")).toContain("1 created, 1 changed, 0 deleted");
+    expect(await heard.outputOf("diff /from /to")).toBe("+ /new\n+ /new/below\n");
     expect(heard.shell.exitCode).toBe(1);
-    expect(await heard.says("cp --delete /from /to")).toContain("0 created, 0 changed, 2 deleted");
-    expect(await heard.says("diff /from /to")).toBe("");
+    expect(await heard.outputOf("cp --delete /from /to")).toContain("0 created, 0 changed, 2 deleted");
+    expect(await heard.outputOf("diff /from /to")).toBe("");
   });
 
   it("cp continues after lost connections, with nothing missing and nothing twice", async () => {
     await session.transaction().create("/many").commit();
     await Promise.all(Array.from({ length: 2000 }, (_, at) => session.create(`/many/n${at}`, `${at}`)));
     await using heard = openShell(here.connectString);
-    const copying = heard.says(`cp /many zk://${there.connectString}/to`);
+    const copying = heard.outputOf(`cp /many zk://${there.connectString}/to`);
     await using zk = await connect(there.connectString);
     for (const some of [1, 500, 1500]) {
       while (((await retry(() => zk.exists("/to")))?.numChildren ?? 0) < some);
       await Promise.all([here.dropConnections(), there.dropConnections()]);
     }
     expect(await copying).toContain("2001 created");
-    expect(await heard.says(`diff /many zk://${there.connectString}/to`)).toBe("");
+    expect(await heard.outputOf(`diff /many zk://${there.connectString}/to`)).toBe("");
     await session.deleteRecursive("/many");
   });
 
   it("cp deletes nothing below what it may not read at the source", async () => {
     await using heard = openShell(here.connectString);
-    await heard.says("cp /from /to", "setAcl /from/closed world:anyone:a");
-    expect(await heard.says("cp --delete /from /to")).toContain("/closed: the source cannot be read");
+    await heard.outputOf("cp /from /to", "setAcl /from/closed world:anyone:a");
+    expect(await heard.outputOf("cp --delete /from /to")).toContain("/closed: the source cannot be read");
     expect(heard.shell.exitCode).toBe(1);
     expect(await session.exists("/to/closed/a")).toBeDefined();
   });
 
   it("cp refuses a copy into itself, and truncated or corrupt files with the position of the error", async () => {
     await using heard = openShell(here.connectString);
-    expect(await heard.says("cp /from /from/copy")).toContain("one contains the other");
-    await heard.says(`cp /from ${file}`);
+    expect(await heard.outputOf("cp /from /from/copy")).toContain("one contains the other");
+    await heard.outputOf(`cp /from ${file}`);
     const text = readFileSync(file, "utf8");
     const refused = async (changed: string) => {
       writeFileSync(file, changed);
-      const said = await heard.says(`cp ${file} /to`);
+      const said = await heard.outputOf(`cp ${file} /to`);
       expect(await session.exists("/to")).toBeUndefined();
       return said;
     };
@@ -168,10 +168,10 @@ describe("cp", () => {
     const inLines = '{"format":"rookery-tree","znodes":[\r\n{"path":"/","data":"Köln"}\r\n]}';
     const text = indent === 0 ? inLines : JSON.stringify(JSON.parse(inLines), undefined, indent);
     writeFileSync(file, text, "latin1");
-    expect(await heard.says(`cp ${file} /encoded${indent}`)).toMatch(/line \d is neither UTF-8 nor UTF-16/);
+    expect(await heard.outputOf(`cp ${file} /encoded${indent}`)).toMatch(/line \d is neither UTF-8 nor UTF-16/);
     expect(await session.exists(`/encoded${indent}`)).toBeUndefined();
     writeFileSync(file, `\ufeff${text}`, "utf16le");
-    await heard.says(`cp ${file} /encoded${indent}`);
+    await heard.outputOf(`cp ${file} /encoded${indent}`);
     expect(`${(await session.get(`/encoded${indent}`)).data}`).toBe("Köln");
   });
 });
@@ -187,39 +187,39 @@ describe("an ACL whose password hashes the server masks", () => {
     [source, target] = await Promise.all([startTestServer(), startTestServer()]);
     to = `zk://${target.connectString}/orders`;
     await using owner = openShell(source.connectString);
-    await owner.says(ADDAUTH, `create /orders top ${ACL}`, `create /orders/a one ${ACL}`);
+    await owner.outputOf(ADDAUTH, `create /orders top ${ACL}`, `create /orders/a one ${ACL}`);
     return () => Promise.all([source.stop(), target.stop()]);
   });
 
   it.each(["cp", "cp --dry-run"])("an ACL with masked password hashes fails %s, and a second run with the password copies it", async (command) => {
     await using reader = openShell(source.connectString);
-    expect(await reader.says(`${command} /orders ${to}`)).toContain(`/a: the source cannot be read: ${MASKED}`);
+    expect(await reader.outputOf(`${command} /orders ${to}`)).toContain(`/a: the source cannot be read: ${MASKED}`);
     expect(reader.shell.exitCode).toBe(1);
-    expect(await reader.says(ADDAUTH, `cp /orders ${to}`)).toContain("2 created, 0 changed");
+    expect(await reader.outputOf(ADDAUTH, `cp /orders ${to}`)).toContain("2 created, 0 changed");
     await using owner = openShell(target.connectString);
-    expect(await owner.says(ADDAUTH, "set /orders/a two")).toBe("");
+    expect(await owner.outputOf(ADDAUTH, "set /orders/a two")).toBe("");
   });
 
   it("an ACL with masked password hashes fails an export, and no server gets the masks of that file", async () => {
     await using reader = openShell(source.connectString);
-    expect(await reader.says(`cp /orders ${file}`)).toContain("2 znodes, 2 failed.");
+    expect(await reader.outputOf(`cp /orders ${file}`)).toContain("2 znodes, 2 failed.");
     expect(reader.shell.exitCode).toBe(1);
-    expect(await reader.says(ADDAUTH, `cp ${file} ${to}`)).toContain("0 created");
+    expect(await reader.outputOf(ADDAUTH, `cp ${file} ${to}`)).toContain("0 created");
     expect(reader.shell.exitCode).toBe(1);
   });
 
   it("an ACL with masked password hashes is not reported as equal to another one", async () => {
     await using owner = openShell(target.connectString);
-    await owner.says(`create /orders top digest:${digestOf("app:other")}:cdrwa,world:anyone:r`);
+    await owner.outputOf(`create /orders top digest:${digestOf("app:other")}:cdrwa,world:anyone:r`);
     await using reader = openShell(source.connectString);
-    expect(await reader.says(`diff /orders ${to}`)).toContain(MASKED);
+    expect(await reader.outputOf(`diff /orders ${to}`)).toContain(MASKED);
     expect(reader.shell.exitCode).toBe(2);
   });
 
   it("an ACL with masked password hashes is not confused with a stored x that everybody may see", async () => {
     await using reader = openShell(source.connectString);
-    await reader.says("create /open data digest:app:x:r,world:anyone:ra");
-    expect(await reader.says("cp /open /copy", "diff /open /copy")).toMatch(/^Copied .* 1 created.* B\.\n$/);
+    await reader.outputOf("create /open data digest:app:x:r,world:anyone:ra");
+    expect(await reader.outputOf("cp /open /copy", "diff /open /copy")).toMatch(/^Copied .* 1 created.* B\.\n$/);
   });
 });
 
@@ -232,30 +232,30 @@ describe("a copy of the root's ACL", () => {
     await using source = await start();
     await using target = await start();
     await using stranger = openShell(source.connectString);
-    await stranger.says("create /app", `setAcl / ${CLAIM}`);
+    await stranger.outputOf("create /app", `setAcl / ${CLAIM}`);
     await using operator = openShell(source.connectString);
     const to = `zk://${target.connectString}/`;
     const lines = how === "directly" ? [`cp / ${to}`] : [`cp / ${file}`, `cp ${file} ${to}`];
-    expect(await operator.says(SUPER, ...lines)).toContain("names no operators");
+    expect(await operator.outputOf(SUPER, ...lines)).toContain("names no operators");
     expect(operator.shell.exitCode).toBe(0);
-    expect(await operator.says(...lines, `diff / ${to}`)).toMatch(/0 changed, 0 deleted, 2 the same, 0 B\.\n$/);
+    expect(await operator.outputOf(...lines, `diff / ${to}`)).toMatch(/0 changed, 0 deleted, 2 the same, 0 B\.\n$/);
   });
 
   it("a copy of the root's ACL fails where only an operator could set it, and the rest is copied", async () => {
     await using target = await start();
     await using operator = openShell(target.connectString);
-    await operator.says(SUPER, "setAcl / world:anyone:cdrw");
+    await operator.outputOf(SUPER, "setAcl / world:anyone:cdrw");
     writeFileSync(file, JSON.stringify({ znodes: [{ path: "/", acl: CLAIM.split(",") }, { path: "/app" }] }));
-    expect(await operator.says(`cp ${file} /`)).toMatch(/its ACL was not copied.*\n.* 1 created.* 1 failed/);
+    expect(await operator.outputOf(`cp ${file} /`)).toMatch(/its ACL was not copied.*\n.* 1 created.* 1 failed/);
     expect(operator.shell.exitCode).toBe(1);
-    expect(await operator.says("getAcl /")).not.toContain("me:");
+    expect(await operator.outputOf("getAcl /")).not.toContain("me:");
   });
 });
 
 it("setAcl -R fails for children that it cannot list", async () => {
   await using heard = openShell(here.connectString);
-  await heard.says("setAcl /from/closed world:anyone:a");
-  expect(await heard.says("setAcl -R /from/closed world:anyone:cdrwa")).toContain("list the children of /from/closed");
+  await heard.outputOf("setAcl /from/closed world:anyone:a");
+  expect(await heard.outputOf("setAcl -R /from/closed world:anyone:cdrwa")).toContain("list the children of /from/closed");
   expect(heard.shell.exitCode).toBe(1);
 });
 

@@ -48,7 +48,7 @@ export async function runPrompt(
     reader.setPrompt(promptOf(shell, output));
     reader.prompt(keepsCursor);
   };
-  shell.aside = (print) => {
+  shell.printNotice = (print) => {
     if (isRunning || isOver) {
       print();
       return;

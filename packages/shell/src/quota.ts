@@ -26,25 +26,25 @@ export function statsPath(path: string): string {
 }
 
 function parse(text: string): QuotaValues {
-  const figures: QuotaValues = {};
+  const values: QuotaValues = {};
   for (const pair of text.split(/[,;]+/)) {
     const [key = "", value = ""] = pair.split("=");
-    if (key !== "") figures[key as QuotaField] = /^-?\d+$/.test(value) ? BigInt(value) : -1n;
+    if (key !== "") values[key as QuotaField] = /^-?\d+$/.test(value) ? BigInt(value) : -1n;
   }
-  return figures;
+  return values;
 }
 
 /** Older servers read only `count` and `bytes`, up to the `=` that follows them. */
-export function quotaText(figures: QuotaValues): string {
-  const { count = -1n, bytes = -1n, ...hard } = figures;
+export function quotaText(values: QuotaValues): string {
+  const { count = -1n, bytes = -1n, ...hard } = values;
   const more = Object.entries(hard).sort(([a], [b]) => (a < b ? -1 : 1));
   const tail = more.map(([key, value]) => `;${key}=${value}`).join("");
   return `count=${count},bytes=${bytes}${more.length > 0 ? `=${tail}` : ""}`;
 }
 
-export function quotaOf(figures: QuotaValues): Quota {
+export function quotaOf(values: QuotaValues): Quota {
   return Object.fromEntries(
-    Object.entries(figures)
+    Object.entries(values)
       .filter(([, value]) => value >= 0n)
       .map(([key, value]) => [key, Number(value)]),
   );
@@ -54,7 +54,7 @@ export function sameQuota(a: Quota | undefined, b: Quota | undefined): boolean {
   return QUOTA_FIELDS.every((field) => a?.[field] === b?.[field]);
 }
 
-export async function figuresAt(zk: Client, path: string, signal: AbortSignal): Promise<QuotaValues> {
+export async function readQuotaValues(zk: Client, path: string, signal: AbortSignal): Promise<QuotaValues> {
   return parse((await zk.get(path, { signal })).data.toString());
 }
 
@@ -67,8 +67,8 @@ export async function quotasBelow(zk: Client, root: string, signal: AbortSignal)
   for await (const { path, value } of walk(`${QUOTA_ROOT}${root === "/" ? "" : root}`, { read })) {
     if (!value.children.includes(LIMITS)) continue;
     try {
-      const figures = await again(signal, () => figuresAt(zk, `${path}/${LIMITS}`, signal));
-      found.set(path.slice(QUOTA_ROOT.length), quotaOf(figures));
+      const values = await again(signal, () => readQuotaValues(zk, `${path}/${LIMITS}`, signal));
+      found.set(path.slice(QUOTA_ROOT.length), quotaOf(values));
     } catch (error) {
       if (!isCoordinationError(error, "NO_NODE", "NO_AUTH")) throw error;
     }
@@ -86,13 +86,13 @@ export async function changeQuota(
   await refuseNested(zk, path, signal);
   await ensure(zk, `${QUOTA_ROOT}${path === "/" ? "" : path}`);
   const first = { ...NONE, ...change };
-  if (await createUnlessThere(zk, limitsPath(path), quotaText(first))) {
-    await createUnlessThere(zk, statsPath(path), "count=0,bytes=0");
+  if (await createIfMissing(zk, limitsPath(path), quotaText(first))) {
+    await createIfMissing(zk, statsPath(path), "count=0,bytes=0");
     return first;
   }
-  const figures = { ...(await figuresAt(zk, limitsPath(path), signal)), ...change };
-  await zk.set(limitsPath(path), quotaText(figures), { signal });
-  return figures;
+  const values = { ...(await readQuotaValues(zk, limitsPath(path), signal)), ...change };
+  await zk.set(limitsPath(path), quotaText(values), { signal });
+  return values;
 }
 
 /** Gives a znode exactly these limits. */
@@ -132,11 +132,11 @@ async function ensure(zk: Client, path: string): Promise<void> {
   let at = "";
   for (const name of path.split("/").slice(1)) {
     at = `${at}/${name}`;
-    if ((await zk.exists(at)) === undefined) await createUnlessThere(zk, at, null);
+    if ((await zk.exists(at)) === undefined) await createIfMissing(zk, at, null);
   }
 }
 
-async function createUnlessThere(zk: Client, path: string, data: string | null): Promise<boolean> {
+async function createIfMissing(zk: Client, path: string, data: string | null): Promise<boolean> {
   try {
     await zk.create(path, data);
     return true;

@@ -6,7 +6,7 @@
  */
 import { type Acl, type Client, isCoordinationError, Permission } from "@rookery/client";
 import { Failure } from "./failure.ts";
-import { letsAnybody, sameAcl } from "./tree-entry.ts";
+import { allowsAnyone, sameAcl } from "./tree-entry.ts";
 
 export interface RootTarget {
   readonly zk: Client;
@@ -20,15 +20,15 @@ export interface RootTarget {
  * @throws {@link Failure} if only an operator could set such an ACL.
  */
 export async function copyRootAcl(acl: readonly Acl[], { zk, openAnonymous, signal }: RootTarget): Promise<boolean> {
-  if (letsAnybody(acl, Permission.ADMIN) || acl.every(({ perms }) => (perms & Permission.ADMIN) === 0)) {
+  if (allowsAnyone(acl, Permission.ADMIN) || acl.every(({ perms }) => (perms & Permission.ADMIN) === 0)) {
     await zk.setAcl("/", acl, { signal });
     return false;
   }
   const { acl: current, stat } = await zk.getAcl("/", { signal });
-  // An attempt whose reply was lost has set it.
+  // An earlier attempt whose reply was lost has already set the ACL.
   if (sameAcl(current, acl)) return true;
   // Whoever may change a restricted ACL can be an operator.
-  if (!letsAnybody(current, Permission.ADMIN)) throw needsOperator();
+  if (!allowsAnyone(current, Permission.ADMIN)) throw needsOperator();
   const how = { version: stat.aversion, signal };
   if (!(await isSuperUser(zk, signal))) {
     await zk.setAcl("/", acl, how);
@@ -52,7 +52,7 @@ async function isSuperUser(zk: Client, signal: AbortSignal): Promise<boolean> {
   try {
     return (await zk.whoAmI({ signal })).some(({ scheme }) => scheme === "super");
   } catch (error) {
-    // That is ZooKeeper before 3.7, to which it does not matter who sets an ACL.
+    // ZooKeeper before 3.7 lacks `whoAmI`, and gives no meaning to who has set an ACL.
     if (isCoordinationError(error, "UNIMPLEMENTED")) return false;
     throw error;
   }

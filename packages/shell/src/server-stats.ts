@@ -19,9 +19,9 @@ export async function statsOf(address: Address, options: AskOptions): Promise<Se
   const mntr = await ask(address, "mntr", options);
   if (mntr.startsWith("zk_")) return ofMntr(mntr);
   const srvr = await ask(address, "srvr", options);
-  const figures = ofSrvr(srvr);
-  if (figures === undefined) throw new Error(srvr.trim().split("\n")[0]);
-  return figures;
+  const stats = ofSrvr(srvr);
+  if (stats === undefined) throw new Error(srvr.trim().split("\n")[0]);
+  return stats;
 }
 
 function ofMntr(text: string): ServerStats {

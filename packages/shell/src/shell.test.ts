@@ -8,7 +8,7 @@ let server: TestServer;
 beforeAll(async () => {
   server = await startTestServer();
   await using heard = openShell(server.connectString);
-  await heard.says(
+  await heard.outputOf(
     "create /app hello",
     'create "/app/two words" x',
     "create /app/two 10.0.0.1",
@@ -19,21 +19,21 @@ afterAll(() => server.stop());
 
 it("`children` prints a part of a list, one name per line", async () => {
   await using heard = openShell(server.connectString);
-  expect(await heard.says("children /app")).toBe("two\ntwo words\n");
-  expect(await heard.says("children --limit 1 /app", "children --after two /app")).toBe("two\ntwo words\n");
-  expect(await heard.says("children --limit 0 /app")).toContain("it must be a positive whole number");
+  expect(await heard.outputOf("children /app")).toBe("two\ntwo words\n");
+  expect(await heard.outputOf("children --limit 1 /app", "children --after two /app")).toBe("two\ntwo words\n");
+  expect(await heard.outputOf("children --limit 0 /app")).toContain("it must be a positive whole number");
 });
 
 it("`limits` shows the limits to everybody, and lets super change them", async () => {
   await using own = await startTestServer({ superPassword: "test" });
   await using heard = openShell(own.connectString);
   const set = "limits set chroot:/app watches=5 bytesPerSecond=1k";
-  expect(await heard.says(set, "limits")).toBe(
+  expect(await heard.outputOf(set, "limits")).toBe(
     "Insufficient permission : /zookeeper/config/limits\nNo limits are set.\n",
   );
-  expect(await heard.says("addauth digest super:test", set)).toBe("chroot:/app watches=5 bytesPerSecond=1024\n");
-  expect(await heard.says("limits set chroot:/app watch=5")).toContain("has no limit");
-  expect(await heard.says("limits remove chroot:/app watches", "limits remove chroot:/app")).toBe(
+  expect(await heard.outputOf("addauth digest super:test", set)).toBe("chroot:/app watches=5 bytesPerSecond=1024\n");
+  expect(await heard.outputOf("limits set chroot:/app watch=5")).toContain("has no limit");
+  expect(await heard.outputOf("limits remove chroot:/app watches", "limits remove chroot:/app")).toBe(
     "chroot:/app bytesPerSecond=1024\nNo limits are set.\n",
   );
 });
@@ -41,23 +41,23 @@ it("`limits` shows the limits to everybody, and lets super change them", async (
 describe("a line", () => {
   it("a command line is split at spaces, except within quotes", async () => {
     await using heard = openShell(server.connectString);
-    expect(await heard.says("create '/line one' \"it's here\"", 'get "/line one"', "delete '/line one'")).toBe(
+    expect(await heard.outputOf("create '/line one' \"it's here\"", 'get "/line one"', "delete '/line one'")).toBe(
       "Created /line one\nit's here\n",
     );
   });
 
   it("an unknown command exits with 127, and a terminal gets the nearest command's name", async () => {
     await using person = openShell(server.connectString, {}, true);
-    expect(await person.says("getacl /")).toContain("Did you mean `getAcl`?");
-    expect(await person.says("fnd /")).toContain("Did you mean `find`?");
+    expect(await person.outputOf("getacl /")).toContain("Did you mean `getAcl`?");
+    expect(await person.outputOf("fnd /")).toContain("Did you mean `find`?");
     expect(person.shell.exitCode).toBe(127);
     await using script = openShell(server.connectString);
-    expect(await script.says("crate /x")).toBe("Command not found: Command not found crate\n");
+    expect(await script.outputOf("crate /x")).toBe("Command not found: Command not found crate\n");
   });
 
   it("JSON output has one shape for every command, also for failures", async () => {
     await using heard = openShell(server.connectString);
-    const said = await heard.says("get /app --json", "get /nope --json", "ls -R /app/two --json");
+    const said = await heard.outputOf("get /app --json", "get /nope --json", "ls -R /app/two --json");
     expect(
       said
         .trim()
@@ -74,7 +74,7 @@ describe("a line", () => {
 
   it("a command can be run again by its history number", async () => {
     await using heard = openShell(server.connectString);
-    expect(await heard.says("ls /app/two", "redo 0", "history")).toBe(
+    expect(await heard.outputOf("ls /app/two", "redo 0", "history")).toBe(
       "[deep]\n[deep]\n0 - ls /app/two\n1 - ls /app/two\n2 - history\n",
     );
   });
@@ -85,46 +85,46 @@ it("every command has a summary, its own example, and help", async () => {
   for (const { name, summary, examples } of heard.shell.commands) {
     expect(summary, name).not.toBe("");
     for (const example of Object.keys(examples)) expect(example.split(" ")[0]).toBe(name);
-    expect(await heard.says(`help ${name}`)).toContain(summary);
+    expect(await heard.outputOf(`help ${name}`)).toContain(summary);
   }
 });
 
 it("create makes missing ancestors on request, and names them otherwise", async () => {
   await using heard = openShell(server.connectString);
-  expect(await heard.says("create /app/new/deep/er x")).toBe("Node does not exist: /app/new\n");
-  expect(await heard.says("create /nowhere/near x --json")).toContain('"path":"/nowhere"');
-  expect(await heard.says("create -p /app/new/deep/er x", "get /app/new/deep/er")).toBe(
+  expect(await heard.outputOf("create /app/new/deep/er x")).toBe("Node does not exist: /app/new\n");
+  expect(await heard.outputOf("create /nowhere/near x --json")).toContain('"path":"/nowhere"');
+  expect(await heard.outputOf("create -p /app/new/deep/er x", "get /app/new/deep/er")).toBe(
     "Created /app/new/deep/er\nx\n",
   );
-  expect(await heard.says("create -s -p /app/new/members/m- x")).toMatch(/^Created \/app\/new\/members\/m-\d{10}\n$/);
-  expect(await heard.says("deleteall /app/new")).toBe("");
+  expect(await heard.outputOf("create -s -p /app/new/members/m- x")).toMatch(/^Created \/app\/new\/members\/m-\d{10}\n$/);
+  expect(await heard.outputOf("deleteall /app/new")).toBe("");
   await using below = openShell(`${server.connectString}/missing/root`, {}, true);
-  expect(await below.says("create /a x")).toMatch(/Node does not exist: \/\n.*create -p/);
+  expect(await below.outputOf("create /a x")).toMatch(/Node does not exist: \/\n.*create -p/);
 });
 
 it("the shell escapes control characters on a terminal", async () => {
   await using heard = openShell(server.connectString, {}, true);
   await heard.shell.run(["create", "/steer", "\u001b]0;title\u0007 \u009b2J \u202e ok 漢字"]);
-  expect(await heard.says("get /steer")).toBe("\\x1b]0;title\\x07 \\x9b2J \\u202e ok 漢字\n");
-  await heard.says("delete /steer");
+  expect(await heard.outputOf("get /steer")).toBe("\\x1b]0;title\\x07 \\x9b2J \\u202e ok 漢字\n");
+  await heard.outputOf("delete /steer");
 });
 
 it("the shell reports an unreachable server, and what to do", async () => {
   await using heard = openShell("127.0.0.1:1", {}, true);
-  expect(await heard.says("ls /")).toMatch(/KeeperErrorCode = ConnectionLoss for \/\n.*ECONNREFUSED.*-server/s);
+  expect(await heard.outputOf("ls /")).toMatch(/KeeperErrorCode = ConnectionLoss for \/\n.*ECONNREFUSED.*-server/s);
   expect(heard.shell.exitCode).toBe(1);
 });
 
 it("an interrupt stops the command, and not the shell", async () => {
   await using heard = openShell(server.connectString);
-  const watching = heard.says("watch -r /app");
+  const watching = heard.outputOf("watch -r /app");
   await using other = openShell(server.connectString);
   // The watch may not be set yet, so change the znode until the event is seen.
-  while (!heard.out.includes("changed")) await other.says("set /app hello");
+  while (!heard.out.includes("changed")) await other.outputOf("set /app hello");
   expect(heard.shell.interrupt()).toBe(true);
   await watching;
   expect(heard.shell.exitCode).toBe(130);
-  expect(await heard.says("get /app")).toBe("hello\n");
+  expect(await heard.outputOf("get /app")).toBe("hello\n");
 });
 
 describe("Tab", () => {
@@ -150,19 +150,19 @@ describe("Tab", () => {
 describe("looking through a subtree", () => {
   it("tree, find, grep and du draw, search and sum up a subtree", async () => {
     await using heard = openShell(server.connectString);
-    expect(await heard.says("tree /app")).toBe("/app\n├── two\n│   └── deep\n└── two words\n");
-    expect(await heard.says("tree -d 1 /app")).toBe("/app\n├── two  (1 below)\n└── two words\n");
-    expect(await heard.says("find /app -name 'two*'")).toBe("/app/two\n/app/two words\n");
-    expect(await heard.says("find /app -size +4")).toBe("/app\n/app/two\n");
-    expect(await heard.says("find /app -older 1d")).toBe("");
-    expect(await heard.says("grep -F 10.0")).toBe("/app/two:10.0.0.1\n");
-    expect((await heard.says("du /app")).split("\n")[1]).toMatch(/^ +9 B +2 znodes +\/app\/two$/);
+    expect(await heard.outputOf("tree /app")).toBe("/app\n├── two\n│   └── deep\n└── two words\n");
+    expect(await heard.outputOf("tree -d 1 /app")).toBe("/app\n├── two  (1 below)\n└── two words\n");
+    expect(await heard.outputOf("find /app -name 'two*'")).toBe("/app/two\n/app/two words\n");
+    expect(await heard.outputOf("find /app -size +4")).toBe("/app\n/app/two\n");
+    expect(await heard.outputOf("find /app -older 1d")).toBe("");
+    expect(await heard.outputOf("grep -F 10.0")).toBe("/app/two:10.0.0.1\n");
+    expect((await heard.outputOf("du /app")).split("\n")[1]).toMatch(/^ +9 B +2 znodes +\/app\/two$/);
   });
 
   it("a subtree command reports what an ACL hides, and continues", async () => {
     await using heard = openShell(server.connectString);
-    await heard.says("create /hidden x digest:ann:x:r", "create /hides x", "create /hides/a x digest:ann:x:r");
-    const said = await heard.says("find /hides");
+    await heard.outputOf("create /hidden x digest:ann:x:r", "create /hides x", "create /hides/a x digest:ann:x:r");
+    const said = await heard.outputOf("find /hides");
     expect(said).toBe("/hides\nInsufficient permission : /hides/a\n/hides/a\n");
     expect(heard.shell.exitCode).toBe(1);
   });

@@ -8,7 +8,7 @@ import { parseArguments } from "./arguments.ts";
 import type { Command, Run, ShellControl } from "./command.ts";
 import { COMMANDS } from "./commands/index.ts";
 import { Failure, failureOf, INTERRUPTED } from "./failure.ts";
-import { Link, notReached } from "./link.ts";
+import { Link, connectionFailure } from "./link.ts";
 import type { Output } from "./output.ts";
 import { hex } from "./stat-text.ts";
 import { type WatchNotice, WatchRegistry } from "./watch-registry.ts";
@@ -45,7 +45,7 @@ export class Shell implements ShellControl {
   exitCode = 0;
   isOver = false;
   /** Called to print something that does not belong to a command's answer. */
-  aside: (print: () => void) => void = (print) => print();
+  printNotice: (print: () => void) => void = (print) => print();
   private readonly options: ShellOptions;
   private readonly identities: { readonly scheme: string; readonly credentials: string }[] = [];
   private link: Link;
@@ -125,7 +125,7 @@ export class Shell implements ShellControl {
       const command = this.find(name);
       this.exitCode = 0;
       const result = await this.start(command, words.slice(1), json, stop.signal);
-      if (json && !this.isLoop(command)) {
+      if (json && !this.isRedo(command)) {
         output.styled(JSON.stringify({ command: command.name, ok: this.exitCode === 0, result: result ?? {} }));
       }
     } catch (error) {
@@ -133,7 +133,7 @@ export class Shell implements ShellControl {
         name,
         stop.signal.aborted
           ? stop.signal.reason
-          : notReached(error, words.find(isPath), this.tls !== undefined, this.link.refusal),
+          : connectionFailure(error, words.find(isPath), this.tls !== undefined, this.link.refusal),
         json,
       );
     } finally {
@@ -171,7 +171,7 @@ export class Shell implements ShellControl {
     await this.run(splitLine(line).map(({ text }) => text));
   }
 
-  identify(scheme: string, credentials: string): void {
+  rememberAuth(scheme: string, credentials: string): void {
     this.identities.push({ scheme, credentials });
   }
 
@@ -182,7 +182,7 @@ export class Shell implements ShellControl {
     return connect(servers, { ...options, sessionTimeoutMs: timeoutMs, connectTimeoutMs: 10_000, signal });
   }
 
-  keepsEphemerals(): void {
+  keepEphemerals(): void {
     this.link.hasEphemerals = true;
   }
 
@@ -221,7 +221,7 @@ export class Shell implements ShellControl {
   private async start(command: Command, given: readonly string[], isJson: boolean, signal: AbortSignal) {
     const isWorking = command.isLocal === true || this.link.isAlive;
     const { options, words } = parseArguments(command.options, given);
-    if (words.length < (command.wordsMin ?? 0) || words.length > (command.wordsMax ?? Number.POSITIVE_INFINITY))
+    if (words.length < (command.argumentsMin ?? 0) || words.length > (command.argumentsMax ?? Number.POSITIVE_INFINITY))
       throw new Failure(usageOf(command), { hint: `\`help ${command.name}\` has examples.` });
     const { output } = this.options;
     if (!isWorking) {
@@ -263,8 +263,8 @@ export class Shell implements ShellControl {
     return command.run(run);
   }
 
-  /** Whether another command gives the answer, as for `redo`. */
-  private isLoop(command: Command): boolean {
+  /** Whether the command is `redo`, whose answer comes from the command that it runs. */
+  private isRedo(command: Command): boolean {
     return command.name === "redo";
   }
 
@@ -295,7 +295,7 @@ export class Shell implements ShellControl {
       onState: (state) => this.printState(state),
       onRefusal: (why) => {
         if (!this.options.json && !this.options.quiet)
-          this.aside(() => this.options.output.error(`Waiting for a session. ${why}`));
+          this.printNotice(() => this.options.output.error(`Waiting for a session. ${why}`));
       },
     });
   }
@@ -334,25 +334,25 @@ export class Shell implements ShellControl {
     if (!isInteractive) this.printWatcher(`state:${state} type:None path:null zxid: -1`);
     // The prompt shows the state too, and changes that the user has caused need no notice.
     else if (state === "Disconnected" || state === "Expired")
-      this.aside(() =>
+      this.printNotice(() =>
         output.error(
           `The session is ${state === "Expired" ? "over: its ephemerals and watches are gone" : "without a server; looking for one"}.`,
         ),
       );
-    else this.aside(() => {});
+    else this.printNotice(() => {});
   }
 
   private printEvent({ type, path, zxid }: WatchNotice): void {
     const { json, output, isInteractive } = this.options;
     if (!this.printWatches) return;
-    if (json) this.aside(() => output.styled(JSON.stringify({ event: { type, path, zxid: hex(zxid) } })));
-    else if (isInteractive) this.aside(() => output.line(`watch: ${type} ${path}`));
+    if (json) this.printNotice(() => output.styled(JSON.stringify({ event: { type, path, zxid: hex(zxid) } })));
+    else if (isInteractive) this.printNotice(() => output.line(`watch: ${type} ${path}`));
     else this.printWatcher(`state:SyncConnected type:${type} path:${path} zxid: ${zxid}`);
   }
 
   private printGap(path: string): void {
     if (this.isInteractive)
-      this.aside(() => this.options.output.error(`watch: changes of ${path} may have been missed: look again.`));
+      this.printNotice(() => this.options.output.error(`watch: changes of ${path} may have been missed: look again.`));
   }
 
   /** Prints an event in ZooKeeper's format, which scripts look for. */

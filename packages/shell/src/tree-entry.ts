@@ -34,7 +34,7 @@ const SEQUENTIAL = /\d{10}$/;
  * ZooKeeper's own znodes are not copied: the configuration belongs to an ensemble, and quotas go with the znodes that
  * have them.
  */
-const OWN = "/zookeeper";
+const SYSTEM_ROOT = "/zookeeper";
 
 /** The subtree of a cluster. If there is no such znode and `mayBeMissing` is true, there are no entries. */
 export async function* entriesOf(zk: Client, root: string, signal: AbortSignal, mayBeMissing: boolean): Entries {
@@ -50,7 +50,7 @@ export async function* entriesOf(zk: Client, root: string, signal: AbortSignal, 
     });
   const bytesOf = ({ data }: { readonly data: { readonly data: Buffer } | string }) =>
     typeof data === "string" ? 0 : data.data.length;
-  const skip = (path: string) => path === OWN && zk.chroot === "";
+  const skip = (path: string) => path === SYSTEM_ROOT && zk.chroot === "";
   const quotas = await quotasBelow(zk, root, signal);
   for await (const { path, value } of walk(root, { read, bytesOf, skip })) {
     const { data, acl, stat, children } = value;
@@ -78,7 +78,7 @@ export async function* entriesOf(zk: Client, root: string, signal: AbortSignal, 
  */
 export function isMasked(acl: readonly Acl[]): boolean {
   const digests = acl.filter(({ scheme }) => scheme === "digest");
-  return digests.length > 0 && digests.every(({ id }) => id.endsWith(":x")) && !letsAnybody(acl, Permission.ADMIN);
+  return digests.length > 0 && digests.every(({ id }) => id.endsWith(":x")) && !allowsAnyone(acl, Permission.ADMIN);
 }
 
 /** The fields of an entry whose ACL {@link isMasked}. */
@@ -86,7 +86,7 @@ export function masked(remedy: string): Pick<Entry, "problem" | "isMasked"> {
   return { isMasked: true, problem: `the password hashes in its ACL are masked (${remedy})` };
 }
 
-export function letsAnybody(acl: readonly Acl[], permission: number): boolean {
+export function allowsAnyone(acl: readonly Acl[], permission: number): boolean {
   return acl.some(({ scheme, id, perms }) => scheme === "world" && id === "anyone" && (perms & permission) !== 0);
 }
 

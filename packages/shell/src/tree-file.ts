@@ -22,7 +22,7 @@ import { comparePaths } from "./walk.ts";
 const FORMAT = "rookery-tree";
 const VERSION = 1;
 /** The largest file that is read as a whole, since it does not have one znode per line. */
-const WHOLE_BYTES_MAX = 256 * 1024 * 1024;
+const UNSTREAMED_BYTES_MAX = 256 * 1024 * 1024;
 const BUFFERED_CHARACTERS = 256 * 1024;
 const FILE_KEYS = ["format", "version", "root", "znodes", "count", "comment", "$schema"];
 const ZNODE_KEYS = ["path", "data", "acl", "sequence", "mode", "ttlMs", "quota", "comment"];
@@ -129,7 +129,7 @@ export async function* entriesOfFile(path: string): Entries {
     if (number === 1) {
       const isInLines = line.endsWith("[") && line.includes(`"${FORMAT}"`);
       if (!isInLines) {
-        yield* entriesOfWhole(path);
+        yield* entriesOfDocument(path);
         return;
       }
       checkDocument(parse(`${line}]}`, path, number), `${path}, line ${number}`);
@@ -154,10 +154,10 @@ export async function* entriesOfFile(path: string): Entries {
 }
 
 /** Reads znodes in any order and any format. */
-async function* entriesOfWhole(path: string): Entries {
+async function* entriesOfDocument(path: string): Entries {
   if (path === "-") throw new Failure("Standard input must have one znode per line, as `cp` writes it");
   const { size } = await stat(path);
-  if (size > WHOLE_BYTES_MAX)
+  if (size > UNSTREAMED_BYTES_MAX)
     throw new Failure(`${path} is too large (${size} bytes) unless it has one znode per line, as \`cp\` writes it`);
   const { text, latin1Lines = [] } = decodeText(await readFile(path));
   if (latin1Lines[0] !== undefined) throw notUtf8(path, latin1Lines[0]);

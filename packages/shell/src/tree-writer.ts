@@ -12,17 +12,17 @@ import {
 } from "@rookery/client";
 import { Failure, failureOf } from "./failure.ts";
 import { deleteQuota, type Quota, replaceQuota, sameQuota } from "./quota.ts";
-import { type Entry, letsAnybody, sameAcl, sameData } from "./tree-entry.ts";
+import { type Entry, allowsAnyone, sameAcl, sameData } from "./tree-entry.ts";
 import type { Pair } from "./tree-join.ts";
 import { again, childPath, isBelow } from "./walk.ts";
 
 const STEPS_MAX = 256;
 const STEP_BYTES_MAX = 8 * 1024 * 1024;
-/** How many pairs of a create and a delete one transaction has when it raises a znode's counter. */
-const RAISES_MAX = 500;
-const RAISER = "rookery-copy";
-/** The most by which a counter is raised. More would take a server many minutes. */
-const RAISE_MAX = 10_000_000;
+/** How many temporary children one transaction creates and deletes when it advances a znode's sequence counter. */
+const FILLERS_PER_TRANSACTION = 500;
+const FILLER_NAME = "rookery-copy";
+/** The most by which a sequence counter is advanced. More would take a server many minutes. */
+const SEQUENCE_GAP_MAX = 10_000_000;
 
 export interface Counts {
   created: number;
@@ -157,7 +157,7 @@ export class TreeWriter {
     const isAcl = target.problem !== undefined || !sameAcl(acl, target.acl);
     if (isData) this.push(path, data, () => zk.set(at, data, { signal }));
     // An ACL that forbids creating children is set after all znodes below exist.
-    const isLater = isAcl && (this.isClusterRoot(path) || (hasBelow && !letsAnybody(acl, Permission.CREATE)));
+    const isLater = isAcl && (this.isClusterRoot(path) || (hasBelow && !allowsAnyone(acl, Permission.CREATE)));
     if (isAcl && !isLater) this.push(path, null, () => zk.setAcl(at, acl, { signal }));
     const isSurplus = quota === undefined && !this.options.deletes;
     const isQuota = !isSurplus && !sameQuota(quota, target.quota);
@@ -199,7 +199,7 @@ export class TreeWriter {
     }
     if (sequence !== undefined) {
       await this.flush();
-      await this.raise(at, sequence);
+      await this.advanceSequence(at, sequence);
     }
     if (quota !== undefined) {
       await this.flush();
@@ -241,17 +241,17 @@ export class TreeWriter {
    * children would get numbers below those that are there. So this creates and deletes children until the copy has had
    * as many.
    */
-  private async raise(at: string, sequence: number): Promise<void> {
+  private async advanceSequence(at: string, sequence: number): Promise<void> {
     const { zk, signal } = this.options;
     try {
       for (;;) {
         const stat = await again(signal, () => zk.exists(at, { signal }));
         const missing = stat === undefined ? 0 : sequence - (stat.cversion + stat.numChildren) / 2;
         if (missing <= 0) return;
-        if (missing > RAISE_MAX) throw new Failure(`that is ${missing} more than it has had`);
+        if (missing > SEQUENCE_GAP_MAX) throw new Failure(`that is ${missing} more than it has had`);
         const transaction = zk.transaction();
-        for (let count = Math.min(missing, RAISES_MAX); count > 0; count--)
-          transaction.create(childPath(at, RAISER)).delete(childPath(at, RAISER));
+        for (let count = Math.min(missing, FILLERS_PER_TRANSACTION); count > 0; count--)
+          transaction.create(childPath(at, FILLER_NAME)).delete(childPath(at, FILLER_NAME));
         await again(signal, () => transaction.commit({ signal }));
       }
     } catch (error) {
@@ -265,7 +265,7 @@ export class TreeWriter {
    * ACL says.
    */
   private async temporaryAcl(acl: readonly Acl[]): Promise<readonly Acl[]> {
-    if (letsAnybody(acl, Permission.CREATE)) return acl;
+    if (allowsAnyone(acl, Permission.CREATE)) return acl;
     this.own ??= this.ownAddress();
     const own = await this.own;
     return own === undefined ? acl : [...acl, own];

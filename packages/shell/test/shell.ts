@@ -7,8 +7,8 @@ export interface TestShell extends AsyncDisposable {
   readonly shell: Shell;
   out: string;
   err: string;
-  /** Runs lines, and gives what they print on both outputs, in order. */
-  says(...lines: readonly string[]): Promise<string>;
+  /** Runs lines, and returns what they print on both outputs, in order. */
+  outputOf(...lines: readonly string[]): Promise<string>;
 }
 
 /** With `isTerminal`, the output has hints, and control characters are escaped. */
@@ -46,7 +46,7 @@ export function openShell(servers: string, options: Partial<ShellOptions> = {}, 
     shell,
     out: "",
     err: "",
-    async says(...lines) {
+    async outputOf(...lines) {
       said = "";
       for (const line of lines) await shell.execute(line);
       return said;

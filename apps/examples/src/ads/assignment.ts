@@ -6,7 +6,7 @@ export interface Assignment {
   readonly generation: number;
   /** The fencing token of the coordinator that wrote it. */
   readonly token: bigint;
-  /** By the slot's number: the node that is to serve it. */
+  /** The node that is assigned to each slot, indexed by the slot's number. */
   readonly owners: readonly (string | undefined)[];
 }
 

@@ -47,10 +47,10 @@ export class Claims implements AsyncDisposable {
   private readonly out: (line: string) => void;
   private readonly assignment: NodeCache;
   private readonly bell = new Bell();
-  /** By slot: what this session owns, as far as is known. */
+  /** The claims that this session is known to hold, by slot. */
   private readonly held = new Map<number, Claim>();
   /** False from a connection loss until the claims have been verified. */
-  private isSure = true;
+  private isVerified = true;
   private isOver = false;
 
   constructor({ client, paths, id, out }: ClaimsOptions) {
@@ -65,7 +65,7 @@ export class Claims implements AsyncDisposable {
 
   /** The claim to a slot, if it may be served at this moment. */
   get(slot: number): Claim | undefined {
-    return this.isSure ? this.held.get(slot) : undefined;
+    return this.isVerified ? this.held.get(slot) : undefined;
   }
 
   /** Follows the assignment until the signal is aborted. From then on nothing is served. */
@@ -103,8 +103,8 @@ export class Claims implements AsyncDisposable {
   private readonly onChange = (): void => this.bell.ring();
 
   private readonly onState = (state: SessionState): void => {
-    if (state !== "connected" && this.isSure) {
-      this.isSure = false;
+    if (state !== "connected" && this.isVerified) {
+      this.isVerified = false;
       if (this.held.size > 0) this.out(`${this.id}: ${state}: serves nothing at ${Date.now()}`);
     }
     if (state === "expired") this.held.clear();
@@ -113,7 +113,7 @@ export class Claims implements AsyncDisposable {
 
   private async reconcile(signal: AbortSignal): Promise<void> {
     if (this.client.state !== "connected") return;
-    if (!this.isSure) await this.verify(signal);
+    if (!this.isVerified) await this.verify(signal);
     const { node } = this.assignment;
     if (node?.data === undefined) return;
     const assignment = decodeAssignment(node.data);
@@ -131,7 +131,7 @@ export class Claims implements AsyncDisposable {
     const stats = await Promise.all(slots.map((slot) => this.client.exists(this.pathOf(slot), { signal })));
     for (const [at, slot] of slots.entries()) if (stats[at]?.ephemeralOwner !== session) this.held.delete(slot);
     if (this.client.state !== "connected" || this.client.sessionId !== session) return;
-    this.isSure = true;
+    this.isVerified = true;
     for (const slot of this.held.keys()) this.told("serves", slot);
   }
 
@@ -160,7 +160,7 @@ export class Claims implements AsyncDisposable {
     }
     if (token === undefined || client.sessionId !== session || this.isOver) return;
     this.held.set(slot, { generation, token });
-    if (this.isSure) this.told("serves", slot);
+    if (this.isVerified) this.told("serves", slot);
   }
 
   /** Stops serving the slot at once. Resolves when the next owner can claim it. */

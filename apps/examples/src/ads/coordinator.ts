@@ -11,9 +11,9 @@ export interface CoordinatorOptions {
   readonly id: string;
   /** How many slots the service begins with. Later coordinators use the stored number. */
   readonly slots: number;
-  /** The nodes that are there. */
+  /** The live nodes. */
   readonly nodes: ServiceCache<unknown>;
-  /** Nodes that come or go within so long cause one assignment, ms. */
+  /** Nodes that join or leave within this many milliseconds cause only one new assignment. */
   readonly settleMs: number;
   readonly out: (line: string) => void;
   readonly signal: AbortSignal;

@@ -56,7 +56,7 @@ export async function listen(id: string, claims: Claims, port: number): Promise<
   return { server, port: (server.address() as AddressInfo).port };
 }
 
-/** Asks whoever serves a slot. */
+/** A client that sends each request to the node which serves the slot. */
 export class Page implements AsyncDisposable {
   private readonly assignment: NodeCache;
   private readonly discovery: ServiceDiscovery;
@@ -73,13 +73,13 @@ export class Page implements AsyncDisposable {
     await Promise.all([this.assignment.ready({ signal }), this.nodes.ready({ signal })]);
   }
 
-  /** By slot, who is to serve it. */
+  /** The node that is assigned to each slot. */
   get owners(): readonly (string | undefined)[] {
     const data = this.assignment.node?.data;
     return data === undefined ? [] : decodeAssignment(data).owners;
   }
 
-  /** One try. @throws Error if nobody serves the slot at this moment. */
+  /** Sends one request, without retries. @throws Error if no node serves the slot at present. */
   async ask(slot: number, user: string, signal: AbortSignal): Promise<Served> {
     const owner = this.owners[slot];
     const instance = this.nodes.instances.find(({ id }) => id === owner);

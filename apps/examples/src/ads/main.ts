@@ -18,19 +18,19 @@ second: slot:ad@node/generation.
   --port    the port to listen on, at 127.0.0.1 (any)
   --root    the root znode (/ads)`,
   flags: ["slots", "port", "root"],
-  async run(words, surroundings) {
-    const { signal, out } = surroundings;
-    const root = words.text("root", "/ads");
-    if (words.first === "page") {
-      words.exactly(1);
-      await using client = await openClient(surroundings);
+  async run(args, context) {
+    const { signal, out } = context;
+    const root = args.text("root", "/ads");
+    if (args.first === "page") {
+      args.exactly(1);
+      await using client = await openClient(context);
       await showPage(client, root, signal, out);
-    } else if (words.first === "node") {
-      const [, id] = words.exactly(2) as [string, string];
+    } else if (args.first === "node") {
+      const [, id] = args.exactly(2) as [string, string];
       if (id.includes("/")) throw new UsageError(`${id} must be a name without slashes.`);
-      const slots = words.integer("slots", 12, 1);
-      const port = words.integer("port", 0);
-      await using client = await openClient(surroundings);
+      const slots = args.integer("slots", 12, 1);
+      const port = args.integer("port", 0);
+      await using client = await openClient(context);
       await runNode({ client, id, root, slots, port, out, signal });
     } else throw new UsageError("Specify a command: node or page.");
   },

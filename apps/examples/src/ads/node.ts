@@ -15,7 +15,7 @@ export interface NodeOptions {
   readonly root?: string | undefined;
   /** How many slots the service has, if this is the node that begins it. Default 12. */
   readonly slots?: number | undefined;
-  /** Default: any that is free. */
+  /** Default: a free port. */
   readonly port?: number | undefined;
   /** Default 100. */
   readonly settleMs?: number | undefined;
@@ -32,7 +32,7 @@ export interface NodeOptions {
 export async function runNode(options: NodeOptions): Promise<void> {
   const { client, id, root = "/ads", slots = 12, port: wanted = 0, settleMs = 100, out, signal } = options;
   const paths = pathsBelow(root);
-  // One part that fails ends the others.
+  // The failure of one part stops the others.
   const failed = new AbortController();
   const ended = AbortSignal.any([signal, failed.signal]);
   await using claims = new Claims({ client, paths, id, out });

@@ -9,13 +9,13 @@ type Node = ServiceInstance<NodePayload>;
 export interface CacheClientOptions {
   /** The znode that the nodes are registered below. */
   readonly root: string;
-  /** A call to one node fails after so long, ms. Default 500. */
+  /** The timeout of a call to one node, in milliseconds. Default 500. */
   readonly timeoutMs?: number | undefined;
-  /** A node that has failed is left out for so long, ms. Default 1000. */
+  /** How long a node that has failed is skipped, in milliseconds. Default 1000. */
   readonly downMs?: number | undefined;
   /** Nodes tried for a key, its own included. Default 3. */
   readonly triesMax?: number | undefined;
-  /** The nodes have changed. */
+  /** Called when the set of nodes has changed. */
   readonly onRing?: ((change: RingChange) => void) | undefined;
 }
 
@@ -29,7 +29,7 @@ export interface CacheStats {
   readonly hits: number;
   readonly misses: number;
   /** Calls that were answered by a fallback node, and not by the key's own. */
-  readonly standIns: number;
+  readonly fallbacks: number;
 }
 
 /** Sample keys, for measuring how many move when the ring changes. */
@@ -47,12 +47,12 @@ export class CacheClient implements AsyncDisposable {
   private readonly downMs: number;
   private readonly triesMax: number;
   private readonly connections = new Map<string, Promise<RespConnection>>();
-  /** By address: when it may be used again, on the clock of `performance.now`. */
+  /** When each failed address may be used again, on the clock of `performance.now`. */
   private readonly downUntil = new Map<string, number>();
   private ring = ringOf([]);
   private hits = 0;
   private misses = 0;
-  private standIns = 0;
+  private fallbacks = 0;
 
   constructor(client: Client, options: CacheClientOptions) {
     const { timeoutMs = 500, downMs = 1000, triesMax = 3 } = options;
@@ -73,11 +73,11 @@ export class CacheClient implements AsyncDisposable {
   }
 
   get stats(): CacheStats {
-    const { hits, misses, standIns } = this;
-    return { hits, misses, standIns };
+    const { hits, misses, fallbacks } = this;
+    return { hits, misses, fallbacks };
   }
 
-  /** Who a key belongs to at the moment. */
+  /** The node that the key currently belongs to. */
   ownerOf(key: string): string | undefined {
     return this.ring.get(key)?.id;
   }
@@ -90,12 +90,12 @@ export class CacheClient implements AsyncDisposable {
     return value as string | undefined;
   }
 
-  /** Resolves with whether a node has taken it. */
+  /** Resolves with whether a node has stored the value. */
   async set(key: string, value: string): Promise<boolean> {
     return (await this.tryNodes(key, ["SET", key, value])) === "OK";
   }
 
-  /** The value, from the cache, or else from `load`, and then it is put into the cache. */
+  /** Reads through the cache: on a miss, calls `load` and caches its result. */
   async through(key: string, load: (key: string) => Promise<string>): Promise<string> {
     const cached = await this.get(key);
     if (cached !== undefined) return cached;
@@ -117,7 +117,7 @@ export class CacheClient implements AsyncDisposable {
       try {
         const connection = await this.connect(node);
         const reply = await connection.call(args, this.timeoutMs);
-        if (at > 0) this.standIns++;
+        if (at > 0) this.fallbacks++;
         return reply;
       } catch {
         // A failure counts as a miss. Skip the node for a while, so that not every key waits for it.
@@ -143,7 +143,7 @@ export class CacheClient implements AsyncDisposable {
     this.connections.delete(address);
     connection?.then(
       (open) => open.close(),
-      // It was never open.
+      // The connection was never opened, so there is nothing to close.
       () => {},
     );
   }

@@ -8,7 +8,7 @@ import { encodeReply, encodeRequest, RespConnection, RespReader } from "./resp.t
 import { hasRedis, startInProcess, startRedis } from "./store.ts";
 
 const SESSION_MS = 10_000;
-/** For a call to a node. A busy machine is no reason to take a node for dead. */
+/** The timeout of a call to a node. It is long, so that a busy machine does not make a node look dead. */
 const CALL_MS = 20_000;
 const WAIT = { interval: 20 };
 const KEYS = Array.from({ length: 300 }, (_, at) => `product-${at}`);
@@ -111,7 +111,7 @@ describe.each([
     await readAll(cache);
     const owners = new Map(KEYS.map((key) => [key, cache.ownerOf(key)]));
     expect(await readAll(cache)).toEqual(KEYS.map((key) => `value of ${key}`));
-    expect(cache.stats).toEqual({ hits: KEYS.length, misses: KEYS.length, standIns: 0 });
+    expect(cache.stats).toEqual({ hits: KEYS.length, misses: KEYS.length, fallbacks: 0 });
 
     await startNode("d", store);
     await nodesAre("a", "b", "c", "d");
@@ -141,9 +141,9 @@ describe.each([
   it.runIf(isThere)(
     "the cache reads through another node while a dead node is still registered",
     async () => {
-      const words = ["--store", store, "--session-timeout-ms", "60000"];
-      const started = programs.start(server.connectString, "node", "z", ...words);
-      const pid = Number((await started.said(/z: \S+(?: \(pid (\d+)\))? registered/))[1]);
+      const args = ["--store", store, "--session-timeout-ms", "60000"];
+      const started = programs.start(server.connectString, "node", "z", ...args);
+      const pid = Number((await started.waitForLine(/z: \S+(?: \(pid (\d+)\))? registered/))[1]);
       await startNode("a", store);
       const { cache, nodesAre } = await startCache({ downMs: 60_000 });
       await nodesAre("a", "z");
@@ -155,7 +155,7 @@ describe.each([
       if (store === "redis") process.kill(pid, "SIGKILL");
       expect(await readAll(cache)).toEqual(KEYS.map((key) => `value of ${key}`));
       expect(cache.ownerOf(KEYS.find((key) => cache.ownerOf(key) === "z") as string)).toBe("z");
-      expect(cache.stats.standIns).toBeGreaterThan(0);
+      expect(cache.stats.fallbacks).toBeGreaterThan(0);
       const { hits } = cache.stats;
       await readAll(cache);
       expect(cache.stats.hits - hits, "the stand-in has them now").toBe(KEYS.length);
@@ -168,7 +168,7 @@ describe("cache nodes that are killed", () => {
   it("a cache node that is killed leaves the ring with its session, and gets the same keys after a restart", async () => {
     const start = () => programs.start(server.connectString, "node", "z", "--store", "in-process");
     const z = start();
-    await z.said("z: in-process registered");
+    await z.waitForLine("z: in-process registered");
     await startNode("a");
     const { cache, nodesAre } = await startCache();
     await nodesAre("a", "z");

@@ -1,13 +1,13 @@
 /** A cache spread over nodes: started as a node, or as a program that uses the cache. */
 import { setTimeout as pause } from "node:timers/promises";
-import { openClient, runProgram, type Surroundings, UsageError } from "../support/program.ts";
+import { openClient, runProgram, type ProgramContext, UsageError } from "../support/program.ts";
 import { CacheClient } from "./cache-client.ts";
 import { runNode } from "./node.ts";
 
 const KEYS = 1000;
 const REPORT_MS = 1000;
-/** Reads under way at a time. */
-const AT_A_TIME = 20;
+/** How many reads are in flight at a time. */
+const CONCURRENCY = 20;
 
 await runProgram({
   usage: `Usage: node dist/cache/main.js node NAME [--store redis|in-process] [--weight NUMBER] [--megabytes COUNT] [--root PATH]
@@ -20,29 +20,29 @@ again, and prints the hit rate each second.
   --megabytes  the memory limit (64)
   --root       the znode that nodes are registered below (/caches)`,
   flags: ["store", "weight", "megabytes", "root"],
-  async run(words, surroundings) {
-    const { signal, out } = surroundings;
-    const root = words.text("root", "/caches");
-    if (words.first === "load") {
-      words.exactly(1);
-      await load(root, surroundings);
-    } else if (words.first === "node") {
-      const [, id] = words.exactly(2) as [string, string];
+  async run(args, context) {
+    const { signal, out } = context;
+    const root = args.text("root", "/caches");
+    if (args.first === "load") {
+      args.exactly(1);
+      await load(root, context);
+    } else if (args.first === "node") {
+      const [, id] = args.exactly(2) as [string, string];
       if (id.includes("/")) throw new UsageError(`${id} must be a name without slashes.`);
-      const store = words.text("store");
+      const store = args.text("store");
       if (store !== undefined && store !== "redis" && store !== "in-process")
         throw new UsageError(`--store is ${store}: it must be redis or in-process.`);
-      const weight = words.integer("weight", 1, 1);
-      const bytesMax = words.integer("megabytes", 64, 1) * 2 ** 20;
-      await using client = await openClient(surroundings);
+      const weight = args.integer("weight", 1, 1);
+      const bytesMax = args.integer("megabytes", 64, 1) * 2 ** 20;
+      await using client = await openClient(context);
       await runNode({ client, root, id, weight, bytesMax, store, out, signal });
     } else throw new UsageError("Specify a command: node or load.");
   },
 });
 
-async function load(root: string, surroundings: Surroundings): Promise<void> {
-  const { signal, out } = surroundings;
-  await using client = await openClient(surroundings);
+async function load(root: string, context: ProgramContext): Promise<void> {
+  const { signal, out } = context;
+  await using client = await openClient(context);
   await using cache = new CacheClient(client, {
     root,
     onRing: ({ nodes, moved }) =>
@@ -56,14 +56,14 @@ async function load(root: string, surroundings: Surroundings): Promise<void> {
   };
   let before = cache.stats;
   let reportedMs = performance.now();
-  for (let at = 0; ; at = (at + AT_A_TIME) % KEYS) {
-    const keys = Array.from({ length: AT_A_TIME }, (_, offset) => `product-${at + offset}`);
+  for (let at = 0; ; at = (at + CONCURRENCY) % KEYS) {
+    const keys = Array.from({ length: CONCURRENCY }, (_, offset) => `product-${at + offset}`);
     await Promise.all(keys.map((key) => cache.through(key, source)));
     if (performance.now() - reportedMs >= REPORT_MS) {
-      const { hits, misses, standIns } = cache.stats;
+      const { hits, misses, fallbacks } = cache.stats;
       const [hit, missed] = [hits - before.hits, misses - before.misses];
       const share = ((hit * 100) / (hit + missed)).toFixed(1);
-      out(`${hit + missed} reads, ${share} % cached, ${standIns - before.standIns} calls served by fallback nodes`);
+      out(`${hit + missed} reads, ${share} % cached, ${fallbacks - before.fallbacks} calls served by fallback nodes`);
       before = cache.stats;
       reportedMs = performance.now();
     }

@@ -2,13 +2,13 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 
-/** Null: there is no such value. */
+/** Null stands for a missing value. */
 export type Reply = string | number | null | Error;
 
-/** One reply or argument; longer ones are a mistake. */
+/** The size limit of one reply or argument. */
 const BULK_BYTES_MAX = 16 << 20;
 const LINE_BYTES_MAX = 65_536;
-/** Arguments of one request. */
+/** The most arguments that one request may have. */
 const ARGUMENTS_MAX = 1024;
 
 export function encodeRequest(args: readonly string[]): string {
@@ -46,7 +46,7 @@ interface Parsed {
   readonly end: number;
 }
 
-/** Undefined: there is more to come. */
+/** Returns undefined if the message is incomplete. */
 function parse(bytes: Buffer, from: number): Parsed | undefined {
   const lineEnd = bytes.indexOf("\r\n", from);
   if (lineEnd < 0) {

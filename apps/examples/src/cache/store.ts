@@ -10,11 +10,11 @@ import { encodeReply, type Reply, RespConnection, RespReader } from "./resp.ts";
 
 export interface Store {
   readonly kind: "redis" | "in-process";
-  /** On 127.0.0.1. */
+  /** The store's port on 127.0.0.1. */
   readonly port: number;
   /** The process id of Redis. */
   readonly pid: number | undefined;
-  /** Aborted with the reason when it has ended by itself. */
+  /** Aborted with the reason if the store exits by itself. */
   readonly lost: AbortSignal;
   close(): Promise<void>;
 }
@@ -70,7 +70,7 @@ async function answers(port: number, signal: AbortSignal): Promise<void> {
       connection.close();
       return;
     } catch {
-      // It has not begun to listen.
+      // Redis is not listening yet.
       await pause(20, undefined, { signal });
     }
   }

@@ -1,28 +1,28 @@
-/** Changing the configuration by hand. */
+/** The commands that change the configuration. */
 import { isCoordinationError } from "@rookery/client";
 import { Config } from "@rookery/recipes";
-import { openClient, type Surroundings, UsageError } from "../support/program.ts";
+import { openClient, type ProgramContext, UsageError } from "../support/program.ts";
 import { PATH, type Schema, schema, type Values } from "./schema.ts";
 
-/** Stores values atomically, all or none, after a check of each. `words` are `name=value`. */
-export async function set(words: readonly string[], surroundings: Surroundings): Promise<void> {
-  const { signal, out } = surroundings;
-  const texts = words.map(split);
+/** Stores values atomically, all or none, after a check of each. `args` are `name=value`. */
+export async function set(args: readonly string[], context: ProgramContext): Promise<void> {
+  const { signal, out } = context;
+  const texts = args.map(split);
   if (texts.length === 0) throw new UsageError("Specify a setting: name=value.");
   const entries = texts.map(([name, text]) => [name, checked(name, text)] as const);
   const values = Object.fromEntries(entries) as Partial<Values>;
-  await using client = await openClient(surroundings);
+  await using client = await openClient(context);
   await using config = new Config(client, PATH, { schema });
   await config.setAll(values, { signal });
   for (const [name, value] of entries) out(`${name} is ${JSON.stringify(value)} now.`);
 }
 
 /** Stores text without validating it, as any other ZooKeeper client could. */
-export async function store(word: string, surroundings: Surroundings): Promise<void> {
-  const { signal, out } = surroundings;
+export async function store(word: string, context: ProgramContext): Promise<void> {
+  const { signal, out } = context;
   const [name, text] = split(word);
   const path = `${PATH}/${name}`;
-  await using client = await openClient(surroundings);
+  await using client = await openClient(context);
   try {
     await client.create(path, text, { parents: true, signal });
   } catch (error) {
@@ -32,13 +32,13 @@ export async function store(word: string, surroundings: Surroundings): Promise<v
   out(`${path} is ${JSON.stringify(text)} now.`);
 }
 
-/** Back to the default. */
-export async function unset(name: string, surroundings: Surroundings): Promise<void> {
+/** Resets a setting to its default. */
+export async function unset(name: string, context: ProgramContext): Promise<void> {
   settingOf(name);
-  await using client = await openClient(surroundings);
+  await using client = await openClient(context);
   await using config = new Config(client, PATH, { schema });
-  await config.unset(name as keyof Schema, { signal: surroundings.signal });
-  surroundings.out(`${name} is back to ${JSON.stringify(config.values[name as keyof Schema])}.`);
+  await config.unset(name as keyof Schema, { signal: context.signal });
+  context.out(`${name} is back to ${JSON.stringify(config.values[name as keyof Schema])}.`);
 }
 
 function split(word: string): [name: string, text: string] {

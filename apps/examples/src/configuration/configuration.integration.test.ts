@@ -12,25 +12,25 @@ describe("the example configuration", () => {
     await using server = await startTestServer();
     const { service, url } = await serve(programs, server.connectString);
     expect(await (await fetch(url)).text()).toBe("Hello!\n");
-    const words = ["set", "greeting=Good day!", 'headers={"x-colour":"green"}'];
-    expect(await programs.start(server.connectString, ...words).ended).toMatchObject({ code: 0, problems: "" });
-    await service.said('greeting was "Hello!", and is "Good day!" now.');
+    const args = ["set", "greeting=Good day!", 'headers={"x-colour":"green"}'];
+    expect(await programs.start(server.connectString, ...args).ended).toMatchObject({ code: 0, problems: "" });
+    await service.waitForLine('greeting was "Hello!", and is "Good day!" now.');
     const answer = await fetch(url);
     expect(await answer.text()).toBe("Good day!\n");
     expect(answer.headers.get("x-colour")).toBe("green");
     await programs.start(server.connectString, "set", "maintenance=true").ended;
-    await service.said("maintenance was false, and is true now.");
+    await service.waitForLine("maintenance was false, and is true now.");
     expect((await fetch(url)).status).toBe(503);
     await programs.start(server.connectString, "unset", "maintenance").ended;
-    await service.said("maintenance was true, and is false now.");
+    await service.waitForLine("maintenance was true, and is false now.");
     expect((await fetch(url)).status).toBe(200);
     expect(await service.end("SIGTERM")).toMatchObject({ code: 0, problems: "" });
   }, 120_000);
 
   it("the configuration example stores neither an invalid value nor the values set together with it", async () => {
     await using server = await startTestServer();
-    const words = ["set", "greeting=Good day!", "requestsPerSecond=0"];
-    const { code, problems } = await programs.start(server.connectString, ...words).ended;
+    const args = ["set", "greeting=Good day!", "requestsPerSecond=0"];
+    const { code, problems } = await programs.start(server.connectString, ...args).ended;
     expect(code).toBe(1);
     expect(problems).toBe(
       "requestsPerSecond: 0 is less than 1; it must be an integer from 1 to 10000. Nothing was stored.\n",
@@ -43,10 +43,10 @@ describe("the example configuration", () => {
     await using server = await startTestServer();
     const { service, url } = await serve(programs, server.connectString);
     await programs.start(server.connectString, "set", "requestsPerSecond=50").ended;
-    await service.said("requestsPerSecond was 100, and is 50 now.");
+    await service.waitForLine("requestsPerSecond was 100, and is 50 now.");
     await programs.start(server.connectString, "store", "requestsPerSecond=plenty").ended;
-    await service.said(`Rejected ${PATH}/requestsPerSecond: "plenty" is not an integer`);
-    await service.said("50 remains in effect.");
+    await service.waitForLine(`Rejected ${PATH}/requestsPerSecond: "plenty" is not an integer`);
+    await service.waitForLine("50 remains in effect.");
     const status = JSON.parse(await (await fetch(`${url}/config`)).text());
     expect(status).toMatchObject({
       state: "live",
@@ -54,7 +54,7 @@ describe("the example configuration", () => {
       problems: [{ name: "requestsPerSecond" }],
     });
     await programs.start(server.connectString, "set", "requestsPerSecond=60").ended;
-    await service.said("requestsPerSecond was 50, and is 60 now.");
+    await service.waitForLine("requestsPerSecond was 50, and is 60 now.");
     expect(JSON.parse(await (await fetch(`${url}/config`)).text()).problems).toEqual([]);
   }, 120_000);
 
@@ -71,17 +71,17 @@ describe("the example configuration", () => {
     await using ensemble = await startTestEnsemble({ servers: 3 });
     const { service, url } = await serve(programs, ensemble.connectString);
     await programs.start(ensemble.connectString, "set", "greeting=Good day!").ended;
-    await service.said("greeting was");
+    await service.waitForLine("greeting was");
     const [first, second] = ensemble.servers;
-    // At once, or the service could reconnect while there is still a quorum.
+    // Kill both at once, or the service could reconnect while there is still a quorum.
     await Promise.all([first?.kill(), second?.kill()]);
-    await service.said("connection lost: reconnecting");
+    await service.waitForLine("connection lost: reconnecting");
     expect(await (await fetch(url)).text()).toBe("Good day!\n");
     expect(JSON.parse(await (await fetch(`${url}/config`)).text()).state).toBe("stale");
     await first?.start();
     await using client = await connect(ensemble.connectString);
     await client.set(`${PATH}/greeting`, "Good night!");
-    await service.said('greeting was "Good day!", and is "Good night!" now.');
+    await service.waitForLine('greeting was "Good day!", and is "Good night!" now.');
     await vi.waitFor(async () =>
       expect(JSON.parse(await (await fetch(`${url}/config`)).text())).toMatchObject({ state: "live" }),
     );
@@ -109,6 +109,6 @@ describe("the example configuration", () => {
 
 async function serve(programs: Programs, connectString: string) {
   const service = programs.start(connectString, "serve", "--port", "0");
-  const [, url] = await service.said(/listens on (\S+)\./);
+  const [, url] = await service.waitForLine(/listens on (\S+)\./);
   return { service, url: url as string };
 }

@@ -15,17 +15,17 @@ await runProgram({
   store  stores text without validation, as other tools can
 The names are greeting, requestsPerSecond, maintenance (true or false) and headers (JSON).`,
   flags: ["port"],
-  async run(words, surroundings) {
-    switch (words.first) {
+  async run(args, context) {
+    switch (args.first) {
       case "serve":
-        words.exactly(1);
-        return runService({ ...surroundings, port: words.integer("port", 8082) });
+        args.exactly(1);
+        return runService({ ...context, port: args.integer("port", 8082) });
       case "set":
-        return set(words.all().slice(1), surroundings);
+        return set(args.all().slice(1), context);
       case "unset":
-        return unset(words.exactly(2)[1] as string, surroundings);
+        return unset(args.exactly(2)[1] as string, context);
       case "store":
-        return store(words.exactly(2)[1] as string, surroundings);
+        return store(args.exactly(2)[1] as string, context);
       default:
         throw new UsageError("Specify a command: serve, set, unset or store.");
     }

@@ -10,7 +10,7 @@ export class RateLimit {
     this.lastMs = nowMs;
   }
 
-  /** Another rate from now on. What was saved up stays, as far as the new rate allows. */
+  /** Sets a new rate. Saved tokens are kept, up to the new rate. */
   change(perSecond: number, nowMs: number): void {
     this.fill(nowMs);
     this.perSecond = perSecond;

@@ -8,11 +8,11 @@ export type Headers = Readonly<Record<string, string>>;
 
 export const schema = {
   greeting: setting.string({ default: "Hello!", lengthMin: 1, lengthMax: 200 }),
-  /** Of all clients together. */
+  /** The rate limit for all clients together. */
   requestsPerSecond: setting.number({ default: 100, integer: true, min: 1, max: 10_000 }),
-  /** Everybody is told to come again later. */
+  /** While this is true, every request is answered with 503. */
   maintenance: setting.boolean({ default: false }),
-  /** Sent along with every answer. */
+  /** HTTP headers that are added to every response. */
   headers: setting.json<Headers>({
     default: {},
     allowed: "an object of HTTP headers and their values",

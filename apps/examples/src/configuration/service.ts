@@ -10,12 +10,12 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { Config, type ConfigChange } from "@rookery/recipes";
-import { messageOf, openClient, type Surroundings } from "../support/program.ts";
+import { messageOf, openClient, type ProgramContext } from "../support/program.ts";
 import { RateLimit } from "./rate-limit.ts";
 import { PATH, type Schema, schema } from "./schema.ts";
 
-export interface ServiceOptions extends Surroundings {
-  /** 0: any that is free. */
+export interface ServiceOptions extends ProgramContext {
+  /** 0 chooses a free port. */
   readonly port: number;
 }
 
@@ -29,7 +29,7 @@ export async function runService(options: ServiceOptions): Promise<void> {
     if (config.state !== "loading") out(`  ${JSON.stringify(config.values[name as keyof Schema])} remains in effect.`);
   });
   await config.ready({ signal });
-  // From here on nothing is missed.
+  // Subscribe first, so that no later change is missed.
   const changes = config.changes({ signal });
   const limit = new RateLimit(config.values.requestsPerSecond, performance.now());
   for (const [name, value] of Object.entries(config.values)) out(`${name} is ${JSON.stringify(value)}.`);

@@ -98,7 +98,7 @@ class Agent {
         out(`no longer primary: ${messageOf(error)}`);
       }
       await database.stop();
-      // Without a connection it waits for one; with the next session the znode is gone in any case.
+      // The update waits for a connection. If the session expires meanwhile, the old registration is gone anyway.
       await discovery.update(instance({ role: "replica", epoch: 0 }), { signal });
       await lease.release();
       await pause(POLL_MS, undefined, { signal });
@@ -111,7 +111,7 @@ class Agent {
   private async followUntilElected(state: NodeCache, nodes: ServiceCache<Payload>): Promise<Lease> {
     const elected = new AbortController();
     const following = this.follow(nodes, AbortSignal.any([this.signal, elected.signal]));
-    // It fails only when it is ended.
+    // Following fails only when it is aborted.
     following.catch(() => {});
     try {
       return await this.standForElection(state);
@@ -179,7 +179,7 @@ class Agent {
 
   // ── Primary ────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Until the lease is lost or the database fails. @throws why. */
+  /** Runs as the primary until the lease is lost or the database fails. @throws The reason. */
   private async lead(lease: Lease, register: (epoch: number) => Promise<void>): Promise<never> {
     const { client, id, database, out } = this;
     using watchdog = new Watchdog(client, lease, this.signal);
@@ -221,7 +221,7 @@ class Agent {
     }
   }
 
-  /** Resolves with the version; fails for whoever does not hold the lock any more. */
+  /** Resolves with the state's new version. Fails if this node no longer holds the lock. */
   private async writeState(lease: Lease, next: ClusterState, version: number, signal: AbortSignal): Promise<number> {
     const path = pathsBelow(this.root).state;
     const transaction = this.client.transaction().check(lease.path);
@@ -235,7 +235,7 @@ class Agent {
       return stat.version;
     } catch (error) {
       if (!isCoordinationError(error, "CONNECTION_LOSS")) throw error;
-      // It may have been written. While the lock is held nobody else writes.
+      // The write may have been applied. Reading shows that, since only the holder of the lock writes.
       const found = await readState(this.client, path, signal);
       if (JSON.stringify(found.state) === data) return found.version;
       return this.writeState(lease, next, found.version, signal);

@@ -42,7 +42,7 @@ export function decodeState(data: Uint8Array): ClusterState {
   return { epoch, primary, standby };
 }
 
-/** As it is now; undefined before the first primary. `version` is −1 then. */
+/** Reads the current state. Before the first primary it is undefined, and `version` is −1. */
 export async function readState(
   client: Client,
   path: string,

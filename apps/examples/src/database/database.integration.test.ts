@@ -27,7 +27,7 @@ const SESSION_MS = 10_000;
 const BOUND_MS = 40_000;
 /** psql is killed after this time. PostgreSQL's own timeouts would let a write complete without its standby. */
 const SQL_MS = 10_000;
-/** For an answer of the store. */
+/** The timeout of a request to the store. */
 const STORE_MS = 10_000;
 /** Only a hang takes so long. */
 const TEST_MS = 300_000;
@@ -61,7 +61,7 @@ afterEach(async () => {
   removeDirectory(directory);
 });
 
-/** Its first line is the process's id. Its children notice, and end. */
+/** Kills the postmaster, whose pid is the first line of its pid file. Its children then exit by themselves. */
 function killPostgres(id: string): void {
   try {
     process.kill(
@@ -73,7 +73,7 @@ function killPostgres(id: string): void {
       "SIGKILL",
     );
   } catch {
-    // It does not run.
+    // PostgreSQL is not running.
   }
 }
 
@@ -129,7 +129,7 @@ const store: Subject = {
     try {
       process.kill(pid, "SIGKILL");
     } catch {
-      // It has gone with its agent.
+      // The store has exited with its agent.
     }
   },
 };
@@ -166,35 +166,35 @@ describe.each([store, postgresql])("failover of $database", (subject) => {
     async () => {
       const { database } = subject;
       const a = startAgent("a", await freePort(), database);
-      await a.agent.said(/a: primary of epoch 1/);
+      await a.agent.waitForLine(/a: primary of epoch 1/);
       await subject.setUp(a.port);
       const b = startAgent("b", await freePort(), database);
-      await b.agent.said(/b: follows a, epoch 1/);
+      await b.agent.waitForLine(/b: follows a, epoch 1/);
       await stateIs({ epoch: 1, primary: "a", standby: "b" });
       const keys = Array.from({ length: 20 }, (_, at) => `before-${at}`);
       for (const key of keys) await subject.put(a.port, key);
 
       await a.agent.end("SIGKILL");
       subject.kill(a);
-      await b.agent.said(/b: primary of epoch 2/);
+      await b.agent.waitForLine(/b: primary of epoch 2/);
       const primary = await awaitPrimary(discovery.cache(SERVICE), BOUND_MS);
       expect(primary).toEqual({ id: "b", host: "127.0.0.1", port: b.port, epoch: 2 });
       for (const key of keys) expect(await subject.has(b.port, key), key).toBe(true);
       await subject.put(b.port, "after");
 
       const again = startAgent("a", a.port, database);
-      await again.agent.said(/a: follows b, epoch 2/);
+      await again.agent.waitForLine(/a: follows b, epoch 2/);
       await stateIs({ epoch: 2, primary: "b", standby: "a" });
       await vi.waitFor(async () => expect(await subject.has(a.port, "after")).toBe(true), WAIT);
       await expect(subject.put(a.port, "split"), "a replica takes no writes").rejects.toThrow();
       expect(await subject.has(b.port, "split")).toBe(false);
 
-      // And back, with one of the ensemble's servers killed as well.
+      // Fail over again, with one of the ensemble's servers killed as well.
       await (await ensemble.leader()).kill();
       await subject.put(b.port, "back");
       await b.agent.end("SIGKILL");
       subject.kill(b);
-      await again.agent.said(/a: primary of epoch 3/);
+      await again.agent.waitForLine(/a: primary of epoch 3/);
       expect(await subject.has(a.port, "back")).toBe(true);
       expect((await again.agent.end("SIGTERM")).code).toBe(0);
     },
@@ -207,21 +207,21 @@ describe("a primary that has been deposed", () => {
     "a deposed primary acknowledges no write that its successor lacks, and drops such writes when it rejoins",
     async () => {
       const a = startAgent("a", await freePort(), "store");
-      await a.agent.said(/a: primary of epoch 1/);
+      await a.agent.waitForLine(/a: primary of epoch 1/);
       const b = startAgent("b", await freePort(), "store");
       await stateIs({ primary: "a", standby: "b" });
       const pid = Number(/database runs, pid (\d+)/.exec(a.agent.output)?.[1]);
       await store.put(a.port, "kept");
       // Only the agent is paused: its database runs on, as if it were primary.
       await sendSignal(a, "SIGSTOP");
-      await b.agent.said(/b: primary of epoch 2/);
+      await b.agent.waitForLine(/b: primary of epoch 2/);
       const late = askStore(a.port, { op: "set", key: "split", value: "1" }, 1000);
       await expect(late).rejects.toThrow();
       expect(() => process.kill(pid, 0), "the database was there to refuse it").not.toThrow();
       await store.put(b.port, "after");
 
       await sendSignal(a, "SIGCONT");
-      await a.agent.said(/a: follows b, epoch 2/);
+      await a.agent.waitForLine(/a: follows b, epoch 2/);
       expect(await store.has(a.port, "kept")).toBe(true);
       await vi.waitFor(async () => expect(await store.has(a.port, "after")).toBe(true), WAIT);
       expect(await store.has(a.port, "split")).toBe(false);
@@ -235,19 +235,19 @@ describe("a primary that has been deposed", () => {
     "a deposed PostgreSQL primary without its agent acknowledges nothing, and is rewound when it rejoins",
     async () => {
       const a = startAgent("a", await freePort(), "postgres");
-      await a.agent.said(/a: primary of epoch 1/);
+      await a.agent.waitForLine(/a: primary of epoch 1/);
       await postgresql.setUp(a.port);
       const b = startAgent("b", await freePort(), "postgres");
       await stateIs({ primary: "a", standby: "b" });
       await postgresql.put(a.port, "kept");
       await a.agent.end("SIGKILL");
-      await b.agent.said(/b: primary of epoch 2/);
+      await b.agent.waitForLine(/b: primary of epoch 2/);
       expect(await postgresql.has(a.port, "kept"), "it runs on").toBe(true);
       await expect(postgresql.put(a.port, "split")).rejects.toMatchObject({ killed: true });
       await postgresql.put(b.port, "after");
 
       const again = startAgent("a", a.port, "postgres");
-      await again.agent.said(/a: follows b, epoch 2/);
+      await again.agent.waitForLine(/a: follows b, epoch 2/);
       expect(again.agent.output, "not copied again").not.toMatch(/pg_rewind:|new base backup/);
       await vi.waitFor(async () => expect(await postgresql.has(a.port, "after")).toBe(true), WAIT);
       expect([await postgresql.has(a.port, "kept"), await postgresql.has(a.port, "split")]).toEqual([true, false]);
@@ -259,14 +259,14 @@ describe("a primary that has been deposed", () => {
     "an agent whose database dies releases the lock and becomes a replica",
     async () => {
       const a = startAgent("a", await freePort(), "store");
-      await a.agent.said(/a: primary of epoch 1/);
+      await a.agent.waitForLine(/a: primary of epoch 1/);
       const b = startAgent("b", await freePort(), "store");
       await stateIs({ primary: "a", standby: "b" });
       await store.put(a.port, "kept");
       store.kill(a);
-      await b.agent.said(/b: primary of epoch 2/);
+      await b.agent.waitForLine(/b: primary of epoch 2/);
       expect(await store.has(b.port, "kept")).toBe(true);
-      await a.agent.said(/a: follows b, epoch 2/);
+      await a.agent.waitForLine(/a: follows b, epoch 2/);
     },
     TEST_MS,
   );
@@ -281,27 +281,27 @@ describe("a replica that may lack writes", () => {
     "a replica that may lack writes is not promoted, and waits for the primary",
     async () => {
       const a = startAgent("a", await freePort(), "store");
-      await a.agent.said(/a: primary of epoch 1/);
+      await a.agent.waitForLine(/a: primary of epoch 1/);
       const b = startAgent("b", await freePort(), "store");
       await stateIs({ primary: "a", standby: "b" });
       await b.agent.end("SIGKILL");
       store.kill(b);
-      await a.agent.said(/b disconnected: acknowledging without a standby/);
+      await a.agent.waitForLine(/b disconnected: acknowledging without a standby/);
       await store.put(a.port, "alone");
       await a.agent.end("SIGKILL");
       store.kill(a);
       const late = startAgent("b", b.port, "store");
-      await late.agent.said(/b: store at/);
+      await late.agent.waitForLine(/b: store at/);
       const cache = discovery.cache(SERVICE);
       await cache.ready();
       await vi.waitFor(() => expect(cache.instances.map(({ id }) => id)).toEqual(["b"]), WAIT);
       await expect(awaitPrimary(cache, 4000)).rejects.toThrow("there is no primary");
       const again = startAgent("a", a.port, "store");
-      await again.agent.said(/a: primary of epoch 2/);
+      await again.agent.waitForLine(/a: primary of epoch 2/);
       expect(await store.has(a.port, "alone")).toBe(true);
-      await late.agent.said(/b: follows a, epoch 2/);
-      const said = await programs.start(ensemble.connectString, "get", "alone").ended;
-      expect(said).toMatchObject({ code: 0, output: "1\n" });
+      await late.agent.waitForLine(/b: follows a, epoch 2/);
+      const waitForLine = await programs.start(ensemble.connectString, "get", "alone").ended;
+      expect(waitForLine).toMatchObject({ code: 0, output: "1\n" });
     },
     TEST_MS,
   );

@@ -35,7 +35,7 @@ const CALL_MS = 60_000;
 const STREAM_MS = 10_000;
 const run = promisify(execFile);
 
-/** Undefined if there is none that can be run. */
+/** Finds a usable installation of PostgreSQL. Returns undefined if there is none. */
 export function findPostgres(): Installation | undefined {
   const versions = "/usr/lib/postgresql";
   const packaged = existsSync(versions) ? readdirSync(versions).map((version) => join(versions, version, "bin")) : [];
@@ -138,7 +138,7 @@ export class Postgres implements Database {
     return join(this.data, "standby.signal");
   }
 
-  /** False if it must be copied again. */
+  /** Returns false if the rewind fails, so that the database must be copied again. */
   private async rewind({ host, port }: Address): Promise<boolean> {
     const source = `host=${host} port=${port} user=postgres dbname=postgres`;
     try {
@@ -162,7 +162,7 @@ export class Postgres implements Database {
     this.options.out(`${this.options.id}: PostgreSQL runs`);
   }
 
-  /** Resolves with whether changes arrive. */
+  /** Resolves with whether replication is streaming. */
   private async streams(signal: AbortSignal): Promise<boolean> {
     const late = AbortSignal.timeout(STREAM_MS);
     while (!late.aborted) {
@@ -174,7 +174,7 @@ export class Postgres implements Database {
     return false;
   }
 
-  /** Copies of another node have that node's settings. */
+  /** Writes this node's own settings, since a copy of another node has that node's. */
   private include(): void {
     const settings = [
       "listen_addresses = '127.0.0.1'",

@@ -1,4 +1,4 @@
-/** The small database of our own, for an agent: a process next to it. */
+/** Controls the example database of `store.ts`, which runs as a child process of the agent. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
@@ -86,7 +86,7 @@ export class StoreDatabase implements Database {
         await this.status();
         return;
       } catch {
-        // It does not listen yet.
+        // The store is not listening yet.
         await pause(20, undefined, { signal });
       }
     }

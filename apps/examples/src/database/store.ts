@@ -29,7 +29,7 @@ export type StoreRequest =
   | { readonly op: "follow"; readonly id: string; readonly host: string; readonly port: number }
   | { readonly op: "synchronous"; readonly id: string | null }
   | { readonly op: "replicate"; readonly id: string; readonly epochs: readonly number[] }
-  /** On the connection of a `replicate`: so many entries are on the replica's disk. */
+  /** A replica's acknowledgement, on the connection of its `replicate`: how many entries are on its disk. */
   | { readonly op: "stored"; readonly entries: number };
 
 export interface StoreStatus {
@@ -45,7 +45,7 @@ type Feed = { readonly keep: number } | { readonly entry: Entry };
 interface Follower {
   readonly id: string;
   readonly socket: Socket;
-  /** Entries it has on its disk. */
+  /** How many entries the follower has on its disk. */
   stored: number;
 }
 
@@ -176,7 +176,7 @@ class Store {
 
   // ── Replica ────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Resolves when the primary has said what to keep. */
+  /** Resolves when the primary has reported how many entries to keep. */
   private async follow(id: string, host: string, port: number): Promise<void> {
     if (this.role === "primary") throw new Error("a primary must be stopped first");
     this.upstream?.destroy();
@@ -236,7 +236,7 @@ function send(socket: Socket, message: object): void {
   if (socket.writable) socket.write(`${JSON.stringify(message)}\n`);
 }
 
-/** One request to a store. @throws Error what it answers, or that it does not within `timeoutMs`. */
+/** Sends one request to a store. @throws Error if the store answers with one, or does not answer within `timeoutMs`. */
 export async function askStore<T>(port: number, request: StoreRequest, timeoutMs: number): Promise<T> {
   const socket = connect({ host: "127.0.0.1", port, noDelay: true });
   const signal = AbortSignal.timeout(timeoutMs);

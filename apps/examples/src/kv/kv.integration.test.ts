@@ -19,7 +19,7 @@ describe("the example kv", () => {
     };
 
     const members = [1, 2, 3].map(start);
-    const [serving] = await Promise.all(members.map((member) => member.said(/member (\d) leads/)));
+    const [serving] = await Promise.all(members.map((member) => member.waitForLine(/member (\d) leads/)));
     const leader = Number(serving?.[1]);
     const other = (leader % 3) + 1;
     await put(other, "colour", "blue");
@@ -27,7 +27,7 @@ describe("the example kv", () => {
     for (let at = 0; at < 12; at++) await put(other, `key-${at}`, String(at).repeat(50_000));
     const returned = start(leader);
     members[leader - 1] = returned;
-    await returned.said("installed a snapshot");
+    await returned.waitForLine("installed a snapshot");
 
     // These writes are under way when the members die.
     const late = Array.from({ length: 20 }, async (_, at) => {
@@ -38,7 +38,7 @@ describe("the example kv", () => {
     await Promise.all(members.map((member) => member.end("SIGKILL")));
     await Promise.all(late);
     const restarted = [1, 2, 3].map(start);
-    await Promise.all(restarted.map((member) => member.said(/recovered: state at entry [1-9]/)));
+    await Promise.all(restarted.map((member) => member.waitForLine(/recovered: state at entry [1-9]/)));
     for (const sid of [1, 2, 3])
       for (const [key, body] of written) await expect.poll(() => ask(sid, key)).toEqual({ status: 200, body });
 

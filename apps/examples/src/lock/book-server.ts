@@ -11,12 +11,12 @@
 import { once } from "node:events";
 import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
-import { aborted, messageOf, type Surroundings } from "../support/program.ts";
+import { aborted, messageOf, type ProgramContext } from "../support/program.ts";
 import { Book, StaleTokenError } from "./book.ts";
 
-export interface BookOptions extends Surroundings {
+export interface BookOptions extends ProgramContext {
   readonly file: string;
-  /** 0: any that is free. */
+  /** 0 chooses a free port. */
   readonly port: number;
 }
 

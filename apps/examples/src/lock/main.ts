@@ -16,20 +16,20 @@ A worker writes invoices with ascending numbers, under a lock:
   --work-ms   how long each takes (1000)
   --stall-ms  blocks for this long during its first invoice, to simulate a GC pause (0)`,
   flags: ["file", "port", "book", "invoices", "work-ms", "stall-ms"],
-  async run(words, surroundings) {
-    if (words.first === "book") {
-      words.exactly(1);
-      const port = words.integer("port", 8081);
-      await serveBook({ ...surroundings, file: words.text("file", "invoices.jsonl"), port });
-    } else if (words.first === "worker") {
-      const [, name] = words.exactly(2) as [string, string];
+  async run(args, context) {
+    if (args.first === "book") {
+      args.exactly(1);
+      const port = args.integer("port", 8081);
+      await serveBook({ ...context, file: args.text("file", "invoices.jsonl"), port });
+    } else if (args.first === "worker") {
+      const [, name] = args.exactly(2) as [string, string];
       await runWorker({
-        ...surroundings,
+        ...context,
         name,
-        book: words.text("book", BOOK),
-        invoices: words.integer("invoices", Number.POSITIVE_INFINITY, 1),
-        workMs: words.integer("work-ms", 1000),
-        stallMs: words.integer("stall-ms", 0),
+        book: args.text("book", BOOK),
+        invoices: args.integer("invoices", Number.POSITIVE_INFINITY, 1),
+        workMs: args.integer("work-ms", 1000),
+        stallMs: args.integer("stall-ms", 0),
       });
     } else throw new UsageError("Specify a command: book or worker.");
   },

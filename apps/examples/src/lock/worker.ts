@@ -2,18 +2,18 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, isCoordinationError, type Zxid } from "@rookery/client";
 import { type Lease, Mutex } from "@rookery/recipes";
-import { messageOf, openClient, type Surroundings } from "../support/program.ts";
+import { messageOf, openClient, type ProgramContext } from "../support/program.ts";
 
-export interface WorkerOptions extends Surroundings {
+export interface WorkerOptions extends ProgramContext {
   /** The worker's name, for messages. */
   readonly name: string;
   /** Where the book is, `http://host:port`. */
   readonly book: string;
-  /** How many it writes before it ends. */
+  /** How many invoices the worker writes before it exits. */
   readonly invoices: number;
-  /** How long it holds the lock for one, ms. */
+  /** How long the worker holds the lock for each invoice, in milliseconds. */
   readonly workMs: number;
-  /** How long the whole process pauses in the middle of the first one, ms. */
+  /** How long the process blocks during its first invoice, in milliseconds. */
   readonly stallMs: number;
 }
 
@@ -67,7 +67,7 @@ async function writeInvoice(lease: Lease, options: WorkerOptions): Promise<numbe
   await sleep(workMs, undefined, { signal: AbortSignal.any([signal, lease.signal]) });
   if (stallMs > 0) {
     out(`${name} pauses for ${stallMs} ms.`);
-    standStill(stallMs);
+    blockEventLoop(stallMs);
   }
   // The first safeguard. After a pause the process may not have noticed the loss yet; the fencing token is then the
   // second.
@@ -95,7 +95,7 @@ async function ask(url: string, token: Zxid, request: RequestInit = {}): Promise
   return body;
 }
 
-/** Nothing of this process runs meanwhile: no timer, no heartbeat, no event. */
-function standStill(ms: number): void {
+/** Blocks the process, as a long GC pause would: no timer, heartbeat or event runs meanwhile. */
+function blockEventLoop(ms: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 }

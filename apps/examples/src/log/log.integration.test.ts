@@ -18,7 +18,7 @@ describe("the example log", () => {
     const readers = ["r1", "r2"].map((name) => programs.start(server.connectString, "read", name));
     const writers = names.map((name) => programs.start(server.connectString, ...writing(programs, name)));
     for (const { ended } of writers) expect(await ended).toMatchObject({ code: 0, problems: "" });
-    for (const reader of readers) await reader.said(new RegExp(`^${3 * LINES - 1} `, "m"));
+    for (const reader of readers) await reader.waitForLine(new RegExp(`^${3 * LINES - 1} `, "m"));
     const [first, second] = ["r1", "r2"].map((name) => copyOf(programs, name));
     expect(first).toEqual(second);
     expectAllOnce(first, names);
@@ -28,20 +28,20 @@ describe("the example log", () => {
   it("the log example appends every line once although a writer is killed and restarted", async () => {
     await using server = await startTestServer();
     const reader = programs.start(server.connectString, "read", "r1");
-    const words = writing(programs, "w1");
-    // So slowly that it is killed long before its last line, however busy this process is.
-    const killed = programs.start(server.connectString, ...words, "--every-ms", "100");
-    await killed.said("w1: line 20");
+    const args = writing(programs, "w1");
+    // The writer is so slow that it is killed long before its last line, however busy this process is.
+    const killed = programs.start(server.connectString, ...args, "--every-ms", "100");
+    await killed.waitForLine("w1: line 20");
     await killed.end("SIGKILL");
-    const again = programs.start(server.connectString, ...words);
-    const [, there] = await again.said(/(\d+) lines are in the log/);
+    const again = programs.start(server.connectString, ...args);
+    const [, there] = await again.waitForLine(/(\d+) lines are in the log/);
     expect(Number(there)).toBeGreaterThan(20);
     expect(Number(there)).toBeLessThan(LINES);
     expect((await again.ended).code).toBe(0);
-    await reader.said(`${LINES - 1} w1: line ${LINES - 1}`);
+    await reader.waitForLine(`${LINES - 1} w1: line ${LINES - 1}`);
     expectAllOnce(copyOf(programs, "r1"), ["w1"]);
-    // Once more, and nothing is appended.
-    expect((await programs.start(server.connectString, ...words).ended).code).toBe(0);
+    // A second run appends nothing.
+    expect((await programs.start(server.connectString, ...args).ended).code).toBe(0);
     await using client = await connect(server.connectString);
     expect((await new Log(client, PATH).bounds({ sync: true })).next).toBe(LINES);
   }, 120_000);
@@ -50,15 +50,15 @@ describe("the example log", () => {
     await using server = await startTestServer();
     const killed = programs.start(server.connectString, "read", "r1");
     const writer = programs.start(server.connectString, ...writing(programs, "w1"), "--every-ms", "10");
-    await killed.said("w1: line 10");
+    await killed.waitForLine("w1: line 10");
     await killed.end("SIGKILL");
-    // As a crash in the middle of a line would leave it.
+    // Leave an incomplete line, as a crash would.
     appendFileSync(join(programs.directory, "r1.jsonl"), '{"position":9');
     expect((await writer.ended).code).toBe(0);
     const again = programs.start(server.connectString, "read", "r1");
-    const [, from] = await again.said(/from entry (\d+)/);
+    const [, from] = await again.waitForLine(/from entry (\d+)/);
     expect(Number(from)).toBeGreaterThan(10);
-    await again.said(`${LINES - 1} w1: line ${LINES - 1}`);
+    await again.waitForLine(`${LINES - 1} w1: line ${LINES - 1}`);
     expectAllOnce(copyOf(programs, "r1"), ["w1"]);
   }, 120_000);
 
@@ -69,10 +69,10 @@ describe("the example log", () => {
     const writers = names.map((name) =>
       programs.start(ensemble.connectString, ...writing(programs, name), "--every-ms", "10"),
     );
-    await reader.said("w1: line 10");
+    await reader.waitForLine("w1: line 10");
     await (await ensemble.leader()).kill();
     for (const { ended } of writers) expect(await ended).toMatchObject({ code: 0, problems: "" });
-    await reader.said(new RegExp(`^${2 * LINES - 1} `, "m"));
+    await reader.waitForLine(new RegExp(`^${2 * LINES - 1} `, "m"));
     expectAllOnce(copyOf(programs, "r1"), names);
   }, 120_000);
 
@@ -81,11 +81,11 @@ describe("the example log", () => {
     for (const text of ["one", "two"]) {
       const writer = programs.start(server.connectString, "write", "w1");
       writer.type(`${text}\n`);
-      await writer.said(`w1: ${text}`);
+      await writer.waitForLine(`w1: ${text}`);
       expect(await writer.end("SIGINT")).toMatchObject({ code: 0, problems: "" });
     }
     const reader = programs.start(server.connectString, "read", "r1");
-    await reader.said("1 w1: two");
+    await reader.waitForLine("1 w1: two");
     expect(copyOf(programs, "r1").map(({ text }) => text)).toEqual(["one", "two"]);
   });
 
@@ -96,7 +96,7 @@ describe("the example log", () => {
     const append = (count: number) => log.appendAll(Array.from({ length: count }, () => ({ writer: "w1", text: "x" })));
     await append(3);
     const reader = programs.start(server.connectString, "read", "r1");
-    await reader.said("2 w1: x");
+    await reader.waitForLine("2 w1: x");
     await reader.end("SIGKILL");
     await append(7);
     await log.truncateBefore(8);
@@ -104,7 +104,7 @@ describe("the example log", () => {
     expect(refused.code).toBe(1);
     expect(refused.output).toContain("entries 3 to 7 have been removed");
     expect(refused.problems).toContain("Use --skip-removed to continue without them.");
-    await programs.start(server.connectString, "read", "r1", "--skip-removed").said("9 w1: x");
+    await programs.start(server.connectString, "read", "r1", "--skip-removed").waitForLine("9 w1: x");
     expect(copyOf(programs, "r1").map(({ position }) => position)).toEqual([0, 1, 2, 8, 9]);
   }, 120_000);
 
@@ -118,10 +118,10 @@ describe("the example log", () => {
 
   it("the log example refuses to continue a writer with a different input file", async () => {
     await using server = await startTestServer();
-    const words = writing(programs, "w1");
-    await programs.start(server.connectString, ...words).ended;
+    const args = writing(programs, "w1");
+    await programs.start(server.connectString, ...args).ended;
     writeFileSync(join(programs.directory, "w1.txt"), "another\n");
-    const { code, problems } = await programs.start(server.connectString, ...words).ended;
+    const { code, problems } = await programs.start(server.connectString, ...args).ended;
     expect(code).toBe(1);
     expect(problems).toContain(`w1.txt has 1 line, and ${LINES} of w1 are in the log`);
   });
@@ -134,7 +134,7 @@ describe("the example log", () => {
   });
 });
 
-/** The words that start a writer of a file of its own. */
+/** The arguments that start a writer with its own input file. */
 function writing({ directory }: Programs, name: string): string[] {
   const file = join(directory, `${name}.txt`);
   writeFileSync(file, Array.from({ length: LINES }, (_, index) => `line ${index}\n`).join(""));

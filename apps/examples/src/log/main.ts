@@ -13,15 +13,15 @@ await runProgram({
          --skip-removed: continue even if entries were removed before they were copied`,
   flags: ["file", "every-ms", "keep", "copy"],
   switches: ["skip-removed"],
-  async run(words, surroundings) {
-    if (words.first !== "write" && words.first !== "read") throw new UsageError("Specify a command: write or read.");
-    const [, name] = words.exactly(2) as [string, string];
-    if (words.first === "read") {
-      const copy = words.text("copy", `${name}.jsonl`);
-      return runReader({ ...surroundings, name, copy, skipRemoved: words.has("skip-removed") });
+  async run(args, context) {
+    if (args.first !== "write" && args.first !== "read") throw new UsageError("Specify a command: write or read.");
+    const [, name] = args.exactly(2) as [string, string];
+    if (args.first === "read") {
+      const copy = args.text("copy", `${name}.jsonl`);
+      return runReader({ ...context, name, copy, skipRemoved: args.has("skip-removed") });
     }
-    const keep = words.text("keep") === undefined ? undefined : words.integer("keep", 0);
-    const everyMs = words.integer("every-ms", 0);
-    return runWriter({ ...surroundings, name, file: words.text("file"), everyMs, keep });
+    const keep = args.text("keep") === undefined ? undefined : args.integer("keep", 0);
+    const everyMs = args.integer("every-ms", 0);
+    return runWriter({ ...context, name, file: args.text("file"), everyMs, keep });
   },
 });

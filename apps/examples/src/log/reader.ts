@@ -4,10 +4,10 @@
  */
 import { Log, LogTruncatedError } from "@rookery/recipes";
 import { LineFile } from "../support/line-file.ts";
-import { openClient, type Surroundings } from "../support/program.ts";
+import { openClient, type ProgramContext } from "../support/program.ts";
 import { type Line, PATH } from "./entry.ts";
 
-export interface ReaderOptions extends Surroundings {
+export interface ReaderOptions extends ProgramContext {
   readonly name: string;
   /** The file of the copy; one process at a time. */
   readonly copy: string;
@@ -19,7 +19,7 @@ interface CopiedLine extends Line {
   readonly position: number;
 }
 
-/** Until `signal` is aborted. */
+/** Runs until `signal` is aborted. */
 export async function runReader(options: ReaderOptions): Promise<void> {
   const { name, copy, skipRemoved, signal, out } = options;
   await using client = await openClient(options);

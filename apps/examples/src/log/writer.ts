@@ -9,10 +9,10 @@ import { createReadStream } from "node:fs";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Log } from "@rookery/recipes";
-import { messageOf, openClient, type Surroundings } from "../support/program.ts";
+import { messageOf, openClient, type ProgramContext } from "../support/program.ts";
 import { type Line, PATH } from "./entry.ts";
 
-export interface WriterOptions extends Surroundings {
+export interface WriterOptions extends ProgramContext {
   /** The writer's name. It is kept across restarts, and used by one process at a time. */
   readonly name: string;
   /**
@@ -20,9 +20,9 @@ export interface WriterOptions extends Surroundings {
    * after the last one appended.
    */
   readonly file: string | undefined;
-  /** Waits so long after each line, ms. */
+  /** The pause after each line, in milliseconds. */
   readonly everyMs: number;
-  /** At least so many of the newest entries stay, and older ones may go. Undefined: all stay. */
+  /** The minimum number of newest entries that are kept. Undefined keeps all. */
   readonly keep: number | undefined;
 }
 

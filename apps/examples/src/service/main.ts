@@ -7,8 +7,8 @@ await runProgram({
 
 Processes jobs until it is stopped. One process is the leader, and produces the jobs.`,
   flags: [],
-  async run(words, surroundings) {
-    const [name] = words.exactly(1) as [string];
-    await runService({ ...surroundings, name });
+  async run(args, context) {
+    const [name] = args.exactly(1) as [string];
+    await runService({ ...context, name });
   },
 });

@@ -36,8 +36,8 @@ describe("the example service", () => {
     async (state) => {
       await using server = await startTestServer();
       const program = programs.start(server.connectString, "anna");
-      await program.said("anna leads");
-      const [, job] = await program.said(/anna works on job (\d+)/);
+      await program.waitForLine("anna leads");
+      const [, job] = await program.waitForLine(/anna works on job (\d+)/);
       await STATES[state]?.(server);
       const { code, problems, output } = await endOf(program);
       expect({ code, problems }).toEqual({ code: 0, problems: "" });
@@ -54,7 +54,7 @@ describe("the example service", () => {
       await using zk = await connect(server.connectString);
       await zk.create("/examples/service/config/everyMs", "60000", { parents: true });
       const leader = programs.start(server.connectString, "anna");
-      await leader.said("anna completed job 1");
+      await leader.waitForLine("anna completed job 1");
       const program = programs.start(server.connectString, "ben");
       await expect.poll(async () => (await zk.getChildren("/examples/service/leader")).children.length).toBe(2);
       await STATES[state]?.(server);
@@ -84,17 +84,17 @@ describe("the example service", () => {
     async () => {
       await using server = await startTestServer();
       const anna = programs.start(server.connectString, "anna");
-      await anna.said("anna leads");
+      await anna.waitForLine("anna leads");
       const ben = programs.start(server.connectString, "ben");
-      await ben.said("completed job");
+      await ben.waitForLine("completed job");
       await anna.end("SIGKILL");
-      await ben.said("ben leads");
+      await ben.waitForLine("ben leads");
       await server.kill();
       await server.start();
       await using zk = await connect(server.connectString);
       await zk.create("/examples/service/config/workers", "5", { parents: true });
-      await ben.said("ben has 5 workers now");
-      await ben.said("completed job");
+      await ben.waitForLine("ben has 5 workers now");
+      await ben.waitForLine("completed job");
       await zk.create("/examples/service/config/everyMs", "60000");
       await expect.poll(async () => (await zk.getChildren("/examples/service/jobs")).children).toEqual([]);
       const { output } = await endOf(ben);

@@ -13,7 +13,7 @@ import {
   Queue,
   setting,
 } from "@rookery/recipes";
-import { openClient, type Surroundings } from "../support/program.ts";
+import { openClient, type ProgramContext } from "../support/program.ts";
 import { runTogether } from "./together.ts";
 
 const ROOT = "/examples/service";
@@ -27,9 +27,9 @@ interface Job {
   readonly number: number;
 }
 
-export async function runService({ name, ...surroundings }: Surroundings & { readonly name: string }): Promise<void> {
-  const { signal, out } = surroundings;
-  await using zk = await openClient(surroundings);
+export async function runService({ name, ...context }: ProgramContext & { readonly name: string }): Promise<void> {
+  const { signal, out } = context;
+  await using zk = await openClient(context);
   await using config = new Config(zk, `${ROOT}/config`, { schema });
   await config.ready({ signal });
   const jobs = new Queue(zk, `${ROOT}/jobs`, { codec: jsonCodec<Job>() });

@@ -9,8 +9,8 @@ Connects, creates, reads, writes, watches, deletes and disconnects, and prints t
   --stay   then keeps an ephemeral znode until it is interrupted, and reports session state changes`,
   flags: [],
   switches: ["stay"],
-  async run(words, surroundings) {
-    words.exactly(0);
-    await runSession({ ...surroundings, stay: words.has("stay") });
+  async run(args, context) {
+    args.exactly(0);
+    await runSession({ ...context, stay: args.has("stay") });
   },
 });

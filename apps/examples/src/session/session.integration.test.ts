@@ -27,14 +27,14 @@ describe("the example session", () => {
   it("the session example keeps its session and its ephemeral znode when its server dies", async () => {
     await using ensemble = await startTestEnsemble({ servers: 3 });
     const program = programs.start(ensemble.connectString, "--stay");
-    const [, session] = await program.said(/granted session (0x[0-9a-f]+)/);
+    const [, session] = await program.waitForLine(/granted session (0x[0-9a-f]+)/);
     const id = BigInt(session as string);
-    await program.said("exists for as long as this session");
+    await program.waitForLine("exists for as long as this session");
     const server = ensemble.servers.find(({ sessions }) => sessions.includes(id));
     await server?.kill();
-    await program.said("connection lost: reconnecting");
-    await program.said(`session ${session}`);
-    await program.said("The znode is still there.");
+    await program.waitForLine("connection lost: reconnecting");
+    await program.waitForLine(`session ${session}`);
+    await program.waitForLine("The znode is still there.");
     const { code, output } = await program.end("SIGTERM");
     expect(code).toBe(0);
     expect(output).toContain("Disconnected");
@@ -43,17 +43,17 @@ describe("the example session", () => {
   it("the session example reports the expiry of its session, and continues in a new one", async () => {
     await using server = await startTestServer();
     const program = programs.start(server.connectString, "--stay");
-    const [, session] = await program.said(/granted session (0x[0-9a-f]+)/);
-    await program.said("exists for as long as this session");
+    const [, session] = await program.waitForLine(/granted session (0x[0-9a-f]+)/);
+    await program.waitForLine("exists for as long as this session");
     await server.expireSession(BigInt(session as string));
-    await program.said("session expired: opening a new one");
-    await program.said("The znode was deleted with its session.");
+    await program.waitForLine("session expired: opening a new one");
+    await program.waitForLine("The znode was deleted with its session.");
   });
 
   it("the session example loses its session after the timeout when it is killed", async () => {
     await using server = await startTestServer();
     const program = programs.start(server.connectString, "--stay");
-    const [, path] = await program.said(/(\/\S+) exists for as long as this session/);
+    const [, path] = await program.waitForLine(/(\/\S+) exists for as long as this session/);
     await using observer = await connect(server.connectString);
     await using watch = await observer.watch(path as string);
     await program.end("SIGKILL");

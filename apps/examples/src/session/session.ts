@@ -1,4 +1,4 @@
-/** The steps. Each does one thing that programs do with a session, and says what came of it. */
+/** The steps of the example. Each does one thing that programs do with a session, and prints the result. */
 import {
   type Client,
   formatSessionId,
@@ -7,9 +7,9 @@ import {
   type NodeEvent,
   type Watch,
 } from "@rookery/client";
-import { aborted, openClient, type Surroundings } from "../support/program.ts";
+import { aborted, openClient, type ProgramContext } from "../support/program.ts";
 
-export interface SessionOptions extends Surroundings {
+export interface SessionOptions extends ProgramContext {
   /** Keeps an ephemeral znode after the last step, until `signal` is aborted. */
   readonly stay: boolean;
 }
@@ -38,7 +38,7 @@ export async function runSession(options: SessionOptions): Promise<void> {
   out(`${options.stay ? "10" : "9"}. Disconnected: session ${name} is closed.`);
 }
 
-async function changes(client: Client, path: string, { signal, out }: Surroundings): Promise<void> {
+async function changes(client: Client, path: string, { signal, out }: ProgramContext): Promise<void> {
   out(`2. Create ${path}.`);
   const { stat } = await client.create(path, "good morning", { signal });
   out(`   Created at zxid ${formatZxid(stat.czxid)}, at version ${stat.version}.`);
@@ -74,7 +74,7 @@ async function changes(client: Client, path: string, { signal, out }: Surroundin
 }
 
 /** What a session leaves behind, seen by another one. */
-async function ephemerals(client: Client, path: string, options: Surroundings): Promise<void> {
+async function ephemerals(client: Client, path: string, options: ProgramContext): Promise<void> {
   const { signal, out } = options;
   out("8. Create an ephemeral znode in another session, and close that session.");
   await using watch = await client.watch(path, { signal });
@@ -88,7 +88,7 @@ async function ephemerals(client: Client, path: string, options: Surroundings): 
   out(`   It was removed with its session: ${(await next(watch)).type}.`);
 }
 
-async function stay(client: Client, path: string, { signal, out }: Surroundings): Promise<void> {
+async function stay(client: Client, path: string, { signal, out }: ProgramContext): Promise<void> {
   await client.create(path, "I am here", { mode: "ephemeral", signal });
   out(`9. ${path} exists for as long as this session. Press Ctrl+C to close it, or kill a server, or this process.`);
   client.events.on("state", async (state) => {

@@ -15,11 +15,11 @@ export interface StartedProgram {
   /**
    * Resolves with the next matching line of output after the previous match. Rejects if the process ends without one.
    */
-  said(pattern: string | RegExp): Promise<RegExpExecArray>;
-  /** Everything so far. */
+  waitForLine(pattern: string | RegExp): Promise<RegExpExecArray>;
+  /** All output so far. */
   readonly output: string;
   type(text: string): void;
-  /** Lets the process stand still, as when its machine sleeps, until `resume`. */
+  /** Pauses the process until `resume`, as if its machine were suspended. */
   pause(): void;
   resume(): void;
   /** Sends a signal, and resolves when the process is gone. Rejects if it was gone before. */
@@ -34,9 +34,9 @@ export interface Ended {
 }
 
 export interface Programs {
-  /** For the files of one test. */
+  /** A temporary directory for the files of one test. */
   readonly directory: string;
-  start(connectString: string, ...words: readonly string[]): StartedProgram;
+  start(connectString: string, ...args: readonly string[]): StartedProgram;
 }
 
 /** The program of the scenario `name`. Whatever a test has started is ended after it. */
@@ -63,10 +63,10 @@ export function usePrograms(name: string): Programs {
     get directory() {
       return directory;
     },
-    start(connectString, ...words) {
-      const child = start([process.execPath, program, ...words], { cwd: directory, env: { ROOKERY: connectString } });
+    start(connectString, ...args) {
+      const child = start([process.execPath, program, ...args], { cwd: directory, env: { ROOKERY: connectString } });
       children.push(child);
-      onTestFailed(() => console.error(`${name} ${words.join(" ")} said:\n${child.output}`));
+      onTestFailed(() => console.error(`${name} ${args.join(" ")} said:\n${child.output}`));
       const ended = child.ended.then(({ code, stdout, stderr }) => ({ code, output: stdout, problems: stderr }));
       return {
         ended,
@@ -81,7 +81,7 @@ export function usePrograms(name: string): Programs {
           return ended;
         },
         // Some tests have more time than the default.
-        said: (what) => child.waitFor(what, { line: true, timeoutMs: 600_000 }),
+        waitForLine: (what) => child.waitFor(what, { line: true, timeoutMs: 600_000 }),
       };
     },
   };

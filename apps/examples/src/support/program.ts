@@ -2,8 +2,8 @@
 import { parseArgs } from "node:util";
 import { type Client, connect, formatSessionId, isCoordinationError, type SessionState } from "@rookery/client";
 
-/** What a program runs in. */
-export interface Surroundings {
+/** The settings and services that every program gets. */
+export interface ProgramContext {
   /** The servers, `host:port,host:port/chroot`. */
   readonly connectString: string;
   /** The requested session timeout in milliseconds. The servers clamp it to their own bounds. */
@@ -19,9 +19,9 @@ export interface Program {
   readonly usage: string;
   /** Names of the flags that take a value; `--servers`, `--session-timeout-ms` and `--help` are understood by all. */
   readonly flags: readonly string[];
-  /** Names of those that take none. */
+  /** Names of the flags that take no value. */
   readonly switches?: readonly string[];
-  run(words: Words, surroundings: Surroundings): Promise<void>;
+  run(args: Arguments, context: ProgramContext): Promise<void>;
 }
 
 /** The command line is invalid. */
@@ -30,27 +30,27 @@ export class UsageError extends Error {
 }
 
 /** The parsed command-line arguments. */
-export class Words {
-  private readonly words: readonly string[];
+export class Arguments {
+  private readonly args: readonly string[];
   private readonly flags: Readonly<Record<string, string | boolean | undefined>>;
 
-  constructor(words: readonly string[], flags: Readonly<Record<string, string | boolean | undefined>>) {
-    this.words = words;
+  constructor(args: readonly string[], flags: Readonly<Record<string, string | boolean | undefined>>) {
+    this.args = args;
     this.flags = flags;
   }
 
   /** The positional arguments, of which there must be exactly `count`. */
   exactly(count: number): string[] {
-    if (this.words.length === count) return [...this.words];
-    throw new UsageError(`Wrong number of arguments: expected ${count}, got ${this.words.length}.`);
+    if (this.args.length === count) return [...this.args];
+    throw new UsageError(`Wrong number of arguments: expected ${count}, got ${this.args.length}.`);
   }
 
   get first(): string | undefined {
-    return this.words[0];
+    return this.args[0];
   }
 
   all(): string[] {
-    return [...this.words];
+    return [...this.args];
   }
 
   has(name: string): boolean {
@@ -97,14 +97,14 @@ export async function runProgram({ usage, flags, switches = [], run }: Program):
   };
   process.on("SIGINT", onSignal).on("SIGTERM", onSignal);
   try {
-    const words = parse(flags, switches);
-    if (words.has("help")) {
+    const args = parse(flags, switches);
+    if (args.has("help")) {
       process.stdout.write(`${usage}\n${USAGE_OF_ALL}\n`);
       return;
     }
-    await run(words, {
-      connectString: words.text("servers", process.env.ROOKERY || SERVERS),
-      sessionTimeoutMs: words.integer("session-timeout-ms", SESSION_TIMEOUT_MS, 1),
+    await run(args, {
+      connectString: args.text("servers", process.env.ROOKERY || SERVERS),
+      sessionTimeoutMs: args.integer("session-timeout-ms", SESSION_TIMEOUT_MS, 1),
       signal: stopping.signal,
       out: (line) => process.stdout.write(`${line}\n`),
     });
@@ -117,7 +117,7 @@ export async function runProgram({ usage, flags, switches = [], run }: Program):
   }
 }
 
-function parse(flags: readonly string[], switches: readonly string[]): Words {
+function parse(flags: readonly string[], switches: readonly string[]): Arguments {
   const valued = ["servers", "session-timeout-ms", ...flags].map((name) => [name, { type: "string" as const }]);
   const bare = ["help", ...switches].map((name) => [name, { type: "boolean" as const }]);
   try {
@@ -125,7 +125,7 @@ function parse(flags: readonly string[], switches: readonly string[]): Words {
       options: Object.fromEntries([...valued, ...bare]),
       allowPositionals: true,
     });
-    return new Words(positionals, values as Record<string, string | boolean>);
+    return new Arguments(positionals, values as Record<string, string | boolean>);
   } catch (error) {
     throw new UsageError(messageOf(error));
   }
@@ -141,7 +141,7 @@ export function messageOf(error: unknown): string {
 }
 
 /** Opens a session, and prints its state changes. */
-export async function openClient({ connectString, sessionTimeoutMs, signal, out }: Surroundings): Promise<Client> {
+export async function openClient({ connectString, sessionTimeoutMs, signal, out }: ProgramContext): Promise<Client> {
   let client: Client;
   try {
     client = await connect(connectString, { sessionTimeoutMs, connectTimeoutMs: CONNECT_TIMEOUT_MS, signal });

@@ -15,30 +15,30 @@ await runProgram({
 
 Adds a job, runs it under a lock, and prints the OpenTelemetry spans of each attempt. The first attempt fails.`,
   flags: [],
-  async run(words, surroundings) {
-    words.exactly(0);
+  async run(args, context) {
+    args.exactly(0);
     // A service would use an OTLP exporter here.
     const exporter = new InMemorySpanExporter();
     instrument(new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }).getTracer("rookery"));
 
-    await using zk = await openClient(surroundings);
+    await using zk = await openClient(context);
     const jobs = new JobQueue(zk, "/examples/tracing/jobs", { codec: textCodec });
     const mutex = new Mutex(zk, "/examples/tracing/lock");
     const done = new AbortController();
     jobs.events.on("completed", () => done.abort());
-    jobs.events.on("failed", ({ error }) => surroundings.out(`The job failed: ${error}`));
+    jobs.events.on("failed", ({ error }) => context.out(`The job failed: ${error}`));
     await jobs.add("a report", { jobId: "report" });
     await jobs.consume(
       async (_, { attempt, signal }) => {
         if (attempt === 1) throw new Error("the printer is out of paper");
         await mutex.withLock(() => zk.exists("/"), { signal });
       },
-      { signal: AbortSignal.any([done.signal, surroundings.signal]), failurePauseMs: 10 },
+      { signal: AbortSignal.any([done.signal, context.signal]), failurePauseMs: 10 },
     );
 
     const spans = exporter.getFinishedSpans();
     for (const job of spans.filter(({ name }) => name.startsWith("process ")))
-      for (const line of linesOf(job, spans)) surroundings.out(line);
+      for (const line of linesOf(job, spans)) context.out(line);
   },
 });
 

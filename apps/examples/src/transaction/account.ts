@@ -32,7 +32,7 @@ export class Account implements Disposable {
     if (lines.length === 0) this.add({ opened: opening });
   }
 
-  /** Without what is only prepared. */
+  /** The balance, without transfers that are only prepared. */
   get balance(): number {
     return this.total;
   }
@@ -44,12 +44,12 @@ export class Account implements Disposable {
     return available;
   }
 
-  /** Ids of what is prepared and not decided. */
+  /** The ids of the transfers that are prepared and not decided. */
   get pending(): readonly string[] {
     return [...this.prepared.keys()];
   }
 
-  /** @throws Error if there is not enough: then nothing is prepared. */
+  /** @throws Error if the available balance is too low. Nothing is prepared then. */
   prepare(id: string, amount: number): void {
     if (this.prepared.has(id)) return;
     if (amount < 0 && this.available < -amount)

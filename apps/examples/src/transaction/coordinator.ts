@@ -1,10 +1,10 @@
 /** Runs transfers to completion, and recovers those whose coordinator has died. */
 import { isCoordinationError } from "@rookery/client";
 import { TransactionCoordinator, type TransactionStatus } from "@rookery/recipes";
-import { aborted, openClient, type Surroundings } from "../support/program.ts";
+import { aborted, openClient, type ProgramContext } from "../support/program.ts";
 import { decodeTransfer, encodeTransfer, PATH, type Transfer } from "./transfer.ts";
 
-export interface TransferOptions extends Surroundings, Transfer {
+export interface TransferOptions extends ProgramContext, Transfer {
   /** A transfer that is undecided for this many milliseconds is aborted. */
   readonly decisionTimeoutMs: number;
   /** Stops after the transfer is begun, or decided, until `signal` is aborted. That gives time to kill the process. */
@@ -14,19 +14,19 @@ export interface TransferOptions extends Surroundings, Transfer {
 /** How long to wait for accounts to carry out a decision, in milliseconds. */
 const COMPLETE_MS = 5_000;
 
-/** @throws Error if the transfer was called off. */
+/** @throws Error if the transfer was aborted. */
 export async function transfer(options: TransferOptions): Promise<void> {
   const { from, to, amount, decisionTimeoutMs, hold, signal, out } = options;
   await using client = await openClient(options);
   const coordinator = new TransactionCoordinator(client, PATH, { decisionTimeoutMs });
   const id = await coordinator.begin([from, to], { data: encodeTransfer({ from, to, amount }), signal });
   out(`${id}: begun: ${amount} from ${from} to ${to}.`);
-  if (hold === "begun") return await holdHere(options);
+  if (hold === "begun") return await pauseForKill(options);
 
   const decision = await coordinator.decide(id, { signal });
   const { votes } = await coordinator.status(id, { signal });
   out(`${id}: ${decision}. The votes: ${[from, to].map((name) => `${name} ${votes.get(name) ?? "none"}`).join(", ")}.`);
-  if (hold === "decided") return await holdHere(options);
+  if (hold === "decided") return await pauseForKill(options);
 
   try {
     await coordinator.complete(id, { signal, timeoutMs: COMPLETE_MS });
@@ -38,13 +38,13 @@ export async function transfer(options: TransferOptions): Promise<void> {
   out(`${id}: ${amount} went from ${from} to ${to}.`);
 }
 
-async function holdHere({ signal, out }: TransferOptions): Promise<void> {
+async function pauseForKill({ signal, out }: TransferOptions): Promise<void> {
   out("Holding here. Kill this process, and see how the transfer recovers.");
   await aborted(signal);
 }
 
-export interface RecoverOptions extends Surroundings {
-  /** What is finished is kept for so long, ms. */
+export interface RecoverOptions extends ProgramContext {
+  /** How long finished transfers are kept, in milliseconds. */
   readonly keepMs: number;
 }
 
@@ -57,7 +57,7 @@ export async function recover(options: RecoverOptions): Promise<void> {
   if (Object.values(found).every((ids) => ids.length === 0)) out("There is nothing to recover.");
 }
 
-export async function list(options: Surroundings): Promise<void> {
+export async function list(options: ProgramContext): Promise<void> {
   const { signal, out } = options;
   await using client = await openClient(options);
   const all = await new TransactionCoordinator(client, PATH).list({ signal });

@@ -1,13 +1,13 @@
 /** Keeps an account, and takes part in the transfers that name it. */
 import { Mutex, type ParticipantTransaction, TransactionParticipant } from "@rookery/recipes";
-import { aborted, messageOf, openClient, type Surroundings } from "../support/program.ts";
+import { aborted, messageOf, openClient, type ProgramContext } from "../support/program.ts";
 import { Account } from "./account.ts";
 import { decodeTransfer, PATH } from "./transfer.ts";
 
-export interface KeeperOptions extends Surroundings {
+export interface KeeperOptions extends ProgramContext {
   readonly name: string;
   readonly file: string;
-  /** What a new account begins with. */
+  /** The opening balance of a new account. */
   readonly opening: number;
 }
 

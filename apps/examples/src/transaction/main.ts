@@ -15,30 +15,30 @@ await runProgram({
   recover   decides and cleans up the transfers of crashed coordinators; retains finished ones for MS (60000)
   list      shows the transfers in progress`,
   flags: ["file", "opening", "hold", "decision-timeout-ms", "keep-ms"],
-  async run(words, surroundings) {
-    switch (words.first) {
+  async run(args, context) {
+    switch (args.first) {
       case "account": {
-        const [, name] = words.exactly(2) as [string, string];
-        const file = words.text("file", `${name}.jsonl`);
-        return keepAccount({ ...surroundings, name, file, opening: words.integer("opening", 100) });
+        const [, name] = args.exactly(2) as [string, string];
+        const file = args.text("file", `${name}.jsonl`);
+        return keepAccount({ ...context, name, file, opening: args.integer("opening", 100) });
       }
       case "transfer": {
-        const [, from, to, text] = words.exactly(4) as [string, string, string, string];
+        const [, from, to, text] = args.exactly(4) as [string, string, string, string];
         const amount = Number(text);
         if (!Number.isSafeInteger(amount) || amount < 1) throw new UsageError(`${text} is not a positive integer.`);
         if (from === to) throw new UsageError("A transfer is between two accounts.");
-        const hold = words.text("hold");
+        const hold = args.text("hold");
         if (hold !== undefined && hold !== "begun" && hold !== "decided")
           throw new UsageError(`--hold is ${hold}: it must be begun or decided.`);
-        const decisionTimeoutMs = words.integer("decision-timeout-ms", 10_000, 1);
-        return transfer({ ...surroundings, from, to, amount, hold, decisionTimeoutMs });
+        const decisionTimeoutMs = args.integer("decision-timeout-ms", 10_000, 1);
+        return transfer({ ...context, from, to, amount, hold, decisionTimeoutMs });
       }
       case "recover":
-        words.exactly(1);
-        return recover({ ...surroundings, keepMs: words.integer("keep-ms", 60_000) });
+        args.exactly(1);
+        return recover({ ...context, keepMs: args.integer("keep-ms", 60_000) });
       case "list":
-        words.exactly(1);
-        return list(surroundings);
+        args.exactly(1);
+        return list(context);
       default:
         throw new UsageError("Specify a command: account, transfer, recover or list.");
     }

@@ -27,16 +27,16 @@ describe("the example transaction", () => {
     expect(code).toBe(1);
     expect(output).toContain("anna abort");
     expect(problems).toContain("aborted: no account has changed");
-    await anna.said("101 exceeds the available balance of 100");
+    await anna.waitForLine("101 exceeds the available balance of 100");
     expect(balances(programs)).toEqual({ anna: 100, ben: 100, pending: [] });
   }, 120_000);
 
   it("a transfer cannot spend an amount that an undecided transfer has reserved", async () => {
     await using server = await startTestServer();
     const [anna] = await keepBoth(programs, server.connectString, "ben");
-    const words = ["--hold", "begun", "--decision-timeout-ms", "600000"];
-    programs.start(server.connectString, "transfer", "anna", "cleo", "60", ...words);
-    await anna.said("holds 100, of which 40 can be spent");
+    const args = ["--hold", "begun", "--decision-timeout-ms", "600000"];
+    programs.start(server.connectString, "transfer", "anna", "cleo", "60", ...args);
+    await anna.waitForLine("holds 100, of which 40 can be spent");
     expect((await programs.start(server.connectString, "transfer", "anna", "ben", "60").ended).code).toBe(1);
     expect((await programs.start(server.connectString, "transfer", "anna", "ben", "40").ended).code).toBe(0);
     expect(balances(programs)).toMatchObject({ anna: 60, ben: 140 });
@@ -45,15 +45,15 @@ describe("the example transaction", () => {
   it("a transfer is recovered by another process if its coordinator is killed between the votes and the decision", async () => {
     await using server = await startTestServer();
     const both = await keepBoth(programs, server.connectString);
-    const words = ["--hold", "begun", "--decision-timeout-ms", "600000"];
-    const coordinator = programs.start(server.connectString, "transfer", "anna", "ben", "30", ...words);
-    for (const account of both) await account.said("is prepared");
+    const args = ["--hold", "begun", "--decision-timeout-ms", "600000"];
+    const coordinator = programs.start(server.connectString, "transfer", "anna", "ben", "30", ...args);
+    for (const account of both) await account.waitForLine("is prepared");
     await coordinator.end("SIGKILL");
     expect(balances(programs)).toMatchObject({ anna: 100, ben: 100 });
     await untilBothVoted(programs, server.connectString);
     const { output } = await programs.start(server.connectString, "recover").ended;
     expect(output).toMatch(/: committed\.$/m);
-    for (const account of both) await account.said("done");
+    for (const account of both) await account.waitForLine("done");
     expect(balances(programs)).toEqual({ anna: 70, ben: 130, pending: [] });
     const again = await programs.start(server.connectString, "recover", "--keep-ms", "0").ended;
     expect(again.output).toMatch(/: (forgotten|unfinished)\.$/m);
@@ -62,22 +62,22 @@ describe("the example transaction", () => {
   it("a transfer is decided by the accounts when it times out and no process recovers it", async () => {
     await using server = await startTestServer();
     const both = await keepBoth(programs, server.connectString);
-    const words = ["--hold", "begun", "--decision-timeout-ms", "4000"];
-    const coordinator = programs.start(server.connectString, "transfer", "anna", "ben", "30", ...words);
-    await coordinator.said("begun");
+    const args = ["--hold", "begun", "--decision-timeout-ms", "4000"];
+    const coordinator = programs.start(server.connectString, "transfer", "anna", "ben", "30", ...args);
+    await coordinator.waitForLine("begun");
     await coordinator.end("SIGKILL");
-    for (const account of both) await account.said("done");
+    for (const account of both) await account.waitForLine("done");
     expect(balances(programs)).toEqual({ anna: 70, ben: 130, pending: [] });
   }, 120_000);
 
   it("a transfer is aborted if it times out before one account votes, and the other's reservation is released", async () => {
     await using server = await startTestServer();
     const anna = await keep(programs, server.connectString, "anna");
-    const words = ["--hold", "begun", "--decision-timeout-ms", "4000"];
-    const coordinator = programs.start(server.connectString, "transfer", "anna", "ben", "30", ...words);
-    await coordinator.said("begun");
+    const args = ["--hold", "begun", "--decision-timeout-ms", "4000"];
+    const coordinator = programs.start(server.connectString, "transfer", "anna", "ben", "30", ...args);
+    await coordinator.waitForLine("begun");
     await coordinator.end("SIGKILL");
-    await anna.said("aborted; holds 100, of which 100 can be spent");
+    await anna.waitForLine("aborted; holds 100, of which 100 can be spent");
     // A participant that starts later learns the outcome, and changes nothing.
     await keep(programs, server.connectString, "ben");
     expect(balances(programs)).toEqual({ anna: 100, ben: 100, pending: [] });
@@ -86,31 +86,31 @@ describe("the example transaction", () => {
   it("a transfer is carried out once by an account that was killed after its vote", async () => {
     await using server = await startTestServer();
     const [anna, ben] = await keepBoth(programs, server.connectString);
-    const words = ["--hold", "begun", "--decision-timeout-ms", "600000"];
-    programs.start(server.connectString, "transfer", "anna", "ben", "30", ...words);
-    await ben.said("is prepared");
+    const args = ["--hold", "begun", "--decision-timeout-ms", "600000"];
+    programs.start(server.connectString, "transfer", "anna", "ben", "30", ...args);
+    await ben.waitForLine("is prepared");
     await untilBothVoted(programs, server.connectString);
     await ben.end("SIGKILL");
     await programs.start(server.connectString, "recover").ended;
     expect(balances(programs)).toMatchObject({ ben: 100 });
     const again = programs.start(server.connectString, "account", "ben");
-    await again.said(/which holds 100\. Not decided yet/);
-    await again.said("done; holds 130");
-    await anna.said("done; holds 70");
+    await again.waitForLine(/which holds 100\. Not decided yet/);
+    await again.waitForLine("done; holds 130");
+    await anna.waitForLine("done; holds 70");
     expect(balances(programs)).toMatchObject({ anna: 70, ben: 130 });
   }, 120_000);
 
   it("a transfer completes although the ensemble's leader dies during it", async () => {
     await using ensemble = await startTestEnsemble({ servers: 3 });
     const both = await keepBoth(programs, ensemble.connectString);
-    const words = ["--hold", "begun", "--decision-timeout-ms", "600000"];
-    const coordinator = programs.start(ensemble.connectString, "transfer", "anna", "ben", "30", ...words);
-    for (const account of both) await account.said("is prepared");
+    const args = ["--hold", "begun", "--decision-timeout-ms", "600000"];
+    const coordinator = programs.start(ensemble.connectString, "transfer", "anna", "ben", "30", ...args);
+    for (const account of both) await account.waitForLine("is prepared");
     await untilBothVoted(programs, ensemble.connectString);
     await (await ensemble.leader()).kill();
     await coordinator.end("SIGKILL");
     await programs.start(ensemble.connectString, "recover").ended;
-    for (const account of both) await account.said("done");
+    for (const account of both) await account.waitForLine("done");
     expect(balances(programs)).toEqual({ anna: 70, ben: 130, pending: [] });
   }, 120_000);
 
@@ -118,16 +118,16 @@ describe("the example transaction", () => {
     await using server = await startTestServer();
     const first = await keep(programs, server.connectString, "anna");
     const second = programs.start(server.connectString, "account", "anna");
-    await second.said("waiting for the lock on");
+    await second.waitForLine("waiting for the lock on");
     expect(second.output).not.toContain("keeping");
     expect(await first.end("SIGTERM")).toMatchObject({ code: 0, problems: "" });
-    await second.said("keeping anna.jsonl");
+    await second.waitForLine("keeping anna.jsonl");
   }, 120_000);
 });
 
 async function keep(programs: Programs, connectString: string, name: string) {
   const account = programs.start(connectString, "account", name);
-  await account.said("keeping");
+  await account.waitForLine("keeping");
   return account;
 }
 

@@ -29,7 +29,7 @@ export interface Request<T> {
   readonly record: unknown;
   readonly read: (input: JuteReader) => T;
   /** An error code that is a normal answer, such as NONODE for `exists`. The call then resolves with undefined. */
-  readonly noneError?: number | undefined;
+  readonly absentCode?: number | undefined;
   /** Called with the reply's error code (0 for none) before the promise settles. Watches are registered here. */
   readonly onReply?: ((err: number) => void) | undefined;
   /** Called in place of `onReply` if the caller has given up. */

@@ -293,7 +293,7 @@ export class Calls {
       this.settle(call, undefined, value);
     } else {
       request.onReply?.(err);
-      if (err === request.noneError) this.settle(call, undefined, undefined);
+      if (err === request.absentCode) this.settle(call, undefined, undefined);
       else this.settle(call, serverError(err, request.operation, request.path, request.isWrite));
     }
     if (this.waitingCount > 0) this.pump();

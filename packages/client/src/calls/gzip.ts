@@ -5,12 +5,12 @@ import type { GetResult } from "../types.ts";
 import { ownBytes } from "./bytes.ts";
 
 /** The offset of the gzip header's OS byte. Curator writes 255 for "unknown", and Node the system that it runs on. */
-const SYSTEM_AT = 9;
+const OS_BYTE_OFFSET = 9;
 
 /** Synchronous, so that calls keep their order. */
 export function compress(data: Uint8Array): Buffer {
   const compressed = gzipSync(data);
-  compressed[SYSTEM_AT] = 0xff;
+  compressed[OS_BYTE_OFFSET] = 0xff;
   return compressed;
 }
 

@@ -86,7 +86,7 @@ export async function createOnce(
     }
   };
   try {
-    return await untilAnswered(act, limits.signal);
+    return await retryUntilAnswered(act, limits.signal);
   } catch (error) {
     const left = lookup;
     if (left !== undefined) onGivenUp(() => remove(session, client, parent, left));
@@ -106,7 +106,7 @@ export async function createOnce(
  * Repeats `act` after each broken connection. The first repetition has no random pause, so that the creates of one
  * connection are sent again in their order.
  */
-async function untilAnswered<T>(act: () => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+async function retryUntilAnswered<T>(act: () => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   for (let attempt = 0; ; attempt++) {
     signal?.throwIfAborted();
     try {

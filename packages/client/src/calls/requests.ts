@@ -34,7 +34,7 @@ export function requestOf<O extends RequestOpCode, T>(
   record: RequestOf<O>,
   read: Request<T>["read"],
   hooks?: Hooks,
-  noneError?: number,
+  absentCode?: number,
 ): Request<T> {
   const { operation, isWrite, codec } = ROWS.get(op) as Row;
   return {
@@ -45,7 +45,7 @@ export function requestOf<O extends RequestOpCode, T>(
     codec,
     record,
     read,
-    noneError,
+    absentCode,
     onReply: hooks?.onReply,
     onLateReply: hooks?.onLateReply,
     onAbandoned: hooks?.onAbandoned,

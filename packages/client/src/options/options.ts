@@ -112,7 +112,7 @@ const CONNECT_RULES: OptionRules<ConnectOptions> = {
   renewSession: orNull(rules.boolean),
   session: { must: "{ id: bigint, password: 16 bytes }, as another client's credentials are", allows: isSession },
   auth: { ...rules.array, must: "a list of { scheme, credentials }" },
-  sasl: { must: '{ user: string, password: string }, or { mechanism: "GSSAPI" } for Kerberos', allows: isLogin },
+  sasl: { must: '{ user: string, password: string }, or { mechanism: "GSSAPI" } for Kerberos', allows: isSaslCredentials },
   tls: { ...rules.either(rules.object, rules.function), must: "options of node:tls, or a function that returns them" },
   acl: rules.acl,
   retry: { ...rules.object, must: "{ retries, pauseMs, pauseMsMax }" },
@@ -165,7 +165,7 @@ function orNull({ must, allows }: Rule): Rule {
   return { must, allows: (value) => value === null || allows(value) };
 }
 
-function isLogin(sasl: unknown): boolean {
+function isSaslCredentials(sasl: unknown): boolean {
   if (typeof sasl !== "object" || sasl === null) return false;
   const { mechanism, user, password, begin, ...rest } = sasl as Readonly<Record<string, unknown>>;
   if (mechanism === undefined) return typeof user === "string" && user !== "" && typeof password === "string";

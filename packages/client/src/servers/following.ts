@@ -19,10 +19,10 @@ export function followConfiguration(
     const after = parseMembers(data.toString(), isSecure);
     if (after.length === 0) return;
     servers.members = after;
-    servers.prefersMembers = session.isWithOneOf([...before, ...after]);
+    servers.prefersMembers = session.isConnectedToOneOf([...before, ...after]);
     // The client may know its server by another name than the configuration does, and cannot tell then whether it was
     // removed.
-    if (session.isWithOneOf(before)) session.serversChanged(before, after);
+    if (session.isConnectedToOneOf(before)) session.serversChanged(before, after);
   };
   const read = () => {
     if (session.state === "connected") getConfig({ watch: read }).then(take, () => {});

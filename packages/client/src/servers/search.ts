@@ -113,10 +113,7 @@ export class Search {
     for (const attempt of [...this.attempts]) endUnlessIn(hosts, attempt);
   }
 
-  /**
-   * This server has granted the session. End all other attempts, since only one server at a time may be asked for a
-   * session.
-   */
+  /** Called when this server has granted the session. Ends all other attempts, since only one server at a time may be asked for a session. */
   granted(connection: Connection): void {
     for (const attempt of [...this.attempts])
       if (attempt !== connection) {
@@ -133,12 +130,12 @@ export class Search {
     this.wake();
   }
 
-  /** The connection broke. */
+  /** Called when the connection has broken. */
   lost(error: Error): void {
     this.lastErrors = [error];
   }
 
-  /** The next round begins with this server. */
+  /** Makes the next round begin with this server. */
   prefer(server: string): void {
     this.preferredServer = server;
   }
@@ -316,8 +313,8 @@ export class Search {
           this.attempts.delete(connection);
         };
         const { sasl } = this.options;
-        const login = sasl === undefined ? undefined : authenticatorOf(sasl, host.host);
-        const handshake = new Handshake(this.host, connection, login, () => {
+        const authenticator = sasl === undefined ? undefined : authenticatorOf(sasl, host.host);
+        const handshake = new Handshake(this.host, connection, authenticator, () => {
           finish();
           resolve();
         });

@@ -12,7 +12,7 @@ const JUMP_MS = 50;
  * the amount by which the wall clock has advanced further since the last reading is added. A forward step of the wall
  * clock looks like a suspend. A backward step has no effect.
  */
-export function wakingClock(runningMs: () => number, wallMs: () => number): () => number {
+export function suspendAwareClock(runningMs: () => number, wallMs: () => number): () => number {
   let aheadMs = wallMs() - runningMs();
   let sleptMs = 0;
   return () => {

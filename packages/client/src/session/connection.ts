@@ -32,7 +32,7 @@ export class Connection {
   /** `host:port (address)`, for messages. */
   readonly name: string;
   handlers = NO_HANDLERS;
-  /** The owner reports each answer here. */
+  /** Tracks when the server last confirmed the session. The connection's owner reports each answer to it. */
   readonly contact: Contact;
   /** When the bytes that are being read came in. */
   inputMs: number;
@@ -121,10 +121,10 @@ export class Connection {
   }
 
   /** Ends the connection if the server may have ended the session meanwhile. */
-  endIfOver(nowMs: number): boolean {
+  endIfExpired(nowMs: number): boolean {
     const { contact } = this;
-    if (!contact.isOver(nowMs)) return false;
-    const silentMs = Math.round(nowMs - contact.provenMs);
+    if (!contact.mayHaveExpired(nowMs)) return false;
+    const silentMs = Math.round(nowMs - contact.lastConfirmedMs);
     this.end(new Error(`${this.name} has answered nothing that was sent in the last ${silentMs} ms`));
     return true;
   }
@@ -135,7 +135,7 @@ export class Connection {
     this.bytesReceived += chunk.length;
     // After a long pause of this process, the session may have expired. The input must then not be processed as if it
     // were alive.
-    if (this.endIfOver(this.inputMs)) return;
+    if (this.endIfExpired(this.inputMs)) return;
     try {
       this.splitter.push(chunk);
     } catch (error) {

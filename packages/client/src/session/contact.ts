@@ -4,7 +4,7 @@
  * sent the request. So the timeout counts from when the newest answered request was sent. Events and late answers prove
  * nothing newer.
  *
- * **Invariant**: `provenMs` is never later than the moment at which the server received a request.
+ * **Invariant**: `lastConfirmedMs` is never later than the moment at which the server received a request.
  */
 import { Fifo } from "@rookery/protocol/internal";
 
@@ -27,11 +27,11 @@ interface Mark {
 
 export class Contact {
   /** When the newest answered request was sent. */
-  provenMs: number;
+  lastConfirmedMs: number;
   /** When the last request was sent. */
   lastSentMs: number;
   /** When the first request after the last answer was sent. */
-  askedMs: number;
+  unansweredSinceMs: number;
   /** The negotiated session timeout. Infinite until it is known, so that nothing times out before. */
   timeoutMs = Number.POSITIVE_INFINITY;
   private lastAnswerMs: number;
@@ -43,9 +43,9 @@ export class Contact {
   private lastMarkMs = Number.NEGATIVE_INFINITY;
 
   constructor(nowMs: number) {
-    this.provenMs = nowMs;
+    this.lastConfirmedMs = nowMs;
     this.lastSentMs = nowMs;
-    this.askedMs = nowMs;
+    this.unansweredSinceMs = nowMs;
     this.lastAnswerMs = nowMs;
   }
 
@@ -56,7 +56,7 @@ export class Contact {
 
   /** Records that all buffered requests are about to be sent. */
   send(nowMs: number): void {
-    if (this.lastSentMs <= this.lastAnswerMs) this.askedMs = nowMs;
+    if (this.lastSentMs <= this.lastAnswerMs) this.unansweredSinceMs = nowMs;
     this.lastSentMs = nowMs;
     if (nowMs - this.lastMarkMs >= MARK_MS) {
       this.lastMarkMs = nowMs;
@@ -83,16 +83,16 @@ export class Contact {
     const mark = this.marks.peek();
     if (mark === undefined || this.answered < mark.first) return;
     this.marks.shift();
-    this.provenMs = mark.sentMs;
+    this.lastConfirmedMs = mark.sentMs;
   }
 
   /** Whether a request has been sent since the last answer. */
-  get isAsked(): boolean {
+  get isAwaitingReply(): boolean {
     return this.lastSentMs > this.lastAnswerMs;
   }
 
   /** Whether the server may have ended the session. */
-  isOver(nowMs: number): boolean {
-    return nowMs - this.provenMs >= this.timeoutMs * RELIABLE_FRACTION;
+  mayHaveExpired(nowMs: number): boolean {
+    return nowMs - this.lastConfirmedMs >= this.timeoutMs * RELIABLE_FRACTION;
   }
 }

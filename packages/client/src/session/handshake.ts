@@ -27,23 +27,23 @@ export interface HandshakeHost {
 export class Handshake {
   private readonly host: HandshakeHost;
   private readonly connection: Connection;
-  private readonly login: Authenticator | undefined;
+  private readonly authenticator: Authenticator | undefined;
   private readonly done: () => void;
   private connected = false;
   /** The xid of the last SASL token that was sent; 0 before the first. */
   private xid = 0;
   private readOnly = false;
 
-  constructor(host: HandshakeHost, connection: Connection, login: Authenticator | undefined, done: () => void) {
+  constructor(host: HandshakeHost, connection: Connection, authenticator: Authenticator | undefined, done: () => void) {
     this.host = host;
     this.connection = connection;
-    this.login = login;
+    this.authenticator = authenticator;
     this.done = done;
   }
 
   onFrame(input: JuteReader): void {
     this.connection.contact.answer(this.connection.inputMs);
-    if (this.connected) this.onSasl(input, this.login as Authenticator);
+    if (this.connected) this.onSasl(input, this.authenticator as Authenticator);
     else this.onConnect(input);
   }
 
@@ -61,19 +61,19 @@ export class Handshake {
     }
     this.readOnly = accepted.readOnly;
     this.connected = true;
-    if (this.login === undefined) this.finish();
-    else this.answer(this.login, new Uint8Array());
+    if (this.authenticator === undefined) this.finish();
+    else this.answer(this.authenticator, new Uint8Array());
   }
 
   /** Sends the client's response to the server's token. With Kerberos the answer may have to wait for a KDC. */
-  private answer(login: Authenticator, token: Uint8Array): void {
+  private answer(authenticator: Authenticator, token: Uint8Array): void {
     const fail = (error: unknown) => {
       // The session outlives this attempt, as it outlives a server that cannot be reached.
       if (error instanceof TransientAuthError) this.connection.end(error);
       else this.refuse((error as Error).message, ErrorCode.AUTHFAILED);
     };
     try {
-      const answer = login.answer(token);
+      const answer = authenticator.answer(token);
       if (isBytes(answer)) this.sendToken(answer);
       else answer.then((ready) => this.sendToken(ready), fail);
     } catch (error) {
@@ -87,19 +87,19 @@ export class Handshake {
     this.connection.request(this.xid, OpCode.sasl, getSASLRequest, { token });
   }
 
-  private onSasl(input: JuteReader, login: Authenticator): void {
+  private onSasl(input: JuteReader, authenticator: Authenticator): void {
     const xid = input.int();
     if (xid !== this.xid) throw new ProtocolError("BAD_TYPE", `request ${xid} was answered in place of SASL`, xid);
     input.skip(8);
     const err = input.int();
     if (err !== ErrorCode.OK) {
-      this.refuse(`the server refuses ${login.who}`, err);
+      this.refuse(`the server refuses ${authenticator.who}`, err);
       return;
     }
     const { token } = setSASLResponse.decode(input);
-    if (login.isComplete) {
+    if (authenticator.isComplete) {
       try {
-        login.verify(token);
+        authenticator.verify(token);
       } catch (error) {
         this.refuse((error as Error).message, ErrorCode.AUTHFAILED);
         return;
@@ -108,7 +108,7 @@ export class Handshake {
     } else if (token === null) {
       this.refuse("the server does not support SASL", ErrorCode.AUTHFAILED);
     } else {
-      this.answer(login, token);
+      this.answer(authenticator, token);
     }
   }
 
@@ -121,7 +121,7 @@ export class Handshake {
 
   private finish(): void {
     // The answer may have waited in this process for so long that the session has ended since.
-    if (this.connection.endIfOver(this.connection.inputMs)) return;
+    if (this.connection.endIfExpired(this.connection.inputMs)) return;
     this.host.begin(this.connection, this.readOnly);
     this.done();
   }

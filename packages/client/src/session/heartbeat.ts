@@ -29,10 +29,10 @@ export class Heartbeat {
     const { connection, timeoutMs } = this;
     const { contact } = connection;
     const nowMs = this.environment.nowMs();
-    if (connection.ended || connection.endIfOver(nowMs)) return;
+    if (connection.ended || connection.endIfExpired(nowMs)) return;
     if (nowMs - contact.lastSentMs >= Math.min(timeoutMs / 3, PING_MS_MAX)) this.ping();
     // If this process was paused, the answer may already be in the socket. Read the input first.
-    if (nowMs - contact.provenMs >= (timeoutMs * 2) / 3) this.environment.afterInput(() => this.checkSilence());
+    if (nowMs - contact.lastConfirmedMs >= (timeoutMs * 2) / 3) this.environment.afterInput(() => this.checkSilence());
     this.timer = this.environment.after(Math.min(timeoutMs / 30, CHECK_MS_MAX), () => this.beat());
   }
 
@@ -48,10 +48,10 @@ export class Heartbeat {
     const { connection, timeoutMs } = this;
     const { contact } = connection;
     const nowMs = this.environment.nowMs();
-    const silentMs = nowMs - contact.provenMs;
+    const silentMs = nowMs - contact.lastConfirmedMs;
     if (connection.ended || silentMs < (timeoutMs * 2) / 3) return;
-    if (!contact.isAsked) this.ping();
-    else if (nowMs - contact.askedMs >= timeoutMs / 6)
+    if (!contact.isAwaitingReply) this.ping();
+    else if (nowMs - contact.unansweredSinceMs >= timeoutMs / 6)
       connection.end(new Error(`${connection.name} has been silent for ${Math.round(silentMs)} ms`));
   }
 

@@ -1,7 +1,4 @@
-/**
- * Decides whether a client keeps its process alive. None of its sockets and timers does so by itself: one timer here
- * stands for them all, so that `unref` and `ref` take effect at once in every phase of a session.
- */
+/** Decides whether a client keeps its process alive. All of its sockets and timers are unreferenced, and one timer here stands for them, so that `unref` and `ref` take effect at once in every phase of a session. */
 import type { Environment, Timer } from "../environment.ts";
 
 /**
@@ -9,7 +6,7 @@ import type { Environment, Timer } from "../environment.ts";
  * hook.
  */
 const POLL_MS = 10;
-const FOR_EVER_MS = 0x7fff_ffff;
+const FOREVER_MS = 0x7fff_ffff;
 
 export class KeepAlive {
   /** The environment for the client's own sockets and timers, which are unreferenced. */
@@ -45,6 +42,6 @@ export class KeepAlive {
     const need = this.need();
     this.timer?.stop();
     this.timer =
-      need === "no" ? undefined : this.base.after(need === "always" ? FOR_EVER_MS : POLL_MS, () => this.update());
+      need === "no" ? undefined : this.base.after(need === "always" ? FOREVER_MS : POLL_MS, () => this.update());
   }
 }

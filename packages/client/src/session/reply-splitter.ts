@@ -5,13 +5,13 @@
 import { ProtocolError } from "@rookery/protocol/client";
 
 const LENGTH_BYTES = 4;
-/** xid, zxid, err. */
+/** The bytes of a reply header: xid, zxid and error code. */
 const HEADER_BYTES = 16;
 
 export interface FrameHandlers {
   /** The frame is the bytes of `buffer` from `start` up to `end`. Nothing else uses the buffer. */
   onFrame(buffer: Buffer, start: number, end: number): void;
-  /** The first 16 bytes of a frame of `bytes`, which is above the bound. */
+  /** Called with the header of a frame whose length, `bytes`, exceeds the limit. */
   onLargeFrame(header: Buffer, bytes: number): void;
 }
 
@@ -32,7 +32,7 @@ export class ReplySplitter {
     this.handlers = handlers;
   }
 
-  /** Hands on no more frames. */
+  /** Stops delivering frames. */
   stop(): void {
     this.stopped = true;
   }

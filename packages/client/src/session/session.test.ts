@@ -2,7 +2,7 @@
 import { connect as connectTcp } from "node:net";
 import { FakeServer, type Script, writeStat } from "@rookery/testkit/fake-server";
 import { describe, expect, it } from "vitest";
-import { errorOfTrying, untilState } from "../../test/support.ts";
+import { errorAfterOneRound, untilState } from "../../test/support.ts";
 import { connectIn } from "../client.ts";
 import { type Environment, realEnvironment } from "../environment.ts";
 
@@ -54,14 +54,14 @@ describe("names", () => {
     const environment = environmentOf({}, (host) => {
       throw new Error(`no ${host}`);
     });
-    const error = await errorOfTrying("a.example,b.example", {}, environment);
+    const error = await errorAfterOneRound("a.example,b.example", {}, environment);
     expect(error).toMatchObject({ code: "CONNECTION_LOSS" });
     expect(String(error)).toMatch(/no a\.example.*no b\.example|no b\.example.*no a\.example/);
   });
 
   it("the error names both failures when both addresses of a name are unreachable", async () => {
     const environment: Environment = { ...realEnvironment, resolve: async () => ["127.0.0.1", "127.0.0.2"] };
-    const error = await errorOfTrying("zk.example:1", {}, environment);
+    const error = await errorAfterOneRound("zk.example:1", {}, environment);
     expect(String(error)).toMatch(/127\.0\.0\.1:1/);
     expect(String(error)).toMatch(/127\.0\.0\.2:1/);
   });

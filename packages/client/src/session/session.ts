@@ -39,7 +39,7 @@ import { formatHost, type Host } from "../servers/connect-string.ts";
 import { Search, type SearchHost } from "../servers/search.ts";
 import { ServerList } from "../servers/server-list.ts";
 import { moveOf, ofBestPriority } from "../servers/spread.ts";
-import { WriterSearch } from "../servers/writer-search.ts";
+import { ReadWriteSearch } from "../servers/read-write-search.ts";
 import type { CallOptions, ClientStats, RetryPolicy, SessionCredentials, SessionState } from "../types.ts";
 import type { Watch } from "../watches/watch.ts";
 import { Watches, type WatchKind, type WatchLists } from "../watches/watches.ts";
@@ -76,12 +76,12 @@ const CLOSE_MS_MIN = 500;
 const MOVE_POLL_MS = 50;
 
 /** The connection to the session's current server, and its helpers. */
-interface Service {
+interface ActiveConnection {
   readonly connection: Connection;
   readonly sinceMs: number;
   readonly heartbeat: Heartbeat;
   /** Looks for a server that takes writes. Undefined unless this server is read-only. */
-  readonly writers: WriterSearch | undefined;
+  readonly readWriteSearch: ReadWriteSearch | undefined;
 }
 
 /** The phase of a session, with the data that exists only in that phase. */
@@ -91,9 +91,9 @@ type Phase =
    * session yet.
    */
   | { readonly at: "seeking"; readonly expiry: Timer | undefined }
-  | { readonly at: "serving"; readonly service: Service }
+  | { readonly at: "serving"; readonly active: ActiveConnection }
   /** `close` was called. The server, if there is one, still sends the last replies. */
-  | { readonly at: "closing"; readonly service: Service | undefined; readonly done: Promise<void> }
+  | { readonly at: "closing"; readonly active: ActiveConnection | undefined; readonly done: Promise<void> }
   /** `failure` is the error that ended the session, if an error did. */
   | { readonly at: "over"; readonly failure: CoordinationError | undefined };
 
@@ -129,8 +129,8 @@ export class Session implements SearchHost {
   readonly calls: Calls;
   private readonly identities: Identities;
   private readonly zxids = new Zxids();
-  /** `provenMs` of the last connection on which the session was granted. */
-  private provenMs = 0;
+  /** `lastConfirmedMs` of the last connection on which the session was granted. */
+  private lastConfirmedMs = 0;
   /** True after an expiry, until the watches of the old session are set in the new one. */
   private wasExpired = false;
   private readonly counts = { eventsReceived: 0, bytesSent: 0, bytesReceived: 0, connections: 0, sessions: 0 };
@@ -293,13 +293,13 @@ export class Session implements SearchHost {
     }
   }
 
-  private get service(): Service | undefined {
+  private get active(): ActiveConnection | undefined {
     const { phase } = this;
-    return phase.at === "serving" || phase.at === "closing" ? phase.service : undefined;
+    return phase.at === "serving" || phase.at === "closing" ? phase.active : undefined;
   }
 
   private get connection(): Connection | undefined {
-    return this.service?.connection;
+    return this.active?.connection;
   }
 
   private get isOver(): boolean {
@@ -345,7 +345,7 @@ export class Session implements SearchHost {
     if (readOnly !== true) this.isGlobal = true;
     contact.timeoutMs = timeoutMs;
     // By granting the session the server has renewed it, even if the rest of the handshake fails.
-    this.provenMs = contact.provenMs;
+    this.lastConfirmedMs = contact.lastConfirmedMs;
     if (this.phase.at === "seeking" && this.phase.expiry !== undefined) this.awaitExpiry(this.phase.expiry);
     return { readOnly: readOnly === true };
   }
@@ -355,14 +355,14 @@ export class Session implements SearchHost {
     if (this.phase.at === "seeking") this.phase.expiry?.stop();
     this.moveTimer?.stop();
     this.connectTimer?.stop();
-    const writers = readOnly
-      ? new WriterSearch(connection, options, this.servers, environment, (server) => {
+    const readWriteSearch = readOnly
+      ? new ReadWriteSearch(connection, options, this.servers, environment, (server) => {
           search.prefer(server);
           connection.end(new Error(`${server} takes writes`));
         })
       : undefined;
     const heartbeat = new Heartbeat(connection, this.timeoutMs, environment);
-    this.phase = { at: "serving", service: { connection, sinceMs: environment.nowMs(), heartbeat, writers } };
+    this.phase = { at: "serving", active: { connection, sinceMs: environment.nowMs(), heartbeat, readWriteSearch } };
     search.found(connection);
     this.counts.connections++;
     connection.handlers = {
@@ -430,19 +430,19 @@ export class Session implements SearchHost {
   // ── From one server to none ────────────────────────────────────────────────────────────────────────────────
 
   private lost(connection: Connection, error: Error, isProtocolViolation: boolean): void {
-    const { phase, service, search, calls } = this;
+    const { phase, active, search, calls } = this;
     this.countBytes(connection);
-    if (service?.connection !== connection) return;
-    service.heartbeat.stop();
-    service.writers?.stop();
+    if (active?.connection !== connection) return;
+    active.heartbeat.stop();
+    active.readWriteSearch?.stop();
     search.shortLivedCount =
-      this.environment.nowMs() - service.sinceMs < SHORT_LIVED_MS ? search.shortLivedCount + 1 : 0;
+      this.environment.nowMs() - active.sinceMs < SHORT_LIVED_MS ? search.shortLivedCount + 1 : 0;
     this.phase =
       phase.at === "closing"
-        ? { at: "closing", service: undefined, done: phase.done }
+        ? { at: "closing", active: undefined, done: phase.done }
         : { at: "seeking", expiry: undefined };
     calls.pause();
-    this.provenMs = connection.contact.provenMs;
+    this.lastConfirmedMs = connection.contact.lastConfirmedMs;
     search.lost(error);
     if (connectionChanged.hasSubscribers) connectionChanged.publish({ event: "lost", server: connection.name, error });
     // A server that breaks the protocol ends the session. A connection that merely breaks does not.
@@ -461,7 +461,7 @@ export class Session implements SearchHost {
    * would with a silent server (`heartbeat.ts`), and is `suspended` if it has no server by then.
    */
   private watchMove(): void {
-    const leftMs = this.provenMs + (this.timeoutMs * 2) / 3 - this.environment.nowMs();
+    const leftMs = this.lastConfirmedMs + (this.timeoutMs * 2) / 3 - this.environment.nowMs();
     if (leftMs <= 0) this.states.set("suspended", this.id);
     else this.moveTimer = this.environment.after(Math.min(leftMs, MOVE_POLL_MS), () => this.watchMove());
   }
@@ -478,7 +478,7 @@ export class Session implements SearchHost {
    */
   private awaitExpiry(before: Timer | undefined): void {
     before?.stop();
-    const leftMs = this.provenMs + (this.timeoutMs * 4) / 3 - this.environment.nowMs();
+    const leftMs = this.lastConfirmedMs + (this.timeoutMs * 4) / 3 - this.environment.nowMs();
     const expiry = this.environment.after(Math.max(0, leftMs), () =>
       // If this process was paused, a server's answer may already be in the socket. Read the input first.
       this.environment.afterInput(() => {
@@ -532,7 +532,7 @@ export class Session implements SearchHost {
   renewWatches(path: string, kinds: readonly WatchKind[]): void {
     const lists = this.watches.listsOf(path, kinds);
     if (this.phase.at !== "serving" || lists === undefined) return;
-    this.setWatchList(this.phase.service.connection, lists, () => this.watches.notifyGap("reconnected", lists));
+    this.setWatchList(this.phase.active.connection, lists, () => this.watches.notifyGap("reconnected", lists));
   }
 
   private setWatchList(connection: Connection, lists: WatchLists, done: () => void): void {
@@ -567,10 +567,10 @@ export class Session implements SearchHost {
     search.wake();
     search.keepOnly(after);
     if (phase.at !== "serving") return;
-    const { connection } = phase.service;
+    const { connection } = phase.active;
     const names = (hosts: readonly Host[]) => ofBestPriority(hosts).map(formatHost).sort();
     // A client on a server of lower priority is there because it could reach no other.
-    if (after.length === 0 || (this.isWithOneOf(after) && String(names(before)) === String(names(after)))) return;
+    if (after.length === 0 || (this.isConnectedToOneOf(after) && String(names(before)) === String(names(after)))) return;
     const own = connection.name.slice(0, connection.name.indexOf(" "));
     const move = moveOf(names(before), names(after), own, () => this.environment.random());
     if (move === undefined) return;
@@ -578,7 +578,7 @@ export class Session implements SearchHost {
     this.leave(connection, new Error(`leaving ${connection.name} for ${move.to}, because the server list has changed`));
   }
 
-  isWithOneOf(hosts: readonly Host[]): boolean {
+  isConnectedToOneOf(hosts: readonly Host[]): boolean {
     return hosts.some((host) => this.server?.startsWith(`${formatHost(host)} `));
   }
 
@@ -616,11 +616,11 @@ export class Session implements SearchHost {
     error: CoordinationError,
     failure: CoordinationError | undefined,
   ): void {
-    const { phase, service, calls, search } = this;
-    if (service !== undefined) this.countBytes(service.connection);
+    const { phase, active, calls, search } = this;
+    if (active !== undefined) this.countBytes(active.connection);
     if (phase.at === "seeking") phase.expiry?.stop();
-    service?.heartbeat.stop();
-    service?.writers?.stop();
+    active?.heartbeat.stop();
+    active?.readWriteSearch?.stop();
     this.stopTimers();
     this.phase = { at: "over", failure };
     this.keepAlive.update();
@@ -629,7 +629,7 @@ export class Session implements SearchHost {
     this.states.set(state, this.id);
     search.wake();
     search.interrupt(error);
-    service?.connection.finish();
+    active?.connection.finish();
     calls.failSent(error.code, `was not answered: ${error.message}`, error);
     calls.failWaiting(error.code, `was not sent: ${error.message}`, error);
     this.identities.fail(error);
@@ -644,19 +644,19 @@ export class Session implements SearchHost {
    * @param timeoutMs - How long to wait for the answer. Undefined: as long as a server may be silent, see `CLOSE_MS`.
    */
   close(timeoutMs: number | undefined): Promise<void> {
-    const { phase, calls, search, service } = this;
+    const { phase, calls, search, active } = this;
     if (phase.at === "closing") return phase.done;
     if (phase.at === "over") return Promise.resolve();
     const error = closedError("close");
     const last =
-      service === undefined
+      active === undefined
         ? Promise.resolve()
-        : this.sendCloseSession(service.connection, timeoutMs ?? this.closeTimeoutMs(service.connection));
+        : this.sendCloseSession(active.connection, timeoutMs ?? this.closeTimeoutMs(active.connection));
     const done = last.then(() => this.over("closed", error, undefined));
     if (phase.at === "seeking") phase.expiry?.stop();
-    service?.writers?.stop();
+    active?.readWriteSearch?.stop();
     this.stopTimers();
-    this.phase = { at: "closing", service, done };
+    this.phase = { at: "closing", active, done };
     this.keepAlive.update();
     calls.refuse(undefined);
     calls.failWaiting("CLOSED", "was not sent: the client was closed");
@@ -670,7 +670,7 @@ export class Session implements SearchHost {
   }
 
   private closeTimeoutMs({ contact }: Connection): number {
-    const silentMs = contact.isAsked ? this.environment.nowMs() - contact.askedMs : 0;
+    const silentMs = contact.isAwaitingReply ? this.environment.nowMs() - contact.unansweredSinceMs : 0;
     return Math.max(CLOSE_MS_MIN, CLOSE_MS - silentMs);
   }
 

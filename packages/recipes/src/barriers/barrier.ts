@@ -1,7 +1,7 @@
 /** A barrier that blocks while its znode exists. */
 
 import { type Acl, type Client, isCoordinationError, type OptionRules, rules } from "@rookery/client";
-import { createUnlessThere, expectedCodes, persist } from "../support/calls.ts";
+import { createIfMissing, expectedCodes, retryTransient } from "../support/calls.ts";
 import { checkRecipe } from "../support/checks.ts";
 import { about, limit, type WaitOptions } from "../support/waiting.ts";
 import { whenGone } from "../support/when-gone.ts";
@@ -36,14 +36,14 @@ export class Barrier {
   /** Sets the barrier. Does nothing if it is already set. Missing parents are created as containers. */
   set(options?: WaitOptions): Promise<void> {
     return limit(about(this.client, "setting the barrier", this.path), options, (signal) =>
-      createUnlessThere(this.client, this.path, undefined, { acl: this.acl, parents: "container", signal }),
+      createIfMissing(this.client, this.path, undefined, { acl: this.acl, parents: "container", signal }),
     );
   }
 
   /** Removes the barrier. Does nothing if it is not set. */
   remove(options?: WaitOptions): Promise<void> {
     return limit(about(this.client, "removing the barrier", this.path), options, (signal) =>
-      persist(this.client, signal, async () => {
+      retryTransient(this.client, signal, async () => {
         try {
           await this.client.delete(this.path, { signal, expectedCodes });
         } catch (error) {
@@ -55,7 +55,7 @@ export class Barrier {
 
   isSet(options?: WaitOptions): Promise<boolean> {
     return limit(about(this.client, "looking at the barrier", this.path), options, (signal) =>
-      persist(this.client, signal, async () => (await this.client.exists(this.path, { signal })) !== undefined),
+      retryTransient(this.client, signal, async () => (await this.client.exists(this.path, { signal })) !== undefined),
     );
   }
 

@@ -13,7 +13,7 @@ import {
   type Zxid,
 } from "@rookery/client";
 import { Bell } from "../support/bell.ts";
-import { expectedCodes, ifThere, isInterruption, persist, unwatch } from "../support/calls.ts";
+import { expectedCodes, ifExists, isInterruption, retryTransient, unwatch } from "../support/calls.ts";
 import { checkRecipe, POSITIVE_INTEGER } from "../support/checks.ts";
 import type { AnyTransaction } from "../support/once.ts";
 import { noteWrite, withBackgroundWrite } from "../support/progress.ts";
@@ -140,14 +140,14 @@ export class DoubleBarrier {
     };
     try {
       for (;;) {
-        bell.silence();
+        bell.reset();
         if (member.path === undefined) {
           if (await this.join(member, signal)) return;
           // Events from before the answer to the create belonged to an earlier round.
           wasCreated = false;
         }
         const path = member.path as unknown as string;
-        const [ready, own, others] = await persist(client, signal, () =>
+        const [ready, own, others] = await retryTransient(client, signal, () =>
           Promise.all([
             client.exists(readyPath, { watch: onReady, signal }),
             client.exists(path, { signal }),
@@ -167,7 +167,7 @@ export class DoubleBarrier {
         } else if (ready !== undefined || wasCreated) {
           // `ready` may have been created just after the read. Get its zxid: without that, nobody would recognise and
           // delete it later.
-          const seen = ready ?? (await persist(client, signal, () => client.exists(readyPath, { signal })));
+          const seen = ready ?? (await retryTransient(client, signal, () => client.exists(readyPath, { signal })));
           member.ready = seen?.czxid;
           return;
         } else if (others.length >= this.count) await this.begin(path, others, signal);
@@ -183,7 +183,7 @@ export class DoubleBarrier {
     const { client, acl } = this;
     const readyPath = this.pathOf(READY);
     for (;;) {
-      const [ready, others] = await persist(client, signal, () =>
+      const [ready, others] = await retryTransient(client, signal, () =>
         Promise.all([client.exists(readyPath, { signal }), this.members(signal)]),
       );
       const path = this.pathOf(randomUUID());
@@ -239,7 +239,7 @@ export class DoubleBarrier {
     for (;;) {
       // The order matters: a member that is listed before the round's `ready` is seen entered while `ready` existed,
       // and has passed.
-      const [others, ready] = await persist(client, signal, () =>
+      const [others, ready] = await retryTransient(client, signal, () =>
         Promise.all([this.members(signal), client.exists(readyPath, { signal })]),
       );
       const isSame = ready !== undefined && ready.czxid === member.ready;
@@ -263,15 +263,15 @@ export class DoubleBarrier {
   private async deleteReady(czxid: Zxid, signal: AbortSignal): Promise<void> {
     const { client } = this;
     const path = this.pathOf(READY);
-    await persist(
+    await retryTransient(
       client,
       signal,
       async () => {
-        const ready = await ifThere(client.exists(path, { signal }));
+        const ready = await ifExists(client.exists(path, { signal }));
         if (ready?.czxid !== czxid) return;
-        const written = await ifThere(client.set(path, "", { version: ready.version, signal, expectedCodes }));
+        const written = await ifExists(client.set(path, "", { version: ready.version, signal, expectedCodes }));
         if (written?.czxid === czxid)
-          await ifThere(client.delete(path, { version: written.version, signal, expectedCodes }));
+          await ifExists(client.delete(path, { version: written.version, signal, expectedCodes }));
       },
       (error) => isInterruption(error) || isCoordinationError(error, "BAD_VERSION"),
     );
@@ -289,7 +289,7 @@ export class DoubleBarrier {
 
   /** The name belongs to this member alone, so a znode that exists already is its own. */
   private createOwn(path: string, signal: AbortSignal): Promise<void> {
-    return persist(this.client, signal, async () => {
+    return retryTransient(this.client, signal, async () => {
       try {
         await this.client.create(path, undefined, {
           mode: "ephemeral",

@@ -23,10 +23,10 @@ import {
   type WatchEvent,
 } from "@rookery/client";
 import { pause } from "../support/bell.ts";
-import { expectedCodes, hasEnded, isInterruption, persist } from "../support/calls.ts";
+import { expectedCodes, hasEnded, isInterruption, retryTransient } from "../support/calls.ts";
 import { POSITIVE_INTEGER, syncResult } from "../support/checks.ts";
 import { pagedChildren } from "../support/children.ts";
-import { cleanedUp } from "../support/cleaned-up.ts";
+import { awaitCleanUp } from "../support/await-clean-up.ts";
 import { Deferred } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { notify, reportProblem } from "../support/notify.ts";
@@ -138,10 +138,7 @@ interface Read {
    * True if the read began before the present walk. Its result may be older than what the walk finds, and is ignored.
    */
   isStale: boolean;
-  /**
-   * Set if the znode must be read once more, since something happened meanwhile. True if its children must be read,
-   * too.
-   */
+  /** Set if the znode changed during this read, and must be read again. True if its children must be read, too. */
   next: boolean | undefined;
 }
 
@@ -382,7 +379,7 @@ export abstract class Cache implements AsyncDisposable {
   private async unwatch(): Promise<void> {
     const done = this.watch.then((watch) => watch?.close());
     if (this.client.state === "connected" || this.client.state === "read-only")
-      await cleanedUp(this.client, `closing ${this.path}`, undefined, done);
+      await awaitCleanUp(this.client, `closing ${this.path}`, undefined, done);
     else done.catch(() => {});
   }
 
@@ -533,7 +530,7 @@ export abstract class Cache implements AsyncDisposable {
 
   /** Retries a call while the server is overloaded. After a broken connection, everything is read again anyway. */
   private retryOverloaded<T>(act: () => Promise<T>): Promise<T> {
-    return persist(this.client, this.closing.signal, act, (error) =>
+    return retryTransient(this.client, this.closing.signal, act, (error) =>
       isCoordinationError(error, "TIMEOUT", "THROTTLED", "OVERLOADED"),
     );
   }

@@ -19,7 +19,7 @@ import {
 import type { CacheState } from "../caches/cache.ts";
 import { isInterruption } from "../support/calls.ts";
 import { checkRecipe, NAME, syncResult, WITHOUT_ACL, withMethods } from "../support/checks.ts";
-import { cleanedUp } from "../support/cleaned-up.ts";
+import { awaitCleanUp } from "../support/await-clean-up.ts";
 import { Deferred, RetryableDeferred } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { notify, reportProblem } from "../support/notify.ts";
@@ -150,7 +150,7 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
   private again = false;
   private running = false;
   private readonly recovery: Recovery;
-  /** How many reads in a row have found a value that may not be read. No event reports the end of that. */
+  /** How many reads in a row have found a value that an ACL hides. No event reports when it becomes readable. */
   private refusals = 0;
   private retry: NodeJS.Timeout | undefined;
   /** Why the configuration is not followed any more. */
@@ -626,7 +626,7 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
   private async unwatch(): Promise<void> {
     const done = this.watch.then((watch) => watch?.close());
     if (this.client.state === "connected" || this.client.state === "read-only")
-      await cleanedUp(this.client, `closing ${this.path}`, undefined, done);
+      await awaitCleanUp(this.client, `closing ${this.path}`, undefined, done);
     else done.catch(() => {});
   }
 }

@@ -12,10 +12,10 @@ import {
 } from "@rookery/client";
 import { Mutex } from "../locks/mutex.ts";
 import { pause } from "../support/bell.ts";
-import { expectedCodes, ifThere, persist } from "../support/calls.ts";
+import { expectedCodes, ifExists, retryTransient } from "../support/calls.ts";
 import { CODEC, checkRecipe, INFINITY, OWN_PATH, PATH, syncResult } from "../support/checks.ts";
 import { bytesCodec, type Codec, encodeWith } from "../support/codec.ts";
-import { inLine } from "../support/line.ts";
+import { runSerially } from "../support/run-serially.ts";
 import { type AnyTransaction, onceWriter } from "../support/once.ts";
 import { noteWrite } from "../support/progress.ts";
 import { addUnchanged, creationsBelow, isUnguarded } from "../support/same-node.ts";
@@ -133,7 +133,7 @@ export class AtomicValue<T = Buffer> {
       );
     };
     await limit(about(this.client, "setting", path), options, (signal) =>
-      inLine(client, `${path} set`, signal, () => act(signal)),
+      runSerially(client, `${path} set`, signal, () => act(signal)),
     );
   }
 
@@ -222,10 +222,10 @@ export class AtomicValue<T = Buffer> {
     if (current === undefined || current.version >= GUARDED_VERSIONS || tries >= GUARDED_TRIES) return act(current);
     const { client, path, parent } = this;
     // One call at a time, since each of these writes would make the others' guards fail.
-    return inLine(client, `${parent} young`, signal, async () => {
+    return runSerially(client, `${parent} young`, signal, async () => {
       const read = () =>
-        Promise.all([client.exists(parent, { signal }), ifThere(client.get(path, { signal, expectedCodes }))]);
-      const [above, found] = await persist(client, signal, read);
+        Promise.all([client.exists(parent, { signal }), ifExists(client.get(path, { signal, expectedCodes }))]);
+      const [above, found] = await retryTransient(client, signal, read);
       if (found === undefined) return act(undefined);
       return act({ data: found.data, version: found.stat.version, creations: above && creationsBelow(above) });
     });
@@ -263,7 +263,7 @@ export class AtomicValue<T = Buffer> {
   }
 
   private readData(signal: AbortSignal | undefined): Promise<Current | undefined> {
-    return persist(this.client, signal, async () => {
+    return retryTransient(this.client, signal, async () => {
       try {
         const { data, stat } = await this.client.get(this.path, { signal, expectedCodes });
         return { data, version: stat.version };
@@ -290,7 +290,7 @@ export class AtomicValue<T = Buffer> {
         if (error.operation !== "create") return false;
         const { parent } = this;
         if (parent === "/") throw error;
-        await persist(this.client, signal, () =>
+        await retryTransient(this.client, signal, () =>
           this.client.ensurePath(parent, { container: true, acl: this.acl, signal }),
         );
       }

@@ -14,7 +14,7 @@ import {
   type Zxid,
 } from "@rookery/client";
 import { Bell } from "../support/bell.ts";
-import { createUnlessThere, expectedCodes, ifThere, persist, unwatch } from "../support/calls.ts";
+import { createIfMissing, expectedCodes, ifExists, retryTransient, unwatch } from "../support/calls.ts";
 import { CODEC, checkRecipe, OWN_PATH, SIGNAL_RULES, WITHOUT_CODEC } from "../support/checks.ts";
 import { type Codec, encodeWith, int32Codec } from "../support/codec.ts";
 import { problemsTo } from "../support/notify.ts";
@@ -154,7 +154,7 @@ export class SharedValue<T> implements AsyncDisposable {
     this.listeners.add(bell.ring);
     try {
       for (let last: Stat | undefined; this.state !== "closed"; ) {
-        bell.silence();
+        bell.reset();
         const { current } = this;
         if (this.seen?.stat.mzxid !== last?.mzxid) {
           last = this.seen?.stat;
@@ -193,7 +193,7 @@ export class SharedValue<T> implements AsyncDisposable {
       for (;;) {
         await this.bell.wait(signal);
         await recovery.run(signal, () => {
-          this.bell.silence();
+          this.bell.reset();
           return this.readAndWatch(signal, this.onUndecodable);
         });
       }
@@ -206,7 +206,7 @@ export class SharedValue<T> implements AsyncDisposable {
     }
   }
 
-  /** The watch is set, so the next change is the next try. */
+  /** The watch is set, so the next change triggers another read. */
   private readonly onUndecodable = (error: unknown, { mzxid }: Stat): void => {
     if (this.reportedMzxid !== mzxid) this.report(error as Error);
     this.reportedMzxid = mzxid;
@@ -215,8 +215,8 @@ export class SharedValue<T> implements AsyncDisposable {
   /** Reads the value and watches for the next change. Without `onUndecodable`, it throws the codec's error. */
   private async readAndWatch(signal: AbortSignal, onUndecodable?: (error: unknown, stat: Stat) => void): Promise<void> {
     const { client, path } = this;
-    const found = await persist(client, signal, async () => {
-      const read = await ifThere(client.get(path, { watch: this.onEvent, signal, expectedCodes }));
+    const found = await retryTransient(client, signal, async () => {
+      const read = await ifExists(client.get(path, { watch: this.onEvent, signal, expectedCodes }));
       if (read === undefined && (await client.exists(path, { watch: this.onEvent, signal })) !== undefined)
         this.bell.ring();
       return read;
@@ -236,7 +236,7 @@ export class SharedValue<T> implements AsyncDisposable {
 
   private create(signal: AbortSignal | undefined): Promise<void> {
     const { acl } = this.options;
-    return createUnlessThere(this.client, this.path, this.initial, { acl, parents: "container", signal });
+    return createIfMissing(this.client, this.path, this.initial, { acl, parents: "container", signal });
   }
 
   private notify(): void {

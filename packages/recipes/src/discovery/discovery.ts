@@ -28,7 +28,7 @@ import {
   WITHOUT_ACL,
   WITHOUT_TIMEOUT,
 } from "../support/checks.ts";
-import { cleanedUp, NO_TIMEOUT } from "../support/cleaned-up.ts";
+import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
 import { encodeWith } from "../support/codec.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { Leftovers } from "../support/leftovers.ts";
@@ -148,7 +148,7 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
     } catch (error) {
       this.registered.delete(path);
       // The znode is deleted as soon as there is a connection.
-      this.leftovers.clear(() => node.close(NO_TIMEOUT));
+      this.leftovers.remove(() => node.close(NO_TIMEOUT));
       throw error;
     }
   }
@@ -245,7 +245,7 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
     this.isClosed = true;
     const nodes = [...this.registered.values()].map(({ node }) => node.close(options));
     this.registered.clear();
-    const left = cleanedUp(this.client, `closing ${this.path}`, options, this.leftovers.gone());
+    const left = awaitCleanUp(this.client, `closing ${this.path}`, options, this.leftovers.allRemoved());
     await Promise.all([...nodes, left, ...[...this.open].map((each) => each[Symbol.asyncDispose]())]);
   }
 

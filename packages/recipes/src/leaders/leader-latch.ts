@@ -3,20 +3,20 @@
 import type { EventEmitter } from "node:events";
 import { type Client, CoordinationError, checkedEmitter, checkOptions, type OptionRules, rules } from "@rookery/client";
 import { badArgument, checkRecipe, SIGNAL_RULES } from "../support/checks.ts";
-import { cleanedUp } from "../support/cleaned-up.ts";
+import { awaitCleanUp } from "../support/await-clean-up.ts";
 import {
   type CheckedContender,
   CONTENDER_RULES,
   type ContenderOptions,
   contenderOptions,
 } from "../support/contender-options.ts";
-import { limitTurn } from "../support/contenders.ts";
-import { Place } from "../support/entrance.ts";
+import { limitNamingHolder } from "../support/contenders.ts";
+import { Place } from "../support/create-sequencer.ts";
 import { Hold } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
 import type { Leftovers } from "../support/leftovers.ts";
 import { problemsTo, throwLater, warn } from "../support/notify.ts";
-import { insistentLeftovers, type ProblemEvents, Recovery } from "../support/recovery.ts";
+import { retryingLeftovers, type ProblemEvents, Recovery } from "../support/recovery.ts";
 import { type Queue, Ticket } from "../support/ticket.ts";
 import { aborted, about, checkWait, follow, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import { type Participant, participants } from "./participants.ts";
@@ -104,7 +104,7 @@ export class LeaderLatch implements AsyncDisposable {
     this.id = id;
     const report = problemsTo(this.events, `the latch ${path} tries again`);
     this.recovery = new Recovery(client, report);
-    this.leftovers = insistentLeftovers(client, report, this.closing.signal);
+    this.leftovers = retryingLeftovers(client, report, this.closing.signal);
     this.queue = { client, path, name: "latch-", id, acl, leftovers: this.leftovers };
   }
 
@@ -139,7 +139,7 @@ export class LeaderLatch implements AsyncDisposable {
    *   client is closed.
    */
   awaitLeadership(options: WaitOptions = {}): Promise<Lease> {
-    return limitTurn(about(this.client, "waiting to lead", this.path), this.queue, options, async (signal) => {
+    return limitNamingHolder(about(this.client, "waiting to lead", this.path), this.queue, options, async (signal) => {
       for (;;) {
         signal.throwIfAborted();
         const { lease } = this;
@@ -194,7 +194,7 @@ export class LeaderLatch implements AsyncDisposable {
   async close(options: WaitOptions & { readonly mode?: CloseMode | undefined } = {}): Promise<void> {
     checkOptions("close", options, { ...WAIT_RULES, mode: CLOSE_MODE });
     const { mode = this.closeMode, signal, timeoutMs } = options;
-    await cleanedUp(this.client, `closing ${this.path}`, { signal, timeoutMs }, this.end(mode));
+    await awaitCleanUp(this.client, `closing ${this.path}`, { signal, timeoutMs }, this.end(mode));
   }
 
   private async end(mode: CloseMode): Promise<void> {
@@ -209,7 +209,7 @@ export class LeaderLatch implements AsyncDisposable {
     this.changed();
     await this.running;
     await left;
-    await this.leftovers.gone();
+    await this.leftovers.allRemoved();
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -12,7 +12,7 @@ import {
   rules,
 } from "@rookery/client";
 import { badArgument, checkRecipe } from "../support/checks.ts";
-import { cleanedUp, NO_TIMEOUT, whileConnected } from "../support/cleaned-up.ts";
+import { awaitCleanUp, NO_TIMEOUT, whileConnected } from "../support/await-clean-up.ts";
 import {
   type CheckedContender,
   CONTENDER_RULES,
@@ -23,7 +23,7 @@ import { Hold } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
 import type { Leftovers } from "../support/leftovers.ts";
 import { problemsTo } from "../support/notify.ts";
-import { hasTemporaryCause, insistentLeftovers, type ProblemEvents, Recovery } from "../support/recovery.ts";
+import { hasTemporaryCause, retryingLeftovers, type ProblemEvents, Recovery } from "../support/recovery.ts";
 import { contend, type Queue } from "../support/ticket.ts";
 import { checkWait, follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { type Participant, participants } from "./participants.ts";
@@ -90,7 +90,7 @@ export class LeaderSelector implements AsyncDisposable {
     const { id, acl } = this.options;
     this.id = id;
     this.report = problemsTo(this.events, `the selector ${path} tries again`);
-    this.leftovers = insistentLeftovers(client, this.report, this.closing.signal);
+    this.leftovers = retryingLeftovers(client, this.report, this.closing.signal);
     this.queue = { client, path, name: "lock-", id, acl, leftovers: this.leftovers };
   }
 
@@ -153,8 +153,8 @@ export class LeaderSelector implements AsyncDisposable {
     this.closing.abort(this.closedError());
     // The caller of `run` is notified of its failure.
     const ended = (this.running ?? Promise.resolve()).catch(() => {});
-    const gone = ended.then(() => this.leftovers.gone());
-    await cleanedUp(this.client, `closing ${this.path}`, options, gone, ended);
+    const gone = ended.then(() => this.leftovers.allRemoved());
+    await awaitCleanUp(this.client, `closing ${this.path}`, options, gone, ended);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -213,8 +213,8 @@ export class LeaderSelector implements AsyncDisposable {
     } finally {
       offAbort(signal, end);
       this.hold = undefined;
-      this.leftovers.clear(() => hold.release(NO_TIMEOUT));
-      // A refused release is retried in the background, so it need not end the turns.
+      this.leftovers.remove(() => hold.release(NO_TIMEOUT));
+      // A refused release is retried in the background, so the selector can queue again.
       await whileConnected(this.client, hold.release()).catch((error) => this.autoRequeue || Promise.reject(error));
     }
     return true;

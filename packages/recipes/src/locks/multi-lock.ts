@@ -2,11 +2,11 @@
 
 import { CoordinationError, checkArgument, isCoordinationError, rules, type Zxid } from "@rookery/client";
 import { badArgument, withMethods } from "../support/checks.ts";
-import { cleanedUp, NO_TIMEOUT } from "../support/cleaned-up.ts";
-import { keepPlace, Place, placeOf } from "../support/entrance.ts";
+import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
+import { keepPlace, Place, placeOf } from "../support/create-sequencer.ts";
 import type { Lease, Work } from "../support/lease.ts";
 import { checkWait, follow, limit, type WaitOptions } from "../support/waiting.ts";
-import { during, type Lock } from "./queue-lock.ts";
+import { withLease, type Lock } from "./queue-lock.ts";
 
 /** The leases of all locks of a {@link MultiLock}. */
 export interface MultiLease extends Lease {
@@ -82,7 +82,7 @@ export class MultiLock implements Lock {
 
   /** Acquires all locks, calls `act` and releases all locks. */
   withLock<T>(act: (lease: MultiLease & Work) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
-    return during(undefined, () => this.acquire(options), act, options);
+    return withLease(undefined, () => this.acquire(options), act, options);
   }
 
   private async take(
@@ -147,7 +147,7 @@ class AllLeases implements MultiLease {
   async release(options?: WaitOptions): Promise<void> {
     checkWait("release", options);
     this.released ??= this.releaseAll();
-    return cleanedUp(undefined, `releasing ${this.path}`, options, this.released);
+    return awaitCleanUp(undefined, `releasing ${this.path}`, options, this.released);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -4,12 +4,12 @@
  */
 
 import { type Client, checkArgument, isCoordinationError, rules } from "@rookery/client";
-import { expectedCodes, persist } from "../support/calls.ts";
+import { expectedCodes, retryTransient } from "../support/calls.ts";
 import { checkRecipe } from "../support/checks.ts";
-import { whileConnected } from "../support/cleaned-up.ts";
+import { whileConnected } from "../support/await-clean-up.ts";
 import { type CheckedContender, type ContenderOptions, contenderOptions } from "../support/contender-options.ts";
-import { type Contender, contenders, limitTurn } from "../support/contenders.ts";
-import { placeOf } from "../support/entrance.ts";
+import { type Contender, contenders, limitNamingHolder } from "../support/contenders.ts";
+import { placeOf } from "../support/create-sequencer.ts";
 import { Hold, type LockLease } from "../support/hold.ts";
 import type { Lease, Work } from "../support/lease.ts";
 import { contend, type Queue, REVOKE, type Ticket } from "../support/ticket.ts";
@@ -75,7 +75,7 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
     if (again !== undefined) return again;
     this.reentry?.checkMayWait();
     const place = placeOf(options.signal);
-    return limitTurn(about(this.client, "acquiring", this.path), this.queue, options, async (signal) => {
+    return limitNamingHolder(about(this.client, "acquiring", this.path), this.queue, options, async (signal) => {
       return (await contend(this.queue, signal, (ticket) => this.leaseOf(ticket), undefined, place)) as L;
     });
   }
@@ -111,7 +111,7 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
     checkArgument("The function of withLock", act, rules.function);
     checkWait("withLock", options);
     const { client, reentry } = this;
-    if (reentry === undefined) return during(client, () => this.acquire(options), act, options);
+    if (reentry === undefined) return withLease(client, () => this.acquire(options), act, options);
     let run = (inner: () => T | Promise<T>) => inner();
     const acquire = async () => {
       const again = reentry.again();
@@ -120,7 +120,7 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
       run = entered.run;
       return entered.lease;
     };
-    return during(client, acquire, (lease) => run(() => act(lease)), options);
+    return withLease(client, acquire, (lease) => run(() => act(lease)), options);
   }
 
   /** All holders and waiters, in order. */
@@ -140,7 +140,7 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
  *
  * @param client - The client of the lock; undefined if there are several.
  */
-export async function during<L extends Lease, T>(
+export async function withLease<L extends Lease, T>(
   client: Client | undefined,
   acquire: () => L | Promise<L>,
   act: (lease: L & Work) => T | Promise<T>,
@@ -181,7 +181,7 @@ export async function requestRevocation(client: Client, path: string, options: W
 /** Sends the revocation request, and retries if the reply was lost: the request is idempotent. */
 async function ask(client: Client, path: string, signal: AbortSignal): Promise<boolean> {
   let mayHaveAsked = false;
-  return persist(client, signal, async () => {
+  return retryTransient(client, signal, async () => {
     try {
       await client.set(path, REVOKE, { signal, expectedCodes });
       return true;

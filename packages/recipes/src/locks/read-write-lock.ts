@@ -8,7 +8,7 @@ import {
   type OptionRules,
   rules,
 } from "@rookery/client";
-import { persist } from "../support/calls.ts";
+import { retryTransient } from "../support/calls.ts";
 import { checkRecipe } from "../support/checks.ts";
 import { CONTENDER_RULES } from "../support/contender-options.ts";
 import { type Contender, contenders } from "../support/contenders.ts";
@@ -174,7 +174,7 @@ class WriteHold extends Hold implements WriteLease {
       const swap = client.transaction().create(path, id, { mode: "ephemeral", acl }).delete(this.path);
       return (await swap.commit({ signal }))[0];
     };
-    return persist(client, signal, act);
+    return retryTransient(client, signal, act);
   }
 }
 

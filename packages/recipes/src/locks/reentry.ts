@@ -3,7 +3,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { type Client, CoordinationError, type Zxid } from "@rookery/client";
 import { badArgument } from "../support/checks.ts";
-import { cleanedUp, NO_TIMEOUT } from "../support/cleaned-up.ts";
+import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
 import type { LockLease } from "../support/hold.ts";
 import { checkWait, follow, type WaitOptions } from "../support/waiting.ts";
 
@@ -148,7 +148,7 @@ class Share implements LockLease {
       this.unfollow();
       this.ended.abort(new CoordinationError("ABORTED", `${this.path} was released`, { path: this.path }));
     }
-    return cleanedUp(this.client, `releasing ${this.path}`, options, this.released);
+    return awaitCleanUp(this.client, `releasing ${this.path}`, options, this.released);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

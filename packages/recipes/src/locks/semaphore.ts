@@ -9,7 +9,7 @@ import {
   rules,
   type WatchableOptions,
 } from "@rookery/client";
-import { connected, expectedCodes, persist, unwatchAfter } from "../support/calls.ts";
+import { connected, expectedCodes, retryTransient, unwatchAfter } from "../support/calls.ts";
 import { checkRecipe, PATH } from "../support/checks.ts";
 import {
   type CheckedContender,
@@ -17,15 +17,15 @@ import {
   type ContenderOptions,
   contenderOptions,
 } from "../support/contender-options.ts";
-import { type Contender, contenders, limitTurn } from "../support/contenders.ts";
-import { type Place, placeOf } from "../support/entrance.ts";
+import { type Contender, contenders, limitNamingHolder } from "../support/contenders.ts";
+import { type Place, placeOf } from "../support/create-sequencer.ts";
 import { Hold, isReliable, type LockLease } from "../support/hold.ts";
 import type { Work } from "../support/lease.ts";
 import { errorOfCall } from "../support/progress.ts";
 import { contend, type Queue, Ticket } from "../support/ticket.ts";
 import { childPath, queueKey } from "../support/ticket-names.ts";
 import { aborted, about, follow, limit, type WaitOptions } from "../support/waiting.ts";
-import { during, type Lock } from "./queue-lock.ts";
+import { withLease, type Lock } from "./queue-lock.ts";
 import { type Capacity, superviseTry } from "./tries.ts";
 
 export interface SemaphoreOptions extends ContenderOptions {
@@ -116,7 +116,7 @@ export class Semaphore implements Lock {
 
   /** Waits for `count` leases and gets all of them together. Each one is released by itself. */
   acquireMany(count: number, options: WaitOptions = {}): Promise<readonly LockLease[]> {
-    return limitTurn(about(this.client, "acquiring", this.path), this.leases, options, async (signal) => {
+    return limitNamingHolder(about(this.client, "acquiring", this.path), this.leases, options, async (signal) => {
       this.checkCount(count);
       return (await this.take(count, signal, placeOf(options?.signal), true)) as readonly LockLease[];
     });
@@ -132,7 +132,7 @@ export class Semaphore implements Lock {
 
   /** Acquires a lease, acts and releases it. */
   withLock<T>(act: (lease: LockLease & Work) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
-    return during(this.client, () => this.acquire(options), act, options);
+    return withLease(this.client, () => this.acquire(options), act, options);
   }
 
   /** The holders of the leases, the oldest first. The last one may still be waiting for its turn. */
@@ -190,7 +190,7 @@ export class Semaphore implements Lock {
   }
 
   private async readCapacity(signal: AbortSignal): Promise<Capacity> {
-    const stat = await persist(this.client, signal, () => this.client.exists(this.leases.path, { signal }));
+    const stat = await retryTransient(this.client, signal, () => this.client.exists(this.leases.path, { signal }));
     return { free: (await this.readLimit(signal)) - (stat?.numChildren ?? 0), zxid: stat?.pzxid };
   }
 
@@ -269,7 +269,7 @@ export class Semaphore implements Lock {
       ]);
       return own.includes(undefined) ? undefined : all?.numChildren;
     };
-    const taken = await persist(client, signal, read);
+    const taken = await retryTransient(client, signal, read);
     const most = await this.readLimit(signal, watch);
     return taken !== undefined && taken <= most;
   }
@@ -278,7 +278,7 @@ export class Semaphore implements Lock {
     const { client, count } = this;
     if (typeof count === "number") return count;
     const read = () => client.get(count.path, watching(watch, signal));
-    const { data } = await persist(client, signal, read);
+    const { data } = await retryTransient(client, signal, read);
     const value = count.format === "int32" ? (data.length === 4 ? data.readInt32BE() : Number.NaN) : digits(data);
     if (!Number.isNaN(value)) return value;
     const text = `${count.path} holds no count in the format ${count.format}: ${JSON.stringify(data.toString("latin1"))}.`;

@@ -74,11 +74,11 @@ export function superviseTry(
 async function poll({ tries, bell, ended }: Loop, read: (signal: AbortSignal) => Promise<Capacity>): Promise<never> {
   for (let last: Capacity | undefined; ; ) {
     const isTimed = !bell.hasRung;
-    bell.silence();
-    // The reply is too old for a try that comes while it is on its way.
+    bell.reset();
+    // A try that begins while the read is in flight must not be judged by its reply.
     const asking = [...tries.keys()];
     const capacity = await read(ended.signal);
-    // The last first, so that none is woken by the end of its predecessor.
+    // Go from the last to the first, so that no try is woken by the end of its predecessor.
     for (const attempt of asking.toReversed()) {
       const before = tries.get(attempt);
       if (before === undefined) continue;

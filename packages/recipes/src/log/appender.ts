@@ -8,7 +8,7 @@ import {
   TransactionError,
   type Zxid,
 } from "@rookery/client";
-import { expectedCodes, hasEnded, ifThere, isInterruption } from "../support/calls.ts";
+import { expectedCodes, hasEnded, ifExists, isInterruption } from "../support/calls.ts";
 import { LogFencedError } from "./errors.ts";
 import { conflictPause, type HeadStore } from "./head.ts";
 import {
@@ -227,7 +227,7 @@ export class Appender {
    */
   private async wasAppended(position: number, id: Buffer, head: Head, signal: AbortSignal): Promise<boolean> {
     if (position >= head.next) return false;
-    const found = await ifThere(this.client.get(this.layout.entry(position, head), { signal, expectedCodes }));
+    const found = await ifExists(this.client.get(this.layout.entry(position, head), { signal, expectedCodes }));
     if (found !== undefined) return found.data.subarray(0, ID_BYTES).equals(id);
     const newest = await this.heads.read(signal);
     if (newest === undefined || newest.first <= position) throw this.heads.missing(position);
@@ -258,7 +258,7 @@ export class Appender {
     signal: AbortSignal,
   ): Promise<{ readonly state: WriterState; readonly version: number } | undefined> {
     const path = this.layout.writer(writer);
-    const found = await ifThere(this.client.get(path, { signal, expectedCodes }));
+    const found = await ifExists(this.client.get(path, { signal, expectedCodes }));
     return found === undefined ? undefined : { state: decodeWriter(path, found.data), version: found.stat.version };
   }
 }

@@ -9,7 +9,7 @@ import {
   type Zxid,
 } from "@rookery/client";
 import { pause } from "../support/bell.ts";
-import { expectedCodes, ifThere, persist } from "../support/calls.ts";
+import { expectedCodes, ifExists, retryTransient } from "../support/calls.ts";
 import { decodeHead, encodeHead, type Head, type Layout } from "./layout.ts";
 
 /** How many reads and deletions are under way at a time. */
@@ -48,7 +48,7 @@ export class HeadStore {
   async read(signal: AbortSignal, watch?: WatchListener): Promise<Head | undefined> {
     const { client, layout } = this;
     for (;;) {
-      const found = await ifThere(client.get(layout.head, { signal, watch, expectedCodes }));
+      const found = await ifExists(client.get(layout.head, { signal, watch, expectedCodes }));
       if (found !== undefined) {
         const head = decodeHead(layout.head, found.data, found.stat);
         this.identity ??= head.czxid;
@@ -96,7 +96,7 @@ export class HeadStore {
    * nothing to do.
    */
   change(signal: AbortSignal, update: (head: Head) => Head | undefined): Promise<Head> {
-    return persist(this.client, signal, async () => {
+    return retryTransient(this.client, signal, async () => {
       for (let tries = 0; ; tries++) {
         if (tries > 0) await conflictPause(tries, signal);
         const head = await this.open(signal);

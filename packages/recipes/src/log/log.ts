@@ -30,7 +30,7 @@
 import { randomBytes } from "node:crypto";
 import { type Client, CoordinationError, checkArgument, checkOptions, rules } from "@rookery/client";
 import { Bell } from "../support/bell.ts";
-import { persist, unwatch } from "../support/calls.ts";
+import { retryTransient, unwatch } from "../support/calls.ts";
 import { badArgument, checkRecipe } from "../support/checks.ts";
 import { encodeWith } from "../support/codec.ts";
 import { warn } from "../support/notify.ts";
@@ -201,7 +201,7 @@ export class Log<T = unknown> {
     const { writer } = this;
     if (writer === undefined) throw badArgument("lastAppend is for a log with the option writer.");
     return limit(about(this.client, "reading", this.path), options, async (signal) => {
-      const found = await persist(this.client, signal, async () => {
+      const found = await retryTransient(this.client, signal, async () => {
         await this.client.sync(this.layout.path, { signal });
         return this.appender.readWriter(writer, signal);
       });
@@ -234,7 +234,7 @@ export class Log<T = unknown> {
       about(this.client, "reading", this.path),
       { signal: options.signal, timeoutMs: options.timeoutMs },
       async (signal) => {
-        const head = await persist(this.client, signal, async () => {
+        const head = await retryTransient(this.client, signal, async () => {
           if (options.sync === true) await this.client.sync(this.path, { signal });
           return this.heads.read(signal);
         });
@@ -256,7 +256,7 @@ export class Log<T = unknown> {
       about(this.client, "reading", this.path),
       { signal: options.signal, timeoutMs: options.timeoutMs },
       (signal) =>
-        persist(this.client, signal, async () => {
+        retryTransient(this.client, signal, async () => {
           if (options.sync === true) await this.client.sync(this.path, { signal });
           const head = await this.heads.read(signal);
           return head === undefined ? [] : this.reader.readFrom(from, most, head, signal);
@@ -281,13 +281,13 @@ export class Log<T = unknown> {
     const recovery = new Recovery(this.client, (error) => warn(`${what} tries again`, error));
     const read = <R>(act: (signal: AbortSignal) => Promise<R>) =>
       limit(what, waiting, (signal) =>
-        recovery.run(signal, () => persist(this.client, signal, () => act(signal)), isRefusal),
+        recovery.run(signal, () => retryTransient(this.client, signal, () => act(signal)), isRefusal),
       );
     let at: LogStart = from;
     try {
       for (;;) {
         const head = await read((signal) => {
-          bell.silence();
+          bell.reset();
           return this.heads.read(signal, bell.ring);
         });
         if (at === "next") at = head?.next ?? 0;

@@ -1,5 +1,5 @@
 import { type Client, CoordinationError } from "@rookery/client";
-import { expectedCodes, ifThere } from "../support/calls.ts";
+import { expectedCodes, ifExists } from "../support/calls.ts";
 import { LogTruncatedError } from "./errors.ts";
 import { type HeadStore, PARALLEL } from "./head.ts";
 import { type Head, ID_BYTES, type Layout } from "./layout.ts";
@@ -59,7 +59,7 @@ export class EntryReader<T> {
 
   private async readEntry(position: number, head: Head, signal: AbortSignal): Promise<LogEntry<T> | undefined> {
     const path = this.layout.entry(position, head);
-    const found = await ifThere(this.client.get(path, { signal, expectedCodes }));
+    const found = await ifExists(this.client.get(path, { signal, expectedCodes }));
     if (found === undefined) return undefined;
     const { data, stat } = found;
     try {

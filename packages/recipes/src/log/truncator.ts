@@ -1,5 +1,5 @@
 import type { Client } from "@rookery/client";
-import { expectedCodes, ifThere, persist } from "../support/calls.ts";
+import { expectedCodes, ifExists, retryTransient } from "../support/calls.ts";
 import { badArgument } from "../support/checks.ts";
 import { throwLater, warn } from "../support/notify.ts";
 import { noteWrite } from "../support/progress.ts";
@@ -46,21 +46,21 @@ export class Truncator {
   private async sweep(head: Head, signal: AbortSignal): Promise<void> {
     const { client, layout } = this;
     const { first, segmentEntries } = head;
-    const { children } = await persist(client, signal, () =>
+    const { children } = await retryTransient(client, signal, () =>
       client.getChildren(layout.segments(head), { signal, expectedCodes }),
     );
     for (const start of positionsOf(children)) {
       if (start >= first) break;
       const segment = layout.segment(start, head);
-      const entries = await persist(client, signal, () =>
-        ifThere(client.getChildren(segment, { signal, expectedCodes })),
+      const entries = await retryTransient(client, signal, () =>
+        ifExists(client.getChildren(segment, { signal, expectedCodes })),
       );
       const old = positionsOf(entries?.children ?? []).filter((position) => position < first);
       for (let at = 0; at < old.length; at += PARALLEL)
-        await persist(client, signal, () =>
+        await retryTransient(client, signal, () =>
           Promise.all(old.slice(at, at + PARALLEL).map((each) => deleteQuietly(client, layout.entry(each, head)))),
         );
-      if (start + segmentEntries <= first) await persist(client, signal, () => deleteQuietly(client, segment));
+      if (start + segmentEntries <= first) await retryTransient(client, signal, () => deleteQuietly(client, segment));
     }
   }
 
@@ -100,7 +100,7 @@ export class Truncator {
     // A write that changes nothing returns the time on the leader's clock.
     const head =
       ageMs === undefined
-        ? await persist(this.client, signal, () => this.heads.open(signal))
+        ? await retryTransient(this.client, signal, () => this.heads.open(signal))
         : await this.heads.change(signal, (found) => found);
     const { segmentEntries } = head;
     let target = head.first;
@@ -113,7 +113,7 @@ export class Truncator {
         const end = segmentStart(target, segmentEntries) + segmentEntries;
         if (end > head.next) break;
         const path = this.layout.entry(end - 1, head);
-        const stat = await persist(this.client, signal, () => this.client.exists(path, { signal }));
+        const stat = await retryTransient(this.client, signal, () => this.client.exists(path, { signal }));
         if (stat !== undefined && stat.ctimeMs > beforeMs) break;
         target = end;
       }

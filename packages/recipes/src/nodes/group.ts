@@ -14,7 +14,7 @@ import type { CacheOptions, CacheState } from "../caches/cache.ts";
 import { ChildrenCache } from "../caches/caches.ts";
 import { limitsOf } from "../support/calls.ts";
 import { checkRecipe, NAME, POSITIVE_INTEGER, WITHOUT_ACL } from "../support/checks.ts";
-import { cleanedUp, NO_TIMEOUT } from "../support/cleaned-up.ts";
+import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { Leftovers } from "../support/leftovers.ts";
 import { checkWait, limit, type WaitOptions } from "../support/waiting.ts";
@@ -198,7 +198,7 @@ export class Party implements AsyncDisposable {
     } catch (error) {
       if (this.node === node) this.node = undefined;
       // The znode is deleted as soon as there is a connection.
-      this.leftovers.clear(() => node.close(NO_TIMEOUT));
+      this.leftovers.remove(() => node.close(NO_TIMEOUT));
       throw error;
     }
   }
@@ -210,8 +210,8 @@ export class Party implements AsyncDisposable {
   async leave(): Promise<void> {
     const { node } = this;
     this.node = undefined;
-    const gone = Promise.all([node?.close(NO_TIMEOUT), this.leftovers.gone()]);
-    await cleanedUp(this.client, `leaving ${this.path}`, undefined, gone);
+    const gone = Promise.all([node?.close(NO_TIMEOUT), this.leftovers.allRemoved()]);
+    await awaitCleanUp(this.client, `leaving ${this.path}`, undefined, gone);
   }
 
   /** The identifiers of all participants at this moment, sorted. */

@@ -21,9 +21,9 @@ import {
   type WatchEvent,
   type Zxid,
 } from "@rookery/client";
-import { cleanUp, expectedCodes, ifThere } from "../support/calls.ts";
+import { cleanUp, expectedCodes, ifExists } from "../support/calls.ts";
 import { checkRecipe, PATH } from "../support/checks.ts";
-import { CLEAN_UP_MS, cleanedUp } from "../support/cleaned-up.ts";
+import { CLEAN_UP_MS, awaitCleanUp } from "../support/await-clean-up.ts";
 import { Deferred, RetryableDeferred } from "../support/deferred.ts";
 import { Leftovers } from "../support/leftovers.ts";
 import { notify, problemsTo } from "../support/notify.ts";
@@ -225,7 +225,7 @@ export class PersistentNode implements AsyncDisposable {
     );
     const what = `closing ${this.path}`;
     const { signal, timeoutMs } = options;
-    if (this.mode !== "persistent" || keep) return cleanedUp(this.client, what, { signal, timeoutMs }, this.ending);
+    if (this.mode !== "persistent" || keep) return awaitCleanUp(this.client, what, { signal, timeoutMs }, this.ending);
     return withBackgroundWrite(within(what, { signal, timeoutMs: timeoutMs ?? CLEAN_UP_MS }, this.ending));
   }
 
@@ -438,7 +438,7 @@ export class PersistentNode implements AsyncDisposable {
     } catch (error) {
       if (!isCoordinationError(error, "NO_NODE")) throw error;
       await client.create(child, "", { mode: "ttl", ttlMs, acl, signal, expectedCodes }).catch((cause) => {
-        // If the container is missing, everything begins again.
+        // If the container is missing, the znode is created again.
         if (isCoordinationError(cause, "NO_NODE")) this.again = true;
         else if (!isCoordinationError(cause, "NODE_EXISTS")) throw cause;
       });
@@ -457,7 +457,7 @@ export class PersistentNode implements AsyncDisposable {
       done.reject(withUnknownOutcome(error, "the data may have been stored"));
     this.closing.abort(error);
     await this.running;
-    await this.leftovers.gone();
+    await this.leftovers.allRemoved();
     if (this.at === undefined) return;
     await client.unwatch(this.at, this.onEvent);
     if (remove) await this.remove(this.at);
@@ -474,7 +474,7 @@ export class PersistentNode implements AsyncDisposable {
       this.czxid ??= stat.czxid;
       if (stat.czxid !== this.czxid) return;
       if (this.mode === "ttl") await deleteQuietly(client, `${at}/${TOUCH}`);
-      await ifThere(client.delete(at, { version: stat.version, expectedCodes }));
+      await ifExists(client.delete(at, { version: stat.version, expectedCodes }));
     });
   }
 }

@@ -19,13 +19,13 @@ import { PersistentNode } from "../nodes/persistent-node.ts";
 import { pause } from "../support/bell.ts";
 import { expectedCodes, unwatch } from "../support/calls.ts";
 import { checkRecipe, ITERABLE, POSITIVE_INTEGER, SIGNAL_RULES, WITHOUT_ACL } from "../support/checks.ts";
-import { cleanedUp, NO_TIMEOUT } from "../support/cleaned-up.ts";
+import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
 import { Deferred } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import type { Leftovers } from "../support/leftovers.ts";
 import { problemsTo } from "../support/notify.ts";
 import { deleteGuaranteed, protectedCreate } from "../support/protected-create.ts";
-import { insistentLeftovers, type ProblemEvents, Recovery } from "../support/recovery.ts";
+import { retryingLeftovers, type ProblemEvents, Recovery } from "../support/recovery.ts";
 import { abortable, aborted, about, checkWait, follow, type WaitOptions, within } from "../support/waiting.ts";
 
 /**
@@ -102,7 +102,7 @@ const PARTITIONER_RULES: OptionRules<PartitionerOptions> = {
 export class SetPartitioner implements AsyncDisposable {
   readonly path: string;
   readonly identifier: string;
-  /** All of them, sorted. */
+  /** All items, sorted. */
   readonly items: readonly string[];
   readonly events: EventEmitter<ProblemEvents> = checkedEmitter<ProblemEvents>("A SetPartitioner", { problem: true });
   private readonly recovery: Recovery;
@@ -148,7 +148,7 @@ export class SetPartitioner implements AsyncDisposable {
     this.party = new ChildrenCache(client, party, { data: false, include: (each) => MEMBER.test(each) });
     const report = problemsTo(this.events, `the partitioner ${path} tries again`);
     this.recovery = new Recovery(client, report);
-    this.leftovers = insistentLeftovers(client, report, this.closing.signal);
+    this.leftovers = retryingLeftovers(client, report, this.closing.signal);
     this.member.events.on("problem", report);
     this.party.events.on("problem", report);
     this.party.events.on("change", ({ type }) => {
@@ -190,7 +190,7 @@ export class SetPartitioner implements AsyncDisposable {
     const { freed } = this;
     this.round.abort();
     this.ended.resolve();
-    await cleanedUp(this.client, `releasing the share of ${this.path}`, options, freed.promise);
+    await awaitCleanUp(this.client, `releasing the share of ${this.path}`, options, freed.promise);
   }
 
   /** The states from now on. The iterator ends with `closed`, or throws the error that the member failed with. */
@@ -244,7 +244,7 @@ export class SetPartitioner implements AsyncDisposable {
   async close(options: WaitOptions = {}): Promise<void> {
     checkWait("close", options);
     if (!this.hasEnded) this.end("closed");
-    await cleanedUp(this.client, `closing ${this.path}`, options, this.running, this.ended.promise);
+    await awaitCleanUp(this.client, `closing ${this.path}`, options, this.running, this.ended.promise);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -285,7 +285,7 @@ export class SetPartitioner implements AsyncDisposable {
       if (!this.hasEnded) this.end("failure", asError(error));
     }
     // Other members may wait for locks that this one has left behind, so remove those first.
-    await this.leftovers.gone().finally(() => Promise.all([this.party.close(), this.member.close(NO_TIMEOUT)]));
+    await this.leftovers.allRemoved().finally(() => Promise.all([this.party.close(), this.member.close(NO_TIMEOUT)]));
   }
 
   /**
@@ -326,7 +326,7 @@ export class SetPartitioner implements AsyncDisposable {
     } finally {
       for (const lock of locks ?? []) this.unlock(lock);
       // This fails only once the member has ended, and `live` then tries again.
-      await this.leftovers.gone().catch(() => {});
+      await this.leftovers.allRemoved().catch(() => {});
       this.share = undefined;
       if (this.current === "release") this.become("allocating");
       this.freed.resolve();
@@ -388,7 +388,7 @@ export class SetPartitioner implements AsyncDisposable {
         await this.gone(`${queue}/${order[at - 1]}`, signal);
       }
     } catch (error) {
-      this.leftovers.clear(() => deleteGuaranteed(client, created.path));
+      this.leftovers.remove(() => deleteGuaranteed(client, created.path));
       throw error;
     }
   }
@@ -427,7 +427,7 @@ export class SetPartitioner implements AsyncDisposable {
 
   private unlock({ path, onEvent }: Lock): void {
     unwatch(this.client, path, onEvent);
-    this.leftovers.clear(() => deleteGuaranteed(this.client, path));
+    this.leftovers.remove(() => deleteGuaranteed(this.client, path));
   }
 
   // ── States ─────────────────────────────────────────────────────────────────────────────────────────────────

@@ -15,7 +15,7 @@ import {
   rules,
 } from "@rookery/client";
 import { Bell } from "../support/bell.ts";
-import { persist, unwatch } from "../support/calls.ts";
+import { retryTransient, unwatch } from "../support/calls.ts";
 import {
   CODEC,
   checkRecipe,
@@ -27,7 +27,7 @@ import {
 } from "../support/checks.ts";
 import { allChildren } from "../support/children.ts";
 import { bytesCodec, type Codec, encodeWith } from "../support/codec.ts";
-import { inLine } from "../support/line.ts";
+import { runSerially } from "../support/run-serially.ts";
 import { problemsTo } from "../support/notify.ts";
 import { isRefusal, Recovery } from "../support/recovery.ts";
 import { about, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
@@ -84,7 +84,7 @@ const QUEUE_RULES: OptionRules<QueueOptions<unknown>> = {
   acl: rules.acl,
 };
 const FAILURES_RULES: OptionRules<FailuresOptions> = { ...WAIT_RULES, limit: POSITIVE_INTEGER, after: rules.object };
-/** If an option that narrows the choice were ignored, the call would take every dead letter. */
+/** These options are refused: if one that narrows the selection were ignored, the call would affect every dead letter. */
 const NO_CHOICE = rules.unsupported("Choose the dead letters with where.");
 const BULK_RULES: OptionRules<BulkOptions<unknown>> & RuleTable = {
   ...WAIT_RULES,
@@ -155,7 +155,7 @@ export abstract class BaseQueue<T> {
       const [names, lockChildren, failed] = await Promise.all([
         this.names(signal),
         allChildren(client, locksPath, signal),
-        persist(client, signal, () => client.exists(failedPath, { signal })),
+        retryTransient(client, signal, () => client.exists(failedPath, { signal })),
       ]);
       return { ...countItems(this.host.layout, names, lockChildren, Date.now()), failed: failed?.numChildren ?? 0 };
     });
@@ -321,7 +321,7 @@ export abstract class BaseQueue<T> {
       await commitOnce(this.host, write, signal);
     };
     // Calls wait for capacity and for the queue's creation one after the other. Otherwise a later call could overtake.
-    const inOrder = (signal: AbortSignal) => inLine(client, path, signal, () => act(signal));
+    const inOrder = (signal: AbortSignal) => runSerially(client, path, signal, () => act(signal));
     await limit(about(this.client, "putting into", this.path), checked, inOrder, table);
   }
 
@@ -338,12 +338,12 @@ export abstract class BaseQueue<T> {
   private async waitForCapacity(count: number, signal: AbortSignal): Promise<void> {
     const { client, path, maxItems } = this;
     if (maxItems === Number.POSITIVE_INFINITY) return;
-    const stat = await persist(client, signal, () => client.exists(path, { signal }));
+    const stat = await retryTransient(client, signal, () => client.exists(path, { signal }));
     if (stat === undefined || stat.numChildren + count <= maxItems) return;
     const bell = new Bell();
     try {
       for (;;) {
-        bell.silence();
+        bell.reset();
         if ((await this.names(signal, bell)).length + count <= maxItems) return;
         await bell.wait(signal);
       }

@@ -6,13 +6,13 @@
 import { CoordinationError, checkArgument, offAbort, onAbort, rules, type SessionState } from "@rookery/client";
 import { Bell } from "../support/bell.ts";
 import { hasEnded } from "../support/calls.ts";
-import { cleanedUp } from "../support/cleaned-up.ts";
+import { awaitCleanUp } from "../support/await-clean-up.ts";
 import { problemsTo } from "../support/notify.ts";
 import { backoffMs, Recovery } from "../support/recovery.ts";
 import { abortable } from "../support/waiting.ts";
 import { type ConsumeOptions, type ConsumeSettings, consumeSettings, type Handler } from "./consume-options.ts";
 import { Cooldowns } from "./cooldowns.ts";
-import { isAboutItem, type QueueHost } from "./host.ts";
+import { isItemError, type QueueHost } from "./host.ts";
 import { Job, SESSION_ENDS, type Worker } from "./job.ts";
 import { LiveBacklog } from "./live-backlog.ts";
 import { type Refusal, Run } from "./run.ts";
@@ -29,7 +29,7 @@ const SKIP_MS_MAX = 60_000;
  * An item runs again at once after up to this many lost locks. Beyond that it may be causing them, and gets a pause
  * that doubles.
  */
-const FREE_LOSSES = 2;
+const LOSSES_BEFORE_PAUSE = 2;
 const LOSS_PAUSE_MS = 50;
 
 export class Consumer<T> implements Worker<T> {
@@ -79,7 +79,7 @@ export class Consumer<T> implements Worker<T> {
       await Promise.all([this.dispatch().catch(onError), background?.(this.stop).catch(onError)]);
       this.backlog.close();
       const [handled, settled] = [Promise.all(this.handling.values()), Promise.all(this.running.values())];
-      await cleanedUp(client, `consuming ${path}`, undefined, settled, handled);
+      await awaitCleanUp(client, `consuming ${path}`, undefined, settled, handled);
     } finally {
       client.events.off("state", onState);
       if (signal !== undefined) offAbort(signal, stop);
@@ -92,7 +92,7 @@ export class Consumer<T> implements Worker<T> {
   }
 
   onLockLost(name: string): void {
-    const excess = this.backlog.items.countLoss(name) - FREE_LOSSES;
+    const excess = this.backlog.items.countLoss(name) - LOSSES_BEFORE_PAUSE;
     if (excess <= 0) return;
     this.backlog.items.moveBack(name);
     const pauseMs = Math.min(LOSS_PAUSE_MS * 2 ** Math.min(excess, 30), this.settings.failurePauseMsMax);
@@ -108,8 +108,8 @@ export class Consumer<T> implements Worker<T> {
     this.stopping.abort();
   }
 
-  insist<R>(step: () => Promise<R>, when?: (error: unknown) => boolean): Promise<R> {
-    // It goes on after the consumer has stopped, since the session may outlive it.
+  retryRefused<R>(step: () => Promise<R>, when?: (error: unknown) => boolean): Promise<R> {
+    // The retries continue after the consumer has stopped, since the session may outlive it.
     return new Recovery(this.host.client, this.report, { isStarted: true }).run(undefined, step, when);
   }
 
@@ -140,7 +140,7 @@ export class Consumer<T> implements Worker<T> {
     try {
       await this.begin(new Run(this.host, name));
     } catch (error) {
-      if (!isAboutItem(this.host, name, error)) throw error;
+      if (!isItemError(this.host, name, error)) throw error;
       this.skip(name, error);
     }
   }
@@ -162,7 +162,7 @@ export class Consumer<T> implements Worker<T> {
       );
       this.track(
         name,
-        mayBeLocked.then((is) => (is ? this.insist(() => run.release()) : undefined)),
+        mayBeLocked.then((is) => (is ? this.retryRefused(() => run.release()) : undefined)),
       );
       throw error;
     }
@@ -209,7 +209,7 @@ export class Consumer<T> implements Worker<T> {
         `consuming ${path}: the client has ended`,
       );
     // `Promise.race` over the running items would leak a reaction on a slow item for each item that overtakes it.
-    this.freed.silence();
+    this.freed.reset();
     return this.freed.wait(
       this.stop,
       typeof this.settings.concurrency === "function" ? CONCURRENCY_POLL_MS : undefined,

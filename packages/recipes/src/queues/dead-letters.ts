@@ -3,7 +3,7 @@
  */
 
 import { CoordinationError, isCoordinationError, ownBytes, type Zxid } from "@rookery/client";
-import { expectedCodes, ifThere, persist } from "../support/calls.ts";
+import { expectedCodes, ifExists, retryTransient } from "../support/calls.ts";
 import { syncResult } from "../support/checks.ts";
 import { childrenAfter } from "../support/children.ts";
 import { noteWrite } from "../support/progress.ts";
@@ -14,7 +14,7 @@ import { prefixOf } from "./layout.ts";
 export type Selection<T> = ((failure: FailedItem<T>) => boolean) | undefined;
 
 /** A dead letter as it was read. */
-interface Letter<T> {
+interface DeadLetter<T> {
   readonly failure: FailedItem<T>;
   /** Its name in the queue. */
   readonly name: string;
@@ -63,7 +63,7 @@ export class DeadLetters<T> {
    */
   async changeAll(change: "restore" | "delete", where: Selection<T>, signal: AbortSignal): Promise<number> {
     const { client, failedPath } = this.host;
-    const start = await persist(client, signal, () => client.exists(failedPath, { signal }));
+    const start = await retryTransient(client, signal, () => client.exists(failedPath, { signal }));
     if (start === undefined) return 0;
     const isChosen = (failure: FailedItem<T>) =>
       where === undefined || syncResult("The result of where", where(failure));
@@ -80,7 +80,7 @@ export class DeadLetters<T> {
    */
   private async change(
     change: "restore" | "delete",
-    letters: readonly Letter<T>[],
+    letters: readonly DeadLetter<T>[],
     signal: AbortSignal,
   ): Promise<number> {
     if (letters.length === 0) return 0;
@@ -98,7 +98,7 @@ export class DeadLetters<T> {
     return count;
   }
 
-  private writeOf(change: "restore" | "delete", { failure, name, data, hasReason }: Letter<T>): Write {
+  private writeOf(change: "restore" | "delete", { failure, name, data, hasReason }: DeadLetter<T>): Write {
     const { path, acl } = this.host;
     const idPath = idPathOf(this.host, name);
     return (transaction) => {
@@ -109,7 +109,7 @@ export class DeadLetters<T> {
     };
   }
 
-  private async *batches(after: string, size: number, signal: AbortSignal): AsyncGenerator<Letter<T>[]> {
+  private async *batches(after: string, size: number, signal: AbortSignal): AsyncGenerator<DeadLetter<T>[]> {
     const read = async (names: readonly string[]) =>
       (await Promise.all(names.map((name) => this.read(name, signal)))).filter((letter) => letter !== undefined);
     const names: string[] = [];
@@ -118,10 +118,10 @@ export class DeadLetters<T> {
     yield await read(names);
   }
 
-  private async read(letterName: string, signal: AbortSignal): Promise<Letter<T> | undefined> {
+  private async read(letterName: string, signal: AbortSignal): Promise<DeadLetter<T> | undefined> {
     const { client, failedPath, layout } = this.host;
     const path = `${failedPath}/${letterName}`;
-    const get = (at: string) => persist(client, signal, () => ifThere(client.get(at, { signal, expectedCodes })));
+    const get = (at: string) => retryTransient(client, signal, () => ifExists(client.get(at, { signal, expectedCodes })));
     const [found, reason] = await Promise.all([get(path), get(`${path}/${REASON}`)]);
     if (found === undefined) return undefined;
     const { data, stat } = found;

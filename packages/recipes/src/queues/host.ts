@@ -1,7 +1,7 @@
 /** What the parts of a queue share: its paths, its format and its events. */
 import type { EventEmitter } from "node:events";
 import { type Acl, type Client, type CoordinationError, isCoordinationError, TransactionError } from "@rookery/client";
-import { createUnlessThere } from "../support/calls.ts";
+import { createIfMissing } from "../support/calls.ts";
 import type { Codec } from "../support/codec.ts";
 import { type AnyTransaction, onceWriter } from "../support/once.ts";
 import type { QueueEvents } from "./consume-options.ts";
@@ -42,7 +42,7 @@ export async function commitOnce(host: QueueHost, write: Write, signal: AbortSig
  */
 export async function ensureQueue({ client, path, acl }: QueueHost, signal: AbortSignal, below = path): Promise<void> {
   for (const each of new Set([path, below]))
-    await createUnlessThere(client, each, undefined, { acl, parents: each === path && "container", signal });
+    await createIfMissing(client, each, undefined, { acl, parents: each === path && "container", signal });
 }
 
 /** The znode that reserves the id of this item, if it has an id. */
@@ -60,7 +60,7 @@ export function isConflict(error: unknown): error is TransactionError {
  * Whether the error comes from this one item's znode, so that other items may still work: an ACL that hides it, its
  * size, or children below it.
  */
-export function isAboutItem({ path }: QueueHost, name: string, error: unknown): error is CoordinationError {
+export function isItemError({ path }: QueueHost, name: string, error: unknown): error is CoordinationError {
   if (!isCoordinationError(error) || error.path !== `${path}/${name}`) return false;
   // A refused write or delete means a missing permission on the whole queue, not on this item.
   return error.code === "NO_AUTH"

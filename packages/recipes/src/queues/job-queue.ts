@@ -1,7 +1,7 @@
 /** A queue for background jobs: priorities, delays, deduplication by id, and repeating schedules. */
 
 import { type Client, checkArgument, type OptionRules, type Rule, rules } from "@rookery/client";
-import { ifThere, persist } from "../support/calls.ts";
+import { ifExists, retryTransient } from "../support/calls.ts";
 import { addUnchanged, creationsBelow } from "../support/same-node.ts";
 import { about, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import { BaseQueue, type Putable, type QueueOptions } from "./base-queue.ts";
@@ -107,7 +107,7 @@ export class JobQueue<T = Buffer> extends BaseQueue<T> {
     const { client, path } = this;
     return limit(about(client, "looking into", path), options, async (signal) => {
       checkArgument("jobId", jobId, ID, path);
-      return (await persist(client, signal, () => client.exists(jobIdPath(path, jobId), { signal }))) !== undefined;
+      return (await retryTransient(client, signal, () => client.exists(jobIdPath(path, jobId), { signal }))) !== undefined;
     });
   }
 
@@ -122,13 +122,13 @@ export class JobQueue<T = Buffer> extends BaseQueue<T> {
       const idPath = jobIdPath(path, jobId);
       const idsPath = idPath.slice(0, idPath.lastIndexOf("/"));
       for (;;) {
-        const ids = await persist(client, signal, () => client.exists(idsPath, { signal }));
+        const ids = await retryTransient(client, signal, () => client.exists(idsPath, { signal }));
         if (ids === undefined || !(await this.has(jobId, { signal }))) return false;
         const name = (await this.names(signal)).find((each) => JOBS.jobId?.(each) === jobId);
         if (name !== undefined) return this.taker.remove(name, signal);
         // The guard fails if the id may belong to a new job by now.
         const free: Write = (all) => addUnchanged(all, idsPath, creationsBelow(ids) ?? 0, acl).delete(idPath);
-        await ifThere(commitOnce(this.host, free, signal));
+        await ifExists(commitOnce(this.host, free, signal));
       }
     });
   }

@@ -8,7 +8,7 @@
  */
 
 import { isCoordinationError, type Stat } from "@rookery/client";
-import { expectedCodes, ifThere, persist } from "../support/calls.ts";
+import { expectedCodes, ifExists, retryTransient } from "../support/calls.ts";
 import { RUNS_MAX } from "./consume-options.ts";
 import type { QueueHost } from "./host.ts";
 import { latestPlausibleMs } from "./timing.ts";
@@ -55,8 +55,8 @@ export async function readState(
   signal: AbortSignal | undefined,
 ): Promise<StoredState | undefined> {
   try {
-    const found = await persist(host.client, signal, () =>
-      ifThere(host.client.get(statePath(host, name), { signal, expectedCodes })),
+    const found = await retryTransient(host.client, signal, () =>
+      ifExists(host.client.get(statePath(host, name), { signal, expectedCodes })),
     );
     if (found === undefined) return undefined;
     // Sequence numbers restart when a queue is deleted, so a state that is older than its item belongs to an earlier

@@ -13,7 +13,7 @@ import {
   type SessionState,
   type WatchEvent,
 } from "@rookery/client";
-import { expectedCodes, ifThere, isInterruption, isOutage, persist, unwatchAfter } from "../support/calls.ts";
+import { expectedCodes, ifExists, isInterruption, isOutage, retryTransient, unwatchAfter } from "../support/calls.ts";
 import { badArgument } from "../support/checks.ts";
 import { withCauses } from "../support/describe-error.ts";
 import { notify, problemsTo, warn } from "../support/notify.ts";
@@ -23,7 +23,7 @@ import { jobs } from "../support/tracing.ts";
 import type { AttemptContext, ConsumeSettings, FailureDecision, Handler, JobEvent } from "./consume-options.ts";
 import type { Cooldowns } from "./cooldowns.ts";
 import { failedName, REASON, reasonOf } from "./failed.ts";
-import { isAboutItem, type QueueHost, type Write } from "./host.ts";
+import { isItemError, type QueueHost, type Write } from "./host.ts";
 import { prefixOf } from "./layout.ts";
 import type { Run } from "./run.ts";
 import { StallDetector } from "./stall-detector.ts";
@@ -40,10 +40,10 @@ export interface Worker<T> {
   /** Ends the consumer, for an error of the program. */
   fail(error: unknown): void;
   /** Repeats a step of a run while a server refuses it with an error that `when` accepts. Default: any. */
-  insist<R>(step: () => Promise<R>, when?: (error: unknown) => boolean): Promise<R>;
+  retryRefused<R>(step: () => Promise<R>, when?: (error: unknown) => boolean): Promise<R>;
   onFailed(name: string): void;
   onLockLost(name: string): void;
-  /** This consumer does not begin the item before then. */
+  /** Keeps this consumer from starting the item before `endMs`. */
   pause(name: string, endMs: number): void;
 }
 
@@ -55,7 +55,7 @@ interface Item {
 }
 
 /** The server-side work that remains after the program's handler has ended. */
-type Ending = () => Promise<void>;
+type FinishStep = () => Promise<void>;
 
 /** The session states that end every lock. */
 export const SESSION_ENDS: ReadonlyMap<SessionState, CoordinationErrorCode> = new Map([
@@ -83,10 +83,10 @@ export class Job<T> {
   }
 
   /** Resolves when the handler and `onFailure` have ended. */
-  async handle(): Promise<Ending> {
+  async handle(): Promise<FinishStep> {
     const { run } = this;
     const { client } = this.host;
-    let ending: Ending;
+    let ending: FinishStep;
     try {
       this.onState(run.session === client.sessionId ? client.state : "expired");
       const [item] = await Promise.all([this.read(), this.watchLock()]);
@@ -94,7 +94,7 @@ export class Job<T> {
       if (item === undefined || this.abort.signal.aborted) ending = () => run.release();
       else if (cooldownEndMs !== undefined) ending = () => this.putBack(cooldownEndMs);
       else if (run.crashes >= this.worker.settings.crashesMax)
-        ending = () => this.worker.insist(() => this.giveUpOnCrashes(item), isOutage);
+        ending = () => this.worker.retryRefused(() => this.giveUpOnCrashes(item), isOutage);
       else ending = await this.attempt(item);
     } catch (error) {
       // If the consumer stopped before the item could be read, the item is no longer needed.
@@ -107,7 +107,7 @@ export class Job<T> {
         await ending();
       } catch (error) {
         // The session may outlive this consumer, and the item must not stay locked for so long.
-        await this.worker.insist(() => run.release());
+        await this.worker.retryRefused(() => run.release());
         throw error;
       } finally {
         unwatchAfter(this.watching, client, run.lockPath, this.onLockEvent);
@@ -124,7 +124,7 @@ export class Job<T> {
       this.lose(ended ?? "CONNECTION_LOSS", state);
   }
 
-  private async attempt(item: Item): Promise<Ending> {
+  private async attempt(item: Item): Promise<FinishStep> {
     const { host, run } = this;
     const event = this.eventOf(item);
     const context = contextOf(event, this.abort.signal, run);
@@ -145,7 +145,7 @@ export class Job<T> {
       if (!this.isInterruption(error)) return this.decide(item, error, context);
       const isCrash = this.abort.signal.aborted && stalls.stop();
       return async () => {
-        await this.worker.insist(() => (isCrash ? run.abandon() : run.release()));
+        await this.worker.retryRefused(() => (isCrash ? run.abandon() : run.release()));
         this.worker.onLockLost(run.name);
         notify(host.events, "interrupted", { ...event, error });
       };
@@ -155,9 +155,9 @@ export class Job<T> {
     const durationMs = performance.now() - startedAt;
     return async () => {
       // The job keeps its lock and its slot meanwhile. Otherwise finished jobs would run again and again.
-      const isRemoved = await this.worker.insist(
+      const isRemoved = await this.worker.retryRefused(
         () => run.remove(),
-        (error) => !isAboutItem(host, run.name, error),
+        (error) => !isItemError(host, run.name, error),
       );
       if (isRemoved) notify(host.events, "completed", { ...event, durationMs });
       else
@@ -203,7 +203,7 @@ export class Job<T> {
 
   // ── Failures ───────────────────────────────────────────────────────────────────────────────────────────────
 
-  private async decide(item: Item, error: unknown, context: AttemptContext): Promise<Ending> {
+  private async decide(item: Item, error: unknown, context: AttemptContext): Promise<FinishStep> {
     const { host, settings } = this.worker;
     const { onFailure, attemptsMax } = settings;
     let wanted: FailureDecision;
@@ -222,7 +222,7 @@ export class Job<T> {
       warn(`${context.path}: attempt ${context.attempt} failed`, error);
     return async () => {
       this.worker.onFailed(this.run.name);
-      await this.worker.insist(() => this.carryOut(decision, item, error), isOutage);
+      await this.worker.retryRefused(() => this.carryOut(decision, item, error), isOutage);
       notify(host.events, "failed", { ...this.eventOf(item), error, decision });
     };
   }
@@ -257,7 +257,7 @@ export class Job<T> {
   /** Counts the attempt, and stores the end of the backoff. */
   private async retry({ data, version }: Item): Promise<void> {
     const { attemptsMax, failurePauseMs, failurePauseMsMax } = this.worker.settings;
-    await persist(this.worker.host.client, undefined, async () => {
+    await retryTransient(this.worker.host.client, undefined, async () => {
       try {
         await this.host.client.set(this.run.itemPath, data, { version, expectedCodes });
       } catch (error) {
@@ -285,14 +285,14 @@ export class Job<T> {
     const path = `${failedPath}/${failedName(run.name, run.token)}`;
     const withItem: Write = (all) => all.create(path, item.data, { acl });
     const withReason: Write = (all) => all.create(`${path}/${REASON}`, reasonOf(error, attempts, run.crashes), { acl });
-    await persist(client, undefined, () => client.ensurePath(failedPath, { acl }));
+    await retryTransient(client, undefined, () => client.ensurePath(failedPath, { acl }));
     let isMoved: boolean;
     try {
       isMoved = await orIfTooLarge(
         run.remove((all) => withReason(withItem(all))),
         async () => {
           // The item is copied first. A crash in between leaves it in both places, never in neither.
-          await persist(client, undefined, () => withItem(client.transaction()).commit()).catch((failure) => {
+          await retryTransient(client, undefined, () => withItem(client.transaction()).commit()).catch((failure) => {
             if (!isCoordinationError(failure, "NODE_EXISTS")) throw failure;
           });
           const isRemoved = await run.remove(withReason);
@@ -312,8 +312,8 @@ export class Job<T> {
 
   private async read(): Promise<Item | undefined> {
     const signal = this.worker.stop;
-    const found = await persist(this.worker.host.client, signal, () =>
-      ifThere(this.host.client.get(this.run.itemPath, { signal, expectedCodes })),
+    const found = await retryTransient(this.worker.host.client, signal, () =>
+      ifExists(this.host.client.get(this.run.itemPath, { signal, expectedCodes })),
     );
     return found && { data: found.data, version: found.stat.version };
   }
@@ -322,7 +322,7 @@ export class Job<T> {
   private async watchLock(signal: AbortSignal | undefined = this.worker.stop): Promise<void> {
     const { lockPath, token } = this.run;
     const readLock = () => this.host.client.exists(lockPath, { watch: this.onLockEvent, signal });
-    const reading = persist(this.worker.host.client, signal, readLock);
+    const reading = retryTransient(this.worker.host.client, signal, readLock);
     this.watching = reading;
     if ((await reading)?.czxid !== token) this.lose("NO_NODE", "it was deleted");
   }

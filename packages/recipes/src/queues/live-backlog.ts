@@ -5,7 +5,7 @@
  */
 import type { NodeEvent, Watch, WatchEvent, Zxid } from "@rookery/client";
 import { Bell } from "../support/bell.ts";
-import { expectedCodes, persist } from "../support/calls.ts";
+import { expectedCodes, retryTransient } from "../support/calls.ts";
 import { allChildren } from "../support/children.ts";
 import { Backlog } from "./backlog.ts";
 import { ensureQueue, type QueueHost } from "./host.ts";
@@ -44,8 +44,8 @@ export class LiveBacklog {
     const options = { recursive: true, onEvent: (event: WatchEvent) => this.onEvent(event), signal };
     // An earlier attempt may have set the first watch.
     for (const each of [path, locksPath].slice(this.watches.length))
-      this.watches.push(await persist(client, signal, () => client.watch(each, options)));
-    if ((await persist(client, signal, () => client.exists(path, { signal }))) === undefined)
+      this.watches.push(await retryTransient(client, signal, () => client.watch(each, options)));
+    if ((await retryTransient(client, signal, () => client.exists(path, { signal }))) === undefined)
       await ensureQueue(this.host, signal);
     await this.list(signal);
   }
@@ -66,7 +66,7 @@ export class LiveBacklog {
   /** The first item that is due and free. If there is none, this waits for a change and returns undefined. */
   async next(isOwn: (name: string) => boolean, signal: AbortSignal): Promise<string | undefined> {
     while (this.hasGap) await this.list(signal);
-    this.bell.silence();
+    this.bell.reset();
     const next = this.items.next(Date.now(), (name) => this.isLocked(name) || isOwn(name));
     if (next.name !== undefined) return next.name;
     const relistInMs = this.listedAt + RELIST_MS - performance.now();
@@ -91,7 +91,7 @@ export class LiveBacklog {
     this.hasGap = false;
     this.early = early;
     // Sequence numbers restart when a queue is deleted, so a name may now belong to another item.
-    const czxid = (await persist(client, signal, () => client.exists(path, { signal })))?.czxid;
+    const czxid = (await retryTransient(client, signal, () => client.exists(path, { signal })))?.czxid;
     if (czxid !== this.czxid) this.items.reset([]);
     this.czxid = czxid;
     // An item is created before its state. Because states are listed first, a state without a listed item is an orphan.

@@ -9,7 +9,7 @@
 import { randomUUID } from "node:crypto";
 import { type CreateResult, isCoordinationError, type SessionId, type Stat, type Zxid } from "@rookery/client";
 import { pause } from "../support/bell.ts";
-import { expectedCodes, ifThere, isInterruption, persist, withGrace } from "../support/calls.ts";
+import { expectedCodes, ifExists, isInterruption, retryTransient, withGrace } from "../support/calls.ts";
 import type { AnyTransaction } from "../support/once.ts";
 import { idPathOf, isConflict, type QueueHost, type Write } from "./host.ts";
 import { encodeState, type JobState, NO_STATE, readState, type StoredState, statePath } from "./job-state.ts";
@@ -199,7 +199,7 @@ export class Run {
   private readView(): Promise<View> {
     const { client } = this.host;
     const idPath = idPathOf(this.host, this.name);
-    return persist(client, undefined, async () => {
+    return retryTransient(client, undefined, async () => {
       // This server may not have applied a write whose reply was lost.
       await client.sync(this.host.path);
       // The state is read first: whoever takes the lock after that changes its version.
@@ -213,7 +213,7 @@ export class Run {
 
   private async readLock(): Promise<View["lock"]> {
     try {
-      const found = await ifThere(this.host.client.get(this.lockPath, { expectedCodes }));
+      const found = await ifExists(this.host.client.get(this.lockPath, { expectedCodes }));
       if (found === undefined) return "free";
       // Somebody may have overwritten the id.
       if (found.data.toString() !== this.id && found.stat.czxid !== this.token) return "other";
@@ -227,7 +227,7 @@ export class Run {
   }
 
   private async readState(signal: AbortSignal): Promise<StoredState | undefined> {
-    const item = await persist(this.host.client, signal, () => this.host.client.exists(this.itemPath, { signal }));
+    const item = await retryTransient(this.host.client, signal, () => this.host.client.exists(this.itemPath, { signal }));
     return readState(this.host, this.name, item, signal);
   }
 
@@ -246,7 +246,7 @@ export class Run {
 
   private ensureLocks(signal?: AbortSignal): Promise<void> {
     const { client, locksPath, acl } = this.host;
-    return persist(client, signal, () => client.ensurePath(locksPath, { container: true, acl, signal }));
+    return retryTransient(client, signal, () => client.ensurePath(locksPath, { container: true, acl, signal }));
   }
 }
 

@@ -6,7 +6,7 @@
 import type { Stat } from "@rookery/client";
 import { ChildrenCache } from "../caches/caches.ts";
 import { Bell } from "../support/bell.ts";
-import { expectedCodes, ifThere, isInterruption, persist } from "../support/calls.ts";
+import { expectedCodes, ifExists, isInterruption, retryTransient } from "../support/calls.ts";
 import { allChildren } from "../support/children.ts";
 import { problemsTo, warn } from "../support/notify.ts";
 import type { AnyTransaction } from "../support/once.ts";
@@ -73,7 +73,7 @@ export class Schedules {
 
   async delete(name: string, signal: AbortSignal): Promise<boolean> {
     const deleting = commitOnce(this.host, (all) => all.delete(this.pathOf(name)), signal);
-    return (await ifThere(deleting.then(() => true))) ?? false;
+    return (await ifExists(deleting.then(() => true))) ?? false;
   }
 
   async list(signal: AbortSignal): Promise<Schedule[]> {
@@ -111,7 +111,7 @@ export class Schedules {
     try {
       await cache.ready({ signal });
       for (;;) {
-        bell.silence();
+        bell.reset();
         let soonestMs = Date.now() + SLEEP_MS_MAX;
         for (const { path, data, stat } of cache.snapshot().values()) {
           const nextMs = decode(path, data?.toString() ?? "", stat)?.nextMs ?? soonestMs;
@@ -145,7 +145,7 @@ export class Schedules {
       await (await this.withJob(all, schedule, signal)).commit({ signal });
       return nextMs ?? Number.POSITIVE_INFINITY;
     };
-    return persist(client, signal, fire, (error) => isInterruption(error) || isConflict(error));
+    return retryTransient(client, signal, fire, (error) => isInterruption(error) || isConflict(error));
   }
 
   /** Adds the job, unless the one before it still has their id. */
@@ -177,8 +177,8 @@ export class Schedules {
     path: string,
     signal: AbortSignal,
   ): Promise<{ text: string; schedule: StoredSchedule | undefined; stat: Stat } | undefined> {
-    const found = await persist(this.host.client, signal, () =>
-      ifThere(this.host.client.get(path, { signal, expectedCodes })),
+    const found = await retryTransient(this.host.client, signal, () =>
+      ifExists(this.host.client.get(path, { signal, expectedCodes })),
     );
     const text = found?.data.toString() ?? "";
     return found && { text, schedule: decode(path, text, found.stat), stat: found.stat };

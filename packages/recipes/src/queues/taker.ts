@@ -5,17 +5,17 @@
  */
 import type { Stat } from "@rookery/client";
 import type { Bell } from "../support/bell.ts";
-import { expectedCodes, ifThere, persist } from "../support/calls.ts";
+import { expectedCodes, ifExists, retryTransient } from "../support/calls.ts";
 import { watchedChildren } from "../support/children.ts";
 import { creationsBelow } from "../support/same-node.ts";
 import { Backlog } from "./backlog.ts";
-import { commitOnce, ensureQueue, idPathOf, isAboutItem, isConflict, type QueueHost } from "./host.ts";
+import { commitOnce, ensureQueue, idPathOf, isItemError, isConflict, type QueueHost } from "./host.ts";
 import { readState, type StoredState, statePath } from "./job-state.ts";
 import { frameAll, prefixOf } from "./layout.ts";
 
 export interface Taken<T> {
   readonly item: { readonly value: T } | undefined;
-  /** Without an item: how long it takes until one is due. */
+  /** If no item was taken: the time until the next one is due. */
   readonly dueInMs?: number | undefined;
 }
 
@@ -67,7 +67,7 @@ export class Taker<T> {
         if (item !== undefined) return { item };
       }
       for (;;) {
-        bell?.silence();
+        bell?.reset();
         await this.list(bell, signal);
         const { hasLost, refusals, ...taken } = await this.takeFirst(signal);
         if (taken.item === undefined && !hasLost && refusals.length > 0) throw refusals[0];
@@ -173,7 +173,7 @@ export class Taker<T> {
    */
   private async readIfDue(name: string, refusals: unknown[], signal: AbortSignal): Promise<Found | undefined> {
     const found = await this.read(name, signal).catch((error) => {
-      if (!isAboutItem(this.host, name, error)) throw error;
+      if (!isItemError(this.host, name, error)) throw error;
       refusals.push(error);
       return undefined;
     });
@@ -188,7 +188,7 @@ export class Taker<T> {
   private async read(name: string, signal: AbortSignal): Promise<Found | undefined> {
     const { client, path } = this.host;
     const [item, hasState] = await Promise.all([
-      persist(client, signal, () => ifThere(client.get(`${path}/${name}`, { signal, expectedCodes }))),
+      retryTransient(client, signal, () => ifExists(client.get(`${path}/${name}`, { signal, expectedCodes }))),
       this.stat(statePath(this.host, name), signal),
     ]);
     if (item === undefined) return undefined;
@@ -231,6 +231,6 @@ export class Taker<T> {
   }
 
   private stat(path: string, signal: AbortSignal): Promise<Stat | undefined> {
-    return persist(this.host.client, signal, () => this.host.client.exists(path, { signal }));
+    return retryTransient(this.host.client, signal, () => this.host.client.exists(path, { signal }));
   }
 }

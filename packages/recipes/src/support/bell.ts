@@ -4,7 +4,7 @@ import { TIMER_MS_MAX } from "./waiting.ts";
 
 /**
  * An auto-reset event for loops that read and then wait. `ring` is the listener of the one-shot watches that each read
- * sets. The bell remembers whether it has rung since `silence`, so that no event is missed between the read and the
+ * sets. The bell remembers whether it has rung since `reset`, so that no event is missed between the read and the
  * wait. Only one caller at a time may wait.
  */
 export class Bell {
@@ -21,7 +21,7 @@ export class Bell {
   }
 
   /** Resets the bell. Call it before each read. */
-  silence(): void {
+  reset(): void {
     this.rung = false;
   }
 

@@ -24,7 +24,7 @@ const GRACE_MS = 250;
  * @param when - Decides which failures are worth another try.
  * @throws The error with which `act` failed permanently; the signal's reason.
  */
-export function persist<T>(
+export function retryTransient<T>(
   client: Client,
   signal: AbortSignal | undefined,
   act: (attempt: number) => Promise<T>,
@@ -69,7 +69,7 @@ export function hasEnded({ state }: Client, error?: unknown): boolean {
 }
 
 /**
- * Like {@link persist}, for clean-up that must not be skipped. It also retries after `BAD_VERSION` and in an outage.
+ * Like {@link retryTransient}, for clean-up that must not be skipped. It also retries after `BAD_VERSION` and in an outage.
  * Resolves when the work is done, or when the client has ended, since the remaining ephemerals are then deleted with
  * the session.
  */
@@ -77,7 +77,7 @@ export async function cleanUp(client: Client, act: () => Promise<void>): Promise
   const when = (error: unknown) =>
     isInterruption(error) || isOutage(error) || isCoordinationError(error, "BAD_VERSION");
   try {
-    await persist(client, undefined, act, when);
+    await retryTransient(client, undefined, act, when);
   } catch (error) {
     if (!hasEnded(client, error)) throw error;
   }
@@ -95,7 +95,7 @@ export function limitsOf({ signal, timeoutMs }: CallOptions = {}): CallOptions {
 }
 
 /** Creates a znode, however often the connection breaks. If it exists, the right to create it is not needed. */
-export function createUnlessThere(
+export function createIfMissing(
   client: Client,
   path: string,
   data: Uint8Array | undefined,
@@ -103,7 +103,7 @@ export function createUnlessThere(
 ): Promise<void> {
   const { signal } = options;
   const isRefusal = (error: unknown) => isCoordinationError(error, "NO_AUTH");
-  return persist(client, signal, async () => {
+  return retryTransient(client, signal, async () => {
     try {
       await client.create(path, data, { ...options, expectedCodes: ["NODE_EXISTS", "NO_AUTH"] });
     } catch (error) {
@@ -145,7 +145,7 @@ export async function connected(client: Client, signal: AbortSignal): Promise<vo
 }
 
 /** The result of a call; undefined if there is no such znode. */
-export async function ifThere<T>(call: Promise<T>): Promise<T | undefined> {
+export async function ifExists<T>(call: Promise<T>): Promise<T | undefined> {
   try {
     return await call;
   } catch (error) {

@@ -76,7 +76,7 @@ export function checkRecipe(
 
 const warnedOfCodec = new Set<string>();
 
-/** A warning and no error, because programs that pass a codec in vain have always worked. */
+/** This is only a warning, because earlier releases accepted a codec and ignored it. */
 function warnOfCodec(what: string): void {
   if (warnedOfCodec.has(what)) return;
   warnedOfCodec.add(what);

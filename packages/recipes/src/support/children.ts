@@ -3,7 +3,7 @@
  * ZooKeeper.
  */
 import { type Client, isCoordinationError, type WatchListener } from "@rookery/client";
-import { expectedCodes, ifThere, persist } from "./calls.ts";
+import { expectedCodes, ifExists, retryTransient } from "./calls.ts";
 
 const PAGE_SIZE = 4000;
 
@@ -22,7 +22,7 @@ export function watchedChildren(
   watch: WatchListener | undefined,
   signal: AbortSignal,
 ): Promise<readonly string[] | undefined> {
-  return persist(client, signal, () => ifThere(pagedChildren(client, path, watch, signal)));
+  return retryTransient(client, signal, () => ifExists(pagedChildren(client, path, watch, signal)));
 }
 
 /** One attempt to read all pages. */
@@ -61,7 +61,7 @@ export async function* childrenAfter(
     }
   };
   for (;;) {
-    const name = await persist(client, signal, next);
+    const name = await retryTransient(client, signal, next);
     if (name === undefined) return;
     last = name;
     yield name;

@@ -7,11 +7,11 @@ import {
   type SessionId,
   type Zxid,
 } from "@rookery/client";
-import { expectedCodes, ifThere, persist } from "./calls.ts";
+import { expectedCodes, ifExists, retryTransient } from "./calls.ts";
 import { isEphemeral } from "./owner.ts";
 import type { Queue } from "./ticket.ts";
 import { childPath, inOrder, isTicketName } from "./ticket-names.ts";
-import { type About, limit, type WaitOptions } from "./waiting.ts";
+import { type CallDescription, limit, type WaitOptions } from "./waiting.ts";
 
 /** A holder or a waiter. */
 export interface Contender {
@@ -25,7 +25,7 @@ export interface Contender {
 }
 
 /** How long the search for the holder's name may take, in milliseconds. */
-const NAMING_MS = 250;
+const HOLDER_LOOKUP_MS = 250;
 /** The holder of a queue with more tickets than this is looked up only once in `HOLDER_KEPT_MS`. */
 const LONG_QUEUE = 64;
 const HOLDER_KEPT_MS = 1000;
@@ -35,9 +35,9 @@ const searches = new WeakMap<Client["events"], Map<string, Promise<string>>>();
 
 /** All holders and waiters, in order. Those that go meanwhile are left out. */
 export async function contenders(client: Client, path: string, signal: AbortSignal): Promise<readonly Contender[]> {
-  const names = await persist(client, signal, () => namesAt(client, path, signal));
+  const names = await retryTransient(client, signal, () => namesAt(client, path, signal));
   const found = await Promise.all(
-    names.map((name) => persist(client, signal, () => contender(client, path, name, signal))),
+    names.map((name) => retryTransient(client, signal, () => contender(client, path, name, signal))),
   );
   return found.filter((each) => each !== undefined);
 }
@@ -46,8 +46,8 @@ export async function contenders(client: Client, path: string, signal: AbortSign
  * Like {@link limit}, for a call that waits for a turn. A `TIMEOUT` names the first contender at `path`, if that can be
  * found out soon.
  */
-export async function limitTurn<T>(
-  what: About,
+export async function limitNamingHolder<T>(
+  what: CallDescription,
   { client, path }: Pick<Queue, "client" | "path">,
   options: WaitOptions,
   act: (signal: AbortSignal) => Promise<T>,
@@ -82,7 +82,7 @@ function describeHolder(client: Client, path: string): string | Promise<string> 
   const forget = () => all.delete(key);
   const described =
     all.get(key) ??
-    limit("naming the holder", { timeoutMs: NAMING_MS }, search)
+    limit("naming the holder", { timeoutMs: HOLDER_LOOKUP_MS }, search)
       // The timeout matters more than the name.
       .catch(() => "")
       .finally(() => (isLong ? setTimeout(forget, HOLDER_KEPT_MS).unref() : forget()));
@@ -91,7 +91,7 @@ function describeHolder(client: Client, path: string): string | Promise<string> 
 }
 
 async function namesAt(client: Client, path: string, signal: AbortSignal): Promise<readonly string[]> {
-  return inOrder((await ifThere(client.getChildren(path, { signal, expectedCodes })))?.children ?? []);
+  return inOrder((await ifExists(client.getChildren(path, { signal, expectedCodes })))?.children ?? []);
 }
 
 /** Undefined if the child has gone, or is no ticket. */
@@ -102,7 +102,7 @@ async function contender(
   signal: AbortSignal,
 ): Promise<Contender | undefined> {
   const path = childPath(parent, name);
-  const found = await ifThere(client.get(path, { signal, expectedCodes }));
+  const found = await ifExists(client.get(path, { signal, expectedCodes }));
   if (found === undefined || !(isTicketName(name) || isEphemeral(found.stat))) return undefined;
   const { data, stat } = found;
   return { path, id: data.toString(), token: stat.czxid, session: stat.ephemeralOwner };

@@ -1,6 +1,6 @@
 /** The lease of a ticket that has reached the front of its queue. */
 import { type Client, CoordinationError, offAbort, onAbort, type SessionState, type Zxid } from "@rookery/client";
-import { cleanedUp } from "./cleaned-up.ts";
+import { awaitCleanUp } from "./await-clean-up.ts";
 import type { Lease, LossPolicy } from "./lease.ts";
 import type { Ticket } from "./ticket.ts";
 import { checkWait, type WaitOptions } from "./waiting.ts";
@@ -50,7 +50,7 @@ export class Hold implements LockLease {
 
   async release(options?: WaitOptions): Promise<void> {
     checkWait("release", options);
-    return cleanedUp(this.ticket.queue.client, `releasing ${this.path}`, options, this.ticket.leave());
+    return awaitCleanUp(this.ticket.queue.client, `releasing ${this.path}`, options, this.ticket.leave());
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -40,7 +40,7 @@ export function problemsTo<Events extends Record<keyof Events, unknown[]> & { pr
   return (error) => reportProblem(emitter as EventEmitter as EventEmitter<{ problem: [Error] }>, error, error, about);
 }
 
-/** Each attempt names its znode by another one of these. */
+/** Matches the random id in a znode's name, which differs with each attempt. */
 const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 /** The same warning is given again after this many milliseconds at the earliest. */
 const WARN_AGAIN_MS = 60_000;

@@ -176,15 +176,15 @@ export class OnceWriter {
         } else if (isInterruption(error) && error !== signal?.reason) {
           if (isCoordinationError(error, "SESSION_EXPIRED")) {
             this.mark = undefined;
-            if (sentIn !== undefined) throw uncertain(error);
+            if (sentIn !== undefined) throw unknownOutcomeError(error);
           }
-          if (isLastTry) throw sentIn === undefined ? error : uncertain(error);
+          if (isLastTry) throw sentIn === undefined ? error : unknownOutcomeError(error);
           if (error.outcome === "unknown") sentIn = client.sessionId;
         } else {
           const isOpen = sentIn !== undefined || (isCoordinationError(error) && error.outcome === "unknown");
           if (!isOpen) throw error;
           this.abandon(mark);
-          throw uncertain(error);
+          throw unknownOutcomeError(error);
         }
       }
     }
@@ -228,7 +228,7 @@ function expired(text: string): CoordinationError {
 }
 
 /** The error for a write that may have been applied by an earlier try, whatever the last try says. */
-function uncertain(error: unknown): CoordinationError {
+function unknownOutcomeError(error: unknown): CoordinationError {
   const { code, message } = isCoordinationError(error) ? error : { code: "ABORTED" as const, message: "was aborted" };
   return new CoordinationError(code, `${message}; an earlier try may have been applied`, {
     outcome: "unknown",

@@ -1,7 +1,7 @@
 /** Protected creates, which leave no orphan when a reply is lost, and guaranteed deletes. */
 
 import type { Acl, Client, CreateMode, CreateResult } from "@rookery/client";
-import { cleanUp, expectedCodes, ifThere } from "./calls.ts";
+import { cleanUp, expectedCodes, ifExists } from "./calls.ts";
 import { Leftovers } from "./leftovers.ts";
 
 export interface ProtectedOptions {
@@ -41,13 +41,13 @@ export function protectedCreate(
   return client.create(`${parent === "/" ? "" : parent}/${name}`, data, {
     ...rest,
     parents: parents ? "container" : false,
-    protect: { onGivenUp: (remove) => leftovers.clear(() => cleanUp(client, remove)) },
+    protect: { onGivenUp: (remove) => leftovers.remove(() => cleanUp(client, remove)) },
   });
 }
 
 /** Deletes a znode. Succeeds if it is gone already. */
 export async function deleteQuietly(client: Client, path: string): Promise<void> {
-  await ifThere(client.delete(path, { expectedCodes }));
+  await ifExists(client.delete(path, { expectedCodes }));
 }
 
 /**

@@ -46,7 +46,7 @@ export function isRefusal(error: unknown): boolean {
   return isTemporary(error) || isCoordinationError(error, "NO_AUTH");
 }
 
-/** Where an error comes from. The program always hears of those of its own callbacks. */
+/** Where an error comes from. Errors of the program's own callbacks are always reported. */
 type Source = "request" | "callback";
 
 export interface RecoveryOptions {
@@ -145,6 +145,6 @@ export class Recovery {
 }
 
 /** The leftovers of a recipe that runs until `closing` is aborted. Until then, refused removals follow the rule. */
-export function insistentLeftovers(client: Client, report: (error: Error) => void, closing: AbortSignal): Leftovers {
+export function retryingLeftovers(client: Client, report: (error: Error) => void, closing: AbortSignal): Leftovers {
   return new Leftovers((act) => new Recovery(client, report, { isStarted: true }).run(closing, act));
 }

@@ -20,11 +20,11 @@ import {
   type WatchEvent,
   type Zxid,
 } from "@rookery/client";
-import { connected, expectedCodes, persist, unwatchAfter } from "./calls.ts";
-import { enter, Place } from "./entrance.ts";
+import { connected, expectedCodes, retryTransient, unwatchAfter } from "./calls.ts";
+import { enter, Place } from "./create-sequencer.ts";
 import { Leftovers } from "./leftovers.ts";
 import { deleteGuaranteed, protectedCreate } from "./protected-create.ts";
-import { type OwnTicket, type Position, Roster } from "./roster.ts";
+import { type OwnTicket, type Position, TicketTracker } from "./ticket-tracker.ts";
 import { childPath, isReader } from "./ticket-names.ts";
 import { abortable, aborted, follow } from "./waiting.ts";
 
@@ -55,9 +55,9 @@ export class Ticket implements OwnTicket {
   readonly isShared: boolean;
   readonly rank: number;
   isGranted = false;
-  /** Set it before the znode is exchanged for a reader's. */
+  /** Set before the znode is exchanged for a reader's. */
   isDowngrading = false;
-  private readonly roster: Roster;
+  private readonly tracker: TicketTracker;
   private readonly over = new AbortController();
   private readonly asked = new AbortController();
   /** Resolves when the znode is being watched. Before that, the ticket may be lost without notice. */
@@ -74,12 +74,12 @@ export class Ticket implements OwnTicket {
     const { client, path, name, id, acl, leftovers } = queue;
     const options = { mode: "ephemeral", sequential: true, acl, signal, leftovers } as const;
     // mutation: later-callers-follow
-    if (place.hasQueued && !signal.aborted) Roster.of(client, path)?.evictAfter(place.rank);
+    if (place.hasQueued && !signal.aborted) TicketTracker.of(client, path)?.evictAfter(place.rank);
     return enter(client, path, {
       place,
       signal,
       create: async () => protectedCreate(client, path, name, id, options),
-      discard: (created) => (leftovers ?? new Leftovers()).clear(() => deleteGuaranteed(client, created.path)),
+      discard: (created) => (leftovers ?? new Leftovers()).remove(() => deleteGuaranteed(client, created.path)),
       admit: (created) => new Ticket(queue, created, place.rank),
     });
   }
@@ -93,12 +93,12 @@ export class Ticket implements OwnTicket {
     this.token = token;
     this.isShared = isReader(queue.name);
     const { client } = queue;
-    this.roster = Roster.join(client, queue.path, this);
-    onAbort(this.signal, () => this.roster.remove(this));
+    this.tracker = TicketTracker.join(client, queue.path, this);
+    onAbort(this.signal, () => this.tracker.remove(this));
     // The znode may have been created in an earlier session.
     if (stat.ephemeralOwner !== client.sessionId) this.end(expired(path));
     this.watching = this.watchOwnZnode();
-    // Those who wait for the turn get the error.
+    // The callers that wait for the turn get the error.
     this.watching.catch(() => {});
   }
 
@@ -123,7 +123,7 @@ export class Ticket implements OwnTicket {
     const { signal } = this;
     try {
       for (;;) {
-        const ahead = this.roster.ownBlocker(this);
+        const ahead = this.tracker.ownBlocker(this);
         const [position] = await Promise.all([ahead === undefined ? this.position() : undefined, this.watching]);
         if (signal.aborted) return "over";
         if (position === "first") return "first";
@@ -171,7 +171,7 @@ export class Ticket implements OwnTicket {
    */
   leave(): Promise<void> {
     this.left ??= deleteGuaranteed(this.queue.client, this.path).then(
-      () => this.roster.onDeleted(this.name),
+      () => this.tracker.onDeleted(this.name),
       (error) => {
         this.left = undefined;
         throw error;
@@ -186,15 +186,15 @@ export class Ticket implements OwnTicket {
    * session.
    */
   leaveSoon(): void {
-    (this.queue.leftovers ?? new Leftovers()).clear(() => this.leave());
+    (this.queue.leftovers ?? new Leftovers()).remove(() => this.leave());
   }
 
   private async position(): Promise<Exclude<Position, "gone">> {
     const { signal } = this;
-    const position = await persist(this.queue.client, signal, async () => {
+    const position = await retryTransient(this.queue.client, signal, async () => {
       // A read-only server's list of tickets may be stale.
       await connected(this.queue.client, signal);
-      return abortable(this.roster.position(this), signal);
+      return abortable(this.tracker.position(this), signal);
     });
     if (position === "gone") throw this.onGone();
     return position;
@@ -204,7 +204,7 @@ export class Ticket implements OwnTicket {
   private async watchOwnZnode(): Promise<void> {
     const { signal, path } = this;
     const read = () => this.queue.client.get(path, { watch: this.onEvent, signal, expectedCodes });
-    const { data } = await persist(this.queue.client, signal, read).catch(this.onNoNode);
+    const { data } = await retryTransient(this.queue.client, signal, read).catch(this.onNoNode);
     if (data.equals(REVOKE_BYTES))
       this.asked.abort(new CoordinationError("ABORTED", `${path} was asked to release its lease`, { path }));
   }
@@ -267,7 +267,7 @@ async function changed(client: Client, path: string, signal: AbortSignal): Promi
   const change = aborted(woken.signal);
   // This call is not aborted once it was sent. The watch can only be removed after the reply, and a watch on a missing
   // znode would otherwise stay.
-  const reading = persist(client, signal, () => client.exists(path, { watch }));
+  const reading = retryTransient(client, signal, () => client.exists(path, { watch }));
   try {
     await Promise.race([reading.then((stat) => (stat === undefined ? undefined : change)), change]);
   } finally {

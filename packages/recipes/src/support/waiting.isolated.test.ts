@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { type Client, CoordinationError } from "@rookery/client";
 import { describe, expect, it } from "vitest";
 import { Bell, pause } from "./bell.ts";
-import { isInterruption, persist } from "./calls.ts";
+import { isInterruption, retryTransient } from "./calls.ts";
 import { abortable, aborted, limit, within } from "./waiting.ts";
 
 const never = new Promise<never>(() => {});
@@ -119,7 +119,7 @@ describe("a bell", () => {
     bell.ring();
     await bell.wait();
     await bell.wait();
-    bell.silence();
+    bell.reset();
     const start = performance.now();
     await bell.wait(undefined, 20);
     expect(performance.now() - start).toBeGreaterThanOrEqual(18);
@@ -155,14 +155,14 @@ describe("persistence", () => {
       if (code !== undefined) throw new CoordinationError(code, code);
       return "done";
     };
-    expect(await persist(client, undefined, act)).toBe("done");
+    expect(await retryTransient(client, undefined, act)).toBe("done");
     expect(codes.map((code) => isInterruption(new CoordinationError(code, code)))).not.toContain(false);
   });
 
   it("retryTransient stops when the caller's limit ends, even if that is a timeout", async () => {
     let calls = 0;
     const waiting = limit("baking", { timeoutMs: 5 }, (signal) =>
-      persist(client, signal, () => {
+      retryTransient(client, signal, () => {
         calls++;
         return abortable(never, signal);
       }),
@@ -173,6 +173,6 @@ describe("persistence", () => {
 
   it("retryTransient stops at the first permanent error", async () => {
     const error = new CoordinationError("NO_AUTH", "no");
-    await expect(persist(client, undefined, () => Promise.reject(error))).rejects.toBe(error);
+    await expect(retryTransient(client, undefined, () => Promise.reject(error))).rejects.toBe(error);
   });
 });

@@ -30,17 +30,17 @@ export const TIMER_MS_MAX = 2 ** 31 - 1;
 export const WAIT_RULES: OptionRules<WaitOptions> = { signal: rules.signal, timeoutMs: rules.number(0, TIMER_MS_MAX) };
 
 /** A call of a recipe, for messages and for tracing. */
-export interface About extends WaitTrace {
+export interface CallDescription extends WaitTrace {
   readonly client: Client;
-  /** "acquiring /a". */
+  /** The operation and its path, such as "acquiring /a". */
   readonly text: string;
 }
 
-export function about(client: Client, operation: string, path: string, text = `${operation} ${path}`): About {
+export function about(client: Client, operation: string, path: string, text = `${operation} ${path}`): CallDescription {
   return { client, operation, path, text };
 }
 
-/** For a call that has an effect before it waits. @throws CoordinationError `BAD_ARGUMENTS` */
+/** Validates the options early, for a call that has an effect before it waits. @throws CoordinationError `BAD_ARGUMENTS` */
 export function checkWait(what: string, options: WaitOptions | undefined): void {
   checkOptions(what, options, WAIT_RULES);
 }
@@ -50,13 +50,13 @@ export function checkWait(what: string, options: WaitOptions | undefined): void 
  * signal is the error that `act` then fails with. If `act` returns a result all the same, that is returned. If `act`
  * fails with another error, that is thrown.
  *
- * @param what - What is being done, for messages: "acquiring /a". With an {@link About}, the call is traced.
+ * @param what - What is being done, for messages: "acquiring /a". With an {@link CallDescription}, the call is traced.
  * @param table - The options that the call takes.
  * @throws CoordinationError `ABORTED` with the signal's reason as `cause`, `TIMEOUT`; both with the outcome `unknown`
  *   if a write was under way or noted (`noteWrite`). `BAD_ARGUMENTS` for a misspelt or malformed option.
  */
 export function limit<T>(
-  what: string | About,
+  what: string | CallDescription,
   options: WaitOptions | undefined,
   act: (signal: AbortSignal) => Promise<T>,
   table: RuleTable = WAIT_RULES,
@@ -92,7 +92,7 @@ async function limited<T>(
 }
 
 /** Waits for `promise` with the same limits as {@link limit}. The underlying work continues in any case. */
-export function within<T>(what: string | About, options: WaitOptions | undefined, promise: Promise<T>): Promise<T> {
+export function within<T>(what: string | CallDescription, options: WaitOptions | undefined, promise: Promise<T>): Promise<T> {
   // The limits may end the wait before anybody listens to the promise.
   promise.catch(() => {});
   return limit(what, options, (signal) => abortable(promise, signal));

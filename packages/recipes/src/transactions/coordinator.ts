@@ -3,10 +3,10 @@
 import { randomUUID } from "node:crypto";
 import { type Acl, type Client, checkArgument, checkOptions, type OptionRules, rules } from "@rookery/client";
 import { Bell } from "../support/bell.ts";
-import { expectedCodes, ifThere, persist, unwatch } from "../support/calls.ts";
+import { expectedCodes, ifExists, retryTransient, unwatch } from "../support/calls.ts";
 import { badArgument, checkRecipe } from "../support/checks.ts";
 import { noteWrite } from "../support/progress.ts";
-import { type About, about, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
+import { type CallDescription, about, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import { checkName, type Decision, Ledger, type TransactionStatus } from "./ledger.ts";
 
 export interface CoordinatorOptions {
@@ -187,11 +187,11 @@ export class TransactionCoordinator {
       const bell = new Bell();
       try {
         for (;;) {
-          bell.silence();
-          const acks = await persist(this.ledger.client, signal, () =>
-            ifThere(ledger.client.getChildren(ledger.acks(id), { signal, watch: bell.ring, expectedCodes })),
+          bell.reset();
+          const acks = await retryTransient(this.ledger.client, signal, () =>
+            ifExists(ledger.client.getChildren(ledger.acks(id), { signal, watch: bell.ring, expectedCodes })),
           );
-          const record = acks && (await ifThere(ledger.record(id, signal)));
+          const record = acks && (await ifExists(ledger.record(id, signal)));
           if (record === undefined) return;
           if (record.participants.every((name) => acks?.children.includes(name))) break;
           await bell.wait(signal);
@@ -250,7 +250,7 @@ export class TransactionCoordinator {
             continue;
           }
           const isLate = status.createdMs + status.decisionTimeoutMs <= nowMs;
-          const decision = await ifThere(ledger.decide(status, isLate, signal));
+          const decision = await ifExists(ledger.decide(status, isLate, signal));
           recovery[decision === undefined ? "undecided" : decision === "commit" ? "committed" : "aborted"].push(id);
         }
         return recovery;
@@ -273,7 +273,7 @@ export class TransactionCoordinator {
   }
 
   /** @throws CoordinationError `BAD_ARGUMENTS` */
-  private about(verb: string, id: string): About {
+  private about(verb: string, id: string): CallDescription {
     checkName("id", id);
     const { ledger } = this;
     return about(ledger.client, `${verb} a transaction`, ledger.transaction(id), `${verb} transaction ${id}`);
@@ -284,7 +284,7 @@ export class TransactionCoordinator {
     const all: TransactionStatus[] = [];
     for (let at = 0; at < ids.length; at += PARALLEL) {
       const part = ids.slice(at, at + PARALLEL);
-      const found = await Promise.all(part.map((id) => ifThere(this.ledger.status(id, signal))));
+      const found = await Promise.all(part.map((id) => ifExists(this.ledger.status(id, signal))));
       for (const status of found) if (status !== undefined) all.push(status);
     }
     return all.sort((a, b) => (a.zxid < b.zxid ? -1 : 1));

@@ -36,7 +36,7 @@ import {
   type Zxid,
 } from "@rookery/client";
 import type { Bell } from "../support/bell.ts";
-import { expectedCodes, ifThere, persist, unwatch } from "../support/calls.ts";
+import { expectedCodes, ifExists, retryTransient, unwatch } from "../support/calls.ts";
 import { badArgument } from "../support/checks.ts";
 import { allChildren } from "../support/children.ts";
 import { type AnyTransaction, onceWriter } from "../support/once.ts";
@@ -125,7 +125,7 @@ export class Ledger {
   }
 
   async ensureWorkList(participant: string, signal: AbortSignal): Promise<void> {
-    await persist(this.client, signal, () =>
+    await retryTransient(this.client, signal, () =>
       this.client.ensurePath(this.workListOf(participant), { acl: this.acl, signal }),
     );
   }
@@ -157,7 +157,7 @@ export class Ledger {
       } catch (error) {
         if (!(error instanceof TransactionError && error.code === "NO_NODE")) throw error;
       }
-      await persist(client, signal, () => client.ensurePath(this.transactions, { acl, signal }));
+      await retryTransient(client, signal, () => client.ensurePath(this.transactions, { acl, signal }));
       for (const name of participants) await this.ensureWorkList(name, signal);
     }
   }
@@ -165,18 +165,18 @@ export class Ledger {
   /** @throws CoordinationError `NO_NODE` if the transaction is forgotten. */
   async record(id: string, signal: AbortSignal): Promise<TransactionRecord> {
     const path = this.transaction(id);
-    const found = await persist(this.client, signal, () => ifThere(this.client.get(path, { signal, expectedCodes })));
+    const found = await retryTransient(this.client, signal, () => ifExists(this.client.get(path, { signal, expectedCodes })));
     if (found === undefined) throw this.forgotten(id);
     return decodeRecord(id, path, found.data, found.stat.ctimeMs, found.stat.czxid);
   }
 
   async status(id: string, signal: AbortSignal): Promise<TransactionStatus> {
     const record = await this.record(id, signal);
-    return persist(this.client, signal, async () => {
+    return retryTransient(this.client, signal, async () => {
       const [votes, acks, decision, stat] = await Promise.all([
         this.readVotes(id, signal),
-        ifThere(this.client.getChildren(this.acks(id), { signal, expectedCodes })),
-        ifThere(this.client.get(this.decisionPath(id), { signal, expectedCodes })),
+        ifExists(this.client.getChildren(this.acks(id), { signal, expectedCodes })),
+        ifExists(this.client.get(this.decisionPath(id), { signal, expectedCodes })),
         // Without this, a decision that was deleted with its transaction would look like none.
         this.client.exists(this.transaction(id), { signal }),
       ]);
@@ -198,13 +198,13 @@ export class Ledger {
 
   async vote(id: string, participant: string, signal: AbortSignal): Promise<Decision | undefined> {
     const path = `${this.votes(id)}/${participant}`;
-    const found = await persist(this.client, signal, () => ifThere(this.client.get(path, { signal, expectedCodes })));
+    const found = await retryTransient(this.client, signal, () => ifExists(this.client.get(path, { signal, expectedCodes })));
     return found && this.decodeDecision(path, found.data);
   }
 
   /** Casts a vote, exactly once. Resolves with the vote that counts, which is the first. */
   async cast(id: string, participant: string, vote: Decision, signal: AbortSignal): Promise<Decision> {
-    return persist(this.client, signal, async () => {
+    return retryTransient(this.client, signal, async () => {
       try {
         await this.client.create(`${this.votes(id)}/${participant}`, vote, { acl: this.acl, signal, expectedCodes });
         return vote;
@@ -228,7 +228,7 @@ export class Ledger {
   ): Promise<Decision | undefined> {
     const { client, acl } = this;
     const path = this.decisionPath(id);
-    return persist(client, signal, async () => {
+    return retryTransient(client, signal, async () => {
       for (;;) {
         const made = await this.decision(id, signal);
         if (made !== undefined) return made;
@@ -257,7 +257,7 @@ export class Ledger {
 
   async decision(id: string, signal: AbortSignal): Promise<Decision | undefined> {
     const path = this.decisionPath(id);
-    const found = await persist(this.client, signal, () => ifThere(this.client.get(path, { signal, expectedCodes })));
+    const found = await retryTransient(this.client, signal, () => ifExists(this.client.get(path, { signal, expectedCodes })));
     return found && this.decodeDecision(path, found.data);
   }
 
@@ -276,11 +276,11 @@ export class Ledger {
     const watch = bell.ring;
     try {
       for (;;) {
-        bell.silence();
-        const found = await persist(client, signal, () =>
+        bell.reset();
+        const found = await retryTransient(client, signal, () =>
           Promise.all([
-            ifThere(client.getChildren(this.transaction(id), { signal, watch, expectedCodes })),
-            countVotes ? ifThere(client.getChildren(this.votes(id), { signal, watch, expectedCodes })) : undefined,
+            ifExists(client.getChildren(this.transaction(id), { signal, watch, expectedCodes })),
+            countVotes ? ifExists(client.getChildren(this.votes(id), { signal, watch, expectedCodes })) : undefined,
           ]),
         );
         if (found[0] === undefined) throw this.forgotten(id);
@@ -298,7 +298,7 @@ export class Ledger {
 
   /** Removes the transaction from the participant's list, and acknowledges it. */
   async acknowledge(id: string, participant: string, signal: AbortSignal): Promise<void> {
-    await persist(this.client, signal, async () => {
+    await retryTransient(this.client, signal, async () => {
       try {
         await this.client
           .transaction()
@@ -315,16 +315,16 @@ export class Ledger {
   /** Removes a transaction that was forgotten by force from the participant's list. */
   async dismiss(id: string, participant: string, signal: AbortSignal): Promise<void> {
     const path = `${this.workListOf(participant)}/${id}`;
-    await persist(this.client, signal, () => ifThere(this.client.delete(path, { signal, expectedCodes })));
+    await retryTransient(this.client, signal, () => ifExists(this.client.delete(path, { signal, expectedCodes })));
   }
 
   /** Deletes all of a transaction in one request, including its entries on the participants' lists. */
   async forget(id: string, signal: AbortSignal): Promise<void> {
     const { client } = this;
-    await persist(client, signal, async () => {
+    await retryTransient(client, signal, async () => {
       for (let tries = 1; ; tries++) {
         await client.sync(this.path, { signal });
-        const found = await ifThere(this.status(id, signal));
+        const found = await ifExists(this.status(id, signal));
         if (found === undefined) return;
         const transaction = client.transaction();
         for (const name of found.votes.keys()) transaction.delete(`${this.votes(id)}/${name}`);
@@ -347,8 +347,8 @@ export class Ledger {
 
   /** The time on the leader's clock, by a write that changes nothing. Undefined if there was no transaction yet. */
   async nowMs(signal: AbortSignal): Promise<number | undefined> {
-    const stat = await persist(this.client, signal, () =>
-      ifThere(this.client.set(this.transactions, "", { signal, expectedCodes })),
+    const stat = await retryTransient(this.client, signal, () =>
+      ifExists(this.client.set(this.transactions, "", { signal, expectedCodes })),
     );
     return stat?.mtimeMs;
   }
@@ -360,7 +360,7 @@ export class Ledger {
 
   private async readVotes(id: string, signal: AbortSignal): Promise<Map<string, Decision>> {
     const path = this.votes(id);
-    const found = await ifThere(this.client.getChildren(path, { signal, expectedCodes }));
+    const found = await ifExists(this.client.getChildren(path, { signal, expectedCodes }));
     if (found === undefined) throw this.forgotten(id);
     const votes = await Promise.all(
       found.children.map(async (name): Promise<[string, Decision]> => {

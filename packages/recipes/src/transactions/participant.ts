@@ -10,7 +10,7 @@ import {
   rules,
 } from "@rookery/client";
 import { Bell, pause } from "../support/bell.ts";
-import { expectedCodes, ifThere, persist, unwatch } from "../support/calls.ts";
+import { expectedCodes, ifExists, retryTransient, unwatch } from "../support/calls.ts";
 import { badArgument, checkRecipe, withMethods } from "../support/checks.ts";
 import { throwLater, warn } from "../support/notify.ts";
 import { backoffMs, Recovery } from "../support/recovery.ts";
@@ -122,10 +122,7 @@ export class TransactionParticipant implements AsyncDisposable {
     };
   }
 
-  /**
-   * Begins, also with what was left undone before. Resolves when the participant listens for transactions. Can be
-   * called once.
-   */
+  /** Starts the participant, which also resumes unfinished transactions. Resolves when it listens for transactions. Can be called once. */
   async start(options: WaitOptions = {}): Promise<void> {
     if (this.following !== undefined || this.stopping.signal.aborted)
       throw badArgument(`The participant ${this.name} was started before.`);
@@ -178,13 +175,13 @@ export class TransactionParticipant implements AsyncDisposable {
   private async readWorkList(bell: Bell, signal: AbortSignal): Promise<void> {
     const path = this.ledger.workListOf(this.name);
     const read = () => {
-      bell.silence();
-      return ifThere(this.ledger.client.getChildren(path, { signal, watch: bell.ring, expectedCodes }));
+      bell.reset();
+      return ifExists(this.ledger.client.getChildren(path, { signal, watch: bell.ring, expectedCodes }));
     };
-    let found = await persist(this.ledger.client, signal, read);
+    let found = await retryTransient(this.ledger.client, signal, read);
     while (found === undefined) {
       await this.ledger.ensureWorkList(this.name, signal);
-      found = await persist(this.ledger.client, signal, read);
+      found = await retryTransient(this.ledger.client, signal, read);
     }
     for (const id of found.children)
       if (!this.work.has(id)) {

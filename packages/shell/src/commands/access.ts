@@ -15,7 +15,7 @@ export const getAcl: Command = {
   summary: "show a znode's ACL",
   options: { s: { help: "stats" } },
   examples: { "getAcl /app": "" },
-  wordsMin: 1,
+  argumentsMin: 1,
   async run({ options, words: [path = ""], zk, line, signal }) {
     const { acl, stat } = await zk.getAcl(checkPath(path), { signal });
     for (const { scheme, id, perms } of acl) line(`'${scheme},'${id}\n: ${permsText(perms)}`);
@@ -38,7 +38,7 @@ export const setAcl: Command = {
     "setAcl /app auth::cdrwa": "all permissions for the identities added with `addauth`",
     "setAcl -R /app digest:ann:7RJfAeIvrl4zdj6sS2fXrQHDvHM=:cdrwa,world:anyone:r": "recursively",
   },
-  wordsMin: 2,
+  argumentsMin: 2,
   async run({ options, words: [path = "", text = ""], zk, line, note, failed, progress, signal }) {
     const acl = aclFor(text, path, note);
     const version = options.has("v") ? intOf(options.get("v") as string, "-v") : -1;
@@ -73,10 +73,10 @@ export const addauth: Command = {
   options: {},
   examples: { "addauth digest ann:secret": "kept out of the history file" },
   words: ["digest"],
-  wordsMin: 1,
+  argumentsMin: 1,
   async run({ words: [scheme = "", auth = ""], zk, shell }) {
     await zk.addAuth(scheme, auth);
-    shell.identify(scheme, auth);
+    shell.rememberAuth(scheme, auth);
     return { scheme };
   },
 };

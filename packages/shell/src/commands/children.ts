@@ -1,4 +1,4 @@
-/** Lists of children that are read in pages. */
+/** The command `children`, which reads a list of children in pages. */
 import { PAGE_SIZE } from "../all-children.ts";
 import type { Command } from "../command.ts";
 import { Failure } from "../failure.ts";
@@ -13,8 +13,8 @@ export const children: Command = {
     limit: { value: "count", help: "print at most this many" },
   },
   examples: { "children --limit 10 /app": "the first ten by name" },
-  wordsMin: 1,
-  wordsMax: 1,
+  argumentsMin: 1,
+  argumentsMax: 1,
   async run({ options, words, zk, signal, output, item }) {
     const path = words[0] as string;
     checkPath(path);

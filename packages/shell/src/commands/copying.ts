@@ -70,8 +70,8 @@ export const cp: Command = {
   ],
   isLocal: true,
   opensSessions: true,
-  wordsMin: 2,
-  wordsMax: 2,
+  argumentsMin: 2,
+  argumentsMax: 2,
   async run(run) {
     const [from = "", to = ""] = run.words;
     const opened: Client[] = [];
@@ -189,7 +189,7 @@ async function dryRun(run: Run, source: Endpoint, target: Endpoint): Promise<obj
       counts.created++;
       await report(run, "create", "+", pair, []);
     } else {
-      const what = whatDiffers(pair, options.has("delete"));
+      const what = differencesOf(pair, options.has("delete"));
       counts[what.length > 0 ? "changed" : "same"]++;
       if (what.length > 0) await report(run, "change", "~", pair, what);
     }
@@ -200,7 +200,7 @@ async function dryRun(run: Run, source: Endpoint, target: Endpoint): Promise<obj
 }
 
 /** @param isBoth - Whether a quota that only the target has counts as a difference. */
-function whatDiffers({ source, target }: Pair, isBoth: boolean): readonly string[] {
+function differencesOf({ source, target }: Pair, isBoth: boolean): readonly string[] {
   if (source === undefined || target === undefined) return [];
   const what: string[] = [];
   if (!sameData(source.data, target.data)) what.push("data");
@@ -234,8 +234,8 @@ export const diff: Command = {
   },
   isLocal: true,
   opensSessions: true,
-  wordsMin: 2,
-  wordsMax: 2,
+  argumentsMin: 2,
+  argumentsMax: 2,
   async run(run) {
     const { signal, shell, progress } = run;
     const [left = "", right = ""] = run.words;
@@ -253,7 +253,7 @@ export const diff: Command = {
         if (problem !== undefined)
           throw new Failure(`${pair.path}: ${problem}`, { exitCode: ERROR_EXIT_CODE, path: pair.path });
         if (source === undefined && target === undefined) continue;
-        const what = whatDiffers({ ...pair, source, target }, true);
+        const what = differencesOf({ ...pair, source, target }, true);
         if (source === undefined) counts.onlyRight++;
         else if (target === undefined) counts.onlyLeft++;
         else counts[what.length > 0 ? "different" : "same"]++;

@@ -21,7 +21,7 @@ export const getAllChildrenNumber: Command = {
   summary: "count a znode's descendants",
   options: {},
   examples: { "getAllChildrenNumber /app": "" },
-  wordsMin: 1,
+  argumentsMin: 1,
   async run({ words: [path = ""], zk, line, signal }) {
     const count = await zk.getAllChildrenNumber(checkPath(path), { signal });
     line(String(count));

@@ -14,8 +14,8 @@ export const edit: Command = {
   summary: "change a znode's data in $EDITOR",
   options: {},
   examples: { "edit /app/config": "not written if somebody else has changed it meanwhile" },
-  wordsMin: 1,
-  wordsMax: 1,
+  argumentsMin: 1,
+  argumentsMax: 1,
   async run({ words: [text = ""], zk, shell, line, signal }) {
     const path = checkPath(text);
     const { data, stat } = await zk.get(path, { signal });

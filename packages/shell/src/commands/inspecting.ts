@@ -7,7 +7,7 @@ import { hex, statJson } from "../stat-text.ts";
 import { again, childrenOf, isBelow, unlessGone, type Visit, type Walked, walk, walkStats } from "../walk.ts";
 import { checkPath } from "./paths.ts";
 
-const TOLD_EVERY = 1000;
+const PROGRESS_EVERY = 1000;
 
 export const tree: Command = {
   name: "tree",
@@ -48,7 +48,7 @@ export const tree: Command = {
       const text = `${colours.dim(branch)}${output.part(name)}${size}${hidden}${mark}`;
       const waits = item({ path: at, stat: statJson(stat) }, text);
       if (waits !== undefined) await waits;
-      if (++count % TOLD_EVERY === 0) progress(`${count} znodes`);
+      if (++count % PROGRESS_EVERY === 0) progress(`${count} znodes`);
     }
     return { path: root, count };
   },
@@ -100,7 +100,7 @@ export const find: Command = {
     let count = 0;
     let seen = 0;
     for await (const visit of walkStats(zk, root, signal)) {
-      if (++seen % TOLD_EVERY === 0) progress(`looked at ${seen} znodes, found ${count}`);
+      if (++seen % PROGRESS_EVERY === 0) progress(`looked at ${seen} znodes, found ${count}`);
       if (visit.value.isRefused === true) failed(`Insufficient permission : ${visit.path}`);
       if (!fits.every((fit) => fit(visit))) continue;
       count++;
@@ -164,7 +164,7 @@ export const grep: Command = {
     l: { help: "only the paths" },
   },
   examples: { "grep -i 'jdbc:.*prod' /app": "", "grep -lF 10.0.0.7 /": "who names this address" },
-  wordsMin: 1,
+  argumentsMin: 1,
   async run({ options, words: [text = "", path = "/"], zk, item, output, progress, failed, signal }) {
     const root = checkPath(path);
     const pattern = patternOf(options.has("F") ? escaped(text) : text, options.has("i"));
@@ -185,7 +185,7 @@ export const grep: Command = {
         return children === undefined ? undefined : { ...children, data };
       });
     for await (const { path: at, value } of walk(root, { read, bytesOf: ({ data }) => data.length })) {
-      if (++seen % TOLD_EVERY === 0) progress(`looked at ${seen} znodes, found ${found} lines`);
+      if (++seen % PROGRESS_EVERY === 0) progress(`looked at ${seen} znodes, found ${found} lines`);
       if (isSecret.delete(at)) failed(`Insufficient permission : ${at}`);
       if (value.data.length === 0) continue;
       for (const [number, line] of value.data.toString().split("\n").entries()) {
@@ -246,7 +246,7 @@ export const du: Command = {
       here.bytes += value.stat.dataLength;
       here.znodes++;
       if (value.isRefused === true) failed(`Insufficient permission : ${at}`);
-      if (++seen % TOLD_EVERY === 0) progress(`${seen} znodes`);
+      if (++seen % PROGRESS_EVERY === 0) progress(`${seen} znodes`);
     }
     while (open.length > 0) close();
     for (const each of largest.sorted()) {

@@ -103,7 +103,7 @@ export const top: Command = {
 interface Sample {
   readonly address: Address;
   readonly atMs: number;
-  readonly figures?: ServerStats;
+  readonly stats?: ServerStats;
   readonly problem?: string;
 }
 
@@ -116,7 +116,7 @@ function takeSample(
     addresses.map(async (address) => {
       const atMs = performance.now();
       try {
-        return { address, atMs, figures: await statsOf(address, { timeoutMs: 2000, tls, signal }) };
+        return { address, atMs, stats: await statsOf(address, { timeoutMs: 2000, tls, signal }) };
       } catch (error) {
         signal.throwIfAborted();
         return { address, atMs, problem: (error as Error).message };
@@ -137,18 +137,18 @@ function rowText(cells: readonly (string | number)[]): string {
     .join(" ");
 }
 
-function rowOf({ address, atMs, figures, problem }: Sample, before: Sample | undefined) {
+function rowOf({ address, atMs, stats, problem }: Sample, before: Sample | undefined) {
   const server = addressText(address);
-  if (figures === undefined) return { json: { server, problem }, text: `${server.padEnd(21)} ${problem}` };
+  if (stats === undefined) return { json: { server, problem }, text: `${server.padEnd(21)} ${problem}` };
   const seconds = (atMs - (before?.atMs ?? atMs)) / 1000;
-  const received = figures.received - (before?.figures?.received ?? figures.received);
+  const received = stats.received - (before?.stats?.received ?? stats.received);
   const perSecond = seconds > 0 && received >= 0 ? Math.round(received / seconds) : 0;
-  const { mode, latencyMs, outstanding, connections, znodes, watches, dataBytes } = figures;
+  const { mode, latencyMs, outstanding, connections, znodes, watches, dataBytes } = stats;
   const text = rowText([
     ...[server, mode, perSecond, latencyMs.avg.toFixed(1), Math.round(latencyMs.max), outstanding, connections, znodes],
     ...[watches ?? "-", dataBytes === undefined ? "-" : byteText(dataBytes)],
   ]);
-  return { json: { server, requestsPerSecond: perSecond, ...figures }, text };
+  return { json: { server, requestsPerSecond: perSecond, ...stats }, text };
 }
 
 function pause(ms: number, signal: AbortSignal): Promise<void> {

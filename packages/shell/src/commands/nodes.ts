@@ -34,7 +34,7 @@ export const create: Command = {
     "create -s -e /app/members/m- 10.0.0.1:80": "deleted when this session ends",
     "create /app/secret x digest:ann:hash=:cdrwa": "only for ann; `help setAcl` has more",
   },
-  wordsMin: 1,
+  argumentsMin: 1,
   async run({ options, words: [path = "", data, acl], zk, shell, note, signal }) {
     const how = modeOf(options);
     const parents = options.has("p");
@@ -45,9 +45,9 @@ export const create: Command = {
       signal,
     });
     const result = await making.catch(async (error: unknown) => {
-      throw isCoordinationError(error, "NO_NODE") ? await missingAbove(zk, path, signal) : error;
+      throw isCoordinationError(error, "NO_NODE") ? await missingAncestorFailure(zk, path, signal) : error;
     });
-    if (options.has("e")) shell.keepsEphemerals();
+    if (options.has("e")) shell.keepEphemerals();
     note(`Created ${result.path}`);
     return { path: result.path };
   },
@@ -57,7 +57,7 @@ export const create: Command = {
  * The failure of a create whose parent does not exist. It names the first missing ancestor, not the znode to be
  * created.
  */
-async function missingAbove(zk: Client, path: string, signal: AbortSignal): Promise<Failure> {
+async function missingAncestorFailure(zk: Client, path: string, signal: AbortSignal): Promise<Failure> {
   let missing = parentPath(path);
   for (let at = missing; at !== "/"; at = parentPath(at)) {
     if ((await again(signal, () => zk.exists(at, { signal }))) !== undefined) break;
@@ -102,7 +102,7 @@ export const remove: Command = {
   summary: "delete a znode that has no children",
   options: { v: { value: "version", help: "only if its data has this version" } },
   examples: { "delete /app/old": "", "delete -v 3 /app/config": "not if somebody has changed it" },
-  wordsMin: 1,
+  argumentsMin: 1,
   async run({ options, words: [path = "", ...more], zk, note, signal }) {
     if (more.length > 0)
       note("'delete path [version]' has been deprecated. Please use 'delete [-v version] path' instead.");
@@ -117,7 +117,7 @@ export const deleteall: Command = {
   summary: "delete a znode and its descendants",
   options: { b: { value: "size", help: "znodes per transaction, default 1000; 0 deletes them one by one" } },
   examples: { "deleteall /app/old": "" },
-  wordsMin: 1,
+  argumentsMin: 1,
   async run({ options, words: [path = ""], zk, signal, progress, failed }) {
     const batch = options.has("b") ? options.get("b") : "1000";
     if (!/^[+-]?\d+$/.test(batch ?? "")) throw new Failure("-b argument must be an int value");
@@ -192,7 +192,7 @@ export const set: Command = {
     b: { help: "Supply data in base64 format" },
   },
   examples: { 'set /app/config "two words"': "", "set -v 3 /app/config new": "not if somebody has changed it" },
-  wordsMin: 2,
+  argumentsMin: 2,
   explainsOptions: true,
   async run({ options, words: [path = "", text = ""], zk, line, signal }) {
     const data = options.has("b") ? fromBase64(text) : text;
@@ -213,7 +213,7 @@ export const get: Command = {
     x: { help: "Output data in hexdump format" },
   },
   examples: { "get /app/config": "", "get -s /app/config": "with its versions and times", "get -x /app/blob": "bytes" },
-  wordsMin: 1,
+  argumentsMin: 1,
   explainsOptions: true,
   async run(run) {
     const { options, words, zk, line, signal, output, isJson } = run;
@@ -305,7 +305,7 @@ export const stat: Command = {
   summary: "show a znode's versions and times",
   options: { w: { help: "watch" } },
   examples: { "stat /app": "" },
-  wordsMin: 1,
+  argumentsMin: 1,
   async run(run) {
     const { words, zk, line, signal } = run;
     const path = words[0] as string;
@@ -325,7 +325,7 @@ export const sync: Command = {
   summary: "make later reads show all that was committed before",
   options: {},
   examples: { "sync /": "" },
-  wordsMin: 1,
+  argumentsMin: 1,
   async run({ words: [path = ""], zk, line, signal }) {
     await zk.sync(checkPath(path), { signal, timeoutMs: SYNC_MS });
     line("Sync is OK");

@@ -5,7 +5,7 @@ import { Failure } from "../failure.ts";
 import {
   changeQuota,
   deleteQuota,
-  figuresAt,
+  readQuotaValues,
   limitsPath,
   QUOTA_ROOT,
   quotaOf,
@@ -44,7 +44,7 @@ export const setquota: Command = {
     "setquota -n 1000 /app": "soft limit: the server logs a warning",
     "setquota -N 1000 /app": "hard limit: the server rejects the write",
   },
-  wordsMin: 1,
+  argumentsMin: 1,
   async run({ options, words: [path = ""], zk, line, note, signal }) {
     const letter = chosen(options);
     if (letter === undefined)
@@ -72,17 +72,17 @@ export const setquota: Command = {
     checkPath(path);
     if ((await zk.exists(path, { signal })) === undefined)
       throw new Failure(`${path} does not exist.`, { code: "NO_NODE", path });
-    const figures = await changeQuota(zk, path, { [FIELDS[letter]]: value }, signal);
-    const used = await figuresAt(zk, statsPath(path), signal);
+    const values = await changeQuota(zk, path, { [FIELDS[letter]]: value }, signal);
+    const used = await readQuotaValues(zk, statsPath(path), signal);
     for (const [soft, hard, word] of [
       ["count", "countHardLimit", "count"],
       ["bytes", "byteHardLimit", "bytes"],
     ] as const) {
       const has = used[soft] ?? -1n;
-      const isBelow = [figures[soft], figures[hard]].some((limit) => limit !== undefined && limit > -1n && limit < has);
+      const isBelow = [values[soft], values[hard]].some((limit) => limit !== undefined && limit > -1n && limit < has);
       if (isBelow) line(`[Warning]: the ${word} quota you create is less than the existing ${word}:${has}`);
     }
-    return { path, quota: quotaOf(figures) };
+    return { path, quota: quotaOf(values) };
   },
 };
 
@@ -92,14 +92,14 @@ export const listquota: Command = {
   summary: "show a subtree's quota and usage",
   options: {},
   examples: { "listquota /app": "" },
-  wordsMin: 1,
+  argumentsMin: 1,
   async run({ words: [path = ""], zk, line, note, signal }) {
     const limits = limitsPath(path);
     note(`absolute path is ${limits}`);
     checkPath(limits);
     try {
-      const quota = await figuresAt(zk, limits, signal);
-      const used = await figuresAt(zk, statsPath(path), signal);
+      const quota = await readQuotaValues(zk, limits, signal);
+      const used = await readQuotaValues(zk, statsPath(path), signal);
       line(`Output quota for ${path} ${quotaText(quota)}`);
       line(`Output stat for ${path} ${quotaText(used)}`);
       return { path, quota: quotaOf(quota), used: quotaOf(used) };
@@ -117,7 +117,7 @@ export const delquota: Command = {
   summary: "remove one limit of a quota, or all",
   options: OPTIONS,
   examples: { "delquota /app": "", "delquota -N /app": "only this limit" },
-  wordsMin: 1,
+  argumentsMin: 1,
   async run({ options, words: [path = ""], zk, line, signal }) {
     const limits = limitsPath(path);
     checkPath(limits);
@@ -127,9 +127,9 @@ export const delquota: Command = {
     }
     const letter = chosen(options);
     if (letter !== undefined) {
-      const figures = { ...(await figuresAt(zk, limits, signal)), [FIELDS[letter]]: -1n };
-      await zk.set(limits, quotaText(figures), { signal });
-      return { path, quota: quotaOf(figures) };
+      const values = { ...(await readQuotaValues(zk, limits, signal)), [FIELDS[letter]]: -1n };
+      await zk.set(limits, quotaText(values), { signal });
+      return { path, quota: quotaOf(values) };
     }
     await deleteQuota(zk, path, signal);
     return { path, quota: null };

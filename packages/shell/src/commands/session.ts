@@ -75,7 +75,7 @@ export const redo: Command = {
   examples: { "redo 3": "" },
   words: "none",
   isLocal: true,
-  wordsMin: 1,
+  argumentsMin: 1,
   async run({ words: [text = ""], shell }) {
     const number = Number(text);
     const last = shell.history.length - 1;
@@ -95,7 +95,7 @@ export const version: Command = {
   examples: { version: "" },
   words: "none",
   isLocal: true,
-  wordsMax: 0,
+  argumentsMax: 0,
   run({ line, shell }) {
     line(`ZooKeeper CLI version: ${ZOOKEEPER}, rookery ${shell.version}`);
     return { rookery: shell.version, likeZooKeeper: ZOOKEEPER };

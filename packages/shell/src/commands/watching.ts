@@ -17,8 +17,8 @@ export const addWatch: Command = {
     },
   },
   examples: { "addWatch /app": "recursively", "addWatch -m PERSISTENT /app": "" },
-  wordsMin: 1,
-  wordsMax: 1,
+  argumentsMin: 1,
+  argumentsMax: 1,
   async run({ options, words: [path = ""], watches, signal }) {
     const mode = (options.get("m") ?? "PERSISTENT_RECURSIVE").toUpperCase();
     if (mode !== "PERSISTENT" && mode !== "PERSISTENT_RECURSIVE") throw new Failure(`addWatch ${addWatch.usage}`);
@@ -40,7 +40,7 @@ export const removewatches: Command = {
     l: { help: "remove locally when there is no server connection" },
   },
   examples: { "removewatches /app": "of every kind", "removewatches /app -c": "of `ls -w` only" },
-  wordsMin: 1,
+  argumentsMin: 1,
   async run({ options, words: [path = ""], watches }) {
     const [, kinds] = KINDS.find(([letter]) => options.has(letter)) ?? ANY;
     return { path, removed: await watches.remove(kinds, checkPath(path)) };

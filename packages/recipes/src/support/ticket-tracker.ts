@@ -8,7 +8,7 @@
  * One that is missed causes a new listing, and never a wrong turn.
  */
 import { type Client, isCoordinationError, type SessionState, type Watch, type WatchEvent } from "@rookery/client";
-import { expectedCodes, ifThere } from "./calls.ts";
+import { expectedCodes, ifExists } from "./calls.ts";
 import { Listing } from "./listing.ts";
 import { isEphemeral } from "./owner.ts";
 import { creationsBelow } from "./same-node.ts";
@@ -34,22 +34,22 @@ export interface OwnTicket {
 export type Position = "first" | "gone" | { readonly behind: string };
 
 /** A queue of up to this many tickets is always listed again, which is one small request. */
-const SHORT = 16;
+const SHORT_QUEUE = 16;
 /** Checking one znode costs about as much as listing this many. */
 const NAMES_PER_CHECK = 8;
 /** How many znodes are checked at a time. */
 const CHECKS_MAX = 128;
 
-/** The rosters of each session, by absolute path. Clients of different namespaces have the same session. */
-const rosters = new WeakMap<Client["events"], Map<string, Roster>>();
+/** The trackers of each session, by absolute path. Clients of different namespaces have the same session. */
+const trackers = new WeakMap<Client["events"], Map<string, TicketTracker>>();
 
-export class Roster {
+export class TicketTracker {
   private readonly client: Client;
   private readonly path: string;
   private readonly onEmpty: () => void;
-  /** In order. */
+  /** This session's tickets, in queue order. */
   private readonly own: OwnTicket[] = [];
-  /** Those of `own` that are not shared. */
+  /** The tickets of `own` that are not shared. */
   private readonly exclusive: OwnTicket[] = [];
   private listing: Listing | undefined;
   private listingInFlight: Promise<Listing> | undefined;
@@ -58,20 +58,20 @@ export class Roster {
   private watch: Promise<Watch | undefined> | undefined;
   private readonly checksInFlight = new Map<string, Promise<boolean>>();
 
-  /** Adds a ticket to the roster of its queue. A roster exists for as long as it has a ticket. */
-  static join(client: Client, path: string, ticket: OwnTicket): Roster {
-    const all = rosters.get(client.events) ?? new Map<string, Roster>();
-    rosters.set(client.events, all);
+  /** Adds a ticket to the tracker of its queue. A tracker exists for as long as it has a ticket. */
+  static join(client: Client, path: string, ticket: OwnTicket): TicketTracker {
+    const all = trackers.get(client.events) ?? new Map<string, TicketTracker>();
+    trackers.set(client.events, all);
     const key = queueKey(client, path);
-    const roster = all.get(key) ?? new Roster(client, path, () => all.delete(key));
-    all.set(key, roster);
-    roster.add(ticket);
-    return roster;
+    const tracker = all.get(key) ?? new TicketTracker(client, path, () => all.delete(key));
+    all.set(key, tracker);
+    tracker.add(ticket);
+    return tracker;
   }
 
   /** Undefined if the session has no ticket in the queue. */
-  static of(client: Client, path: string): Roster | undefined {
-    return rosters.get(client.events)?.get(queueKey(client, path));
+  static of(client: Client, path: string): TicketTracker | undefined {
+    return trackers.get(client.events)?.get(queueKey(client, path));
   }
 
   private constructor(client: Client, path: string, onEmpty: () => void) {
@@ -86,7 +86,7 @@ export class Roster {
     for (const tickets of this.listsOf(ticket))
       tickets.splice(tickets.indexOf(ticket, indexOf(tickets, ticket.name)), 1);
     if (!ticket.isDowngrading) this.listing?.markFinal(ticket.name);
-    if (this.own.length <= SHORT / 2) this.unfollow();
+    if (this.own.length <= SHORT_QUEUE / 2) this.unfollow();
     if (this.own.length > 0) return;
     this.client.events.off("state", this.onState);
     this.onEmpty();
@@ -95,7 +95,7 @@ export class Roster {
   /** Ends the waiting tickets of callers after this rank. They queue again. */
   evictAfter(rank: number): void {
     const from = this.own.findLastIndex((ticket) => ticket.rank <= rank) + 1;
-    // The last first, so that none is woken by the end of its predecessor.
+    // Go from the last to the first, so that no ticket is woken by the end of its predecessor.
     for (const ticket of this.own.slice(from).reverse()) if (!ticket.isGranted) ticket.leaveSoon();
   }
 
@@ -121,9 +121,9 @@ export class Roster {
   private async byEarlierListing(ticket: OwnTicket): Promise<Position | undefined> {
     const { listing, own } = this;
     listing?.extend(ticket.name, (name) => own[indexOf(own, name)]?.name === name);
-    if (listing === undefined || listing.size <= SHORT || !listing.has(ticket.name)) return undefined;
+    if (listing === undefined || listing.size <= SHORT_QUEUE || !listing.has(ticket.name)) return undefined;
     const blockers = listing.blockersOf(ticket.name, ticket.isShared);
-    if (blockers.length > SHORT) {
+    if (blockers.length > SHORT_QUEUE) {
       const nearest = blockers.at(-1) as string;
       if (await this.isTicket(nearest)) return { behind: nearest };
       if (blockers.length > listing.size / NAMES_PER_CHECK) return undefined;
@@ -135,7 +135,7 @@ export class Roster {
     // A listing that is under way may be older than the ticket.
     const mayBeOlder = this.listingInFlight !== undefined;
     // mutation: roster-follows
-    if (!mayBeOlder && this.own.length > SHORT && (ticket.isShared || isWriter(ticket.name))) this.follow();
+    if (!mayBeOlder && this.own.length > SHORT_QUEUE && (ticket.isShared || isWriter(ticket.name))) this.follow();
     const listing = await this.list();
     if (!listing.has(ticket.name)) return mayBeOlder ? undefined : "gone";
     const blockers = listing.blockersOf(ticket.name, ticket.isShared);
@@ -168,7 +168,7 @@ export class Roster {
   private list(): Promise<Listing> {
     const read = async () => {
       try {
-        const found = await ifThere(this.client.getChildren(this.path, { expectedCodes }));
+        const found = await ifExists(this.client.getChildren(this.path, { expectedCodes }));
         const listing = new Listing(found?.children ?? [], found && creationsBelow(found.stat));
         this.listing = listing;
         for (const event of this.eventsInFlight) this.apply(event);
@@ -198,7 +198,7 @@ export class Roster {
     this.watch = undefined;
   }
 
-  /** Whether the queue may have been deleted, and its numbers begun again. */
+  /** Whether the queue may have been deleted, so that its sequence numbers restart. */
   private isReset({ type, path }: WatchEvent): boolean {
     return type === "gap" || (type === "deleted" && path === this.path);
   }
@@ -248,7 +248,7 @@ export class Roster {
   }
 
   private readonly onState = (state: SessionState): void => {
-    // The last first, so that none is woken by the end of its predecessor.
+    // Go from the last to the first, so that no ticket is woken by the end of its predecessor.
     for (const ticket of this.own.toReversed()) ticket.onState(state);
   };
 }

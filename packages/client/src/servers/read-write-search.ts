@@ -13,7 +13,7 @@ const SEARCH_MS_MAX = 60_000;
 /** How long a server has for its answer, in milliseconds. */
 const PROBE_MS = 1000;
 
-export class WriterSearch {
+export class ReadWriteSearch {
   private readonly connection: Connection;
   private readonly options: Pick<SessionOptions, "sessionTimeoutMs" | "tls">;
   private readonly servers: ServerList;
@@ -64,7 +64,7 @@ export class WriterSearch {
         for (const address of await this.servers.addressesOf(host, sessionTimeoutMs)) {
           const name = nameOf(host, address);
           if (this.stopped) return undefined;
-          if (name !== this.connection.name && (await this.isWriter(host, address))) return name;
+          if (name !== this.connection.name && (await this.isReadWrite(host, address))) return name;
         }
       } catch {
         // A server that cannot be asked does not count as one that takes writes.
@@ -74,7 +74,7 @@ export class WriterSearch {
   }
 
   /** Asks the server with the four-letter word `isro` whether it takes writes. */
-  private async isWriter(host: Host, address: string): Promise<boolean> {
+  private async isReadWrite(host: Host, address: string): Promise<boolean> {
     const tls = await this.options.tls?.();
     if (this.stopped) return false;
     return new Promise((resolve) => {

@@ -31,7 +31,7 @@ const unansweredSince = new WeakMap<Client["events"], number>();
  * @param work - The program's own work, which must end before there is anything to remove. It has no limit but that of
  *   `options`.
  */
-export async function cleanedUp(
+export async function awaitCleanUp(
   client: Client | undefined,
   what: string,
   options: WaitOptions | undefined,
@@ -58,17 +58,14 @@ async function untilGivenUp(client: Client | undefined, removal: Promise<unknown
   }
   const done = new AbortController();
   try {
-    // Even without any time left, a removal that is done already counts.
+    // A removal that is already complete counts as success, even if no time is left.
     await Promise.race([removal, pause(Math.max(1, since + CLEAN_UP_MS - now), done.signal)]);
   } finally {
     done.abort();
   }
 }
 
-/**
- * Waits for `removal` while there is a connection. Without one the removal may take long, and nobody can rely any more
- * on what is removed.
- */
+/** Waits for `removal` only while there is a connection. Without one the removal may take long, and the lease that it removes is invalid anyway. */
 export async function whileConnected(client: Client | undefined, removal: Promise<unknown>): Promise<void> {
   if (client === undefined) {
     await removal;

@@ -7,7 +7,7 @@ import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { answerChallenge, digestProofs } from "../src/auth/sasl.ts";
 import { type Client, connect, type WatchEvent, type Zxid } from "../src/index.ts";
-import { errorOf, errorOfTrying, listening, statesOf, untilState } from "./support.ts";
+import { errorOf, errorAfterOneRound, listening, statesOf, untilState } from "./support.ts";
 
 /** An abandoned call must not cause an unhandled rejection. */
 const unhandled: unknown[] = [];
@@ -171,7 +171,7 @@ describe("a reply above replyBytesMax", () => {
 describe("a server that is silent", () => {
   it("a server that does not answer the handshake is skipped, and named in the error if there is no other", async () => {
     await using server = await FakeServer.start(() => {});
-    const error = await errorOfTrying(server.connectString, { sessionTimeoutMs: 500 });
+    const error = await errorAfterOneRound(server.connectString, { sessionTimeoutMs: 500 });
     expect(error).toMatchObject({ code: "CONNECTION_LOSS" });
     expect(String(error)).toContain(`${server.connectString} (127.0.0.1) did not answer within 500 ms`);
   });
@@ -236,7 +236,7 @@ describe("a server that turns clients away", () => {
       await peer.frame();
       peer.reply(0, { err: -119 });
     });
-    const error = await errorOfTrying(readOnly.connectString);
+    const error = await errorAfterOneRound(readOnly.connectString);
     expect(error).toMatchObject({ code: "CONNECTION_LOSS" });
     expect(String(error)).toContain("is read-only");
   });
@@ -246,7 +246,7 @@ describe("a server that turns clients away", () => {
       await peer.grant({ readOnly: true, id: 1n });
       await peer.answerAll();
     });
-    // The writer is down at first.
+    // The read-write server is down at first.
     const { ports, release } = await reservePorts(1);
     onTestFinished(release);
     const [port] = ports;
@@ -272,7 +272,7 @@ describe("a server that turns clients away", () => {
 
   it("a server that closes each connection is retried with pauses until connect times out", async () => {
     await using server = await FakeServer.start((peer) => void peer.socket.destroy());
-    expect(await errorOfTrying(server.connectString)).toMatchObject({ code: "CONNECTION_LOSS" });
+    expect(await errorAfterOneRound(server.connectString)).toMatchObject({ code: "CONNECTION_LOSS" });
     expect(server.peers.length).toBeGreaterThan(0);
     const error = await errorOf(connect(server.connectString, { connectTimeoutMs: 300 }));
     expect(error).toMatchObject({ code: "CONNECTION_LOSS" });
@@ -508,7 +508,7 @@ describe("identities", () => {
 
 describe("nobody listening", () => {
   it("the error of a failed connect names the failure of each server", async () => {
-    const error = await errorOfTrying("127.0.0.1:1");
+    const error = await errorAfterOneRound("127.0.0.1:1");
     expect(error).toMatchObject({ code: "CONNECTION_LOSS", operation: "connect" });
     expect(String(error)).toContain("ECONNREFUSED");
     expect(String(await errorOf(connect("nowhere.invalid", { connectTimeoutMs: 200 })))).toMatch(

@@ -24,7 +24,7 @@ export class Place {
 
 const places = new WeakMap<AbortSignal, Place>();
 
-/** Lets the call that is made with this signal stand in for an earlier call. */
+/** Gives the call that is made with this signal the place of an earlier call. */
 export function keepPlace(signal: AbortSignal, place: Place): void {
   places.set(signal, place);
 }
@@ -34,7 +34,7 @@ export function placeOf(signal: AbortSignal | undefined): Place {
   return (signal && places.get(signal)) ?? new Place();
 }
 
-export interface Applicant<T> {
+export interface QueuedCreate<T> {
   readonly place: Place;
   readonly signal: AbortSignal;
   /** One protected create, which the signal aborts. */
@@ -46,7 +46,7 @@ export interface Applicant<T> {
 }
 
 interface Entry {
-  readonly applicant: Applicant<unknown>;
+  readonly request: QueuedCreate<unknown>;
   isInFlight: boolean;
   resolve(result: unknown): void;
   reject(error: unknown): void;
@@ -59,28 +59,28 @@ interface Entry {
 const RESTART_WINDOW = 32;
 const PAUSE_MS_MAX = 1000;
 
-/** The entrances of each session, by queue. */
-const entrances = new WeakMap<Client["events"], Map<string, Entrance>>();
+/** The sequencers of each session, by queue. */
+const sequencers = new WeakMap<Client["events"], Map<string, CreateSequencer>>();
 
 /**
  * Creates a znode behind those of all earlier callers, however often the connection breaks.
  *
  * @throws The error with which the create failed permanently; the signal's reason.
  */
-export function enter<T>(client: Client, path: string, applicant: Applicant<T>): Promise<T> {
-  if (applicant.signal.aborted) return Promise.reject(applicant.signal.reason);
-  const all = entrances.get(client.events) ?? new Map<string, Entrance>();
-  entrances.set(client.events, all);
+export function enter<T>(client: Client, path: string, request: QueuedCreate<T>): Promise<T> {
+  if (request.signal.aborted) return Promise.reject(request.signal.reason);
+  const all = sequencers.get(client.events) ?? new Map<string, CreateSequencer>();
+  sequencers.set(client.events, all);
   const key = queueKey(client, path);
-  const entrance = all.get(key) ?? new Entrance(client, () => all.delete(key));
-  all.set(key, entrance);
-  return entrance.add(applicant) as Promise<T>;
+  const sequencer = all.get(key) ?? new CreateSequencer(client, () => all.delete(key));
+  all.set(key, sequencer);
+  return sequencer.add(request) as Promise<T>;
 }
 
-class Entrance {
+class CreateSequencer {
   private readonly client: Client;
   private readonly onEmpty: () => void;
-  /** By rank. While the state is `open`, the first `inFlight` of them have a create under way. */
+  /** The waiting callers, by rank. While the state is `open`, the first `inFlight` of them have a create in flight. */
   private readonly entries: Entry[] = [];
   /** `draining`: a caller needs another create, and those under way are awaited. `pausing`: the next round is due. */
   private state: "open" | "draining" | "pausing" = "open";
@@ -98,8 +98,8 @@ class Entrance {
     this.onEmpty = onEmpty;
   }
 
-  add(applicant: Applicant<unknown>): Promise<unknown> {
-    const { place, signal } = applicant;
+  add(request: QueuedCreate<unknown>): Promise<unknown> {
+    const { place, signal } = request;
     const { entries } = this;
     return new Promise((resolve, reject) => {
       const abort = () => {
@@ -113,11 +113,11 @@ class Entrance {
         entries.splice(indexOf(entries, place), 1);
         act(value);
       };
-      const entry: Entry = { applicant, isInFlight: false, resolve: settle(resolve), reject: settle(reject) };
+      const entry: Entry = { request, isInFlight: false, resolve: settle(resolve), reject: settle(reject) };
       onAbort(signal, abort);
       const at = indexOf(entries, place);
       entries.splice(at, 0, entry);
-      // Callers that lose their znodes together come back in any order, so none is sent before all are here.
+      // Callers that lose their znodes together return in any order, so no create is sent before all have returned.
       if (place.hasQueued || at < this.inFlight) this.halt();
       this.advance();
     });
@@ -170,30 +170,30 @@ class Entrance {
         this.inFlight--;
         this.advance();
       };
-    entry.applicant.create().then(
+    entry.request.create().then(
       after((created) => this.onCreated(entry, created)),
       after((error) => this.onFailed(entry, error, isLastTry)),
     );
   }
 
   private onCreated(entry: Entry, created: CreateResult): void {
-    const { applicant } = entry;
+    const { request } = entry;
     // mutation: entrance-order
     if (entry === this.entries[0] && created.stat.czxid > this.lastZxid) {
       this.lastZxid = created.stat.czxid;
       this.failures = 0;
       this.window++;
-      applicant.place.hasQueued = true;
-      entry.resolve(applicant.admit(created));
+      request.place.hasQueued = true;
+      entry.resolve(request.admit(created));
       return;
     }
-    applicant.discard(created);
-    if (applicant.signal.aborted) entry.reject(applicant.signal.reason);
+    request.discard(created);
+    if (request.signal.aborted) entry.reject(request.signal.reason);
     else this.halt();
   }
 
   private onFailed(entry: Entry, error: unknown, isLastTry: boolean): void {
-    const { signal } = entry.applicant;
+    const { signal } = entry.request;
     if (isCoordinationError(error) && error.outcome === "unknown") noteWrite(signal);
     if (signal.aborted) entry.reject(signal.reason);
     else if (isLastTry || !isInterruption(error)) entry.reject(error);
@@ -209,7 +209,7 @@ function indexOf(entries: readonly Entry[], { rank }: Place): number {
   let [low, high] = [0, entries.length];
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if ((entries[middle] as Entry).applicant.place.rank < rank) low = middle + 1;
+    if ((entries[middle] as Entry).request.place.rank < rank) low = middle + 1;
     else high = middle;
   }
   return low;
