@@ -6,6 +6,7 @@
 import { EventEmitter } from "node:events";
 import type { Socket } from "node:net";
 import { connectRequest, connectResponse, FrameSplitter, JuteReader, OpCode, Xid } from "@rookery/protocol/client";
+import { Chance } from "@rookery/testkit/chance";
 import { frame as frameOf } from "@rookery/testkit/client";
 import type { Environment, Timer } from "../src/environment.ts";
 import { suspendAwareClock } from "../src/session/clock.ts";
@@ -51,11 +52,10 @@ export class World {
   private sleptMs = 0;
   private wallAheadMs = 1_000_000;
   private heldUntilMs = 0;
-  private dice: number;
 
   constructor(timeoutMs: number, seed: number) {
     this.timeoutMs = timeoutMs;
-    this.dice = seed;
+    const chance = new Chance(seed);
     this.environment = {
       nowMs: suspendAwareClock(
         () => this.nowMs - this.sleptMs,
@@ -63,7 +63,7 @@ export class World {
       ),
       after: (ms, act) => this.after(ms, act),
       afterInput: (act) => void this.afterInputs.push(act),
-      random: () => this.random(),
+      random: () => chance.fraction(),
       resolve: async (host) => [host],
       serversOf: async () => [],
       dial: () => this.dial(),
@@ -136,11 +136,6 @@ export class World {
         if (at >= 0) this.timers.splice(at, 1);
       },
     };
-  }
-
-  private random(): number {
-    this.dice = (Math.imul(this.dice, 1_103_515_245) + 12_345) & 0x7fff_ffff;
-    return this.dice / 0x8000_0000;
   }
 
   private dial(): Socket {

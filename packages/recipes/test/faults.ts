@@ -3,20 +3,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@rookery/client";
 import type { TestGate } from "@rookery/server/testing";
-import { Chance as Stream } from "@rookery/testkit/chance";
+import type { Chance } from "@rookery/testkit/chance";
 import { OPCODE, type RecipeServer } from "./world.ts";
-
-/** Numbers from 0 up to 1, the same for the same seed. */
-export type Chance = () => number;
-
-export function chanceOf(seed: number): Chance {
-  const stream = new Stream(seed);
-  return () => stream.fraction();
-}
-
-export function pick<T>(chance: Chance, from: readonly T[]): T {
-  return from[Math.floor(chance() * from.length)] as T;
-}
 
 const OPCODES = Object.values(OPCODE);
 /** The longest pause between two faults, in milliseconds. */
@@ -33,31 +21,31 @@ export async function injectFaults(
 ): Promise<void> {
   const faults: (() => Promise<unknown> | undefined)[] = [
     () => server.dropConnections(),
-    () => cut(server, pick(chance, clients)),
-    () => loseReply(server, pick(chance, clients), pick(chance, OPCODES)),
-    () => loseReply(server, pick(chance, clients), pick(chance, OPCODES)),
-    () => endSession(server, pick(chance, clients)),
+    () => cut(server, chance.one(clients)),
+    () => loseReply(server, chance.one(clients), chance.one(OPCODES)),
+    () => loseReply(server, chance.one(clients), chance.one(OPCODES)),
+    () => endSession(server, chance.one(clients)),
     async () => {
       server.pause();
-      await sleep(chance() * SILENCE_MS);
+      await sleep(chance.fraction() * SILENCE_MS);
       server.resume();
     },
     () => breakOneWay(server, chance, SILENCE_MS),
-    async () => server.delayReplies(Math.floor(chance() * 5)),
+    async () => server.delayReplies(Math.floor(chance.fraction() * 5)),
   ];
   while (!signal.aborted) {
-    await pick(chance, faults)();
-    await sleep(chance() * PAUSE_MS);
+    await chance.one(faults)();
+    await sleep(chance.fraction() * PAUSE_MS);
   }
   server.heal();
 }
 
 /** Holds back one direction of the connection for up to `ms`, and then both directions for up to `ms` more. */
 export async function breakOneWay(gate: Pick<TestGate, "pause" | "resume">, chance: Chance, ms: number): Promise<void> {
-  gate.pause(pick(chance, ["requests", "replies"]));
-  await sleep(chance() * ms);
+  gate.pause(chance.one(["requests", "replies"]));
+  await sleep(chance.fraction() * ms);
   gate.pause();
-  await sleep(chance() * ms);
+  await sleep(chance.fraction() * ms);
   gate.resume();
 }
 

@@ -4,8 +4,9 @@
  * takes a new one and names it.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { Chance } from "@rookery/testkit/chance";
 import { expect, it } from "vitest";
-import { chanceOf, injectFaults } from "./faults.ts";
+import { injectFaults } from "./faults.ts";
 import { GUARANTEES } from "./promises.ts";
 import { worldOfTest } from "./world.ts";
 
@@ -21,11 +22,11 @@ it(`every recipe keeps its guarantees under random faults (seed ${SEED})`, { tim
   const { server, client } = await worldOfTest();
   const clients = await Promise.all(Array.from({ length: CLIENTS }, () => client()));
   const over = new AbortController();
-  const chance = chanceOf(SEED);
+  const chance = new Chance(SEED);
   const pending = new Set(Object.keys(GUARANTEES));
   const kept = Object.entries(GUARANTEES).map(async ([name, promise], at) => {
     try {
-      await promise({ clients, chance: chanceOf(SEED + at + 1), over: over.signal });
+      await promise({ clients, chance: new Chance(SEED + at + 1), over: over.signal });
     } catch (cause) {
       throw new Error(name, { cause });
     } finally {

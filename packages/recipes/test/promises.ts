@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, isCoordinationError, retry, type SessionState } from "@rookery/client";
+import type { Chance } from "@rookery/testkit/chance";
 import {
   AtomicValue,
   Config,
@@ -30,7 +31,6 @@ import {
   TreeCache,
   textCodec,
 } from "../src/index.ts";
-import type { Chance } from "./faults.ts";
 
 export interface Work {
   readonly clients: readonly Client[];
@@ -97,7 +97,7 @@ class Holders {
     if (this.most === 1)
       must(lease.token > this.last, `tokens of ${this.what} ascend: ${lease.token} after ${this.last}`);
     this.last = lease.token;
-    await sleep(chance() * workMs);
+    await sleep(chance.fraction() * workMs);
     this.held.delete(lease);
   }
 }
@@ -137,7 +137,7 @@ export const GUARANTEES: Readonly<Record<string, GuaranteeCheck>> = {
     let isWriting = false;
     await repeat(work, async (client) => {
       const lock = new ReadWriteLock(client, "/rw");
-      if (work.chance() < 0.6)
+      if (work.chance.fraction() < 0.6)
         await lock.read.withLock(
           ({ signal }) => must(signal.aborted || !isWriting, "nobody reads while one writes"),
           within,
@@ -230,7 +230,7 @@ export const GUARANTEES: Readonly<Record<string, GuaranteeCheck>> = {
       unsure.add(item);
       await open(client).offer(item, within);
       unsure.delete(item);
-      await sleep(chance() * 3);
+      await sleep(chance.fraction() * 3);
     });
     const take = async () => {
       for (;;) {
@@ -271,7 +271,7 @@ export const GUARANTEES: Readonly<Record<string, GuaranteeCheck>> = {
       open(client).consume(async (item, { signal }) => {
         must(signal.aborted || working.get(item)?.aborted !== false, `one works on ${item}`);
         working.set(item, signal);
-        await sleep(work.chance() * 3);
+        await sleep(work.chance.fraction() * 3);
         if (working.get(item) === signal) working.delete(item);
         done.add(item);
       }, stop),
@@ -321,7 +321,7 @@ export const GUARANTEES: Readonly<Record<string, GuaranteeCheck>> = {
     const caches = clients.map((client) => new TreeCache(client, "/config"));
     let [raised, unsure] = [0, 0];
     await repeat(work, async (_client, at) => {
-      await shared[at]?.set(`${chance()}`, within);
+      await shared[at]?.set(`${chance.fraction()}`, within);
       unsure++;
       await configs[at]?.update("size", (size) => size + 1, within);
       unsure--;
@@ -392,7 +392,7 @@ export const GUARANTEES: Readonly<Record<string, GuaranteeCheck>> = {
     const note = (id: string, end: string) => ends.set(id, (ends.get(id) ?? new Set()).add(end));
     const participants = ["one", "two"].map((name, at) => {
       const prepare = () => {
-        if (chance() < 0.2) throw new Error("no");
+        if (chance.fraction() < 0.2) throw new Error("no");
       };
       const commit = ({ id }: { readonly id: string }) => void note(id, "commit");
       const rollback = ({ id }: { readonly id: string }) => void note(id, "abort");

@@ -5,9 +5,9 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { compile } from "@rookery/stage/compile";
+import { Chance } from "@rookery/testkit/chance";
 import { start } from "@rookery/testkit/process";
 import { expect, it, onTestFinished } from "vitest";
-import { chanceOf } from "./faults.ts";
 import { canRestart, worldOfTest } from "./world.ts";
 
 const SEED = Number(process.env.RECIPES_SEED ?? 1);
@@ -31,9 +31,9 @@ it.runIf(canRestart)(
     onTestFinished(() => void child.kill());
     const line = async () => (await child.waitFor(/(.*)\n/))[1] as string;
     expect(await line()).toBe("busy");
-    const chance = chanceOf(SEED);
+    const chance = new Chance(SEED);
     for (let count = 0; count < SLEEPS; count++) {
-      await sleep(chance() * AWAKE_MS);
+      await sleep(chance.fraction() * AWAKE_MS);
       child.signal("SIGSTOP");
       await sleep(SESSION_MS);
       // Its ephemerals go with its sessions.

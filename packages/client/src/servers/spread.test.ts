@@ -1,3 +1,4 @@
+import { Chance } from "@rookery/testkit/chance";
 import { expect, it } from "vitest";
 import { moveOf } from "./spread.ts";
 
@@ -7,16 +8,12 @@ const CLIENTS = 30_000;
  * The share of the clients that each server has in the end, if all had the same at first; and the share that has moved.
  */
 function spread(before: readonly string[], after: readonly string[]) {
-  let seed = 1;
-  const random = () => {
-    seed = (seed * 48_271) % 0x7fff_ffff;
-    return seed / 0x7fff_ffff;
-  };
+  const chance = new Chance(1);
   const counts = new Map(after.map((server) => [server, 0]));
   let moved = 0;
   for (let client = 0; client < CLIENTS; client++) {
     const own = before[client % before.length] as string;
-    const move = moveOf(before, after, own, random);
+    const move = moveOf(before, after, own, () => chance.fraction());
     if (move !== undefined) moved++;
     const at = move?.to ?? own;
     counts.set(at, (counts.get(at) ?? 0) + 1);
