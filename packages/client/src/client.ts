@@ -803,11 +803,16 @@ export class Client implements AsyncDisposable {
     const createUnlessThere = async (at: string) => {
       const mode = container && (containerChroot || at.length > this.chroot.length) ? "container" : "persistent";
       try {
-        await root.create(at, undefined, { mode, acl, ...withExpectedCodes(limits, "NO_NODE", "NODE_EXISTS", ...ERRORS_BEFORE_EXISTENCE_CHECK) });
+        await root.create(at, undefined, {
+          mode,
+          acl,
+          ...withExpectedCodes(limits, "NO_NODE", "NODE_EXISTS", ...ERRORS_BEFORE_EXISTENCE_CHECK),
+        });
         progress.hasWritten = true;
       } catch (error) {
         if (isCoordinationError(error, "NODE_EXISTS")) return;
-        if (!isCoordinationError(error, ...ERRORS_BEFORE_EXISTENCE_CHECK) || !(await root.isThere(at, limits))) throw error;
+        if (!isCoordinationError(error, ...ERRORS_BEFORE_EXISTENCE_CHECK) || !(await root.isThere(at, limits)))
+          throw error;
       }
     };
     // Try from the bottom up, since usually only the last znode is missing.

@@ -7,7 +7,7 @@ import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { answerChallenge, digestProofs } from "../src/auth/sasl.ts";
 import { type Client, connect, type WatchEvent, type Zxid } from "../src/index.ts";
-import { errorOf, errorAfterOneRound, listening, statesOf, untilState } from "./support.ts";
+import { errorAfterOneRound, errorOf, listening, statesOf, untilState } from "./support.ts";
 
 /** An abandoned call must not cause an unhandled rejection. */
 const unhandled: unknown[] = [];

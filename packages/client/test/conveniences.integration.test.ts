@@ -156,23 +156,26 @@ describe("a guaranteed delete that is called during an outage", () => {
   it.each([
     { mode: "ephemeral", data: "ours" },
     { mode: "persistent", data: "next" },
-  ] as const)("a guaranteed delete during an outage spares the successor of a pipelined create's znode: %j", async ({ mode, data }) => {
-    const { gate, client, cut } = await behindGate();
-    const path = `/pipelined-${mode}`;
-    await zk.create(`${path}-sent`);
-    gate.pause("replies");
-    const calls = Promise.allSettled([
-      client.create(path, "ours", { mode }),
-      client.delete(path, { guaranteed: true }),
-      client.delete(`${path}-sent`),
-    ]);
-    await expect.poll(() => zk.exists(`${path}-sent`), { timeout: 20_000 }).toBeUndefined();
-    await zk.create(path, data, { mode });
-    await cut();
-    gate.heal();
-    expect((await calls)[1]).toMatchObject({ status: "fulfilled" });
-    expect(await zk.exists(path)).toBeDefined();
-  });
+  ] as const)(
+    "a guaranteed delete during an outage spares the successor of a pipelined create's znode: %j",
+    async ({ mode, data }) => {
+      const { gate, client, cut } = await behindGate();
+      const path = `/pipelined-${mode}`;
+      await zk.create(`${path}-sent`);
+      gate.pause("replies");
+      const calls = Promise.allSettled([
+        client.create(path, "ours", { mode }),
+        client.delete(path, { guaranteed: true }),
+        client.delete(`${path}-sent`),
+      ]);
+      await expect.poll(() => zk.exists(`${path}-sent`), { timeout: 20_000 }).toBeUndefined();
+      await zk.create(path, data, { mode });
+      await cut();
+      gate.heal();
+      expect((await calls)[1]).toMatchObject({ status: "fulfilled" });
+      expect(await zk.exists(path)).toBeDefined();
+    },
+  );
 
   it("a guaranteed delete during an outage deletes a znode that it may not read only if that cannot be a successor", async () => {
     const { gate, client, cut } = await behindGate();

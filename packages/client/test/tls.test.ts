@@ -6,7 +6,7 @@ import { createAuthority, issue, pemPair } from "@rookery/credentials";
 import { startTestServer, type TestServer } from "@rookery/server/testing";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";
 import { connect } from "../src/index.ts";
-import { errorOf, errorAfterOneRound, untilState } from "./support.ts";
+import { errorAfterOneRound, errorOf, untilState } from "./support.ts";
 
 /** A CA. What it issues is valid for `localhost` and 127.0.0.1, as a server or as a client. */
 function certificateAuthority(name = "test authority") {

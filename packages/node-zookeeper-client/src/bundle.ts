@@ -6,7 +6,10 @@ import { Transaction } from "./transaction.ts";
 
 const { createClient: _, ...exported } = zookeeper;
 
-/** The modules by the names of node-zookeeper-client's files. They are not enumerable, since its main module does not export them. */
+/**
+ * The modules by the names of node-zookeeper-client's files. They are not enumerable, since its main module does not
+ * export them.
+ */
 const lib = {
   ...exported,
   ConnectionManager: Object.assign(ConnectionManager, { STATES }),

@@ -347,42 +347,44 @@ it.for(
   (["disconnected", "state"] as const).flatMap((event) =>
     (Object.keys(DELAYS) as (keyof typeof DELAYS)[]).map((when) => [event, when] as const),
   ),
-)("like the original, the package ends up connected when a listener of %s replaces the client %s, during an outage", ([event, when]) =>
-  compare(async (program) => {
-    const { zookeeper, server } = program;
-    const clients: Client[] = [];
-    let isReplacing = true;
-    const open = (): void => {
-      const client = zookeeper.createClient(server.connectString, { spinDelay: 10 });
-      clients.push(client);
-      client.on(event, (state = zookeeper.State.DISCONNECTED) => {
-        if (state !== zookeeper.State.DISCONNECTED || !isReplacing || clients.length > 10) return;
-        DELAYS[when](() => {
-          clients.at(-1)?.close();
-          open();
+)(
+  "like the original, the package ends up connected when a listener of %s replaces the client %s, during an outage",
+  ([event, when]) =>
+    compare(async (program) => {
+      const { zookeeper, server } = program;
+      const clients: Client[] = [];
+      let isReplacing = true;
+      const open = (): void => {
+        const client = zookeeper.createClient(server.connectString, { spinDelay: 10 });
+        clients.push(client);
+        client.on(event, (state = zookeeper.State.DISCONNECTED) => {
+          if (state !== zookeeper.State.DISCONNECTED || !isReplacing || clients.length > 10) return;
+          DELAYS[when](() => {
+            clients.at(-1)?.close();
+            open();
+          });
         });
-      });
-      client.connect();
-    };
-    open();
-    const first = clients[0] as Client;
-    await once(first, "connected");
-    server.refuseConnections(true);
-    await Promise.all([once(first, "disconnected"), server.dropConnections()]);
-    // Enough iterations of the event loop for a closed client to end, and for a chain of replacements to show.
-    for (let iteration = 0; iteration < 100; iteration++) await new Promise(setImmediate);
-    // The original reconnects a client that was closed in the listener, and then reports one more disconnection.
-    isReplacing = false;
-    server.refuseConnections(false);
-    const last = clients.at(-1) as Client;
-    program.note(clients.length);
-    for (const method of ["create", "exists", "remove"] as const) {
-      const [error] = await call(last, method, "/a");
-      program.note(method, error, `${last.getState()}`);
-    }
-    last.close();
-    await untilClosed(last);
-    // The original may go on reconnecting.
-    first.connectionManager.on("state", (state) => state === 1 && setImmediate(() => first.close()));
-  }),
+        client.connect();
+      };
+      open();
+      const first = clients[0] as Client;
+      await once(first, "connected");
+      server.refuseConnections(true);
+      await Promise.all([once(first, "disconnected"), server.dropConnections()]);
+      // Enough iterations of the event loop for a closed client to end, and for a chain of replacements to show.
+      for (let iteration = 0; iteration < 100; iteration++) await new Promise(setImmediate);
+      // The original reconnects a client that was closed in the listener, and then reports one more disconnection.
+      isReplacing = false;
+      server.refuseConnections(false);
+      const last = clients.at(-1) as Client;
+      program.note(clients.length);
+      for (const method of ["create", "exists", "remove"] as const) {
+        const [error] = await call(last, method, "/a");
+        program.note(method, error, `${last.getState()}`);
+      }
+      last.close();
+      await untilClosed(last);
+      // The original may go on reconnecting.
+      first.connectionManager.on("state", (state) => state === 1 && setImmediate(() => first.close()));
+    }),
 );

@@ -48,7 +48,9 @@ describe.runIf(canRestart)("while servers are killed and started", () => {
     });
   });
 
-  it("a latch has one leader at a time, and participants lead in turn, while servers restart", { timeout: TEST_MS }, async () => {
+  it("a latch has one leader at a time, and participants lead in turn, while servers restart", {
+    timeout: TEST_MS,
+  }, async () => {
     await underKills(async (clients, isOver) => {
       const holders = new Holders();
       const turns = await Promise.all(
@@ -64,7 +66,9 @@ describe.runIf(canRestart)("while servers are killed and started", () => {
     });
   });
 
-  it("a queue loses no acknowledged item, and its consumers see each, while servers restart", { timeout: TEST_MS }, async () => {
+  it("a queue loses no acknowledged item, and its consumers see each, while servers restart", {
+    timeout: TEST_MS,
+  }, async () => {
     await underKills(async ([producer, ...consumers], isOver) => {
       const open = (client: Client) => new Queue(client, "/queue", { codec: textCodec });
       const stop = new AbortController();
@@ -150,7 +154,9 @@ describe.runIf(canRestart)("while servers are killed and started", () => {
     });
   });
 
-  it("a transaction is committed by all participants or by none while servers restart", { timeout: TEST_MS }, async () => {
+  it("a transaction is committed by all participants or by none while servers restart", {
+    timeout: TEST_MS,
+  }, async () => {
     await underKills(async ([client, ...others], isOver) => {
       const done = new Map<string, Set<string>>();
       const note = (id: string, what: string) => void (done.get(id) ?? done.set(id, new Set()).get(id))?.add(what);
@@ -183,7 +189,9 @@ describe.runIf(canRestart)("while servers are killed and started", () => {
     });
   });
 
-  it("a log has dense positions, and its readers see each entry once, while servers restart", { timeout: TEST_MS }, async () => {
+  it("a log has dense positions, and its readers see each entry once, while servers restart", {
+    timeout: TEST_MS,
+  }, async () => {
     await underKills(async ([reader, ...writers], isOver) => {
       const open = (client: Client) =>
         new Log<string>(client, "/log", { segmentEntries: 20, codec: jsonCodec<string>() });

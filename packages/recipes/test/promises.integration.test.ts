@@ -18,7 +18,9 @@ const CLIENTS = 3;
 /** Work that is not stuck has ended this long after the faults stop. */
 const END_MS = 45_000;
 
-it(`every recipe keeps its guarantees under random faults (seed ${SEED})`, { timeout: SECONDS * 1000 + 60_000 }, async () => {
+it(`every recipe keeps its guarantees under random faults (seed ${SEED})`, {
+  timeout: SECONDS * 1000 + 60_000,
+}, async () => {
   const { server, client } = await worldOfTest();
   const clients = await Promise.all(Array.from({ length: CLIENTS }, () => client()));
   const over = new AbortController();

@@ -31,19 +31,43 @@ function sample(lock: keyof typeof LOCKS, fault: keyof typeof LOCK_FAULTS): () =
 
 describe("callers keep their order, cost linear bytes and end their tries", { timeout: 300_000 }, () => {
   // kills mutation: entrance-order
-  it("callers keep their order and linear cost, and tries end, on a mutex whose path is missing", sample("mutex", "a missing path"));
+  it(
+    "callers keep their order and linear cost, and tries end, on a mutex whose path is missing",
+    sample("mutex", "a missing path"),
+  );
   // kills mutation: requeue-keeps-rank
-  it("callers keep their order and linear cost, and tries end, on a mutex whose session expires", sample("mutex", "an expired session"));
+  it(
+    "callers keep their order and linear cost, and tries end, on a mutex whose session expires",
+    sample("mutex", "an expired session"),
+  );
   // kills mutation: search-shared
-  it("callers keep their order and linear cost, and tries end, on a mutex whose abandoned creates are lost", sample("mutex", "callers that give up before a break"));
+  it(
+    "callers keep their order and linear cost, and tries end, on a mutex whose abandoned creates are lost",
+    sample("mutex", "callers that give up before a break"),
+  );
   // kills mutation: later-callers-follow
-  it("callers keep their order and linear cost, and tries end, on a MultiLock whose connection breaks", sample("MultiLock", "a broken connection"));
+  it(
+    "callers keep their order and linear cost, and tries end, on a MultiLock whose connection breaks",
+    sample("MultiLock", "a broken connection"),
+  );
   // kills mutation: try-gives-up
-  it("callers keep their order and linear cost, and tries end, on a semaphore whose session expires", sample("semaphore", "an expired session"));
-  it("callers keep their order and linear cost, and tries end, on a write lock that loses a reply", sample("write lock", "a lost reply"));
-  it("callers keep their order and linear cost, and tries end, on a read lock whose server pauses", sample("read lock", "callers that give up during a pause"));
+  it(
+    "callers keep their order and linear cost, and tries end, on a semaphore whose session expires",
+    sample("semaphore", "an expired session"),
+  );
+  it(
+    "callers keep their order and linear cost, and tries end, on a write lock that loses a reply",
+    sample("write lock", "a lost reply"),
+  );
+  it(
+    "callers keep their order and linear cost, and tries end, on a read lock whose server pauses",
+    sample("read lock", "callers that give up during a pause"),
+  );
 
   if (IS_FULL)
     for (const [name, lock] of Object.entries(LOCKS))
-      it.for(Object.entries(LOCK_FAULTS))(`callers keep their order and linear cost, and tries end, on every ${name} with %s`, ([, fault]) => checkLock(lock, fault, 300));
+      it.for(Object.entries(LOCK_FAULTS))(
+        `callers keep their order and linear cost, and tries end, on every ${name} with %s`,
+        ([, fault]) => checkLock(lock, fault, 300),
+      );
 });

@@ -83,7 +83,9 @@ describe("cp", () => {
     await heard.outputOf("setquota -N 5 /from/queue", "setquota -b 100 /from/queue", "setquota -n 1 /from/null");
     const to = `zk://${there.connectString}/to`;
     await heard.outputOf(`cp /from ${file}`, `cp ${file} ${to}`);
-    expect(await other.outputOf("listquota /to/queue")).toContain("count=-1,bytes=100=;byteHardLimit=-1;countHardLimit=5");
+    expect(await other.outputOf("listquota /to/queue")).toContain(
+      "count=-1,bytes=100=;byteHardLimit=-1;countHardLimit=5",
+    );
     expect(await heard.outputOf(`diff ${file} ${to}`)).toBe("");
     await heard.outputOf("delquota /from/null", "setquota -N 6 /from/queue");
     expect(await heard.outputOf(`diff /from ${to}`)).toBe("~ /null  (quota)\n~ /queue  (quota)\n");
@@ -191,14 +193,17 @@ describe("an ACL whose password hashes the server masks", () => {
     return () => Promise.all([source.stop(), target.stop()]);
   });
 
-  it.each(["cp", "cp --dry-run"])("an ACL with masked password hashes fails %s, and a second run with the password copies it", async (command) => {
-    await using reader = openShell(source.connectString);
-    expect(await reader.outputOf(`${command} /orders ${to}`)).toContain(`/a: the source cannot be read: ${MASKED}`);
-    expect(reader.shell.exitCode).toBe(1);
-    expect(await reader.outputOf(ADDAUTH, `cp /orders ${to}`)).toContain("2 created, 0 changed");
-    await using owner = openShell(target.connectString);
-    expect(await owner.outputOf(ADDAUTH, "set /orders/a two")).toBe("");
-  });
+  it.each(["cp", "cp --dry-run"])(
+    "an ACL with masked password hashes fails %s, and a second run with the password copies it",
+    async (command) => {
+      await using reader = openShell(source.connectString);
+      expect(await reader.outputOf(`${command} /orders ${to}`)).toContain(`/a: the source cannot be read: ${MASKED}`);
+      expect(reader.shell.exitCode).toBe(1);
+      expect(await reader.outputOf(ADDAUTH, `cp /orders ${to}`)).toContain("2 created, 0 changed");
+      await using owner = openShell(target.connectString);
+      expect(await owner.outputOf(ADDAUTH, "set /orders/a two")).toBe("");
+    },
+  );
 
   it("an ACL with masked password hashes fails an export, and no server gets the masks of that file", async () => {
     await using reader = openShell(source.connectString);
@@ -228,18 +233,21 @@ describe("a copy of the root's ACL", () => {
   const CLAIM = `world:anyone:cdrw,digest:${digestOf("me:invented")}:cdrwa`;
   const start = () => startTestServer({ superDigest: digestOf("super:real") });
 
-  it.each(["directly", "through a file"])("a copy of the root's ACL is exact, and comes with a note about operators, %s", async (how) => {
-    await using source = await start();
-    await using target = await start();
-    await using stranger = openShell(source.connectString);
-    await stranger.outputOf("create /app", `setAcl / ${CLAIM}`);
-    await using operator = openShell(source.connectString);
-    const to = `zk://${target.connectString}/`;
-    const lines = how === "directly" ? [`cp / ${to}`] : [`cp / ${file}`, `cp ${file} ${to}`];
-    expect(await operator.outputOf(SUPER, ...lines)).toContain("names no operators");
-    expect(operator.shell.exitCode).toBe(0);
-    expect(await operator.outputOf(...lines, `diff / ${to}`)).toMatch(/0 changed, 0 deleted, 2 the same, 0 B\.\n$/);
-  });
+  it.each(["directly", "through a file"])(
+    "a copy of the root's ACL is exact, and comes with a note about operators, %s",
+    async (how) => {
+      await using source = await start();
+      await using target = await start();
+      await using stranger = openShell(source.connectString);
+      await stranger.outputOf("create /app", `setAcl / ${CLAIM}`);
+      await using operator = openShell(source.connectString);
+      const to = `zk://${target.connectString}/`;
+      const lines = how === "directly" ? [`cp / ${to}`] : [`cp / ${file}`, `cp ${file} ${to}`];
+      expect(await operator.outputOf(SUPER, ...lines)).toContain("names no operators");
+      expect(operator.shell.exitCode).toBe(0);
+      expect(await operator.outputOf(...lines, `diff / ${to}`)).toMatch(/0 changed, 0 deleted, 2 the same, 0 B\.\n$/);
+    },
+  );
 
   it("a copy of the root's ACL fails where only an operator could set it, and the rest is copied", async () => {
     await using target = await start();
@@ -255,7 +263,9 @@ describe("a copy of the root's ACL", () => {
 it("setAcl -R fails for children that it cannot list", async () => {
   await using heard = openShell(here.connectString);
   await heard.outputOf("setAcl /from/closed world:anyone:a");
-  expect(await heard.outputOf("setAcl -R /from/closed world:anyone:cdrwa")).toContain("list the children of /from/closed");
+  expect(await heard.outputOf("setAcl -R /from/closed world:anyone:cdrwa")).toContain(
+    "list the children of /from/closed",
+  );
   expect(heard.shell.exitCode).toBe(1);
 });
 

@@ -196,7 +196,12 @@ function refusedByAll(error: unknown): boolean {
 }
 
 /** Turns a connection failure into the message that Java's client prints for every command that was waiting. */
-export function connectionFailure(error: unknown, path: string | undefined, hasTls: boolean, refusal?: string): unknown {
+export function connectionFailure(
+  error: unknown,
+  path: string | undefined,
+  hasTls: boolean,
+  refusal?: string,
+): unknown {
   if (isCoordinationError(error, "AUTH_FAILED")) {
     const text = `KeeperErrorCode = AuthFailed${path === undefined ? "" : ` for ${path}`}`;
     return new Failure(text, { code: "AUTH_FAILED", path, hint: error.message });

@@ -96,7 +96,9 @@ it("create makes missing ancestors on request, and names them otherwise", async 
   expect(await heard.outputOf("create -p /app/new/deep/er x", "get /app/new/deep/er")).toBe(
     "Created /app/new/deep/er\nx\n",
   );
-  expect(await heard.outputOf("create -s -p /app/new/members/m- x")).toMatch(/^Created \/app\/new\/members\/m-\d{10}\n$/);
+  expect(await heard.outputOf("create -s -p /app/new/members/m- x")).toMatch(
+    /^Created \/app\/new\/members\/m-\d{10}\n$/,
+  );
   expect(await heard.outputOf("deleteall /app/new")).toBe("");
   await using below = openShell(`${server.connectString}/missing/root`, {}, true);
   expect(await below.outputOf("create /a x")).toMatch(/Node does not exist: \/\n.*create -p/);

@@ -8,7 +8,7 @@ import { parseArguments } from "./arguments.ts";
 import type { Command, Run, ShellControl } from "./command.ts";
 import { COMMANDS } from "./commands/index.ts";
 import { Failure, failureOf, INTERRUPTED } from "./failure.ts";
-import { Link, connectionFailure } from "./link.ts";
+import { connectionFailure, Link } from "./link.ts";
 import type { Output } from "./output.ts";
 import { hex } from "./stat-text.ts";
 import { type WatchNotice, WatchRegistry } from "./watch-registry.ts";

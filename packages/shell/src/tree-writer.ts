@@ -12,7 +12,7 @@ import {
 } from "@rookery/client";
 import { Failure, failureOf } from "./failure.ts";
 import { deleteQuota, type Quota, replaceQuota, sameQuota } from "./quota.ts";
-import { type Entry, allowsAnyone, sameAcl, sameData } from "./tree-entry.ts";
+import { allowsAnyone, type Entry, sameAcl, sameData } from "./tree-entry.ts";
 import type { Pair } from "./tree-join.ts";
 import { again, childPath, isBelow } from "./walk.ts";
 

@@ -1,6 +1,6 @@
 /** A cache spread over nodes: started as a node, or as a program that uses the cache. */
 import { setTimeout as pause } from "node:timers/promises";
-import { openClient, runProgram, type ProgramContext, UsageError } from "../support/program.ts";
+import { openClient, type ProgramContext, runProgram, UsageError } from "../support/program.ts";
 import { CacheClient } from "./cache-client.ts";
 import { runNode } from "./node.ts";
 

@@ -24,7 +24,10 @@ export interface Database {
   follow(primary: Address, signal: AbortSignal): Promise<void>;
   /** Takes writes from now on, on top of everything that it has. `epoch` ascends from primary to primary. */
   promote(epoch: number, signal: AbortSignal): Promise<void>;
-  /** From now on, a write is acknowledged only when this replica has it too. Undefined turns synchronous replication off. */
+  /**
+   * From now on, a write is acknowledged only when this replica has it too. Undefined turns synchronous replication
+   * off.
+   */
   setSynchronous(id: string | undefined): Promise<void>;
   /** On a primary: the replicas that are streaming. */
   replicas(): Promise<readonly Replica[]>;

@@ -1,7 +1,7 @@
 /** A database whose primary fails over: started as the agent of a node, or as a client that finds the primary. */
 import { resolve } from "node:path";
 import { ServiceDiscovery } from "@rookery/recipes";
-import { openClient, runProgram, type ProgramContext, UsageError } from "../support/program.ts";
+import { openClient, type ProgramContext, runProgram, UsageError } from "../support/program.ts";
 import { runAgent } from "./agent.ts";
 import { awaitPrimary, type Payload, pathsBelow, SERVICE } from "./cluster.ts";
 import type { Database } from "./database.ts";

@@ -37,19 +37,22 @@ it("a paged listing returns children in order, with one request for each page th
   expect(await namesOf(zk.childPages("/app/p/a"))).toEqual([[]]);
 });
 
-it.each(["", LONG, "b", "中文"])("a paged listing makes the same pages from a server's complete list: case %#", async (after) => {
-  let requests = 0;
-  const withoutPages = async <T>({ read }: Request<T>) => {
-    requests++;
-    const { children, stat } = await zk.getChildren("/app/p");
-    const out = new JuteWriter();
-    getChildren2Response.encode(out, { children, stat: { ...stat, ctime: 0n, mtime: 0n } });
-    return read(new JuteReader(out.take()));
-  };
-  const options = { after, pageSize: 2 };
-  const pages = await namesOf(childPages(withoutPages, "/app/p", "/app/p", undefined, options));
-  expect([pages, requests]).toEqual([await namesOf(zk.childPages("/app/p", options)), 1]);
-});
+it.each(["", LONG, "b", "中文"])(
+  "a paged listing makes the same pages from a server's complete list: case %#",
+  async (after) => {
+    let requests = 0;
+    const withoutPages = async <T>({ read }: Request<T>) => {
+      requests++;
+      const { children, stat } = await zk.getChildren("/app/p");
+      const out = new JuteWriter();
+      getChildren2Response.encode(out, { children, stat: { ...stat, ctime: 0n, mtime: 0n } });
+      return read(new JuteReader(out.take()));
+    };
+    const options = { after, pageSize: 2 };
+    const pages = await namesOf(childPages(withoutPages, "/app/p", "/app/p", undefined, options));
+    expect([pages, requests]).toEqual([await namesOf(zk.childPages("/app/p", options)), 1]);
+  },
+);
 
 it("a paged listing skips nothing while children are deleted, and watches from the first page on", async () => {
   for (const name of "abcde") await zk.create(`/q/${name}`, "", { parents: true });

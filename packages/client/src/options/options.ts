@@ -112,7 +112,10 @@ const CONNECT_RULES: OptionRules<ConnectOptions> = {
   renewSession: orNull(rules.boolean),
   session: { must: "{ id: bigint, password: 16 bytes }, as another client's credentials are", allows: isSession },
   auth: { ...rules.array, must: "a list of { scheme, credentials }" },
-  sasl: { must: '{ user: string, password: string }, or { mechanism: "GSSAPI" } for Kerberos', allows: isSaslCredentials },
+  sasl: {
+    must: '{ user: string, password: string }, or { mechanism: "GSSAPI" } for Kerberos',
+    allows: isSaslCredentials,
+  },
   tls: { ...rules.either(rules.object, rules.function), must: "options of node:tls, or a function that returns them" },
   acl: rules.acl,
   retry: { ...rules.object, must: "{ retries, pauseMs, pauseMsMax }" },

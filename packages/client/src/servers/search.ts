@@ -113,7 +113,10 @@ export class Search {
     for (const attempt of [...this.attempts]) endUnlessIn(hosts, attempt);
   }
 
-  /** Called when this server has granted the session. Ends all other attempts, since only one server at a time may be asked for a session. */
+  /**
+   * Called when this server has granted the session. Ends all other attempts, since only one server at a time may be
+   * asked for a session.
+   */
   granted(connection: Connection): void {
     for (const attempt of [...this.attempts])
       if (attempt !== connection) {

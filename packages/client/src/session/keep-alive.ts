@@ -1,4 +1,7 @@
-/** Decides whether a client keeps its process alive. All of its sockets and timers are unreferenced, and one timer here stands for them, so that `unref` and `ref` take effect at once in every phase of a session. */
+/**
+ * Decides whether a client keeps its process alive. All of its sockets and timers are unreferenced, and one timer here
+ * stands for them, so that `unref` and `ref` take effect at once in every phase of a session.
+ */
 import type { Environment, Timer } from "../environment.ts";
 
 /**

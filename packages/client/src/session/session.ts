@@ -36,10 +36,10 @@ import {
 } from "../errors.ts";
 import type { AuthInfo, SessionOptions } from "../options/session-options.ts";
 import { formatHost, type Host } from "../servers/connect-string.ts";
+import { ReadWriteSearch } from "../servers/read-write-search.ts";
 import { Search, type SearchHost } from "../servers/search.ts";
 import { ServerList } from "../servers/server-list.ts";
 import { moveOf, ofBestPriority } from "../servers/spread.ts";
-import { ReadWriteSearch } from "../servers/read-write-search.ts";
 import type { CallOptions, ClientStats, RetryPolicy, SessionCredentials, SessionState } from "../types.ts";
 import type { Watch } from "../watches/watch.ts";
 import { Watches, type WatchKind, type WatchLists } from "../watches/watches.ts";
@@ -570,7 +570,8 @@ export class Session implements SearchHost {
     const { connection } = phase.active;
     const names = (hosts: readonly Host[]) => ofBestPriority(hosts).map(formatHost).sort();
     // A client on a server of lower priority is there because it could reach no other.
-    if (after.length === 0 || (this.isConnectedToOneOf(after) && String(names(before)) === String(names(after)))) return;
+    if (after.length === 0 || (this.isConnectedToOneOf(after) && String(names(before)) === String(names(after))))
+      return;
     const own = connection.name.slice(0, connection.name.indexOf(" "));
     const move = moveOf(names(before), names(after), own, () => this.environment.random());
     if (move === undefined) return;

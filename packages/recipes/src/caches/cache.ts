@@ -22,11 +22,11 @@ import {
   type Watch,
   type WatchEvent,
 } from "@rookery/client";
+import { awaitCleanUp } from "../support/await-clean-up.ts";
 import { pause } from "../support/bell.ts";
 import { expectedCodes, hasEnded, isInterruption, retryTransient } from "../support/calls.ts";
 import { POSITIVE_INTEGER, syncResult } from "../support/checks.ts";
 import { pagedChildren } from "../support/children.ts";
-import { awaitCleanUp } from "../support/await-clean-up.ts";
 import { Deferred } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { notify, reportProblem } from "../support/notify.ts";

@@ -17,9 +17,9 @@ import {
   type Zxid,
 } from "@rookery/client";
 import type { CacheState } from "../caches/cache.ts";
+import { awaitCleanUp } from "../support/await-clean-up.ts";
 import { isInterruption } from "../support/calls.ts";
 import { checkRecipe, NAME, syncResult, WITHOUT_ACL, withMethods } from "../support/checks.ts";
-import { awaitCleanUp } from "../support/await-clean-up.ts";
 import { Deferred, RetryableDeferred } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { notify, reportProblem } from "../support/notify.ts";

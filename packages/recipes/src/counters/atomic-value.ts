@@ -15,9 +15,9 @@ import { pause } from "../support/bell.ts";
 import { expectedCodes, ifExists, retryTransient } from "../support/calls.ts";
 import { CODEC, checkRecipe, INFINITY, OWN_PATH, PATH, syncResult } from "../support/checks.ts";
 import { bytesCodec, type Codec, encodeWith } from "../support/codec.ts";
-import { runSerially } from "../support/run-serially.ts";
 import { type AnyTransaction, onceWriter } from "../support/once.ts";
 import { noteWrite } from "../support/progress.ts";
+import { runSerially } from "../support/run-serially.ts";
 import { addUnchanged, creationsBelow, isUnguarded } from "../support/same-node.ts";
 import { about, limit, type WaitOptions } from "../support/waiting.ts";
 

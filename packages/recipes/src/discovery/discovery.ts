@@ -17,6 +17,7 @@ import {
 import type { CachedNode, CacheState } from "../caches/cache.ts";
 import { ChildrenCache } from "../caches/caches.ts";
 import { PersistentNode } from "../nodes/persistent-node.ts";
+import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
 import { limitsOf } from "../support/calls.ts";
 import {
   CODEC,
@@ -28,7 +29,6 @@ import {
   WITHOUT_ACL,
   WITHOUT_TIMEOUT,
 } from "../support/checks.ts";
-import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
 import { encodeWith } from "../support/codec.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { Leftovers } from "../support/leftovers.ts";

@@ -2,8 +2,8 @@
 
 import type { EventEmitter } from "node:events";
 import { type Client, CoordinationError, checkedEmitter, checkOptions, type OptionRules, rules } from "@rookery/client";
-import { badArgument, checkRecipe, SIGNAL_RULES } from "../support/checks.ts";
 import { awaitCleanUp } from "../support/await-clean-up.ts";
+import { badArgument, checkRecipe, SIGNAL_RULES } from "../support/checks.ts";
 import {
   type CheckedContender,
   CONTENDER_RULES,
@@ -16,7 +16,7 @@ import { Hold } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
 import type { Leftovers } from "../support/leftovers.ts";
 import { problemsTo, throwLater, warn } from "../support/notify.ts";
-import { retryingLeftovers, type ProblemEvents, Recovery } from "../support/recovery.ts";
+import { type ProblemEvents, Recovery, retryingLeftovers } from "../support/recovery.ts";
 import { type Queue, Ticket } from "../support/ticket.ts";
 import { aborted, about, checkWait, follow, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import { type Participant, participants } from "./participants.ts";

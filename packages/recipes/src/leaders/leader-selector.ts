@@ -11,8 +11,8 @@ import {
   onAbort,
   rules,
 } from "@rookery/client";
-import { badArgument, checkRecipe } from "../support/checks.ts";
 import { awaitCleanUp, NO_TIMEOUT, whileConnected } from "../support/await-clean-up.ts";
+import { badArgument, checkRecipe } from "../support/checks.ts";
 import {
   type CheckedContender,
   CONTENDER_RULES,
@@ -23,7 +23,7 @@ import { Hold } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
 import type { Leftovers } from "../support/leftovers.ts";
 import { problemsTo } from "../support/notify.ts";
-import { hasTemporaryCause, retryingLeftovers, type ProblemEvents, Recovery } from "../support/recovery.ts";
+import { hasTemporaryCause, type ProblemEvents, Recovery, retryingLeftovers } from "../support/recovery.ts";
 import { contend, type Queue } from "../support/ticket.ts";
 import { checkWait, follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { type Participant, participants } from "./participants.ts";

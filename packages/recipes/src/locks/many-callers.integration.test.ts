@@ -34,22 +34,28 @@ async function costRatio(clients: readonly Client[], run: (path: string, count: 
 }
 
 describe("the cost of a call does not grow with the number of callers", () => {
-  it.each(Object.entries(LOCKS))("the cost per call is constant for callers of %s, each with its own object, in two sessions", async (_, lock) => {
-    const { client } = await worldOfTest();
-    const clients = [await client(), await client()];
-    const run = (path: string, count: number) =>
-      Promise.all(times(count, (at) => lock(clients[at % 2] as Client, path).withLock(() => {})));
-    expect(await costRatio(clients, run)).toBeLessThan(1.5);
-  });
+  it.each(Object.entries(LOCKS))(
+    "the cost per call is constant for callers of %s, each with its own object, in two sessions",
+    async (_, lock) => {
+      const { client } = await worldOfTest();
+      const clients = [await client(), await client()];
+      const run = (path: string, count: number) =>
+        Promise.all(times(count, (at) => lock(clients[at % 2] as Client, path).withLock(() => {})));
+      expect(await costRatio(clients, run)).toBeLessThan(1.5);
+    },
+  );
 
-  it.each(["a mutex", "a write lock"])("the cost per call is constant for callers of %s, when each is followed by another", async (name) => {
-    const zk = await (await worldOfTest()).client();
-    const run = (path: string, count: number) => {
-      const call = async () => void (await LOCKS[name]?.(zk, path).withLock(() => {}));
-      return Promise.all(times(count, () => call().then(call)));
-    };
-    expect(await costRatio([zk], run)).toBeLessThan(1.5);
-  });
+  it.each(["a mutex", "a write lock"])(
+    "the cost per call is constant for callers of %s, when each is followed by another",
+    async (name) => {
+      const zk = await (await worldOfTest()).client();
+      const run = (path: string, count: number) => {
+        const call = async () => void (await LOCKS[name]?.(zk, path).withLock(() => {}));
+        return Promise.all(times(count, () => call().then(call)));
+      };
+      expect(await costRatio([zk], run)).toBeLessThan(1.5);
+    },
+  );
 
   // kills mutation: roster-follows
   it("the cost per call is constant for callers of a write lock, when each is followed by another, in two sessions", async () => {
@@ -71,14 +77,18 @@ describe("the cost of a call does not grow with the number of callers", () => {
     expect(await costRatio(clients, run)).toBeLessThan(1.5);
   });
 
-  it.each([1, 2])("the cost per call is constant for readers that arrive one by one and stay (sessions: %i)", async (sessions) => {
-    const { client } = await worldOfTest();
-    const clients = await Promise.all(times(sessions, () => client()));
-    const run = async (path: string, count: number) => {
-      for (let at = 0; at < count; at++) await new ReadWriteLock(clients[at % sessions] as Client, path).read.acquire();
-    };
-    expect(await costRatio(clients, run)).toBeLessThan(1.5);
-  });
+  it.each([1, 2])(
+    "the cost per call is constant for readers that arrive one by one and stay (sessions: %i)",
+    async (sessions) => {
+      const { client } = await worldOfTest();
+      const clients = await Promise.all(times(sessions, () => client()));
+      const run = async (path: string, count: number) => {
+        for (let at = 0; at < count; at++)
+          await new ReadWriteLock(clients[at % sessions] as Client, path).read.acquire();
+      };
+      expect(await costRatio(clients, run)).toBeLessThan(1.5);
+    },
+  );
 
   it("the cost per call is constant for callers that time out", async () => {
     const { client, children } = await worldOfTest();

@@ -1,12 +1,12 @@
 /** Acquires several locks together: all or none. */
 
 import { CoordinationError, checkArgument, isCoordinationError, rules, type Zxid } from "@rookery/client";
-import { badArgument, withMethods } from "../support/checks.ts";
 import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
+import { badArgument, withMethods } from "../support/checks.ts";
 import { keepPlace, Place, placeOf } from "../support/create-sequencer.ts";
 import type { Lease, Work } from "../support/lease.ts";
 import { checkWait, follow, limit, type WaitOptions } from "../support/waiting.ts";
-import { withLease, type Lock } from "./queue-lock.ts";
+import { type Lock, withLease } from "./queue-lock.ts";
 
 /** The leases of all locks of a {@link MultiLock}. */
 export interface MultiLease extends Lease {

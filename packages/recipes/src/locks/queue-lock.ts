@@ -4,9 +4,9 @@
  */
 
 import { type Client, checkArgument, isCoordinationError, rules } from "@rookery/client";
+import { whileConnected } from "../support/await-clean-up.ts";
 import { expectedCodes, retryTransient } from "../support/calls.ts";
 import { checkRecipe } from "../support/checks.ts";
-import { whileConnected } from "../support/await-clean-up.ts";
 import { type CheckedContender, type ContenderOptions, contenderOptions } from "../support/contender-options.ts";
 import { type Contender, contenders, limitNamingHolder } from "../support/contenders.ts";
 import { placeOf } from "../support/create-sequencer.ts";

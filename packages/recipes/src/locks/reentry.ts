@@ -2,8 +2,8 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import { type Client, CoordinationError, type Zxid } from "@rookery/client";
-import { badArgument } from "../support/checks.ts";
 import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
+import { badArgument } from "../support/checks.ts";
 import type { LockLease } from "../support/hold.ts";
 import { checkWait, follow, type WaitOptions } from "../support/waiting.ts";
 

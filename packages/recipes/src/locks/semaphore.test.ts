@@ -209,7 +209,9 @@ describe("a semaphore's try", () => {
     await waiting;
   });
 
-  it("a semaphore's try gives up behind a request that is stuck although leases are free", { timeout: 60_000 }, async () => {
+  it("a semaphore's try gives up behind a request that is stuck although leases are free", {
+    timeout: 60_000,
+  }, async () => {
     const zk = await world.client();
     await zk.create(`${LOCKS}/lock-`, "", { mode: "ephemeral", sequential: true, protect: true, parents: true });
     expect(await new Semaphore(zk, PATH, { limit: 2 }).tryAcquire()).toBeUndefined();

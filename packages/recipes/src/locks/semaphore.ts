@@ -25,7 +25,7 @@ import { errorOfCall } from "../support/progress.ts";
 import { contend, type Queue, Ticket } from "../support/ticket.ts";
 import { childPath, queueKey } from "../support/ticket-names.ts";
 import { aborted, about, follow, limit, type WaitOptions } from "../support/waiting.ts";
-import { withLease, type Lock } from "./queue-lock.ts";
+import { type Lock, withLease } from "./queue-lock.ts";
 import { type Capacity, superviseTry } from "./tries.ts";
 
 export interface SemaphoreOptions extends ContenderOptions {

@@ -21,9 +21,9 @@ import {
   type WatchEvent,
   type Zxid,
 } from "@rookery/client";
+import { awaitCleanUp, CLEAN_UP_MS } from "../support/await-clean-up.ts";
 import { cleanUp, expectedCodes, ifExists } from "../support/calls.ts";
 import { checkRecipe, PATH } from "../support/checks.ts";
-import { CLEAN_UP_MS, awaitCleanUp } from "../support/await-clean-up.ts";
 import { Deferred, RetryableDeferred } from "../support/deferred.ts";
 import { Leftovers } from "../support/leftovers.ts";
 import { notify, problemsTo } from "../support/notify.ts";

@@ -16,16 +16,16 @@ import {
 } from "@rookery/client";
 import { ChildrenCache } from "../caches/caches.ts";
 import { PersistentNode } from "../nodes/persistent-node.ts";
+import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
 import { pause } from "../support/bell.ts";
 import { expectedCodes, unwatch } from "../support/calls.ts";
 import { checkRecipe, ITERABLE, POSITIVE_INTEGER, SIGNAL_RULES, WITHOUT_ACL } from "../support/checks.ts";
-import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
 import { Deferred } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import type { Leftovers } from "../support/leftovers.ts";
 import { problemsTo } from "../support/notify.ts";
 import { deleteGuaranteed, protectedCreate } from "../support/protected-create.ts";
-import { retryingLeftovers, type ProblemEvents, Recovery } from "../support/recovery.ts";
+import { type ProblemEvents, Recovery, retryingLeftovers } from "../support/recovery.ts";
 import { abortable, aborted, about, checkWait, follow, type WaitOptions, within } from "../support/waiting.ts";
 
 /**

@@ -152,13 +152,16 @@ describe("after a worker whose clock was a day ahead", () => {
     await zk.set(path, JSON.stringify({ ...stored, ...change(stored) }));
   }
 
-  it.each([{ everyMs: 20 }, { cron: "* * * * * *" }])("a schedule of %j continues after a worker whose clock was a day ahead", async (timing) => {
-    const zk = await (await worldOfTest()).client();
-    const queue = new JobQueue(zk, "/q", text);
-    await queue.schedule("s", "tick", timing);
-    await edit(zk, "/q/schedules/s", () => ({ nextMs: Date.now() + DAY_MS }));
-    expect(await consumeUntil(queue, "tick")).toEqual(["tick"]);
-  });
+  it.each([{ everyMs: 20 }, { cron: "* * * * * *" }])(
+    "a schedule of %j continues after a worker whose clock was a day ahead",
+    async (timing) => {
+      const zk = await (await worldOfTest()).client();
+      const queue = new JobQueue(zk, "/q", text);
+      await queue.schedule("s", "tick", timing);
+      await edit(zk, "/q/schedules/s", () => ({ nextMs: Date.now() + DAY_MS }));
+      expect(await consumeUntil(queue, "tick")).toEqual(["tick"]);
+    },
+  );
 
   it("a backoff is not lengthened by a worker whose clock was a day ahead", async () => {
     const zk = await (await worldOfTest()).client();

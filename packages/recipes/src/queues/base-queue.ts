@@ -27,9 +27,9 @@ import {
 } from "../support/checks.ts";
 import { allChildren } from "../support/children.ts";
 import { bytesCodec, type Codec, encodeWith } from "../support/codec.ts";
-import { runSerially } from "../support/run-serially.ts";
 import { problemsTo } from "../support/notify.ts";
 import { isRefusal, Recovery } from "../support/recovery.ts";
+import { runSerially } from "../support/run-serially.ts";
 import { about, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import type { AttemptContext, ConsumeOptions, Handler, QueueEvents } from "./consume-options.ts";
 import { Consumer } from "./consumer.ts";
@@ -84,7 +84,9 @@ const QUEUE_RULES: OptionRules<QueueOptions<unknown>> = {
   acl: rules.acl,
 };
 const FAILURES_RULES: OptionRules<FailuresOptions> = { ...WAIT_RULES, limit: POSITIVE_INTEGER, after: rules.object };
-/** These options are refused: if one that narrows the selection were ignored, the call would affect every dead letter. */
+/**
+ * These options are refused: if one that narrows the selection were ignored, the call would affect every dead letter.
+ */
 const NO_CHOICE = rules.unsupported("Choose the dead letters with where.");
 const BULK_RULES: OptionRules<BulkOptions<unknown>> & RuleTable = {
   ...WAIT_RULES,

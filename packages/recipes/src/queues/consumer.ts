@@ -4,9 +4,9 @@
  */
 
 import { CoordinationError, checkArgument, offAbort, onAbort, rules, type SessionState } from "@rookery/client";
+import { awaitCleanUp } from "../support/await-clean-up.ts";
 import { Bell } from "../support/bell.ts";
 import { hasEnded } from "../support/calls.ts";
-import { awaitCleanUp } from "../support/await-clean-up.ts";
 import { problemsTo } from "../support/notify.ts";
 import { backoffMs, Recovery } from "../support/recovery.ts";
 import { abortable } from "../support/waiting.ts";

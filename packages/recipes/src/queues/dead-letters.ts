@@ -121,7 +121,8 @@ export class DeadLetters<T> {
   private async read(letterName: string, signal: AbortSignal): Promise<DeadLetter<T> | undefined> {
     const { client, failedPath, layout } = this.host;
     const path = `${failedPath}/${letterName}`;
-    const get = (at: string) => retryTransient(client, signal, () => ifExists(client.get(at, { signal, expectedCodes })));
+    const get = (at: string) =>
+      retryTransient(client, signal, () => ifExists(client.get(at, { signal, expectedCodes })));
     const [found, reason] = await Promise.all([get(path), get(`${path}/${REASON}`)]);
     if (found === undefined) return undefined;
     const { data, stat } = found;

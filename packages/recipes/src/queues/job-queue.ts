@@ -107,7 +107,9 @@ export class JobQueue<T = Buffer> extends BaseQueue<T> {
     const { client, path } = this;
     return limit(about(client, "looking into", path), options, async (signal) => {
       checkArgument("jobId", jobId, ID, path);
-      return (await retryTransient(client, signal, () => client.exists(jobIdPath(path, jobId), { signal }))) !== undefined;
+      return (
+        (await retryTransient(client, signal, () => client.exists(jobIdPath(path, jobId), { signal }))) !== undefined
+      );
     });
   }
 

@@ -227,7 +227,9 @@ export class Run {
   }
 
   private async readState(signal: AbortSignal): Promise<StoredState | undefined> {
-    const item = await retryTransient(this.host.client, signal, () => this.host.client.exists(this.itemPath, { signal }));
+    const item = await retryTransient(this.host.client, signal, () =>
+      this.host.client.exists(this.itemPath, { signal }),
+    );
     return readState(this.host, this.name, item, signal);
   }
 

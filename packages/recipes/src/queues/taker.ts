@@ -9,7 +9,7 @@ import { expectedCodes, ifExists, retryTransient } from "../support/calls.ts";
 import { watchedChildren } from "../support/children.ts";
 import { creationsBelow } from "../support/same-node.ts";
 import { Backlog } from "./backlog.ts";
-import { commitOnce, ensureQueue, idPathOf, isItemError, isConflict, type QueueHost } from "./host.ts";
+import { commitOnce, ensureQueue, idPathOf, isConflict, isItemError, type QueueHost } from "./host.ts";
 import { readState, type StoredState, statePath } from "./job-state.ts";
 import { frameAll, prefixOf } from "./layout.ts";
 

@@ -65,7 +65,10 @@ async function untilGivenUp(client: Client | undefined, removal: Promise<unknown
   }
 }
 
-/** Waits for `removal` only while there is a connection. Without one the removal may take long, and the lease that it removes is invalid anyway. */
+/**
+ * Waits for `removal` only while there is a connection. Without one the removal may take long, and the lease that it
+ * removes is invalid anyway.
+ */
 export async function whileConnected(client: Client | undefined, removal: Promise<unknown>): Promise<void> {
   if (client === undefined) {
     await removal;

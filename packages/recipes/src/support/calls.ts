@@ -69,9 +69,9 @@ export function hasEnded({ state }: Client, error?: unknown): boolean {
 }
 
 /**
- * Like {@link retryTransient}, for clean-up that must not be skipped. It also retries after `BAD_VERSION` and in an outage.
- * Resolves when the work is done, or when the client has ended, since the remaining ephemerals are then deleted with
- * the session.
+ * Like {@link retryTransient}, for clean-up that must not be skipped. It also retries after `BAD_VERSION` and in an
+ * outage. Resolves when the work is done, or when the client has ended, since the remaining ephemerals are then deleted
+ * with the session.
  */
 export async function cleanUp(client: Client, act: () => Promise<void>): Promise<void> {
   const when = (error: unknown) =>

@@ -20,7 +20,10 @@ export class Leftovers {
     );
   }
 
-  /** Resolves when all removals are done, including those that are added meanwhile. @throws The error of a removal that fails again. */
+  /**
+   * Resolves when all removals are done, including those that are added meanwhile. @throws The error of a removal that
+   * fails again.
+   */
   async allRemoved(): Promise<void> {
     for (const [act, done] of this.removals) {
       try {

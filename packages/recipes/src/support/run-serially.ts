@@ -11,7 +11,12 @@ const lastCalls = new WeakMap<Client["events"], Map<string, Promise<unknown>>>()
  * @param name - Unique within the client's namespace.
  * @throws What `act` throws; the signal's reason.
  */
-export async function runSerially<T>(client: Client, name: string, signal: AbortSignal, act: () => Promise<T>): Promise<T> {
+export async function runSerially<T>(
+  client: Client,
+  name: string,
+  signal: AbortSignal,
+  act: () => Promise<T>,
+): Promise<T> {
   const all = lastCalls.get(client.events) ?? new Map<string, Promise<unknown>>();
   lastCalls.set(client.events, all);
   const key = `${client.chroot}${name}`;

@@ -24,8 +24,8 @@ import { connected, expectedCodes, retryTransient, unwatchAfter } from "./calls.
 import { enter, Place } from "./create-sequencer.ts";
 import { Leftovers } from "./leftovers.ts";
 import { deleteGuaranteed, protectedCreate } from "./protected-create.ts";
-import { type OwnTicket, type Position, TicketTracker } from "./ticket-tracker.ts";
 import { childPath, isReader } from "./ticket-names.ts";
+import { type OwnTicket, type Position, TicketTracker } from "./ticket-tracker.ts";
 import { abortable, aborted, follow } from "./waiting.ts";
 
 export interface Queue {

@@ -40,7 +40,9 @@ export function about(client: Client, operation: string, path: string, text = `$
   return { client, operation, path, text };
 }
 
-/** Validates the options early, for a call that has an effect before it waits. @throws CoordinationError `BAD_ARGUMENTS` */
+/**
+ * Validates the options early, for a call that has an effect before it waits. @throws CoordinationError `BAD_ARGUMENTS`
+ */
 export function checkWait(what: string, options: WaitOptions | undefined): void {
   checkOptions(what, options, WAIT_RULES);
 }
@@ -92,7 +94,11 @@ async function limited<T>(
 }
 
 /** Waits for `promise` with the same limits as {@link limit}. The underlying work continues in any case. */
-export function within<T>(what: string | CallDescription, options: WaitOptions | undefined, promise: Promise<T>): Promise<T> {
+export function within<T>(
+  what: string | CallDescription,
+  options: WaitOptions | undefined,
+  promise: Promise<T>,
+): Promise<T> {
   // The limits may end the wait before anybody listens to the promise.
   promise.catch(() => {});
   return limit(what, options, (signal) => abortable(promise, signal));

@@ -6,7 +6,7 @@ import { Bell } from "../support/bell.ts";
 import { expectedCodes, ifExists, retryTransient, unwatch } from "../support/calls.ts";
 import { badArgument, checkRecipe } from "../support/checks.ts";
 import { noteWrite } from "../support/progress.ts";
-import { type CallDescription, about, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
+import { about, type CallDescription, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import { checkName, type Decision, Ledger, type TransactionStatus } from "./ledger.ts";
 
 export interface CoordinatorOptions {

@@ -165,7 +165,9 @@ export class Ledger {
   /** @throws CoordinationError `NO_NODE` if the transaction is forgotten. */
   async record(id: string, signal: AbortSignal): Promise<TransactionRecord> {
     const path = this.transaction(id);
-    const found = await retryTransient(this.client, signal, () => ifExists(this.client.get(path, { signal, expectedCodes })));
+    const found = await retryTransient(this.client, signal, () =>
+      ifExists(this.client.get(path, { signal, expectedCodes })),
+    );
     if (found === undefined) throw this.forgotten(id);
     return decodeRecord(id, path, found.data, found.stat.ctimeMs, found.stat.czxid);
   }
@@ -198,7 +200,9 @@ export class Ledger {
 
   async vote(id: string, participant: string, signal: AbortSignal): Promise<Decision | undefined> {
     const path = `${this.votes(id)}/${participant}`;
-    const found = await retryTransient(this.client, signal, () => ifExists(this.client.get(path, { signal, expectedCodes })));
+    const found = await retryTransient(this.client, signal, () =>
+      ifExists(this.client.get(path, { signal, expectedCodes })),
+    );
     return found && this.decodeDecision(path, found.data);
   }
 
@@ -257,7 +261,9 @@ export class Ledger {
 
   async decision(id: string, signal: AbortSignal): Promise<Decision | undefined> {
     const path = this.decisionPath(id);
-    const found = await retryTransient(this.client, signal, () => ifExists(this.client.get(path, { signal, expectedCodes })));
+    const found = await retryTransient(this.client, signal, () =>
+      ifExists(this.client.get(path, { signal, expectedCodes })),
+    );
     return found && this.decodeDecision(path, found.data);
   }
 

@@ -122,7 +122,10 @@ export class TransactionParticipant implements AsyncDisposable {
     };
   }
 
-  /** Starts the participant, which also resumes unfinished transactions. Resolves when it listens for transactions. Can be called once. */
+  /**
+   * Starts the participant, which also resumes unfinished transactions. Resolves when it listens for transactions. Can
+   * be called once.
+   */
   async start(options: WaitOptions = {}): Promise<void> {
     if (this.following !== undefined || this.stopping.signal.aborted)
       throw badArgument(`The participant ${this.name} was started before.`);

@@ -5,11 +5,11 @@ import { Failure } from "../failure.ts";
 import {
   changeQuota,
   deleteQuota,
-  readQuotaValues,
   limitsPath,
   QUOTA_ROOT,
   quotaOf,
   quotaText,
+  readQuotaValues,
   statsPath,
 } from "../quota.ts";
 import { checkPath } from "./paths.ts";
