@@ -1,4 +1,5 @@
 /** The addresses of a member. Most have one; a member on several networks has one on each. */
+import { BlockList, isIPv6 } from "node:net";
 import type { EnsembleMember } from "../options.ts";
 
 export type MemberAddress = Pick<EnsembleMember, "host" | "peerPort" | "electionPort">;
@@ -21,6 +22,15 @@ export const WILDCARDS: readonly string[] = ["0.0.0.0", "::"];
 
 export function isWildcard(host: string): boolean {
   return WILDCARDS.includes(host);
+}
+
+const LOOPBACK = new BlockList();
+LOOPBACK.addSubnet("127.0.0.0", 8);
+LOOPBACK.addAddress("::1", "ipv6");
+
+/** Whether the host is `localhost` or a loopback address. Names are not resolved. */
+export function isLoopback(host: string): boolean {
+  return /^(localhost|127(\.\d+){3})$/i.test(host) || (isIPv6(host) && LOOPBACK.check(host, "ipv6"));
 }
 
 /** The host of a member whose address is unknown. No name server resolves the domain `invalid` (RFC 6761). */

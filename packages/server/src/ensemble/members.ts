@@ -3,7 +3,7 @@
  * come from an operator's settings, or from a client that changes the ensemble.
  */
 import type { EnsembleMember } from "../options.ts";
-import { addressesOf } from "./addresses.ts";
+import { addressesOf, isLoopback, isWildcard } from "./addresses.ts";
 import { parseServerLine, type ServerLine } from "./server-line.ts";
 
 /** One line. Its key is complete, such as `server.1`. */
@@ -233,7 +233,7 @@ function checkAddresses<L extends Line>(members: readonly MemberEntry<L>[], prob
         // Each machine has a loopback interface of its own.
         if (clientHost !== undefined && isLoopback(clientHost) && !isLoopback(host))
           return `${hostAndPort(clientHost, clientPort)} on ${host}`;
-        return hostAndPort(clientHost === undefined || isAny(clientHost) ? host : clientHost, clientPort);
+        return hostAndPort(clientHost === undefined || isWildcard(clientHost) ? host : clientHost, clientPort);
       },
     ],
   ];
@@ -259,14 +259,6 @@ function checkAddresses<L extends Line>(members: readonly MemberEntry<L>[], prob
 /** `host:port`, with the brackets that an IPv6 address needs. */
 function hostAndPort(host: string, port: number): string {
   return `${host.includes(":") ? `[${host}]` : host}:${port}`;
-}
-
-function isLoopback(host: string): boolean {
-  return /^(127(\.\d+){3}|localhost|[0:]+:0*1)$/i.test(host);
-}
-
-function isAny(host: string): boolean {
-  return host === "0.0.0.0" || host === "::";
 }
 
 function wholeNumber(text: string, min: number, max: number): number | undefined {

@@ -10,7 +10,7 @@
  *   and a member that has just started announces itself at the discovery host, if there is one. Whichever member
  *   answers there calls it back.
  */
-import { BlockList, isIP, isIPv6 } from "node:net";
+import { isIP } from "node:net";
 import {
   encodePeerMessage,
   type Hello,
@@ -18,7 +18,7 @@ import {
   type MemberAddress,
   type Ping,
 } from "@rookery/protocol/peer";
-import { addressesOf, hasSeveralAddresses, isWildcard } from "../ensemble/addresses.ts";
+import { addressesOf, hasSeveralAddresses, isLoopback, isWildcard } from "../ensemble/addresses.ts";
 import { NO_CLUSTER } from "../ensemble/peers.ts";
 import type { EnsembleMember } from "../options.ts";
 import type { Timer } from "../ports.ts";
@@ -33,9 +33,6 @@ import type { Peer, Roster } from "./roster.ts";
 /** How often a member without a leader announces itself, and for how long after its start, in milliseconds. */
 const ANNOUNCE_MS = 250;
 const ANNOUNCES_FOR_MS = 60_000;
-const LOOPBACK = new BlockList();
-LOOPBACK.addSubnet("127.0.0.0", 8);
-LOOPBACK.addAddress("::1", "ipv6");
 
 interface Parts {
   readonly options: PeerMeshOptions;
@@ -196,8 +193,4 @@ export class Discovery {
 
 function endpointsOf(member: EnsembleMember): LeaderAddresses["addresses"] {
   return addressesOf(member).map(({ host, peerPort }) => ({ host, port: peerPort }));
-}
-
-function isLoopback(host: string): boolean {
-  return host === "localhost" || (isIP(host) !== 0 && LOOPBACK.check(host, isIPv6(host) ? "ipv6" : "ipv4"));
 }

@@ -5,11 +5,12 @@
 import { kindOf, OpCode } from "@rookery/protocol/client";
 import type { Identity, PageStart, Registration, Size, Weight, Znode } from "@rookery/tree";
 import { addIdentities, authenticate, KIND, permits } from "@rookery/tree";
+import { isLoopback } from "../ensemble/addresses.ts";
 import type { LatencyCounts } from "../member/base/latency-counts.ts";
 import type { Client } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
 import { isEveryAddress } from "../sockets/listen.ts";
-import { hasAuthentication, isLoopback } from "./permit.ts";
+import { hasAuthentication } from "./permit.ts";
 import type { Report } from "./report.ts";
 
 /** A sample of a member's metrics. Counters increase from the member's start, until they are reset. */

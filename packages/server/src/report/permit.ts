@@ -5,9 +5,9 @@
  * authentication is configured, neither does an ACL that any client could have written while the root was open.
  */
 import { createHash, timingSafeEqual } from "node:crypto";
-import { isIP } from "node:net";
 import { type Acl, digestId, ipMatches, Permission } from "@rookery/protocol/client";
 import { type AclList, authenticate, type Identity, isOpenToAll, permits } from "@rookery/tree";
+import { isLoopback } from "../ensemble/addresses.ts";
 import type { MemberContext } from "../member/base/context.ts";
 import { certificateIdentities } from "../secure/x509-scheme.ts";
 
@@ -79,10 +79,6 @@ export function hasAuthentication({ options }: MemberContext): boolean {
     (hasClientTls && options.tls?.clientAuth !== "none") ||
     ensemble?.secure === true
   );
-}
-
-export function isLoopback(host: string): boolean {
-  return host === "localhost" || host === "::1" || (isIP(host) === 4 && host.startsWith("127."));
 }
 
 /**
