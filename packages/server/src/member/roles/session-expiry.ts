@@ -8,7 +8,7 @@
  * session timeouts, two election timeouts, a heartbeat and a tick, whatever its server does. Reports that stall while
  * heartbeats pass add the time until their connection is closed for silence.
  */
-import { Membership } from "@rookery/consensus";
+import { type Configuration, Membership } from "@rookery/consensus";
 import { OpCode } from "@rookery/protocol/client";
 import type { Timer } from "../../ports.ts";
 import type { MemberContext } from "../base/context.ts";
@@ -54,6 +54,7 @@ export class SessionExpiry {
   private readonly disconnectedMs = new Map<number, number>();
   /** When each server last had contact in an earlier epoch, as far as it has reported that. */
   private readonly earlierContactMs = new Map<number, number>();
+  private cached: { readonly configurations: readonly Configuration[]; readonly membership: Membership } | undefined;
   private timer: Timer | undefined;
 
   constructor(
@@ -140,11 +141,17 @@ export class SessionExpiry {
   mayResumeAtOnce(timeoutMs: number): boolean {
     const { sid: self, turn } = this.base;
     if (turn.isLeadershipUnconfirmed) return false;
-    const { learners, configurations } = this.replication.core;
+    const { learners } = this.replication.core;
     const sinceMs = turn.nowMs - spareMsOf(timeoutMs);
-    return new Membership(configurations).isQuorum(
-      (sid) => sid === self || (learners.get(sid)?.ackAt ?? sinceMs) > sinceMs,
-    );
+    return this.membership.isQuorum((sid) => sid === self || (learners.get(sid)?.ackAt ?? sinceMs) > sinceMs);
+  }
+
+  /** The core returns the same array until its configurations change. */
+  private get membership(): Membership {
+    const { configurations } = this.replication.core;
+    if (this.cached?.configurations !== configurations)
+      this.cached = { configurations, membership: new Membership(configurations) };
+    return this.cached.membership;
   }
 
   private expire(): void {
@@ -209,7 +216,7 @@ export class SessionExpiry {
     // mutation: expiry-waits-for-earlier-leader
     if (configurations.every(({ members }) => members.every(isKnown))) return Number.NEGATIVE_INFINITY;
     // Every quorum of the earlier leader had a server of this quorum.
-    const agoMs = new Membership(configurations).quorumIndex((sid) =>
+    const agoMs = this.membership.quorumIndex((sid) =>
       Math.max(0, Math.floor(this.beganMs - (this.earlierContactMs.get(sid) ?? this.beganMs))),
     );
     return this.beganMs - agoMs + this.answeringMs + TRUSTED_SHARE * timeoutMs;
