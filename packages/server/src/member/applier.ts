@@ -16,6 +16,7 @@ import {
 import type { Audit } from "../audit/audit.ts";
 import { configWriteOf } from "../ensemble/configuration-data.ts";
 import type { RequestThrottle } from "./admission/gates/throttle.ts";
+import { ClockReadCounter } from "./base/clock-reads.ts";
 import type { MemberContext } from "./base/context.ts";
 import { batchOf, prefetches, wantedByTransaction } from "./base/prefetching.ts";
 import { BUDGET } from "./base/turn.ts";
@@ -70,9 +71,7 @@ export class Applier implements StateMachine {
   /** The leader's wall clock time in the transaction that was applied last. */
   private decidedMs = 0;
   private appliedInRun = 0;
-  private operationsInRun = 0;
-  /** How many operations this run may apply before {@link mayApply} reads the clock again. */
-  private operationsAllowed = 0;
+  private readonly operationsInRun = new ClockReadCounter(OPERATIONS_PER_CLOCK_READ);
   private runBegunMs = 0;
   /** The last run yielded before everything committed was applied, and the next run is scheduled. */
   private isRunDue = false;
@@ -97,8 +96,7 @@ export class Applier implements StateMachine {
   beginRun(): void {
     this.parts.base.turn.begin();
     this.appliedInRun = 0;
-    this.operationsInRun = 0;
-    this.operationsAllowed = OPERATIONS_PER_CLOCK_READ;
+    this.operationsInRun.reset();
     this.runBegunMs = this.parts.base.turn.nowMs;
   }
 
@@ -129,10 +127,11 @@ export class Applier implements StateMachine {
     // mutation: writes-wait-for-read
     if (this.parts.base.tree.isHeld) this.waitForRead();
     if (this.waitsForRead || this.isPrefetching) return false;
-    if (this.operationsInRun < this.operationsAllowed) return true;
+    const { operationsInRun } = this;
+    if (!operationsInRun.isDue) return true;
     this.parts.base.turn.applied(this.appliedInRun);
-    if (this.operationsAllowed < OPERATIONS_PER_RUN && !this.parts.base.turn.isSpent(BUDGET.backlog, this.runBegunMs)) {
-      this.operationsAllowed += OPERATIONS_PER_CLOCK_READ;
+    if (operationsInRun.limit < OPERATIONS_PER_RUN && !this.parts.base.turn.isSpent(BUDGET.backlog, this.runBegunMs)) {
+      operationsInRun.extend();
       return true;
     }
     this.scheduleRun();
@@ -243,7 +242,7 @@ export class Applier implements StateMachine {
     const { inFlight } = this.parts;
     inFlight.own.passedIndex = entry.index;
     this.appliedInRun++;
-    this.operationsInRun += 1 + (entry.payload.length >>> BYTES_PER_OPERATION_BITS);
+    this.operationsInRun.add(1 + (entry.payload.length >>> BYTES_PER_OPERATION_BITS));
     if (entry.kind === ENTRY.epochStart) {
       this.parts.base.tree.advance(entry);
       this.parts.base.tree.setConsensus(writeEpochs(this.epochsUpTo(entry)));
@@ -334,7 +333,7 @@ export class Applier implements StateMachine {
       client.stats.answered(opcode, proposal.xid, entry.epoch, entry.counter, this.parts.base.turn.nowMs, latencyMs);
       return;
     }
-    this.parts.replies.reply(client, entry, proposal, transaction, results);
+    this.parts.replies.encoder.answerWrite(client, entry, proposal, transaction, results);
     client.stats.answered(opcode, proposal.xid, entry.epoch, entry.counter, this.parts.base.turn.nowMs, latencyMs);
     if (opcode === OpCode.closeSession) {
       this.parts.base.stats.sessionsClosed++;
@@ -384,8 +383,8 @@ export class Applier implements StateMachine {
     const { change } = transaction;
     this.decidedMs = transaction.timeMs;
     if (this.parts.base.insight.shouldSample) this.parts.base.insight.wrote(transaction);
-    if (change.type === "multi") this.operationsInRun += change.operations.length;
-    else if (change.type === "closeSession") this.operationsInRun += change.paths.length;
+    if (change.type === "multi") this.operationsInRun.add(change.operations.length);
+    else if (change.type === "closeSession") this.operationsInRun.add(change.paths.length);
     if (change.type === "createSession") this.parts.handshakes.created(sessionIdOf(transaction), change.timeoutMs);
     else if (change.type === "closeSession") this.sessionClosed(sessionIdOf(transaction), client);
     else if (change.type === "format") this.parts.formats.changed(change);

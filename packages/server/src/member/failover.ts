@@ -9,6 +9,7 @@ import { OpCode } from "@rookery/protocol/client";
 import type { MemberContext } from "./base/context.ts";
 import type { Client, ServerSession, Sessions } from "./clients/client.ts";
 import type { Connections } from "./clients/connections.ts";
+import { type Decision, isAccepted, logIndexOf } from "./roles/decision.ts";
 import { Isolation } from "./roles/isolation.ts";
 import type { Role } from "./roles/role.ts";
 import type { Syncs } from "./roles/syncs.ts";
@@ -106,9 +107,9 @@ export class Failover {
         return;
       case "hold":
         this.held.set(client, base.turn.nowMs);
-        client.outbox.isHeld = true;
+        client.outbox.hold();
         // The session's own state ends with the role.
-        client.inbox.isEnding ||= session.state !== "open";
+        if (session.state !== "open") client.inbox.end();
         return;
       case "reclaim": {
         const { epoch } = replication.role;
@@ -176,8 +177,9 @@ export class Failover {
   }
 
   /** @param outcome - An index behind all of the session's entries, or an error code. */
-  reclaimed(client: Client, outcome: number): void {
-    this.dispatch([client], () => (outcome > 0 ? "granted" : "refused"), "the session has ended or moved", outcome);
+  reclaimed(client: Client, decision: Decision): void {
+    const event = isAccepted(decision) ? "granted" : "refused";
+    this.dispatch([client], () => event, "the session has ended or moved", logIndexOf(decision));
   }
 
   private release(client: Client): void {
@@ -188,7 +190,7 @@ export class Failover {
     for (const write of [...open]) writes.sendAgain(write);
     // mutation: resend-syncs
     syncs.askAgain(client);
-    client.outbox.isHeld = false;
+    client.outbox.endHold();
     connections.wakeups.wake(client);
   }
 }

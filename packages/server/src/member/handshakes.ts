@@ -71,8 +71,7 @@ export class Handshakes {
         id: input.long(),
         password: input.buffer(),
       };
-      client.dialect.speaksReadOnly = input.remaining >= 1;
-      client.dialect.acceptsReadOnly = client.dialect.speaksReadOnly && input.bool();
+      client.dialect.noteReadOnly(input.remaining >= 1 ? input.bool() : undefined);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       this.connections.drop(client, "undecodable connect request");

@@ -12,6 +12,7 @@ import type { InFlight } from "./clients/in-flight.ts";
 import type { Failover } from "./failover.ts";
 import type { Handshakes } from "./handshakes.ts";
 import type { AutoJoin } from "./roles/auto-join.ts";
+import { type Decision, errorCodeOf, isAccepted } from "./roles/decision.ts";
 import { EarlyMessages } from "./roles/early-messages.ts";
 import { Forwarder, type SequenceNumbers } from "./roles/forwarder.ts";
 import { HandOver } from "./roles/hand-over.ts";
@@ -167,11 +168,11 @@ export class RoleChanges {
     this.parts.base.turn.end();
   }
 
-  private readonly answered = (proposal: Proposal, outcome: number): void => {
-    if (proposal.opcode === RECLAIM) this.parts.failover.reclaimed(proposal.client as Client, outcome);
-    else if (proposal.session === undefined) this.parts.autoJoin.answered(outcome);
-    else if (outcome > 0) this.parts.writes.missed(proposal);
-    else this.parts.writes.refused(proposal, outcome);
+  private readonly answered = (proposal: Proposal, decision: Decision): void => {
+    if (proposal.opcode === RECLAIM) this.parts.failover.reclaimed(proposal.client as Client, decision);
+    else if (proposal.session === undefined) this.parts.autoJoin.answered(errorCodeOf(decision));
+    else if (isAccepted(decision)) this.parts.writes.missed(proposal);
+    else this.parts.writes.refused(proposal, errorCodeOf(decision));
   };
 
   onLinkDown(sid: number): void {

@@ -52,10 +52,9 @@ export class Writes {
       opcode,
       client.inbox.arrivedMs === 0 ? nowMs : client.inbox.arrivedMs,
     );
-    client.waiting.push(proposal);
+    client.waiting.pushWrite(proposal, end - start);
     this.open.add(proposal);
-    client.waiting.writeBytes = end - start;
-    if (isKeeperWrite(opcode)) this.replies.remember(proposal, buffer.subarray(start + 8, end));
+    if (isKeeperWrite(opcode)) this.replies.encoder.rememberKeeperWrite(proposal, buffer.subarray(start + 8, end));
     proposal.buffer = buffer;
     proposal.start = start;
     proposal.end = end;

@@ -57,11 +57,11 @@ export class ClientLink implements ConnectionEvents {
       },
       isPaced: () => client.isPaced,
       admitted: () => {
-        client.inbox.awaitsFrameMemory = false;
+        client.inbox.setAwaitsFrameMemory(false);
         this.transport.resume();
       },
     } satisfies LargeFrame;
-    client.inbox.awaitsFrameMemory = !this.largeFrames.take(frame);
+    client.inbox.setAwaitsFrameMemory(!this.largeFrames.take(frame));
   }
 
   /**
@@ -90,12 +90,12 @@ export class ClientLink implements ConnectionEvents {
   peerEnded(): void {
     const { client, transport } = this;
     const close = () => {
-      client.inbox.onEmpty = undefined;
+      client.inbox.whenEmpty(undefined);
       const { connections } = this.member;
       connections.closeSoon(() => (client.outbox.queuedBytes > 0 ? connections.finish(client) : transport.shutdown()));
     };
     if (client.inbox.length === 0) close();
-    else client.inbox.onEmpty = close;
+    else client.inbox.whenEmpty(close);
   }
 
   drained(): void {

@@ -85,13 +85,13 @@ export function wordArguments(options: ServerOptions): ReadonlyMap<string, numbe
  */
 export function answerWord(word: string, argument: Buffer, asker: Client, report: Report): Text | undefined {
   const { stats } = report.member.base;
-  asker.stats.received++;
+  asker.stats.countReceived();
   stats.metrics.packets_received++;
   stats.metrics.bytes_received_count += 4;
   if (word === TELNET_CLOSE) return undefined;
   const text = answer(word, argument, asker, report);
   if (text !== "") {
-    asker.stats.sent++;
+    asker.stats.countSent();
     stats.metrics.packets_sent++;
   }
   return text;

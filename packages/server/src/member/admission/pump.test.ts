@@ -63,7 +63,7 @@ describe("clients that all ask at once", () => {
     const { clients, send, served, iterations, runtime } = await fleet(100);
     const [quiet, ...flood] = clients as [HandTransport, ...HandTransport[]];
     runtime.stall(100);
-    for (const { client } of flood) client.stats.lastResponseMs = runtime.ms;
+    for (const { client } of flood) client.stats.answered(0, -1, -1, -1, runtime.ms, 0);
     await iterations((iteration) => {
       if (iteration === 0) for (const client of [...flood, quiet]) send(client, ask.get(1, "/"));
     });

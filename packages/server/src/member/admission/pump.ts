@@ -8,6 +8,7 @@
  * **Invariant**: a connection with a request in its inbox is woken, or a gate has told it to wait.
  */
 import { ErrorCode, OpCode, Xid } from "@rookery/protocol/client";
+import { ClockReadCounter } from "../base/clock-reads.ts";
 import type { MemberContext } from "../base/context.ts";
 import type { Authentication } from "../clients/authentication.ts";
 import type { Client } from "../clients/client.ts";
@@ -60,7 +61,7 @@ export class Pump {
   private usedMs = 0;
   /** When the client that is being served must yield. */
   private deadlineMs = 0;
-  private sinceClockRead = 0;
+  private readonly dispatched = new ClockReadCounter(REQUESTS_PER_CLOCK_READ);
   /** The first ping of a chunk has priority. Further ones are ordinary requests. */
   private hasPinged = false;
   private acceptingRuns = 0;
@@ -105,7 +106,7 @@ export class Pump {
   receive(client: Client, buffer: Buffer, start: number, end: number): boolean {
     const { stats, turn } = this.parts.base;
     if (this.isOver(client)) return false;
-    client.stats.received++;
+    client.stats.countReceived();
     stats.metrics.packets_received++;
     stats.metrics.bytes_received_count += end - start + 4;
     const { inbox } = client;
@@ -123,7 +124,7 @@ export class Pump {
         this.dispatch(client, request);
         return !this.isOver(client);
       }
-      inbox.isBlocked = hasTime;
+      inbox.defer(hasTime);
     }
     // mutation: ping-overtakes
     if (isPing && this.answersPing(client)) return true;
@@ -211,7 +212,7 @@ export class Pump {
     if (!hasYielded) connections.flush(client);
     if (inbox.length === 0) client.inbox.onEmpty?.();
     if (!inbox.isPaused || inbox.isFull || this.isOver(client)) return;
-    inbox.isPaused = false;
+    inbox.unpause();
     // mutation: resume-after-inbox
     client.transport.resume();
   }
@@ -227,7 +228,7 @@ export class Pump {
         inbox.clear();
         break;
       }
-      if (inbox.isPaced) inbox.pacedMs = base.turn.clockMs;
+      inbox.notePacing(base.turn.clockMs);
       const verdict = this.check(client, request);
       if (verdict === "wait" || verdict === "yield") {
         this.block(client, request, verdict);
@@ -276,9 +277,7 @@ export class Pump {
   private block(client: Client, request: Request, verdict: "wait" | "yield"): void {
     const { line, isPacing } = this.gate as Gate;
     request.hasWaited = true;
-    client.inbox.isPaced = isPacing;
-    client.inbox.isBlocked = true;
-    client.inbox.moveTo(verdict === "wait" ? line : undefined)?.delete(client);
+    client.inbox.block(verdict === "wait" ? line : undefined, isPacing)?.delete(client);
     if (verdict === "wait") {
       line?.add(client);
       return;
@@ -288,20 +287,18 @@ export class Pump {
   }
 
   private unblock(client: Client): void {
-    client.inbox.isPaced = false;
-    client.inbox.isBlocked = false;
-    client.inbox.moveTo(undefined)?.delete(client);
+    client.inbox.unblock()?.delete(client);
   }
 
   private dispatch(client: Client, request: Request): void {
     const { parts } = this;
     const { limits } = parts;
-    if (request.isQueued) client.inbox.arrivedMs = request.arrivedMs;
+    if (request.isQueued) client.inbox.restoreArrival(request.arrivedMs);
     if (limits.isOn) limits.charge(client, request);
     parts.requests.dispatch(client, request);
     if (limits.isOn) limits.dispatched(client);
-    if (++this.sinceClockRead < REQUESTS_PER_CLOCK_READ) return;
-    this.sinceClockRead = 0;
+    if (!this.dispatched.add()) return;
+    this.dispatched.reset();
     parts.base.turn.readClock();
   }
 

@@ -4,12 +4,12 @@
  * **Invariant**: this costs one clock reading per socket, at the end of its turn.
  */
 
-/** The fields of an inbox that {@link Arrivals} maintains. */
+/** What {@link Arrivals} needs of an inbox. */
 export interface ArrivalState {
-  /** When the data that is read now could first have been read, in monotonic milliseconds. */
-  arrivedMs: number;
   /** The round in which the socket was last read. */
-  round: number;
+  readonly round: number;
+  /** @param arrivedMs - When the data that is read now could first have been read, in monotonic milliseconds. */
+  beginRead(round: number, arrivedMs: number): void;
 }
 
 /**
@@ -32,8 +32,7 @@ export class Arrivals {
       this.round++;
       this.begunMs = nowMs;
     }
-    client.round = this.round;
-    client.arrivedMs = this.begunMs;
+    client.beginRead(this.round, this.begunMs);
   }
 
   end(nowMs: number): void {

@@ -14,6 +14,7 @@ import type { Client } from "./client.ts";
 import type { Connections } from "./connections.ts";
 import { reportRefusal } from "./refusing.ts";
 import type { Replies } from "./replies.ts";
+import { beginReply } from "./reply-encoder.ts";
 
 /** How many characters of a client-supplied name are logged. */
 const NAME_LENGTH_SHOWN = 100;
@@ -223,7 +224,7 @@ export class Authentication {
       code = this.refused(client, error.message);
     }
     const { out } = client;
-    const frame = this.replies.beginReply(out, xid, 0, 0, code);
+    const frame = beginReply(out, xid, 0, 0, code);
     out.buffer(answer);
     out.endFrame(frame);
     client.wrote();

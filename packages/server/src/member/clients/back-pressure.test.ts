@@ -214,7 +214,7 @@ describe("while clients that do not read keep the memory tight", () => {
     send(client, ask.get(1, "/v13"));
     await runtime.advance(9000);
     expect(isAlive()).toBe(true);
-    client.client.inbox.onEmpty = () => {};
+    client.client.inbox.whenEmpty(() => {});
     await runtime.advance(9000);
     expect(isAlive()).toBe(false);
   });

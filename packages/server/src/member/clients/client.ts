@@ -117,13 +117,14 @@ export class Client implements KeeperReader {
   /** Whether the connection can outlive its leader, and how far it has. */
   continuity: Continuity = "unlogged";
   state: ClientState = "new";
-  readonly dialect = new Dialect();
-  readonly inbox: Inbox;
-  readonly waiting = new ReplyQueue<Proposal | Held>();
-  readonly outbox: Outbox;
+  // `Readonly` lets other files read the fields of these parts, and change them only through their methods.
+  readonly dialect: Readonly<Dialect> = new Dialect();
+  readonly inbox: Readonly<Inbox>;
+  readonly waiting: Readonly<ReplyQueue<Proposal | Held>> = new ReplyQueue();
+  readonly outbox: Readonly<Outbox>;
   readonly out: JuteWriter;
-  readonly vitals = new Vitals();
-  readonly stats = new ConnectionStats();
+  readonly vitals: Readonly<Vitals> = new Vitals();
+  readonly stats: Readonly<ConnectionStats> = new ConnectionStats();
   /** It is among the clients that the pump will visit. */
   isReady = false;
   /** An authentication provider has yet to answer. No request of the client may be handled meanwhile. */
@@ -216,17 +217,11 @@ export class Client implements KeeperReader {
     this.event(type, path, -1, -1);
   }
 
-  /**
-   * Counts a frame and asks for a flush. It asks once per turn, and again when much output has collected within the
-   * turn.
-   */
+  /** Counts a frame, and asks for a flush. */
   wrote(): void {
-    this.stats.sent++;
+    this.stats.countSent();
     this.totals.metrics.packets_sent++;
-    const { outbox } = this;
-    if (outbox.isFlushDue && outbox.unflushedBytes <= outbox.unflushedBytesMax) return;
-    outbox.isFlushDue = true;
-    this.onOutput(this);
+    if (this.outbox.requestFlush()) this.onOutput(this);
   }
 
   private event(type: number, path: string, high: number, low: number): void {

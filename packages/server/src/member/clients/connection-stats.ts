@@ -18,6 +18,14 @@ export class ConnectionStats {
     return this.latencies === 0 ? 0 : this.latencySumMs / this.latencies;
   }
 
+  countReceived(): void {
+    this.received++;
+  }
+
+  countSent(): void {
+    this.sent++;
+  }
+
   answered(opcode: number, xid: number, zxidHigh: number, zxidLow: number, nowMs: number, latencyMs: number): void {
     this.lastOpcode = opcode;
     if (xid >= 0) this.lastXid = xid;

@@ -95,7 +95,7 @@ export class Connections {
     this.held(client, 0 - client.waiting.heldBytes);
     this.memory.dispatched.delete(client);
     this.memory.reservedBytes -= client.waiting.reservedBytes;
-    client.waiting.reservedBytes = 0;
+    client.waiting.countReserved(0 - client.waiting.reservedBytes);
     client.outbox.clear();
     const { session } = client;
     if (session?.client !== client) return;
@@ -202,7 +202,7 @@ export class Connections {
 
   flush(client: Client): void {
     const { outbox } = client;
-    client.outbox.isFlushDue = false;
+    outbox.clearFlushRequest();
     if (outbox.unflushedBytes === 0) return;
     if (client.state === "closed") {
       outbox.clear();
@@ -244,8 +244,8 @@ export class Connections {
   private readonly onOutput = (client: Client) => {
     // One transaction can have thousands of events for each of thousands of clients.
     const share = Math.max(LARGE_REPLY_BYTES, (UNFLUSHED_SHARE * this.memory.ownBytesMax) / this.clients.size);
-    client.outbox.unflushedBytesMax = Math.min(UNFLUSHED_BYTES_MAX, this.base.options.outputBytesPause, share) | 0;
-    if (client.outbox.unflushedBytes > client.outbox.unflushedBytesMax) this.flush(client);
+    const bytesMax = Math.min(UNFLUSHED_BYTES_MAX, this.base.options.outputBytesPause, share) | 0;
+    if (client.outbox.limitUnflushed(bytesMax)) this.flush(client);
     else this.unflushed.push(client);
   };
 
@@ -262,13 +262,13 @@ export class Connections {
   isCongested(client: Client): boolean {
     const { backlogBytes } = client.outbox;
     // mutation: reply-awaits-reader
-    client.outbox.awaitsReader = backlogBytes > this.backlogBytesMin && backlogBytes > this.backlogBytesMax;
+    client.outbox.setAwaitsReader(backlogBytes > this.backlogBytesMin && backlogBytes > this.backlogBytesMax);
     return client.outbox.awaitsReader;
   }
 
   /** Notes that the waiting frames of a client have so many more bytes. */
   held(client: Client, bytes: number): void {
-    client.waiting.heldBytes += bytes;
+    client.waiting.countHeld(bytes);
     this.heldBytes += bytes;
   }
 
@@ -276,7 +276,7 @@ export class Connections {
   reserve(client: Client, held: Held, isReserved: boolean): void {
     const bytes = isReserved ? held.replyBytes : -held.replyBytes;
     held.isReserved = isReserved;
-    client.waiting.reservedBytes += bytes;
+    client.waiting.countReserved(bytes);
     this.memory.reservedBytes += bytes;
     if (!isReserved) this.memory.wakeIfRelieved();
   }

@@ -28,6 +28,19 @@ export class Dialect {
     return this.protocol === "keeper";
   }
 
+  /** @param flag - The readOnly byte of the connect request, if it had one. */
+  noteReadOnly(flag: boolean | undefined): void {
+    this.speaksReadOnly = flag !== undefined;
+    this.acceptsReadOnly = flag === true;
+  }
+
+  /** @param keeperFeatures - Undefined if the client is not offered Keeper's protocol. */
+  identify(isClickHouse: boolean, keeperFeatures: number | undefined): void {
+    this.isClickHouse = isClickHouse;
+    this.protocol = keeperFeatures === undefined ? "zookeeper" : "keeper";
+    this.keeperFeatures = keeperFeatures ?? 0;
+  }
+
   /** The error code itself, or the nearest one that this client knows. */
   known(code: number): number {
     return this.isClickHouse ? (FOR_CLICKHOUSE.get(code) ?? code) : code;

@@ -78,8 +78,9 @@ export class Inbox {
   isEnding = false;
   /** Set once the client has closed its side. */
   onEmpty: (() => void) | undefined = undefined;
-  /** `Arrivals` writes both. `arrivedMs` is 0 where nothing writes it. */
+  /** When the current request could first have been read. 0 if that is unknown. */
   arrivedMs = 0;
+  /** The round of `Arrivals` in which the socket was last read. */
   round = 0;
   /** A gate holds the first request back. Otherwise it only waits for its time slice. */
   isBlocked = false;
@@ -136,6 +137,38 @@ export class Inbox {
     this.isPaused = this.isFull;
     this.wasPaused ||= this.isPaused;
     return this.isPaused;
+  }
+
+  unpause(): void {
+    this.isPaused = false;
+  }
+
+  setAwaitsFrameMemory(awaits: boolean): void {
+    this.awaitsFrameMemory = awaits;
+  }
+
+  setPrefetching(isPrefetching: boolean): void {
+    this.isPrefetching = isPrefetching;
+  }
+
+  /** Later requests are discarded. */
+  end(): void {
+    this.isEnding = true;
+  }
+
+  /** Sets or removes {@link onEmpty}. */
+  whenEmpty(then: (() => void) | undefined): void {
+    this.onEmpty = then;
+  }
+
+  beginRead(round: number, arrivedMs: number): void {
+    this.round = round;
+    this.arrivedMs = arrivedMs;
+  }
+
+  /** A request that has waited here is being dispatched. */
+  restoreArrival(arrivedMs: number): void {
+    this.arrivedMs = arrivedMs;
   }
 
   /** Whether the socket was stopped at any time since the last call. */
@@ -204,6 +237,29 @@ export class Inbox {
     this.aheadFrames += frames;
     this.aheadBytes += bytes;
     this.total.inboxBytes += bytes;
+  }
+
+  /** The first request could not be dispatched on arrival, because of a gate or for lack of time. */
+  defer(isBlocked: boolean): void {
+    this.isBlocked = isBlocked;
+  }
+
+  /** A gate holds the first request back. Returns what {@link moveTo} does. */
+  block(line: WaitList | undefined, isPaced: boolean): WaitList | undefined {
+    this.isPaced = isPaced;
+    this.isBlocked = true;
+    return this.moveTo(line);
+  }
+
+  unblock(): WaitList | undefined {
+    this.isPaced = false;
+    this.isBlocked = false;
+    return this.moveTo(undefined);
+  }
+
+  /** Must be called before the gates check the first request again. */
+  notePacing(nowMs: number): void {
+    if (this.isPaced) this.pacedMs = nowMs;
   }
 
   /** Records the list in which the connection now waits. Returns the list that it must leave for that, if any. */

@@ -54,10 +54,9 @@ export class Keeper {
     if (sent === OpCode.ping || kindOf(sent) === "identity") return sent;
     const meant = meantBy(sent, this.input.reset(buffer, start + 8, end));
     if (client.dialect.protocol === "unknown") {
-      client.dialect.isClickHouse = meant === KeeperOpCode.features;
-      client.dialect.protocol =
-        client.dialect.isClickHouse && this.base.options.clickhouseExtensions === true ? "keeper" : "zookeeper";
-      if (client.dialect.isKeeper) client.dialect.keeperFeatures = this.featuresFor(client, leader);
+      const isClickHouse = meant === KeeperOpCode.features;
+      const isKeeper = isClickHouse && this.base.options.clickhouseExtensions === true;
+      client.dialect.identify(isClickHouse, isKeeper ? this.featuresFor(client, leader) : undefined);
     }
     if (client.dialect.protocol === "zookeeper" || sent < 0) return kinOf(sent) === sent ? sent : OpCode.error;
     return isKeeperWrite(meant) && (client.dialect.keeperFeatures & WRITES) === 0 ? OpCode.error : meant;

@@ -42,7 +42,7 @@ export class Liveness {
 
   /** Bytes have come from the client. */
   heard({ session, vitals }: Client, nowMs: number): void {
-    vitals.silentMs = 0;
+    vitals.heard();
     if (session !== undefined) this.sessions.heard(session, nowMs);
   }
 
@@ -72,7 +72,7 @@ export class Liveness {
   private checkSilence(client: Client, session: ServerSession, elapsedMs: number): string | undefined {
     const { inbox, outbox, vitals } = client;
     const { turn, options } = this.base;
-    vitals.silentMs += elapsedMs;
+    vitals.countSilence(elapsedMs);
     // A client that does not read, or has closed its side, delays itself.
     const isDelayed = client.isWaiting && !outbox.awaitsReader && inbox.onEmpty === undefined;
     const excusedMs = isDelayed ? WAITING_SHARE * session.timeoutMs : 0;
@@ -85,7 +85,7 @@ export class Liveness {
 
   private checkBacklog(client: Client, { timeoutMs }: ServerSession, elapsedMs: number): string | undefined {
     const { inbox, outbox, vitals } = client;
-    vitals.behindMs = inbox.takeWasStalled() && !outbox.awaitsReader ? vitals.behindMs + elapsedMs : 0;
+    vitals.countBacklog(inbox.takeWasStalled() && !outbox.awaitsReader, elapsedMs);
     const overdueMs = vitals.behindMs - READ_AHEAD_AFTER_SHARE * timeoutMs;
     if (inbox.readAhead(overdueMs > 0)) this.connections.wakeups.wake(client);
     // Under the server's own load, the rest of a backlog drains at the server's pace. Under a rate limit, it could
@@ -99,9 +99,7 @@ export class Liveness {
   private checkProgress(client: Client, { timeoutMs }: ServerSession, elapsedMs: number): string | undefined {
     const { inbox, waiting, outbox, vitals } = client;
     const oldest = waiting.peek() ?? inbox.at(0);
-    const isStuck = oldest === vitals.oldest && !outbox.awaitsReader && !this.connections.memory.isTight;
-    vitals.oldest = oldest;
-    vitals.oldestMs = oldest !== undefined && isStuck ? vitals.oldestMs + elapsedMs : 0;
+    vitals.countOldest(oldest, outbox.awaitsReader || this.connections.memory.isTight, elapsedMs);
     if (vitals.oldestMs <= Math.max(STUCK_MS_MIN, 2 * timeoutMs)) return undefined;
     const fields = { opcode: oldest?.opcode, waitedMs: Math.round(vitals.oldestMs), dispatched: waiting.length };
     this.base.logger.error(

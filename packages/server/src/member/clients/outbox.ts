@@ -48,9 +48,9 @@ export class Outbox implements ReplyParts {
   /** The server has no leader. Output is queued, and no request is dispatched. */
   isHeld = false;
   /** `out` has replies, and a flush is scheduled. */
-  isFlushDue = false;
-  /** How many bytes may collect within a turn before they are flushed. `Connections` sets it. */
-  unflushedBytesMax = 0;
+  private isFlushDue = false;
+  /** How many bytes may collect within a turn before they are flushed. */
+  private unflushedBytesMax = 0;
   /** What the transport last held. Asking it would cost a tenth of a read. */
   private pendingBytes = 0;
   private flushedBytes = 0;
@@ -92,6 +92,36 @@ export class Outbox implements ReplyParts {
    */
   get canSend(): boolean {
     return !this.isHeld && this.queuedBytes > 0 && this.transport.pendingBytes() === 0;
+  }
+
+  hold(): void {
+    this.isHeld = true;
+  }
+
+  endHold(): void {
+    this.isHeld = false;
+  }
+
+  setAwaitsReader(awaits: boolean): void {
+    this.awaitsReader = awaits;
+  }
+
+  /** Returns whether a flush must be scheduled: once per turn, and again when much output has collected within it. */
+  requestFlush(): boolean {
+    if (this.isFlushDue && this.unflushedBytes <= this.unflushedBytesMax) return false;
+    this.isFlushDue = true;
+    return true;
+  }
+
+  /** The scheduled flush begins, so further output needs another. */
+  clearFlushRequest(): void {
+    this.isFlushDue = false;
+  }
+
+  /** Sets how many bytes may collect within a turn. Returns whether more have. */
+  limitUnflushed(bytesMax: number): boolean {
+    this.unflushedBytesMax = bytesMax;
+    return this.unflushedBytes > bytesMax;
   }
 
   share(bytes: Buffer): void {

@@ -1,37 +1,14 @@
 /**
- * Answers clients' requests in order: reads from the tree, writes from what was applied. **Invariant**: while a client
- * waits for an answer, its later requests wait behind that one in `Client.waiting`. A ping that overtakes does not come
- * here: the pump answers it.
+ * Decides when each request of a client is answered, so that replies keep the order of the requests.
+ * `reply-encoder.ts` writes their bytes.
+ *
+ * **Invariant**: while a client waits for an answer, its later requests wait behind that one in `Client.waiting`. A
+ * ping that overtakes does not come here: the pump answers it.
  */
 
-import type { Entry } from "@rookery/consensus";
-import {
-  ErrorCode,
-  isKeeperRead,
-  isKeeperWrite,
-  JuteReader,
-  JuteWriter,
-  KeeperOpCode,
-  keeperWritesOf,
-  kinOf,
-  OpCode,
-  ProtocolError,
-  Xid,
-} from "@rookery/protocol/client";
-import {
-  answerInTurns,
-  answerKeeperInTurns,
-  answerKeeperRead,
-  answerRead,
-  keeperResults,
-  LATER,
-  type LongAnswer,
-  type OperationResult,
-  type ReplyParts,
-  type Transaction,
-  writeMultiHeader,
-  writeStat,
-} from "@rookery/tree";
+import { ErrorCode, isKeeperRead, kinOf, OpCode } from "@rookery/protocol/client";
+import { answerInTurns, answerKeeperInTurns, type LongAnswer } from "@rookery/tree";
+import { ClockReadCounter } from "../base/clock-reads.ts";
 import type { MemberContext } from "../base/context.ts";
 import { pathIn } from "../base/insight.ts";
 import { stepsOfRead } from "../base/read-cost.ts";
@@ -39,22 +16,19 @@ import { BUDGET } from "../base/turn.ts";
 import type { Client, Held, Proposal } from "./client.ts";
 import type { Connections } from "./connections.ts";
 import { LARGE_REPLY_BYTES } from "./outbox.ts";
-import { isSetWatches, Refusing, reportRefusal } from "./refusing.ts";
+import { Refusing } from "./refusing.ts";
+import { ReplyEncoder } from "./reply-encoder.ts";
 import { replyBytesOf } from "./reply-size.ts";
 
 export class Replies {
   readonly refusing: Refusing;
-  private readonly input = new JuteReader();
-  private readonly scratch = new JuteWriter();
-  /** The records of Keeper's writes in flight. Their transactions do not say which operations were asked for. */
-  private readonly records = new WeakMap<Proposal, Buffer>();
+  readonly encoder: ReplyEncoder;
   /**
    * Clients with reads that wait: for the next pass, for the end of a long transaction, or until this member knows
    * whether it still leads.
    */
   private readonly delayed = new Set<Client>();
-  /** How many held requests may be answered before the clock is read again. */
-  private untilClockRead = HELD_PER_CLOCK_READ;
+  private readonly heldAnswered = new ClockReadCounter(HELD_PER_CLOCK_READ);
   /** The turn is spent, and {@link resume} will be called in the next pass. */
   private resumesNext = false;
 
@@ -63,6 +37,7 @@ export class Replies {
     private readonly connections: Connections,
   ) {
     this.refusing = new Refusing(base, connections);
+    this.encoder = new ReplyEncoder(base, this.refusing, () => this.tookLong());
   }
 
   // ── Reads ──────────────────────────────────────────────────────────────────────────────────────────────────
@@ -95,8 +70,8 @@ export class Replies {
 
   /** Called after each held request that was answered. Returns whether the others must wait for the next pass. */
   private isTurnSpent(): boolean {
-    if (--this.untilClockRead > 0) return false;
-    this.untilClockRead = HELD_PER_CLOCK_READ;
+    if (!this.heldAnswered.add()) return false;
+    this.heldAnswered.reset();
     return this.base.turn.isSpent(BUDGET.backlog);
   }
 
@@ -111,7 +86,7 @@ export class Replies {
    */
   private tookLong(): void {
     this.base.turn.readClock();
-    this.untilClockRead = 0;
+    this.heldAnswered.skipInterval();
   }
 
   /** Answers a read now, or begins to if that takes more than a turn. */
@@ -124,69 +99,9 @@ export class Replies {
     end: number,
     receivedMs: number,
   ): void {
-    const { out, outbox } = client;
-    const { epoch, counter } = this.base.tree.applied;
-    if (opcode === OpCode.ping) {
-      client.replyHeader(Xid.ping, epoch, counter, ErrorCode.OK);
-    } else if (isSetWatches(opcode)) {
-      this.tookLong();
-      // The events come before the reply, which has no body.
-      const code = this.read(client, opcode, buffer, start, end, out);
-      if (code === LATER) {
-        this.answerOverTurns(client, xid, opcode, buffer.subarray(start, end), receivedMs);
-        return;
-      }
-      this.replyBare(client, xid, opcode, code, end - start);
-    } else if (opcode === OpCode.multiRead) {
-      this.scratch.reset();
-      const code = this.read(client, opcode, buffer, start, end, this.scratch);
-      if (this.scratch.position > LONG_BYTES) this.tookLong();
-      if (code === LATER) {
-        this.scratch.reset();
-        this.answerOverTurns(client, xid, opcode, buffer.subarray(start, end), receivedMs);
-        return;
-      }
-      if (code !== ErrorCode.OK && this.scratch.position === 0) {
-        client.replyHeader(xid, epoch, counter, code);
-      } else {
-        this.replyInChunks(client, xid, { code, pieces: [this.scratch.take()] });
-      }
-    } else {
-      const frame = this.beginReply(out, xid, epoch, counter, ErrorCode.OK);
-      const { splicedBytes } = outbox;
-      const code = this.read(client, opcode, buffer, start, end, out, outbox);
-      if (code === LATER) {
-        out.position = frame;
-        this.answerOverTurns(client, xid, opcode, buffer.subarray(start, end), receivedMs);
-        return;
-      }
-      if (code === ErrorCode.OK) {
-        const bytes = outbox.endFrame(frame, splicedBytes);
-        this.base.stats.responded(bytes);
-        // This call may flush, and then the bytes are no longer in `out`.
-        client.wrote();
-        if (this.base.insight.shouldSample) this.base.insight.read(opcode, buffer, start, bytes - 4 - HEADER_BYTES);
-        if (bytes > LONG_BYTES) this.tookLong();
-      } else {
-        out.position = frame;
-        this.replyBare(client, xid, opcode, code, end - start);
-      }
-    }
-    this.answered(client, xid, opcode, receivedMs, buffer, start);
-  }
-
-  /**
-   * Answers a read with a header alone.
-   *
-   * A long setWatches may be one part of several. A client restores its watches as of the zxid of its last reply. If a
-   * part's reply had a zxid and the connection then ended, the watches of the later parts would miss the changes up to
-   * that zxid. Clients ignore a zxid of 0.
-   */
-  private replyBare(client: Client, xid: number, opcode: number, code: number, requestBytes: number): void {
-    const { epoch, counter } = this.base.tree.applied;
-    if (code === ErrorCode.THROTTLEDOP) this.refusing.read(client, xid, opcode);
-    else if (isSetWatches(opcode) && requestBytes > WATCHES_PART_BYTES_MIN) client.replyHeader(xid, 0, 0, code);
-    else client.replyHeader(xid, epoch, counter, code);
+    if (this.encoder.answerRead(client, xid, opcode, buffer, start, end))
+      this.answered(client, xid, opcode, receivedMs, buffer, start);
+    else this.answerOverTurns(client, xid, opcode, buffer.subarray(start, end), receivedMs);
   }
 
   /** When the current request could first have been read. */
@@ -232,18 +147,18 @@ export class Replies {
         ? answerKeeperInTurns(opcode, record, tree, client, options, sharedBytesMax)
         : answerInTurns(opcode, record, tree, client, options),
     );
-    client.waiting.longRead = steps;
+    client.waiting.setLongRead(steps);
     longWork.read(
       stepsOfRead(opcode, frame, tree),
       steps,
       (answer) => {
-        client.waiting.longRead = undefined;
+        client.waiting.setLongRead(undefined);
         if (answer === undefined) {
           held.ready = true;
         } else {
           client.waiting.shift();
           this.connections.held(client, -frame.length);
-          this.replyOverTurns(client, held, answer);
+          this.encoder.answerLongRead(client, held, answer);
           this.base.turn.readClock();
           this.answered(client, xid, opcode, receivedMs, frame, 0);
         }
@@ -271,57 +186,6 @@ export class Replies {
     return held.replyBytes >= LARGE_REPLY_BYTES && !memory.fitsHeadroom(held.replyBytes);
   }
 
-  private replyOverTurns(client: Client, { xid, opcode, frame }: Held, answer: LongAnswer): void {
-    if (answer.code === ErrorCode.SYSTEMERROR) reportRefusal(this.base, client, "diskReserveBytes");
-    const bytes = answer.pieces.reduce((sum, { length }) => sum + length, HEADER_BYTES);
-    if (answer.pieces.length === 0) {
-      this.replyBare(client, xid, opcode, answer.code, frame?.length ?? 0);
-    } else if (bytes > FRAME_BYTES_MAX) {
-      reportRefusal(this.base, client, "longReplyBytesMax", { bytes });
-      this.refusing.read(client, xid, opcode);
-    } else {
-      this.replyInChunks(client, xid, answer);
-    }
-  }
-
-  private replyInChunks(client: Client, xid: number, { code, pieces }: LongAnswer): void {
-    const { out, outbox } = client;
-    const { epoch, counter } = this.base.tree.applied;
-    const frame = this.beginReply(out, xid, epoch, counter, code);
-    const { splicedBytes } = outbox;
-    for (const piece of pieces) outbox.share(piece);
-    this.base.stats.responded(outbox.endFrame(frame, splicedBytes));
-    client.wrote();
-  }
-
-  beginReply(out: JuteWriter, xid: number, epoch: number, counter: number, code: number): number {
-    const frame = out.beginFrame();
-    out.int(xid);
-    out.longParts(epoch, counter);
-    out.int(code);
-    return frame;
-  }
-
-  private read(
-    client: Client,
-    opcode: number,
-    buffer: Buffer,
-    start: number,
-    end: number,
-    out: JuteWriter,
-    parts?: ReplyParts,
-  ): number {
-    this.input.reset(buffer, start + 8, end);
-    try {
-      if (isKeeperRead(opcode))
-        return answerKeeperRead(opcode, this.input, out, this.base.tree, client, this.base.options);
-      return answerRead(opcode, this.input, out, this.base.tree, client, this.base.options, true, parts);
-    } catch (error) {
-      if (error instanceof ProtocolError) return ErrorCode.MARSHALLINGERROR;
-      throw error;
-    }
-  }
-
   // ── Held requests ──────────────────────────────────────────────────────────────────────────────────────────
 
   /** Queues a read or a sync that must wait for earlier requests. */
@@ -335,7 +199,7 @@ export class Replies {
   /** Answers with a header alone, now or behind what is waiting. Then closes the connection if `closes` is set. */
   answerLater(client: Client, xid: number, opcode: number, code: number, zxid: Held["zxid"], closes: boolean): void {
     const held = heldOf(xid, opcode, this.base.turn.nowMs, undefined, code, zxid, closes, true);
-    client.inbox.isEnding ||= closes;
+    if (closes) client.inbox.end();
     if (client.waiting.length === 0) this.answerHeld(client, held);
     else client.waiting.push(held);
   }
@@ -418,92 +282,18 @@ export class Replies {
     const lacksMemory = mayWait && !isCongested && this.lacksMemory(client, held);
     if (lacksMemory) connections.memory.dispatched.add(client);
     else this.unpark(client);
-    client.waiting.isParked = isCongested || lacksMemory;
+    client.waiting.setParked(isCongested || lacksMemory);
     return client.waiting.isParked;
   }
 
   private unpark(client: Client): void {
     if (client.waiting.isParked) this.connections.memory.dispatched.delete(client);
-    client.waiting.isParked = false;
-  }
-
-  // ── Writes ─────────────────────────────────────────────────────────────────────────────────────────────────
-
-  /** Must be called when one of Keeper's writes is proposed or forwarded. */
-  remember(proposal: Proposal, record: Buffer): void {
-    this.records.set(proposal, record);
-  }
-
-  reply(
-    client: Client,
-    { epoch, counter }: Entry,
-    proposal: Proposal,
-    { change }: Transaction,
-    results: OperationResult[] | undefined,
-  ): void {
-    const { xid, opcode } = proposal;
-    if (change.type === "failure") {
-      this.noteFailure(client, opcode, change.code);
-      client.replyHeader(xid, epoch, counter, change.code);
-      return;
-    }
-    if (change.type === "delete" || change.type === "closeSession") {
-      client.replyHeader(xid, epoch, counter, ErrorCode.OK);
-      return;
-    }
-    if (results?.[0]?.type === OpCode.error) this.noteFailures(client, proposal, results);
-    const { out } = client;
-    const frame = this.beginReply(out, xid, epoch, counter, ErrorCode.OK);
-    if (change.type === "create") {
-      out.string(change.path);
-      if (opcode !== OpCode.create) writeStat(out, this.existing(change.path));
-    } else if (opcode === OpCode.reconfig && change.type === "setData") {
-      out.raw(this.existing(change.path).wire);
-    } else if (change.type === "setData" || change.type === "setAcl") {
-      writeStat(out, this.existing(change.path));
-    } else if (results !== undefined && isKeeperWrite(opcode)) {
-      const asked = keeperResults(opcode, this.records.get(proposal) as Buffer, results);
-      if (opcode === KeeperOpCode.multi) writeResults(client, asked);
-      else if (asked[0]?.path !== undefined) out.string(asked[0].path);
-    } else if (results !== undefined) {
-      writeResults(client, results);
-    }
-    out.endFrame(frame);
-    this.base.stats.responded(out.position - frame);
-    client.wrote();
-  }
-
-  private noteFailures(client: Client, proposal: Proposal, results: readonly OperationResult[]): void {
-    const record = this.records.get(proposal);
-    const asked = record && keeperWritesOf(proposal.opcode, new JuteReader(record));
-    for (const [at, { code }] of results.entries())
-      this.noteFailure(client, asked?.[at]?.opcode ?? proposal.opcode, code);
-  }
-
-  /** The leader decides these limits, but only this member knows the client. */
-  private noteFailure(client: Client, opcode: number, code: number): void {
-    if (code === ErrorCode.QUOTAEXCEEDED) reportRefusal(this.base, client, "quota");
-    else if (code === ErrorCode.NOTEMPTY && opcode === KeeperOpCode.removeRecursive)
-      reportRefusal(this.base, client, "removeRecursive");
-  }
-
-  private existing(path: string) {
-    const node = this.base.tree.find(path);
-    if (node === undefined) throw new Error(`${path} is gone right after it was written`);
-    return node;
+    client.waiting.setParked(false);
   }
 }
 
-/** A reply with more bytes than this takes long to make. */
-const LONG_BYTES = 16 << 10;
-/** Clients split setWatches into parts of about 128 KiB. A request below this length is the last part. */
-const WATCHES_PART_BYTES_MIN = 32 << 10;
 /** After how many held requests the clock is read. */
 const HELD_PER_CLOCK_READ = 16;
-/** The length of a reply's header: xid, zxid and code. */
-const HEADER_BYTES = 16;
-/** The largest number that the length field of a frame can hold. */
-const FRAME_BYTES_MAX = 2 ** 31 - 1;
 
 /** Creates every held request, so that all have one hidden class in V8. */
 function heldOf(
@@ -529,16 +319,4 @@ function heldOf(
     replyBytes: -1,
     isReserved: false,
   };
-}
-
-/** Source: specification §5.3. */
-function writeResults(client: Client, results: readonly OperationResult[]): void {
-  const { out } = client;
-  for (const { type, code, path, stat } of results) {
-    writeMultiHeader(out, type, false, client.dialect.known(code));
-    if (type === -1) out.int(client.dialect.known(code));
-    if (path !== undefined) out.string(path);
-    if (stat !== undefined) out.raw(stat);
-  }
-  writeMultiHeader(out, -1, true, -1);
 }

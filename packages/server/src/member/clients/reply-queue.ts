@@ -44,6 +44,27 @@ export class ReplyQueue<Item> {
     this.items.clear();
   }
 
+  setLongRead(steps: Iterator<undefined, unknown> | undefined): void {
+    this.longRead = steps;
+  }
+
+  setParked(isParked: boolean): void {
+    this.isParked = isParked;
+  }
+
+  countHeld(bytes: number): void {
+    this.heldBytes += bytes;
+  }
+
+  countReserved(bytes: number): void {
+    this.reservedBytes += bytes;
+  }
+
+  pushWrite(write: Item, bytes: number): void {
+    this.items.push(write);
+    this.writeBytes = bytes;
+  }
+
   [Symbol.iterator](): IterableIterator<Item> {
     return this.items[Symbol.iterator]();
   }

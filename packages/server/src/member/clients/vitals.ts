@@ -5,6 +5,24 @@ export class Vitals {
   /** How long the server has been unable to read all that the client has sent. */
   behindMs = 0;
   /** The oldest unanswered request, and how long it has been that. */
-  oldest: object | undefined = undefined;
+  private oldest: object | undefined = undefined;
   oldestMs = 0;
+
+  heard(): void {
+    this.silentMs = 0;
+  }
+
+  countSilence(elapsedMs: number): void {
+    this.silentMs += elapsedMs;
+  }
+
+  countBacklog(isBehind: boolean, elapsedMs: number): void {
+    this.behindMs = isBehind ? this.behindMs + elapsedMs : 0;
+  }
+
+  /** @param isExcused - The request has a reason to wait, so its time starts over. */
+  countOldest(oldest: object | undefined, isExcused: boolean, elapsedMs: number): void {
+    this.oldestMs = oldest !== undefined && oldest === this.oldest && !isExcused ? this.oldestMs + elapsedMs : 0;
+    this.oldest = oldest;
+  }
 }

@@ -4,6 +4,7 @@
  * requests before it gets any answer from behind the gap.
  */
 import type { PeerMessage } from "@rookery/protocol/peer";
+import { type Decision, errorCodeOf, isAccepted, logIndexOf } from "./decision.ts";
 
 export type Forward = Extract<PeerMessage, { type: "forward" }>;
 
@@ -41,13 +42,12 @@ export class ForwardReplies {
     return false;
   }
 
-  /** @param outcome - The index of the request's entry, or a negative error code. */
-  add(to: number, number: number, outcome: number): void {
+  add(to: number, number: number, decision: Decision): void {
     let { run } = this;
     if (run === undefined || to !== this.to || number !== run.first + run.indexes.length)
       run = this.open(to, number, this.streams.get(to)?.acceptsAnyOrder === true);
-    run.indexes.push(Math.max(outcome, 0));
-    if (outcome <= 0) run.codes.push(outcome);
+    run.indexes.push(logIndexOf(decision));
+    if (!isAccepted(decision)) run.codes.push(errorCodeOf(decision));
   }
 
   /** Must be called before the turn ends, so that the answers leave ahead of their entries. */

@@ -12,6 +12,7 @@ import { type Client, type Proposal, proposalOf, type ServerSession } from "../c
 import type { InFlight } from "../clients/in-flight.ts";
 import { RECLAIM } from "../sessions/rules.ts";
 import type { Replication } from "../state/replication.ts";
+import { accepted, type Decision, rejected } from "./decision.ts";
 
 const NO_IDENTITIES: readonly Identity[] = [];
 /** How many requests, and how many bytes of them, go into one message. */
@@ -30,10 +31,10 @@ type Answer = (valid: boolean | undefined, index: number) => void;
 type ForwardReply = Extract<PeerMessage, { type: "forwardReply" }>;
 
 /**
- * Receives a request that no entry will answer, and its outcome: an error code, the index that answers a reclaim, or
- * that of an entry which was applied before it could be recognised.
+ * Receives a request that no entry will answer, and the leader's decision: an error code, the index that answers a
+ * reclaim, or that of an entry which was applied before it could be recognised.
  */
-type Answered = (proposal: Proposal, outcome: number) => void;
+type Answered = (proposal: Proposal, decision: Decision) => void;
 
 /**
  * The number of the next request, and of the last revalidation (question). They continue across leaders, so that a late
@@ -178,7 +179,8 @@ export class Forwarder {
       this.sentBytes -= bytes;
       proposal.index = index > 0 ? index : -1;
       const isOvertaken = index <= inFlight.own.passedIndex && inFlight.own.has(proposal);
-      if (index <= 0 || proposal.opcode === RECLAIM || isOvertaken) answered(proposal, index > 0 ? index : code);
+      if (index <= 0 || proposal.opcode === RECLAIM || isOvertaken)
+        answered(proposal, index > 0 ? accepted(index) : rejected(code));
     }
     for (; waiting.length > 0 && waiting.peek()?.index !== 0; this.answered++) {
       waiting.shift();

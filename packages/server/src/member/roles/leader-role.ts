@@ -7,6 +7,7 @@
  */
 import { ErrorCode, OpCode } from "@rookery/protocol/client";
 import type { Identity } from "@rookery/tree";
+import { ClockReadCounter } from "../base/clock-reads.ts";
 import type { MemberContext } from "../base/context.ts";
 import { IdentityReader } from "../base/identities.ts";
 import { Scheduler } from "../base/scheduler.ts";
@@ -20,6 +21,7 @@ import type { Replication } from "../state/replication.ts";
 import { type AnnouncementParts, Announcements } from "./announcements.ts";
 import { ColdWork } from "./cold-work.ts";
 import { ContainerCleanup } from "./container-cleanup.ts";
+import { type Decision, isAccepted, logIndexOf, rejected } from "./decision.ts";
 import { type Forward, ForwardReplies } from "./forward-replies.ts";
 import { Ownership, type OwnershipParts } from "./ownership.ts";
 import { Proposer } from "./proposer.ts";
@@ -37,7 +39,6 @@ import {
 
 /** Closing a session with more ephemerals than this may take long to prepare. */
 const LONG_EPHEMERALS = 64;
-/** A power of two. */
 const DECISIONS_PER_CLOCK_READ = 16;
 const NO_IDENTITIES: readonly Identity[] = [];
 
@@ -64,7 +65,7 @@ export class LeaderRole implements Chores {
   /** The names of the chores that wait in the scheduler. */
   private readonly chores = new Set<string>();
   /** How many queued and forwarded requests were decided in the turn that began at `decidedMs`. */
-  private decided = 0;
+  private readonly decided = new ClockReadCounter(DECISIONS_PER_CLOCK_READ);
   private decidedMs = 0;
   /** {@link resume} will be called in the next turn. */
   private resumesNext = false;
@@ -173,7 +174,7 @@ export class LeaderRole implements Chores {
 
   /** Forces a clock reading before the next request is decided, since the last one may have taken long. */
   private mayBeLate(): void {
-    this.decided |= DECISIONS_PER_CLOCK_READ - 1;
+    this.decided.skipInterval();
     this.base.turn.readClock();
   }
 
@@ -209,11 +210,11 @@ export class LeaderRole implements Chores {
         return false;
       this.dequeued(work);
     } else {
-      const outcome = this.isVoid(work)
-        ? ErrorCode.SESSIONMOVED
+      const decision = this.isVoid(work)
+        ? rejected(ErrorCode.SESSIONMOVED)
         : this.proposer.decideForwarded(work.from, work.request, work.identities);
-      if (outcome === undefined) return false;
-      this.replies.add(work.from, work.number, outcome);
+      if (decision === undefined) return false;
+      this.replies.add(work.from, work.number, decision);
     }
     return true;
   }
@@ -231,11 +232,12 @@ export class LeaderRole implements Chores {
   private isTurnSpent(): boolean {
     if (this.resumesNext) return true;
     const { turn, bounds } = this.base;
-    if (this.decidedMs !== turn.nowMs) this.decided = 0;
+    if (this.decidedMs !== turn.nowMs) this.decided.reset();
     this.decidedMs = turn.nowMs;
-    this.decided++;
-    const isLate = (this.decided & (DECISIONS_PER_CLOCK_READ - 1)) === 0 && turn.isSpent(BUDGET.backlog);
-    if (!isLate && this.decided <= bounds.decidedMax) return false;
+    const readsClock = this.decided.add();
+    if (readsClock) this.decided.extend();
+    const isLate = readsClock && turn.isSpent(BUDGET.backlog);
+    if (!isLate && this.decided.count <= bounds.decidedMax) return false;
     this.resumeLater();
     return true;
   }
@@ -247,7 +249,7 @@ export class LeaderRole implements Chores {
 
   private readonly resumeNext = () => {
     this.resumesNext = false;
-    this.decided = 0;
+    this.decided.reset();
     if (!this.isStopped) this.resume();
   };
 
@@ -272,10 +274,10 @@ export class LeaderRole implements Chores {
       }
       const flow = acceptsAnyOrder ? hashOfSession(sessionHigh, sessionLow) : flowOfServer(from);
       const isNext = !isCold && scheduler.admits(flow) && this.proposer.hasCapacity(body.length) && !this.isTurnSpent();
-      const outcome = isNext ? this.proposer.decideForwarded(from, request, identities) : undefined;
-      if (outcome !== undefined) {
-        scheduler.occupy(flow, this.proposer.takeCost(), outcome);
-        replies.add(from, number, outcome);
+      const decision = isNext ? this.proposer.decideForwarded(from, request, identities) : undefined;
+      if (decision !== undefined) {
+        scheduler.occupy(flow, this.proposer.takeCost(), logIndexOf(decision));
+        replies.add(from, number, decision);
         continue;
       }
       const cost = estimateOf(opcode, body.length);
@@ -319,11 +321,11 @@ export class LeaderRole implements Chores {
   }
 
   /** Like `Ownership.reclaim`. The log lacks the timeout that a session has negotiated when it was resumed. */
-  reclaim(from: number, session: ServerSession | undefined, epoch: number, timeoutMs: number): number {
-    const outcome = this.ownership.reclaim(from, session, epoch);
+  reclaim(from: number, session: ServerSession | undefined, epoch: number, timeoutMs: number): Decision {
+    const decision = this.ownership.reclaim(from, session, epoch);
     // mutation: reclaim-timeout
-    if (session !== undefined && outcome > 0) this.sessions.retime(session, timeoutMs);
-    return outcome;
+    if (session !== undefined && isAccepted(decision)) this.sessions.retime(session, timeoutMs);
+    return decision;
   }
 
   /**
@@ -336,7 +338,7 @@ export class LeaderRole implements Chores {
     if (removed.length === 0) return;
     for (const work of removed) {
       if (work.kind === "own") this.dequeued(work);
-      else if (work.kind === "forwarded") this.replies.add(work.from, work.number, ErrorCode.SESSIONMOVED);
+      else if (work.kind === "forwarded") this.replies.add(work.from, work.number, rejected(ErrorCode.SESSIONMOVED));
     }
     this.replies.flush();
     this.resumeLater();

@@ -14,6 +14,7 @@ import type { Owners } from "../sessions/owners.ts";
 import { MOVE, mayReclaim, needsMoveEntry, OWNERSHIP_SINCE_FORMAT } from "../sessions/rules.ts";
 import type { Formats } from "../state/formats.ts";
 import type { Replication } from "../state/replication.ts";
+import { accepted, type Decision, rejected } from "./decision.ts";
 import type { Proposer } from "./proposer.ts";
 import type { Chores } from "./work.ts";
 
@@ -82,12 +83,12 @@ export class Ownership {
    * Server `from` still has the session's connection, and has applied the start of `epoch` (K4). Returns an index
    * behind all of the session's entries, or an error code.
    */
-  reclaim(from: number, session: ServerSession | undefined, epoch: number): number {
-    if (session?.state !== "open") return ErrorCode.SESSIONEXPIRED;
-    if (!mayReclaim(this.owners.of(session), from, epoch >= this.firstEpoch)) return ErrorCode.SESSIONMOVED;
+  reclaim(from: number, session: ServerSession | undefined, epoch: number): Decision {
+    if (session?.state !== "open") return rejected(ErrorCode.SESSIONEXPIRED);
+    if (!mayReclaim(this.owners.of(session), from, epoch >= this.firstEpoch)) return rejected(ErrorCode.SESSIONMOVED);
     this.assign(session, from);
     this.owners.logged(session, from);
-    return this.owners.of(session).lastIndex;
+    return accepted(this.owners.of(session).lastIndex);
   }
 
   private assign(session: ServerSession, owner: number): void {

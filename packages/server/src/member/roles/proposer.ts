@@ -14,6 +14,7 @@ import type { Owners } from "../sessions/owners.ts";
 import { mayWrite } from "../sessions/rules.ts";
 import type { Membership } from "../state/membership.ts";
 import type { Replication } from "../state/replication.ts";
+import { accepted, type Decision, rejected } from "./decision.ts";
 import { Reconfigurer, requestIn } from "./reconfigurer.ts";
 import { Sequences } from "./sequences.ts";
 import { freesSpace } from "./space-freeing.ts";
@@ -125,36 +126,33 @@ export class Proposer {
     return this.decideRequest(proposal, proposal, who, end - start);
   }
 
-  /**
-   * Returns the index of the request's entry, a negative error code if the request is refused, or undefined if it takes
-   * more steps.
-   */
-  decideForwarded(from: number, request: ForwardedRequest, identities: readonly Identity[]): number | undefined {
+  /** Returns undefined if the request takes more steps. */
+  decideForwarded(from: number, request: ForwardedRequest, identities: readonly Identity[]): Decision | undefined {
     const { input } = this;
     const { sessionHigh, sessionLow, opcode, xid, body } = request;
-    if (opcode === OpCode.reconfig && sessionHigh === 0 && sessionLow === 0) return this.joins(from, body);
+    if (opcode === OpCode.reconfig && sessionHigh === 0 && sessionLow === 0) return rejected(this.joins(from, body));
     let session = this.sessionOf(from, sessionHigh, sessionLow);
     if (opcode === OpCode.createSession) {
-      if (body.length !== 4) return ErrorCode.MARSHALLINGERROR;
+      if (body.length !== 4) return rejected(ErrorCode.MARSHALLINGERROR);
       // A restarted server may not have seen its last session's creation yet, and may assign that id again. The client
       // is disconnected, and retries with a new id.
-      if (session !== undefined) return ErrorCode.SESSIONEXPIRED;
+      if (session !== undefined) return rejected(ErrorCode.SESSIONEXPIRED);
       const timeoutMs = Buffer.from(body.buffer, body.byteOffset, 4).readInt32BE(0);
       session = this.sessions.expect(idOf(sessionHigh, sessionLow), timeoutMs);
       this.owners.assign(session, from);
       this.owners.nextGeneration(session);
       const creation = proposalOf(undefined, session, xid, opcode, this.base.turn.nowMs);
       this.decideCommand(creation, timeoutMs);
-      return creation.index;
+      return accepted(creation.index);
     }
     if (session === undefined) {
       // The session may be local to the other server. An ephemeral is refused to such a session when the request is
       // prepared.
       if (this.base.options.ensemble?.localSessions !== true || opcode === OpCode.closeSession)
-        return ErrorCode.SESSIONEXPIRED;
+        return rejected(ErrorCode.SESSIONEXPIRED);
     } else {
-      if (session.state !== "open") return ErrorCode.SESSIONEXPIRED;
-      if (!mayWrite(this.owners.of(session), from)) return ErrorCode.SESSIONMOVED;
+      if (session.state !== "open") return rejected(ErrorCode.SESSIONEXPIRED);
+      if (!mayWrite(this.owners.of(session), from)) return rejected(ErrorCode.SESSIONMOVED);
     }
     const proposal = proposalOf(undefined, session, xid, opcode, this.base.turn.nowMs);
     if (opcode === OpCode.closeSession) {
@@ -165,7 +163,7 @@ export class Proposer {
       if (!this.decideRequest(request, proposal, { sessionHigh, sessionLow, identities }, frame.length))
         return undefined;
     }
-    return proposal.index;
+    return accepted(proposal.index);
   }
 
   /**

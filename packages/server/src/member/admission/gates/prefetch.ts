@@ -36,11 +36,12 @@ export class PrefetchGate implements Gate {
       ({ frame }) => wantedByRequest(client.dialect.isKeeper, frame),
     );
     for (let at = 0; at < count; at++) (inbox.at(at) as Request).isPrefetched = true;
-    inbox.isPrefetching = prefetches(this.base, wanted, { isWanted: () => client.state !== "closed" }, () => {
-      inbox.isPrefetching = false;
+    const isPrefetching = prefetches(this.base, wanted, { isWanted: () => client.state !== "closed" }, () => {
+      inbox.setPrefetching(false);
       // mutation: wake-after-prefetch
       this.wakeups.wake(client);
     });
-    return inbox.isPrefetching;
+    inbox.setPrefetching(isPrefetching);
+    return isPrefetching;
   }
 }

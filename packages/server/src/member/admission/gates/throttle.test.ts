@@ -38,7 +38,7 @@ describe("a request that waits for its turn", () => {
       await runtime.advance(1000);
       const read = ask.get(xid, "/");
       member.pump.begin(late.client);
-      late.client.inbox.arrivedMs -= 1000;
+      late.client.inbox.restoreArrival(late.client.inbox.arrivedMs - 1000);
       member.pump.receive(late.client, read, 0, read.length);
       member.pump.end(late.client);
       await runtime.settle();
