@@ -160,7 +160,7 @@ export class Applier implements StateMachine {
     const own = this.ownWriteOf(entry);
     this.own = own;
     if (own?.client === undefined || own.client.state === "closed") return true;
-    if (this.parts.replies.answerAhead(own.client, own)) return true;
+    if (this.parts.replies.answerReadsBefore(own.client, own)) return true;
     this.waitForRead();
     return false;
   }

@@ -14,7 +14,7 @@ import type { MemberContext } from "./base/context.ts";
 import { type Client, type ClientState, proposalOf, type ServerSession, type Sessions } from "./clients/client.ts";
 import { ConnectionThrottle } from "./clients/connection-throttle.ts";
 import type { Connections } from "./clients/connections.ts";
-import { reportRefusal } from "./clients/refusing.ts";
+import { reportRefusal } from "./clients/rejections.ts";
 import type { Forwarder } from "./roles/forwarder.ts";
 import type { LeaderRole } from "./roles/leader-role.ts";
 import type { Role } from "./roles/role.ts";

@@ -210,7 +210,7 @@ export class Member {
     turn.writesInFlight = () => inFlight.count;
     turn.onEnd = () => connections.endTurn();
     base.onFailure = (error) => this.failed(error);
-    replies.refusing.endSession = (session) => writes.endSession(session, "its watches cannot be restored");
+    replies.rejections.endSession = (session) => writes.endSession(session, "its watches cannot be restored");
   }
 
   private makePump(inFlight: InFlight): Pump {

@@ -27,7 +27,7 @@ export class Requests {
     private readonly authentication: Authentication,
     private readonly limits: ClientLimits,
   ) {
-    this.keeper = new Keeper(base, replies.refusing);
+    this.keeper = new Keeper(base, replies.rejections);
   }
 
   dispatch(client: Client, request: Request): void {
@@ -55,7 +55,7 @@ export class Requests {
       case "read":
       case "sync":
       case "write":
-        if (!this.authentication.maySpeak(client, xid)) return;
+        if (!this.authentication.enforceSchemes(client, xid)) return;
         if (kind === "read") this.replies.take(client, xid, opcode, buffer, start, end);
         else if (this.role.isReadOnly)
           this.replies.answerLater(client, xid, opcode, ErrorCode.NOTREADONLY, "applied", false);
@@ -64,7 +64,7 @@ export class Requests {
           this.writes.take(client, session, xid, opcode, buffer, start, end);
         return;
       case "close":
-        if (this.authentication.maySpeak(client, xid))
+        if (this.authentication.enforceSchemes(client, xid))
           this.writes.close(client, session, xid, opcode, buffer, start, end);
         return;
       case "identity":

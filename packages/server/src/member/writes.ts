@@ -10,7 +10,7 @@ import { type Client, type Proposal, proposalOf, type ServerSession, type Sessio
 import type { Connections } from "./clients/connections.ts";
 import { createsEphemeral } from "./clients/local-sessions.ts";
 import type { OwnWrites } from "./clients/own-writes.ts";
-import { reportRefusal } from "./clients/refusing.ts";
+import { reportRefusal } from "./clients/rejections.ts";
 import type { Replies } from "./clients/replies.ts";
 import type { Forwarder } from "./roles/forwarder.ts";
 import type { Role } from "./roles/role.ts";

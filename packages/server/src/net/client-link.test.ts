@@ -31,7 +31,7 @@ describe("a long answer to a four-letter word", () => {
     return { link, transport, written, runtime };
   }
 
-  it("is produced as fast as it is read", async () => {
+  it("a long answer to a four-letter word is produced as fast as it is read", async () => {
     const { link, transport, written, runtime } = await start();
     while (transport.closed === "") {
       expect(transport.unread).toBeLessThan(40_000);
@@ -43,7 +43,7 @@ describe("a long answer to a four-letter word", () => {
     expect([transport.closed, Buffer.concat(written).toString()]).toEqual(["ended", lines.join("")]);
   });
 
-  it("ends if nothing of it is read", async () => {
+  it("a long answer to a four-letter word ends if the client reads none of it", async () => {
     const { transport, runtime } = await start();
     await runtime.advance(10_001);
     expect(transport.closed).toBe("destroyed");

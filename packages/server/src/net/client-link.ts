@@ -1,6 +1,6 @@
 /** The member's end of a connection. It passes the connection's events to the member, and answers four-letter words. */
 import type { Client } from "../member/clients/client.ts";
-import { whoIs } from "../member/clients/refusing.ts";
+import { logFieldsOf } from "../member/clients/rejections.ts";
 import type { Member } from "../member/member.ts";
 import type { Text } from "../report/chunks.ts";
 import type { ClientTransport, ConnectionEvents, FrameError } from "../sockets/connection.ts";
@@ -72,8 +72,8 @@ export class ClientLink implements ConnectionEvents {
     const { client, member, transport } = this;
     const { options, refusals, logger } = member.base;
     if (code === "BAD_FRAME_LENGTH" && value > options.frameBytesMax && client.state === "open") {
-      member.replies.refusing.sentTooMuch(client);
-      const fields = { ...whoIs(client), bytes: value, limit: options.frameBytesMax };
+      member.replies.rejections.onOversizedFrame(client);
+      const fields = { ...logFieldsOf(client), bytes: value, limit: options.frameBytesMax };
       refusals.record(
         "jute.maxbuffer",
         { code: "REQUEST_TOO_LARGE", ...fields },

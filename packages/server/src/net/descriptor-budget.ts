@@ -13,9 +13,9 @@ import { descriptorOf } from "../sockets/descriptors.ts";
  * How many descriptors each consumer must leave. Operators can still connect when clients cannot, and other servers
  * when operators cannot.
  */
-const LEFT_BY = { client: DESCRIPTORS_LEFT_FREE, idleOperator: 40, operator: 32, peer: 16 };
+const DESCRIPTORS_RESERVED = { client: DESCRIPTORS_LEFT_FREE, idleOperator: 40, operator: 32, peer: 16 };
 
-export type DescriptorConsumer = keyof typeof LEFT_BY;
+export type DescriptorConsumer = keyof typeof DESCRIPTORS_RESERVED;
 
 export class DescriptorBudget {
   /**
@@ -25,7 +25,7 @@ export class DescriptorBudget {
   constructor(readonly limit = descriptorLimit()) {}
 
   allows(consumer: DescriptorConsumer, descriptor: number): boolean {
-    return this.limit < 0 || descriptor < this.limit - LEFT_BY[consumer];
+    return this.limit < 0 || descriptor < this.limit - DESCRIPTORS_RESERVED[consumer];
   }
 
   /** Whether the consumer may keep the next descriptor that the system gives out. */

@@ -48,7 +48,7 @@ async function ask<O extends RequestOpCode>(port: number, op: O, request: Reques
   }
 }
 
-it("opens the port to which a reconfig sends clients, at once and after a restart, and closes it when there is another", async () => {
+it("the listener opens the client port of a reconfig, also after a restart, and closes it when the port changes again", async () => {
   const [peer = 0, own = 0, second = 0, third = 0] = ports;
   const root = (port: number) => ask(port, OpCode.getData, { path: "/", watch: false });
   const move = (at: number, to: number) => {

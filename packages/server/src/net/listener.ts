@@ -5,7 +5,7 @@
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { nextDescriptor } from "@rookery/storage/internal";
 import type { Logger } from "../logger.ts";
-import { reportRefusal } from "../member/clients/refusing.ts";
+import { reportRefusal } from "../member/clients/rejections.ts";
 import type { Member } from "../member/member.ts";
 import type { EnsembleMember, EnsembleOptions } from "../options.ts";
 import type { Runtime, Timer } from "../ports.ts";
@@ -75,7 +75,7 @@ export class Listener {
       this.threads = new IoThreads(threadCount, framing, identity, { onRefused, identitiesOf, link, onFailure });
     else this.tls = identity && new TlsAcceptor({ identity, runtime, checksAddresses: true, onRefused });
     const movedPort = (onAccepted: (socket: Socket) => void) =>
-      new MovedPort({ whom: "clients", logger, open: (endpoint) => this.openServer(endpoint, 1, onAccepted) });
+      new MovedPort({ audience: "clients", logger, open: (endpoint) => this.openServer(endpoint, 1, onAccepted) });
     this.moved = { plain: movedPort(this.onPlain), secure: movedPort(this.onSecure) };
     const { sessionlessTimeoutMs } = member.base.options;
     this.reaper = runtime.every(Math.max(50, Math.min(1000, sessionlessTimeoutMs / 4)), () => {
@@ -165,7 +165,7 @@ export class Listener {
       (address === "" && this.threads !== undefined) ||
       !this.hasDescriptor(socket) ||
       !this.hasCapacity(address) ||
-      (mode !== "plain" && !this.mayShakeHands(address))
+      (mode !== "plain" && !this.admitsHandshake(address))
     ) {
       socket.destroy();
       return;
@@ -279,7 +279,7 @@ export class Listener {
   }
 
   /** False, and reported, when too many handshakes are under way. */
-  private mayShakeHands(address: string): boolean {
+  private admitsHandshake(address: string): boolean {
     const { outstandingHandshakesMax: limit = 0 } = this.member.base.options;
     if (limit <= 0 || this.outstandingHandshakes < limit) return true;
     this.member.base.stats.metrics.tls_handshake_exceeded++;

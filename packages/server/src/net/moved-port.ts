@@ -8,7 +8,7 @@ import type { ListenAddress } from "../sockets/listen.ts";
 
 export interface MovedPortHost {
   /** Whom the port serves, for the log: clients, or other servers. */
-  readonly whom: string;
+  readonly audience: string;
   readonly logger: Logger;
   /** Resolves with a server that listens there; rejects with the system's error. */
   open(endpoint: ListenAddress): Promise<Server>;
@@ -37,7 +37,7 @@ export class MovedPort {
   }
 
   private async move(endpoint: ListenAddress | undefined): Promise<void> {
-    const { whom, logger } = this.host;
+    const { audience, logger } = this.host;
     // A newer address may have been requested meanwhile.
     if (this.closed || endpoint !== this.wanted) return;
     const before = this.server;
@@ -50,12 +50,12 @@ export class MovedPort {
       if (this.closed) server.close();
       else this.server = server;
       logger.info(
-        { code: "RECONFIG_PORT_OPEN", address, port, for: whom },
+        { code: "RECONFIG_PORT_OPEN", address, port, for: audience },
         "also listening on the reconfigured address",
       );
     } catch (error) {
       logger.warn(
-        { code: "RECONFIG_PORT_UNAVAILABLE", address, port, for: whom, reason: (error as Error).message },
+        { code: "RECONFIG_PORT_UNAVAILABLE", address, port, for: audience, reason: (error as Error).message },
         "cannot bind the reconfigured address; continuing on the configured port",
       );
     }

@@ -35,7 +35,7 @@ export class Listeners implements PeerPorts {
     const { logger, members, sid, listenHost, listenPort } = options;
     this.server = this.makeServer();
     this.moved = new MovedPort({
-      whom: "other servers",
+      audience: "other servers",
       logger,
       open: async (address) => {
         const server = this.makeServer();

@@ -76,7 +76,7 @@ async function start() {
 }
 
 it.each([write(1).length, 10_000, 45_000, 30_001])(
-  "reads no further chunk while large requests wait for memory, and loses no byte (chunks of %i bytes)",
+  "a connection reads no further chunk while large requests wait for memory, and loses no byte (chunks of %i bytes)",
   async (size) => {
     const { open, engine, settle } = await start();
     const [first, second] = [await open(), await open()];

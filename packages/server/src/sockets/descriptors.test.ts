@@ -19,7 +19,7 @@ async function pair(): Promise<{ readonly own: Socket; readonly other: Socket }>
 }
 
 describe.skipIf(process.platform === "win32")("writeAtOnce", () => {
-  it("takes what the kernel has space for, and leaves the rest to the socket", async () => {
+  it("writeAtOnce takes what the kernel has space for, and leaves the rest to the socket", async () => {
     const { own, other } = await pair();
     const much = Buffer.alloc(32 << 20, "0123456");
     const taken = writeAtOnce(own, much);
@@ -29,14 +29,14 @@ describe.skipIf(process.platform === "win32")("writeAtOnce", () => {
     expect((await buffer(other)).equals(much)).toBe(true);
   });
 
-  it("takes nothing while the socket holds bytes back", async () => {
+  it("writeAtOnce takes nothing while the socket holds bytes back", async () => {
     const { own } = await pair();
     own.cork();
     own.write("first");
     expect(writeAtOnce(own, Buffer.from("second"))).toBe(0);
   });
 
-  it("takes nothing after the socket has been closed, since its descriptor may be another's", async () => {
+  it("writeAtOnce takes nothing after the socket has been closed, since its descriptor may be another's", async () => {
     const { own } = await pair();
     own.destroy();
     expect(writeAtOnce(own, Buffer.from("late"))).toBe(0);
@@ -44,7 +44,7 @@ describe.skipIf(process.platform === "win32")("writeAtOnce", () => {
 });
 
 describe("SocketOutput", () => {
-  it("keeps the order of its parts when the kernel takes only some of them, and reports the end of the backlog", async () => {
+  it("SocketOutput keeps the order of its parts when the kernel takes only some of them, and reports the end of the backlog", async () => {
     const { own, other } = await pair();
     const parts = Array.from({ length: 40 }, (_, n) => Buffer.alloc(n % 2 === 0 ? 7 : 1 << 20, n));
     const output: SocketOutput = new SocketOutput(own, () => own.end(String(output.pendingBytes)));
@@ -55,7 +55,7 @@ describe("SocketOutput", () => {
     expect((await buffer(other)).equals(Buffer.concat([...parts, Buffer.from("0")]))).toBe(true);
   });
 
-  it("reports the end of a backlog that the kernel took at once", async () => {
+  it("SocketOutput reports the end of a backlog that the kernel took at once", async () => {
     const { own, other } = await pair();
     new SocketOutput(own, () => own.end("!")).add(Buffer.from("all"));
     expect(String(await buffer(other))).toBe("all!");

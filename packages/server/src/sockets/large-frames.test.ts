@@ -33,7 +33,7 @@ function arrive(...lengths: number[]) {
 }
 
 describe("large frames", () => {
-  it("wait in order until earlier ones are answered, and count with their length", () => {
+  it("large frames wait in order until earlier ones are answered, and count with their length", () => {
     const { stages, pass } = arrive(30, 30, 40, 50, 1);
     expect(pass(10)).toEqual([0, 1, 2]);
     stages[1] = "done";
@@ -42,18 +42,18 @@ describe("large frames", () => {
     expect(pass(2)).toEqual([0, 1, 2, 3, 4]);
   });
 
-  it("that exceed the whole bound are admitted one at a time", () => {
+  it("large frames that exceed the whole bound are admitted one at a time", () => {
     const { stages, pass } = arrive(500, 500);
     expect(pass(10)).toEqual([0]);
     stages[0] = "done";
     expect(pass(2)).toEqual([0, 1]);
   });
 
-  it("do not wait long for clients that send slowly", () => {
+  it("large frames do not wait long for clients that send slowly", () => {
     expect(arrive(50, 50, 50, 50, 50).pass(2000)).toEqual([0, 1, 2, 3]);
   });
 
-  it("of rate-limited clients wait for each other, and nobody else waits for them", () => {
+  it("large frames of rate-limited clients wait for each other, and nobody else waits for them", () => {
     const { stages, paced, pass } = arrive(50, 50, 50, 50, 50);
     stages.fill("unanswered");
     for (const id of [0, 1, 2, 3]) paced.add(id);
@@ -62,7 +62,7 @@ describe("large frames", () => {
     expect(pass(2)).toEqual([0, 1, 4, 2]);
   });
 
-  it("that are done do not keep their connections in memory, however far the bound is", () => {
+  it("large frames that are done do not keep their connections in memory, however far the bound is", () => {
     const frames = new LargeFrames(1e9, { monotonicMs: () => 0, after: () => expect.fail("a frame waits") });
     const unnoticed = new Set<number>();
     for (let id = 0; id < 1000; id++) {
@@ -72,7 +72,7 @@ describe("large frames", () => {
     }
   });
 
-  it("wait for a slow server as long as it takes", () => {
+  it("large frames wait for a slow server as long as it takes", () => {
     const { stages, pass } = arrive(50, 50, 50);
     stages.fill("unanswered");
     expect(pass(60_000)).toEqual([0, 1]);

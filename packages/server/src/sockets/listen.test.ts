@@ -24,15 +24,18 @@ function portOf(server: Server): number {
 const hasIpv6 = Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === "::1"));
 
 describe("listening", () => {
-  it.skipIf(!hasIpv6)("on every address takes connections over IPv4 and IPv6, however that is said", async () => {
-    for (const host of ["*", "0.0.0.0", "::"]) {
-      const server = newServer();
-      await listen(server, { host, port: 0 }, { attempts: 1, logger: SILENT });
-      for (const address of ["127.0.0.1", "::1"]) await once(connect(portOf(server), address), "connect");
-    }
-  });
+  it.skipIf(!hasIpv6)(
+    "a listener on all addresses accepts IPv4 and IPv6, however the wildcard is spelled",
+    async () => {
+      for (const host of ["*", "0.0.0.0", "::"]) {
+        const server = newServer();
+        await listen(server, { host, port: 0 }, { attempts: 1, logger: SILENT });
+        for (const address of ["127.0.0.1", "::1"]) await once(connect(portOf(server), address), "connect");
+      }
+    },
+  );
 
-  it("on a name takes its address of IPv4, as Java does", async () => {
+  it("listen binds the IPv4 address of a name, as Java does", async () => {
     const server = newServer();
     await listenOnce(server, { host: "localhost", port: 0 }, async () => [
       { address: "::1", family: 6 },
@@ -41,7 +44,7 @@ describe("listening", () => {
     expect(server.address()).toMatchObject({ address: "127.0.0.1" });
   });
 
-  it("waits for a port that its predecessor still has, and says so once", async () => {
+  it("listen waits for a port that is still in use, and logs that once", async () => {
     const predecessor = newServer();
     await listen(predecessor, { host: "127.0.0.1", port: 0 }, { attempts: 1, logger: SILENT });
     const port = portOf(predecessor);
@@ -65,7 +68,7 @@ describe("listening", () => {
     ]);
   });
 
-  it("waits for a name that is published later, and asks for it again each time", async () => {
+  it("listen waits for a name that is published later, and resolves it at each attempt", async () => {
     const asked: unknown[] = [];
     const find = async (name: string) => {
       if (asked.push(name) < 3) throw Object.assign(new Error("getaddrinfo ENOTFOUND pod-1"), { code: "ENOTFOUND" });
@@ -75,7 +78,7 @@ describe("listening", () => {
     expect(asked).toEqual(["pod-1", "pod-1", "pod-1"]);
   });
 
-  it("gives up after as many attempts as it was told, with the system's error and the place", async () => {
+  it("listen gives up after the configured attempts, with the system's error, the address and the port", async () => {
     const holder = newServer();
     await listen(holder, { host: "127.0.0.1", port: 0 }, { attempts: 1, logger: SILENT });
     const port = portOf(holder);
@@ -86,7 +89,7 @@ describe("listening", () => {
     expect(attempts).toBe(3);
   });
 
-  it("ends when nobody wants the port any more", async () => {
+  it("listen stops retrying when the port is no longer wanted", async () => {
     const holder = newServer();
     await listen(holder, { host: "127.0.0.1", port: 0 }, { attempts: 1, logger: SILENT });
     const place = { host: "127.0.0.1", port: portOf(holder) };

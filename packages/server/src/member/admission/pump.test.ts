@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { ask, type HandTransport, request, rig } from "../../../test/harness.ts";
 
 const range = (length: number) => Array.from({ length }, (_, n) => n);
-const xids = (client: HandTransport) => client.take().map((line) => Number.parseInt(line, 10));
+const xids = (client: HandTransport) => client.take().map((waitList) => Number.parseInt(waitList, 10));
 
 /** Each write to a client's socket takes the server 0.125 ms. */
 async function fleet(size: number) {
@@ -38,8 +38,8 @@ async function fleet(size: number) {
   return { ...made, clients, served, iterations };
 }
 
-describe("clients that all ask at once", () => {
-  it("share one time budget per iteration, and are served in the order of their arrival", async () => {
+describe("the pump", () => {
+  it("concurrent clients share one time budget per iteration, and are served in the order of their arrival", async () => {
     const { clients, send, served, iterations } = await fleet(200);
     const took = await iterations((iteration) => {
       if (iteration === 0) for (const client of clients) send(client, ask.get(1, "/"));
@@ -49,7 +49,7 @@ describe("clients that all ask at once", () => {
   });
 
   // kills mutation: accepts-come-first
-  it("get less time while connections arrive", async () => {
+  it("clients get a smaller time budget while connections arrive", async () => {
     const { clients, send, member, iterations } = await fleet(100);
     const took = await iterations((iteration) => {
       if (iteration < 20) member.pump.accepted();
@@ -59,7 +59,7 @@ describe("clients that all ask at once", () => {
   });
 
   // kills mutation: quiet-clients-first
-  it("without a pause let a client pass that had been idle", async () => {
+  it("a client that was idle is served before those that send without a pause", async () => {
     const { clients, send, served, iterations, runtime } = await fleet(100);
     const [quiet, ...flood] = clients as [HandTransport, ...HandTransport[]];
     runtime.stall(100);
@@ -70,7 +70,7 @@ describe("clients that all ask at once", () => {
     expect(served.indexOf(0)).toBeLessThan(10);
   });
 
-  it("do not delay a ping or a new connection", async () => {
+  it("a flood of requests does not delay a ping or a new connection", async () => {
     const { clients, send, member, connect } = await fleet(100);
     const [quiet, ...herd] = clients as [HandTransport, ...HandTransport[]];
     for (const client of herd) send(client, ask.get(1, "/"));

@@ -65,7 +65,7 @@ export class Pump {
   /** The first ping of a chunk has priority. Further ones are ordinary requests. */
   private hasPinged = false;
   private acceptingRuns = 0;
-  private isDue = false;
+  private isScheduled = false;
 
   constructor(private readonly parts: PumpParts) {
     parts.connections.wakeups.onReady = () => this.schedule();
@@ -105,7 +105,7 @@ export class Pump {
    */
   receive(client: Client, buffer: Buffer, start: number, end: number): boolean {
     const { stats, turn } = this.parts.base;
-    if (this.isOver(client)) return false;
+    if (this.discardsRequests(client)) return false;
     client.stats.countReceived();
     stats.metrics.packets_received++;
     stats.metrics.bytes_received_count += end - start + 4;
@@ -116,18 +116,18 @@ export class Pump {
       request.opcode === OpCode.ping && (client.state === "open" || client.grantIndex > 0) && !this.hasPinged;
     this.hasPinged ||= isPing;
     // mutation: ping-passes-cold-write
-    if (isPing && client.waiting.length > 0 && this.answersPing(client)) return true;
+    if (isPing && client.waiting.length > 0 && this.answerPingEarly(client)) return true;
     // mutation: behind-inbox
     if (inbox.length === 0) {
       const hasTime = turn.clockMs < this.deadlineMs || isPing || client.state === "new";
       if (hasTime && this.check(client, request) === "pass") {
         this.dispatch(client, request);
-        return !this.isOver(client);
+        return !this.discardsRequests(client);
       }
       inbox.defer(hasTime);
     }
     // mutation: ping-overtakes
-    if (isPing && this.answersPing(client)) return true;
+    if (isPing && this.answerPingEarly(client)) return true;
     inbox.push(request);
     if (inbox.length === 1) {
       const isQuiet = client.waiting.length === 0 && turn.nowMs - client.stats.lastResponseMs >= QUIET_MS;
@@ -140,7 +140,7 @@ export class Pump {
    * The one rule for pings: a ping overtakes the requests before it if they may wait long. That is so if a gate holds
    * them back, the store is cold, or they have waited long already. Clients keep no zxid of a ping's reply.
    */
-  private answersPing(client: Client): boolean {
+  private answerPingEarly(client: Client): boolean {
     const { base, authentication } = this.parts;
     const { inbox, waiting } = client;
     // A server without a leader answers nobody, and neither does a leader that may have been replaced.
@@ -154,7 +154,7 @@ export class Pump {
   }
 
   /** Whether the connection's further requests are discarded. */
-  private isOver(client: Client): boolean {
+  private discardsRequests(client: Client): boolean {
     const { base } = this.parts;
     return (
       base.isDraining ||
@@ -172,8 +172,8 @@ export class Pump {
   }
 
   private schedule(): void {
-    if (this.isDue) return;
-    this.isDue = true;
+    if (this.isScheduled) return;
+    this.isScheduled = true;
     this.parts.base.runtime.defer(this.run);
   }
 
@@ -183,7 +183,7 @@ export class Pump {
     if (wakeups.size > 0 && !base.isEnding) base.turn.run(this.serveReady);
     this.usedMs = 0;
     if (this.acceptingRuns > 0) this.acceptingRuns--;
-    this.isDue = false;
+    this.isScheduled = false;
     if (wakeups.size > 0 && !base.isEnding) this.schedule();
   };
 
@@ -211,7 +211,7 @@ export class Pump {
     // Clients that take turns by single requests get their replies together, at the end of the run.
     if (!hasYielded) connections.flush(client);
     if (inbox.length === 0) client.inbox.onEmpty?.();
-    if (!inbox.isPaused || inbox.isFull || this.isOver(client)) return;
+    if (!inbox.isPaused || inbox.isFull || this.discardsRequests(client)) return;
     inbox.unpause();
     // mutation: resume-after-inbox
     client.transport.resume();
@@ -224,7 +224,7 @@ export class Pump {
     const { base, connections } = this.parts;
     const { inbox } = client;
     for (let request = inbox.at(0); request !== undefined; request = inbox.at(0)) {
-      if (this.isOver(client)) {
+      if (this.discardsRequests(client)) {
         inbox.clear();
         break;
       }
@@ -275,14 +275,14 @@ export class Pump {
   }
 
   private block(client: Client, request: Request, verdict: "wait" | "yield"): void {
-    const { line, isPacing } = this.gate as Gate;
+    const { waitList, isPacing } = this.gate as Gate;
     request.hasWaited = true;
-    client.inbox.block(verdict === "wait" ? line : undefined, isPacing)?.delete(client);
+    client.inbox.block(verdict === "wait" ? waitList : undefined, isPacing)?.delete(client);
     if (verdict === "wait") {
-      line?.add(client);
+      waitList?.add(client);
       return;
     }
-    line?.wakeAll();
+    waitList?.wakeAll();
     this.parts.connections.wakeups.wake(client);
   }
 

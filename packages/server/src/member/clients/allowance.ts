@@ -2,15 +2,15 @@
 import type { CLIENT_LIMITS } from "../../limits-document.ts";
 
 export type GroupLimits = { readonly [Name in keyof typeof CLIENT_LIMITS]?: number };
-export type Holding = "watches" | "ephemerals";
+export type Resource = "watches" | "ephemerals";
 export type Rate = "requestsPerSecond" | "bytesPerSecond";
 
-export interface Holder {
+export interface ResourceHolder {
   /** Its current number of ephemerals, including creates in flight. */
-  count(what: Holding): number;
+  count(what: Resource): number;
 }
 
-export class Allowance<Member extends Holder> {
+export class Allowance<Member extends ResourceHolder> {
   readonly members = new Set<Member>();
   /** Until this time, members are known to wait for this allowance. A new request must not overtake them. */
   contendedUntilMs = 0;
@@ -20,7 +20,7 @@ export class Allowance<Member extends Holder> {
   private requests: number;
   private bytes: number;
   /** Upper bounds of the group's sums. Its members are recounted only when a bound reaches its limit. */
-  private readonly atMost = { watches: 0, ephemerals: 0 };
+  private readonly upperBounds = { watches: 0, ephemerals: 0 };
 
   constructor(
     readonly target: string,
@@ -59,16 +59,16 @@ export class Allowance<Member extends Holder> {
     this.bytes -= bytes;
   }
 
-  hasCapacity(what: Holding, more: number): boolean {
+  hasCapacity(what: Resource, more: number): boolean {
     const limit = this.limits[what];
-    if (limit === undefined || this.atMost[what] + more <= limit) return true;
-    this.atMost[what] = 0;
-    for (const member of this.members) this.atMost[what] += member.count(what);
-    return this.atMost[what] + more <= limit;
+    if (limit === undefined || this.upperBounds[what] + more <= limit) return true;
+    this.upperBounds[what] = 0;
+    for (const member of this.members) this.upperBounds[what] += member.count(what);
+    return this.upperBounds[what] + more <= limit;
   }
 
   /** Must be called whenever a member adds watches or ephemerals. */
-  note(what: Holding, more: number): void {
-    this.atMost[what] += more;
+  note(what: Resource, more: number): void {
+    this.upperBounds[what] += more;
   }
 }

@@ -41,7 +41,7 @@ async function told(client: HandTransport, { send, runtime }: Rig, ...frames: Bu
 }
 
 describe("SASL", () => {
-  it("gives znodes to who has authenticated, and to nobody else", async () => {
+  it("a sasl ACL admits the authenticated user, and nobody else", async () => {
     const server = await rig({ sasl: { users } });
     const [bob, eve] = [await server.connect(), await server.connect()];
     expect(await login(server, bob, "bob", "bobsecret")).toEqual(["1: zxid 0 err 0 +105", "2: zxid 0 err 0 +44"]);
@@ -51,7 +51,7 @@ describe("SASL", () => {
     expect(await told(eve, server, create(2, "/hers", "sasl", "a@b@c"))).toEqual(["2: zxid 4 err -114"]);
   });
 
-  it("is not there without users: a null token says so, and no ACL can name it", async () => {
+  it("without SASL users, the server answers with a null token, and rejects sasl ACLs", async () => {
     const server = await rig();
     const client = await server.connect();
     expect(await login(server, client, "bob", "bobsecret")).toEqual(["1: zxid 0 err 0 +4"]);
@@ -59,7 +59,7 @@ describe("SASL", () => {
     expect(client.closed).toBe("");
   });
 
-  it("refuses with the code, the null token and the end that ZooKeeper has", async () => {
+  it("a failed SASL exchange gets ZooKeeper's error code and null token, and is closed", async () => {
     const cases: readonly (readonly [Partial<ServerOptions>, string, string])[] = [
       [{}, "2: zxid 0 err -115 +4", "ended"],
       [{ enforceAuthSchemes: ["sasl"] }, "2: zxid 0 err -124 +4", "ended"],
@@ -74,7 +74,7 @@ describe("SASL", () => {
     }
   });
 
-  it("can be demanded before anything else", async () => {
+  it("SASL can be required before any other request", async () => {
     const server = await rig({ sasl: { users }, enforceAuthSchemes: ["sasl"] });
     const [bob, eve] = [await server.connect(), await server.connect()];
     await login(server, bob, "bob", "bobsecret");
@@ -83,14 +83,14 @@ describe("SASL", () => {
     expect(eve.closed).toBe("ended");
   });
 
-  it("knows super users, and an id that stands for everybody who has authenticated", async () => {
+  it("SASL supports super users, and an ACL id that matches every authenticated user", async () => {
     const server = await rig({ sasl: { users, superUsers: ["super"], anyUserId: "everybody" } });
     const [bob, admin, eve] = [await server.connect(), await server.connect(), await server.connect()];
     await login(server, bob, "bob", "bobsecret");
     await login(server, admin, "super", "adminsecret");
     await told(admin, server, create(3, "/a", "sasl", "alice"), create(4, "/b", "sasl", "everybody"));
     const both = [ask.get(5, "/a"), ask.get(6, "/b")];
-    expect((await told(admin, server, ...both)).map((line) => line.slice(0, -4))).toEqual([
+    expect((await told(admin, server, ...both)).map((waitList) => waitList.slice(0, -4))).toEqual([
       "5: zxid 5 err 0",
       "6: zxid 5 err 0",
     ]);
@@ -99,7 +99,7 @@ describe("SASL", () => {
   });
 });
 
-describe("a scheme that people bring", () => {
+describe("a custom authentication provider", () => {
   const team: AuthenticationProvider = {
     scheme: "team",
     identify: (credentials) => (Buffer.from(credentials).toString() === "s3cret" ? "ann" : undefined),
@@ -108,7 +108,7 @@ describe("a scheme that people bring", () => {
   const withProvider = (provider: Partial<AuthenticationProvider>, extra: Partial<ServerOptions> = {}, logger = {}) =>
     rig({ authenticationProviders: [{ ...team, ...provider }], ...extra }, undefined, logger);
 
-  it("decides who a client is, and what it may do where", async () => {
+  it("a provider identifies a client, and decides which ACLs match it", async () => {
     const server = await withProvider({});
     const ann = await server.connect();
     expect(await told(ann, server, ask.auth(-4, "team", "s3cret"))).toEqual(["-4: zxid 0 err 0"]);
@@ -122,7 +122,7 @@ describe("a scheme that people bring", () => {
     expect(eve.closed).toBe("ended");
   });
 
-  it("may take its time: what the client asks next waits for it", async () => {
+  it("a client's later requests wait for an asynchronous provider", async () => {
     let say: (id: string | undefined) => void = () => {};
     const identify = () =>
       new Promise<string | undefined>((resolve) => {
@@ -139,7 +139,7 @@ describe("a scheme that people bring", () => {
     expect(ann.take()).toEqual(["-4: zxid 0 err 0", "1: zxid 1 err 0 +72"]);
   });
 
-  it("that takes too long, throws or rejects refuses the client, and the log does not hold what the client sent", async () => {
+  it("a provider that times out, throws or rejects fails the client, and its credentials are not logged", async () => {
     const said: string[] = [];
     const tell = (fields: object, message: string) => void said.push(JSON.stringify(fields) + message);
     const logger = { debug: tell, info: tell, warn: tell, error: tell };
@@ -160,13 +160,13 @@ describe("a scheme that people bring", () => {
       expect(ann.take()).toEqual(["-4: zxid 0 err -115"]);
       expect(ann.closed).toBe("ended");
     }
-    const told = said.filter((line) => line.includes("provider failed"));
+    const told = said.filter((waitList) => waitList.includes("provider failed"));
     expect(told).toHaveLength(3);
     expect(told.join()).toContain("no such token: (hidden)");
     expect(said.join()).not.toContain("s3cret");
   });
 
-  it("that throws where ACLs are judged permits nothing, and the log says so", async () => {
+  it("a provider that throws in an ACL check permits nothing, and the error is logged", async () => {
     const warn = vi.fn();
     const permits = () => {
       throw new Error("oops");
@@ -183,10 +183,10 @@ describe("a scheme that people bring", () => {
   });
 });
 
-describe("a scheme that clients must use", () => {
+describe("an enforced authentication scheme", () => {
   const authenticationProviders = [{ scheme: "token", identify: () => "ann" }];
 
-  it("must be built in or a provider's, or the server does not start", async () => {
+  it("the server does not start if an enforced scheme is neither built in nor a provider's", async () => {
     await rig({ authenticationProviders, enforceAuthSchemes: ["token", "digest"] });
     await expect(rig({ authenticationProviders, enforceAuthSchemes: ["Token"] })).rejects.toMatchObject({
       code: "SASL_SETUP",

@@ -12,7 +12,7 @@ import type { MemberContext } from "../base/context.ts";
 import { isShortEnough } from "../base/identities.ts";
 import type { Client } from "./client.ts";
 import type { Connections } from "./connections.ts";
-import { reportRefusal } from "./refusing.ts";
+import { reportRefusal } from "./rejections.ts";
 import type { Replies } from "./replies.ts";
 import { beginReply } from "./reply-encoder.ts";
 
@@ -52,7 +52,7 @@ export class Authentication {
   }
 
   /** Like {@link isSatisfied}. If not, the client gets an error, and the connection is closed. */
-  maySpeak(client: Client, xid: number): boolean {
+  enforceSchemes(client: Client, xid: number): boolean {
     if (this.isSatisfied(client)) return true;
     this.replies.answerLater(client, xid, 0, ErrorCode.SESSIONCLOSEDREQUIRESASLAUTH, "zero", true);
     return false;

@@ -7,7 +7,7 @@ import type { ServerOptions } from "../../options.ts";
 
 const VALUE = 100_000;
 const range = (length: number) => Array.from({ length }, (_, n) => n);
-const xids = (client: HandTransport) => client.take().map((line) => Number.parseInt(line, 10));
+const xids = (client: HandTransport) => client.take().map((waitList) => Number.parseInt(waitList, 10));
 
 /** `/v0`, `/v1` and so on have large values. */
 async function start(values: number, options: Partial<ServerOptions> = {}) {
@@ -40,9 +40,9 @@ async function start(values: number, options: Partial<ServerOptions> = {}) {
   return { ...made, writer, slow, readAll, memory, warnings };
 }
 
-describe("a herd", () => {
+describe("many concurrent readers", () => {
   // kills mutation: count-shared-once
-  it("shares one copy of a value, so no reader waits for another", async () => {
+  it("readers of one value share one copy of it, so none waits for another", async () => {
     const { slow, send, readAll } = await start(1, { longReplyBytesMax: 2 * VALUE });
     const herd = await Promise.all(range(50).map(slow));
     for (const client of herd) send(client, ask.get(1, "/v0"));
@@ -51,7 +51,7 @@ describe("a herd", () => {
     expect(herd.map(xids)).toEqual(herd.map(() => [1]));
   });
 
-  it("gets the value and the Stat as they were read, whatever is written while they are sent", async () => {
+  it("readers get the value and the Stat as they were read, whatever is written while they are sent", async () => {
     const { slow, send, writer, readAll } = await start(1);
     const client = await slow();
     send(client, ask.get(1, "/v0"));
@@ -63,7 +63,7 @@ describe("a herd", () => {
     expect({ version: body.int(), cversion: body.int() }).toEqual({ version: 0, cversion: 0 });
   });
 
-  it("shares one encoding of a list, until a child comes or goes", async () => {
+  it("readers of a child list share one encoding, until a child is created or deleted", async () => {
     const { slow, send, writer, runtime, memory, readAll } = await start(0);
     send(writer, ...range(200).map((n) => ask.create(1, `/${String(n).padStart(496, "n")}`)));
     await runtime.settle();
@@ -79,7 +79,7 @@ describe("a herd", () => {
     expect(herd.map(({ body }) => body.readInt32BE(0))).toEqual([201, 202, 201].flatMap((n) => Array(10).fill(n)));
   });
 
-  it("that reads different values waits for memory, while small reads go on", async () => {
+  it("readers of different large values wait for memory, while small reads go on", async () => {
     const { slow, send, writer, readAll, warnings } = await start(30, { longReplyBytesMax: 3 * VALUE });
     const herd = await Promise.all(range(30).map(slow));
     for (const [n, client] of herd.entries()) send(client, ask.get(1, `/v${n}`));
@@ -91,7 +91,7 @@ describe("a herd", () => {
   });
 
   // kills mutation: long-read-awaits-memory
-  it("of long reads waits for memory, although all were admitted while there was some", async () => {
+  it("long reads wait for memory, although all were admitted while there was some", async () => {
     const { slow, send, readAll, warnings } = await start(1, { longReplyBytesMax: 50 * VALUE });
     const read = { type: OpCode.getData, request: { path: "/v0", watch: false } };
     const herd = await Promise.all(range(20).map(slow));
@@ -100,7 +100,7 @@ describe("a herd", () => {
     expect([herd.map(xids), warnings]).toEqual([herd.map(() => [1]), []]);
   });
 
-  it("is served again when its links have sent the replies that they held", async () => {
+  it("waiting readers are served again when their transports have sent the pending replies", async () => {
     const { slow, send, writer, runtime, readAll } = await start(0, { outputBytesPause: 1000 });
     send(writer, ask.create(1, "/small", "a".repeat(2000)));
     await runtime.settle();
@@ -110,7 +110,7 @@ describe("a herd", () => {
     expect(herd.map(xids)).toEqual(herd.map(() => range(5)));
   });
 
-  it("that pipelines small reads is not closed for the memory of their replies", async () => {
+  it("clients that pipeline small reads are not closed for the memory of their replies", async () => {
     const { slow, send, writer, runtime, readAll, warnings } = await start(0, { unreadBytesMax: 1 << 20 });
     send(writer, ask.create(1, "/small", "a".repeat(1000)));
     await runtime.settle();
@@ -132,7 +132,7 @@ describe("a client that reads slowly", () => {
     ["behind a write", [ask.set(0, "/", "x"), ...reads(1, 60)]],
     ["between writes", [ask.set(0, "/", "x"), ...reads(1, 60), ask.set(61, "/", "y")]],
     ["between many writes", range(30).flatMap((n) => [ask.set(2 * n, "/", "x"), ask.get(2 * n + 1, `/v${n}`)])],
-  ])("gets each reply when it can take it: reads %s", async (_, frames) => {
+  ])("a slow reader gets each reply when it can take it: reads %s", async (_, frames) => {
     const { slow, send, readAll } = await start(30, { outputBytesPause: 3 * VALUE, outputBytesMax: 3 * VALUE });
     const client = await slow();
     send(client, ...frames);
@@ -140,7 +140,7 @@ describe("a client that reads slowly", () => {
     expect([xids(client), client.closed]).toEqual([range(frames.length), ""]);
   });
 
-  it("keeps its connection while others need the memory, and one that reads nothing is closed", async () => {
+  it("a slow reader keeps its connection while others need the memory, and one that reads nothing is closed", async () => {
     const { slow, send, runtime, member, warnings } = await start(2, { longReplyBytesMax: VALUE / 2 });
     const [steady, stalled, waiting] = [await slow(), await slow(), await slow()];
     send(stalled, ask.get(1, "/v0"));
@@ -163,7 +163,7 @@ describe("a client that reads slowly", () => {
     expect(warnings).toMatchObject([{ code: "SLOW_CLIENT_CLOSED", setting: "longReplyBytesMax" }]);
   });
 
-  it("that reads nothing keeps its connection while nobody needs the memory", async () => {
+  it("a client that reads nothing keeps its connection while nobody needs the memory", async () => {
     const { slow, send, runtime } = await start(1);
     const client = await slow();
     send(client, ask.get(1, "/v0"));
@@ -174,7 +174,7 @@ describe("a client that reads slowly", () => {
     expect(client.closed).toBe("");
   });
 
-  it("and has died is not kept alive by its own backlog", async () => {
+  it("a dead client is not kept alive by its own backlog of replies", async () => {
     const { slow, send, runtime, member } = await start(1);
     const client = await slow();
     send(client, ...range(100).map((xid) => ask.get(xid, "/v0")));
@@ -201,7 +201,7 @@ describe("while clients that do not read keep the memory tight", () => {
     return { ...made, client, isAlive: () => member.sessions.all.has(client.sessionId) };
   }
 
-  it("shorter replies are served, also behind a write", async () => {
+  it("while reply memory is tight, shorter replies are served, also behind a write", async () => {
     const { client, send, runtime, memory } = await jammed();
     send(client, ask.get(0, "/shorter"), ask.set(1, "/", "x"), ask.get(2, "/shorter"), ask.get(3, "/shorter"));
     await runtime.settle();
@@ -209,7 +209,7 @@ describe("while clients that do not read keep the memory tight", () => {
     expect(memory.sharedBytes).toBeLessThan(10 * VALUE);
   });
 
-  it("a waiting client that has closed its side expires", async () => {
+  it("while reply memory is tight, a waiting client that has closed its side expires", async () => {
     const { client, send, runtime, isAlive } = await jammed();
     send(client, ask.get(1, "/v13"));
     await runtime.advance(9000);
@@ -220,7 +220,7 @@ describe("while clients that do not read keep the memory tight", () => {
   });
 });
 
-it("clients that read behind their writes do not take all memory from those that only read", async () => {
+it("while reply memory is tight, clients that read behind their writes do not take all memory from those that only read", async () => {
   const { slow, send, runtime, member } = await start(9, { longReplyBytesMax: VALUE });
   const busy = await Promise.all(range(8).map(slow));
   const reader = await slow();
@@ -280,7 +280,7 @@ describe("watchers that do not read", () => {
   const path = (n: number) => `/${String(n).padStart(1000, "n")}`;
   const watch = (top: string) => request(1, OpCode.addWatch, { path: top, mode: 1 });
 
-  it("share one copy of each event, and get all of them in order", async () => {
+  it("watchers that do not read share one copy of each event, and get all of them in order", async () => {
     const { slow, send, writer, runtime, memory, readAll, warnings } = await start(0, { unreadBytesMax: 1 << 20 });
     const watchers = await Promise.all(range(40).map(slow));
     for (const client of watchers) send(client, watch("/"));
@@ -293,7 +293,7 @@ describe("watchers that do not read", () => {
     expect([memory.eventBytes, warnings]).toEqual([0, []]);
   });
 
-  it("leave the memory for large replies to others, even if they share nothing", async () => {
+  it("watchers that do not read leave the memory for large replies to others, even if they share no events", async () => {
     const { slow, send, writer, runtime, memory } = await start(1, { unreadBytesMax: 1 << 20 });
     for (const n of range(4)) {
       send(await slow(), watch(path(n)));

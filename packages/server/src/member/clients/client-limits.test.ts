@@ -9,8 +9,8 @@ import type { ServerOptions } from "../../options.ts";
 import { setLimits } from "../../report/set-limits.ts";
 
 const times = <T>(length: number, make: (n: number) => T) => Array.from({ length }, (_, n) => make(n + 1));
-const codes = (client: HandTransport) => client.take().map((line) => Number(/err (\S+)/.exec(line)?.[1]));
-const xids = (client: HandTransport) => client.take().map((line) => Number.parseInt(line, 10));
+const codes = (client: HandTransport) => client.take().map((waitList) => Number(/err (\S+)/.exec(waitList)?.[1]));
+const xids = (client: HandTransport) => client.take().map((waitList) => Number.parseInt(waitList, 10));
 const ephemeral = (xid: number) => ask.create(xid, "/e", "", CreateFlag.EPHEMERAL_SEQUENTIAL);
 const LOGIN = ask.auth(-4, "digest", "ann:secret");
 
@@ -37,8 +37,8 @@ async function start(limits: LimitsDocument, options: Partial<ServerOptions> = {
   return { ...made, set, open, warnings, logger };
 }
 
-describe("a rate", () => {
-  it("delays the requests of its clients, in order, and neither their pings nor other clients", async () => {
+describe("a rate limit", () => {
+  it("a rate limit delays the requests of its clients, in order, and neither their pings nor other clients", async () => {
     const { open, send, runtime, warnings } = await start({ "address:10.0.0.0/24": { requestsPerSecond: 10 } });
     const [noisy, quiet] = [await open(), await open("10.0.1.1")];
     send(noisy, ...times(30, (n) => ask.get(n, "/")), ask.ping());
@@ -51,7 +51,7 @@ describe("a rate", () => {
     ]);
   });
 
-  it("is shared evenly among the connections of an identity, and a reconnect gains nothing", async () => {
+  it("a rate limit is shared evenly among the connections of an identity, and a reconnect gains nothing", async () => {
     const { open, send, runtime, member } = await start({ "identity:*": { requestsPerSecond: 20 } });
     const first = await open("10.0.0.1", LOGIN, ...times(20, (n) => ask.get(n, "/")));
     member.connections.closed(first.client);
@@ -62,7 +62,7 @@ describe("a rate", () => {
     expect([one, other, bob].map((client) => client.take().length)).toEqual([10, 10, 20]);
   });
 
-  it("of bytes counts the replies", async () => {
+  it("a limit on bytes per second counts the replies", async () => {
     const { open, send, runtime } = await start({ "address:10.0.0.1": { bytesPerSecond: "100k" } });
     await open("10.0.0.2", ask.create(1, "/big", "x".repeat(52_000)));
     const reader = await open();
@@ -72,7 +72,7 @@ describe("a rate", () => {
     expect(reader.take().length).toBe(4);
   });
 
-  it("that is used up marks all its connections as paced, so that their large requests delay no other", async () => {
+  it("an exhausted rate limit marks all its connections as paced, so that their large requests delay no other", async () => {
     const { open, send, runtime } = await start({ "address:10.0.0.1": { requestsPerSecond: 10 } });
     const clients = [await open(), await open(), await open("10.0.0.2")];
     send(clients[0] as HandTransport, ...times(15, (n) => ask.get(n, "/")));
@@ -81,7 +81,7 @@ describe("a rate", () => {
     expect(clients.map(({ client }) => client.isPaced)).toEqual([false, false, false]);
   });
 
-  it("stops reading a client with a long backlog, and lets all go when it is removed", async () => {
+  it("a rate limit pauses a client with a long backlog, and releases all clients when it is removed", async () => {
     const { open, send, runtime, set, member } = await start({ "address:*": { requestsPerSecond: 1 } });
     const client = await open();
     expect(send(client, ...times(5000, (n) => ask.exists(n, "/")))).toBe(false);
@@ -94,7 +94,7 @@ describe("a rate", () => {
   });
 
   // kills mutation: backlog-closes
-  it("closes a connection whose request has waited for its session timeout", async () => {
+  it("a rate limit closes a connection whose request has waited for its session timeout", async () => {
     const { open, send, runtime } = await start({ "address:*": { requestsPerSecond: 1 } });
     const client = await open();
     send(client, ...times(30, (n) => ask.exists(n, "/")));
@@ -105,7 +105,7 @@ describe("a rate", () => {
     expect(client.closed).toBe("destroyed");
   });
 
-  it("does not keep the session of a dead client alive with its backlog", async () => {
+  it("a rate limit does not keep the session of a dead client alive with its backlog", async () => {
     const { open, send, runtime, member } = await start({ "address:*": { requestsPerSecond: 1 } });
     const client = await open();
     send(client, ephemeral(1), ...times(5000, (n) => ask.exists(n + 1, "/")));
@@ -116,7 +116,7 @@ describe("a rate", () => {
   });
 
   // kills mutation: behind-inbox
-  it("handles nothing behind credentials that wait and then fail", async () => {
+  it("under a rate limit, no request is dispatched behind credentials that wait and then fail", async () => {
     const provider = { scheme: "slow", identify: () => new Promise<undefined>(() => {}) };
     const { open, send, runtime, member } = await start(
       { "address:*": { requestsPerSecond: 1 } },
@@ -132,7 +132,7 @@ describe("a rate", () => {
 });
 
 describe("the watches of a chroot", () => {
-  it("are limited over all its connections, and not for a client that also works elsewhere", async () => {
+  it("a chroot's watch limit covers all its connections, but no client that also works outside it", async () => {
     const { open, send, runtime } = await start({ "chroot:/app": { watches: 3 } });
     const [one, other, roamer] = [await open(), await open(), await open("10.0.0.1", ask.get(1, "/apple"))];
     const watch = (client: HandTransport, count: number) => {
@@ -149,7 +149,7 @@ describe("the watches of a chroot", () => {
     expect(watch(other, 4)).toEqual([-101, -101, -101, -7]);
   });
 
-  it("are restored beyond the limit, and count", async () => {
+  it("restored watches may exceed a chroot's limit, and count towards it", async () => {
     const { open, send } = await start({ "chroot:/app": { watches: 1 } });
     const client = await open();
     const lists = { relativeZxid: 0n as Zxid, dataWatches: [], existWatches: ["/app/a", "/app/b"], childWatches: [] };
@@ -158,7 +158,7 @@ describe("the watches of a chroot", () => {
   });
 });
 
-it("ephemerals are limited, also those on their way and those in a multi", async () => {
+it("the limit on ephemerals counts those in flight and those in a multi", async () => {
   const { open, send, runtime } = await start({ "address:10.0.0.1": { ephemerals: 3 } });
   const client = await open();
   const one = {
@@ -182,7 +182,7 @@ it("ephemerals are limited, also those on their way and those in a multi", async
 });
 
 describe("a refused ephemeral", () => {
-  it("keeps the session alive, since a client that sends requests sends no pings", async () => {
+  it("a rejected ephemeral keeps the session alive, since a client that sends requests sends no pings", async () => {
     const { open, send, runtime, member } = await start({ "address:*": { ephemerals: 1 } });
     const client = await open("10.0.0.1", ephemeral(1));
     for (let xid = 2; xid <= 30; xid++) {
@@ -192,12 +192,12 @@ describe("a refused ephemeral", () => {
     expect([client.closed, member.base.tree.ephemeralCount]).toEqual(["", 1]);
   });
 
-  it("is answered behind the requests that the request throttle holds, and those count", async () => {
+  it("a rejected ephemeral is answered behind the requests that the request throttle holds, and those count", async () => {
     const { open, send, runtime } = await start({ "address:*": { ephemerals: 2 } }, { throttledRequestsMax: 1 });
     const client = await open();
     send(client, ask.create(1, "/a"), ...times(4, (n) => ephemeral(n + 1)));
     await runtime.advance(1000);
-    expect(client.take().map((line) => /^(\d+).*err (\S+)/.exec(line)?.slice(1).map(Number))).toEqual([
+    expect(client.take().map((waitList) => /^(\d+).*err (\S+)/.exec(waitList)?.slice(1).map(Number))).toEqual([
       [1, 0],
       [2, 0],
       [3, 0],
@@ -208,7 +208,7 @@ describe("a refused ephemeral", () => {
 });
 
 describe("a connection above the limit", () => {
-  it("of an address gets no session, but a session may replace its own connection", async () => {
+  it("a connection above its address's limit gets no session, but a session may replace its own connection", async () => {
     const { open, connect, set, member } = await start({});
     const [first, second] = [await open(), await open()];
     await set("address:*", { connections: 1 });
@@ -218,7 +218,7 @@ describe("a connection above the limit", () => {
     expect(member.base.tree.sessions.size).toBe(3);
   });
 
-  it("of an identity is closed when it authenticates, unless it is super", async () => {
+  it("a connection above its identity's limit is closed when it authenticates, unless it is super", async () => {
     const { open } = await start({ "identity:digest:ann": { connections: 1 } });
     const all = [
       await open("10.0.0.1", LOGIN),
@@ -229,7 +229,7 @@ describe("a connection above the limit", () => {
   });
 });
 
-it.each([1, 2, 3])("under random load, replies keep their order and no limit is passed (seed %i)", async (seed) => {
+it.each([1, 2, 3])("under random load, replies keep their order and no limit is exceeded (seed %i)", async (seed) => {
   const chance = Chance.stream(seed, "limits");
   const limits = { requestsPerSecond: 100, watches: 20, ephemerals: 10 };
   const { open, send, runtime, member } = await start({ "address:*": limits });
@@ -252,7 +252,7 @@ it.each([1, 2, 3])("under random load, replies keep their order and no limit is 
 });
 
 describe("run-time limits", () => {
-  it("change the log level and the server's limits, until they are removed", async () => {
+  it("run-time limits change the log level and the server's limits, until they are removed", async () => {
     const { set, open, send, logger, member } = await start({
       server: { logLevel: "debug", watchBytesMax: "1m", maxCnxns: 7 },
     });
@@ -266,7 +266,7 @@ describe("run-time limits", () => {
     expect(watch()).toEqual([-101, "warn", 0]);
   });
 
-  it("cannot be created, changed or deleted by a client other than super", async () => {
+  it("run-time limits cannot be created, changed or deleted by a client other than super", async () => {
     const { open, send, runtime, set } = await start({});
     const client = await open("10.0.0.1", LOGIN);
     send(client, ask.create(1, LIMITS_PATH, "{}"));
@@ -276,7 +276,7 @@ describe("run-time limits", () => {
     expect(codes(client)).toEqual([-102, -102, -102]);
   });
 
-  it("survive a write with a syntax error, on all servers and across a restart", async () => {
+  it("run-time limits survive a write with a syntax error, on all servers and across a restart", async () => {
     const cluster = await Cluster.start({ options: { superDigest: digestId("super:test") } });
     const [follower = 0, other = 0] = cluster.followers;
     const operator = await cluster.open(follower);
@@ -298,7 +298,7 @@ describe("run-time limits", () => {
     expect(inForce()).toEqual([{}, {}, {}]);
   });
 
-  it("survive malformed data from a leader of an earlier release, and the next change repairs the znode", async () => {
+  it("run-time limits survive malformed data from a leader of an earlier release, and the next change repairs the znode", async () => {
     const { member, runtime, set, warnings } = await start({ "address:*": { watches: 3 } });
     const change = { type: "setData", path: LIMITS_PATH, data: Buffer.from("{"), version: 1 } as const;
     member.base.turn.run(() => member.role.leading?.proposer.proposeOwn(change, 0));
@@ -309,13 +309,13 @@ describe("run-time limits", () => {
     expect(member.liveLimits.limits).toEqual({ "address:*": { watches: 3 }, server: { maxCnxns: 9 } });
   });
 
-  it("do not lock the operator out", async () => {
+  it("run-time limits do not lock the operator out", async () => {
     const { set, member } = await start({ "address:*": { connections: 0 } }, { enforceAuthSchemes: ["sasl"] });
     await set("address:*", null);
     expect([member.liveLimits.limits, member.base.tree.sessions.size]).toEqual([{}, 0]);
   });
 
-  it("hold on all servers, also after a restart, and changes at once are all kept", async () => {
+  it("run-time limits hold on all servers, also after a restart, and concurrent changes are all kept", async () => {
     const cluster = await Cluster.start();
     const [follower = 0, other = 0] = cluster.followers;
     let done = 0;

@@ -7,28 +7,28 @@ import { ErrorCode, JuteReader, KeeperOpCode, OpCode } from "@rookery/protocol/c
 import type { Identity } from "@rookery/tree";
 import type { LimitsDocument } from "../../limits-document.ts";
 import type { MemberContext } from "../base/context.ts";
-import type { Allowance, Holding } from "./allowance.ts";
+import type { Allowance, Resource } from "./allowance.ts";
 import type { Client, Metered } from "./client.ts";
 import type { Connections } from "./connections.ts";
 import { chrootsAfter, firstPathOf, Groups } from "./groups.ts";
 import type { Request } from "./inbox.ts";
 import { ephemeralsIn } from "./local-sessions.ts";
-import { reportRefusal } from "./refusing.ts";
+import { reportRefusal } from "./rejections.ts";
 import type { Replies } from "./replies.ts";
 
 /** Where a connect request has the id of its session. */
 const SESSION_ID_AT = 16;
 
 /** One connection under limits. */
-class Share implements Metered {
-  allowances: readonly Allowance<Share>[] = [];
+class ClientMeter implements Metered {
+  allowances: readonly Allowance<ClientMeter>[] = [];
   /** The identities from which the allowances were chosen. */
   identities: readonly Identity[] | undefined;
   chroots: readonly string[] | undefined;
   /** Whether its session's ephemerals are in the allowances' sums. */
   hasSession = false;
   /** The connection predates the limits, so their connection limit does not close it. */
-  isEarlier = false;
+  predatesLimits = false;
   /** Why the connection must be closed, if it must. */
   refusal: string | undefined;
   /** The client's `Outbox.totalBytes` that its allowances were charged for. */
@@ -44,7 +44,7 @@ class Share implements Metered {
     this.chargedBytes = client.outbox.totalBytes;
   }
 
-  count(what: Holding): number {
+  count(what: Resource): number {
     const { client } = this;
     if (what === "watches") return this.base.tree.watches.countOf(client);
     let count = client.treeSession?.ephemerals.size ?? 0;
@@ -76,14 +76,14 @@ class Share implements Metered {
     return this.take("watches", count, isRestored);
   }
 
-  take(what: Holding, count: number, isForced = false): boolean {
+  take(what: Resource, count: number, isForced = false): boolean {
     const full = isForced ? undefined : this.allowances.find((allowance) => !allowance.hasCapacity(what, count));
     if (full !== undefined) this.report(full, what);
     else for (const allowance of this.allowances) allowance.note(what, count);
     return full === undefined;
   }
 
-  report({ target, limits }: Allowance<Share>, name: keyof typeof limits): void {
+  report({ target, limits }: Allowance<ClientMeter>, name: keyof typeof limits): void {
     reportRefusal(this.base, this.client, name, { target, limit: limits[name] });
   }
 }
@@ -91,8 +91,8 @@ class Share implements Metered {
 export class ClientLimits {
   /** Whether there are limits per client. */
   isOn = false;
-  private groups = new Groups<Share>({});
-  private readonly shares = new Map<Client, Share>();
+  private groups = new Groups<ClientMeter>({});
+  private readonly meters = new Map<Client, ClientMeter>();
   private readonly input = new JuteReader();
 
   constructor(
@@ -108,10 +108,10 @@ export class ClientLimits {
     if (!this.isOn) return;
     for (const client of this.connections.clients) {
       if (client.state === "new") continue;
-      const share = this.shareOf(client);
-      share.isEarlier = true;
-      share.chroots = undefined;
-      this.regroup(share);
+      const meter = this.meterOf(client);
+      meter.predatesLimits = true;
+      meter.chroots = undefined;
+      this.regroup(meter);
     }
   }
 
@@ -121,83 +121,83 @@ export class ClientLimits {
     this.groups.sweep(this.base.turn.nowMs);
     if (!this.groups.isEmpty) return;
     this.isOn = false;
-    for (const client of this.shares.keys()) client.meter = undefined;
-    this.shares.clear();
+    for (const client of this.meters.keys()) client.meter = undefined;
+    this.meters.clear();
   }
 
   /** Charges a request that is about to be dispatched. */
   charge(client: Client, { opcode, length }: Request): void {
-    if (client.state !== "open" || isFree(opcode)) return;
-    for (const allowance of this.shareOf(client).allowances) allowance.charge(1, 4 + length);
+    if (client.state !== "open" || isUnmetered(opcode)) return;
+    for (const allowance of this.meterOf(client).allowances) allowance.charge(1, 4 + length);
   }
 
   /** A request was dispatched. The next one must find the debt of its reply, and it may have changed the identities. */
   dispatched(client: Client): void {
-    const share = this.shares.get(client);
-    if (share === undefined) return;
-    share.sent();
-    if (share.identities !== client.identities) this.regroup(share);
-    if (share.refusal !== undefined) this.connections.drop(client, share.refusal);
+    const meter = this.meters.get(client);
+    if (meter === undefined) return;
+    meter.sent();
+    if (meter.identities !== client.identities) this.regroup(meter);
+    if (meter.refusal !== undefined) this.connections.drop(client, meter.refusal);
   }
 
-  private shareOf(client: Client): Share {
-    const known = this.shares.get(client);
+  private meterOf(client: Client): ClientMeter {
+    const known = this.meters.get(client);
     if (known !== undefined) return known;
-    const share: Share = new Share(client, this.base, () => {
-      for (const allowance of share.allowances) allowance.members.delete(share);
-      this.shares.delete(client);
+    const meter: ClientMeter = new ClientMeter(client, this.base, () => {
+      for (const allowance of meter.allowances) allowance.members.delete(meter);
+      this.meters.delete(client);
     });
-    this.shares.set(client, share);
-    client.meter = share;
-    return share;
+    this.meters.set(client, meter);
+    client.meter = meter;
+    return meter;
   }
 
   // ── Applicable limits ──────────────────────────────────────────────────────────────────────────────────────
 
   /** Updates the client's allowances from its identities and the path of its next request. */
-  classify(client: Client, { frame }: Request): Share {
-    const share = this.shareOf(client);
-    if (share.refusal !== undefined) return share;
+  classify(client: Client, { frame }: Request): ClientMeter {
+    const meter = this.meterOf(client);
+    if (meter.refusal !== undefined) return meter;
     if (client.state === "new") {
-      this.regroup(share, frame.length >= SESSION_ID_AT + 8 ? frame.readBigInt64BE(SESSION_ID_AT) : 0n);
-      return share;
+      this.regroup(meter, frame.length >= SESSION_ID_AT + 8 ? frame.readBigInt64BE(SESSION_ID_AT) : 0n);
+      return meter;
     }
-    if (!share.hasSession) {
-      share.hasSession = true;
-      for (const allowance of share.allowances) allowance.note("ephemerals", share.count("ephemerals"));
+    if (!meter.hasSession) {
+      meter.hasSession = true;
+      for (const allowance of meter.allowances) allowance.note("ephemerals", meter.count("ephemerals"));
     }
-    const { chroots } = share;
+    const { chroots } = meter;
     const path = this.groups.chroots.length === 0 || chroots?.length === 0 ? undefined : firstPathOf(frame);
-    if (path !== undefined) share.chroots = chrootsAfter(this.groups.chroots, chroots, path);
-    if (share.chroots !== chroots || share.identities !== client.identities) this.regroup(share);
-    return share;
+    if (path !== undefined) meter.chroots = chrootsAfter(this.groups.chroots, chroots, path);
+    if (meter.chroots !== chroots || meter.identities !== client.identities) this.regroup(meter);
+    return meter;
   }
 
   /**
    * @param id - The client's session. An earlier connection of the same session is about to end, and does not count.
    */
-  private regroup(share: Share, id = share.client.session?.id): void {
-    const { client } = share;
-    const before = share.allowances;
-    share.identities = client.identities;
-    share.allowances = this.groups.of(
+  private regroup(meter: ClientMeter, id = meter.client.session?.id): void {
+    const { client } = meter;
+    const before = meter.allowances;
+    meter.identities = client.identities;
+    meter.allowances = this.groups.of(
       client.transport.address,
       client.identities,
-      share.chroots ?? [],
+      meter.chroots ?? [],
       this.base.turn.nowMs,
     );
-    for (const allowance of before) if (!share.allowances.includes(allowance)) allowance.members.delete(share);
-    for (const allowance of share.allowances) {
-      if (allowance.members.has(share)) continue;
+    for (const allowance of before) if (!meter.allowances.includes(allowance)) allowance.members.delete(meter);
+    for (const allowance of meter.allowances) {
+      if (allowance.members.has(meter)) continue;
       const { members, limits } = allowance;
-      const most = share.isEarlier ? undefined : limits.connections;
+      const most = meter.predatesLimits ? undefined : limits.connections;
       if (most !== undefined && members.size >= most && ![...members].some((one) => one.client.session?.id === id)) {
         this.base.stats.metrics.connection_rejected++;
-        share.report(allowance, "connections");
-        share.refusal = `${allowance.target} has too many connections`;
+        meter.report(allowance, "connections");
+        meter.refusal = `${allowance.target} has too many connections`;
         return;
       }
-      allowance.add(share);
+      allowance.add(meter);
     }
   }
 
@@ -206,25 +206,25 @@ export class ClientLimits {
    * proposed or forwarded: only then are all earlier requests of the client answered or in `Client.waiting`.
    */
   admitsEphemerals(client: Client, buffer: Buffer, start: number, end: number): boolean {
-    const share = this.shares.get(client);
-    if (share === undefined || share.allowances.every(({ limits }) => limits.ephemerals === undefined)) return true;
+    const meter = this.meters.get(client);
+    if (meter === undefined || meter.allowances.every(({ limits }) => limits.ephemerals === undefined)) return true;
     const [xid, opcode] = [buffer.readInt32BE(start), buffer.readInt32BE(start + 4)];
     // Only Keeper's decoder knows all that ClickHouse puts into a multi.
     const meant = opcode === OpCode.multi && client.dialect.isKeeper ? KeeperOpCode.multi : opcode;
     const count = ephemeralsIn(meant, this.input.reset(buffer, start + 8, end));
     if (count === 0) return true;
-    if (!share.take("ephemerals", count)) {
+    if (!meter.take("ephemerals", count)) {
       this.base.stats.metrics.throttled_ops++;
       this.replies.answerLater(client, xid, opcode, ErrorCode.SYSTEMERROR, "applied", false);
       return false;
     }
-    if (share.creating.size > 2 * this.base.bounds.waitingMax) share.count("ephemerals");
-    share.creating.set(xid, Math.max(count, share.creating.get(xid) ?? 0));
+    if (meter.creating.size > 2 * this.base.bounds.waitingMax) meter.count("ephemerals");
+    meter.creating.set(xid, Math.max(count, meter.creating.get(xid) ?? 0));
     return true;
   }
 }
 
 /** Requests that a client library sends by itself to maintain its session are not charged. */
-export function isFree(opcode: number): boolean {
+export function isUnmetered(opcode: number): boolean {
   return opcode === OpCode.ping || opcode === OpCode.closeSession || opcode === OpCode.auth || opcode === OpCode.sasl;
 }

@@ -68,7 +68,7 @@ export function proposalOf(
 /**
  * A request that waits behind writes of its session. It is a read with its frame, or an answer that is already known.
  */
-export interface Held {
+export interface HeldRequest {
   readonly isWrite: false;
   readonly xid: number;
   readonly opcode: number;
@@ -114,13 +114,13 @@ export class Client implements KeeperReader {
   session: ServerSession | undefined = undefined;
   /** The session's entries up to this index are those of earlier connections. */
   grantIndex = 0;
-  /** Whether the connection can outlive its leader, and how far it has. */
+  /** Whether the connection can outlive its leader, and which step of a failover it has reached. */
   continuity: Continuity = "unlogged";
   state: ClientState = "new";
   // `Readonly` lets other files read the fields of these parts, and change them only through their methods.
   readonly dialect: Readonly<Dialect> = new Dialect();
   readonly inbox: Readonly<Inbox>;
-  readonly waiting: Readonly<ReplyQueue<Proposal | Held>> = new ReplyQueue();
+  readonly waiting: Readonly<ReplyQueue<Proposal | HeldRequest>> = new ReplyQueue();
   readonly outbox: Readonly<Outbox>;
   readonly out: JuteWriter;
   readonly vitals: Readonly<Vitals> = new Vitals();
@@ -194,7 +194,7 @@ export class Client implements KeeperReader {
     out.int(16);
     out.int(xid);
     out.longParts(zxidHigh, zxidLow);
-    out.int(this.dialect.known(code));
+    out.int(this.dialect.translateCode(code));
     this.totals.responded(20);
     this.wrote();
   }

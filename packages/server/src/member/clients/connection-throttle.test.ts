@@ -3,7 +3,7 @@ import { DEFAULT_OPTIONS } from "../../options.ts";
 import { ConnectionThrottle } from "./connection-throttle.ts";
 
 describe("the connection throttle", () => {
-  it("gives out its tokens, and then as many as come back", () => {
+  it("the connection throttle admits one session per token, and then as many as are refilled", () => {
     const options = { ...DEFAULT_OPTIONS, connectionTokens: 2, connectionTokenFillMs: 100 };
     const throttle = new ConnectionThrottle(options, 0, () => 0.5);
     const admitted = [0, 0, 0, 50, 150, 150, 1000, 1000, 1000].map((nowMs) => throttle.admits("global", nowMs));
@@ -11,7 +11,7 @@ describe("the connection throttle", () => {
     expect(throttle.deficit).toBe(2);
   });
 
-  it("takes more for a session of everybody's than for a local one, if weights count", () => {
+  it("with weights, a global session takes more tokens than a local one", () => {
     const options = { ...DEFAULT_OPTIONS, connectionTokens: 1, connectionWeights: true };
     const admitted = (opening: "global" | "local" | "renew") => {
       const throttle = new ConnectionThrottle(options, 0, () => 0.5);
@@ -22,7 +22,7 @@ describe("the connection throttle", () => {
     expect([admitted("global"), admitted("renew"), admitted("local")]).toEqual([1, 1, 3]);
   });
 
-  it("turns a growing share away by chance while it is empty, and a shrinking one when it is full again", () => {
+  it("the share of random drops grows while the token bucket is empty, and shrinks when it is full again", () => {
     const changes = { connectionFreezeMs: 10, connectionDropIncrease: 0.4, connectionDropDecrease: 0.3 };
     const options = { ...DEFAULT_OPTIONS, ...changes, connectionTokens: 1, connectionTokenFillMs: 1000 };
     const throttle = new ConnectionThrottle(options, 0, () => 0.4);

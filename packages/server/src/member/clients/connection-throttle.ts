@@ -22,17 +22,17 @@ export type ConnectionThrottleOptions = Pick<
 >;
 
 /** The kind of session that a client asks for. */
-export type Opening = "global" | "local" | "renew";
+export type SessionKind = "global" | "local" | "renew";
 
 export class ConnectionThrottle {
   private readonly options: ConnectionThrottleOptions;
   private readonly random: () => number;
-  private readonly weights: Readonly<Record<Opening, number>>;
+  private readonly weights: Readonly<Record<SessionKind, number>>;
   private readonly tokensMax: number;
   private readonly fillCount: number;
   private tokens: number;
   private filledMs: number;
-  private lookedMs: number;
+  private adjustedMs: number;
   /** The share of clients that is turned away at random. */
   dropped = 0;
 
@@ -48,7 +48,7 @@ export class ConnectionThrottle {
     this.fillCount = options.connectionTokenFillCount * this.weights.global;
     this.tokens = this.tokensMax;
     this.filledMs = nowMs;
-    this.lookedMs = nowMs;
+    this.adjustedMs = nowMs;
   }
 
   /** How many tokens are missing. */
@@ -57,7 +57,7 @@ export class ConnectionThrottle {
   }
 
   /** Whether a client may open its session now. If so, its tokens have been taken. */
-  admits(opening: Opening, nowMs: number): boolean {
+  admits(kind: SessionKind, nowMs: number): boolean {
     const { connectionTokenFillMs, connectionFreezeMs } = this.options;
     const sinceMs = nowMs - this.filledMs;
     if (sinceMs > connectionTokenFillMs) {
@@ -67,20 +67,20 @@ export class ConnectionThrottle {
       );
       this.filledMs = nowMs;
     }
-    if (connectionFreezeMs !== -1 && !this.isLucky(nowMs, connectionFreezeMs)) return false;
-    const need = this.weights[opening];
+    if (connectionFreezeMs !== -1 && !this.passesRandomDrop(nowMs, connectionFreezeMs)) return false;
+    const need = this.weights[kind];
     if (this.tokens < need) return false;
     this.tokens -= need;
     return true;
   }
 
-  private isLucky(nowMs: number, freezeMs: number): boolean {
-    if (nowMs - this.lookedMs > freezeMs) {
+  private passesRandomDrop(nowMs: number, freezeMs: number): boolean {
+    if (nowMs - this.adjustedMs > freezeMs) {
       const { connectionDropIncrease, connectionDropDecrease, connectionDecreaseRatio } = this.options;
       if (this.tokens === 0) this.dropped = Math.min(1, this.dropped + connectionDropIncrease);
       else if (this.deficit <= Math.round(this.tokensMax * connectionDecreaseRatio))
         this.dropped = Math.max(0, this.dropped - connectionDropDecrease);
-      this.lookedMs = nowMs;
+      this.adjustedMs = nowMs;
     }
     return this.random() >= this.dropped;
   }

@@ -7,21 +7,21 @@ import { Fifo } from "@rookery/protocol/internal";
 import type { Transport } from "../../ports.ts";
 import type { MemberContext } from "../base/context.ts";
 import { BUDGET } from "../base/turn.ts";
-import { Client, type Held, type ServerSession, type Sessions } from "./client.ts";
+import { Client, type HeldRequest, type ServerSession, type Sessions } from "./client.ts";
 import { Inbox } from "./inbox.ts";
 import { Liveness } from "./liveness.ts";
 import { LARGE_REPLY_BYTES, Outbox } from "./outbox.ts";
-import { reportRefusal, whoIs } from "./refusing.ts";
+import { logFieldsOf, reportRefusal } from "./rejections.ts";
 import { ReplyMemory } from "./reply-memory.ts";
 import { Wakeups } from "./wakeups.ts";
 
 /** How many watches are removed in one time slice, in units of `bounds.step`. Further ones are removed as long work. */
-const FORGOTTEN_AT_ONCE_STEPS = 10;
+const WATCH_REMOVAL_STEPS_MAX = 10;
 /**
  * How many connections are closed per event-loop iteration. Each takes Node and the system some 30 µs, most of it after
  * the call.
  */
-const CLOSED_AT_ONCE = 200;
+const CLOSES_PER_ITERATION = 200;
 /** After how many clients the clock is read while replies are sent. Each write takes the system some 15 µs. */
 const FLUSHES_PER_CLOCK_READ = 128;
 /** More output than this is sent at once, so that the time which that takes counts for the turn. */
@@ -37,7 +37,7 @@ export class Connections {
   readonly memory: ReplyMemory;
   readonly liveness: Liveness;
   /** Global sessions whose connection has ended since this member last reported its sessions to the leader. */
-  readonly left: ServerSession[] = [];
+  readonly disconnected: ServerSession[] = [];
   /** Bytes of all requests in inboxes, and of all that wait behind their client's writes. */
   inboxBytes = 0;
   heldBytes = 0;
@@ -100,7 +100,7 @@ export class Connections {
     const { session } = client;
     if (session?.client !== client) return;
     this.sessions.detach(session);
-    if (!session.isLocal) this.left.push(session);
+    if (!session.isLocal) this.disconnected.push(session);
   }
 
   private forgetWatches(client: Client): void {
@@ -108,12 +108,12 @@ export class Connections {
     const count = tree.watches.countOf(client);
     if (count === 0) return;
     this.forgotten += count;
-    if (this.forgotten <= FORGOTTEN_AT_ONCE_STEPS * bounds.step) tree.watches.forget(client);
+    if (this.forgotten <= WATCH_REMOVAL_STEPS_MAX * bounds.step) tree.watches.forget(client);
     else longWork.start("keep", tree.watches.forgetting(client), () => {});
   }
 
   drop(client: Client, reason: string): void {
-    this.leave(client, reason);
+    this.recordDrop(client, reason);
     client.transport.destroy();
   }
 
@@ -127,9 +127,9 @@ export class Connections {
 
   dropSome(some: Iterable<Client>, reason: string): void {
     const clients = [...some];
-    for (const client of clients) this.leave(client, reason);
-    for (const { transport } of clients.slice(0, CLOSED_AT_ONCE)) transport.destroy();
-    for (const { transport } of clients.slice(CLOSED_AT_ONCE)) this.closeSoon(() => transport.destroy());
+    for (const client of clients) this.recordDrop(client, reason);
+    for (const { transport } of clients.slice(0, CLOSES_PER_ITERATION)) transport.destroy();
+    for (const { transport } of clients.slice(CLOSES_PER_ITERATION)) this.closeSoon(() => transport.destroy());
   }
 
   /** Thousands of connections may end at once. So each event-loop iteration closes only some of them. */
@@ -139,11 +139,11 @@ export class Connections {
   }
 
   private readonly closeSome = () => {
-    for (let left = CLOSED_AT_ONCE; left > 0; left--) this.closings.shift()?.();
+    for (let left = CLOSES_PER_ITERATION; left > 0; left--) this.closings.shift()?.();
     if (this.closings.length > 0) this.base.runtime.defer(this.closeSome);
   };
 
-  private leave(client: Client, reason: string): void {
+  private recordDrop(client: Client, reason: string): void {
     this.base.stats.metrics.connection_drop_count++;
     this.base.logger.debug(
       { address: client.transport.address, session: client.session?.id.toString(16), reason },
@@ -273,7 +273,7 @@ export class Connections {
   }
 
   /** Reserves memory for the reply to a held read, or gives it back. */
-  reserve(client: Client, held: Held, isReserved: boolean): void {
+  reserve(client: Client, held: HeldRequest, isReserved: boolean): void {
     const bytes = isReserved ? held.replyBytes : -held.replyBytes;
     held.isReserved = isReserved;
     client.waiting.countReserved(bytes);
@@ -332,7 +332,7 @@ export class Connections {
   }
 
   private closeSlow(client: Client, setting: string, limit: number, what: string): void {
-    const fields = { ...whoIs(client), unreadBytes: client.outbox.backlogBytes, limit };
+    const fields = { ...logFieldsOf(client), unreadBytes: client.outbox.backlogBytes, limit };
     this.base.refusals.record(
       setting,
       { code: "SLOW_CLIENT_CLOSED", ...fields },

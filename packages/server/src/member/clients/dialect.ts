@@ -42,7 +42,7 @@ export class Dialect {
   }
 
   /** The error code itself, or the nearest one that this client knows. */
-  known(code: number): number {
+  translateCode(code: number): number {
     return this.isClickHouse ? (FOR_CLICKHOUSE.get(code) ?? code) : code;
   }
 }

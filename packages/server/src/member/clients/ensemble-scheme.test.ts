@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { ask, rig } from "../../../test/harness.ts";
 
-it("closes a client that means another ensemble, and no other", async () => {
+it("the ensemble scheme closes a client only if it names another ensemble", async () => {
   const { connect, send, member } = await rig({ ensembleNames: ["orders", "orders-old"] });
   const right = await connect();
   right.take();
@@ -15,7 +15,7 @@ it("closes a client that means another ensemble, and no other", async () => {
   expect([ensemble_auth_success, ensemble_auth_fail, ensemble_auth_skip]).toEqual([1, 1, 1]);
 });
 
-it("is no scheme where the ensemble has no name", async () => {
+it("the ensemble scheme is unknown where the ensemble has no name", async () => {
   const { connect, send } = await rig();
   const client = await connect();
   client.take();

@@ -5,9 +5,9 @@
 import { ipMatches, JuteReader, kindOf, kinOf, OpCode, ProtocolError } from "@rookery/protocol/client";
 import { type Identity, shownUser } from "@rookery/tree";
 import type { LimitsDocument } from "../../limits-document.ts";
-import { Allowance, type GroupLimits, type Holder } from "./allowance.ts";
+import { Allowance, type GroupLimits, type ResourceHolder } from "./allowance.ts";
 
-export class Groups<Member extends Holder> {
+export class Groups<Member extends ResourceHolder> {
   readonly isEmpty: boolean;
   readonly chroots: readonly string[];
   private readonly ranges: readonly string[];

@@ -3,7 +3,7 @@
  * out.
  *
  * An inbox that reads ahead goes on taking frames when it is full (`liveness.ts`). It keeps them as ranges of bytes,
- * and they count as arrived when there is room for them.
+ * and they count as arrived when the queue can take them.
  */
 import { OpCode } from "@rookery/protocol/client";
 import { Fifo, intAt } from "@rookery/protocol/internal";
@@ -92,7 +92,7 @@ export class Inbox {
   isPaced = false;
   pacedMs = 0;
   /** The wait list of the gate that holds the first request back, if that gate has one. */
-  private line: WaitList | undefined;
+  private waitList: WaitList | undefined;
   private readonly requests = new Fifo<Request>();
   private bytes = 0;
   private wasPaused = false;
@@ -245,10 +245,10 @@ export class Inbox {
   }
 
   /** A gate holds the first request back. Returns what {@link moveTo} does. */
-  block(line: WaitList | undefined, isPaced: boolean): WaitList | undefined {
+  block(waitList: WaitList | undefined, isPaced: boolean): WaitList | undefined {
     this.isPaced = isPaced;
     this.isBlocked = true;
-    return this.moveTo(line);
+    return this.moveTo(waitList);
   }
 
   unblock(): WaitList | undefined {
@@ -263,9 +263,9 @@ export class Inbox {
   }
 
   /** Records the list in which the connection now waits. Returns the list that it must leave for that, if any. */
-  moveTo(line: WaitList | undefined): WaitList | undefined {
-    const left = this.line === line ? undefined : this.line;
-    this.line = line;
+  moveTo(waitList: WaitList | undefined): WaitList | undefined {
+    const left = this.waitList === waitList ? undefined : this.waitList;
+    this.waitList = waitList;
     return left;
   }
 

@@ -19,39 +19,42 @@ async function start(settings: ClusterOptions = {}) {
   return { cluster, open, ch };
 }
 
-describe("what ClickHouse is offered", () => {
-  it("is five features, also after authentication, and no znode", async () => {
+describe("Keeper's feature flags", () => {
+  it("ClickHouse is offered five features, also after authentication, and no znode holds them", async () => {
     const { open } = await start();
     const ch = await open();
     ch.connection.send(requests.auth(-4, "digest", "a:b"), requests.ping());
     expect(await ch.ask(FLAGS, get("/keeper/api_version"), names("/"))).toEqual(["ok", "ok", "\xf8", "2", "zookeeper"]);
   });
 
-  it.each([false, true])("does not exist for other clients (setting: %s)", async (clickhouseExtensions) => {
-    const { open } = await start({ options: { clickhouseExtensions } });
-    const first = clickhouseExtensions ? get("/none") : FLAGS;
-    for (const refused of [list("/"), absent("/a"), ensure("/a"), removeAll("/a"), [-514, multi()[1]] as Op]) {
-      const other = await open();
-      const lines = await other.ask(
-        first,
-        FLAGS,
-        multiRead(get("/a")),
-        multiRead(exists("/")),
-        multi(ensure("/a")),
-        refused,
-      );
-      expect(lines).toEqual(["-101", "-101", "-1:-101", "-5", "-5", "-6"]);
-      expect(await (await open()).ask(refused)).toEqual(["-6"]);
-    }
-  });
+  it.each([false, true])(
+    "Keeper's features do not exist for other clients (setting: %s)",
+    async (clickhouseExtensions) => {
+      const { open } = await start({ options: { clickhouseExtensions } });
+      const first = clickhouseExtensions ? get("/none") : FLAGS;
+      for (const refused of [list("/"), absent("/a"), ensure("/a"), removeAll("/a"), [-514, multi()[1]] as Op]) {
+        const other = await open();
+        const lines = await other.ask(
+          first,
+          FLAGS,
+          multiRead(get("/a")),
+          multiRead(exists("/")),
+          multi(ensure("/a")),
+          refused,
+        );
+        expect(lines).toEqual(["-101", "-101", "-1:-101", "-5", "-5", "-6"]);
+        expect(await (await open()).ask(refused)).toEqual(["-6"]);
+      }
+    },
+  );
 
-  it("is the reads alone while an earlier release leads", async () => {
+  it("ClickHouse is offered only Keeper's reads while an earlier release leads", async () => {
     const { cluster, open } = await start();
     cluster.network.formats.set(cluster.leader, 3);
     expect(await (await open()).ask(FLAGS, list("/", 1), ensure("/a"))).toEqual(["\xc0", "zookeeper", "-6"]);
   });
 
-  it("is refused where a request is cut short, and the session goes on", async () => {
+  it("a truncated Keeper request is rejected, and the session goes on", async () => {
     const { ch } = await start();
     const cut = [500, 501, 502, 503].map((opcode): Op => [opcode, (out) => out.string("/a")]);
     const bad = [...cut, list("/", 3), multiRead(absent("/a")), multi(ensure("/a"), list("/"))];
@@ -60,7 +63,7 @@ describe("what ClickHouse is offered", () => {
 });
 
 describe("Keeper's reads", () => {
-  it("filter children, watch them, and fail one by one with their own type", async () => {
+  it("Keeper's reads filter children, watch them, and fail one by one with their own type", async () => {
     const { ch } = await start();
     await ch.ask(tree("/p", "/p/a"), create("/p/e", { flags: 1, data: "x" }));
     expect(await ch.ask(list("/p"), list("/p", 1), list("/p", 2, true), list("/no", 1))).toEqual([
@@ -81,7 +84,7 @@ describe("Keeper's reads", () => {
     ]);
   });
 
-  it("tell nothing of a znode that the client may not read", async () => {
+  it("Keeper's reads reveal nothing of a znode that the client may not read", async () => {
     const { ch } = await start();
     await ch.ask(create("/p"), create("/p/s", { perms: 30 }));
     expect(await ch.ask(multiRead(get("/p/s"), exists("/p/s"), list("/p/s"), list("/p", 1), list("/p")))).toEqual([
@@ -90,7 +93,7 @@ describe("Keeper's reads", () => {
   });
 
   it.each(["memory", "the store"])(
-    "show one moment of a long list in %s, whatever is written meanwhile",
+    "Keeper's reads show one point in time of a long list in %s, whatever is written meanwhile",
     async (place) => {
       const { cluster, ch, open } = await start({ voters: 1, ports: { bounds: { step: 2 } } });
       await ch.ask(tree("/p", ...range(400).map((n) => `/p/${n}`)));
@@ -106,22 +109,22 @@ describe("Keeper's reads", () => {
         if (++written < 200) cluster.runtime.defer(write);
       };
       write();
-      const [, line = ""] = await reader.ask(FLAGS, multiRead(list("/p", 1), list("/p", 2), list("/p")));
-      const changed = line.split(" ")[1]?.split(",").length ?? 0;
+      const [, waitList = ""] = await reader.ask(FLAGS, multiRead(list("/p", 1), list("/p", 2), list("/p")));
+      const changed = waitList.split(" ")[1]?.split(",").length ?? 0;
       expect(changed).toBeGreaterThan(1);
       const lists = [range(400).slice(changed), range(changed), range(400)];
-      expect(line).toBe(lists.map((some) => `500:${some.sort().join()}`).join(" "));
+      expect(waitList).toBe(lists.map((some) => `500:${some.sort().join()}`).join(" "));
     },
   );
 
-  it("are answered in full beyond the bound of ZooKeeper's multiRead", async () => {
+  it("Keeper's reads are answered in full beyond the bound of ZooKeeper's multiRead", async () => {
     const { ch } = await start({ voters: 1 });
     await ch.ask(create("/big", { data: "x".repeat(1_000_000) }));
-    const [line = ""] = await ch.ask(multiRead(...range(36).map(() => get("/big"))));
-    expect(line.split(" ").map(({ length }) => length)).toEqual(range(36).map(() => 1_000_002));
+    const [waitList = ""] = await ch.ask(multiRead(...range(36).map(() => get("/big"))));
+    expect(waitList.split(" ").map(({ length }) => length)).toEqual(range(36).map(() => 1_000_002));
   });
 
-  it("end their connection at longReplyBytesMax, and the next one is offered no multi-read", async () => {
+  it("a Keeper read above longReplyBytesMax ends its connection, and the next one is offered no multi-read", async () => {
     const { cluster, ch, open } = await start({ voters: 1, options: { longReplyBytesMax: 8 << 20 } });
     await ch.ask(create("/big", { data: "x".repeat(1_000_000) }));
     expect(await ch.ask(multiRead(...range(36).map(() => get("/big"))))).toEqual([]);
@@ -132,7 +135,7 @@ describe("Keeper's reads", () => {
 });
 
 describe("Keeper's writes", () => {
-  it("check that a znode is absent, or has another version", async () => {
+  it("checkNotExists passes if a znode is absent, or has another version", async () => {
     const { ch } = await start();
     await ch.ask(create("/a"), create("/s", { perms: 30 }));
     expect(await ch.ask(absent("/no/no"), absent("/a"), absent("/a", 0), absent("/a", 1), absent("/s", 1))).toEqual([
@@ -144,7 +147,7 @@ describe("Keeper's writes", () => {
     ]);
   });
 
-  it("create what is missing, and leave alone what exists", async () => {
+  it("createIfNotExists creates a missing znode, and leaves an existing one unchanged", async () => {
     const { ch } = await start();
     expect(await ch.ask(ensure("/a", { data: "1" }), get("/a", true), ensure("/a", { data: "2" }), get("/a"))).toEqual([
       "/a",
@@ -155,7 +158,7 @@ describe("Keeper's writes", () => {
     expect(await ch.ask(ensure("/no/a"), ensure("/s", { flags: 2 }))).toEqual(["-101", "-8"]);
   });
 
-  it("remove a subtree within the client's limit, and tell those who watch", async () => {
+  it("removeRecursive removes a subtree within the client's limit, and notifies watchers", async () => {
     const { ch } = await start();
     await ch.ask(tree("/a", "/a/b", "/ab"), create("/a/b/e", EPHEMERAL), get("/a/b/e", true), names("/", true));
     expect(
@@ -165,13 +168,13 @@ describe("Keeper's writes", () => {
       expect(await ch.ask(removeAll(path))).toEqual(["-8"]);
   });
 
-  it("remove nothing where one ACL forbids it", async () => {
+  it("removeRecursive removes nothing if one ACL forbids it", async () => {
     const { ch } = await start();
     await ch.ask(tree("/a", "/a/x"), create("/a/kept", { perms: 23 }), create("/a/kept/c"));
     expect(await ch.ask(removeAll("/a"), removeAll("/a/kept/c"), names("/a"))).toEqual(["-102", "-102", "kept,x"]);
   });
 
-  it("have one result each in a multi, which fails as a whole", async () => {
+  it("Keeper's writes have one result each in a multi, which fails as a whole", async () => {
     const { ch } = await start();
     await ch.ask(tree("/a", "/a/b", "/c", "/d"));
     const ops = [
@@ -190,41 +193,44 @@ describe("Keeper's writes", () => {
     ]);
   });
 
-  it.each([1, 2, 3])("count what is proposed and not applied, as a model does (seed %i)", async (seed) => {
-    const { cluster, ch } = await start({
-      options: { cacheBytesMax: 1 },
-      ports: { bounds: { step: 2, dirtyCommit: 8 } },
-    });
-    let state = seed;
-    const below = (end: number) => {
-      state = (state * 48_271) % 0x7fff_ffff;
-      return state % end;
-    };
-    const model = new Set([""]);
-    const next = (): [Op, string] => {
-      const path = range(1 + below(3))
-        .map(() => `/${below(2)}`)
-        .join("");
-      if (below(5) > 0) {
-        if (!model.has(path.slice(0, -2))) return [ensure(path), "-101"];
-        model.add(path);
-        return [ensure(path), path];
+  it.each([1, 2, 3])(
+    "Keeper's writes take unapplied proposals into account, as a model does (seed %i)",
+    async (seed) => {
+      const { cluster, ch } = await start({
+        options: { cacheBytesMax: 1 },
+        ports: { bounds: { step: 2, dirtyCommit: 8 } },
+      });
+      let state = seed;
+      const below = (end: number) => {
+        state = (state * 48_271) % 0x7fff_ffff;
+        return state % end;
+      };
+      const model = new Set([""]);
+      const next = (): [Op, string] => {
+        const path = range(1 + below(3))
+          .map(() => `/${below(2)}`)
+          .join("");
+        if (below(5) > 0) {
+          if (!model.has(path.slice(0, -2))) return [ensure(path), "-101"];
+          model.add(path);
+          return [ensure(path), path];
+        }
+        const gone = [...model].filter((one) => one.startsWith(path));
+        const limit = below(8);
+        if (gone.length > limit) return [removeAll(path, limit), "-111"];
+        for (const one of gone) model.delete(one);
+        return [removeAll(path, limit), "ok"];
+      };
+      for (let round = 0; round < 40; round++) {
+        const steps = range(1 + below(40)).map(next);
+        expect(await ch.ask(...steps.map(([one]) => one))).toEqual(steps.map(([, waitList]) => waitList));
       }
-      const gone = [...model].filter((one) => one.startsWith(path));
-      const limit = below(8);
-      if (gone.length > limit) return [removeAll(path, limit), "-111"];
-      for (const one of gone) model.delete(one);
-      return [removeAll(path, limit), "ok"];
-    };
-    for (let round = 0; round < 40; round++) {
-      const steps = range(1 + below(40)).map(next);
-      expect(await ch.ask(...steps.map(([one]) => one))).toEqual(steps.map(([, line]) => line));
-    }
-    await cluster.advance(1000);
-    for (const sid of cluster.sids) expect(cluster.member(sid).base.tree.nodeCount).toBe(model.size + 3);
-  });
+      await cluster.advance(1000);
+      for (const sid of cluster.sids) expect(cluster.member(sid).base.tree.nodeCount).toBe(model.size + 3);
+    },
+  );
 
-  it("remove at most 10,000 znodes a request, and fewer where paths are long", async () => {
+  it("removeRecursive removes at most 10,000 znodes a request, and fewer where paths are long", async () => {
     const { cluster, ch } = await start({ voters: 1 });
     await ch.ask(tree("/a", "/b", ...range(9999).map((n) => `/a/${n}`)));
     expect(await ch.ask(multi(removeAll("/b"), removeAll("/a")), removeAll("/a"))).toEqual(["-1:0 -1:-111", "ok"]);
@@ -234,7 +240,7 @@ describe("Keeper's writes", () => {
     expect(Object.fromEntries(cluster.member(1).base.stats.refusals)).toEqual({ removeRecursive: 2 });
   });
 
-  it("count for quotas", async () => {
+  it("Keeper's writes count for quotas", async () => {
     const { ch } = await start({ options: { enforceQuota: true } });
     const quota = "/zookeeper/quota/q";
     const data = "count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=3";
@@ -247,7 +253,7 @@ describe("Keeper's writes", () => {
     expect(await ch.ask(ensure("/q/c"))).toEqual(["/q/c"]);
   });
 
-  it("free space on a disk that has little", async () => {
+  it("Keeper's deletions are allowed when disk space is low", async () => {
     const { cluster, ch } = await start({ voters: 1 });
     await ch.ask(tree("/a", "/b"));
     cluster.engine(1).setSpace("low");
@@ -258,7 +264,7 @@ describe("Keeper's writes", () => {
     ]);
   });
 
-  it("make a local session global for an ephemeral", async () => {
+  it("Keeper's create of an ephemeral upgrades a local session", async () => {
     const { ch, open } = await start({ ensemble: { localSessions: true, localSessionsUpgrading: true } });
     expect(await ch.ask(ensure("/a", EPHEMERAL))).toEqual(["/a"]);
     expect(await (await open()).ask(FLAGS, multi(absent("/b"), create("/b", EPHEMERAL)))).toEqual([
@@ -267,7 +273,7 @@ describe("Keeper's writes", () => {
     ]);
   });
 
-  it("stand in the audit log with each znode that they changed", async () => {
+  it("Keeper's writes appear in the audit log with each znode that they changed", async () => {
     const lines: string[] = [];
     const write = ({ operation, znode, result }: AuditEvent) => lines.push(`${operation} ${znode} ${result}`);
     const { ch } = await start({ ports: { audit: { write } } });

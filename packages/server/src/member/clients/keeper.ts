@@ -21,7 +21,7 @@ import {
 } from "@rookery/protocol/client";
 import type { MemberContext } from "../base/context.ts";
 import type { Client } from "./client.ts";
-import type { Refusing } from "./refusing.ts";
+import type { LimitRejections } from "./rejections.ts";
 
 const WRITES = KeeperFeature.checkNotExists | KeeperFeature.createIfNotExists | KeeperFeature.removeRecursive;
 /**
@@ -35,7 +35,7 @@ export class Keeper {
 
   constructor(
     private readonly base: MemberContext,
-    private readonly refusing: Refusing,
+    private readonly rejections: LimitRejections,
   ) {}
 
   /**
@@ -52,7 +52,7 @@ export class Keeper {
     leader: number | undefined,
   ): number {
     if (sent === OpCode.ping || kindOf(sent) === "identity") return sent;
-    const meant = meantBy(sent, this.input.reset(buffer, start + 8, end));
+    const meant = translateKeeperRequest(sent, this.input.reset(buffer, start + 8, end));
     if (client.dialect.protocol === "unknown") {
       const isClickHouse = meant === KeeperOpCode.features;
       const isKeeper = isClickHouse && this.base.options.clickhouseExtensions === true;
@@ -63,11 +63,11 @@ export class Keeper {
   }
 
   private featuresFor({ transport }: Client, leader: number | undefined): number {
-    const multiRead = this.refusing.offersMultiRead(transport.address) ? KeeperFeature.multiRead : 0;
-    return KeeperFeature.filteredList | multiRead | (this.decidesWrites(leader) ? WRITES : 0);
+    const multiRead = this.rejections.offersMultiRead(transport.address) ? KeeperFeature.multiRead : 0;
+    return KeeperFeature.filteredList | multiRead | (this.leaderSupportsWrites(leader) ? WRITES : 0);
   }
 
-  private decidesWrites(leader: number | undefined): boolean {
+  private leaderSupportsWrites(leader: number | undefined): boolean {
     const { peers } = this.base;
     if (leader === undefined || peers?.formatOf === undefined) return true;
     return (peers.formatOf(leader) ?? 0) >= WRITES_SINCE_FORMAT;
@@ -75,7 +75,7 @@ export class Keeper {
 }
 
 /** Translates a request of ClickHouse. One that ZooKeeper's protocol can express gets ZooKeeper's opcode. */
-function meantBy(sent: number, input: JuteReader): number {
+function translateKeeperRequest(sent: number, input: JuteReader): number {
   try {
     switch (sent) {
       case OpCode.getData: {

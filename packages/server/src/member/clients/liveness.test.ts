@@ -20,22 +20,22 @@ describe.each(["leader", "follower"])("a lock holder with a long backlog on the 
     return { cluster, client, hasLock };
   }
 
-  it("loses the lock within two timeouts and a tick if it is frozen", async () => {
+  it("a frozen lock holder with a backlog loses the lock within two timeouts and a tick", async () => {
     const { cluster, hasLock } = await start();
     expect(await cluster.until(() => !hasLock())).toBeLessThan(2 * TIMEOUT_MS + 1000);
   });
 
-  it("keeps the lock and its connection while it pings, and gets every reply in order", async () => {
+  it("a lock holder with a backlog keeps the lock and its connection while it pings, and gets every reply in order", async () => {
     const { cluster, client, hasLock } = await start();
     for (let second = 0; second < 26; second++) {
       client.send(requests.ping());
       await cluster.advance(1000);
     }
-    const replies = client.take().filter((line) => !line.startsWith("-2"));
+    const replies = client.take().filter((waitList) => !waitList.startsWith("-2"));
     expect([hasLock(), client.closed, replies]).toEqual([true, "", reads(500).map((_, n) => `${n + 2}: ok`)]);
   });
 
-  it("is disconnected in time to resume its session if the server has no memory to read ahead", async () => {
+  it("a lock holder with a backlog is disconnected in time to resume its session if there is no memory to read ahead", async () => {
     const { cluster, client, hasLock } = await start({ allHeldBytesMax: 1000 });
     expect(await cluster.until(() => client.closed !== "")).toBeLessThan(1.5 * TIMEOUT_MS);
     await cluster.advance(TIMEOUT_MS / 2);
@@ -57,7 +57,7 @@ it("frames that were read ahead from one buffer are dispatched one by one", asyn
     expect(member.pump.receive(client.client, chunk, at + 4, at + 4 + chunk.readInt32BE(at))).toBe(true);
   member.pump.end(client.client);
   await runtime.advance(5000);
-  expect(client.take().map((line) => Number.parseInt(line, 10))).toEqual(frames.map((_, n) => n));
+  expect(client.take().map((waitList) => Number.parseInt(waitList, 10))).toEqual(frames.map((_, n) => n));
   expect(member.connections.inboxBytes).toBe(0);
 });
 

@@ -12,7 +12,7 @@
  */
 import type { MemberContext } from "../base/context.ts";
 import type { Client, ServerSession, Sessions } from "./client.ts";
-import { reportRefusal, whoIs } from "./refusing.ts";
+import { logFieldsOf, reportRefusal } from "./rejections.ts";
 
 /** The bounds of the excuses, as shares of the session timeout. */
 const WAITING_SHARE = 0.5;
@@ -103,7 +103,7 @@ export class Liveness {
     if (vitals.oldestMs <= Math.max(STUCK_MS_MIN, 2 * timeoutMs)) return undefined;
     const fields = { opcode: oldest?.opcode, waitedMs: Math.round(vitals.oldestMs), dispatched: waiting.length };
     this.base.logger.error(
-      { code: "REQUEST_STUCK", ...whoIs(client), ...fields },
+      { code: "REQUEST_STUCK", ...logFieldsOf(client), ...fields },
       "connection closed: a request was not answered in time",
     );
     return "its request was not answered in time";

@@ -10,7 +10,7 @@ const LOCAL = { ensemble: { localSessions: true } };
 const UPGRADING = { ensemble: { localSessions: true, localSessionsUpgrading: true } };
 
 describe("local sessions (specification §2.6)", () => {
-  it("are known to their server alone, and cost no transaction", async () => {
+  it("local sessions are known only to their server, and cost no transaction", async () => {
     const { cluster, sid, client } = await atFollower(LOCAL);
     const before = cluster.sids.map((each) => cluster.member(each).base.tree.applied.index);
     await cluster.advance(1000);
@@ -22,7 +22,7 @@ describe("local sessions (specification §2.6)", () => {
     expect(cluster.sids.map((each) => cluster.member(each).base.tree.applied.index)).toEqual(before);
   });
 
-  it("read, watch and write", async () => {
+  it("local sessions can read, watch and write", async () => {
     const { cluster, client } = await atFollower(LOCAL);
     expect(
       await cluster.ask(client, requests.exists(1, "/a", true), requests.create(2, "/a", "x"), requests.get(3, "/a")),
@@ -31,7 +31,7 @@ describe("local sessions (specification §2.6)", () => {
     expect(await cluster.ask(client, multi)).toEqual(["4: 1:0 2:0"]);
   });
 
-  it("go on at their own server and are lost at another", async () => {
+  it("a local session can be resumed at its own server, and not at another", async () => {
     const { cluster, sid, client } = await atFollower(LOCAL);
     client.disconnect();
     const again = await cluster.open(sid, { session: client, timeoutMs: 4000 });
@@ -44,7 +44,7 @@ describe("local sessions (specification §2.6)", () => {
     }
   });
 
-  it("expire at their own server, in silence", async () => {
+  it("a local session expires at its own server, without a transaction", async () => {
     const { cluster, sid, client } = await atFollower(LOCAL);
     for (let at = 0; at < 12; at++) {
       await cluster.ask(client, requests.ping());
@@ -58,19 +58,19 @@ describe("local sessions (specification §2.6)", () => {
     expect(late.take()).toEqual(["refused"]);
   });
 
-  it("close with an answer", async () => {
+  it("closing a local session is answered", async () => {
     const { cluster, sid, client } = await atFollower(LOCAL);
     expect(await cluster.ask(client, requests.close(1))).toEqual(["1: ok"]);
     expect(client.closed).toBe("ended");
     expect(cluster.member(sid).sessions.all.size).toBe(0);
   });
 
-  it("close behind the writes that were sent before", async () => {
+  it("a local session closes after the writes that it sent before", async () => {
     const { cluster, client } = await atFollower(LOCAL);
     expect(await cluster.ask(client, requests.create(1, "/a"), requests.close(2))).toEqual(["1: /a", "2: ok"]);
   });
 
-  it("may not create ephemerals, alone or in a multi, unless they may be upgraded", async () => {
+  it("local sessions may not create ephemerals, alone or in a multi, unless upgrades are enabled", async () => {
     const { cluster, client } = await atFollower(LOCAL);
     const multi = requests.multi(2, { type: "check", path: "/" }, { type: "create", path: "/e", flags: EPHEMERAL });
     expect(
@@ -85,7 +85,7 @@ describe("local sessions (specification §2.6)", () => {
     expect(client.closed).toBe("");
   });
 
-  it("end when their server is cut off", async () => {
+  it("local sessions end when their server is partitioned", async () => {
     const { cluster, sid, client } = await atFollower(LOCAL);
     cluster.isolate(sid);
     await cluster.settle();
@@ -98,7 +98,7 @@ describe("local sessions (specification §2.6)", () => {
 });
 
 describe("a local session that is upgraded", () => {
-  it("creates its ephemeral as a session of the ensemble, before what follows", async () => {
+  it("a local session becomes global for an ephemeral, which is created before its later requests", async () => {
     const { cluster, client } = await atFollower(UPGRADING);
     const answers = await cluster.ask(
       client,
@@ -114,14 +114,14 @@ describe("a local session that is upgraded", () => {
     }
   });
 
-  it("does so at the leader, too", async () => {
+  it("a local session is also upgraded at the leader", async () => {
     const cluster = await Cluster.start(UPGRADING);
     const client = await cluster.open(cluster.leader);
     expect(await cluster.ask(client, requests.create(1, "/e", "", EPHEMERAL))).toEqual(["1: /e"]);
     expect(cluster.member(cluster.leader).base.tree.sessions.has(client.sessionId)).toBe(true);
   });
 
-  it("moves to another server with what it made, and expires everywhere", async () => {
+  it("an upgraded session moves to another server with its ephemerals, and expires everywhere", async () => {
     const { cluster, sid, client } = await atFollower(UPGRADING);
     await cluster.ask(client, requests.create(1, "/e", "mine", EPHEMERAL));
     const [other] = cluster.others(sid) as [number];
@@ -133,7 +133,7 @@ describe("a local session that is upgraded", () => {
       expect(cluster.member(each).base.tree.find("/e"), `server ${each}`).toBeUndefined();
   });
 
-  it("is not called gone by a server that was cut off meanwhile: what it made lives elsewhere", async () => {
+  it("a server that was partitioned does not report an upgraded session as expired", async () => {
     const cluster = await Cluster.start({ ensemble: { ...UPGRADING.ensemble, readOnly: true } });
     const [sid] = cluster.followers as [number];
     const { leader } = cluster;
@@ -150,7 +150,7 @@ describe("a local session that is upgraded", () => {
     expect(over.take()).toEqual(["refused read-only"]);
   });
 
-  it("is kept alive like any other", async () => {
+  it("an upgraded session is kept alive like any other", async () => {
     const { cluster, client } = await atFollower(UPGRADING);
     await cluster.ask(client, requests.create(1, "/e", "", EPHEMERAL));
     for (let at = 0; at < 15; at++) {
@@ -167,7 +167,7 @@ describe("a request that creates an ephemeral", () => {
     return createsEphemeral(frame.readInt32BE(4), input);
   };
 
-  it("is one with that flag, wherever it stands in a multi", () => {
+  it("createsEphemeral finds the ephemeral flag at any position in a multi", () => {
     expect(creates(requests.create(1, "/e", "", EPHEMERAL))).toBe(true);
     expect(creates(requests.create(1, "/e", "", EPHEMERAL | SEQUENTIAL))).toBe(true);
     expect(creates(requests.create(1, "/p"))).toBe(false);
@@ -183,7 +183,7 @@ describe("a request that creates an ephemeral", () => {
     expect(creates(requests.multi(1, ...before, { type: "create", path: "/e", flags: EPHEMERAL }))).toBe(true);
   });
 
-  it("is none that cannot be decoded", () => {
+  it("createsEphemeral is false for a request that cannot be decoded", () => {
     const whole = requests.create(1, "/e", "", EPHEMERAL);
     for (let end = 8; end < whole.length; end++) {
       expect(createsEphemeral(OpCode.create, new JuteReader(whole.subarray(0, end), 8)), `${end} bytes`).toBe(false);

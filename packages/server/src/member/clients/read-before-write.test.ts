@@ -35,7 +35,7 @@ async function meanwhile(cluster: Cluster, client: ClusterClient, each: (turn: n
 }
 
 describe("a long read with a write of its client behind it", () => {
-  it("lets the writes of others pass", async () => {
+  it("a long read with a write behind it does not delay the writes of other clients", async () => {
     const { cluster, client, other } = await start();
     client.send(LIST, requests.create(3, "/p/new"));
     other.send(requests.create(1, "/other"));
@@ -49,19 +49,22 @@ describe("a long read with a write of its client behind it", () => {
     ["a list behind a sync", requests.sync(1), LIST, LISTED],
     ["a count", requests.sync(1), frame(2, OpCode.getAllChildrenNumber, (out) => out.string("/p")), "2: ok"],
     ["a multiRead", requests.sync(1), frame(2, ...op.multiRead(op.names("/p"))), "2: ok"],
-  ])("takes its turns though the write is committed, while others read: %s", async (_, first, read, answer) => {
-    const { cluster, client, other } = await start();
-    client.send(first, read, requests.create(3, "/p/new"));
-    let answered = 0;
-    await meanwhile(cluster, client, () => {
-      other.send(requests.exists(1, "/p"));
-      answered += other.take().length;
-    });
-    expect(answered).toBeGreaterThanOrEqual(NAMES.length / 16);
-    expect(client.take()).toEqual(["1: ok", answer, "3: /p/new"]);
-  });
+  ])(
+    "a long read still yields to other readers when the write behind it is committed: %s",
+    async (_, first, read, answer) => {
+      const { cluster, client, other } = await start();
+      client.send(first, read, requests.create(3, "/p/new"));
+      let answered = 0;
+      await meanwhile(cluster, client, () => {
+        other.send(requests.exists(1, "/p"));
+        answered += other.take().length;
+      });
+      expect(answered).toBeGreaterThanOrEqual(NAMES.length / 16);
+      expect(client.take()).toEqual(["1: ok", answer, "3: /p/new"]);
+    },
+  );
 
-  it("goes before the long reads of others", async () => {
+  it("a long read with a write behind it goes before the long reads of others", async () => {
     const { cluster, client, other } = await start();
     other.send(LIST);
     client.send(requests.sync(1), LIST, requests.create(3, "/p/new"));
@@ -69,7 +72,7 @@ describe("a long read with a write of its client behind it", () => {
     expect([client.take()[1], ...other.take()]).toEqual([LISTED, `${LISTED} new`]);
   });
 
-  it("holds nothing back once its client has left", async () => {
+  it("a long read stops delaying the write behind it once its client has disconnected", async () => {
     const { cluster, client, other } = await start();
     client.send(requests.sync(1), LIST, requests.create(3, "/p/new"));
     await meanwhile(cluster, client, (turn) => turn === 30 && client.disconnect());
@@ -77,7 +80,7 @@ describe("a long read with a write of its client behind it", () => {
     expect(await cluster.ask(other, requests.exists(1, "/p/new"))).toEqual(["1: ok"]);
   });
 
-  it("is answered before a change of the ensemble", async () => {
+  it("a long read is answered before its client's reconfig", async () => {
     const { cluster, client, sid } = await start();
     const change = requests.reconfig(3, { joining: "server.4=10.0.0.4:2888:3888:observer;2181" });
     const lines = await cluster.ask(client, requests.sync(1), LIST, change);

@@ -13,15 +13,15 @@ import type { MemberContext } from "../base/context.ts";
 import { pathIn } from "../base/insight.ts";
 import { stepsOfRead } from "../base/read-cost.ts";
 import { BUDGET } from "../base/turn.ts";
-import type { Client, Held, Proposal } from "./client.ts";
+import type { Client, HeldRequest, Proposal } from "./client.ts";
 import type { Connections } from "./connections.ts";
 import { LARGE_REPLY_BYTES } from "./outbox.ts";
-import { Refusing } from "./refusing.ts";
+import { LimitRejections } from "./rejections.ts";
 import { ReplyEncoder } from "./reply-encoder.ts";
 import { replyBytesOf } from "./reply-size.ts";
 
 export class Replies {
-  readonly refusing: Refusing;
+  readonly rejections: LimitRejections;
   readonly encoder: ReplyEncoder;
   /**
    * Clients with reads that wait: for the next pass, for the end of a long transaction, or until this member knows
@@ -36,8 +36,8 @@ export class Replies {
     private readonly base: MemberContext,
     private readonly connections: Connections,
   ) {
-    this.refusing = new Refusing(base, connections);
-    this.encoder = new ReplyEncoder(base, this.refusing, () => this.tookLong());
+    this.rejections = new LimitRejections(base, connections);
+    this.encoder = new ReplyEncoder(base, this.rejections, () => this.tookLong());
   }
 
   // ── Reads ──────────────────────────────────────────────────────────────────────────────────────────────────
@@ -140,7 +140,7 @@ export class Replies {
     client.waiting.unshift(held);
     const record = frame.subarray(8);
     const { sharedBytesMax } = this.connections.memory;
-    const steps = this.whenThereIsMemory(
+    const steps = this.stepsIfMemoryAllows(
       client,
       held,
       isKeeperRead(opcode)
@@ -169,9 +169,9 @@ export class Replies {
   }
 
   /** A long read begins later than it is admitted. It returns undefined if memory has become tight meanwhile. */
-  private *whenThereIsMemory(
+  private *stepsIfMemoryAllows(
     client: Client,
-    held: Held,
+    held: HeldRequest,
     steps: Generator<undefined, LongAnswer>,
   ): Generator<undefined, LongAnswer | undefined> {
     // mutation: long-read-awaits-memory
@@ -179,7 +179,7 @@ export class Replies {
     return yield* steps;
   }
 
-  private lacksMemory(client: Client, held: Held): boolean {
+  private lacksMemory(client: Client, held: HeldRequest): boolean {
     const { memory } = this.connections;
     if (!memory.isTight || held.frame === undefined) return false;
     if (held.replyBytes < 0) held.replyBytes = replyBytesOf(this.base.tree, client, held.frame);
@@ -189,7 +189,7 @@ export class Replies {
   // ── Held requests ──────────────────────────────────────────────────────────────────────────────────────────
 
   /** Queues a read or a sync that must wait for earlier requests. */
-  hold(client: Client, xid: number, opcode: number, frame: Buffer, ready: boolean): Held {
+  hold(client: Client, xid: number, opcode: number, frame: Buffer, ready: boolean): HeldRequest {
     const held = heldOf(xid, opcode, this.arrivalOf(client), frame, ErrorCode.OK, "applied", false, ready);
     this.connections.held(client, frame.length);
     client.waiting.push(held);
@@ -197,14 +197,21 @@ export class Replies {
   }
 
   /** Answers with a header alone, now or behind what is waiting. Then closes the connection if `closes` is set. */
-  answerLater(client: Client, xid: number, opcode: number, code: number, zxid: Held["zxid"], closes: boolean): void {
+  answerLater(
+    client: Client,
+    xid: number,
+    opcode: number,
+    code: number,
+    zxid: HeldRequest["zxid"],
+    closes: boolean,
+  ): void {
     const held = heldOf(xid, opcode, this.base.turn.nowMs, undefined, code, zxid, closes, true);
     if (closes) client.inbox.end();
     if (client.waiting.length === 0) this.answerHeld(client, held);
     else client.waiting.push(held);
   }
 
-  answerHeld(client: Client, held: Held): void {
+  answerHeld(client: Client, held: HeldRequest): void {
     if (held.isReserved) this.connections.reserve(client, held, false);
     if (held.frame !== undefined) {
       this.connections.held(client, -held.frame.length);
@@ -227,7 +234,7 @@ export class Replies {
    * @returns False if those reads take more turns. The write must wait, and so a long read among them goes before
    *   others.
    */
-  answerAhead(client: Client, proposal: Proposal): boolean {
+  answerReadsBefore(client: Client, proposal: Proposal): boolean {
     const { waiting } = client;
     for (let next = waiting.peek(); next !== undefined && next !== proposal && !next.isWrite; next = waiting.peek()) {
       if (client.waiting.longRead !== undefined) {
@@ -256,7 +263,7 @@ export class Replies {
     const { wakeups } = this.connections;
     // mutation: sync-waits
     for (let next = waiting.peek(); next !== undefined && !next.isWrite && next.ready; next = waiting.peek()) {
-      if (this.parks(client, next)) return;
+      if (this.parkIfBlocked(client, next)) return;
       waiting.shift();
       this.answerHeld(client, next);
       if (client.state === "closed") return;
@@ -274,7 +281,7 @@ export class Replies {
   /**
    * Whether the reply must wait for the client to read, or for memory. The client is then woken when that has changed.
    */
-  private parks(client: Client, held: Held): boolean {
+  private parkIfBlocked(client: Client, held: HeldRequest): boolean {
     const { connections } = this;
     const mayWait = held.frame !== undefined && !held.isReserved;
     // mutation: held-read-awaits-reader
@@ -302,10 +309,10 @@ function heldOf(
   receivedMs: number,
   frame: Buffer | undefined,
   code: number,
-  zxid: Held["zxid"],
+  zxid: HeldRequest["zxid"],
   closes: boolean,
   ready: boolean,
-): Held {
+): HeldRequest {
   return {
     isWrite: false,
     xid,

@@ -28,8 +28,8 @@ import {
   writeStat,
 } from "@rookery/tree";
 import type { MemberContext } from "../base/context.ts";
-import type { Client, Held, Proposal } from "./client.ts";
-import { isSetWatches, type Refusing, reportRefusal } from "./refusing.ts";
+import type { Client, HeldRequest, Proposal } from "./client.ts";
+import { isSetWatches, type LimitRejections, reportRefusal } from "./rejections.ts";
 
 /** A reply with more bytes than this takes long to make. */
 const LONG_BYTES = 16 << 10;
@@ -49,7 +49,7 @@ export class ReplyEncoder {
   /** @param onLongReply - Called for a reply that may take long to make. */
   constructor(
     private readonly base: MemberContext,
-    private readonly refusing: Refusing,
+    private readonly rejections: LimitRejections,
     private readonly onLongReply: () => void,
   ) {}
 
@@ -66,7 +66,7 @@ export class ReplyEncoder {
       // The events come before the reply, which has no body.
       const code = this.read(client, opcode, buffer, start, end, out);
       if (code === LATER) return false;
-      this.replyBare(client, xid, opcode, code, end - start);
+      this.replyHeaderOnly(client, xid, opcode, code, end - start);
     } else if (opcode === OpCode.multiRead) {
       this.scratch.reset();
       const code = this.read(client, opcode, buffer, start, end, this.scratch);
@@ -97,7 +97,7 @@ export class ReplyEncoder {
         if (bytes > LONG_BYTES) this.onLongReply();
       } else {
         out.position = frame;
-        this.replyBare(client, xid, opcode, code, end - start);
+        this.replyHeaderOnly(client, xid, opcode, code, end - start);
       }
     }
     return true;
@@ -110,21 +110,21 @@ export class ReplyEncoder {
    * part's reply had a zxid and the connection then ended, the watches of the later parts would miss the changes up to
    * that zxid. Clients ignore a zxid of 0.
    */
-  private replyBare(client: Client, xid: number, opcode: number, code: number, requestBytes: number): void {
+  private replyHeaderOnly(client: Client, xid: number, opcode: number, code: number, requestBytes: number): void {
     const { epoch, counter } = this.base.tree.applied;
-    if (code === ErrorCode.THROTTLEDOP) this.refusing.read(client, xid, opcode);
+    if (code === ErrorCode.THROTTLEDOP) this.rejections.rejectRead(client, xid, opcode);
     else if (isSetWatches(opcode) && requestBytes > WATCHES_PART_BYTES_MIN) client.replyHeader(xid, 0, 0, code);
     else client.replyHeader(xid, epoch, counter, code);
   }
 
-  answerLongRead(client: Client, { xid, opcode, frame }: Held, answer: LongAnswer): void {
+  answerLongRead(client: Client, { xid, opcode, frame }: HeldRequest, answer: LongAnswer): void {
     if (answer.code === ErrorCode.SYSTEMERROR) reportRefusal(this.base, client, "diskReserveBytes");
     const bytes = answer.pieces.reduce((sum, { length }) => sum + length, HEADER_BYTES);
     if (answer.pieces.length === 0) {
-      this.replyBare(client, xid, opcode, answer.code, frame?.length ?? 0);
+      this.replyHeaderOnly(client, xid, opcode, answer.code, frame?.length ?? 0);
     } else if (bytes > FRAME_BYTES_MAX) {
       reportRefusal(this.base, client, "longReplyBytesMax", { bytes });
-      this.refusing.read(client, xid, opcode);
+      this.rejections.rejectRead(client, xid, opcode);
     } else {
       this.replyInChunks(client, xid, answer);
     }
@@ -239,8 +239,8 @@ export function beginReply(out: JuteWriter, xid: number, epoch: number, counter:
 function writeResults(client: Client, results: readonly OperationResult[]): void {
   const { out } = client;
   for (const { type, code, path, stat } of results) {
-    writeMultiHeader(out, type, false, client.dialect.known(code));
-    if (type === -1) out.int(client.dialect.known(code));
+    writeMultiHeader(out, type, false, client.dialect.translateCode(code));
+    if (type === -1) out.int(client.dialect.translateCode(code));
     if (path !== undefined) out.string(path);
     if (stat !== undefined) out.raw(stat);
   }

@@ -11,7 +11,7 @@ import { WaitList, type Wakeups } from "./wakeups.ts";
 
 /** Waiting clients are woken once this share of the memory is in use, so that they are not woken for each reply. */
 const RELIEVED_SHARE = 0.75;
-/** The share of both limits that only replies get which are produced while memory is tight. */
+/** The share of both limits that is kept for replies which are produced while memory is tight. */
 const HEADROOM_SHARE = 0.25;
 /** What a reference to events takes. */
 const REFERENCE_BYTES = 160;

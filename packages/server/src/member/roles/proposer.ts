@@ -9,7 +9,7 @@ import { isWellFormed, LIMITS_PATH } from "../../limits-document.ts";
 import type { MemberContext } from "../base/context.ts";
 import { type Client, type Proposal, proposalOf, type ServerSession, type Sessions } from "../clients/client.ts";
 import type { InFlight } from "../clients/in-flight.ts";
-import { reportAclTooLarge } from "../clients/refusing.ts";
+import { reportAclTooLarge } from "../clients/rejections.ts";
 import type { Owners } from "../sessions/owners.ts";
 import { mayWrite } from "../sessions/rules.ts";
 import type { Membership } from "../state/membership.ts";

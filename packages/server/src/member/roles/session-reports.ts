@@ -59,7 +59,7 @@ export class SessionReports {
     const isHeard = ({ heardMs, timeoutMs }: ServerSession) =>
       heardMs >= since || (repeats && base.turn.nowMs - heardMs < timeoutMs);
     this.reportedMs = base.turn.nowMs;
-    const left = connections.left.splice(0);
+    const left = connections.disconnected.splice(0);
     if (leader === base.sid) return;
     const heard = left.filter(isHeard);
     for (const { session } of connections.clients)

@@ -4,7 +4,7 @@
  */
 import { kindOf } from "@rookery/protocol/client";
 import type { MemberContext } from "../base/context.ts";
-import type { Client, Held, Proposal } from "../clients/client.ts";
+import type { Client, HeldRequest, Proposal } from "../clients/client.ts";
 import type { Connections } from "../clients/connections.ts";
 import type { InFlight } from "../clients/in-flight.ts";
 import type { Replies } from "../clients/replies.ts";
@@ -45,7 +45,8 @@ export class Syncs {
 
   /** Asks the present leader for the client's syncs that an earlier one has not answered. */
   askAgain(client: Client): void {
-    const isOpen = (one: Proposal | Held): one is Held => !one.isWrite && !one.ready && kindOf(one.opcode) === "sync";
+    const isOpen = (one: Proposal | HeldRequest): one is HeldRequest =>
+      !one.isWrite && !one.ready && kindOf(one.opcode) === "sync";
     const syncs = [...client.waiting].filter(isOpen);
     this.unanswered.delete(client);
     if (syncs.length > 0) this.ask(client, syncs);
@@ -58,7 +59,7 @@ export class Syncs {
     for (const client of clients) if (!client.outbox.isHeld) this.askAgain(client);
   }
 
-  private ask(client: Client, syncs: readonly Held[]): void {
+  private ask(client: Client, syncs: readonly HeldRequest[]): void {
     const { turn } = this.base;
     // The client's earlier writes must reach the leader before the read index request does.
     this.role.forwarding?.flush();
@@ -73,10 +74,10 @@ export class Syncs {
     });
   }
 
-  private synced(client: Client, syncs: readonly Held[]): void {
+  private synced(client: Client, syncs: readonly HeldRequest[]): void {
     if (client.state === "closed") return;
     for (const held of syncs) held.ready = true;
-    if (syncs.includes(client.waiting.peek() as Held)) this.replies.answerWaiting(client);
+    if (syncs.includes(client.waiting.peek() as HeldRequest)) this.replies.answerWaiting(client);
   }
 
   /** Calls back when the index is applied, unless the member's role changes first. */

@@ -5,7 +5,7 @@ import { Channel, createChannel } from "./channel.ts";
 const PACING = { sliceMs: 0, defer: (task: () => void) => process.nextTick(task) };
 const IGNORING = { onRecord() {}, onMessage() {} };
 
-it("keeps the order of short records, long records and messages, also when they overflow the ring", async () => {
+it("a channel keeps the order of short records, long records and messages, also when they overflow the ring", async () => {
   const item = fc.oneof(
     fc.string(),
     fc.uint8Array({ maxLength: 100 }),

@@ -83,14 +83,14 @@ const holds = async (client: RawClient, path: string, expected: Buffer) =>
 const LARGE = Buffer.alloc(1_000_000, new Chance(1).bytes(251));
 
 it.runIf(process.env.ROOKERY_IO_THREADS !== undefined)(
-  "has a Node with I/O threads where the run asks for them",
+  "Node supports I/O threads if the test run requires them",
   () => {
     expect(canTransferSockets()).toBe(true);
   },
 );
 
 it.skipIf(canTransferSockets())(
-  "warns on a Node that cannot transfer sockets, and serves with one thread",
+  "the server warns on a Node that cannot transfer sockets, and serves with one thread",
   async () => {
     await using rig = await serve();
     expect(rig.warnings).toContainEqual({ code: "IO_THREADS_UNSUPPORTED", ioThreads: 2, node: process.versions.node });
@@ -99,7 +99,7 @@ it.skipIf(canTransferSockets())(
 );
 
 describe.runIf(canTransferSockets())("a server with I/O threads", () => {
-  it("answers pipelines of any sizes in order, to clients that read in bursts", async () => {
+  it("a server with I/O threads answers pipelines of any sizes in order, to clients that read in bursts", async () => {
     await using rig = await serve();
     expect([await rig.metric("io_threads"), rig.workers.length]).toEqual([2, 2]);
     const run = async (kind: Kind, chance: Chance) => {
@@ -129,38 +129,44 @@ describe.runIf(canTransferSockets())("a server with I/O threads", () => {
     await expect.poll(() => Promise.all(counts.map(rig.metric))).toEqual([0, 0, 1]);
   });
 
-  it.each(KINDS)("counts the replies of a %s client that does not read, and stops reading from it", async (kind) => {
-    await using rig = await serve();
-    const { client, socket } = await rig.open(kind);
-    await client.create("/large");
-    await set(client, "/large", LARGE);
-    socket.pause();
-    const reads = Array.from({ length: 40 }, () => holds(client, "/large", LARGE));
-    const absent = `/${"a".repeat(8000)}`;
-    const others = Array.from({ length: 4000 }, () => client.exists(absent));
-    await expect.poll(() => rig.ask("cons")).toContain(`:${socket.localPort}[4]`);
-    expect(await rig.metric("long_reply_memory_bytes")).toBeGreaterThanOrEqual(LARGE.length);
-    // A thread that read on would have taken all 32 MB during these round trips.
-    for (let round = 0; round < 100; round++) await rig.ask("ruok");
-    expect(socket.writableLength).toBeGreaterThan(0);
-    socket.resume();
-    expect(await Promise.all(reads)).not.toContain(false);
-    expect((await Promise.all(others)).at(-1)?.error).toBe(-101);
-    await client.close();
-  });
+  it.each(KINDS)(
+    "a server with I/O threads counts the replies of a %s client that does not read, and stops reading from it",
+    async (kind) => {
+      await using rig = await serve();
+      const { client, socket } = await rig.open(kind);
+      await client.create("/large");
+      await set(client, "/large", LARGE);
+      socket.pause();
+      const reads = Array.from({ length: 40 }, () => holds(client, "/large", LARGE));
+      const absent = `/${"a".repeat(8000)}`;
+      const others = Array.from({ length: 4000 }, () => client.exists(absent));
+      await expect.poll(() => rig.ask("cons")).toContain(`:${socket.localPort}[4]`);
+      expect(await rig.metric("long_reply_memory_bytes")).toBeGreaterThanOrEqual(LARGE.length);
+      // A thread that read on would have taken all 32 MB during these round trips.
+      for (let round = 0; round < 100; round++) await rig.ask("ruok");
+      expect(socket.writableLength).toBeGreaterThan(0);
+      socket.resume();
+      expect(await Promise.all(reads)).not.toContain(false);
+      expect((await Promise.all(others)).at(-1)?.error).toBe(-101);
+      await client.close();
+    },
+  );
 
-  it.each(KINDS)("sends all replies to a %s client before it closes the connection", async (kind) => {
-    await using rig = await serve({ outputBytesPause: 32 << 20 });
-    const { client } = await rig.open(kind);
-    await client.create("/large");
-    await set(client, "/large", LARGE);
-    const reads = Array.from({ length: 12 }, () => holds(client, "/large", LARGE));
-    expect((await client.request(OpCode.closeSession, undefined))?.error).toBe(0);
-    expect(await Promise.all(reads)).not.toContain(false);
-    await client.closed;
-  });
+  it.each(KINDS)(
+    "a server with I/O threads sends all replies to a %s client before it closes the connection",
+    async (kind) => {
+      await using rig = await serve({ outputBytesPause: 32 << 20 });
+      const { client } = await rig.open(kind);
+      await client.create("/large");
+      await set(client, "/large", LARGE);
+      const reads = Array.from({ length: 12 }, () => holds(client, "/large", LARGE));
+      expect((await client.request(OpCode.closeSession, undefined))?.error).toBe(0);
+      expect(await Promise.all(reads)).not.toContain(false);
+      await client.closed;
+    },
+  );
 
-  it("sends all of a long report to a client that has closed its side", async () => {
+  it("a server with I/O threads sends all of a long report to a client that has closed its side", async () => {
     await using rig = await serve();
     const { client } = await rig.open();
     await Promise.all(Array.from({ length: 5000 }, (_, at) => client.exists(`/${"a".repeat(100)}${at}`, true)));
@@ -168,7 +174,7 @@ describe.runIf(canTransferSockets())("a server with I/O threads", () => {
     await client.close();
   });
 
-  it("applies maxClientCnxns across all threads", async () => {
+  it("maxClientCnxns applies across all I/O threads", async () => {
     await using rig = await serve({ maxClientConnections: 3 });
     const opened = [await rig.open(), await rig.open("TLS"), await rig.open()];
     expect(await rig.ask("ruok")).toBe("");
@@ -176,7 +182,7 @@ describe.runIf(canTransferSockets())("a server with I/O threads", () => {
     await expect.poll(() => rig.ask("ruok")).toBe("imok");
   });
 
-  it("does not start if no descriptor is left for clients once its threads run", async () => {
+  it("the server does not start if its I/O threads leave no descriptor for clients", async () => {
     const limit = vi.mocked(descriptorLimit).mockReturnValue(nextDescriptor() + 100);
     // These stand for a thread's own descriptors, which it opens at a time that no test controls.
     const taken: number[] = [];
@@ -189,7 +195,7 @@ describe.runIf(canTransferSockets())("a server with I/O threads", () => {
     await expect(serve({ ioThreads: 1 })).rejects.toMatchObject({ code: "EMFILE" });
   });
 
-  it("ends its threads if it does not start", async () => {
+  it("a server that fails to start ends its I/O threads", async () => {
     const exited = once(process, "worker").then(([worker]) => once(worker, "exit"));
     const options = { ioThreads: 1, clientPort: -1 };
     await expect(startServer(openMemoryEngine({ tables: STATE_TABLES }), options, SILENT)).rejects.toThrow(
@@ -198,7 +204,7 @@ describe.runIf(canTransferSockets())("a server with I/O threads", () => {
     await exited;
   });
 
-  it("does not count connections that were reset before they were accepted", async () => {
+  it("a server with I/O threads does not count connections that were reset before they were accepted", async () => {
     await using rig = await serve({ maxConnections: 1 });
     const resetAll = `for (let left = 50; left > 0; left--) {
       const socket = net.connect(${rig.server.address.port}, "127.0.0.1", () => socket.resetAndDestroy());
@@ -208,7 +214,7 @@ describe.runIf(canTransferSockets())("a server with I/O threads", () => {
     expect(await rig.metric("connection_rejected")).toBe(0);
   });
 
-  it("closes a connection whose request is too large, after the requests before it", async () => {
+  it("a server with I/O threads closes a connection whose request is too large, after the requests before it", async () => {
     await using rig = await serve({ frameBytesMax: 1000 });
     const { client } = await rig.open();
     void client.create("/before");
@@ -219,7 +225,7 @@ describe.runIf(canTransferSockets())("a server with I/O threads", () => {
     await other.close();
   });
 
-  it("closes its clients and ends its threads when it stops", async () => {
+  it("a server that stops closes its clients and ends its I/O threads", async () => {
     const rig = await serve();
     const opened = [await rig.open(), await rig.open("TLS")];
     const exits = rig.workers.map((worker) => once(worker, "exit"));
@@ -228,7 +234,7 @@ describe.runIf(canTransferSockets())("a server with I/O threads", () => {
     await expect(rig.server.stopped).resolves.toBeUndefined();
   });
 
-  it("stops with a clear error when a thread dies, and closes the clients of all threads", async () => {
+  it("the server stops with a clear error when an I/O thread dies, and closes the clients of all threads", async () => {
     await using rig = await serve();
     const opened = [await rig.open(), await rig.open()];
     const exits = rig.workers.map((worker) => once(worker, "exit"));

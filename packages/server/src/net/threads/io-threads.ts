@@ -10,7 +10,7 @@ import type { TlsIdentity } from "../../secure/tls-identity.ts";
 import { type ClientTransport, type Framing, plainAddress } from "../../sockets/connection.ts";
 import type { ClientLink } from "../client-link.ts";
 import { Channel, createChannel, type Receiver } from "./channel.ts";
-import { Offers } from "./offers.ts";
+import { ChunkScheduler } from "./chunk-scheduler.ts";
 import {
   type MainMessage,
   type PortMode,
@@ -113,7 +113,7 @@ class IoThread implements Receiver<MainMessage> {
   readonly sockets = new Map<number, Adopted>();
   handshakes = 0;
   failure: Error | undefined;
-  private readonly offers: Offers;
+  private readonly chunks: ChunkScheduler;
   private readonly pongs: (() => void)[] = [];
   private lastId = 0;
   private state: "running" | "closing" | "terminating" | "exited" = "running";
@@ -135,7 +135,7 @@ class IoThread implements Receiver<MainMessage> {
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB },
     });
     this.channel = new Channel(near, this, PACING);
-    this.offers = new Offers(this.channel);
+    this.chunks = new ChunkScheduler(this.channel);
     let cause: Error | undefined;
     this.worker.on("error", (error) => {
       cause = error;
@@ -197,7 +197,7 @@ class IoThread implements Receiver<MainMessage> {
       return;
     }
     const peer = { address: adopted.address, port: adopted.port, secure, identities: this.host.identitiesOf(subject) };
-    adopted.connection = new RemoteConnection(id, peer, this.channel, this.offers, this.host.link);
+    adopted.connection = new RemoteConnection(id, peer, this.channel, this.chunks, this.host.link);
   }
 
   private endHandshake(adopted: Adopted): void {

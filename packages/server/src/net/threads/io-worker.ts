@@ -51,7 +51,7 @@ class SocketServer implements Receiver<WorkerMessage> {
   onRecord(kind: number, id: number, value: number, bytes: Buffer, start: number, end: number): void {
     if (kind === ToWorker.write) this.relays.get(id)?.write(bytes, start, end);
     else if (kind === ToWorker.store) copyBytes(bytes, start, end, this.arena, value);
-    else if (kind === ToWorker.offer) this.relays.get(id)?.offer(this.partsOf(bytes, start, end), value);
+    else if (kind === ToWorker.sendChunk) this.relays.get(id)?.sendChunk(this.partsOf(bytes, start, end), value);
     else this.relays.get(id)?.onSignal(kind, value);
   }
 

@@ -24,7 +24,7 @@ export const ToWorker = {
   /** The payload goes into the arena, at the offset `value`. */
   store: 2,
   /** The payload has pairs of offset and length in the arena. The thread sends what it can, and answers `taken`. */
-  offer: 3,
+  sendChunk: 3,
   /** The member has consumed `value` bytes of frames. */
   credit: 4,
   /** The memory that `reserve` asked for is available. */
@@ -43,7 +43,7 @@ export const ToMain = {
   reserveIncomplete: 3,
   /** The kernel has taken `value` bytes of `write` records. */
   written: 4,
-  /** The socket has taken `value` bytes of the offer. After `takenAndBlocked`, the next offer must await `drained`. */
+  /** The socket has taken `value` bytes of the chunk. After `takenAndBlocked`, the next chunk must await `drained`. */
   taken: 5,
   takenAndBlocked: 6,
   drained: 7,

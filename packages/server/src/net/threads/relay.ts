@@ -117,7 +117,7 @@ export class Relay implements ConnectionEvents {
   }
 
   /** Sends as much as the socket takes now, and keeps no reference to the parts. */
-  offer(parts: Buffer[], bytes: number): void {
+  sendChunk(parts: Buffer[], bytes: number): void {
     const { connection } = this;
     let taken = 0;
     if (connection.writeAtOnce === undefined) {

@@ -2,8 +2,8 @@
  * The main thread's proxy for a `Connection` in an I/O thread. It replays that connection's events to the member's
  * link, and forwards the member's calls.
  *
- * Short output is copied into the ring. Long output stays here, where the member counts its memory, and is offered to
- * the thread until the socket has taken it. **Invariant**: a connection has one offer in flight at most.
+ * Short output is copied into the ring. Long output stays here, where the member counts its memory, and is sent to
+ * the thread in chunks until the socket has taken it. **Invariant**: a connection has one chunk in flight at most.
  */
 import { Fifo, intAt } from "@rookery/protocol/internal";
 import type { Identity } from "@rookery/tree";
@@ -12,7 +12,7 @@ import type { OutputPart } from "../../ports.ts";
 import { type ClientTransport, LENGTH_BYTES, LINGER_MS, TAKEN_BYTES_PER_MS_MIN } from "../../sockets/connection.ts";
 import type { ClientLink } from "../client-link.ts";
 import type { Channel } from "./channel.ts";
-import type { Offers } from "./offers.ts";
+import type { ChunkScheduler } from "./chunk-scheduler.ts";
 import {
   type MainMessage,
   READ_WINDOW_BYTES,
@@ -21,11 +21,11 @@ import {
   type WorkerMessage,
   WRITE_WINDOW_BYTES,
 } from "./protocol.ts";
-import { OFFER_BYTES_MAX } from "./reply-arena.ts";
+import { SEND_CHUNK_BYTES_MAX } from "./reply-arena.ts";
 import { copyOf, pooledCopyOf } from "./ring.ts";
 
-/** An offer without TLS is twice as long as what the kernel took of the last one, and at least this long. */
-const OFFER_BYTES_MIN = 128 << 10;
+/** A chunk without TLS is twice as long as what the kernel took of the last one, and at least this long. */
+const SEND_CHUNK_BYTES_MIN = 128 << 10;
 
 export interface Peer {
   readonly address: string;
@@ -55,10 +55,10 @@ export class RemoteConnection implements ClientTransport {
   private outputBytes = 0;
   /** How many bytes of the first part the socket has taken. */
   private skippedBytes = 0;
-  /** An offer is scheduled or in flight, or the socket is blocked. */
+  /** A chunk is scheduled or in flight, or the socket is blocked. */
   private isSending = false;
-  private offeredBytes = 0;
-  private lastTakenBytes = OFFER_BYTES_MAX;
+  private chunkBytes = 0;
+  private lastTakenBytes = SEND_CHUNK_BYTES_MAX;
   private lingerTimer: NodeJS.Timeout | undefined;
   private lingerUntilMs = 0;
 
@@ -66,7 +66,7 @@ export class RemoteConnection implements ClientTransport {
     private readonly id: number,
     peer: Peer,
     private readonly channel: Channel<WorkerMessage, MainMessage>,
-    private readonly offers: Offers,
+    private readonly chunks: ChunkScheduler,
     linkFor: (transport: ClientTransport) => ClientLink,
   ) {
     this.address = peer.address;
@@ -105,7 +105,7 @@ export class RemoteConnection implements ClientTransport {
 
   onClosed(): void {
     this.release();
-    this.offers.settled(this.offeredBytes);
+    this.chunks.settled(this.chunkBytes);
     this.link.closed();
   }
 
@@ -185,7 +185,7 @@ export class RemoteConnection implements ClientTransport {
       this.output.push(part);
       this.outputBytes += part.bytes.length;
     }
-    if (wasEmpty && this.outputBytes > 0) this.offers.senders++;
+    if (wasEmpty && this.outputBytes > 0) this.chunks.senders++;
     this.sendMore();
   }
 
@@ -199,16 +199,16 @@ export class RemoteConnection implements ClientTransport {
   private sendMore(): void {
     if (this.isSending || this.outputBytes === 0) return;
     this.isSending = true;
-    this.offers.schedule(this, this.outputBytes <= CHUNK_BYTES);
+    this.chunks.schedule(this, this.outputBytes <= CHUNK_BYTES);
   }
 
-  /** Called by {@link Offers} when it is this connection's turn. */
-  offer(): void {
+  /** Called by {@link ChunkScheduler} when it is this connection's turn. */
+  sendChunk(): void {
     if (this.outputBytes === 0) return;
     const bytesMax = this.secure
-      ? chunkBytesFor(this.offers.senders)
-      : Math.min(OFFER_BYTES_MAX, Math.max(OFFER_BYTES_MIN, 2 * this.lastTakenBytes));
-    this.offeredBytes = this.offers.send(this.id, this.output, this.skippedBytes, bytesMax);
+      ? chunkBytesFor(this.chunks.senders)
+      : Math.min(SEND_CHUNK_BYTES_MAX, Math.max(SEND_CHUNK_BYTES_MIN, 2 * this.lastTakenBytes));
+    this.chunkBytes = this.chunks.send(this.id, this.output, this.skippedBytes, bytesMax);
   }
 
   private onWritten(bytes: number): void {
@@ -218,18 +218,18 @@ export class RemoteConnection implements ClientTransport {
   }
 
   private onTaken(bytes: number, isBlocked: boolean): void {
-    const { offeredBytes, output } = this;
-    this.offeredBytes = 0;
-    this.offers.settled(offeredBytes);
+    const { chunkBytes, output } = this;
+    this.chunkBytes = 0;
+    this.chunks.settled(chunkBytes);
     if (this.state === "ended") return;
-    this.lastTakenBytes = bytes < offeredBytes ? bytes : Math.max(bytes, this.lastTakenBytes);
+    this.lastTakenBytes = bytes < chunkBytes ? bytes : Math.max(bytes, this.lastTakenBytes);
     this.outputBytes -= bytes;
     this.skippedBytes += bytes;
     for (let part = output.peek(); part !== undefined && part.bytes.length <= this.skippedBytes; part = output.peek()) {
       this.skippedBytes -= part.bytes.length;
       output.shift();
     }
-    if (this.outputBytes === 0) this.offers.senders--;
+    if (this.outputBytes === 0) this.chunks.senders--;
     this.isSending = isBlocked;
     this.sendMore();
     this.link.taken(bytes);
@@ -281,7 +281,7 @@ export class RemoteConnection implements ClientTransport {
   private release(): void {
     this.state = "ended";
     clearTimeout(this.lingerTimer);
-    if (this.outputBytes > 0) this.offers.senders--;
+    if (this.outputBytes > 0) this.chunks.senders--;
     this.outputBytes = 0;
     this.output.clear();
     this.input.clear();

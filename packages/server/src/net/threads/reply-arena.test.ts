@@ -2,7 +2,7 @@ import { Chance } from "@rookery/testkit/chance";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import type { OutputPart } from "../../ports.ts";
-import { OFFER_BYTES_MAX, ReplyArena } from "./reply-arena.ts";
+import { ReplyArena, SEND_CHUNK_BYTES_MAX } from "./reply-arena.ts";
 
 function arenaOf(size: number) {
   const memory = Buffer.alloc(size);
@@ -11,21 +11,21 @@ function arenaOf(size: number) {
     counts.storedBytes += bytes.copy(memory, offset, start, end);
   });
   /** What an I/O thread would write. */
-  const offer = (parts: readonly OutputPart[], skipped: number, bytesMax: number) => {
-    const { ranges, bytes } = arena.offer(parts, skipped, bytesMax);
+  const sendChunk = (parts: readonly OutputPart[], skipped: number, bytesMax: number) => {
+    const { ranges, bytes } = arena.prepareChunk(parts, skipped, bytesMax);
     const views = ranges.flatMap((at, n) => (n % 2 === 0 ? [memory.subarray(at, at + (ranges[n + 1] as number))] : []));
     return { written: Buffer.concat(views), bytes };
   };
-  return { offer, counts };
+  return { sendChunk, counts };
 }
 
 /** The pattern's length is prime, so a misplaced block differs. */
 const patterned = (chance: Chance, length: number) => Buffer.alloc(length, chance.bytes(251));
 
-it("offers exactly the requested bytes, however often the arena wraps around", () => {
+it("a chunk has exactly the requested bytes, however often the arena wraps around", () => {
   const property = fc.property(fc.nat(), (seed) => {
     const chance = new Chance(seed);
-    const { offer } = arenaOf(2 << 20);
+    const { sendChunk } = arenaOf(2 << 20);
     const values = [5000, 70_000, 300_000, 900_000, 1_500_000].map((length) => patterned(chance, length));
     const own = Buffer.alloc(100_000);
     for (let round = 0; round < 40; round++) {
@@ -39,20 +39,20 @@ it("offers exactly the requested bytes, however often the arena wraps around", (
         };
       });
       const skipped = chance.below((parts[0] as OutputPart).bytes.length);
-      const bytesMax = chance.one([16 << 10, 100_000, OFFER_BYTES_MAX]);
+      const bytesMax = chance.one([16 << 10, 100_000, SEND_CHUNK_BYTES_MAX]);
       const expected = Buffer.concat(parts.map(({ bytes }) => bytes)).subarray(skipped, skipped + bytesMax);
-      const { written, bytes } = offer(parts, skipped, bytesMax);
+      const { written, bytes } = sendChunk(parts, skipped, bytesMax);
       expect([written.equals(expected), bytes]).toEqual([true, expected.length]);
     }
   });
   fc.assert(property, { numRuns: 8 });
 });
 
-it("stores a shared value once, for any number of readers at any position", () => {
-  const { offer, counts } = arenaOf(4 << 20);
+it("the arena stores a shared value once, for any number of readers at any position", () => {
+  const { sendChunk, counts } = arenaOf(4 << 20);
   const value = patterned(new Chance(1), 200_000);
   for (let reader = 0; reader < 20; reader++)
     for (let at = 0; at < value.length; at += 16_384 + reader)
-      offer([{ bytes: value.subarray(0), isShared: true }], at, 16_384 + reader);
+      sendChunk([{ bytes: value.subarray(0), isShared: true }], at, 16_384 + reader);
   expect(counts.storedBytes).toBeLessThan(1.01 * value.length);
 });

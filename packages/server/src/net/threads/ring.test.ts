@@ -24,7 +24,7 @@ function readOne(reader: RingReader): Written | undefined {
   return record;
 }
 
-it("delivers each accepted record once, intact and in order, and refuses none while it is empty", () => {
+it("the ring delivers each accepted record once, intact and in order, and refuses none while it is empty", () => {
   fc.assert(
     fc.property(ring, fc.array(step, { minLength: 50, maxLength: 200 }), ({ size, position }, steps) => {
       const memory = createRing(size, position);
@@ -46,7 +46,7 @@ it("delivers each accepted record once, intact and in order, and refuses none wh
   );
 });
 
-it("keeps a record's memory until its delivery has returned", () => {
+it("the ring keeps a record's memory until its delivery has returned", () => {
   const memory = createRing(64);
   const [writer, reader] = [new RingWriter(memory), new RingReader(memory)];
   const write = (fill: string) => writer.write(1, 0, 0, Buffer.alloc(16, fill), 0, 16);
@@ -55,7 +55,7 @@ it("keeps a record's memory until its delivery has returned", () => {
   expect(write("c")).toBe(true);
 });
 
-it("never leaves a record with a sleeping reader, and wakes a reader once per sleep", () => {
+it("the ring never leaves a record with a sleeping reader, and wakes a reader once per sleep", () => {
   const action = fc.constantFrom("write", "flush", "read", "sleep");
   fc.assert(
     fc.property(fc.array(action, { minLength: 20, maxLength: 100 }), (actions) => {

@@ -36,7 +36,7 @@ function monitorOf({ cores = 8, workers = 0 } = {}) {
   return { monitor, warnings, run };
 }
 
-it("shows the utilisation of the last ten seconds", () => {
+it("the utilisation monitor shows the utilisation of the last ten seconds", () => {
   const { monitor, run } = monitorOf({ workers: 2 });
   run(30);
   run(10, { main: 0.25, worker: 0.5 });
@@ -47,7 +47,7 @@ it("shows the utilisation of the last ten seconds", () => {
   });
 });
 
-it("suggests I/O threads once, after a full minute of saturation", () => {
+it("the utilisation monitor suggests I/O threads once, after a full minute of saturation", () => {
   const { warnings, run } = monitorOf();
   run(60);
   run(10, { main: 0.5 });
@@ -62,7 +62,7 @@ it.each([
   ["the process may use two cores", { cores: 2 }, {}],
   ["the main thread waits for the disk", {}, { usedCores: 0.3 }],
   ["it has them already", { workers: 2 }, {}],
-])("suggests no I/O threads if %s", (_, machine, load) => {
+])("the utilisation monitor suggests no I/O threads if %s", (_, machine, load) => {
   const { warnings, run } = monitorOf(machine);
   run(600, load);
   expect(warnings).toEqual([]);

@@ -5,7 +5,7 @@ import type { Connections } from "../../clients/connections.ts";
 import type { Gate, Verdict } from "../gate.ts";
 
 export class ConnectionGate implements Gate {
-  readonly line = undefined;
+  readonly waitList = undefined;
   readonly isPacing = true;
 
   constructor(

@@ -8,7 +8,7 @@ import type { Wakeups } from "../../clients/wakeups.ts";
 import type { Gate, Verdict } from "../gate.ts";
 
 export class PrefetchGate implements Gate {
-  readonly line = undefined;
+  readonly waitList = undefined;
   readonly isPacing = false;
 
   constructor(

@@ -6,9 +6,9 @@
 import type { Timer } from "../../../ports.ts";
 import type { MemberContext } from "../../base/context.ts";
 import type { Client } from "../../clients/client.ts";
-import { type ClientLimits, isFree } from "../../clients/client-limits.ts";
+import { type ClientLimits, isUnmetered } from "../../clients/client-limits.ts";
 import type { Request } from "../../clients/inbox.ts";
-import { reportRefusal } from "../../clients/refusing.ts";
+import { reportRefusal } from "../../clients/rejections.ts";
 import { WaitList, type Wakeups } from "../../clients/wakeups.ts";
 import type { Gate, Verdict } from "../gate.ts";
 
@@ -16,7 +16,7 @@ import type { Gate, Verdict } from "../gate.ts";
 const RETRY_MS = 10;
 
 export class RateLimitGate implements Gate {
-  readonly line: WaitList;
+  readonly waitList: WaitList;
   readonly isPacing = true;
   private timer: Timer | undefined;
 
@@ -25,21 +25,21 @@ export class RateLimitGate implements Gate {
     wakeups: Wakeups,
     private readonly limits: ClientLimits,
   ) {
-    this.line = new WaitList(wakeups);
+    this.waitList = new WaitList(wakeups);
   }
 
   check(client: Client, request: Request): Verdict {
-    const share = this.limits.classify(client, request);
-    if (share.refusal !== undefined) return { close: share.refusal };
-    if (client.session === undefined || isFree(request.opcode)) return "pass";
+    const meter = this.limits.classify(client, request);
+    if (meter.refusal !== undefined) return { close: meter.refusal };
+    if (client.session === undefined || isUnmetered(request.opcode)) return "pass";
     const { nowMs } = this.base.turn;
     let isContended = false;
-    for (const allowance of share.allowances) {
+    for (const allowance of meter.allowances) {
       const rate = allowance.exhausted(nowMs);
       isContended ||= nowMs < allowance.contendedUntilMs;
       if (rate === undefined) continue;
       allowance.contendedUntilMs = nowMs + 2 * RETRY_MS;
-      if (request.isQueued && !request.hasWaited) share.report(allowance, rate);
+      if (request.isQueued && !request.hasWaited) meter.report(allowance, rate);
       // mutation: backlog-closes
       if (request.isQueued && nowMs - request.arrivedMs > client.session.timeoutMs) {
         reportRefusal(this.base, client, "backlog", { requests: client.inbox.length });
@@ -53,6 +53,6 @@ export class RateLimitGate implements Gate {
 
   private readonly retry = () => {
     this.timer = undefined;
-    this.line.wakeAll();
+    this.waitList.wakeAll();
   };
 }

@@ -5,7 +5,7 @@
  */
 import { kindOf, kinOf } from "@rookery/protocol/client";
 import type { MemberContext } from "../../base/context.ts";
-import type { Client, Held } from "../../clients/client.ts";
+import type { Client, HeldRequest } from "../../clients/client.ts";
 import type { Connections } from "../../clients/connections.ts";
 import type { Request } from "../../clients/inbox.ts";
 import { LARGE_REPLY_BYTES } from "../../clients/outbox.ts";
@@ -14,14 +14,14 @@ import type { WaitList } from "../../clients/wakeups.ts";
 import type { Gate, Verdict } from "../gate.ts";
 
 export class ReplyMemoryGate implements Gate {
-  readonly line: WaitList;
+  readonly waitList: WaitList;
   readonly isPacing = true;
 
   constructor(
     private readonly base: MemberContext,
     private readonly connections: Connections,
   ) {
-    this.line = connections.memory.queued;
+    this.waitList = connections.memory.queued;
   }
 
   check(client: Client, request: Request): Verdict {
@@ -32,7 +32,7 @@ export class ReplyMemoryGate implements Gate {
     }
     const { memory } = this.connections;
     const { isTight } = memory;
-    if ((!isTight && this.line.size === 0) || client.state !== "open") return "pass";
+    if ((!isTight && this.waitList.size === 0) || client.state !== "open") return "pass";
     if (request.replyBytes < 0) request.replyBytes = replyBytesOf(this.base.tree, client, request.frame);
     if (request.replyBytes < LARGE_REPLY_BYTES) return "pass";
     // mutation: large-reply-awaits-memory
@@ -53,7 +53,7 @@ export class ReplyMemoryGate implements Gate {
       if (bytes + client.waiting.reservedBytes + client.outbox.backlogBytes > connections.backlogBytesMax) return false;
       if (bytes >= LARGE_REPLY_BYTES && !connections.memory.canReserve(bytes)) return false;
     }
-    for (let at = first; at < waiting.length; at++) connections.reserve(client, waiting.at(at) as Held, true);
+    for (let at = first; at < waiting.length; at++) connections.reserve(client, waiting.at(at) as HeldRequest, true);
     return true;
   }
 }

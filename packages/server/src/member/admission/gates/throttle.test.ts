@@ -17,8 +17,8 @@ async function busy(options: Partial<ServerOptions>) {
   return { ...made, writer, other, stats };
 }
 
-describe("a request that waits for its turn", () => {
-  it("is refused with THROTTLEDOP when it has waited longer than throttled_op_wait_time; a ping is not", async () => {
+describe("the request throttle", () => {
+  it("a request that waits longer than throttled_op_wait_time gets THROTTLEDOP, but a ping does not", async () => {
     const { send, runtime, engine, other, stats } = await busy({ throttledOpWaitMs: 500 });
     send(other, ask.get(1, "/"), ask.ping());
     await runtime.advance(400);
@@ -31,7 +31,7 @@ describe("a request that waits for its turn", () => {
     expect(stats.metrics).toMatchObject({ throttled_ops: 1, request_throttle_wait_count: 1 });
   });
 
-  it("keeps its session alive when it is refused, since a client that sends requests sends no pings", async () => {
+  it("a throttled request keeps its session alive, since a client that sends requests sends no pings", async () => {
     const { member, runtime, connect } = await rig({ throttledOpWaitMs: 100 });
     const late = await connect();
     for (let xid = 1; xid <= 15; xid++) {
@@ -46,7 +46,7 @@ describe("a request that waits for its turn", () => {
     expect([late.closed, late.take().map(outcome).at(-1)]).toEqual(["", "15 -127"]);
   });
 
-  it("is dropped with its connection when it has waited longer than its session lives", async () => {
+  it("a request that waits longer than its session timeout is dropped with its connection", async () => {
     const { send, runtime, engine, other, stats } = await busy({ staleByLatency: true });
     send(other, ask.get(1, "/"));
     await alive(runtime, send, other, 11_000);
@@ -56,7 +56,7 @@ describe("a request that waits for its turn", () => {
     expect(stats.metrics.stale_requests).toBe(0);
   });
 
-  it("is answered all the same, and counted, if request_throttle_drop_stale is off", async () => {
+  it("a stale request is answered and counted if request_throttle_drop_stale is off", async () => {
     const { send, runtime, engine, other, stats } = await busy({ staleByLatency: true, dropStaleRequests: false });
     send(other, ask.get(1, "/"));
     await alive(runtime, send, other, 11_000);
@@ -67,7 +67,7 @@ describe("a request that waits for its turn", () => {
     expect(stats.metrics.stale_requests).toBeGreaterThan(0);
   });
 
-  it("is never stale when it ends its session", async () => {
+  it("a closeSession request is never stale", async () => {
     const { send, runtime, engine, other, stats } = await busy({ staleByLatency: true });
     send(other, close(1));
     // A session lives on to the end of the tick in which it expires.
@@ -78,7 +78,7 @@ describe("a request that waits for its turn", () => {
     expect(other.take().map(outcome)).toEqual(["1 0"]);
   });
 
-  it("goes when its connection does, before it has its turn", async () => {
+  it("a queued request is discarded when its connection closes", async () => {
     const { send, runtime, member, other, stats } = await busy({});
     send(other, ask.get(1, "/"), ask.get(2, "/"));
     member.connections.closed(other.client);
@@ -100,8 +100,8 @@ async function alive(
   }
 }
 
-const replies = (client: HandTransport) => client.take().filter((line) => !line.startsWith("-2:"));
+const replies = (client: HandTransport) => client.take().filter((waitList) => !waitList.startsWith("-2:"));
 
-function outcome(line: string): string {
-  return line.replace(/: zxid \d+ err (-?\d+).*/, " $1");
+function outcome(waitList: string): string {
+  return waitList.replace(/: zxid \d+ err (-?\d+).*/, " $1");
 }

@@ -7,16 +7,16 @@ import { OpCode } from "@rookery/protocol/client";
 import { DEFAULT_OPTIONS, type ServerOptions, type SettledOptions } from "../../../options.ts";
 import type { MemberContext } from "../../base/context.ts";
 import type { Client, Proposal } from "../../clients/client.ts";
-import { isFree } from "../../clients/client-limits.ts";
+import { isUnmetered } from "../../clients/client-limits.ts";
 import type { Connections } from "../../clients/connections.ts";
 import type { InFlight } from "../../clients/in-flight.ts";
 import type { Request } from "../../clients/inbox.ts";
-import { isSetWatches, reportRefusal } from "../../clients/refusing.ts";
+import { isSetWatches, reportRefusal } from "../../clients/rejections.ts";
 import { WaitList } from "../../clients/wakeups.ts";
 import type { Gate, Verdict } from "../gate.ts";
 
 export class RequestThrottle implements Gate {
-  readonly line: WaitList;
+  readonly waitList: WaitList;
   readonly isPacing = false;
   private readonly options: SettledOptions;
   /** The requests that were counted as waiting here. */
@@ -30,7 +30,7 @@ export class RequestThrottle implements Gate {
     private readonly inFlight: InFlight,
   ) {
     this.options = { ...DEFAULT_OPTIONS, ...base.options };
-    this.line = new WaitList(connections.wakeups);
+    this.waitList = new WaitList(connections.wakeups);
     connections.onDiscarded = (requests) => {
       base.stats.metrics.stale_requests_dropped += requests;
     };
@@ -58,10 +58,10 @@ export class RequestThrottle implements Gate {
       if (this.options.dropStaleRequests) return STALE;
     } else if (throttledRequestsMax > 0) {
       if (this.inFlight.count >= throttledRequestsMax) return "wait";
-      if (this.line.size > 0 && !request.hasWaited) return "yield";
+      if (this.waitList.size > 0 && !request.hasWaited) return "yield";
     }
     // A client ignores an error in reply to setWatches, and would wait for events that never come.
-    const mayReject = opcode !== OpCode.error && !isFree(opcode) && !isSetWatches(opcode);
+    const mayReject = opcode !== OpCode.error && !isUnmetered(opcode) && !isSetWatches(opcode);
     return mayReject && throttledOpWaitMs > 0 && waitedMs > throttledOpWaitMs ? "reject" : "pass";
   }
 
@@ -94,7 +94,7 @@ export class RequestThrottle implements Gate {
   /** Must be called when requests have been answered, and at each tick. */
   release(): void {
     // mutation: wake-throttled
-    this.line.wakeAll();
+    this.waitList.wakeAll();
   }
 
   /** A write was proposed or forwarded. */

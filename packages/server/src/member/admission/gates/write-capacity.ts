@@ -19,7 +19,7 @@ const LIGHT_SHARES = 100;
 const LIGHT_BYTES = 4096;
 
 export class WriteCapacityGate implements Gate {
-  readonly line = undefined;
+  readonly waitList = undefined;
   readonly isPacing = false;
   /** The configuration whose voters were counted last, and their number. */
   private counted: Configuration | undefined;
@@ -35,7 +35,7 @@ export class WriteCapacityGate implements Gate {
   check(client: Client): Verdict {
     if (client.waiting.length === 0) return "pass";
     if (this.base.isOverfull || this.connections.heldBytes > this.base.bounds.allHeldBytesMax) return "wait";
-    return this.isCrowded && !this.isLight(client) ? "wait" : "pass";
+    return this.isSaturated && !this.isLight(client) ? "wait" : "pass";
   }
 
   /**
@@ -51,7 +51,7 @@ export class WriteCapacityGate implements Gate {
   }
 
   /** Whether more requests are in flight than this member allows. */
-  private get isCrowded(): boolean {
+  private get isSaturated(): boolean {
     const { options, bounds } = this.base;
     return (
       this.inFlight.own.size * this.limitShares >= options.globalOutstandingLimit ||

@@ -9,7 +9,7 @@ const NONE = { relativeZxid: 0n as Zxid, dataWatches: [], existWatches: [], chil
 const setWatches = (existWatches: string[]) => request(-8, OpCode.setWatches, { ...NONE, existWatches });
 const setWatches2 = (persistentWatches: string[]) =>
   request(-8, OpCode.setWatches2, { ...NONE, persistentWatches, persistentRecursiveWatches: [] });
-const codes = (client: HandTransport) => client.take().map((line) => Number(/err (\S+)/.exec(line)?.[1]));
+const codes = (client: HandTransport) => client.take().map((waitList) => Number(/err (\S+)/.exec(waitList)?.[1]));
 
 async function start(options: Partial<ServerOptions>) {
   const warnings: object[] = [];
@@ -45,7 +45,7 @@ describe("watches that are restored after a reconnect", () => {
     ["few", setWatches(paths(10))],
     ["many", setWatches(paths(5000))],
     ["persistent", setWatches2(paths(10))],
-  ])("end the connection if they do not fit, and the log names the client: %s", async (_, restore) => {
+  ])("restored watches that do not fit close the connection, and the log names the client: %s", async (_, restore) => {
     const { client, send, warnings, counts } = await start({ watchBytesMax: 1000 });
     await send(ask.auth(-4, "digest", "ann:secret"), restore);
     expect([codes(client), client.closed]).toEqual([[0], "destroyed"]);
@@ -63,19 +63,19 @@ describe("watches that are restored after a reconnect", () => {
     expect(counts()).toEqual({ watchBytesMax: 1 });
   });
 
-  it("do not advance the client's zxid before the last part, so that it can restore them all elsewhere", async () => {
+  it("setWatches does not advance the client's zxid before its last part, so that all can be restored elsewhere", async () => {
     const { client, send } = await start({});
     await send(setWatches(paths(7000)), setWatches(paths(10, "last")));
     expect(client.take()).toEqual(["-8: zxid 0 err 0", "-8: zxid 1 err 0"]);
   });
 
-  it("are not refused while long replies take all their memory", async () => {
+  it("setWatches is not rejected while long replies take all their memory", async () => {
     const { client, send } = await start({ longReplyBytesMax: 1 });
     await send(setWatches(paths(5000)));
     expect([codes(client), client.closed]).toEqual([[0], ""]);
   });
 
-  it("are not refused after a long wait in the request throttle", async () => {
+  it("setWatches is not rejected after a long wait in the request throttle", async () => {
     const { client, send, engine, runtime } = await start({ throttledRequestsMax: 1, throttledOpWaitMs: 100 });
     engine.hold();
     await send(ask.create(1, "/a"), setWatches(["/b"]), ask.get(2, "/"));
@@ -83,7 +83,7 @@ describe("watches that are restored after a reconnect", () => {
     engine.release();
     await runtime.advance(200);
     await send(ask.create(3, "/b"));
-    expect(client.take().map((line) => line.replace(/ zxid \d+ err| \+\d+/g, ""))).toEqual([
+    expect(client.take().map((waitList) => waitList.replace(/ zxid \d+ err| \+\d+/g, ""))).toEqual([
       "1: 0",
       "-8: 0",
       "2: -127",
@@ -96,7 +96,7 @@ describe("watches that are restored after a reconnect", () => {
 describe("when a leak exhausts the memory for watches", () => {
   const leak = (count: number) => paths(count, "leak").map((path, n) => ask.exists(n + 1, path, true));
 
-  it("the leaking client is refused, and others set and restore their watches", async () => {
+  it("a client that leaks watches is refused, and others set and restore their watches", async () => {
     const made = await start({ watchBytesMax: 50_000 });
     await made.send(...leak(400));
     expect([codes(made.client).at(-1), made.client.closed]).toEqual([-7, ""]);
@@ -107,7 +107,7 @@ describe("when a leak exhausts the memory for watches", () => {
     expect([codes(other), made.client.closed]).toEqual([[0, -101], ""]);
   });
 
-  it("the largest holder loses its connection if others need more than the reserve, and the log names it", async () => {
+  it("the largest holder of watches is closed if others need more than the reserve, and the log names it", async () => {
     const made = await start({ watchBytesMax: 50_000 });
     await made.send(...leak(400));
     const other = await made.connect({ address: "10.0.0.2" });
@@ -145,13 +145,13 @@ describe("when a leak exhausts the memory for watches", () => {
     expect(await keepsLock([1000, 2000, 2000, 2000])).toBe(false);
   });
 
-  it("a client that is refused only now and then keeps its session", async () => {
+  it("a client whose watches are refused only now and then keeps its session", async () => {
     expect(await keepsLock([1000, 7000, 20_000, 7000, 20_000])).toBe(true);
   });
 });
 
 describe("a read at a limit", () => {
-  it("fails with OPERATIONTIMEOUT if it would set a watch, and the connection goes on", async () => {
+  it("a read that would exceed the watch limit fails with OPERATIONTIMEOUT, and the connection stays open", async () => {
     const { client, send, counts, warnings } = await start({ watchBytesMax: 1 });
     const addWatch = request(4, OpCode.addWatch, { path: "/", mode: 0 });
     await send(ask.get(1, "/", true), ask.exists(2, "/a", true), ask.children(3, "/", true), addWatch, ask.get(5, "/"));
@@ -159,13 +159,13 @@ describe("a read at a limit", () => {
     expect([counts(), warnings.length]).toEqual([{ watchBytesMax: 4 }, 1]);
   });
 
-  it("is answered although its reply alone exceeds the memory for large replies", async () => {
+  it("a read is answered although its reply alone exceeds the memory for large replies", async () => {
     const { client, send, counts } = await start({ longReplyBytesMax: 1000 });
     await send(longRead(1), longRead(2));
     expect([codes(client), counts()]).toEqual([[0, 0], {}]);
   });
 
-  it("waits for a client that does not read, and leaves the memory to the others", async () => {
+  it("a read waits for a client that does not read its replies, and leaves the memory to the others", async () => {
     const made = await start({ longReplyBytesMax: 400_000, outputBytesPause: 1000 });
     const other = await made.connect();
     other.take();

@@ -18,8 +18,8 @@ import type { Client, ServerSession } from "./client.ts";
  * How long an address is not offered Keeper's multiRead after one was refused, and how many such addresses are
  * remembered.
  */
-const WITHDRAWN_MS = 3_600_000;
-const WITHDRAWN_MAX = 4096;
+const MULTI_READ_DISABLED_MS = 3_600_000;
+const MULTI_READ_DISABLED_MAX = 4096;
 /** How many of a client's identities a log line shows, and how many characters of each. */
 const USERS_SHOWN = 4;
 const USER_LENGTH_SHOWN = 100;
@@ -38,12 +38,12 @@ interface Lockout {
   readonly refusals: number;
 }
 
-export class Refusing {
+export class LimitRejections {
   /** Ends a session whose client is locked out. The member sets it. */
   endSession: (session: ServerSession) => void = () => {};
   private readonly lockouts = new WeakMap<ServerSession, Lockout>();
-  /** Until when each address is not offered Keeper's multiRead, the oldest first. */
-  private readonly withdrawn = new Map<string, number>();
+  /** The client addresses for which Keeper's multiRead is disabled, and the expiry of each, oldest first. */
+  private readonly multiReadDisabled = new Map<string, number>();
 
   constructor(
     private readonly base: MemberContext,
@@ -54,7 +54,7 @@ export class Refusing {
   }
 
   /** Answers a read that was not done because of a limit, or closes its connection. The limit has been logged. */
-  read(client: Client, xid: number, opcode: number): void {
+  rejectRead(client: Client, xid: number, opcode: number): void {
     const { stats, tree } = this.base;
     stats.metrics.throttled_ops++;
     // mutation: close-on-lost-watches
@@ -63,7 +63,7 @@ export class Refusing {
       this.noteLockout(client);
     } else if (opcode === KeeperOpCode.multiRead) {
       // ClickHouse would repeat the same request. On a connection without the feature, it sends the reads one by one.
-      this.withdraw(client.transport.address);
+      this.disableMultiRead(client.transport.address);
       this.connections.drop(client, "its multi-read cannot be answered");
     } else {
       client.replyHeader(xid, tree.applied.epoch, tree.applied.counter, ErrorCode.OPERATIONTIMEOUT);
@@ -71,18 +71,18 @@ export class Refusing {
   }
 
   /** The client has sent a frame above `jute.maxbuffer`. From ClickHouse that may be a multi-read of very many keys. */
-  sentTooMuch(client: Client): void {
-    if (client.dialect.isKeeper) this.withdraw(client.transport.address);
+  onOversizedFrame(client: Client): void {
+    if (client.dialect.isKeeper) this.disableMultiRead(client.transport.address);
   }
 
   offersMultiRead(address: string): boolean {
-    return (this.withdrawn.get(address) ?? 0) <= this.base.turn.nowMs;
+    return (this.multiReadDisabled.get(address) ?? 0) <= this.base.turn.nowMs;
   }
 
   private evict(client: Client, bytes: number): void {
     this.base.refusals.record(
       "watchEviction",
-      { code: "WATCH_HOLDER_EVICTED", ...whoIs(client), bytes },
+      { code: "WATCH_HOLDER_EVICTED", ...logFieldsOf(client), bytes },
       "the memory for watches is exhausted: closed the connection that holds the most",
     );
     this.connections.drop(client, "it holds the most watches, and their memory is exhausted");
@@ -102,18 +102,19 @@ export class Refusing {
     if (lockout.refusals < LOCKOUT_REFUSALS_MIN || nowMs - lockout.firstMs < session.timeoutMs) return;
     this.base.refusals.record(
       "watchLockout",
-      { code: "WATCHES_NOT_RESTORED", ...whoIs(client) },
+      { code: "WATCHES_NOT_RESTORED", ...logFieldsOf(client) },
       "ending a session whose watches could not be restored for a session timeout",
     );
     // This read may be answered while entries are applied, when nothing may be proposed.
     this.base.turn.runNext(() => this.endSession(session));
   }
 
-  private withdraw(address: string): void {
-    const { withdrawn } = this;
-    withdrawn.delete(address);
-    withdrawn.set(address, this.base.turn.nowMs + WITHDRAWN_MS);
-    if (withdrawn.size > WITHDRAWN_MAX) withdrawn.delete(withdrawn.keys().next().value as string);
+  private disableMultiRead(address: string): void {
+    const { multiReadDisabled } = this;
+    multiReadDisabled.delete(address);
+    multiReadDisabled.set(address, this.base.turn.nowMs + MULTI_READ_DISABLED_MS);
+    if (multiReadDisabled.size > MULTI_READ_DISABLED_MAX)
+      multiReadDisabled.delete(multiReadDisabled.keys().next().value as string);
   }
 }
 
@@ -123,7 +124,7 @@ export function isSetWatches(opcode: number): boolean {
 
 /** Counts and logs that a client has reached a limit. @param setting - One of a fixed number of names. */
 export function reportRefusal(base: MemberContext, client: Client, setting: string, fields: object = {}): void {
-  reportLimit(base, setting, { ...whoIs(client), ...fields });
+  reportLimit(base, setting, { ...logFieldsOf(client), ...fields });
 }
 
 /** The leader decides this limit, and knows the client only by its identities. */
@@ -140,7 +141,7 @@ function reportLimit(base: MemberContext, setting: string, fields: object): void
 }
 
 /** The fields of a log line by which an operator finds a client. */
-export function whoIs({ transport, session, identities }: Client): object {
+export function logFieldsOf({ transport, session, identities }: Client): object {
   const { address, port } = transport;
   return { address, port, session: session?.id.toString(16), ...usersOf(identities) };
 }

@@ -1,6 +1,6 @@
 /**
  * Sends the long output of one I/O thread's connections, in turn. It bounds the bytes in flight, because the thread
- * handles records in order: a short reply waits for all offers before it.
+ * handles records in order: a short reply waits for all chunks before it.
  */
 import { Fifo } from "@rookery/protocol/internal";
 import type { OutputPart } from "../../ports.ts";
@@ -12,11 +12,11 @@ import { ReplyArena } from "./reply-arena.ts";
 const IN_FLIGHT_BYTES_MAX = 2 << 20;
 
 interface Sender {
-  /** Calls {@link Offers.send}, unless the connection has closed meanwhile. */
-  offer(): void;
+  /** Calls {@link ChunkScheduler.send}, unless the connection has closed meanwhile. */
+  sendChunk(): void;
 }
 
-export class Offers {
+export class ChunkScheduler {
   /** How many connections have long output. */
   senders = 0;
   private inFlightBytes = 0;
@@ -31,23 +31,23 @@ export class Offers {
 
   /** @param isShort - All that the connection has to send is one chunk. It does not wait behind the others. */
   schedule(sender: Sender, isShort: boolean): void {
-    if (isShort || this.inFlightBytes < IN_FLIGHT_BYTES_MAX) sender.offer();
+    if (isShort || this.inFlightBytes < IN_FLIGHT_BYTES_MAX) sender.sendChunk();
     else this.waiting.push(sender);
   }
 
-  /** Returns how many bytes it has offered. They must be {@link settled} later. */
+  /** Returns how many bytes it has sent. They must be {@link settled} later. */
   send(id: number, parts: Fifo<OutputPart>, skipped: number, bytesMax: number): number {
-    const { ranges, bytes } = this.arena.offer(parts, skipped, bytesMax);
+    const { ranges, bytes } = this.arena.prepareChunk(parts, skipped, bytesMax);
     const payload = Buffer.allocUnsafe(4 * ranges.length);
     for (let at = 0; at < ranges.length; at++) payload.writeInt32LE(ranges[at] as number, 4 * at);
-    this.channel.send(ToWorker.offer, id, bytes, payload);
+    this.channel.send(ToWorker.sendChunk, id, bytes, payload);
     this.inFlightBytes += bytes;
     return bytes;
   }
 
-  /** The thread has answered an offer of so many bytes, or its connection has closed. */
+  /** The thread has answered a chunk of so many bytes, or its connection has closed. */
   settled(bytes: number): void {
     this.inFlightBytes -= bytes;
-    while (this.inFlightBytes < IN_FLIGHT_BYTES_MAX && this.waiting.length > 0) this.waiting.shift()?.offer();
+    while (this.inFlightBytes < IN_FLIGHT_BYTES_MAX && this.waiting.length > 0) this.waiting.shift()?.sendChunk();
   }
 }
