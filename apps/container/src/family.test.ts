@@ -18,7 +18,7 @@ function planned(values: Record<string, string>, volumes: readonly string[] = []
 
 const BITNAMI = { ALLOW_ANONYMOUS_LOGIN: "yes" };
 
-describe("the image that is meant", () => {
+describe("image family detection", () => {
   it.each([
     ["official", {}, []],
     ["official", { ZOO_MY_ID: "1", ...BITNAMI }, []],
@@ -28,13 +28,13 @@ describe("the image that is meant", () => {
     ["bitnami", { ZOOKEEPER_CLIENT_PORT: "2181", ...BITNAMI }, ["/bitnami"]],
     ["confluent", { ZOOKEEPER_CLIENT_PORT: "2181", ...BITNAMI }, []],
     ["confluent", { ZOO_IMAGE: "confluent", ZOO_MY_ID: "1" }, ["/data"]],
-  ])("is %s with %j and the volumes %j", (family, values, volumes) => {
+  ])("the family is %s with %j and the volumes %j", (family, values, volumes) => {
     expect(planned(values, volumes).family).toBe(family);
   });
 });
 
-describe("variables", () => {
-  it("without effect are named, and those that describe a service are not", () => {
+describe("environment variables", () => {
+  it("unused environment variables are reported, except those of Kubernetes services", () => {
     const values = { ZOO_MY_ID: "2", ZOO_TIK_TIME: "1", ZOO_HEAP_SIZE: "", ZOOKEEPER_SERVICE_HOST: "10.0.0.1" };
     expect(planned(values).unused).toEqual(["ZOO_TIK_TIME"]);
   });
@@ -53,13 +53,13 @@ describe("variables", () => {
     [{ ...BITNAMI, ZOO_SERVERS: "a:1:2::1,b:1:2::1" }, "the same id"],
     [{ ...BITNAMI, ZOO_SERVERS: "a,b" }, "write HOST:2888:3888"],
     [{ ZOOKEEPER_SERVERS: "a:1:2;b:1:2" }, "requires ZOOKEEPER_SERVER_ID"],
-  ])("such as %j are refused", (values, why) => {
+  ])("the environment variables %j are refused", (values, why) => {
     expect(() => planned(values)).toThrow(why);
   });
 });
 
 describe("the official image", () => {
-  it("lets ZOO_CFG_EXTRA win", () => {
+  it("ZOO_CFG_EXTRA overrides other variables of the official image", () => {
     expect(planned({ ZOO_CFG_EXTRA: "tickTime=500" }).text.match(/tickTime.*/g)).toEqual(["tickTime=500"]);
   });
 
@@ -67,28 +67,28 @@ describe("the official image", () => {
     "# Slow clients\nmaxCnxns=7",
     "maxCnxns=7 # a = b, see https://example.com/?a=b\r\n! another\n#",
     "#secureClientPort=2281\nmaxCnxns=7",
-  ])("skips the comments in %j", (text) => {
+  ])("the official image skips the comments in %j", (text) => {
     expect(planned({ ZOO_CFG_EXTRA: text })).toEqual(planned({ ZOO_CFG_EXTRA: "maxCnxns=7" }));
   });
 
-  it("skips the comments in ZOO_SERVERS, and keeps a # inside a value", () => {
+  it("ZOO_SERVERS may have comments, and keeps a # inside a value", () => {
     const { text } = planned({ ZOO_SERVERS: "# zone a\nserver.1=a:1:2 #server.2=b:1:2;3", ZOO_CFG_EXTRA: "key=a#b!" });
     expect(text).toContain("server.1=a:1:2\nkey=a#b!\n");
     expect(text).toContain("clientPort=2181");
   });
 
-  it("keeps a setting that follows a comment on its line, with a warning that omits the value", () => {
+  it("a setting that follows a comment on its line is kept, with a warning that omits the value", () => {
     const { text, warnings } = planned({ ZOO_CFG_EXTRA: "# folded by YAML ssl.keyStore.password=hidden" });
     expect(text).toContain("\nssl.keyStore.password=hidden\n");
     expect(warnings).toEqual([expect.stringMatching(/^ZOO_CFG_EXTRA sets ssl.keyStore.password after(?!.*hidden)/)]);
   });
 
-  it("has a clientPort only if the servers' lines have none", () => {
+  it("the official image sets clientPort only if the server lines have none", () => {
     expect(planned({ ZOO_SERVERS: "server.1=a:1:2 server.2=b:1:2" }).text).toContain("clientPort=2181");
     expect(planned({ ZOO_SERVERS: "server.1=a:1:2;3\nserver.2=b:1:2;3" }).text).not.toContain("clientPort");
   });
 
-  it("puts the log into /datalog only if that outlives the container", () => {
+  it("the official image puts the log into /datalog only if that is persistent", () => {
     const textWith = (volume: string) =>
       planned({}, volumesIn(`1 0 0:1 / / rw\n2 1 8:1 /volumes/${volume}/_data /datalog rw\n`)).text;
     expect(textWith("log")).toContain("dataLogDir=/datalog");
@@ -100,20 +100,20 @@ describe("the official image", () => {
     { JVMFLAGS: "-Dzookeeper.sessionRequireClientSASLAuth=true" },
     { ROOKERY_ENFORCE_AUTH_ENABLED: "true" },
     { ZOO_SERVERS: "server.1=a:1:2;127.0.0.1:2181" },
-  ])("opens the admin port to others, but not with %j", (values) => {
+  ])("the official image binds the admin port to all addresses, but not with %j", (values) => {
     expect(planned({}).text).toContain("admin.serverAddress=0.0.0.0");
     expect(planned(values).text).not.toContain("admin.serverAddress");
   });
 });
 
 describe("Bitnami's image", () => {
-  it("takes ids from behind the servers, and runs a single server standalone", () => {
+  it("Bitnami's image reads ids from the server list, and runs a single server standalone", () => {
     const { text } = planned({ ...BITNAMI, ZOO_SERVERS: "a:1:2::0 b:1:2:observer::7 ", ZOO_PORT_NUMBER: "3" });
     expect(text).toContain("server.0=a:1:2;3\nserver.7=b:1:2:observer;3\n");
     expect(planned({ ...BITNAMI, ZOO_SERVERS: "a:1:2::1" }).text).not.toContain("server.1");
   });
 
-  it("takes passwords from files, and keeps them out of zoo.cfg", () => {
+  it("Bitnami's image reads passwords from files, and keeps them out of zoo.cfg", () => {
     const plan = planned({ ZOO_ENABLE_AUTH: "yes", ZOO_SERVER_USERS: "ann", ZOO_SERVER_PASSWORDS_FILE: "/secret" });
     expect(plan.files?.["zoo_jaas.conf"]).toContain('user_ann="</secret>";');
     expect(plan.text).not.toContain("secret");
@@ -121,7 +121,7 @@ describe("Bitnami's image", () => {
   });
 });
 
-it("Confluent's variables become the keys that they were there", () => {
+it("Confluent's environment variables map to the same keys as in its image", () => {
   const { text, unused } = planned({
     ZOOKEEPER_SECURE_CLIENT_PORT: "2182",
     ZOOKEEPER_JUTE_MAX_BUFFER: "9",
@@ -132,7 +132,7 @@ it("Confluent's variables become the keys that they were there", () => {
   expect(unused).toEqual(["ZOOKEEPER_RECONFIG_ENABLED"]);
 });
 
-it("a pod of Strimzi finds its id and the others by its name", () => {
+it("a Strimzi pod derives its id and its peers from its name", () => {
   const { myid, text, files } = planned(
     { ZOOKEEPER_NODE_COUNT: "3", ZOOKEEPER_CONFIGURATION: "# one\n! two" },
     [],

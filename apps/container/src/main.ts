@@ -45,7 +45,7 @@ function prepare(container: Container): void {
   const dataDir = variables.get("ROOKERY_DATA_DIR") ?? valueIn(text, "dataDir");
   if (dataDir === undefined) throw new Refusal(`${join(conf, "zoo.cfg")} does not set dataDir`);
   mkdirSync(dataDir, { recursive: true });
-  const myid = identify(dataDir, idOf("ROOKERY_MYID", variables.get("ROOKERY_MYID")) ?? plan.myid);
+  const myid = resolveServerId(dataDir, idOf("ROOKERY_MYID", variables.get("ROOKERY_MYID")) ?? plan.myid);
   const isNew = !["version-2", "meta"].some((name) => existsSync(join(dataDir, name)));
 
   const ids = serverIds(text);
@@ -115,7 +115,7 @@ function tryWrite(path: string, text: string): boolean {
 }
 
 /** Returns the server id. An existing `myid` overrides the wanted one. */
-function identify(dataDir: string, wanted: string): string {
+function resolveServerId(dataDir: string, wanted: string): string {
   const path = join(dataDir, "myid");
   if (!existsSync(path) || read(path) === "") writeFileSync(path, `${wanted}\n`, { flush: true });
   const myid = `${Number.parseInt(read(path).trim(), 10)}`;

@@ -39,6 +39,6 @@ it.each([
   [["-genkeypair"], "unknown command"],
   [["-import", "-storepass", "two", "words"], "argument 3 after the command"],
   [["-import", "-file"], "-file is missing"],
-])("%j is refused", async (args, reason) => {
+])("the keytool command %j is refused", async (args, reason) => {
   await expect(importIntoStore(args)).rejects.toThrow(reason);
 });

@@ -31,13 +31,13 @@ function start(volume: Partial<Volume> = {}): string[] {
   return readdirSync(dataDir).sort();
 }
 
-it("ZooKeeper's data is imported once, and stays", () => {
+it("ZooKeeper's data is imported once, and its files are kept", () => {
   start();
   expect(start()).toEqual(["log", "meta", "state", "taken-over", "version-2"]);
   expect(imports).toBe(1);
 });
 
-it("a start that was cut off starts over", () => {
+it("an interrupted import starts over", () => {
   write("taking-over/log/1", "meta", "state/earlier");
   start();
   expect(readdirSync(join(dataDir, "state"))).toEqual(["whole"]);
@@ -49,7 +49,7 @@ it("nothing is imported over a server's data whose log is being moved", () => {
   expect(imports).toBe(0);
 });
 
-it("an ensemble must name the server whose data counts, and the others begin empty", () => {
+it("an ensemble must name the server to import from, and the others start empty", () => {
   expect(() => start({ source: undefined })).toThrow("ZOO_IMPORT_FROM");
   expect(start({ source: "2" })).toEqual(["initialize", "log", "taken-over", "version-2"]);
 });
@@ -63,11 +63,11 @@ function writeStage(stage: string, hasRun: boolean): void {
   utimesSync(join(dataDir, hasRun ? "takeover/stage.json" : "version-2/currentEpoch"), 1000, 1000);
 }
 
-it("with credentials, the volume of an ensemble is left as it is for the server", () => {
+it("with takeover credentials, an ensemble's volume is left unchanged for the server", () => {
   expect(start(ROLLS)).toEqual(["version-2"]);
 });
 
-it("an ensemble does not roll unless the server's settings lead to ZooKeeper's log", () => {
+it("a rolling takeover is refused unless the server's settings lead to ZooKeeper's log", () => {
   write("elsewhere/version-2/log.1");
   rmSync(join(dataDir, "version-2/log.1"));
   const elsewhere = join(dataDir, "elsewhere");
@@ -75,7 +75,7 @@ it("an ensemble does not roll unless the server's settings lead to ZooKeeper's l
   expect(start({ ...ROLLS, logDirs: [elsewhere], dataLogDir: elsewhere })).toEqual(["elsewhere", "version-2"]);
 });
 
-it("an ensemble that has written no log yet rolls, and one whose log has ended with its container does not", () => {
+it("a rolling takeover accepts an ensemble without a log yet, and refuses a log lost with its container", () => {
   rmSync(join(dataDir, "version-2/log.1"));
   const dataLogDir = join(dataDir, "elsewhere");
   for (const volume of [ROLLS, { ...ROLLS, dataLogDir }]) expect(() => start(volume)).toThrow("its log is not in");
@@ -83,12 +83,12 @@ it("an ensemble that has written no log yet rolls, and one whose log has ended w
   expect(start({ ...ROLLS, dataLogDir })).toEqual(["elsewhere", "version-2"]);
 });
 
-it.each(["marking", "taking", "taken", "releasing", "returning"])("the stage %s is the server's business", (stage) => {
+it.each(["marking", "taking", "taken", "releasing", "returning"])("a volume in the takeover stage %s is left to the server", (stage) => {
   writeStage(stage, true);
   expect(start()).toEqual(["takeover", "version-2"]);
 });
 
-it("a volume whose takeover is finished is the server's, whatever an earlier import has noted", () => {
+it("a volume whose takeover is finished is left to the server, despite the record of an earlier import", () => {
   write("version-2/log.7fffffffffffffff", "log/1", "meta", "taken-over");
   expect(start({ source: undefined })).toEqual(["log", "meta", "taken-over", "version-2"]);
 });
@@ -111,13 +111,13 @@ it("snapshots without their log are refused", () => {
   expect(start).toThrow("Mount the volume with the log");
 });
 
-it("a volume is refused to which ZooKeeper has written again", () => {
+it("a volume is refused if ZooKeeper has written to it since the import", () => {
   start();
   write("version-2/log.9");
   expect(start).toThrow("ZooKeeper has written");
 });
 
-it("a volume is watched again after Rookery's tree was chosen", () => {
+it("ZooKeeper's writes to a volume are detected again after Rookery's tree was chosen", () => {
   start();
   write("version-2/log.9");
   rmSync(join(dataDir, "taken-over"));
@@ -126,7 +126,7 @@ it("a volume is watched again after Rookery's tree was chosen", () => {
   expect(start).toThrow("ZooKeeper has written");
 });
 
-it.each(["log/version-2/log.1", "log/zookeeper.out"])("ZooKeeper's %s is not taken for Rookery's log", (path) => {
+it.each(["log/version-2/log.1", "log/zookeeper.out"])("ZooKeeper's %s is not mistaken for Rookery's log", (path) => {
   write(path);
   expect(start).toThrow("which needs that name");
 });

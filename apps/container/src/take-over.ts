@@ -36,7 +36,7 @@ export interface Volume {
  * The file that lists ZooKeeper's logs at the time of the import. ZooKeeper begins a new log with its first write after
  * a start.
  */
-const TAKEN = "taken-over";
+const IMPORT_RECORD = "taken-over";
 const DRAFT = "taking-over";
 /**
  * `rookery serve` writes these two: the stage of its takeover, and a log that keeps ZooKeeper from ever starting again.
@@ -50,14 +50,14 @@ export function takeOver(volume: Volume, rookery: (args: readonly string[]) => v
   const at = (...names: string[]) => join(dataDir, ...names);
   if (!existsSync(at("version-2"))) return;
   if (existsSync(at(STAGE))) {
-    if (!isGivenUp(volume)) return;
+    if (!wasRolledBack(volume)) return;
     rookery(["takeover", "finish", "--here"]);
   }
   const logDir = [...logDirs, dataDir].find((directory) => logsIn(directory).length > 0);
   const logs = logDir === undefined ? [] : logsIn(logDir);
   if (logs.includes(FENCE)) return;
   const names = readdirSync(dataDir);
-  if (names.includes("log") && !["meta", "state", TAKEN].some((name) => names.includes(name))) {
+  if (names.includes("log") && !["meta", "state", IMPORT_RECORD].some((name) => names.includes(name))) {
     throw new Refusal(
       `${at("log")} predates Rookery, which needs that name. Rename the directory. If it is the dataLogDir, also change that setting`,
     );
@@ -65,16 +65,16 @@ export function takeOver(volume: Volume, rookery: (args: readonly string[]) => v
   // The log directory has a temporary name while a server moves it to another disk.
   if (names.includes("log") || (names.includes("meta") && !names.includes(DRAFT))) {
     rmSync(at(DRAFT), { recursive: true, force: true });
-    if (!names.includes(TAKEN)) {
+    if (!names.includes(IMPORT_RECORD)) {
       // An empty file, as a power cut could leave one, would report that ZooKeeper has written here since.
-      writeFileSync(at(`${TAKEN}.tmp`), logs.join("\n"), { flush: true });
-      renameSync(at(`${TAKEN}.tmp`), at(TAKEN));
+      writeFileSync(at(`${IMPORT_RECORD}.tmp`), logs.join("\n"), { flush: true });
+      renameSync(at(`${IMPORT_RECORD}.tmp`), at(IMPORT_RECORD));
       sync(dataDir);
     }
-    const known = readFileSync(at(TAKEN), "utf8").split("\n");
+    const known = readFileSync(at(IMPORT_RECORD), "utf8").split("\n");
     if (logs.every((name) => known.includes(name))) return;
     throw new Refusal(
-      `ZooKeeper has written to ${dataDir} since Rookery took it over. For Rookery's tree, remove ${at(TAKEN)}. For ZooKeeper's, remove log, state* and meta there, and log in dataLogDir`,
+      `ZooKeeper has written to ${dataDir} since Rookery took it over. For Rookery's tree, remove ${at(IMPORT_RECORD)}. For ZooKeeper's, remove log, state* and meta there, and log in dataLogDir`,
     );
   }
   if (source === undefined) {
@@ -94,7 +94,7 @@ export function takeOver(volume: Volume, rookery: (args: readonly string[]) => v
     mkdirSync(at(DRAFT, "log"), { recursive: true });
     writeFileSync(at(DRAFT, "initialize"), "", { flush: true });
   }
-  writeFileSync(at(DRAFT, TAKEN), logs.join("\n"), { flush: true });
+  writeFileSync(at(DRAFT, IMPORT_RECORD), logs.join("\n"), { flush: true });
   for (const name of readdirSync(at(DRAFT)).filter((each) => each !== "log" && each !== "myid")) {
     rmSync(at(name), { recursive: true, force: true });
     renameSync(at(DRAFT, name), at(name));
@@ -109,7 +109,7 @@ export function takeOver(volume: Volume, rookery: (args: readonly string[]) => v
  * Whether the takeover recorded on the volume was rolled back, and ZooKeeper has run since. ZooKeeper's image cannot
  * clear that record.
  */
-function isGivenUp({ dataDir, source }: Volume): boolean {
+function wasRolledBack({ dataDir, source }: Volume): boolean {
   const path = join(dataDir, STAGE);
   const { stage } = JSON.parse(readFileSync(path, "utf8")) as { readonly stage: string };
   if (!["reading", "following", "returned"].includes(stage)) return false;

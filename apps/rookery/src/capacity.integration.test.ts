@@ -40,7 +40,7 @@ async function metric({ port }: Server, name: string): Promise<number> {
 }
 
 describe("the capacity page", { timeout: 300_000 }, () => {
-  it("has a formula that bounds the state for the worst sizes of znodes and orders of names", async () => {
+  it("the manual's capacity formula bounds the state for the worst znode sizes and insertion orders", async () => {
     const [, factor, overhead] = (/up to ([\d.]+) × \(data \+ name \+ (\d+) bytes\)/.exec(MANUAL) ?? []).map(Number);
     const { server } = await started();
     const chance = new Chance(1);
@@ -76,7 +76,7 @@ describe("the capacity page", { timeout: 300_000 }, () => {
 });
 
 describe("rookery compact", { timeout: 300_000 }, () => {
-  it("shrinks the state file, needs credentials once the root has an ACL, and goes on after a server that fails", async () => {
+  it("compact shrinks the state file, needs credentials once the root has an ACL, and continues after a failure", async () => {
     const { server, admin } = await started();
     const paths = Array.from({ length: 20 }, (_, at) => `/${at}`);
     await commit(

@@ -3,8 +3,8 @@ import manifest from "../package.json" with { type: "json" };
 
 export async function main(): Promise<void> {
   if (process.argv[2] === "serve") await (await import("./heap-limit.ts")).fitHeapLimit();
-  // The reader may have stopped, as in `rookery serve | head -1`, or the disk of a log may be full. Neither must
-  // disturb anybody else.
+  // The reader may have stopped, as in `rookery serve | head -1`, or the disk of a log may be full. Neither may stop
+  // the server.
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => {});
   if (process.argv[2] === "serve") (await import("./heap-headroom.ts")).keepHeapHeadroom();
   const code = await run(process.argv.slice(2));
@@ -23,14 +23,14 @@ function flushed(stream: NodeJS.WriteStream): Promise<void> {
 
 /** The shell does not load the settings of a server: they take longer to load than most of its commands take to run. */
 async function run(words: readonly string[]): Promise<number> {
-  const shell = shellWords(words);
+  const shell = shellArguments(words);
   return shell === undefined
     ? (await import("./program.ts")).run(words)
     : (await import("@rookery/shell")).runShell(shell, { version: manifest.version });
 }
 
-/** The words behind `rookery shell`. Undefined for another command, or if the words ask for help. */
-function shellWords(words: readonly string[]): readonly string[] | undefined {
+/** The arguments after `rookery shell`. Undefined for another command, or if they ask for help. */
+function shellArguments(words: readonly string[]): readonly string[] | undefined {
   const [name, first = ""] = words;
   return name === "shell" && first !== "--help" && first !== "-h" ? words.slice(1) : undefined;
 }

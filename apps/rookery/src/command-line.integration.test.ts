@@ -12,14 +12,14 @@ const rookery = useRookery();
 const { run } = rookery;
 
 describe("rookery", { timeout: 120_000 }, () => {
-  it("prints its version and its help", () => {
+  it("rookery prints its version and its help", () => {
     expect(run("--version")).toMatchObject({ code: 0, out: `${buildVersion(REPOSITORY)}\n` });
     expect(run("--help").out).toContain("rookery serve --config zoo.cfg");
     expect(run("help", "serve").out).toContain("--tick-time <ms>");
     expect(run("serve", "--help")).toMatchObject({ code: 0, problem: "" });
   });
 
-  it("groups its commands within one block, from which scripts read their names", () => {
+  it("the help groups the commands within one block, from which scripts read their names", () => {
     const [block = ""] = run("--help").out.split("\nCommands:\n")[1]?.split("\n\n") ?? [];
     const outline = block.replace(/^( {2}[\w-]+) .*/gm, "$1");
     expect(outline).toMatch(/^ Run a server:\n {2}serve\n {2}dev\n Operate:\n/);
@@ -27,14 +27,14 @@ describe("rookery", { timeout: 120_000 }, () => {
     expect(run("takeover", "--help").out).toContain("\nCommands:\n  ");
   });
 
-  it("ends with 2 for a command, a flag or a word it does not know", () => {
+  it("rookery exits with 2 for an unknown command, flag or argument", () => {
     expect(run("srve")).toMatchObject({ code: 2, problem: expect.stringContaining("Did you mean serve?") });
     expect(run("serve", "--tick-tim=1")).toMatchObject({ code: 2, problem: expect.stringContaining("--tick-time") });
     expect(run("serve", "zoo.cfg")).toMatchObject({ code: 2, problem: expect.stringContaining("--config zoo.cfg") });
     expect(run("completion", "csh")).toMatchObject({ code: 2, problem: expect.stringContaining("bash, zsh, fish") });
   });
 
-  it("warns in takeover check of Kerberos rules that reject clients whom ZooKeeper admits", async () => {
+  it("takeover check warns of Kerberos rules that reject clients whom ZooKeeper admits", async () => {
     const [jaas, config] = [join(rookery.directory, "jaas.conf"), join(rookery.directory, "zoo.cfg")];
     const module = 'com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true keyTab="k" principal="z/h@R"';
     writeFileSync(jaas, `Server { ${module}; };`);
@@ -51,7 +51,7 @@ describe("rookery", { timeout: 120_000 }, () => {
     expect(checked("RULE:[1:$1](svc-.*) DEFAULT")).toMatchObject({ out: "", problem });
   });
 
-  it("prints completions that shells take", () => {
+  it("the completion scripts are valid in their shells", () => {
     for (const shell of ["bash", "zsh", "fish"]) {
       const { code, out } = run("completion", shell);
       expect(code).toBe(0);
@@ -60,7 +60,7 @@ describe("rookery", { timeout: 120_000 }, () => {
     }
   });
 
-  it("completes commands, flags and values in bash", () => {
+  it("bash completes commands, flags and values", () => {
     const { out } = run("completion", "bash");
     const complete = (...words: string[]) => {
       const script = `${out}

@@ -8,13 +8,13 @@ import { codeOf, REASONS } from "./errors.ts";
 /**
  * The directory, inside a data directory, in which a restore or an import is staged. No server starts while it exists.
  */
-export const DRAFT = "unfinished";
+export const STAGING_DIRECTORY = "unfinished";
 
 /**
  * The directory, inside a data directory, to which `rookery recover` moves the old data. No server starts while it
  * exists.
  */
-export const RECOVERING = "recovering";
+export const RECOVERY_DIRECTORY = "recovering";
 
 /** Whether a directory is the data directory of a server. Such a directory has a log. */
 export function holdsData(directory: string): boolean {
@@ -42,10 +42,10 @@ export async function prepareDirectory(
       return `The data directory ${directory} is not a directory. Choose another with --data-dir.`;
     await access(directory, constants.R_OK | constants.W_OK | constants.X_OK);
     const names = await readdir(directory);
-    if (names.includes(RECOVERING))
-      return `The data directory ${directory} contains an unfinished recovery (${RECOVERING}).\nRun rookery recover again to complete it.`;
-    if (names.includes(DRAFT)) {
-      return `The data directory ${directory} contains an unfinished restore or import (${DRAFT}).\nRun that command again to start over, or remove everything except myid.`;
+    if (names.includes(RECOVERY_DIRECTORY))
+      return `The data directory ${directory} contains an unfinished recovery (${RECOVERY_DIRECTORY}).\nRun rookery recover again to complete it.`;
+    if (names.includes(STAGING_DIRECTORY)) {
+      return `The data directory ${directory} contains an unfinished restore or import (${STAGING_DIRECTORY}).\nRun that command again to start over, or remove everything except myid.`;
     }
     if (existsSync(join(directory, TAKEOVER_DIRECTORY, "stage.json"))) return TAKEOVER;
     // ZooKeeper may have a directory called log there, too. The image writes taken-over, also for a server that begins

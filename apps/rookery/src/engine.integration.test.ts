@@ -13,7 +13,7 @@ beforeEach(() => {
 const open = (name?: string) => openEngine(name, { folder: directory, tables: ["t"] });
 
 describe("the storage engine of a data directory", () => {
-  it("is the default one unless another is named, and no other opens it later", async () => {
+  it("a directory gets the default engine unless another is named, and no other engine opens it later", async () => {
     await (await open()).close();
     await expect(open("@rookery/storage-sqlite")).rejects.toMatchObject({
       code: "UNUSABLE",
@@ -22,14 +22,14 @@ describe("the storage engine of a data directory", () => {
     await (await open("@rookery/storage-lmdb")).close();
   });
 
-  it("may come from a file, and is remembered", async () => {
+  it("an engine may be loaded from a file, which the directory records", async () => {
     const file = join(directory, "mine.mjs");
     writeFileSync(file, "export const openEngine = async ({ tables }) => ({ tables });\n");
     expect(await open(file)).toEqual({ tables: ["t"] });
     await expect(open()).rejects.toMatchObject({ message: expect.stringContaining(`Set storageEngine=${file}`) });
   });
 
-  it("from a relative path is the same file wherever the server is started", async () => {
+  it("an engine's relative path names the same file from any working directory", async () => {
     const before = process.cwd();
     onTestFinished(() => process.chdir(before));
     for (const name of ["one", "two"]) {
@@ -47,7 +47,7 @@ describe("the storage engine of a data directory", () => {
     expect(await open("./two/mine.mjs")).toBe("two");
   });
 
-  it("is found where an earlier version remembered its path as it was written", async () => {
+  it("an engine is found by the relative path that an earlier release recorded", async () => {
     const file = join(directory, "mine.mjs");
     writeFileSync(file, 'export const openEngine = async () => "mine";\n');
     for (const written of ["./mine.mjs", "../mine.mjs"]) {
@@ -58,7 +58,7 @@ describe("the storage engine of a data directory", () => {
     }
   });
 
-  it("is asked for by a name that leads somewhere, to something that opens", async () => {
+  it("an engine's name must resolve to a module that exports openEngine", async () => {
     await expect(open("no-such-engine")).rejects.toMatchObject({
       code: "UNUSABLE",
       message: expect.stringContaining("npm install no-such-engine"),

@@ -23,7 +23,7 @@ export async function openEngine(
 ): Promise<StorageEngine> {
   const { folder: directory } = options;
   const wanted = storageEngine ?? DEFAULT_ENGINE;
-  const owner = ownerOf(directory);
+  const owner = engineNameIn(directory);
   const name = engineFor(wanted, owner);
   if (name === undefined) {
     throw new StorageError(
@@ -74,14 +74,14 @@ function engineFor(wanted: string, owner: string | undefined): string | undefine
   if (owner === undefined || owner === name) return name;
   if (!isFile(wanted) || !isFile(owner)) return undefined;
   // Earlier versions remembered a path as it was written.
-  if (!isAbsolute(owner)) return name.endsWith(endOf(owner)) ? name : undefined;
-  if (existsSync(owner)) return owner.endsWith(endOf(wanted)) ? owner : undefined;
+  if (!isAbsolute(owner)) return name.endsWith(pathSuffixOf(owner)) ? name : undefined;
+  if (existsSync(owner)) return owner.endsWith(pathSuffixOf(wanted)) ? owner : undefined;
   // The file was moved.
   return basename(owner) === basename(name) ? name : undefined;
 }
 
 /** The suffix that a relative path shares with the absolute path of the same file. */
-function endOf(path: string): string {
+function pathSuffixOf(path: string): string {
   return isAbsolute(path) ? path : `${sep}${normalize(path).replace(/^(\.\.[\\/])+/, "")}`;
 }
 
@@ -97,7 +97,7 @@ async function load(name: string): Promise<EnginePackage> {
 }
 
 /** The engine that a directory belongs to. Undefined if the directory has no data yet. */
-export function ownerOf(directory: string): string | undefined {
+export function engineNameIn(directory: string): string | undefined {
   const file = join(directory, NAME_FILE);
   if (existsSync(file)) return readFileSync(file, "utf8").trim();
   return existsSync(join(directory, "meta")) ? DEFAULT_ENGINE : undefined;

@@ -13,7 +13,7 @@ export const REASONS: Readonly<Record<string, string>> = {
   ENOSPC: "the disk is full",
 };
 
-/** The error's message as a sentence. Storage and consensus say what is wrong, where, and what to do. */
+/** The error's message as a sentence. The errors of storage and consensus already name the fault and its remedy. */
 export function sentence(error: unknown): string {
   const { message } = error as Error;
   return `${message.slice(0, 1).toUpperCase()}${message.slice(1)}${/[.!?]$/.test(message) ? "" : "."}`;
@@ -23,12 +23,12 @@ export function codeOf(error: unknown): string {
   return error instanceof Error && "code" in error ? String(error.code) : "";
 }
 
-export function complain(message: string): void {
+export function printError(message: string): void {
   const { red } = picocolors.createColors(colour(process.stderr));
   process.stderr.write(`${red("rookery:")} ${message}\n`);
 }
 
-/** picocolors looks only at standard output. It also honours NO_COLOR and FORCE_COLOR. */
+/** Whether to colour this stream. picocolors checks only standard output, and honours NO_COLOR and FORCE_COLOR. */
 export function colour(stream: NodeJS.WriteStream): boolean {
   return picocolors.isColorSupported && (stream.isTTY || process.env.FORCE_COLOR !== undefined);
 }

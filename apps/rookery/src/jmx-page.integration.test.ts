@@ -17,7 +17,7 @@ const DASHBOARDS = [
 ];
 const { start } = useRookery();
 
-it("a leader has every metric and command that the page on JMX names, and those that dashboards on the exporter read", async () => {
+it("a leader has every metric and command of the JMX page, and the metrics of exporter dashboards", async () => {
   const base = await freePorts();
   await start({
     ROOKERY_MYID: "1",

@@ -5,7 +5,7 @@ import { rookeryCommand } from "@rookery/testkit/server";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { expect, it } from "vitest";
 
-it("loads an engine of the working directory whose package has only an import export", async () => {
+it("an engine package with only an import export is loaded from the working directory", async () => {
   const cwd = await testDirectory();
   const installed = join(cwd, "node_modules", "my-engine");
   mkdirSync(installed, { recursive: true });

@@ -5,10 +5,8 @@ import { isAbsolute, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 
 /**
- * Rejects with an `Error` for people. A package is looked for beside this one first, and then from the working
- * directory.
- *
- * @param what - What the package is for, for messages.
+ * Rejects with a readable `Error`. A package is resolved from this program first, and then from the working directory.
+ * @param what - The package's purpose, for messages.
  */
 export async function loadPackage(what: string, name: string): Promise<Readonly<Record<string, unknown>>> {
   const isPath = isFile(name);
@@ -32,8 +30,8 @@ function fromWorkingDirectory(name: string): string {
     return pathToFileURL(createRequire(join(process.cwd(), "package.json")).resolve(name)).href;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ERR_PACKAGE_PATH_NOT_EXPORTED") throw error;
-    // The package may have only an `import` export. Node resolves those relative to a module alone, and that of --eval
-    // is in this directory.
+    // The package may have only an `import` export. Node resolves those only relative to a module, and the module of
+    // --eval counts as being in the working directory.
     const program = "try { console.log(import.meta.resolve(process.argv[1])) } catch {}";
     const args = ["--input-type=module", "--eval", program, "--", name];
     const env = { ...process.env, NODE_OPTIONS: "" };

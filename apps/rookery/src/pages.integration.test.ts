@@ -8,7 +8,7 @@ import { removeDirectory } from "@rookery/testkit/cleanup";
 import { reservePorts } from "@rookery/testkit/ports";
 import { start } from "@rookery/testkit/process";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { blocksOf, isAs, PORTS, withPorts } from "../test/pages.ts";
+import { blocksOf, matchesPage, PORTS, withPorts } from "../test/pages.ts";
 
 const PAGES = new URL("../../docs/pages/", import.meta.url);
 const ROOKERY = fileURLToPath(new URL("../dist/main.js", import.meta.url));
@@ -76,14 +76,14 @@ function writtenTo(directory: string): string {
 const LATE_MS = 300_000;
 const OUTPUT_MAX = 5000;
 
-describe("commands on the pages", () => {
+describe("the manual's commands", () => {
   for (const { name, blocks } of pages) {
-    it(`of ${name} do what the page says`, { timeout: 2 * LATE_MS }, async () => {
+    it(`the commands of ${name} do what the page says`, { timeout: 2 * LATE_MS }, async () => {
       const free = await freePorts();
       const { outputs, problem } = await run(blocks.map(({ script }) => withPorts(script, free)));
       const wrong = blocks.flatMap(({ output, line }, at) => {
         const printed = outputs[at] ?? "";
-        if (output === undefined || isAs(printed, withPorts(output, free))) return [];
+        if (output === undefined || matchesPage(printed, withPorts(output, free))) return [];
         return [{ line, printed, expected: output }];
       });
       expect({ problem, wrong }).toEqual({ problem: "", wrong: [] });
@@ -91,22 +91,22 @@ describe("commands on the pages", () => {
   }
 });
 
-describe("a block of a page", () => {
+describe("a code block of the manual", () => {
   const page = "# A\n\n```sh run\necho a\n```\n\n```text\n…a\n```\n\n```sh\nnot run\n```\n\n```sh run\nls\n```\n";
 
-  it("is run when it says so, with what it prints if that follows", () => {
+  it("a block marked `run` is run, with the text block after it as its expected output", () => {
     expect(blocksOf(page)).toEqual([
       { script: "echo a\n", output: "…a\n", line: 3 },
       { script: "ls\n", output: undefined, line: 15 },
     ]);
   });
 
-  it("prints what the page has, where an ellipsis stands for anything", () => {
-    expect(isAs("Zxid: 0x1\nMode: leader\n", "…\nMode: leader\n")).toBe(true);
-    expect(isAs("Mode: follower\n", "Mode: leader\n")).toBe(false);
+  it("an ellipsis in the expected output matches anything", () => {
+    expect(matchesPage("Zxid: 0x1\nMode: leader\n", "…\nMode: leader\n")).toBe(true);
+    expect(matchesPage("Mode: follower\n", "Mode: leader\n")).toBe(false);
   });
 
-  it("has other ports, and no other numbers", () => {
+  it("a block's ports are replaced, and its other numbers stay", () => {
     expect(withPorts("127.0.0.1:2181 12181 1.2181", new Map([[2181, 40000]]))).toBe("127.0.0.1:40000 12181 1.2181");
   });
 });

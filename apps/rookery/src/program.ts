@@ -32,7 +32,7 @@ export async function run(words: readonly string[]): Promise<number> {
     await program.parseAsync(words, { from: "user" });
     return code;
   } catch (error) {
-    // Help and version end the same way, with 0.
+    // commander also throws for --help and --version, with the exit code 0.
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : INVALID_INVOCATION;
     throw error;
   }
@@ -74,7 +74,7 @@ function makeProgram(done: (code: number) => void): Command {
       if (script === undefined) command.error(`error: no completion for '${shell}': choose ${SHELLS.join(", ")}`);
       process.stdout.write(script);
     });
-  // Last, because commands that are added later would inherit it.
+  // This is set last, because commands that are added afterwards would inherit it.
   return program.configureHelp(groupedHelp(program));
 }
 

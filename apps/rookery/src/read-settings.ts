@@ -9,7 +9,7 @@ import { decodeText, type TextFile } from "@rookery/config/text";
 import { REAL_FILES } from "@rookery/credentials/internal";
 import picocolors from "picocolors";
 import { holdsData } from "./data-directory.ts";
-import { codeOf, colour, complain, REASONS } from "./errors.ts";
+import { codeOf, colour, printError, REASONS } from "./errors.ts";
 
 export interface SettingsRequest {
   readonly flags: ConfigurationInput["flags"];
@@ -32,7 +32,7 @@ export async function configurationOf(request: SettingsRequest): Promise<ReadSet
   if (given === undefined) return undefined;
   const outcome = configure(given);
   if (outcome.ok) return { ...outcome.configuration, file: given.file, sources: given };
-  complain(formatProblems(outcome.problems, picocolors.createColors(colour(process.stderr))));
+  printError(formatProblems(outcome.problems, picocolors.createColors(colour(process.stderr))));
   return undefined;
 }
 
@@ -48,7 +48,7 @@ export async function valuesOf<Key extends SettingKey>(
   if (sources === undefined) return undefined;
   const { values, problems } = configureSome(sources, keys);
   if (problems.length === 0) return values;
-  complain(formatProblems(problems, picocolors.createColors(colour(process.stderr))));
+  printError(formatProblems(problems, picocolors.createColors(colour(process.stderr))));
   return undefined;
 }
 
@@ -82,7 +82,7 @@ async function readConfig(path: string): Promise<TextFile | undefined> {
   } catch (error) {
     const reason = REASONS[codeOf(error)] ?? (error as Error).message;
     const mistake = likelyMistakeIn(path);
-    complain(`The configuration file ${path} cannot be read: ${reason}${mistake === undefined ? "" : `; ${mistake}`}.`);
+    printError(`The configuration file ${path} cannot be read: ${reason}${mistake === undefined ? "" : `; ${mistake}`}.`);
     return undefined;
   }
 }

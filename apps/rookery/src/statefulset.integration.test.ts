@@ -16,7 +16,7 @@ const VARIABLES = [...MANIFEST.matchAll(/\{ name: (ROOKERY_\w+), value: "?([^" }
 
 const { run, start } = useRookery();
 
-it("the StatefulSet of the manual begins, rolls, comes back, and grows and shrinks with its replicas", {
+it("the StatefulSet bootstraps, survives a rolling and a full restart, and scales up and down", {
   timeout: 900_000,
 }, async () => {
   expect(PROBE).toBe("/readyz?for=members");

@@ -31,7 +31,7 @@ export function withPorts(script: string, free: ReadonlyMap<number, number>): st
 }
 
 /** Whether the output is as the page has it. */
-export function isAs(output: string, page: string): boolean {
+export function matchesPage(output: string, page: string): boolean {
   const pattern = page.trim().split("…").map(escaped).join("[\\s\\S]*?");
   return new RegExp(`^${pattern}$`).test(output.trim());
 }

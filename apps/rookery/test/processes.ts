@@ -11,7 +11,7 @@ import { RawClient } from "@rookery/testkit/client";
 import { reservePorts } from "@rookery/testkit/ports";
 import { type Command, environment, Process } from "@rookery/testkit/process";
 import { afterEach, beforeEach, onTestFinished } from "vitest";
-import { ELECTION_PORT_AWAY, PEER_PORT_AWAY } from "../src/dev/dev.ts";
+import { ELECTION_PORT_OFFSET, PEER_PORT_OFFSET } from "../src/dev/dev.ts";
 
 const main = fileURLToPath(new URL("../dist/main.js", import.meta.url));
 
@@ -119,7 +119,7 @@ function sorted(words: Words): { readonly flags: readonly string[]; readonly env
  * has ended.
  */
 export async function freePorts(): Promise<number> {
-  const { first, release } = await reservePorts(NEIGHBOURS, [0, PEER_PORT_AWAY, ELECTION_PORT_AWAY]);
+  const { first, release } = await reservePorts(NEIGHBOURS, [0, PEER_PORT_OFFSET, ELECTION_PORT_OFFSET]);
   onTestFinished(release);
   return first;
 }

@@ -31,7 +31,7 @@ export function describeZnode({ path, kind, data, acl, ttlMs, stat }: StoredZnod
     acl:
       acls
         .decode(new JuteReader(Buffer.from(acl)))
-        ?.map(({ perms, scheme, id }) => `${scheme}:${id}:${rights(perms)}`) ?? [],
+        ?.map(({ perms, scheme, id }) => `${scheme}:${id}:${permissionsText(perms)}`) ?? [],
     ...(kind === KIND.ttl && { ttlMs }),
     stat: Object.fromEntries(shown),
   };
@@ -44,7 +44,7 @@ function shownAs(name: string, value: unknown): string | number {
   return Number(value);
 }
 
-function rights(perms: number): string {
+function permissionsText(perms: number): string {
   return [..."rwcda"].filter((_letter, bit) => (perms & (1 << bit)) !== 0).join("");
 }
 

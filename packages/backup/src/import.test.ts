@@ -24,7 +24,7 @@ const GOLDEN = fileURLToPath(new URL("../../zookeeper-files/test/golden/version-
 const ALL = ["/", "/a", "/a/c", "/e", "/guarded", "/later2", "/later3", "/t"];
 
 describe("the imported data of a ZooKeeper server", () => {
-  it("is served as it was, and zxids go on", async () => {
+  it("imported data is served unchanged, and zxids continue", async () => {
     const { tree, epoch } = await readZooKeeper({ dataDir: GOLDEN });
     const { zxid } = tree;
     const engine = openEngine();
@@ -42,7 +42,7 @@ describe("the imported data of a ZooKeeper server", () => {
     expect(stat.czxid).toBeGreaterThan(zxid);
   });
 
-  it("keeps its sessions, whose ids are given to nobody else, though the clock has gone back", async () => {
+  it("imported sessions are kept, and their ids are not reused although the clock has gone back", async () => {
     const { tree, epoch } = await readZooKeeper({ dataDir: GOLDEN });
     // A session of server 1, with a timestamp in the future.
     const far = (1n << 56n) | (BigInt.asUintN(56, BigInt(Date.now() + 86_400_000) << 16n) & ((1n << 56n) - 1n));
@@ -56,7 +56,7 @@ describe("the imported data of a ZooKeeper server", () => {
     expect(BigInt(world.zk.sessionId)).toBe(far + 1n);
   });
 
-  it("goes back to ZooKeeper as a snapshot with every field", async () => {
+  it("imported data is exported again as a ZooKeeper snapshot with every field", async () => {
     const { tree, epoch } = await readZooKeeper({ dataDir: GOLDEN });
     const engine = openEngine();
     await importTree(engine, tree, epoch);
@@ -95,14 +95,14 @@ describe("a root's ACL that no operator has set", () => {
     return written;
   }
 
-  it.each([1, -1])("stays unconfirmed through an export, an import, a snapshot and a restore: %i", async (aversion) => {
+  it.each([1, -1])("a root's ACL stays unconfirmed through an export, an import, a snapshot and a restore: %i", async (aversion) => {
     const engine = openEngine();
     await replaceTree(engine, await snapshotWith(aversion));
     expect(unconfirmedRootIn(engine.state)).toBe(aversion);
     await engine.close();
   });
 
-  it("is ZooKeeper's own in a takeover, where all servers must agree", async () => {
+  it("a takeover counts the root's ACL as ZooKeeper's own, since all servers must agree", async () => {
     const engine = openEngine();
     await installTree(engine, await snapshotWith(1));
     expect(unconfirmedRootIn(engine.state)).toBeUndefined();
@@ -111,7 +111,7 @@ describe("a root's ACL that no operator has set", () => {
 });
 
 describe("ZooKeeper's transactions as entries", () => {
-  it("lead from an import at any zxid to the late import, with ZooKeeper's digest behind each", async () => {
+  it("ZooKeeper's transactions lead from an import at any zxid to the final tree, matching each digest", async () => {
     const described = async ({ znodes }: ReturnType<typeof contentsOfState>) => {
       const all = [];
       for await (const znode of znodes()) all.push(describeZnode(znode));

@@ -65,8 +65,8 @@ async function installAtItsZxid(
 }
 
 /**
- * Atomically replaces all that the engine holds. It is for a stopped standalone server: the data of an ensemble is that
- * of its log, and no server's can be replaced. The next zxids are above all that clients have seen.
+ * Atomically replaces all data of a stopped standalone server. An ensemble member's data cannot be replaced, since it
+ * must follow from the replicated log. The next zxids are above all that clients have seen.
  */
 export async function replaceTree(engine: StorageEngine, tree: ZkTree, clock: Clock = SYSTEM_CLOCK): Promise<void> {
   const { log, meta } = engine;
@@ -97,7 +97,7 @@ async function install(
     for (const row of rowsOfState({ root, sessions, unconfirmedRoot, consensus: writeEpochs(epochs) })) {
       chunk.push(row);
       bytes += row.key.length + (row.value?.length ?? 0);
-      if (bytes < PIECE_BYTES) continue;
+      if (bytes < CHUNK_BYTES) continue;
       onProgress(await putRows(installation, chunk));
       chunk = [];
       bytes = 0;
@@ -111,4 +111,4 @@ async function install(
   }
 }
 
-const PIECE_BYTES = 512 * 1024;
+const CHUNK_BYTES = 512 * 1024;

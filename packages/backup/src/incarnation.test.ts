@@ -20,8 +20,8 @@ class OwnClock implements Clock {
   }
 }
 
-describe("data that was created again", { timeout: 120_000 }, () => {
-  it("serves the clients of every earlier life of it", async () => {
+describe("a new incarnation of the data", { timeout: 120_000 }, () => {
+  it("restored data serves the clients of every earlier incarnation", async () => {
     await using origin = await startWorld();
     await origin.zk.create("/a");
     await origin.server.commit();
@@ -47,7 +47,7 @@ describe("data that was created again", { timeout: 120_000 }, () => {
     }
   });
 
-  it("goes on behind the data that it replaces, also on a clock that was set back", async () => {
+  it("zxids continue above those of the replaced data, also if the clock was set back", async () => {
     const engine = openEngine();
     const clock = new OwnClock("2026-07-01T12:00:00Z");
     await importTree(engine, new ZkTree(), 5, () => {}, clock);
@@ -61,7 +61,7 @@ describe("data that was created again", { timeout: 120_000 }, () => {
     }
   });
 
-  it("has epochs that ZooKeeper's clients can compare, whatever the clock says", () => {
+  it("an incarnation's epochs are valid for ZooKeeper's clients, whatever the clock shows", () => {
     for (const year of [1970, 2026, 2093, 2300]) {
       const epoch = firstEpoch(7, Date.UTC(year, 5));
       expect(epoch).toBeGreaterThan(7);

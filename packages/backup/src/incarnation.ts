@@ -24,8 +24,8 @@ export const SYSTEM_CLOCK: Clock = {
   sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
 };
 
-/** Seconds count from here, so that they fit into an epoch until 2093. */
-const BEGINNING_MS = Date.UTC(2026, 0);
+/** Epochs count the seconds since this time, so that they fit into 31 bits until 2093. */
+const EPOCH_ORIGIN_MS = Date.UTC(2026, 0);
 /**
  * The highest first epoch. Clients read a zxid with its top bit set as negative, and the incarnation needs some epochs
  * of its own.
@@ -39,7 +39,7 @@ const EPOCHS_SKIPPED = 1000;
  * @param known - The highest epoch that the data knows of.
  */
 export function firstEpoch(known: number, nowMs: number): number {
-  const second = Math.min(Math.floor((nowMs - BEGINNING_MS) / 1000) + 1, EPOCH_MAX);
+  const second = Math.min(Math.floor((nowMs - EPOCH_ORIGIN_MS) / 1000) + 1, EPOCH_MAX);
   return second > known ? second : known + EPOCHS_SKIPPED;
 }
 

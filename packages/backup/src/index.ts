@@ -1,6 +1,6 @@
 /**
- * Backups of a Rookery member: a whole state, or the log behind an earlier backup. Checksums in the backup show whether
- * it is intact.
+ * Backups of a Rookery member: a complete state, or the log after an earlier backup. Checksums in the backup show
+ * whether it is intact.
  */
 
 export type { ZkTransaction, ZkTree } from "@rookery/zookeeper-files";

@@ -7,7 +7,7 @@ import { takeFull, takeIncremental } from "./take.ts";
 const TAKEN = 1_700_000_000_000;
 
 describe("a backup", { timeout: 120_000 }, () => {
-  it("equals the tree at its zxid, though writes go on while it is taken", async () => {
+  it("a backup equals the tree at its zxid, despite concurrent writes", async () => {
     await using world = await startWorld();
     const { zk, server, engine } = world;
     const acl = [
@@ -38,7 +38,7 @@ describe("a backup", { timeout: 120_000 }, () => {
     expect((await restored.zk.create("/next")).stat?.czxid).toBeGreaterThan(1000n << 32n);
   });
 
-  it("with incremental backups restores to any zxid between them, and to a time", async () => {
+  it("incremental backups restore to any zxid between them, and to a point in time", async () => {
     await using world = await startWorld();
     const { zk, server, engine } = world;
     await zk.create("/a", "0");
@@ -73,7 +73,7 @@ describe("a backup", { timeout: 120_000 }, () => {
     );
   });
 
-  it("is refused whichever of its bytes has changed, is missing or is too much", async () => {
+  it("a backup with any changed, missing or extra byte is refused", async () => {
     await using world = await startWorld();
     await world.zk.create("/a", "b");
     await world.server.commit();
@@ -91,11 +91,11 @@ describe("a backup", { timeout: 120_000 }, () => {
     await refused(Buffer.concat([bytes, Buffer.alloc(1)]));
   });
 
-  it("is not taken of a server that holds nothing yet", async () => {
+  it("a server without data yet refuses a backup", async () => {
     await expect(bytesOf(takeFull(openEngine(), TAKEN))).rejects.toMatchObject({ code: "OUT_OF_RANGE" });
   });
 
-  it("says that a log which was trimmed cannot be continued", async () => {
+  it("an incremental backup fails with the reason if the log was trimmed", async () => {
     await using world = await startWorld();
     const beyond = { index: 99, epoch: 1, counter: 98, chain: 5 };
     await expect(bytesOf(takeIncremental(world.engine, beyond, TAKEN))).rejects.toMatchObject({ code: "GAP" });

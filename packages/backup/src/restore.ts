@@ -72,10 +72,10 @@ export async function restore(
   const [first, ...increments] = parts;
   if (first === undefined) throw new BackupError("GAP", "There is no backup to restore.");
   const tail = new Tail(engine, until, onProgress);
-  const { head, rows } = await naming(first, () => restoreFull(engine, first, tail, onProgress));
+  const { head, rows } = await withPartName(first, () => restoreFull(engine, first, tail, onProgress));
   for (const part of increments) {
     if (tail.isReached) break;
-    await naming(part, () => restoreIncrement(part, tail));
+    await withPartName(part, () => restoreIncrement(part, tail));
   }
   if (first.hasDiscardedTail !== true) await tail.finish(first.name);
   const { last } = engine.log;
@@ -96,7 +96,7 @@ async function restoreIncrement({ name, open }: Part, tail: Tail): Promise<void>
 }
 
 /** Attributes an error to its part. */
-async function naming<T>({ name }: Part, act: () => Promise<T>): Promise<T> {
+async function withPartName<T>({ name }: Part, act: () => Promise<T>): Promise<T> {
   try {
     return await act();
   } catch (error) {

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from "vitest";
 import { Ensemble, newDisk } from "../test/ensemble.ts";
 
-it("a backup from a slow disk gives way after each row, and has the same bytes", async () => {
+it("a backup from a slow disk yields after each row, and has the same bytes", async () => {
   const disk = newDisk(1, "1".repeat(16));
   const ensemble = await Ensemble.found([disk], 1);
   for (let at = 0; at < 20; at++) await ensemble.write(`/n${at}`, "data", 2);

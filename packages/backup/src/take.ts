@@ -20,7 +20,10 @@ const ZERO = Buffer.alloc(1);
 const ENTRIES_AT_ONCE = 4096;
 /** Reading rows may block on the disk, so a scan yields after this many milliseconds. */
 const SLICE_MS = 2;
-/** A backup goes at its reader's speed. If it holds disk space that writes need, its next read fails. */
+/**
+ * A backup proceeds at its reader's speed, so its snapshot may expire. That happens if it holds disk space that writes
+ * need, and the next read then fails.
+ */
 const MAY_EXPIRE = { onExpired: () => {} };
 
 /**
@@ -82,7 +85,7 @@ export async function* takeFull(
           bytes = 0;
         }
         await snapshot.readAhead?.();
-        await turn();
+        await yieldToEventLoop();
       }
     }
     const tail = yield* entriesAfter(engine, position, end.index, writer);
@@ -123,7 +126,7 @@ export async function* takeIncremental(
   const pin = log.pin(after.index, MAY_EXPIRE);
   try {
     // Check before the first chunk is sent. Later, the reader would see a truncated stream without a reason.
-    if (!(await continues(engine, after))) throw foreign(after);
+    if (!(await continues(engine, after))) throw otherHistoryError(after);
     const writer = new BlockWriter();
     const untilMs = isCurrent ? takenMs : ((await timeOf(log, end.index)) ?? 0);
     yield writer.head({ ...headOf("increment", engine, after, takenMs), end, untilMs });
@@ -160,11 +163,11 @@ async function* entriesAfter(
     const entries = await log.read(position.index + 1, { entriesMax, bytesMax: BLOCK_BYTES });
     count += entries.length;
     for (const entry of entries) {
-      if (!follows(position, entry)) throw foreign(after);
+      if (!follows(position, entry)) throw otherHistoryError(after);
       position = positionOf(entry);
     }
     yield writer.entries(entries.map(encodeEntry));
-    await turn();
+    await yieldToEventLoop();
   }
   return { entries: count, position };
 }
@@ -181,7 +184,7 @@ function headOf(kind: Head["kind"], engine: StorageEngine, position: LogPosition
  * The time of the newest transaction among the last entries up to `index`. Undefined if the log has none there. A new
  * ensemble begins with the start of an epoch, so what is before that may be another ensemble's.
  */
-async function timeOf(log: TransactionLog, index: number, lookBack = LOOK_BACK): Promise<number | undefined> {
+async function timeOf(log: TransactionLog, index: number, lookBack = LOOK_BACK_ENTRIES): Promise<number | undefined> {
   for (let at = index; at > index - lookBack && at >= log.firstIndex && at <= log.last.index; at--) {
     const [entry] = await log.read(at, { entriesMax: 1, bytesMax: BLOCK_BYTES });
     if (entry?.kind === TRANSACTION) return decodeTransaction(entry.payload).timeMs;
@@ -190,7 +193,7 @@ async function timeOf(log: TransactionLog, index: number, lookBack = LOOK_BACK):
 }
 
 /** How many entries without a transaction, such as epoch starts, may lie between two transactions. */
-const LOOK_BACK = 64;
+const LOOK_BACK_ENTRIES = 64;
 
 /** The time of the newest change that the znodes show, for a state that came without its log. */
 async function newestChange(snapshot: StateSnapshot): Promise<number> {
@@ -202,13 +205,13 @@ async function newestChange(snapshot: StateSnapshot): Promise<number> {
   return newest;
 }
 
-function foreign(after: LogPosition): BackupError {
+function otherHistoryError(after: LogPosition): BackupError {
   return new BackupError(
     "GAP",
     `This log does not continue the earlier backup, which ends at entry ${after.index}: take a full backup.`,
   );
 }
 
-function turn(): Promise<void> {
+function yieldToEventLoop(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

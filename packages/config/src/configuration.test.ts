@@ -31,7 +31,7 @@ function refused(input: Given | string): readonly string[] {
 }
 
 describe("names", () => {
-  it("of flags and variables follow from the key", () => {
+  it("the names of flags and environment variables follow from the key", () => {
     const named = Object.fromEntries(SETTING_KEYS.map((key) => [key, `${dashed(key)} ${variableOf(key)}`]));
     expect(named).toMatchObject({
       tickTime: "tick-time ROOKERY_TICK_TIME",
@@ -56,20 +56,20 @@ describe("the case of a value", () => {
     ["logLevel", "OFF", "silent"],
     ["audit.format", "JSON", "json"],
     ["metricsProvider.jmxNames", "Off", "off"],
-  ])("is ignored in %s=%s", (key, text, value) => {
+  ])("the case of the value is ignored in %s=%s", (key, text, value) => {
     expect(accepted({ file: `dataDir=/data\n${key}=${text}` }).values).toMatchObject({ [key]: value });
   });
 
-  it("counts in skipACL, as in ZooKeeper, so that YES leaves the ACLs on", () => {
+  it("skipACL is case-sensitive, as in ZooKeeper, so YES leaves the ACLs on", () => {
     expect(accepted({ file: "dataDir=/data\nskipACL=YES" }).values.skipACL).toBe("no");
   });
 });
 
-describe("who wins", () => {
+describe("precedence", () => {
   const file = "tickTime=1000\nclientPort=1001\ndataDir=/file";
   const variables = { ROOKERY_CLIENT_PORT: "2002", ROOKERY_DATA_DIR: "/variable" };
 
-  it("a flag over a variable over the file over the default", () => {
+  it("a flag overrides a variable, which overrides the file, which overrides the default", () => {
     const { values, origins } = accepted({ file, variables, flags: { dataDir: "/flag" } });
     expect(values).toEqual({ tickTime: 1000, clientPort: 2002, dataDir: "/flag" });
     expect([...origins.values()].map(({ key, place }) => `${key}: ${place}`)).toEqual([
@@ -79,38 +79,38 @@ describe("who wins", () => {
     ]);
   });
 
-  it("and what is hidden is checked all the same", () => {
+  it("an overridden value is still validated", () => {
     expect(refused({ file: "tickTime=soon", flags: { tickTime: "2000" } })).toEqual([
       "zoo.cfg:1 | tickTime = soon | must be a whole number of milliseconds from 1 to 2147483647",
     ]);
   });
 
-  it("an empty variable says nothing", () => {
+  it("an empty environment variable counts as unset", () => {
     expect(accepted({ variables: { ROOKERY_TICK_TIME: "" } }).values).toEqual({});
   });
 
-  it("a bare flag says yes", () => {
+  it("a flag without a value means true", () => {
     expect(accepted({ flags: { enforceQuota: true, skipACL: true } }).values).toEqual({
       enforceQuota: true,
       skipACL: "yes",
     });
   });
 
-  it("of two equal keys in a file the later, with a warning if they differ", () => {
+  it("the later of two equal keys in a file wins, with a warning if they differ", () => {
     const { values, warnings } = accepted({ file: "tickTime=1\ntickTime=2\nclientPort=3\nclientPort=3" });
     expect(values).toEqual({ tickTime: 2, clientPort: 3 });
     expect(warnings).toEqual(["tickTime is set twice: zoo.cfg:2 overrides zoo.cfg:1"]);
   });
 });
 
-describe("what the server is told", () => {
+describe("the server's options", () => {
   const options = (file: string) => toOptions(accepted({ file }).values).server;
 
-  it("is nothing when nothing was said", () => {
+  it("no option is set if no setting is given", () => {
     expect(toOptions({})).toEqual({ server: {}, ensemble: {}, engine: {} });
   });
 
-  it("is every setting, in the server's words", () => {
+  it("every setting becomes an option of the server", () => {
     expect(
       options(`
         clientPort=2182
@@ -171,24 +171,24 @@ describe("what the server is told", () => {
     });
   });
 
-  it("takes ZooKeeper's -1 for the default", () => {
+  it("ZooKeeper's -1 selects the default", () => {
     const file = "clientPortAddress=h\nminSessionTimeout=-1\nmaxSessionTimeout=-1\nclientPortListenBacklog=-1";
     expect(options(file)).toEqual({ clientPortAddress: "h" });
     expect(options("maxClientCnxns=-1\nmaxCnxns=-1")).toEqual({ maxClientConnections: 0, maxConnections: 0 });
   });
 
-  it("takes the brackets off an IPv6 address, and an address without a port", () => {
+  it("an IPv6 address loses its brackets, and an address needs no port", () => {
     expect(options("clientPortAddress=[::1]")).toEqual({ clientPortAddress: "::1" });
     expect(refused("clientPortAddress=127.0.0.1:2181")).toHaveLength(1);
   });
 
-  it("takes * for all four-letter words", () => {
+  it("* allows all four-letter words", () => {
     expect(options("4lw.commands.whitelist=*")).toMatchObject({ fourLetterWords: "*" });
   });
 });
 
 describe("refusals", () => {
-  it("name all problems at once, each with its place and what is allowed", () => {
+  it("all problems are reported at once, each with its location and the allowed values", () => {
     const input = {
       file: "tickTime=soon\nclientPort=65536\nreconfigEnabled=yes",
       variables: { ROOKERY_MAX_CLIENT_CNXNS: "-5" },
@@ -203,7 +203,7 @@ describe("refusals", () => {
     ]);
   });
 
-  it("of what nobody knows are only made when asked for, and suggest what may have been meant", () => {
+  it("unknown settings warn, fail with strictConfig, and come with a suggestion", () => {
     const file = "tikTime=1\nticktime=1\nsnapcount=1\nfrobnicate=1\nznode.container.checkInterval=1";
     expect(accepted({ file: `${file}\n4lw.commands.whitelist=ruok,ruko,lsnp` }).warnings).toEqual([
       "tikTime is not a setting and has no effect: did you mean tickTime? (zoo.cfg:1)",
@@ -225,13 +225,13 @@ describe("refusals", () => {
     ]);
   });
 
-  it("of a misspelt dataDir are made always: the data would go to another directory", () => {
+  it("a misspelt dataDir is always refused, since the data would go to another directory", () => {
     expect(refused("datadir=/data")).toEqual(["zoo.cfg:1 | datadir = /data | is not a setting: did you mean dataDir?"]);
     expect(refused({ variables: { ROOKERY_DATADIR: "/data" } })).toHaveLength(1);
     expect(accepted({ file: "datadir=/data\ndataDir=/data" }).warnings).toHaveLength(1);
   });
 
-  it("name what was typed for somebody else to understand", () => {
+  it("a refusal points out shell or editor syntax in a value", () => {
     expect(refused("tickTime=2000 # two seconds\nmaxClientCnxns=7;\nclientPort=$PORT")).toEqual([
       expect.stringContaining(
         "; a # after a value is part of the value, not a comment: move the comment to its own line",
@@ -244,7 +244,7 @@ describe("refusals", () => {
     ]);
   });
 
-  it("of TLS become options of the server, once for clients and once for the other servers", () => {
+  it("TLS settings become options, separately for clients and for peers", () => {
     const { values } = accepted({
       file: `secureClientPort=2281
 ssl.keyStore.location=/k
@@ -274,7 +274,7 @@ ssl.quorum.ciphersuites=TLS_AES_128_GCM_SHA256`,
     });
   });
 
-  it("of TLS that Node cannot do are refused with what to do instead", () => {
+  it("TLS settings that Node does not support are refused with an alternative", () => {
     expect(refused("ssl.context.supplier.class=a.B\nssl.quorum.allowReverseDnsLookup=true")).toEqual([
       expect.stringContaining("name a key store and a trust store"),
       expect.stringContaining("to the certificate"),
@@ -282,7 +282,7 @@ ssl.quorum.ciphersuites=TLS_AES_128_GCM_SHA256`,
     expect(refused("ssl.keyStore.location=/k\nssl.enabledProtocols=SSLv3")).toHaveLength(1);
   });
 
-  it("weigh settings against each other", () => {
+  it("contradictory settings are refused", () => {
     expect(refused("tickTime=1000\nmaxSessionTimeout=1500")).toEqual([
       "zoo.cfg:2 | maxSessionTimeout = 1500 | leaves no session timeout: the shortest would be 2000 ms and the longest 1500 ms",
     ]);
@@ -294,16 +294,16 @@ ssl.quorum.ciphersuites=TLS_AES_128_GCM_SHA256`,
     ]);
   });
 
-  it("of skipACL=true are made when asked for, since ZooKeeper knows only yes", () => {
+  it("skipACL=true fails with strictConfig, since ZooKeeper knows only yes", () => {
     expect(refused("skipACL=true\nstrictConfig=true")).toEqual(["zoo.cfg:1 | skipACL = true | must be yes or no"]);
   });
 
-  it("mark what must not be shown", () => {
+  it("a problem with a secret value is marked as secret", () => {
     const outcome = configure(inputOf({ file: "DigestAuthenticationProvider.superDigest=hunter2" }));
     expect(outcome).toMatchObject({ ok: false, problems: [{ secret: true }] });
   });
 
-  it("name the line of a text that is no property", () => {
+  it("a malformed property is reported with its line", () => {
     expect(refused("tickTime=1\ndataDir=C:\\users\n")).toEqual([
       "zoo.cfg:2 |  =  | \\u must be followed by four hexadecimal digits (a plain backslash is \\\\)",
     ]);
@@ -311,7 +311,7 @@ ssl.quorum.ciphersuites=TLS_AES_128_GCM_SHA256`,
 });
 
 describe("ZooKeeper's other keys", () => {
-  it("may stay when they mean nothing here", () => {
+  it("ZooKeeper's keys that have no effect here are accepted", () => {
     const file = `
       initLimit=10
       syncLimit=5
@@ -343,13 +343,13 @@ describe("ZooKeeper's other keys", () => {
     });
   });
 
-  it("warn when the operator should know", () => {
+  it("ZooKeeper's keys cause a warning if ignoring them matters", () => {
     expect(accepted({ file: "dataDir=/data\ndataLogDir=~/log" }).warnings).toEqual([
       'dataLogDir = "~/log" has no effect: ~ is not expanded here. The log stays where it is (zoo.cfg:2)',
     ]);
   });
 
-  it("include a lone server line, whose client address counts", () => {
+  it("a single server line is accepted, and its client address counts", () => {
     expect(accepted({ file: "server.1=localhost:2888:3888;2183" }).values).toEqual({ clientPort: 2183 });
     expect(accepted({ file: "server.1=localhost:2888:3888" }).withoutEffect).toHaveLength(1);
     expect(accepted({ file: "server.3=a:1:2:participant;10.0.0.1:2184" }).values).toEqual({
@@ -379,7 +379,7 @@ describe("an ensemble", () => {
   const member = (file: string, id = "1") =>
     accepted({ file: `${lines}dataDir=/data\n${file}`, files: myid(`${id}\n`) });
 
-  it("is what the server is told, with ZooKeeper's sample as defaults", () => {
+  it("an ensemble's options default to the values of ZooKeeper's sample file", () => {
     const { ensemble, values, withoutEffect } = member("", "3");
     expect(ensemble).toEqual({
       sid: 3,
@@ -408,7 +408,7 @@ describe("an ensemble", () => {
     expect(withoutEffect).toEqual([]);
   });
 
-  it("is told every setting, in the server's words", () => {
+  it("every ensemble setting becomes an option of the server", () => {
     const file = `initLimit=7
       syncLimit=3
       electionTimeout=1500
@@ -434,14 +434,14 @@ describe("an ensemble", () => {
     ]);
   });
 
-  it("keeps quiet about keys that ZooKeeper has for the work behind it", () => {
+  it("ZooKeeper's tuning keys for its own replication cause no warning", () => {
     const keys = ["cnxTimeout", "tcpKeepAlive", "quorumCnxnTimeoutMs", "syncEnabled"];
     keys.push("connectToLearnerMasterLimit", "leader.maxTimeToWaitForEpoch", "electionAlg");
     const { withoutEffect } = member(keys.map((key) => `${key}=3`).join("\n"));
     expect(withoutEffect.map(({ key }) => key)).toEqual(keys);
   });
 
-  it("is said by flags and variables as well, and the strongest place is the only one that counts", () => {
+  it("members may come from flags and variables, and only the source with the highest precedence counts", () => {
     const sids = (saying: Given) => {
       const { ensemble } = accepted({ flags: { myid: "2" }, ...saying });
       return ensemble?.members.map(({ sid, host }) => `${sid}=${host}`).join(" ");
@@ -460,7 +460,7 @@ describe("an ensemble", () => {
     ]);
   });
 
-  it("can stand in the file that dynamicConfigFile names", () => {
+  it("members may come from the file that dynamicConfigFile names", () => {
     const file = "dynamicConfigFile=/zoo.cfg.dynamic.100000000\ndataDir=/data";
     const files = { ...myid("2"), "/zoo.cfg.dynamic.100000000": `${lines}version=100000000` };
     const { ensemble, values } = accepted({ file, files });
@@ -468,7 +468,7 @@ describe("an ensemble", () => {
     expect(values).toMatchObject({ clientPort: 2182 });
   });
 
-  it("in a dynamic file is refused when that is not one, or not all", () => {
+  it("an invalid or incomplete dynamic configuration file is refused", () => {
     const files = { "/dyn": `${lines}tickTime=1\nversion=x`, "/empty": "version=1", ...myid("1") };
     expect(refused({ file: "dynamicConfigFile=/dyn\nserver.4=d:1:2\ndataDir=/data", files })).toEqual([
       "zoo.cfg:2 | server.4 = d:1:2 | belongs in dynamicConfigFile = /dyn (zoo.cfg:1)",
@@ -486,7 +486,7 @@ describe("an ensemble", () => {
     ]);
   });
 
-  it("takes 0 and ids above 255, which have another number inside", () => {
+  it("the server ids 0 and above 255 are accepted, and mapped to internal ids", () => {
     const file = "dataDir=/data\nserver.00=a:1:2\nserver.01=b:1:2\nserver.300=c:1:2";
     const { ensemble, warnings } = accepted({ file, files: myid("0") });
     expect(ensemble?.members.map(({ sid, id }) => [sid, id])).toEqual([
@@ -504,7 +504,7 @@ describe("an ensemble", () => {
     ]);
   });
 
-  it("needs a myid, and says how to make it", () => {
+  it("an ensemble member without a myid is refused, with the command that creates one", () => {
     const file = `${lines}dataDir=/my data`;
     expect(refused({ file })).toEqual([
       "/my data/myid |  =  | is missing: it holds this server's id. Create it, here for server 1 of 1, 2, 3: " +
@@ -514,7 +514,7 @@ describe("an ensemble", () => {
     expect(accepted({ file, variables: { ROOKERY_MYID: "2" } }).ensemble?.sid).toBe(2);
   });
 
-  it("refuses a myid that is no number, out of bounds, nobody's, or another than the file's", () => {
+  it("a myid is refused if it is no number, out of range, no member's, or differs from the file", () => {
     const file = `${lines}dataDir=/data`;
     for (const wrong of ["", "one", "-1", "1 2"]) {
       expect(refused({ file, files: myid(wrong) })).toEqual([
@@ -534,7 +534,7 @@ describe("an ensemble", () => {
     });
   });
 
-  it("refuses a client port other than the own line's, wherever it is said", () => {
+  it("a client port that contradicts the server's own line is refused, from any source", () => {
     const contradicts = "contradicts server.1 = a:2888:3888;2181 (zoo.cfg:1): remove one of them";
     const saying = { file: `${lines}dataDir=/data`, files: myid("1") };
     expect(refused({ ...saying, file: `${saying.file}\nclientPort=2000` })).toEqual([
@@ -550,7 +550,7 @@ describe("an ensemble", () => {
     expect(everywhere.values.clientPortAddress).toBe("10.0.0.3");
   });
 
-  it("refuses the first port of its own line as its client port, and says what to do", () => {
+  it("a client port that equals the server's peer port is refused with a remedy", () => {
     const both = "the client port and the peer port must differ: change one of them";
     const servers = (own: string) => `dataDir=/data\nserver.1=${own}\nserver.2=b:2888:3888`;
     const problems = (own: string, saying: Partial<Given> = {}) =>
@@ -573,7 +573,7 @@ describe("an ensemble", () => {
     expect(problems("a:2889:3888;2888")).toEqual([]);
   });
 
-  it("may share the number of its two ports between two addresses, if both are known", () => {
+  it("the client port and the peer port may be equal on two different addresses", () => {
     const problems = (own: string, more = "") =>
       refused({ file: `dataDir=/data\nserver.1=${own}\nserver.2=b:2888:3888\n${more}`, files: myid("1") });
     expect(problems("10.0.0.1:2888:3888;10.0.1.1:2888")).toEqual([]);
@@ -586,7 +586,7 @@ describe("an ensemble", () => {
     expect(problems("10.0.0.1:2888:3888;10.0.1.1:2888", "quorumListenOnAllIPs=true")).toHaveLength(1);
   });
 
-  it("warns of a read-only mode that could take no clients", () => {
+  it("a read-only mode that could accept no clients causes a warning", () => {
     const { warnings } = member("readonlymode.enabled=true");
     expect(warnings.join()).toContain("readonlymode.enabled=true (zoo.cfg:5) without localSessionsEnabled");
     expect(member("readonlymode.enabled=true\nlocalSessionsEnabled=true").warnings.join()).not.toContain(
@@ -595,14 +595,14 @@ describe("an ensemble", () => {
     expect(member("localSessionsEnabled=true").warnings.join()).not.toContain("readonlymode");
   });
 
-  it("warns of a peerType that its line contradicts, and goes by the line", () => {
+  it("a peerType that contradicts the server's line causes a warning, and the line wins", () => {
     expect(member("peerType=OBSERVER", "3").warnings.join()).not.toContain("peerType");
     const { warnings, ensemble } = member("peerType=observer", "1");
     expect(warnings).toContain("peerType=observer (zoo.cfg:5) has no effect: server.1 says participant (zoo.cfg:1)");
     expect(ensemble?.members[0]?.role).toBe("participant");
   });
 
-  it("has an election timeout within syncLimit ticks", () => {
+  it("the election timeout is within syncLimit ticks", () => {
     const wrong = (file: string) => refused({ file: `${lines}dataDir=/data\n${file}`, files: myid("1") });
     expect(wrong("tickTime=100\nelectionTimeout=500")).toEqual([
       "zoo.cfg:6 | electionTimeout = 500 | must be less than syncLimit × tickTime, which is 5 × 100 = 500 ms",
@@ -616,7 +616,7 @@ describe("an ensemble", () => {
     ]);
   });
 
-  it("of one is a standalone server, unless standaloneEnabled says otherwise", () => {
+  it("an ensemble of one is a standalone server, unless standaloneEnabled is false", () => {
     const file = "server.1=a:1:2;2181\nweight.1=2";
     const alone = accepted({ file });
     expect(alone.ensemble).toBeUndefined();
@@ -627,7 +627,7 @@ describe("an ensemble", () => {
     expect(refused("standaloneEnabled=false\nserver.1=a:1:2:observer")).not.toHaveLength(0);
   });
 
-  it("refuses what there is not yet, and what ZooKeeper refuses", () => {
+  it("unsupported ensemble settings are refused, as are those that ZooKeeper refuses", () => {
     expect(refused("electionAlg=1\noraclePath=/o")).toEqual([
       "zoo.cfg:1 | electionAlg = 1 | must be 3, as in ZooKeeper",
       expect.stringContaining("oraclePath = /o | an oracle for two servers is not supported"),
@@ -641,8 +641,8 @@ describe("an ensemble", () => {
   });
 });
 
-describe("variables", () => {
-  it("that look like a misspelt one are refused when asked for, others only mentioned", () => {
+describe("environment variables", () => {
+  it("a misspelt environment variable fails with strictConfig, and other unknown ones are only reported", () => {
     const variables = { ROOKERY_TICKTIME: "1", ROOKERY_PORT: "1", ROOKERY_STRICT_CONFIG: "true" };
     expect(refused({ variables })).toEqual([
       "variable ROOKERY_TICKTIME | ROOKERY_TICKTIME = 1 | is not a setting: did you mean ROOKERY_TICK_TIME?",
@@ -653,12 +653,12 @@ describe("variables", () => {
     ]);
   });
 
-  it("of ZooKeeper's other keys are judged as in a file", () => {
+  it("environment variables for ZooKeeper's other keys are treated as in a file", () => {
     expect(accepted({ variables: { ROOKERY_INIT_LIMIT: "5" } }).withoutEffect).toHaveLength(1);
     expect(refused({ variables: { ROOKERY_CONTROLLER_PORT: "9000" } })).toHaveLength(1);
   });
 
-  it("that Kubernetes makes for a service are not ours", () => {
+  it("environment variables that Kubernetes sets for a service are ignored", () => {
     const variables = {
       ROOKERY_CLIENT_PORT: "tcp://10.0.0.7:2181",
       ROOKERY_SERVICE_HOST: "10.0.0.7",
@@ -688,7 +688,7 @@ describe("values that ZooKeeper starts with", () => {
     expect(refused({ flags: { [key]: text } })).toHaveLength(1);
   });
 
-  it("may be empty, as templates leave them", () => {
+  it("empty values are accepted, as templates leave them", () => {
     const { values, warnings } = accepted({
       file: "superUser=\nDigestAuthenticationProvider.superDigest=\nauthProvider.1=",
     });
@@ -697,27 +697,27 @@ describe("values that ZooKeeper starts with", () => {
     expect(refused("dataDir=")).toHaveLength(1);
   });
 
-  it("include observerMasterPort, and a * among four-letter words", () => {
+  it("observerMasterPort and a * among four-letter words are accepted", () => {
     expect(accepted({ file: "observerMasterPort=2191\n4lw.commands.whitelist=stat, *" })).toMatchObject({
       values: { "4lw.commands.whitelist": "*" },
       withoutEffect: [{ key: "observerMasterPort" }],
     });
   });
 
-  it("include one client address on the loopback interface of each machine", () => {
+  it("all server lines may have the same client address on loopback", () => {
     const lines = (second: string) => `myid=1\nserver.1=a:1:2;127.0.0.1:12181\nserver.2=${second}:3:4;127.0.0.1:12181`;
     expect(refused(lines("b"))).toEqual([]);
     expect(refused(lines("a"))).toEqual([expect.stringContaining("has the client port of server.1")]);
   });
 
-  it("open isro with readonlymode.enabled, also on a standalone server", () => {
+  it("readonlymode.enabled allows isro, also on a standalone server", () => {
     const { values } = accepted({ file: "readonlymode.enabled=true\n4lw.commands.whitelist=ruok" });
     expect(toOptions(values).server.fourLetterWords).toEqual(["ruok", "isro"]);
   });
 });
 
-describe("a name that ZooKeeper overlooks", () => {
-  it("never switches ACLs off", () => {
+describe("a name that ZooKeeper ignores", () => {
+  it("a name that ZooKeeper ignores never switches ACLs off", () => {
     const { values, withoutEffect } = accepted({
       file: "zookeeper.skipACL=yes",
       variables: { JVMFLAGS: "-DskipACL=yes" },
@@ -726,7 +726,7 @@ describe("a name that ZooKeeper overlooks", () => {
     expect(withoutEffect.map(({ key }) => key)).toEqual(["-DskipACL", "zookeeper.skipACL"]);
   });
 
-  it("counts with a warning otherwise, and does not stop the start", () => {
+  it("any other name that ZooKeeper ignores applies with a warning, and does not stop the start", () => {
     expect(accepted({ file: "zookeeper.maxCnxns=8\nzookeeper.emulate353TTLNodes=true" })).toMatchObject({
       values: { maxCnxns: 8 },
       warnings: [
@@ -738,7 +738,7 @@ describe("a name that ZooKeeper overlooks", () => {
 });
 
 describe("the rollback window", () => {
-  it("is set by its name or by the deprecated one, and the new name has precedence", () => {
+  it("the rollback window is set by its new or its deprecated name, and the new one has precedence", () => {
     const windowOf = (variables: Record<string, string>) => toOptions(accepted({ variables }).values).server.wayBackMs;
     expect(windowOf({ ROOKERY_ROLLBACK_WINDOW_HOURS: "2" })).toBe(7_200_000);
     expect(windowOf({ ROOKERY_WAY_BACK_HOURS: "1" })).toBe(3_600_000);

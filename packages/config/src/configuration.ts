@@ -11,7 +11,7 @@ import {
   type Assignment,
   type ConfigurationInput,
   type Finding,
-  idle,
+  ignoredSetting,
   isSecret,
   type Notice,
   type Problem,
@@ -117,7 +117,7 @@ function outcomeOf(sources: Sources, input: ConfigurationInput): Outcome {
   const rest = list.map((heard) => {
     if ("type" in heard) return heard;
     const wrong = problems.find(({ key, source }) => key === heard.key && source === heard.source);
-    return wrong === undefined || !isIgnorable(wrong, values) ? heard : idle(heard, wrong.message);
+    return wrong === undefined || !isIgnorable(wrong, values) ? heard : ignoredSetting(heard, wrong.message);
   });
   return rest.every((heard, at) => heard === list[at])
     ? { ok: false, problems }
@@ -154,7 +154,7 @@ function classifyOtherKey(given: Assignment): Finding {
   if (verdict.type === "refuse") return problem({ ...given, secret: isSecret(given.key) }, verdict.message);
   if (verdict.type === "warn") return { ...verdict.warning, text: `${verdict.warning.text} (${given.place})` };
   const { type: _, ...why } = verdict;
-  return idle({ ...given, ...why });
+  return ignoredSetting({ ...given, ...why });
 }
 
 function byKind(findings: readonly Finding[], values: Values) {

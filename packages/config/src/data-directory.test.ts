@@ -19,13 +19,13 @@ function classify(input: { file?: string; variable?: string; flag?: string }, ..
 }
 
 describe("dataDir", () => {
-  it("is taken as it is, with an escaped blank, a joined line, or a # in a name", () => {
+  it("dataDir may have an escaped blank, a continuation line, or a # in a name", () => {
     expect(classify({ file: "dataDir=/da\\ ta/\\\n  more" })).toBe("/da ta/more");
     expect(classify({ file: "dataDir=/d#1" })).toBe("/d#1");
     expect(classify({ variable: "da ta" })).toBe("da ta");
   });
 
-  it("loses the quotes around it, wherever it is said", () => {
+  it("quotes around dataDir are removed, in any source", () => {
     for (const quoted of ['"/data"', "'/data'", "“/data”", ' "/data" ', "\u00a0/data\u200b"]) {
       expect(classify({ file: `dataDir=${quoted}` })).toBe("/data");
       expect(classify({ variable: quoted })).toBe("/data");
@@ -33,7 +33,7 @@ describe("dataDir", () => {
     }
   });
 
-  it("is refused where only a shell would understand it, with what to write", () => {
+  it("a dataDir with shell syntax is refused, with the corrected value", () => {
     for (const [typed, meant] of [
       ["~/zk", "/home/me/zk"],
       ["$".concat("{HOME}/zk"), "/home/me/zk"],
@@ -49,18 +49,18 @@ describe("dataDir", () => {
     expect(classify({ variable: "$(pwd)/zk" })).toMatch(/environment variables are not expanded here$/);
   });
 
-  it("is refused when the file takes backslashes from it, or the next line in", () => {
+  it("a dataDir whose backslashes are lost or join the next line is refused", () => {
     expect(classify({ file: "dataDir=C:\\zookeeper\\data" })).toMatch(/^refused: .* Write C:\/zookeeper\/data$/);
     expect(classify({ file: "dataDir=C:\\temp" })).toMatch(/^refused: .* Write C:\/temp$/);
     expect(classify({ file: "dataDir=D:\\\nclientPort=2182" })).toMatch(/^refused: .* Write D:\/$/);
     expect(classify({ file: "dataDir=D:\\zk\\\nclientPort=2182" })).toMatch(/^refused: .* Write D:\/zk\/$/);
   });
 
-  it("is warned of with a comment behind it", () => {
+  it("a dataDir with a trailing comment causes a warning", () => {
     expect(classify({ file: "dataDir=/data # the fast disk" })).toMatch(/^warning: .* a # after a value is/);
   });
 
-  it("goes on to be the directory that holds data already, with a warning", () => {
+  it("a literal dataDir that already holds data stays in use, with a warning", () => {
     expect(classify({ file: "dataDir=~/zk" }, "~/zk")).toMatch(/^warning: .* ~ is not expanded here/);
     expect(classify({ file: "dataDir=C:\\zk" }, "C:zk")).toMatch(/^warning: .* a backslash is dropped/);
     expect(classify({ variable: '"/data"' }, '"/data"')).toMatch(/^warning: .* with the quotes: it is used/);

@@ -4,7 +4,7 @@
  */
 
 import { resolve } from "node:path";
-import { asShell, isCommented, isForeignPath, likelyMistakeIn } from "./as-typed.ts";
+import { shellExpansionOf, isCommented, isForeignPath, likelyMistakeIn } from "./as-typed.ts";
 import { type Assignment, type ConfigurationInput, type Finding, problem, redacted, warning } from "./input.ts";
 import type { Selection } from "./selection.ts";
 
@@ -28,7 +28,7 @@ export function* checkDataDirectory(
     if (isForeignPath(value)) yield warn(`is the path of another system: here it is ${redacted(resolve(value))}`);
     return;
   }
-  const meant = given.entry !== undefined && lostBackslash(given) ? undefined : asShell(value, variables);
+  const meant = given.entry !== undefined && lostBackslash(given) ? undefined : shellExpansionOf(value, variables);
   const advice = meant === undefined || isCommented(value) ? "" : `. Write ${meant}`;
   const message = `is the directory ${redacted(resolve(value))}: ${mistake}${advice}`;
   if (isCommented(value) || holdsData(resolve(value))) yield warn(message);

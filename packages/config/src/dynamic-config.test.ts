@@ -19,13 +19,13 @@ describe("after a reconfig", () => {
       expect(dynamicFileOf("/conf/zoo.cfg", config)).toBeUndefined();
   });
 
-  it("zoo.cfg names it in place of its server lines, and keeps all else", () => {
+  it("zoo.cfg names the dynamic file in place of its server lines, and keeps all else", () => {
     const text =
       "# ours\r\ndataDir=/d\r\nserver.1=a:2888:\\\r\n  3888\r\nclientPort=2181\r\nweight.1=1\r\nserver.3=c:1:2";
     expect(edited(text)).toBe(`# ours\r\ndataDir=/d\r\n${NAMED}\r\nclientPort=2181\r\n`);
   });
 
-  it("zoo.cfg names it in place of the one before, once", () => {
+  it("zoo.cfg names the new dynamic file once, in place of the previous one", () => {
     const text = edited("dataDir=/d\ndynamicConfigFile=/conf/members\ntickTime=2000\n");
     expect(text).toBe(`dataDir=/d\n${NAMED}\ntickTime=2000\n`);
     expect(edited(`${text}`)).toBe(text);

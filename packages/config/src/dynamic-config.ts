@@ -35,12 +35,12 @@ export function staticTextOf(file: NamedFile, dynamic: DynamicFile, sources: Con
   };
   // The client port may have moved into this server's line.
   return [[], ["clientPort", "clientPortAddress"]]
-    .map((dropped) => naming(file.text, dynamic.path, dropped))
+    .map((dropped) => withDynamicFile(file.text, dynamic.path, dropped))
     .find(starts);
 }
 
-/** Comments and all other lines stay as they are. */
-function naming(text: string, path: string, dropped: readonly string[]): string {
+/** Replaces the server lines by the name of the dynamic file. Comments and all other lines stay as they are. */
+function withDynamicFile(text: string, path: string, dropped: readonly string[]): string {
   const gone = new Set<number>();
   for (const { key, line, joined } of parseProperties(text).entries) {
     if (familyOf(key) === undefined && key !== "dynamicConfigFile" && !dropped.includes(key)) continue;

@@ -85,8 +85,8 @@ export function problem(given: Omit<Problem, "message">, message: string): Findi
   return { type: "problem", problem: { ...given, message } };
 }
 
-/** ZooKeeper starts with it. So it is a problem with `strictConfig`, and otherwise a warning. */
-export function doubt(problem: Problem, warning: Notice): Finding {
+/** A mistake with which ZooKeeper starts. It is a problem with `strictConfig`, and otherwise a warning. */
+export function strictProblem(problem: Problem, warning: Notice): Finding {
   return { type: "doubt", problem, warning };
 }
 
@@ -100,7 +100,7 @@ export function note(code: string, text: string): Notice {
 }
 
 /** A value that has no effect. */
-export function idle(given: Assignment, why?: string): Finding {
+export function ignoredSetting(given: Assignment, why?: string): Finding {
   return { type: "idle", given: why === undefined ? given : { ...given, why } };
 }
 

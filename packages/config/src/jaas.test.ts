@@ -33,7 +33,7 @@ function refused(...input: Parameters<typeof outcome>): readonly string[] {
 }
 
 describe("a JAAS file", () => {
-  it("says who can authenticate, in a configuration as container images write it", () => {
+  it("a JAAS file defines the users, in a configuration as container images write it", () => {
     const text = `authProvider.1=${PROVIDER}\njaasLoginRenew=3600000\nsuperUser=super`;
     const variables = { JVMFLAGS: "-Xmx1g -Djava.security.auth.login.config=/conf/zoo_jaas.conf" };
     const { logins, origins } = accepted(text, { "/conf/zoo_jaas.conf": USERS }, variables);
@@ -46,7 +46,7 @@ describe("a JAAS file", () => {
     expect(origins.get("java.security.auth.login.config")?.place).toBe("variable JVMFLAGS");
   });
 
-  it("says who clients and servers are, as Bitnami's container image writes it", () => {
+  it("a JAAS file defines client and peer credentials, as Bitnami's image writes it", () => {
     const sections = {
       Client: 'username="app" password="apppass"',
       Server: 'user_app="apppass" user_ops="opspass"',
@@ -81,14 +81,14 @@ server.3=zk3:2888:3888;2181`;
     expect(warnings).toEqual([expect.stringContaining("requireClientAuthScheme enforces nothing")]);
   });
 
-  it("may name Kafka's login module, whose users ZooKeeper reads by itself", () => {
+  it("a JAAS file may name Kafka's login module, whose users ZooKeeper reads by itself", () => {
     const jaas =
       'Server { org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b" user_admin="pw"; };';
     const { logins } = accepted("java.security.auth.login.config=/jaas", { "/jaas": jaas });
     expect(logins.sasl?.users).toEqual(new Map([["admin", "pw"]]));
   });
 
-  it("is switched on among servers step by step", () => {
+  it("SASL between servers is enabled step by step", () => {
     const [may, log, must] = ["enableSasl", "learnerRequireSasl", "serverRequireSasl"].map(
       (key) => `quorum.auth.${key}=true`,
     );
@@ -100,7 +100,7 @@ server.3=zk3:2888:3888;2181`;
     expect(step(may)[0]).toContain("needs java.security.auth.login.config");
   });
 
-  it("names the server's keytab, in a configuration as Ambari writes it", () => {
+  it("a JAAS file names the server's keytab, in a configuration as Ambari writes it", () => {
     const server = `Server {
       ${KERBEROS} required
       useKeyTab=true
@@ -137,7 +137,7 @@ server.3=zk3:2888:3888;2181`;
     ['keyTab="/k"', "[LibDefaults]\n#default_realm = OLD\ndefault_realm = 'R'", ""],
     ['keyTab="/k"', `[appdefaults]\ndefault_realm = OTHER\n${REALM}`, ""],
     ['keyTab="/k"', "", "-Djava.security.krb5.realm=R -Djava.security.krb5.kdc=a:b"],
-  ])("finds the keytab and the realm as Java does: %j %j %s", (option, krb5, flags) => {
+  ])("the keytab and the realm are found as in Java: %j %j %s", (option, krb5, flags) => {
     const jaas = `Server { ${KERBEROS} required useKeyTab=TRUE ${option} principal="zookeeper/h"; };`;
     const files = { "/jaas": jaas, "/etc/krb5.conf": krb5, "/krb5.d/realm.conf": REALM, "/k": "" };
     const { logins, notes } = accepted("java.security.auth.login.config=/jaas", files, { JVMFLAGS: flags });
@@ -148,23 +148,23 @@ server.3=zk3:2888:3888;2181`;
     expect(notes).toEqual([]);
   });
 
-  it.each(["=/a b", "file:/a b", "file:///a%20b", "=file://localhost/a%20b"])("may be named as %s", (name) => {
+  it.each(["=/a b", "file:/a b", "file:///a%20b", "=file://localhost/a%20b"])("the JAAS file may be named as %s", (name) => {
     expect(accepted(`java.security.auth.login.config=${name}`, { "/a b": USERS }).logins.sasl?.users?.size).toBe(2);
   });
 
-  it("never shows its passwords", () => {
+  it("the passwords of a JAAS file are never shown", () => {
     const input = ["java.security.auth.login.config=/jaas", "SASLAuthenticationProvider.superPassword=hunter3"];
     const configuration = accepted(input.join("\n"), { "/jaas": USERS });
     expect(configuration.logins.sasl?.users?.get("super")).toBe("hunter3");
     expect(formatConfiguration(configuration)).not.toMatch(/hunter|bobsecret/);
   });
 
-  it("is not needed for ACLs that name users of SASL", () => {
+  it("ACLs with the scheme sasl need no JAAS file", () => {
     expect(accepted(`authProvider.1=${PROVIDER}`).logins.sasl).toMatchObject({ superUsers: [], admitFailed: false });
     expect(accepted("tickTime=2000").logins.sasl).toBeUndefined();
   });
 
-  it("that cannot be used stops the start, with what is wrong", () => {
+  it("an unusable JAAS file stops the start, with the reason", () => {
     const input = "java.security.auth.login.config=/jaas";
     const place = "zoo.cfg:1 | java.security.auth.login.config |";
     const server = (module: string) => ({ "/jaas": `Server { ${module}; };` });
@@ -188,20 +188,20 @@ server.3=zk3:2888:3888;2181`;
 });
 
 describe("authentication providers and super users", () => {
-  it("can stand in a line each, and be packages of people's own", () => {
+  it("providers and super users may have a line each, and a provider may be a package", () => {
     const lines = [`authProvider.1=${PROVIDER}`, "authProvider.2=@example/tokens", "superUser=a", "superUser.2=b/c@D"];
     const { logins, values } = accepted(lines.join("\n"));
     expect(logins.providers).toEqual(["@example/tokens"]);
     expect(values.superUser).toEqual(["a", "b/c@D"]);
   });
 
-  it("cannot be Java classes", () => {
+  it("a Java class is refused as an authentication provider", () => {
     expect(refused("authProvider.7=com.example.Mine")[0]).toContain("a Java class cannot be loaded");
   });
 });
 
 describe("a JVM's flags", () => {
-  it("are read as a shell would leave them", () => {
+  it("JVM flags are split and unquoted as by a shell", () => {
     expect(systemProperties(`-Xmx1g -Da=1 "-Db=two words" -Dc='3 4' -Dd -De=x=y`)).toEqual([
       ["a", "1"],
       ["b", "two words"],
@@ -211,7 +211,7 @@ describe("a JVM's flags", () => {
     ]);
   });
 
-  it("count less than the file, and what is no setting is not looked at", () => {
+  it("zoo.cfg overrides JVM flags, and flags that are no settings are ignored", () => {
     const variables = {
       SERVER_JVMFLAGS: "-Dzookeeper.superUser=a -Dzookeeper.superUser.1=b -Dcom.sun.x=1 -Djute.maxbuffer=4096",
     };

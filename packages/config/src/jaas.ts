@@ -2,7 +2,7 @@
 import { resolve } from "node:path";
 import type { JaasModule, PeerSaslOptions, SaslOptions, SaslSecrets } from "@rookery/server";
 import { isKerberos, JavaLogins, type KerberosLogin, SaslError } from "@rookery/server/internal";
-import { type ConfigurationInput, doubt, type Finding, warning } from "./input.ts";
+import { type ConfigurationInput, strictProblem, type Finding, warning } from "./input.ts";
 import type { Selection } from "./selection.ts";
 import { isExternalProvider, SASL_CLASS } from "./settings/sasl.ts";
 import type { SettingKey, Values } from "./settings.ts";
@@ -17,7 +17,7 @@ export interface SaslConfiguration {
 }
 
 type Sections = ReadonlyMap<string, readonly JaasModule[]>;
-type Blame = (key: SettingKey, message: string) => undefined;
+type ReportProblem = (key: SettingKey, message: string) => undefined;
 
 const JAAS_FILE = "java.security.auth.login.config";
 const KRB5_CONF = "java.security.krb5.conf";
@@ -30,7 +30,7 @@ export function* resolveSasl(
   isEnsemble: boolean,
 ): Generator<Finding, SaslConfiguration> {
   const problems: Finding[] = [];
-  const blame: Blame = (key, message) => void problems.push(...chosen.blame(key, message));
+  const blame: ReportProblem = (key, message) => void problems.push(...chosen.blame(key, message));
   const { read, list = () => [], variables } = input;
   const krb5Conf = chosen.values[KRB5_CONF];
   const properties = new Map(chosen.values[JAAS_FILE] === undefined ? [] : flags);
@@ -48,7 +48,7 @@ export function* resolveSasl(
     if (one.type !== "problem" || one.problem.key !== "sasl.serverconfig") yield one;
     else {
       const text = `no client can authenticate with SASL: sasl.serverconfig ${one.problem.message}`;
-      yield doubt(one.problem, warning("JAAS_SECTION_MISSING", text));
+      yield strictProblem(one.problem, warning("JAAS_SECTION_MISSING", text));
     }
   }
   const password = chosen.origins.get("SASLAuthenticationProvider.superPassword");
@@ -60,7 +60,7 @@ export function* resolveSasl(
   return logins;
 }
 
-function saslOf({ read }: ConfigurationInput, values: Values, java: JavaLogins, isEnsemble: boolean, blame: Blame) {
+function saslOf({ read }: ConfigurationInput, values: Values, java: JavaLogins, isEnsemble: boolean, blame: ReportProblem) {
   const { authProvider = [] } = values;
   const providers = authProvider.filter(isExternalProvider);
   const name = values["sasl.serverconfig"] ?? "Server";
@@ -104,7 +104,7 @@ function settlePeers(
   values: Values,
   sections: Sections | undefined,
   java: JavaLogins,
-  blame: Blame,
+  blame: ReportProblem,
 ): PeerSaslOptions | undefined {
   const logsIn = values["quorum.auth.learnerRequireSasl"] === true;
   const demanded = values["quorum.auth.serverRequireSasl"] === true;
@@ -145,7 +145,7 @@ function sectionsOf(
   values: Values,
   read: ConfigurationInput["read"],
   parse: (text: string) => Sections,
-  blame: Blame,
+  blame: ReportProblem,
 ): Sections | undefined {
   const path = values[JAAS_FILE];
   if (path === undefined) return undefined;

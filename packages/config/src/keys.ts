@@ -1,12 +1,12 @@
 /** Rules for keys and values that all sources share. */
 import { trimmed, unquoted } from "./as-typed.ts";
-import { type Assignment, doubt, type Finding, isSecret, SOURCES, warning } from "./input.ts";
+import { type Assignment, strictProblem, type Finding, isSecret, SOURCES, warning } from "./input.ts";
 import type { Setting } from "./settings/setting.ts";
 import { NUMBERED_KEYS, type NumberedKey, SETTINGS, type SettingKey } from "./settings.ts";
 import { classifyZookeeperKey, decidesAccess } from "./zookeeper-keys.ts";
 
 /** The value without surrounding whitespace and quotes. */
-export function typed(text: string): Pick<Assignment, "value" | "quoted"> {
+export function cleanValue(text: string): Pick<Assignment, "value" | "quoted"> {
   const quoted = trimmed(text);
   const value = unquoted(quoted);
   return value === quoted ? { value } : { value, quoted };
@@ -21,15 +21,15 @@ export function familyOf(key: string): NumberedKey | undefined {
 }
 
 /** The effective lines: only those of the source with the highest precedence. */
-export function strongest(lines: readonly Assignment[]): readonly Assignment[] {
+export function highestPrecedence(lines: readonly Assignment[]): readonly Assignment[] {
   const source = SOURCES.findLast((source) => lines.some((line) => line.source === source));
   return lines.filter((line) => line.source === source);
 }
 
-/** ZooKeeper turns an unknown key into a system property, and starts. */
+/** The finding for an unknown key. ZooKeeper turns such a key into a system property, and starts. */
 export function unknownKey(given: Assignment, near: string | undefined): Finding {
   const hint = near === undefined ? "" : `: did you mean ${near}?`;
-  return doubt(
+  return strictProblem(
     { ...given, near, message: `is not a setting${hint}`, secret: isSecret(given.key) },
     warning("SETTING_UNKNOWN", `${given.key} is not a setting and has no effect${hint} (${given.place})`),
   );

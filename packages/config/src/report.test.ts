@@ -8,8 +8,8 @@ import { SETTING_KEYS, SETTINGS, variableOf } from "./settings.ts";
 /** Settings can lead to no other files. */
 const read: ConfigurationInput["read"] = () => ({ text: undefined, missing: true, reason: "it does not exist" });
 
-describe("what a wrong setting is answered with", () => {
-  it("is key, value, place and what is allowed, for all of them", () => {
+describe("the report of invalid settings", () => {
+  it("each invalid setting is reported with its key, value, location and allowed values", () => {
     const outcome = configure({
       read,
       flags: { clientPort: "70000" },
@@ -33,8 +33,8 @@ describe("what a wrong setting is answered with", () => {
   });
 });
 
-describe("what counts, shown", () => {
-  it("is a configuration file again, with places, without secrets", () => {
+describe("the effective settings", () => {
+  it("the effective settings print as a configuration file, with origins and without secrets", () => {
     const outcome = configure({
       read,
       flags: { dataDir: "C:\\data" },
@@ -67,13 +67,13 @@ describe("a secret", () => {
     return outcome.ok ? formatConfiguration(outcome.configuration) : formatProblems(outcome.problems);
   }
 
-  it("is a setting that says so", () => {
+  it("secret settings are marked as secret", () => {
     expect(secrets).toEqual(
       SETTING_KEYS.filter((key) => /password$|^takeover\.(credentials|login|jvmFlags)$|superDigest$/i.test(key)),
     );
   });
 
-  it.each(secrets)("%s is never shown, whoever gives it, right or wrong", (key) => {
+  it.each(secrets)("the secret %s is never shown, from any source, valid or not", (key) => {
     for (const value of ["hunter2", "super:xQJmxLMiHGwaqBvst5y6rkB6HQs="]) {
       const texts = [
         input({ flags: { [key]: value } }),
@@ -87,7 +87,7 @@ describe("a secret", () => {
     }
   });
 
-  it("is hidden where its key is misspelt, and where a backslash makes it a part of another setting", () => {
+  it("a secret is hidden if its key is misspelt, or a backslash joins it to another setting", () => {
     const strict = "strictConfig=true\n";
     const texts = [
       input({ file: { path: "zoo.cfg", text: `${strict}ssl.keyStore.pasword=hunter2` } }),
@@ -106,8 +106,8 @@ describe("a secret", () => {
   });
 });
 
-describe("what a start warns of", () => {
-  it("is shown, too, and does not keep the rest from being a configuration file", () => {
+describe("startup warnings", () => {
+  it("warnings are printed with the effective settings, which stay a valid configuration file", () => {
     const text = "tickTime=1\ntickTime=2\ndataLogDir=$FAST\nflushDelay=5";
     const outcome = configure({ read, flags: {}, variables: {}, file: { path: "zoo.cfg", text } });
     if (!outcome.ok) throw new Error("refused");
@@ -122,7 +122,7 @@ describe("what a start warns of", () => {
 });
 
 describe("a secret", () => {
-  it("is not shown, of whatever key it is the value", () => {
+  it("a secret is hidden under any key", () => {
     const text = "secureClientPort=1\nssl.keyStore.password=hunter2\nmetricsProvider.ssl.keyStore.password=hunter2";
     const flags = { "ssl.quorum.trustStore.password": "hunter2" };
     const outcome = configure({ read, flags, variables: {}, file: { path: "zoo.cfg", text } });
@@ -133,8 +133,8 @@ describe("a secret", () => {
   });
 });
 
-describe("what counts of an ensemble, shown", () => {
-  it("is a configuration file that says the same without the dynamic one", () => {
+describe("the effective settings of an ensemble", () => {
+  it("an ensemble's settings print as an equivalent file that needs no dynamic file", () => {
     const lines = "server.1=a:1:2;2181\nserver.2=b:1:2\nserver.3=c:1:2\nweight.2=2\n";
     const files: Readonly<Record<string, string>> = { "/data/myid": "1", "/dyn": lines };
     const reading: ConfigurationInput["read"] = (path) => {

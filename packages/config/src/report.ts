@@ -16,7 +16,7 @@ const PLAIN: TextStyle = { bold: String, dim: String };
 export function formatProblems(problems: readonly Problem[], { bold, dim }: TextStyle = PLAIN): string {
   const lines = problems.map(({ key, value, place, message, secret }) => {
     const shownValue = secret === true || isHidden(key) ? "(hidden)" : JSON.stringify(redacted(value));
-    const input = key === "" ? "" : `${bold(visible(key))} = ${shownValue}  `;
+    const input = key === "" ? "" : `${bold(escapeControls(key))} = ${shownValue}  `;
     return `  ${input}${dim(`(${place})`)}\n    ${message}`;
   });
   const count = problems.length === 1 ? "One setting is" : `${problems.length} settings are`;
@@ -24,7 +24,7 @@ export function formatProblems(problems: readonly Problem[], { bold, dim }: Text
 }
 
 /** Escapes control characters. A file that is no text would otherwise send them to the terminal. */
-function visible(text: string): string {
+function escapeControls(text: string): string {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
   return /[\x00-\x1f]/.test(text) ? JSON.stringify(text) : text;
 }

@@ -4,8 +4,8 @@ import { join, resolve } from "node:path";
 import { DEFAULT_OPTIONS } from "@rookery/server";
 import { type MemberEntry as AnyMemberEntry, membership } from "@rookery/server/internal";
 import { likelyMistakeIn } from "./as-typed.ts";
-import { type Assignment, type ConfigurationInput, type Finding, idle, problem, SOURCES, warning } from "./input.ts";
-import { familyOf, strongest, typed } from "./keys.ts";
+import { type Assignment, type ConfigurationInput, type Finding, ignoredSetting, problem, SOURCES, warning } from "./input.ts";
+import { familyOf, highestPrecedence, cleanValue } from "./keys.ts";
 import type { Selection } from "./selection.ts";
 import { type EnsembleOptions, idOf } from "./server-line.ts";
 import { ENSEMBLE_DEFAULTS } from "./settings/ensemble.ts";
@@ -15,7 +15,7 @@ import { entriesOf } from "./sources/file.ts";
 
 type MemberEntry = AnyMemberEntry<Assignment>;
 
-/** Whether a server with an empty disk may vote is not a setting. */
+/** The ensemble's options without `vouched`, which comes from the file `initialize` and not from a setting. */
 export type Ensemble = Omit<EnsembleOptions, "vouched">;
 
 interface Settled {
@@ -35,7 +35,7 @@ export function* resolveEnsemble(
 ): Generator<Finding, Settled> {
   const lines = [...given, ...(yield* dynamicLines(read, given, chosen.origins.get("dynamicConfigFile")))];
   const of = (family: NumberedKey) => lines.filter(({ key }) => familyOf(key) === family);
-  const [server, weight, group] = [strongest(of("server")), strongest(of("weight")), strongest(of("group"))];
+  const [server, weight, group] = [highestPrecedence(of("server")), highestPrecedence(of("weight")), highestPrecedence(of("group"))];
   // Overridden lines are validated one by one, since together they need not form an ensemble.
   const ofHidden = of("server")
     .filter((line) => !server.includes(line))
@@ -43,7 +43,7 @@ export function* resolveEnsemble(
   const { members, problems, warnings, withoutEffect } = membership({ server, weight, group });
   yield* [...ofHidden, ...problems].map((line) => problem(line, line.message));
   yield* warnings.map(({ code, text }) => warning(code, text));
-  yield* withoutEffect.map((line) => idle(line));
+  yield* withoutEffect.map((line) => ignoredSetting(line));
   const numbered = [...server, ...weight, ...group];
   const [only] = members;
   if (server.length > 1 || (chosen.values.standaloneEnabled === false && only?.member.role === "participant")) {
@@ -117,7 +117,7 @@ function* settleStandalone(only: MemberEntry | undefined, chosen: Selection): Ge
 }
 
 function ignoredWhenStandalone(given: Assignment): Finding {
-  return idle({ ...given, harmless: true }, "this server is standalone");
+  return ignoredSetting({ ...given, harmless: true }, "this server is standalone");
 }
 
 function* settleMember(members: readonly MemberEntry[], chosen: Selection): Generator<Finding, Ensemble> {
@@ -165,7 +165,7 @@ function* settleMyid(
   if (file.text !== undefined) {
     // ZooKeeper reads only the first line.
     const [first = ""] = file.text.split(/[\r\n]/, 1);
-    const given: Assignment = { key: "myid", ...typed(first), place: path, source: "file" };
+    const given: Assignment = { key: "myid", ...cleanValue(first), place: path, source: "file" };
     if (input === undefined) yield* chosen.offer("myid", given);
     else if (Number(given.value) !== myid) {
       const message = `contradicts ${JSON.stringify(given.value)} in ${path}: remove one of them`;

@@ -82,15 +82,15 @@ describe("a required scheme", () => {
   const enforcing = (lines: string) => refused(inputOf(`enforce.auth.enabled=true\nenforce.auth.schemes=${lines}`));
 
   it.each(["Digest", "digest,kerberos", "sasl", "x509", "digest\nDigestAuthenticationProvider.enabled=false"])(
-    "that is unknown, or that no client could use, stops the start: %j",
+    "a required scheme that is unknown, or that no client could use, stops the start: %j",
     (lines) => expect(enforcing(lines)).toEqual(["enforce.auth.schemes"]),
   );
 
-  it.each(["digest,sasl", "token\nauthProvider.1=tokens"])("that may work does not: %j", (lines) =>
+  it.each(["digest,sasl", "token\nauthProvider.1=tokens"])("a required scheme that may work is accepted: %j", (lines) =>
     expect(enforcing(lines)).toEqual([]),
   );
 
-  it("of SASL needs credentials for clients in the JAAS file", () => {
+  it("requiring SASL needs credentials for clients in the JAAS file", () => {
     const text = "sessionRequireClientSASLAuth=true\njava.security.auth.login.config=/jaas";
     const files = { "/jaas": 'server { a.DigestLoginModule required user_a="b"; };' };
     expect(refused(inputOf(text, {}, files))).toEqual(["sessionRequireClientSASLAuth"]);
@@ -98,13 +98,13 @@ describe("a required scheme", () => {
 });
 
 describe("a protection", () => {
-  it.each(["variable", "zoo.cfg", "KAFKA_OPTS"])("with a misspelt key in %s is refused or gets a warning", (source) => {
+  it.each(["variable", "zoo.cfg", "KAFKA_OPTS"])("a protection with a misspelt key in %s is refused or gets a warning", (source) => {
     const outcome = configure(SOURCES[source]?.("enforce.auth.enable", "true") as ConfigurationInput);
     expect(outcome.ok).toBe(source !== "variable");
     expect(JSON.stringify(outcome)).toMatch(/did you mean \w*enforce.auth.enabled/i);
   });
 
-  it.each(["", "no", "Off", "0"])("whose switch is %j stays off with a warning, as in ZooKeeper", (value) => {
+  it.each(["", "no", "Off", "0"])("a protection whose switch is %j stays off with a warning, as in ZooKeeper", (value) => {
     expect(configure(inputOf(`enforce.auth.enabled=${value}`))).toMatchObject({
       configuration: { values: { "enforce.auth.enabled": false }, notices: [{ code: "SETTING_COERCED" }] },
     });
@@ -115,17 +115,17 @@ describe("a protection", () => {
     "ssl.clientAuth=maybe\nssl.quorum.protocol=none\nsecurity.auth_to_local=RULE:",
     "java.security.auth.login.config=/jaas\nsessionRequireClientSASLAuth=true\nquorum.auth.enableSasl=true",
     "java.security.auth.login.config=/jaas\nsasl.serverconfig=None",
-  ])("with a fault that has no effect does not stop the start: %j", (text) => {
+  ])("an invalid security setting without effect does not stop the start: %j", (text) => {
     const jaas = 'Client { a required keyTab=/k; };\nServer { a.DigestLoginModule required user_a="b"; };';
     expect(refused(inputOf(text, {}, { "/jaas": jaas }))).toEqual([]);
   });
 
-  it("that this server lacks is not dropped from a JVM's flags", () => {
+  it("an unsupported protection among a JVM's flags is not silently dropped", () => {
     const key = "ssl.x509.clientCertIdType";
     expect(refused(inputOf("", { JVMFLAGS: flagOf(key, "SAN") }))).toEqual([key]);
   });
 
-  it("is not dropped for a command that starts no server", () => {
+  it("a protection is not dropped for a command that starts no server", () => {
     const input = inputOf("", { JVMFLAGS: flagOf("enforce.auth.schemes", ",") });
     expect(configureSome(input, ["enforce.auth.schemes"]).problems).toHaveLength(1);
   });

@@ -1,7 +1,7 @@
 /** The effective value of each setting, and its origin. */
 import { validateKerberosRules } from "@rookery/server";
 import { likelyMistakeIn } from "./as-typed.ts";
-import { type Assignment, doubt, type Finding, idle, problem, redacted, warning } from "./input.ts";
+import { type Assignment, strictProblem, type Finding, ignoredSetting, problem, redacted, warning } from "./input.ts";
 import type { Setting } from "./settings/setting.ts";
 import { SETTINGS, type SettingKey, type Values } from "./settings.ts";
 import { asJavaReads } from "./system-properties.ts";
@@ -26,9 +26,9 @@ export class Selection {
     const { value } = read;
     if (value === undefined) this.drop(key);
     else if (!this.#take(key, { ...given, value })) return [problem(wrong, message)];
-    if (value === undefined && given.value === "") return [idle({ ...given, harmless: true }, "it is empty")];
+    if (value === undefined && given.value === "") return [ignoredSetting({ ...given, harmless: true }, "it is empty")];
     const input = `${key}=${redacted(given.value)} is treated as ${value ?? "not set"}: it ${message} (${given.place})`;
-    return [doubt({ ...wrong, message }, warning("SETTING_COERCED", input))];
+    return [strictProblem({ ...wrong, message }, warning("SETTING_COERCED", input))];
   }
 
   /** Reverts a setting to its default. */
@@ -37,7 +37,7 @@ export class Selection {
     this.#origins.delete(key);
   }
 
-  /** A problem with the effective value. A default has none. */
+  /** Reports a problem with a setting's effective value. Nothing is reported for a default. */
   blame(key: SettingKey, message: string): readonly Finding[] {
     const given = this.#origins.get(key);
     return given === undefined ? [] : [problem(given, message)];

@@ -12,7 +12,7 @@ import { ADMIN } from "./settings/admin.ts";
 import { AUDIT } from "./settings/audit.ts";
 import { CONNECTIONS } from "./settings/connections.ts";
 import { ENSEMBLE } from "./settings/ensemble.ts";
-import { WHERE } from "./settings/general.ts";
+import { GENERAL } from "./settings/general.ts";
 import { METRICS } from "./settings/metrics.ts";
 import { OPERATION } from "./settings/operation.ts";
 import { SASL } from "./settings/sasl.ts";
@@ -23,7 +23,7 @@ import { SECURE } from "./settings/tls.ts";
 import { ZNODES } from "./settings/znodes.ts";
 
 export const SETTINGS = {
-  ...WHERE,
+  ...GENERAL,
   ...ENSEMBLE,
   ...CONNECTIONS,
   ...ZNODES,
@@ -128,14 +128,14 @@ export interface ResolvedOptions {
 
 type Wires = (typeof SETTINGS)[SettingKey]["to"];
 /**
- * Options of the server and of an ensemble that no setting becomes. There are none: otherwise this does not compile,
- * and the error names them.
+ * A compile-time check that every option of the server and of an ensemble has a setting. The type error names those
+ * that lack one.
  */
-const FORGOTTEN: Readonly<Record<Exclude<Exclude<keyof Options, `engine.${string}`>, Wires>, never>> = {};
+const OPTIONS_WITHOUT_SETTING: Readonly<Record<Exclude<Exclude<keyof Options, `engine.${string}`>, Wires>, never>> = {};
 
 /** An option that nobody has set must be absent. An undefined value would hide the default. */
 export function toOptions(values: Values): ResolvedOptions {
-  const options = { server: { ...FORGOTTEN }, ensemble: {}, engine: {}, tls: {}, peerTls: {} } as Record<
+  const options = { server: { ...OPTIONS_WITHOUT_SETTING }, ensemble: {}, engine: {}, tls: {}, peerTls: {} } as Record<
     string,
     Record<string, unknown>
   >;

@@ -3,7 +3,7 @@
  * key becomes the system property `zookeeper.KEY`, where any value is accepted. Source:
  * QuorumPeerConfig.parseProperties.
  */
-import { type Assignment, type Finding, idle, warning } from "./input.ts";
+import { type Assignment, type Finding, ignoredSetting, warning } from "./input.ts";
 import type { Setting } from "./settings/setting.ts";
 import { SETTINGS, type SettingKey } from "./settings.ts";
 
@@ -17,12 +17,12 @@ const PARSED_KEYS: readonly string[] = [
 const PARSED_FAMILIES = /^(quorum\.auth|jvm\.pause|metricsProvider)\./;
 
 /** Properties that ZooKeeper reads without `zookeeper.` before them. It reads those of `fsync.` both ways. */
-const BARE = /^(jute|java|readonlymode|znode\.container)\./;
+const UNPREFIXED = /^(jute|java|readonlymode|znode\.container)\./;
 
 export const DISABLES_ACLS = /^(zookeeper\.)?(skipACL|IPAuthenticationProvider\.usexforwardedfor)$/;
 
 /** Switches that only one exact value toggles, and the meaning of every other value. */
-const OTHERWISE: Partial<Record<SettingKey, string>> = {
+const SWITCH_FALLBACKS: Partial<Record<SettingKey, string>> = {
   skipACL: "no",
   leaderServes: "yes",
   forceSync: "yes",
@@ -32,7 +32,7 @@ const OTHERWISE: Partial<Record<SettingKey, string>> = {
 /** Whether a system property of this name has an effect in ZooKeeper, given that it names a setting. */
 export function isPropertyName(name: string): boolean {
   const key = name.replace(/^zookeeper\./, "");
-  return !isParsed(key) && (key.startsWith("fsync.") || BARE.test(key) === (key === name));
+  return !isParsed(key) && (key.startsWith("fsync.") || UNPREFIXED.test(key) === (key === name));
 }
 
 /**
@@ -43,7 +43,7 @@ export function* checkIgnoredName(name: string, given: Assignment): Generator<Fi
   const { key, place } = given;
   if (DISABLES_ACLS.test(key)) {
     const reason = `ZooKeeper also ignores this name, so ACLs stay enforced. The key in zoo.cfg is ${key}`;
-    yield idle({ ...given, key: name }, reason);
+    yield ignoredSetting({ ...given, key: name }, reason);
     return false;
   }
   yield warning(
@@ -62,7 +62,7 @@ export function asJavaReads(key: SettingKey, text: string): { readonly value: st
   if (ours === true || (isParsed(key) && key !== "metricsProvider.exportJvmInfo")) return undefined;
   // Java reads "yes" as false. A typo must not disable certificate verification.
   if (/hostnameVerification$/i.test(key)) return { value: "true" };
-  if (bare !== undefined) return { value: OTHERWISE[key] ?? "false" };
+  if (bare !== undefined) return { value: SWITCH_FALLBACKS[key] ?? "false" };
   if (text === "") return { value: undefined };
   if (numeric !== true || security !== undefined || /^[+-]?\d+$/.test(text)) return undefined;
   return { value: /^0x[\da-f]+$/i.test(text) ? `${Number(text)}` : undefined };

@@ -53,12 +53,12 @@ function optionsOf(values: Parameters<typeof toOptions>[0]): object {
   };
 }
 
-describe.each(["3.8.6", "3.9.5"])("a server that sets nothing, beside ZooKeeper %s", (version) => {
+describe.each(["3.8.6", "3.9.5"])("the defaults, compared with ZooKeeper %s", (version) => {
   const theirs = defaultsOf(version);
   const compared = SHARED.filter((key) => theirs.has(key) && !(key in DIFFERENT));
 
   // kills mutation: keep-unused-containers
-  it("has the options that ZooKeeper's defaults would give it", () => {
+  it("a server without settings has the options that ZooKeeper's defaults would give it", () => {
     expect(compared.length).toBeGreaterThan(80);
     const values = Object.fromEntries(
       compared.map((key) => {
@@ -70,7 +70,7 @@ describe.each(["3.8.6", "3.9.5"])("a server that sets nothing, beside ZooKeeper 
     expect(optionsOf({})).toEqual(optionsOf(values));
   });
 
-  it("documents ZooKeeper's defaults", () => {
+  it("the documented defaults are ZooKeeper's", () => {
     const documented = (key: string) => {
       const [first, betweenServers] = settingOf(key).fallback.split(/; (\w+) between servers/);
       return (key.startsWith("ssl.quorum.") && betweenServers) || first;
@@ -81,7 +81,7 @@ describe.each(["3.8.6", "3.9.5"])("a server that sets nothing, beside ZooKeeper 
   });
 });
 
-it("leaves no default of a ZooKeeper key uncompared without a reason", () => {
+it("every default of a ZooKeeper key is compared, or exempt with a reason", () => {
   const theirs = defaultsOf("3.9.5");
   const isExcused = (key: string) =>
     NOT_IN_THE_JARS.some((one) => (one instanceof RegExp ? one.test(key) : one === key));

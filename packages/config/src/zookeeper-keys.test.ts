@@ -9,7 +9,7 @@ const lines = fixture.split("\n").filter((line) => /^[^#]/.test(line));
 const read: ConfigurationInput["read"] = () => ({ text: undefined, missing: true, reason: "it does not exist" });
 
 describe("every key of ZooKeeper's", () => {
-  it("is honoured, or the start says what there is instead", () => {
+  it("every key of ZooKeeper's is honoured, or the start names its replacement", () => {
     const silent = lines.filter((line) => {
       const [key = ""] = line.split("=", 1);
       const outcome = configure({ read, flags: {}, variables: {}, file: { path: "zoo.cfg", text: line } });
@@ -24,7 +24,7 @@ describe("every key of ZooKeeper's", () => {
     expect(silent).toEqual([]);
   });
 
-  it("is told the same by --show-config, and no secret is", () => {
+  it("--show-config reports each key as the start does, and shows no secret", () => {
     for (const line of lines) {
       const outcome = configure({ read, flags: {}, variables: {}, file: { path: "zoo.cfg", text: line } });
       const text = outcome.ok ? formatConfiguration(outcome.configuration) : formatProblems(outcome.problems);
@@ -33,7 +33,7 @@ describe("every key of ZooKeeper's", () => {
     }
   });
 
-  it("that the file could not have has no effect as a property of a JVM, and a warning says so", () => {
+  it("a key that zoo.cfg may not have is ignored with a warning as a JVM property", () => {
     const refusals = [
       ["ssl.quorum.allowReverseDnsLookup", "true"],
       ["tickTime", "soon"],

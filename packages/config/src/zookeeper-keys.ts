@@ -43,7 +43,7 @@ const RULES: readonly Rule[] = [
     }),
   },
   // `members.ts` validates server.N, weight.N and group.N, since it sees all of them.
-  { key: "electionAlg", classify: unless("3", "must be 3, as in ZooKeeper") },
+  { key: "electionAlg", classify: refuseUnless("3", "must be 3, as in ZooKeeper") },
   { key: "version", classify: refuse("belongs in the file that dynamicConfigFile names") },
   { key: "oraclePath", classify: refuse("an oracle for two servers is not supported: three servers need none") },
   {
@@ -53,10 +53,10 @@ const RULES: readonly Rule[] = [
 
   ...["ssl", "ssl.quorum"].flatMap((prefix): readonly Rule[] => [
     { key: `${prefix}.context.supplier.class`, classify: refuse(JAVA_CLASS) },
-    { key: `${prefix}.allowReverseDnsLookup`, classify: unless("false", REVERSE) },
+    { key: `${prefix}.allowReverseDnsLookup`, classify: refuseUnless("false", REVERSE) },
   ]),
   // Keys of later servers and of forks, by which another part of the certificate would name the client.
-  { key: "ssl.x509.clientCertIdType", classify: unless("sdn", SUBJECT) },
+  { key: "ssl.x509.clientCertIdType", classify: refuseUnless("sdn", SUBJECT) },
   { key: "ssl.x509.", classify: refuse(SUBJECT) },
   { key: "X509AuthenticationProvider.", classify: refuse(SUBJECT) },
   {
@@ -70,11 +70,11 @@ const RULES: readonly Rule[] = [
     key: "ssl.sslProvider",
     classify: () => ({ type: "no-effect", why: "TLS is provided by OpenSSL", harmless: true }),
   },
-  { key: "ssl.authProvider", classify: unless("x509", "the certificates of clients are read by the scheme x509 only") },
+  { key: "ssl.authProvider", classify: refuseUnless("x509", "the certificates of clients are read by the scheme x509 only") },
   { key: "client.secure", classify: () => ({ type: "no-effect", why: CLIENT_SETTING }) },
   { key: "fips-mode", classify: fipsMode },
 
-  { key: "emulate353TTLNodes", classify: unless("false", "the encoding of ZooKeeper 3.5.3 is not supported") },
+  { key: "emulate353TTLNodes", classify: refuseUnless("false", "the encoding of ZooKeeper 3.5.3 is not supported") },
   { key: "controllerPort", classify: refuse("fault injection from outside is not supported") },
   { key: "testingonly.", classify: refuse("test settings of ZooKeeper's are not supported") },
   { key: "test.", classify: refuse("test settings of ZooKeeper's are not supported") },
@@ -82,7 +82,7 @@ const RULES: readonly Rule[] = [
 
 /** Undefined if ZooKeeper, as far as we know, has no such key either. If several rules fit, the longest one decides. */
 export function classifyZookeeperKey(key: string, value: string): Verdict | undefined {
-  const fitting = RULES.filter((rule) => fits(rule.key, key)).sort((a, b) => b.key.length - a.key.length);
+  const fitting = RULES.filter((rule) => matchesKey(rule.key, key)).sort((a, b) => b.key.length - a.key.length);
   return fitting[0]?.classify(value);
 }
 
@@ -94,7 +94,7 @@ export function decidesAccess(key: string): boolean {
 /** The keys that a misspelt one is compared with. */
 export const ZOOKEEPER_KEYS: readonly string[] = RULES.map(({ key }) => key).filter((key) => !/[.#]$/.test(key));
 
-function fits(rule: string, key: string): boolean {
+function matchesKey(rule: string, key: string): boolean {
   if (rule.endsWith("#")) return key.startsWith(rule.slice(0, -1)) && /^\d+$/.test(key.slice(rule.length - 1));
   return rule.endsWith(".") ? key.startsWith(rule) && key.length > rule.length : key === rule;
 }
@@ -103,8 +103,8 @@ function refuse(message: string): Rule["classify"] {
   return () => ({ type: "refuse", message });
 }
 
-/** `harmless` is ZooKeeper's default, so setting it changes nothing. */
-function unless(harmless: string, message: string): Rule["classify"] {
+/** A rule that accepts only the value `harmless`. That is ZooKeeper's default, so setting it changes nothing. */
+function refuseUnless(harmless: string, message: string): Rule["classify"] {
   return (value) => (value.toLowerCase() === harmless ? SAME : { type: "refuse", message });
 }
 

@@ -5,7 +5,7 @@ import {
   type Answer,
   blockers,
   CONTROL_PATH,
-  earlyOnes,
+  earlyServers,
   earlyServersHoldAll,
   type Go,
   holdAllClients,
@@ -34,7 +34,7 @@ const statusesOf = (stages: Record<number, Partial<Status>>) =>
     ]),
   );
 
-describe("the order of a takeover", () => {
+describe("the plan of a takeover", () => {
   it.each([
     { servers: voters(1), leader: 1, first: [], rest: [] },
     { servers: voters(1, 1), leader: 1, first: [], rest: [2] },
@@ -43,18 +43,18 @@ describe("the order of a takeover", () => {
     { servers: voters(0, 1, 1, 1), leader: 4, first: [2], rest: [1, 3] },
     { servers: voters(3, 1, 1), leader: 3, first: [2], rest: [1] },
   ])(
-    "leaves ZooKeeper its quorum until the rest goes at once: $first, then $rest",
+    "the plan leaves ZooKeeper its quorum until the rest switches at once: $first, then $rest",
     ({ servers, leader, first, rest }) => {
       expect(plan(servers, idsOf(servers), [], leader)).toEqual({ first, rest, leader });
     },
   );
 
-  it("counts servers that are left out, or taken already, as gone", () => {
+  it("the plan counts servers that are left out, or already taken, as lost to ZooKeeper", () => {
     expect(plan(voters(1, 1, 1), [1, 2], [], 2)).toEqual({ first: [], rest: [1], leader: 2 });
     expect(plan(voters(1, 1, 1), [1, 2, 3], [3], 2)).toEqual({ first: [3], rest: [1], leader: 2 });
   });
 
-  it("lets each go when those before it are members, and the leader behind a follower", () => {
+  it("a server is due when those before it are members, and the leader after a follower", () => {
     const command: Go = { kind: "go", id: "", first: [1, 2], rest: [4, 5], leader: 3, isDry: false };
     const due = (stages: Record<number, Partial<Status>>) =>
       [1, 2, 3, 4, 5, 6].filter((id) => isDue(command, id, voters(1, 1, 1, 1, 1, 1), statusesOf(stages)));
@@ -64,7 +64,7 @@ describe("the order of a takeover", () => {
     expect(due({ 1: { stage: "member" }, 2: { stage: "member" }, 5: { stage: "taking" } })).toEqual([1, 2, 3, 4, 5]);
   });
 
-  it("is refused for a server that is missing, behind or unhealthy, and for copies that differ", () => {
+  it("a missing, lagging or unhealthy server blocks the takeover, and so do copies that differ", () => {
     const answer = (rest: Partial<Answer> = {}) => ({
       answer: { question: "q", clusterId: "c", fingerprint: "f", findings: [], ...rest } as Answer,
     });
@@ -82,12 +82,12 @@ describe("the order of a takeover", () => {
 });
 
 describe("the rollback", () => {
-  it("starts ZooKeeper early on a quorum without the leader, or nowhere", () => {
-    expect(earlyOnes(voters(1, 1, 1, 1, 1), [1, 2, 3, 4, 5], 2)).toEqual([1, 3, 4]);
-    expect(earlyOnes(voters(1, 1, 1), [1, 2], 2)).toEqual([]);
+  it("a rollback starts ZooKeeper early on a quorum without the leader, or nowhere", () => {
+    expect(earlyServers(voters(1, 1, 1, 1, 1), [1, 2, 3, 4, 5], 2)).toEqual([1, 3, 4]);
+    expect(earlyServers(voters(1, 1, 1), [1, 2], 2)).toEqual([]);
   });
 
-  it("closes ports early only if the other servers can hold all clients, and reports when ZooKeeper's limits cannot", () => {
+  it("a rollback closes ports early only if the others can hold all clients, and reports ZooKeeper's lower limits", () => {
     const three = (last: Partial<Answer>, all: Partial<Answer> = {}) =>
       new Map([1, 2, 3].map((id) => [id, { connections: 30, ...all, ...(id === 3 && last) } as Answer]));
     const holds = [undefined, 1000, 80, 0].map((connectionsMax) => holdAllClients(three({ connectionsMax }), [1, 2]));
@@ -98,7 +98,7 @@ describe("the rollback", () => {
     ]);
   });
 
-  it("counts the sessions below a timeout, in a report of bounded size", () => {
+  it("sessions below a timeout are counted in a report of bounded size", () => {
     const sessions = sessionsOf(Array.from({ length: 5000 }, (_, at) => ({ id: BigInt(at), timeoutMs: 9000 - at })));
     expect([sessionsBelow(sessions, 4011), sessionsBelow(sessions), sessions.shortest[0]]).toEqual([
       10,
@@ -109,7 +109,7 @@ describe("the rollback", () => {
   });
 });
 
-describe("the znodes of a takeover", () => {
+describe("the control znodes", () => {
   const FINISH = { kind: "finish", id: "1" } as const;
   const boardOf = async (address: string, credentials: string | undefined) =>
     new ControlZnodes(
@@ -119,7 +119,7 @@ describe("the znodes of a takeover", () => {
       credentials,
     );
 
-  it("shut out those without the credentials, and carry no command of theirs", async () => {
+  it("the control znodes shut out clients without the credentials, and ignore their commands", async () => {
     await using server = await startTestServer();
     const [stranger, operator] = [
       await boardOf(server.connectString, undefined),
@@ -133,7 +133,7 @@ describe("the znodes of a takeover", () => {
     await Promise.all([stranger.close(), operator.close()]);
   });
 
-  it("take a command or a new baseline zxid, and never both from one look", async () => {
+  it("one view of the control znodes allows a command or a new baseline zxid, and never both", async () => {
     await using server = await startTestServer();
     const control = await boardOf(server.connectString, "ann:secret");
     await control.open();

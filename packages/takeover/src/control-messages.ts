@@ -228,7 +228,7 @@ export function isDue(
 }
 
 /** The followers on which ZooKeeper starts early: a quorum, or none. The leader serves the clients meanwhile. */
-export function earlyOnes(servers: readonly Voter[], present: readonly number[], leader: number): readonly number[] {
+export function earlyServers(servers: readonly Voter[], present: readonly number[], leader: number): readonly number[] {
   const early: number[] = [];
   for (const id of present.filter((one) => one !== leader && votes(servers, one))) {
     early.push(id);

@@ -4,7 +4,7 @@ import type { Status, View } from "./control-messages.ts";
 import { ControlZnodes } from "./control-znodes.ts";
 
 // kills mutation: forget-status-before-write
-it("publishes its previous status again after a write whose reply was lost", async () => {
+it("a server publishes its previous status again after a write whose reply was lost", async () => {
   const written: string[] = [];
   const client = {
     sessionId: 1n,

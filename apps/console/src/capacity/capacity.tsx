@@ -8,11 +8,11 @@ import { ago, bytes, exact, span } from "../shared/words.ts";
 import { useChange } from "../tree/change.tsx";
 import { diskUsage, memoryUsage, otherUsage, type Usage } from "./usage.ts";
 
-const ASK_MS = 3000;
+const POLL_MS = 3000;
 const DAY_MS = 86_400_000;
 
 export function CapacityScreen() {
-  const { data, problem, isSlow, again } = usePoll("capacity", ASK_MS, (signal) =>
+  const { data, problem, isSlow, again } = usePoll("capacity", POLL_MS, (signal) =>
     get<CapacityAnswer>("capacity", {}, signal),
   );
   if (data === undefined)

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { memoryUsage, otherUsage } from "./usage.ts";
 
-it("warns of watches near their limit, and not of a full cache", () => {
+it("the capacity screen warns of watches near their limit, and not of a full cache", () => {
   const rows = memoryUsage({
     watch_memory_bytes: 9e6,
     watch_memory_bytes_max: 1e7,
@@ -14,7 +14,7 @@ it("warns of watches near their limit, and not of a full cache", () => {
   ]);
 });
 
-it("shows no number that the server does not know", () => {
+it("the capacity screen omits a metric that the server cannot measure", () => {
   const gauges = { open_file_descriptor_count: -1, max_sequence_counter: 0, leads: 0 };
   expect(otherUsage(gauges)).toMatchObject([{ name: "Highest sequence counter", used: "–" }]);
   expect(otherUsage({ max_sequence_counter: 2e9, leads: 1 })).toMatchObject([{ used: "2,000,000,000", isHigh: true }]);

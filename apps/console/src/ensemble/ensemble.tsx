@@ -8,10 +8,10 @@ import { ago, bytes, count, counted, exact, millis, span } from "../shared/words
 import { Timeline } from "./timeline.tsx";
 import { verdictOf } from "./verdict.ts";
 
-const ASK_MS = 2000;
+const POLL_MS = 2000;
 
 export function EnsembleScreen() {
-  const { data, problem, isSlow } = usePoll("state", ASK_MS, (signal) => get<StateAnswer>("state", {}, signal));
+  const { data, problem, isSlow } = usePoll("state", POLL_MS, (signal) => get<StateAnswer>("state", {}, signal));
   if (data === undefined)
     return (
       <main>{problem === undefined ? <Loading shown={isSlow} what="the servers" /> : <Problem error={problem} />}</main>

@@ -15,8 +15,8 @@ function ensemble(...roles: readonly (ServerState["role"] | Partial<ServerState>
   return { servers, reigns, now: NOW } as unknown as StateAnswer;
 }
 
-describe("the first sentence", () => {
-  it("says that all is well, and who leads", () => {
+describe("the health summary", () => {
+  it("the summary of a healthy ensemble names the leader", () => {
     expect(verdictOf(ensemble("follower", "leader", "follower"))).toEqual({
       state: "well",
       text: "3 of 3 servers are up. Server 2 has been the leader for 3 hours. No replication lag.",
@@ -24,7 +24,7 @@ describe("the first sentence", () => {
     });
   });
 
-  it("begins with the server that is lost, and ends with what would come next", () => {
+  it("the summary names an unreachable server first, and then the effect of another failure", () => {
     const lost = { role: undefined, silentSince: NOW - 28 * 60_000, problem: "nothing listens at its port" };
     expect(verdictOf(ensemble("follower", "leader", lost))).toEqual({
       state: "look",
@@ -36,13 +36,13 @@ describe("the first sentence", () => {
     });
   });
 
-  it("does not claim that nothing is behind where it does not know", () => {
+  it("the summary does not claim that no server lags if the lag is unknown", () => {
     const silent = { role: "follower", figures: undefined } as const;
     const { state, text } = verdictOf(ensemble("follower", "leader", silent));
     expect([state, text]).toEqual(["well", "3 of 3 servers are up. Server 2 has been the leader for 3 hours."]);
   });
 
-  it("says why there is no leader", () => {
+  it("the summary explains why there is no leader", () => {
     const { state, text } = verdictOf(ensemble("no leader", undefined, undefined));
     expect(state).toBe("broken");
     expect(text).toBe("No quorum: 1 of 3 servers is up");
@@ -52,7 +52,7 @@ describe("the first sentence", () => {
     );
   });
 
-  it("has the details below it, with relative times and the server's own advice", () => {
+  it("the summary's details have relative times and the server's own advice", () => {
     const why =
       "There is no leader, so clients are not served. There is no connection to server 2, 3. " +
       "Server 2 has been missing since 2026-01-05T14:28:00Z. Start the missing servers.";
@@ -69,7 +69,7 @@ describe("the first sentence", () => {
     });
   });
 
-  it("tells of a disk that is nearly full although all answer", () => {
+  it("the summary reports a nearly full disk although all servers answer", () => {
     const full = { role: "follower", figures: { ...WELL, freeBytes: 5e8 } } as const;
     expect(verdictOf(ensemble("follower", "leader", full))).toMatchObject({
       state: "look",

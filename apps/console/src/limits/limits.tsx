@@ -5,7 +5,7 @@ import { Empty, Loading, Problem } from "../shared/notes.tsx";
 import { get, post, usePoll } from "../shared/server.ts";
 import { useChange } from "../tree/change.tsx";
 
-const ASK_MS = 3000;
+const POLL_MS = 3000;
 const OF_CLIENTS = ["requestsPerSecond", "bytesPerSecond", "watches", "ephemerals", "connections"];
 const OF_SERVER = [
   "logLevel",
@@ -26,7 +26,7 @@ const KINDS = {
 type Kind = keyof typeof KINDS;
 
 export function LimitsScreen() {
-  const { data, problem, isSlow, again } = usePoll("limits", ASK_MS, (signal) =>
+  const { data, problem, isSlow, again } = usePoll("limits", POLL_MS, (signal) =>
     get<LimitsAnswer>("limits", {}, signal),
   );
   const change = useChange();

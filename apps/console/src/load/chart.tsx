@@ -82,7 +82,7 @@ export function Chart({ title, at, lines, isCount, format, onRange }: ChartProps
             label,
             stroke: place === 0 ? colours.text : colours.second,
             width: 1.25,
-            points: { size: 4, width: 0, fill: place === 0 ? colours.text : colours.second, filter: alone },
+            points: { size: 4, width: 0, fill: place === 0 ? colours.text : colours.second, filter: isolatedIndexes },
           })),
         ],
         hooks: {
@@ -138,7 +138,7 @@ function times(_: uPlot, values: readonly number[]): string[] {
 }
 
 /** The indexes of isolated values between two gaps, which a line would not show. */
-function alone(self: uPlot, series: number): number[] {
+function isolatedIndexes(self: uPlot, series: number): number[] {
   const values = self.data[series] ?? [];
   const found: number[] = [];
   for (let at = 0; at < values.length; at++)

@@ -16,7 +16,7 @@ const RANGES = [
   ["1 day", 86_400_000],
 ] as const;
 const SHORTEST = RANGES[0];
-const ASK_MS = 2000;
+const POLL_MS = 2000;
 const TOP_MS = 3000;
 
 export function LoadScreen({ address: { query } }: { readonly address: Address }) {
@@ -29,7 +29,7 @@ export function LoadScreen({ address: { query } }: { readonly address: Address }
     data: fetched,
     problem,
     isSlow,
-  } = usePoll(key, isFixed ? 60_000 : ASK_MS, (signal) =>
+  } = usePoll(key, isFixed ? 60_000 : POLL_MS, (signal) =>
     // By the server's clock, which may differ from this one's.
     get<LoadAnswer>("load", isFixed ? { from, to } : { last: lengthMs }, signal),
   );
@@ -66,7 +66,7 @@ export function LoadScreen({ address: { query } }: { readonly address: Address }
       ) : (
         <Charts {...data} onRange={choose} />
       )}
-      <Most />
+      <TopRankings />
     </main>
   );
 }
@@ -88,7 +88,7 @@ function Charts({ at, series, onRange }: LoadAnswer & { onRange(from: number, to
       {
         title: "Requests per second",
         isCount: true,
-        format: short,
+        format: axisNumber,
         lines: [
           { label: "reads", values: series.reads },
           { label: "writes", values: series.writes },
@@ -97,26 +97,26 @@ function Charts({ at, series, onRange }: LoadAnswer & { onRange(from: number, to
       {
         title: "Latency p50 / p99 (ms)",
         isCount: false,
-        format: short,
+        format: axisNumber,
         lines: [
           { label: "p99", values: series.latencyP99 },
           { label: "p50", values: series.latencyP50 },
         ],
       },
-      { title: "Fsync time (ms)", isCount: false, format: short, lines: [{ label: "average", values: series.flush }] },
+      { title: "Fsync time (ms)", isCount: false, format: axisNumber, lines: [{ label: "average", values: series.flush }] },
       {
         title: "Event loop delay (ms)",
         isCount: false,
-        format: short,
+        format: axisNumber,
         lines: [{ label: "max", values: series.turn }],
       },
       {
         title: "Resident memory (MiB)",
         isCount: false,
-        format: short,
+        format: axisNumber,
         lines: [{ label: "used", values: series.memory.map((each) => (each === null ? null : each / 2 ** 20)) }],
       },
-      { title: "Connections", isCount: true, format: short, lines: [{ label: "clients", values: series.connections }] },
+      { title: "Connections", isCount: true, format: axisNumber, lines: [{ label: "clients", values: series.connections }] },
     ],
     [series],
   );
@@ -131,13 +131,13 @@ function Charts({ at, series, onRange }: LoadAnswer & { onRange(from: number, to
 }
 
 /** As "12k": for an axis. */
-function short(value: number): string {
+function axisNumber(value: number): string {
   if (value >= 1e6) return `${Number((value / 1e6).toPrecision(3))}M`;
   if (value >= 1e4) return `${Number((value / 1e3).toPrecision(3))}k`;
   return value < 0.01 ? "0" : String(Number(value.toPrecision(value < 1 ? 2 : 3)));
 }
 
-function Most() {
+function TopRankings() {
   const { data } = usePoll("top", TOP_MS, (signal) => get<TopAnswer>("top", {}, signal));
   if (data === undefined) return null;
   const { now, paths, slow, sessions, watched, heaviest, largest, heaviestAt } = data;

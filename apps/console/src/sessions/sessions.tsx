@@ -2,19 +2,19 @@
 import type { EndSessionRequest, SessionAnswer, SessionRow, SessionsAnswer } from "@rookery/admin/console";
 import { useState } from "preact/hooks";
 import { type Address, go, hashOf, treeHash } from "../shared/address.ts";
-import { useReturn } from "../shared/focus.ts";
+import { useFocusReturn } from "../shared/focus.ts";
 import { Empty, Loading, Problem } from "../shared/notes.tsx";
 import { get, post, usePoll } from "../shared/server.ts";
 import { useLoggedIn } from "../shared/user.tsx";
 import { ago, count, counted, exact, span } from "../shared/words.ts";
 import { Confirm, useChange } from "../tree/change.tsx";
 
-const ASK_MS = 3000;
+const POLL_MS = 3000;
 
 export function SessionsScreen({ address: { query } }: { readonly address: Address }) {
   const find = query.get("find") ?? "";
   const id = query.get("id") ?? undefined;
-  const { data, problem, isSlow, again } = usePoll(`sessions ${find}`, ASK_MS, (signal) =>
+  const { data, problem, isSlow, again } = usePoll(`sessions ${find}`, POLL_MS, (signal) =>
     get<SessionsAnswer>("sessions", { find }, signal),
   );
   return (
@@ -140,9 +140,9 @@ interface PanelProps {
 
 function SessionPanel({ id, find, onEnded }: PanelProps) {
   const [isEnding, setEnding] = useState(false);
-  const button = useReturn(isEnding);
+  const button = useFocusReturn(isEnding);
   const begin = useLoggedIn(`end ${id}`, () => setEnding(true));
-  const { data, problem, isSlow } = usePoll(`session ${id}`, ASK_MS, (signal) =>
+  const { data, problem, isSlow } = usePoll(`session ${id}`, POLL_MS, (signal) =>
     get<SessionAnswer>("session", { id }, signal),
   );
   const close = hashOf("sessions", undefined, { find: find || undefined });

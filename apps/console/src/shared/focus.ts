@@ -10,7 +10,7 @@ export function focus(element: HTMLElement | null): void {
 }
 
 /** Use as `ref` of the button that opens a form: the focus returns to the button when the form closes. */
-export function useReturn(isOpen: boolean) {
+export function useFocusReturn(isOpen: boolean) {
   const button = useRef<HTMLButtonElement>(null);
   const was = useRef(isOpen);
   useEffect(() => {

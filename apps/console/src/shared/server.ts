@@ -13,7 +13,7 @@ export class Refused extends Error {
   }
 }
 
-/** Nothing answers at the server's address. */
+/** The server is unreachable. */
 export class Lost extends Error {
   override readonly name = "Lost";
 }

@@ -32,7 +32,7 @@ export function count(value: number): string {
   return Math.round(value).toLocaleString("en-US");
 }
 
-/** `one` for exactly one. */
+/** A number with its noun. `one` is the noun's singular. */
 export function counted(value: number, one: string, several: string): string {
   return `${count(value)} ${value === 1 ? one : several}`;
 }

@@ -1,11 +1,11 @@
 /** Who may do what with a znode, in words, and a form to change it. */
 import type { AclEntry, AclRequest, ZnodeAnswer } from "@rookery/admin/console";
 import { useState } from "preact/hooks";
-import { useReturn } from "../shared/focus.ts";
+import { useFocusReturn } from "../shared/focus.ts";
 import { Empty } from "../shared/notes.tsx";
 import { post } from "../shared/server.ts";
 import { useLoggedIn } from "../shared/user.tsx";
-import { ALL, may, PERMISSIONS, who } from "./acl-words.ts";
+import { ALL, permissionsText, PERMISSIONS, identityText } from "./acl-words.ts";
 import { Confirm, useChange } from "./change.tsx";
 
 export interface AclTabProps {
@@ -16,7 +16,7 @@ export interface AclTabProps {
 export function AclTab({ znode, onDone }: AclTabProps) {
   const { path, acl, stat } = znode;
   const [edited, setEdited] = useState<{ readonly acl: readonly AclEntry[]; readonly aversion: number }>();
-  const button = useReturn(edited !== undefined);
+  const button = useFocusReturn(edited !== undefined);
   const edit = useLoggedIn(`ACL of ${path}`, () => {
     if (acl !== undefined) setEdited({ acl, aversion: stat.aversion });
   });
@@ -50,9 +50,9 @@ export function AclTab({ znode, onDone }: AclTabProps) {
         <tbody>
           {acl.map((entry) => (
             <tr key={`${entry.scheme}:${entry.id}`}>
-              <td title={`${entry.scheme}:${entry.id}`}>{who(entry)}</td>
+              <td title={`${entry.scheme}:${entry.id}`}>{identityText(entry)}</td>
               <td title={PERMISSIONS.map(([bit, , letter]) => ((entry.perms & bit) === 0 ? "" : letter)).join("")}>
-                {may(entry.perms)}
+                {permissionsText(entry.perms)}
               </td>
             </tr>
           ))}

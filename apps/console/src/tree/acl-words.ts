@@ -11,7 +11,7 @@ export const PERMISSIONS = [
 
 export const ALL = 31;
 
-export function who({ scheme, id }: Pick<AclEntry, "scheme" | "id">): string {
+export function identityText({ scheme, id }: Pick<AclEntry, "scheme" | "id">): string {
   if (scheme === "world") return "Everybody";
   if (scheme === "ip") return `Clients from ${id}`;
   if (scheme === "digest") return id.split(":", 1)[0] || id;
@@ -20,7 +20,7 @@ export function who({ scheme, id }: Pick<AclEntry, "scheme" | "id">): string {
   return `${scheme} ${id}`;
 }
 
-export function may(perms: number): string {
+export function permissionsText(perms: number): string {
   if ((perms & ALL) === ALL) return "everything";
   const names = PERMISSIONS.filter(([bit]) => (perms & bit) !== 0).map(([, name]) => name);
   return names.length === 0 ? "nothing" : names.join(", ");

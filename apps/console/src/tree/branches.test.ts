@@ -1,6 +1,6 @@
 import type { ChildrenAnswer, ZnodeRow } from "@rookery/admin/console";
 import { describe, expect, it } from "vitest";
-import { above, Branches } from "./branches.ts";
+import { ancestorsOf, Branches } from "./branches.ts";
 
 function page(path: string, names: string, total: number, next?: string): ChildrenAnswer {
   const children = [...names].map(
@@ -13,8 +13,8 @@ function shown(branches: Branches): string[] {
   return branches.lines().map((line) => (line.kind === "znode" ? line.path : `${line.kind} of ${line.path}`));
 }
 
-describe("the part of the tree that the page knows", () => {
-  it("grows a page at a time, with what is open below its znode", () => {
+describe("the loaded part of the tree", () => {
+  it("a branch loads a page at a time, and shows expanded children below their znode", () => {
     const branches = new Branches();
     branches.begin(page("/", "ab", 4, "b"));
     branches.open.add("/a");
@@ -26,7 +26,7 @@ describe("the part of the tree that the page knows", () => {
     expect(shown(branches)).toEqual(["/b", "/c", "/d"]);
   });
 
-  it("takes in what came and went within the rows that are asked for again", () => {
+  it("a refresh merges created and deleted children into the reloaded rows", () => {
     const branches = new Branches();
     branches.begin(page("/", "abcdefg", 9, "g"));
     branches.refresh("b", page("/", "cCe", 9, "e"));
@@ -35,8 +35,8 @@ describe("the part of the tree that the page knows", () => {
     expect(shown(branches)).toEqual(["/a"]);
   });
 
-  it("knows what is above a path", () => {
-    expect(above("/a/b/c")).toEqual(["/", "/a", "/a/b"]);
-    expect(above("/")).toEqual([]);
+  it("`ancestorsOf` lists the ancestors of a path", () => {
+    expect(ancestorsOf("/a/b/c")).toEqual(["/", "/a", "/a/b"]);
+    expect(ancestorsOf("/")).toEqual([]);
   });
 });

@@ -47,7 +47,7 @@ export function nameOf(path: string): string {
 }
 
 /** Every znode above this one, from the root on, without itself. */
-export function above(path: string): readonly string[] {
+export function ancestorsOf(path: string): readonly string[] {
   if (path === "/") return [];
   const parts = path.split("/").slice(1, -1);
   return ["/", ...parts.map((_, at) => `/${parts.slice(0, at + 1).join("/")}`)];

@@ -2,14 +2,14 @@
 import type { Bytes, SetRequest, ZnodeAnswer, ZnodeData } from "@rookery/admin/console";
 import { useMemo, useState } from "preact/hooks";
 import { treeHash } from "../shared/address.ts";
-import { focus, useReturn } from "../shared/focus.ts";
+import { focus, useFocusReturn } from "../shared/focus.ts";
 import { Empty } from "../shared/notes.tsx";
 import { post } from "../shared/server.ts";
 import { useNarrow } from "../shared/use-narrow.ts";
 import { useLoggedIn } from "../shared/user.tsx";
 import { bytes, counted } from "../shared/words.ts";
 import { Confirm, useChange } from "./change.tsx";
-import { bestForm, bytesIn, type Form, formsOf, hexRows, pretty, SHOWN_MAX, textIn, typed, untyped } from "./data.ts";
+import { bestForm, bytesIn, type Form, formsOf, hexRows, pretty, SHOWN_MAX, textIn, toEditorText, fromEditorText } from "./data.ts";
 import { formatOf, storedText } from "./stored-text.ts";
 
 export interface DataTabProps {
@@ -21,9 +21,9 @@ export interface DataTabProps {
 
 export function DataTab({ znode, form: said, onDone }: DataTabProps) {
   const { path, data, stat } = znode;
-  /** What was there when the editing began. */
+  /** The stored data at the time when editing began. */
   const [base, setBase] = useState<ZnodeData>();
-  const button = useReturn(base !== undefined);
+  const button = useFocusReturn(base !== undefined);
   const edit = useLoggedIn(`edit ${path}`, () => {
     if (data !== undefined) setBase({ data, stat });
   });
@@ -130,14 +130,14 @@ interface EditorProps {
 function Editor({ path, base, form: first, onRebase, onDone, onCancel }: EditorProps) {
   // The form belongs to the text in the field. It stays when somebody else stores another kind of data meanwhile.
   const [form, setForm] = useState(first);
-  const [text, setText] = useState(() => typed(base.data, form));
+  const [text, setText] = useState(() => toEditorText(base.data, form));
   const [wrong, setWrong] = useState<string>();
   const change = useChange();
   const { refusal } = change;
   const theirs = refusal?.code === "conflict" ? refusal.current : undefined;
   const size = useMemo(() => {
     try {
-      return bytesIn(untyped(text, form, base.data)).length;
+      return bytesIn(fromEditorText(text, form, base.data)).length;
     } catch {
       return undefined;
     }
@@ -146,7 +146,7 @@ function Editor({ path, base, form: first, onRebase, onDone, onCancel }: EditorP
     event.preventDefault();
     let data: Bytes;
     try {
-      data = untyped(text, form, base.data);
+      data = fromEditorText(text, form, base.data);
     } catch (error) {
       setWrong((error as Error).message);
       return;
@@ -169,7 +169,7 @@ function Editor({ path, base, form: first, onRebase, onDone, onCancel }: EditorP
           <h2>There now</h2>
           <pre class="text">
             {textIn(theirs.data) !== undefined || form === "hex"
-              ? typed(theirs.data, form).slice(0, SHOWN_MAX)
+              ? toEditorText(theirs.data, form).slice(0, SHOWN_MAX)
               : "(bytes that are no text)"}
           </pre>
           <p class="actions">
@@ -179,7 +179,7 @@ function Editor({ path, base, form: first, onRebase, onDone, onCancel }: EditorP
                 onRebase(theirs);
                 const next = formsOf(theirs.data).includes(form) ? form : bestForm(theirs.data);
                 setForm(next);
-                setText(typed(theirs.data, next));
+                setText(toEditorText(theirs.data, next));
                 change.forget();
               }}
             >

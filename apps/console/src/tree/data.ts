@@ -110,7 +110,7 @@ export function hexRows(
 }
 
 /** For a text field: hex has its bytes in rows of sixteen. JSON that has lines of its own keeps them. */
-export function typed(data: Bytes, form: Form): string {
+export function toEditorText(data: Bytes, form: Form): string {
   if (form === "hex")
     return hexRows(bytesIn(data))
       .map(({ hex }) => hex)
@@ -124,7 +124,7 @@ export function typed(data: Bytes, form: Form): string {
  *   again.
  * @throws Error with a message for the user.
  */
-export function untyped(text: string, form: Form, before?: Bytes): Bytes {
+export function fromEditorText(text: string, form: Form, before?: Bytes): Bytes {
   const stored = before === undefined || form === "hex" ? undefined : storedText(bytesIn(before));
   const saved = (value: string): Bytes =>
     stored === undefined || before?.form === "text" ? { form: "text", value } : fromBytes(storeLike(stored, value));

@@ -59,7 +59,7 @@ export function PathBox({ path, onGo }: { readonly path: string | undefined; rea
     if (step !== 0) setAt((before) => Math.min(found.length - 1, Math.max(-1, before + step)));
     else if (event.key === "Tab" && found.length > 0 && !event.shiftKey) {
       const only = found[Math.max(0, at)] as string;
-      setText(at < 0 && found.length > 1 ? longer(text, shared(found)) : `${only}/`);
+      setText(at < 0 && found.length > 1 ? longer(text, commonPrefix(found)) : `${only}/`);
     } else if (event.key === "Enter") visit(found[at] ?? text);
     else if (event.key === "Escape") {
       setText("");
@@ -119,7 +119,7 @@ export function PathBox({ path, onGo }: { readonly path: string | undefined; rea
 }
 
 /** The longest common prefix. */
-function shared(texts: readonly string[]): string {
+function commonPrefix(texts: readonly string[]): string {
   let [common = ""] = texts;
   for (const text of texts) while (!text.startsWith(common)) common = common.slice(0, -1);
   return common;

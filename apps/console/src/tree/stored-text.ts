@@ -13,7 +13,7 @@ export interface StoredText {
   readonly lineEnds: readonly string[];
 }
 
-const MARK = "\ufeff";
+const BOM = "\ufeff";
 const LINE_END = /\r\n|\r|\n/g;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: a text field would drop or hide them
 const CONTROL = /[\x00-\x08\x0b\x0c\x0e-\x1f\x7f\ufeff]/;
@@ -38,7 +38,7 @@ export function storedText(data: Uint8Array): StoredText | undefined {
 }
 
 function textOf(whole: string, encoding: Encoding): StoredText | undefined {
-  const hasMark = whole.startsWith(MARK);
+  const hasMark = whole.startsWith(BOM);
   const text = hasMark ? whole.slice(1) : whole;
   if (CONTROL.test(text)) return undefined;
   return { text: text.replace(LINE_END, "\n"), encoding, hasMark, lineEnds: text.match(LINE_END) ?? [] };
@@ -56,7 +56,7 @@ export function formatOf({ encoding, hasMark, lineEnds }: StoredText): string | 
  * @throws Error that names a character which the encoding does not have.
  */
 export function storeLike(before: StoredText, edited: string): Uint8Array {
-  const text = (before.hasMark ? MARK : "") + withLineEnds(before, edited);
+  const text = (before.hasMark ? BOM : "") + withLineEnds(before, edited);
   if (before.encoding === "UTF-8") return new TextEncoder().encode(text);
   if (before.encoding === "Windows-1252")
     return Uint8Array.from(text, (character) => {

@@ -10,7 +10,7 @@ import type { TreeView } from "./use-tree.ts";
 export const TREE_ID = "tree-list";
 const ROW_PX = 24;
 /** How many rows are rendered outside the viewport. */
-const BEYOND = 12;
+const OVERSCAN_ROWS = 12;
 
 export interface TreeListProps {
   readonly tree: TreeView;
@@ -28,8 +28,8 @@ export function TreeList({ tree, selected, onOpen }: TreeListProps) {
   const measure = useCallback(() => {
     const element = box.current;
     if (element === null) return;
-    const first = Math.max(0, Math.floor(element.scrollTop / ROW_PX) - BEYOND);
-    const last = Math.ceil((element.scrollTop + element.clientHeight) / ROW_PX) + BEYOND;
+    const first = Math.max(0, Math.floor(element.scrollTop / ROW_PX) - OVERSCAN_ROWS);
+    const last = Math.ceil((element.scrollTop + element.clientHeight) / ROW_PX) + OVERSCAN_ROWS;
     setView((before) => (before.first === first && before.last === last ? before : { first, last }));
   }, []);
   useLayoutEffect(() => {

@@ -10,7 +10,7 @@ import { ZnodePanel } from "./znode.tsx";
 
 export function TreeScreen({ address }: { readonly address: Address }) {
   const user = useUser();
-  // Another user may see other parts.
+  // The tree is rebuilt for another user, whose ACLs may show other parts.
   return <TreeOf key={user ?? ""} address={address} />;
 }
 

@@ -2,7 +2,7 @@
 import type { ChildrenAnswer, VersionsAnswer } from "@rookery/admin/console";
 import { useCallback, useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { get, post, Refused } from "../shared/server.ts";
-import { above, Branches, join, type Line, parentOf } from "./branches.ts";
+import { ancestorsOf, Branches, join, type Line, parentOf } from "./branches.ts";
 
 const PAGE = 500;
 /** How many rows are reloaded when the children of an open znode have changed. */
@@ -78,7 +78,7 @@ export function useTree(onChanged: (path: string) => void): TreeView {
 
   const reveal = useCallback(
     async (path: string) => {
-      for (const parent of above(path)) {
+      for (const parent of ancestorsOf(path)) {
         branches.open.add(parent);
         while (busy.has(parent)) await busy.get(parent);
         if (branches.get(parent) === undefined) await load(parent);

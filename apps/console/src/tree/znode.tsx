@@ -3,7 +3,7 @@ import type { ZnodeAnswer } from "@rookery/admin/console";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { go, hashOf, treeHash } from "../shared/address.ts";
-import { useReturn } from "../shared/focus.ts";
+import { useFocusReturn } from "../shared/focus.ts";
 import { Empty, Loading, Problem } from "../shared/notes.tsx";
 import { get, Refused, usePoll } from "../shared/server.ts";
 import { useLoggedIn, useUser } from "../shared/user.tsx";
@@ -17,7 +17,7 @@ import { LiveTab } from "./live-tab.tsx";
 const TABS = ["data", "acl", "who", "live"] as const;
 type Tab = (typeof TABS)[number];
 const TAB_NAMES: Readonly<Record<Tab, string>> = { data: "Data", acl: "ACL", who: "Watchers", live: "Live" };
-const ASK_MS = 3000;
+const POLL_MS = 3000;
 
 export interface ZnodeProps {
   readonly path: string;
@@ -31,7 +31,7 @@ export function ZnodePanel({ path, query, version, onChanged }: ZnodeProps) {
   const user = useUser();
   const [act, setAct] = useState<"create" | "delete">();
   const key = `${path}\n${user ?? ""}\n${version}`;
-  const { data, problem, isSlow, again } = useKept(path, key);
+  const { data, problem, isSlow, again } = useLastAnswer(path, key);
   const tab = TABS.find((each) => each === query.get("tab")) ?? "data";
   const done = (changed: string) => {
     setAct(undefined);
@@ -40,8 +40,8 @@ export function ZnodePanel({ path, query, version, onChanged }: ZnodeProps) {
   };
   const beginCreate = useLoggedIn(`create below ${path}`, () => setAct("create"));
   const beginDelete = useLoggedIn(`delete ${path}`, () => setAct("delete"));
-  const createButton = useReturn(act === "create");
-  const deleteButton = useReturn(act === "delete");
+  const createButton = useFocusReturn(act === "create");
+  const deleteButton = useFocusReturn(act === "delete");
   return (
     <article class="znode-panel" aria-label={path}>
       <Crumbs path={path} />
@@ -106,8 +106,8 @@ export function ZnodePanel({ path, query, version, onChanged }: ZnodeProps) {
 }
 
 /** The last answer about a path stays until the next one is there, so that nothing jumps. */
-function useKept(path: string, key: string) {
-  const polled = usePoll(key, ASK_MS, (signal) => get<ZnodeAnswer>("znode", { path }, signal));
+function useLastAnswer(path: string, key: string) {
+  const polled = usePoll(key, POLL_MS, (signal) => get<ZnodeAnswer>("znode", { path }, signal));
   const [kept, setKept] = useState<ZnodeAnswer>();
   if (polled.data !== undefined && polled.data !== kept) setKept(polled.data);
   const isGone = polled.problem instanceof Refused && polled.data === undefined;

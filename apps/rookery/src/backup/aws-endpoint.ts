@@ -107,7 +107,7 @@ function oneOf<Value extends string>(
   variable: string | undefined,
   values: readonly Value[],
 ): Value | undefined {
-  // Compose files and charts often set a variable to nothing. The SDK takes that for unset.
+  // Compose files and charts often set a variable to the empty string, which the SDK treats as unset.
   const [name, text] = variable && env[variable] ? [variable, env[variable]] : [key, profile[key]];
   const value = values.find((one) => one === text?.toLowerCase());
   if (text !== undefined && value === undefined)

@@ -83,7 +83,7 @@ async function verify(variables: (endpoint: string) => Record<string, string>) {
   return { signers, problem: command.stderr };
 }
 
-describe("a bucket is accessed with the credentials", { timeout: 120_000 }, () => {
+describe("AWS credential providers", { timeout: 120_000 }, () => {
   const sources: Record<string, (endpoint: string) => Record<string, string>> = {
     "sts-pod": () => ({ AWS_ROLE_ARN: ROLE, AWS_WEB_IDENTITY_TOKEN_FILE: file("token", "pod") }),
     "container-agent": (endpoint) => ({
@@ -107,13 +107,13 @@ describe("a bucket is accessed with the credentials", { timeout: 120_000 }, () =
     },
   };
 
-  it.each(Object.entries(sources))("of %s, and nothing else is printed", async (key, variables) => {
+  it.each(Object.entries(sources))("a bucket is accessed with the credentials of %s, and nothing else is printed", async (key, variables) => {
     const { signers, problem } = await verify(variables);
     expect(signers).toEqual([`${key} session`]);
     expect(problem.trim()).toMatch(/^[^\n]*contains neither backups nor a server's data\.$/);
   });
 
-  it("or not at all, and the message has STS's reason", async () => {
+  it("a refusal by STS is reported with its reason", async () => {
     const { signers, problem } = await verify(() => ({
       AWS_ROLE_ARN: `${ROLE}-of-others`,
       AWS_WEB_IDENTITY_TOKEN_FILE: file("token", "hidden"),
@@ -121,12 +121,12 @@ describe("a bucket is accessed with the credentials", { timeout: 120_000 }, () =
     expect([signers, problem]).toEqual([[], expect.stringMatching(/no credentials for S3 .*AccessDenied: Not yours/)]);
   });
 
-  it("or not at all, and the message says where they can come from", async () => {
+  it("the error for missing AWS credentials lists their possible sources", async () => {
     expect((await verify(() => ({}))).problem).toMatch(/Set AWS_ACCESS_KEY_ID .* IAM role/);
   });
 });
 
-it("a server starts without loading the providers", { timeout: 120_000 }, async () => {
+it("a server starts without loading the AWS credential providers", { timeout: 120_000 }, async () => {
   const loaded = file("loaded", "");
   const hooks = file(
     "hooks.mjs",

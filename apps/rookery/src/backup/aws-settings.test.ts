@@ -27,8 +27,8 @@ function sources(env: Record<string, string>, files: Record<string, string> = {}
 
 const KEYS = { AWS_ACCESS_KEY_ID: "key", AWS_SECRET_ACCESS_KEY: "secret" };
 
-describe("the place of a bucket", () => {
-  it("is in the target and in the variables that Amazon's tools read", async () => {
+describe("the location of a bucket", () => {
+  it("a bucket's location comes from the target and the AWS environment variables", async () => {
     const env = { ...KEYS, AWS_REGION: "eu-central-1", AWS_ENDPOINT_URL: "https://minio.example.com:9000" };
     const { credentials, fetch: _, ...place } = await bucketAt("s3://backups/rookery", sources(env));
     expect(place).toEqual({
@@ -40,7 +40,7 @@ describe("the place of a bucket", () => {
     expect(await credentials()).toEqual({ accessKeyId: "key", secretAccessKey: "secret" });
   });
 
-  it("is in the profile of the shared files", async () => {
+  it("a bucket's location comes from the profile in the shared AWS files", async () => {
     const files = {
       ".aws/config":
         "[default]\nregion = us-west-2\n\n[profile nightly]\n# far away\nregion=eu-west-1\nservices = own\n[services own]\ns3 =\n  endpoint_url = http://127.0.0.1:9000\n",
@@ -71,11 +71,11 @@ describe("the place of a bucket", () => {
     [{}, ".aws/config", "[default]\nregion=eu-west-1\n[team #2]\nregion=other\n[profile default]\noutput=json"],
     [{ AWS_PROFILE: "ops", AWS_REGION: "eu-west-1" }, ".aws/config", "[profile ops]"],
     [{ AWS_PROFILE: "büro" }, ".aws/config", "[profile büro]\nregion=eu-west-1"],
-  ])("has its region from %j and %s with %j", async (env, path, text) => {
+  ])("a bucket's region follows from %j and %s with %j", async (env, path, text) => {
     expect((await bucketAt("s3://backups", sources(env, { [path]: text }))).region).toBe("eu-west-1");
   });
 
-  it("is in a profile whose name has a space, as in release 1.1", async () => {
+  it("an AWS profile may have a space in its name, as in release 1.1", async () => {
     const files = {
       ".aws/config":
         "[profile night backup]\nservices = own store\naws_access_key_id=old\n[services own store]\ns3 =\n  style =\n  endpoint_url = http://127.0.0.1:9000\nsso-oidc =\n  endpoint_url = http://other\n",
@@ -87,7 +87,7 @@ describe("the place of a bucket", () => {
     expect(await credentials()).toEqual({ accessKeyId: "n", secretAccessKey: "s" });
   });
 
-  it("takes credentials from the command that a profile names, and never shows what it printed", async () => {
+  it("credential_process provides credentials, and its output is never shown", async () => {
     const files = { ".aws/config": "[default]\ncredential_process = get --it\n" };
     const printed = { Version: 1, AccessKeyId: "k", SecretAccessKey: "s", Expiration: "2026-01-31T12:00:00Z" };
     const { credentials } = await bucketAt("s3://backups", sources({}, files, JSON.stringify(printed)));
@@ -98,7 +98,7 @@ describe("the place of a bucket", () => {
     expect(error).not.toContain("hidden");
   });
 
-  it("leaves roles to Amazon's providers, unless the environment has keys", async () => {
+  it("roles are left to Amazon's providers, unless the environment has access keys", async () => {
     const files = {
       ".aws/credentials": "[ops]\naws_access_key_id=a\naws_secret_access_key=b\nrole_arn=r\nsource_profile=ops",
     };
@@ -109,7 +109,7 @@ describe("the place of a bucket", () => {
     expect(await keyOf({ AWS_PROFILE: "ops", ...KEYS })).toBe("key");
   });
 
-  it("is refused with what is missing or wrong", async () => {
+  it("missing or invalid bucket settings are refused with the reason", async () => {
     await expect(bucketAt("s3://", sources({}))).rejects.toThrow("use s3://BUCKET or s3://BUCKET/PREFIX");
     await expect(bucketAt("s3://b12", sources({ AWS_PROFILE: "none" }))).rejects.toThrow("neither");
     for (const endpoint of ["minio:9000", "https://ann:hidden@minio"]) {
@@ -180,12 +180,12 @@ describe("the standard settings of AWS", () => {
     [{ AWS_REGION: "us-isob-east-1" }, "", "backups.s3.us-isob-east-1.sc2s.sgov.gov"],
     [{ AWS_REGION: "eu-isoe-west-1" }, "", "backups.s3.eu-isoe-west-1.cloud.adc-e.uk"],
     [{ AWS_REGION: "us-isof-south-1" }, "", "backups.s3.us-isof-south-1.csp.hci.ic.gov"],
-  ])("%j with %j lead to %s", async (env, config, url) => {
+  ])("the AWS settings %j with %j select %s", async (env, config, url) => {
     expect(await requested(env, config)).toEqual([`https://${url}`]);
     expect(warnings).toEqual([]);
   });
 
-  it.each(["a.b", "Old_Name"])("put the bucket %s into the path at Amazon", async (name) => {
+  it.each(["a.b", "Old_Name"])("the bucket %s is addressed in path style at Amazon", async (name) => {
     const urls = await requested({}, "s3 =\n  addressing_style = virtual", 200, name);
     expect(urls).toEqual([`https://s3.us-east-2.amazonaws.com/${name}`]);
   });
@@ -196,12 +196,12 @@ describe("the standard settings of AWS", () => {
     [{ AWS_MAX_ATTEMPTS: "0" }, "", "positive integer", "s3.us-east-2"],
     [{ AWS_USE_FIPS_ENDPOINT: "true" }, ACCELERATE, "use_accelerate_endpoint is ignored", "s3-fips.us-east-2"],
     [{ AWS_REGION: "us-gov-west-1" }, ACCELERATE, "use_accelerate_endpoint is ignored", "s3.us-gov-west-1"],
-  ])("%j with %j cause a warning", async (env, config, warning, host) => {
+  ])("the AWS settings %j with %j cause a warning", async (env, config, warning, host) => {
     expect(await requested(env, config)).toEqual([`https://backups.${host}.amazonaws.com`]);
     expect(warnings).toEqual([expect.stringContaining(warning)]);
   });
 
-  it("need no CAs for an endpoint without TLS", async () => {
+  it("an endpoint without TLS needs no CA bundle", async () => {
     expect(await requested({ AWS_ENDPOINT_URL: "http://minio", AWS_CA_BUNDLE: "~/none.pem" })).toHaveLength(1);
   });
 
@@ -210,16 +210,16 @@ describe("the standard settings of AWS", () => {
     [{ ...OWN, AWS_CA_BUNDLE: "~/none.pem" }, "", "cannot be read"],
     [{ AWS_CA_BUNDLE: "~/none.pem" }, "", "AWS_CA_BUNDLE names ~/none.pem, which cannot be read"],
     [{}, "ca_bundle = ~/.aws/config", "has no certificate"],
-  ])("%j with %j are refused", async (env, config, reason) => {
+  ])("the AWS settings %j with %j are refused", async (env, config, reason) => {
     await expect(requested(env, config)).rejects.toThrow(reason);
   });
 
-  it("limit the attempts of a request", async () => {
+  it("the AWS settings limit the attempts of a request", async () => {
     expect(await requested({ AWS_MAX_ATTEMPTS: "2" }, "", 503)).toHaveLength(2);
     expect(await requested({}, "max_attempts = 8", 503)).toHaveLength(8);
   });
 
-  it("need no files where the home directory cannot be entered", async () => {
+  it("the shared AWS files are optional if the home directory is inaccessible", async () => {
     // Permissions would not keep root out.
     const loop = join(temporaryDirectory("rookery-home-"), "loop");
     symlinkSync(loop, loop);

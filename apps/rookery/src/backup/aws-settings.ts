@@ -3,7 +3,7 @@
  * shared files in `~/.aws/`. Credentials are never printed. Roles and single sign-on are in `aws-providers.ts`.
  */
 import type { S3Credentials, S3Options } from "@rookery/backup";
-import { complain } from "../errors.ts";
+import { printError } from "../errors.ts";
 import { attemptsOf, caBundleOf, endpointOf, stsVariantOf } from "./aws-endpoint.ts";
 import { profileOf, readSharedFiles, type Section } from "./aws-files.ts";
 import { fromProviders, type ProviderRequest } from "./aws-providers.ts";
@@ -21,7 +21,7 @@ export interface AwsSources {
   readonly warn: (message: string) => void;
 }
 
-/** A command reads the settings for each file that it opens. */
+/** The warnings that were printed. A command reads the settings for each file that it opens, and warns only once. */
 const warned = new Set<string>();
 
 const AWS_SOURCES: AwsSources = {
@@ -29,7 +29,7 @@ const AWS_SOURCES: AwsSources = {
   run,
   provide: fromProviders,
   warn(message) {
-    if (!warned.has(message)) complain(message);
+    if (!warned.has(message)) printError(message);
     warned.add(message);
   },
 };

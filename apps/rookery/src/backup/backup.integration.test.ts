@@ -56,7 +56,7 @@ async function restored(into: string, until: { timeMs?: number } = {}) {
 }
 
 describe("a backup of a running server", { timeout: 120_000 }, () => {
-  it("waits for its turn when others take one, and the directory leads to the newest data", async () => {
+  it("concurrent backups run one at a time, and the directory restores the newest data", async () => {
     await zk.create("/orders", "first");
     await run();
     const runs = Array.from({ length: 6 }, (_, at) => run({ incremental: at % 2 === 0 }));
@@ -72,7 +72,7 @@ describe("a backup of a running server", { timeout: 120_000 }, () => {
     ]);
   });
 
-  it("without a leader is there, and is called old", async () => {
+  it("the backup of a server without a leader is written, and reported as possibly stale", async () => {
     await zk.create("/orders", "first");
     await run();
     hasLeader = false;
@@ -84,7 +84,7 @@ describe("a backup of a running server", { timeout: 120_000 }, () => {
     expect(await readdir(target)).toHaveLength(2);
   });
 
-  it("gives no moment that it does not have, and leaves the directory empty then", async () => {
+  it("a restore to a point in time after the backup fails, and leaves the data directory empty", async () => {
     await zk.create("/orders", "first");
     await run();
     await expect(restored("later", { timeMs: Date.now() + 60_000 })).rejects.toThrow(
@@ -94,25 +94,25 @@ describe("a backup of a running server", { timeout: 120_000 }, () => {
   });
 
   it.each(["gs://bucket/rookery/", "S3://bucket/", "s3://bucket/one.backup"])(
-    "is not left on this machine in place of %s",
+    "the backup target %s is not mistaken for a local path",
     async (to) => {
       await expect(run({ target: to })).rejects.toThrow("s3://BUCKET/PREFIX");
     },
   );
 
-  it.skipIf(process.platform === "win32")("replaces nothing but a file", async () => {
+  it.skipIf(process.platform === "win32")("a backup never replaces anything but a regular file", async () => {
     const socket = join(directory, "control");
     await expect(run({ target: socket })).rejects.toThrow("is not a regular file");
     expect((await stat(socket)).isSocket()).toBe(true);
   });
 
-  it("is refused by a terminal, and not recorded as a success", async () => {
+  it("a backup to a terminal is refused, and not recorded as a success", async () => {
     const stdout = vi.spyOn(process, "stdout", "get").mockReturnValue({ isTTY: true } as never);
     await expect(run({ target: "-" }).finally(() => stdout.mockRestore())).rejects.toThrow("is a terminal");
     expect(await readdir(directory)).not.toContain("last-backup");
   });
 
-  it("is compressed on request when it goes to standard output", async () => {
+  it("a backup to standard output is compressed on request", async () => {
     const output = new PassThrough();
     const stdout = vi.spyOn(process, "stdout", "get").mockReturnValue(output as never);
     await run({ target: "-", compress: true }).finally(() => stdout.mockRestore());

@@ -112,7 +112,7 @@ async function toFile(directory: string, path: string, progress: Progress, signa
   try {
     const bytes = checked(source.bytes, check);
     // Verify the file before it is renamed into place.
-    await writeNewFile(path, counted(bytes, progress), (draft) => readAgain(draft), signal);
+    await writeNewFile(path, counted(bytes, progress), (draft) => verifyDraft(draft), signal);
   } finally {
     await source.close();
   }
@@ -121,7 +121,7 @@ async function toFile(directory: string, path: string, progress: Progress, signa
   return { line, problem: source.online && !isComplete(verified) ? unconfirmedWarning(verified) : undefined };
 }
 
-async function readAgain(draft: string): Promise<void> {
+async function verifyDraft(draft: string): Promise<void> {
   const check = new Check(draft);
   for await (const _ of checked(partAt(draft).open(), check));
 }

@@ -2,7 +2,7 @@
 import { resolve } from "node:path";
 import { DEFAULT_DATA_DIR } from "@rookery/config/internal";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { complain, REASONS } from "../errors.ts";
+import { printError, REASONS } from "../errors.ts";
 import { Refusal } from "./refusal.ts";
 import { type ServerFlags, settingsToCreate, settingsToRead } from "./server-settings.ts";
 
@@ -13,9 +13,9 @@ const UNABLE_TO_ACCESS_DATADIR = 3;
 const INTERRUPTED = 130;
 
 export function addBackupCommands(program: Command, done: (code: number) => void): void {
-  addCopying(program, done);
+  addCopyCommands(program, done);
   addRecover(program, done);
-  addPrinting(program, done);
+  addInspectionCommands(program, done);
 }
 
 function addRecover(program: Command, done: (code: number) => void): void {
@@ -38,7 +38,7 @@ function addRecover(program: Command, done: (code: number) => void): void {
     });
 }
 
-function addCopying(program: Command, done: (code: number) => void): void {
+function addCopyCommands(program: Command, done: (code: number) => void): void {
   withDataOptions(program.command("backup"))
     .description("back up a running or stopped server to a file, a backup directory or a bucket")
     .argument("<target>", "a file, a directory, s3://BUCKET/PREFIX, or - for standard output")
@@ -172,7 +172,7 @@ function addCopying(program: Command, done: (code: number) => void): void {
     });
 }
 
-function addPrinting(program: Command, done: (code: number) => void): void {
+function addInspectionCommands(program: Command, done: (code: number) => void): void {
   program
     .command("state")
     .description("print the znodes in a data directory, a backup, or a ZooKeeper snapshot or data directory")
@@ -285,21 +285,21 @@ async function run(
     await Promise.race([act(signal), over]);
     done(OK);
   } catch (error) {
-    done(interrupted.signal.aborted ? INTERRUPTED : explained(error));
+    done(interrupted.signal.aborted ? INTERRUPTED : reportFailure(error));
   } finally {
     for (const signal of ["SIGINT", "SIGTERM"] as const) process.off(signal, onSignal);
   }
 }
 
-function explained(error: unknown): number {
+function reportFailure(error: unknown): number {
   const { name, message, code, path } = error as NodeJS.ErrnoException;
   if (code === "ENOSPC" || code === "EDQUOT" || code === "FULL") {
-    complain(`The disk is full. No partial files were left. Free disk space and try again. (${message})`);
+    printError(`The disk is full. No partial files were left. Free disk space and try again. (${message})`);
     return FAILED;
   }
   if (["Refusal", "BackupError", "StorageError"].includes(name) || code !== undefined) {
     const reason = REASONS[code ?? ""];
-    complain(path === undefined || reason === undefined ? message : `${path} cannot be used: ${reason}.`);
+    printError(path === undefined || reason === undefined ? message : `${path} cannot be used: ${reason}.`);
     return name === "StorageError" && ["LOCKED", "UNUSABLE"].includes(code ?? "") ? UNABLE_TO_ACCESS_DATADIR : FAILED;
   }
   throw error;

@@ -15,7 +15,7 @@ beforeEach(() => {
   directory = testDirectory();
 });
 
-it("a server whose disk is full gives a backup at once, with all that was acknowledged", {
+it("a server with a full disk provides a backup at once, with every acknowledged write", {
   timeout: 60_000,
 }, async () => {
   const engine = openMemoryEngine({ tables: STATE_TABLES });
@@ -44,7 +44,7 @@ it("a server whose disk is full gives a backup at once, with all that was acknow
   await reader.close();
 });
 
-describe("a backup that does not come to its end", () => {
+describe("an incomplete backup", () => {
   async function serving(commit = async () => true) {
     const engine = openMemoryEngine({ tables: STATE_TABLES });
     const server = await startServer(engine, { clientPort: 0 });
@@ -62,7 +62,7 @@ describe("a backup that does not come to its end", () => {
     return { engine, control, end };
   }
 
-  it("says that the server was stopped", async () => {
+  it("an incomplete backup reports that the server was stopped", async () => {
     const { control } = await serving();
     const bytes = (await askForBackup(directory, undefined)) as Readable;
     const pieces = bytes[Symbol.asyncIterator]();
@@ -75,7 +75,7 @@ describe("a backup that does not come to its end", () => {
     ).rejects.toThrow("The server closed the connection before the transfer was complete");
   });
 
-  it("says what is wrong with the server's data", async () => {
+  it("an incomplete backup reports the fault in the server's data", async () => {
     const { engine, end } = await serving();
     const { read } = engine.log;
     let reads = 0;
@@ -88,7 +88,7 @@ describe("a backup that does not come to its end", () => {
     ).rejects.toThrow("The server could not complete the transfer: the log is corrupt");
   });
 
-  it("ends when it is told to, also while it waits for the server", async () => {
+  it("a backup can be aborted, also while it waits for the server", async () => {
     const stop = new AbortController();
     await serving(() => new Promise(() => stop.abort()));
     const request = {
@@ -101,7 +101,7 @@ describe("a backup that does not come to its end", () => {
     await expect(backup({ ...request, signal: stop.signal })).rejects.toThrow("aborted");
   });
 
-  it("is given up when the server hangs in the middle", async () => {
+  it("a backup times out if the server hangs in the middle of it", async () => {
     const { engine, end } = await serving();
     const read = engine.log.read.bind(engine.log);
     const hung = new Promise<void>((resolve) => onTestFinished(() => resolve()));
@@ -111,7 +111,7 @@ describe("a backup that does not come to its end", () => {
     await expect(bytes.toArray()).rejects.toThrow("does not respond");
   });
 
-  it("is given up when the server hangs", async () => {
+  it("a backup times out if the server hangs", async () => {
     await serving(() => new Promise(() => {}));
     await expect(askForBackup(directory, undefined, 100)).rejects.toThrow("does not respond");
   });

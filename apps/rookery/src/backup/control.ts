@@ -15,7 +15,7 @@ import { type LogPosition, type StorageEngine, StorageError } from "@rookery/sto
 import { Refusal } from "./refusal.ts";
 
 /** A state in ZooKeeper's format, with the facts that must be stored beside it. */
-export interface ForZooKeeper {
+export interface ZooKeeperSnapshot {
   readonly bytes: AsyncIterable<Uint8Array>;
   readonly zxid: bigint;
   /** The highest epoch that this server has promised. */
@@ -31,7 +31,7 @@ const SOCKET = "control";
 const STALLED_MS = 600_000;
 /** A server that sends nothing for so long counts as hung. Until then, it may be serving other backups. */
 const ANSWER_MS = 3_600_000;
-/** A server that runs acknowledges a request at once, however long its answer takes. */
+/** A running server acknowledges a request within this time, however long its answer takes. */
 const ACKNOWLEDGED_MS = 20_000;
 /** The HTTP trailer that has the reason for an incomplete backup. */
 const FAILURE = "failure";
@@ -43,7 +43,7 @@ export interface Control {
 /** What a backup must know of the engine that it is taken from. */
 export interface BackupJob {
   readonly engine: StorageEngine;
-  /** When it was asked for. */
+  /** When the backup was requested. */
   readonly askedMs: number;
   /**
    * Whether the engine holds everything that was acknowledged before `askedMs`. A server without a leader cannot know.
@@ -55,7 +55,7 @@ export interface BackupJob {
 
 /** How many callers may wait for their turn, for each kind of backup. */
 const WAITING_MAX = 16;
-/** How long a backup waits for a leader to confirm what has been acknowledged. An election is over by then. */
+/** How long a backup waits for a leader to confirm what has been acknowledged. This outlasts an election. */
 const LEADER_MS = 10_000;
 
 /**
@@ -126,7 +126,7 @@ export async function openControl(directory: string, backups: BackupService): Pr
   });
   const descriptors = new DescriptorBudget();
   server.on("connection", (socket) => descriptors.admits("operator", socket) || socket.destroy());
-  await atSocket(directory, async (path) => {
+  await withSocketPath(directory, async (path) => {
     if (process.platform !== "win32") await fs.rm(join(directory, SOCKET), { force: true });
     await new Promise<void>((resolve, reject) => {
       server.once("error", reject);
@@ -253,7 +253,7 @@ function bodyOf(answer: IncomingMessage): Readable {
 }
 
 /** Asks the running server for its state in ZooKeeper's format. Undefined if no server has the directory open. */
-export async function askForSnapshot(directory: string, signal?: AbortSignal): Promise<ForZooKeeper | undefined> {
+export async function askForSnapshot(directory: string, signal?: AbortSignal): Promise<ZooKeeperSnapshot | undefined> {
   const answer = await ask(directory, "/snapshot", ANSWER_MS, signal);
   if (answer === undefined) return undefined;
   const { last_zxid: zxid, epoch } = answer.headers;
@@ -268,7 +268,7 @@ export async function isServed(directory: string): Promise<boolean> {
       const socket = connect(path, () => resolve(true)).on("error", () => resolve(false));
       socket.on("connect", () => socket.destroy());
     });
-  return atSocket(directory, connected);
+  return withSocketPath(directory, connected);
 }
 
 async function ask(
@@ -279,7 +279,7 @@ async function ask(
 ): Promise<IncomingMessage | undefined> {
   let answer: IncomingMessage;
   try {
-    answer = await atSocket(
+    answer = await withSocketPath(
       directory,
       (socketPath) =>
         new Promise<IncomingMessage>((resolve, reject) => {
@@ -323,7 +323,7 @@ function positionIn(query: URLSearchParams): LogPosition | undefined {
  * The path of a socket is limited to 107 bytes, and the directory's path may be longer. On Linux the path of its
  * descriptor never is.
  */
-async function atSocket<T>(directory: string, act: (path: string) => Promise<T>): Promise<T> {
+async function withSocketPath<T>(directory: string, act: (path: string) => Promise<T>): Promise<T> {
   if (process.platform === "win32") {
     const { dev, ino } = await fs.stat(directory, { bigint: true });
     return act(`\\\\.\\pipe\\rookery-control-${dev}-${ino}`);

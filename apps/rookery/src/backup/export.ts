@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { firstEpoch, readSnapshot, readZooKeeper, writeSnapshot, writeTree, zxidOf } from "@rookery/backup";
 import { makeDirectory } from "@rookery/storage/internal";
-import { ownerOf } from "../engine.ts";
-import { askForSnapshot, type ForZooKeeper } from "./control.ts";
+import { engineNameIn } from "../engine.ts";
+import { askForSnapshot, type ZooKeeperSnapshot } from "./control.ts";
 import { syncDirectory, writeNewFile } from "./new-file.ts";
 import { Progress } from "./progress.ts";
 import { Refusal } from "./refusal.ts";
@@ -29,7 +29,7 @@ export async function exportData({ directory, logDirectory, target, signal }: Ex
   await makeDirectory(version, 0o750);
   if ((await readdir(version)).length > 0) throw new Refusal(`${version} is not empty: choose another directory.`);
   const progress = new Progress("exporting");
-  const isZooKeepers = ownerOf(directory) === undefined && existsSync(join(directory, "version-2"));
+  const isZooKeepers = engineNameIn(directory) === undefined && existsSync(join(directory, "version-2"));
   const { bytes, zxid, epoch, warnings, close }: Exported = isZooKeepers
     ? await fromZooKeeper(directory, logDirectory)
     : ((await askForSnapshot(directory, signal)) ?? (await fromStopped(directory)));
@@ -55,11 +55,11 @@ export async function exportData({ directory, logDirectory, target, signal }: Ex
   return [...(warnings ?? []), said].join("\n");
 }
 
-interface Exported extends ForZooKeeper {
+interface Exported extends ZooKeeperSnapshot {
   readonly warnings?: readonly string[];
 }
 
-async function fromStopped(directory: string): Promise<ForZooKeeper> {
+async function fromStopped(directory: string): Promise<ZooKeeperSnapshot> {
   const engine = await readStopped(directory);
   const snapshot = engine.state.snapshot();
   return {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { recordBackup } from "./last-backup.ts";
 
-it("records a backup without writing through a link in the data directory", async () => {
+it("recording a backup's time does not follow a symbolic link in the data directory", async () => {
   const directory = await mkdtemp(join(tmpdir(), "last-backup-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   await writeFile(join(directory, "other"), "kept");

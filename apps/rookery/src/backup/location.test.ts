@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { storeAt } from "./location.ts";
 
-it("a secret in the wrong place is refused, and never repeated", async () => {
+it("a secret in place of a path or a target is refused, and never printed", async () => {
   const key = "AGE-SECRET-KEY-1QQQSECRET";
   const refusals = await Promise.all(
     [

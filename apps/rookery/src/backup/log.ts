@@ -22,11 +22,11 @@ export interface LogFilter {
 
 export async function* log(path: string, filter: LogFilter, json: boolean, keys?: Keys): AsyncGenerator<string, void> {
   for await (const transaction of transactionsAt(path, keys)) {
-    if (isWanted(transaction, filter)) yield json ? JSON.stringify(transaction) : lineOf(transaction);
+    if (matchesFilter(transaction, filter)) yield json ? JSON.stringify(transaction) : lineOf(transaction);
   }
 }
 
-function isWanted({ zxid, time, session, changes }: DescribedTransaction, filter: LogFilter): boolean {
+function matchesFilter({ zxid, time, session, changes }: DescribedTransaction, filter: LogFilter): boolean {
   const { path, fromZxid, toZxid, fromMs, toMs } = filter;
   const at = BigInt(zxid);
   if ((fromZxid !== undefined && at < fromZxid) || (toZxid !== undefined && at > toZxid)) return false;
@@ -97,7 +97,7 @@ export async function cut(directory: string, zxid: bigint): Promise<string> {
   try {
     await (await readStopped(directory)).close();
   } catch (error) {
-    await putBack(directory, kept);
+    await restoreOriginalLog(directory, kept);
     throw new Refusal(
       `The log was not truncated: a server could not start from the remainder (${(error as Error).message}) To recover to a point before the stored state, restore a backup with --to-zxid.`,
     );
@@ -106,7 +106,7 @@ export async function cut(directory: string, zxid: bigint): Promise<string> {
 }
 
 /** Replaces the files of the log and not its directory, since the log may be on a disk of its own. */
-async function putBack(directory: string, kept: string): Promise<void> {
+async function restoreOriginalLog(directory: string, kept: string): Promise<void> {
   const log = join(directory, "log");
   for (const name of await readdir(log)) await rm(join(log, name));
   for (const name of await readdir(join(kept, "log"))) await cp(join(kept, "log", name), join(log, name));

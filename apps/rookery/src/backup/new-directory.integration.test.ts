@@ -50,7 +50,7 @@ async function appliedIn(path: string): Promise<number> {
 }
 
 describe("a restore", () => {
-  it("into another storage engine makes a directory that this engine opens, and no other", async () => {
+  it("a restore into another storage engine makes a directory that only this engine opens", async () => {
     const file = join(work, "mine.mjs");
     // The file can be loaded anywhere, and this test's own engine does the work.
     Object.assign(globalThis, { engineOfTest: openLmdbEngine });
@@ -65,7 +65,7 @@ describe("a restore", () => {
     );
   });
 
-  it("that ended at any step is refused by a start, and done again by the next restore", async () => {
+  it("an interrupted restore keeps the server from starting, and the next restore starts over", async () => {
     await restoreHere();
     const whole = (await readdir(directory)).sort();
     expect(whole).toEqual(["log", "meta", "state.1"]);
@@ -84,7 +84,7 @@ describe("a restore", () => {
     expect(await appliedIn(directory)).toBe(7);
   });
 
-  it("leaves an empty directory when the backup is corrupt, or the disk is full", async () => {
+  it("a restore leaves an empty directory if the backup is corrupt or the disk is full", async () => {
     const damaged = {
       ...backup,
       open: () => Readable.from([Buffer.from("ROOKBAK1 and then nonsense that is long enough")]),
@@ -98,7 +98,7 @@ describe("a restore", () => {
     expect(await readdir(directory)).toEqual([]);
   });
 
-  it("for a member of an ensemble writes its myid, so that a server starts from the directory", async () => {
+  it("a restore for an ensemble member writes its myid, so that the server starts", async () => {
     const fill = (sid: number | undefined) => fillDirectory(directory, sid, (engine) => restore(engine, [backup]));
     await fill(2);
     expect(await readFile(join(directory, "myid"), "utf8")).toBe("2\n");
@@ -110,7 +110,7 @@ describe("a restore", () => {
     await engine.close();
   });
 
-  it("never touches data that is there", async () => {
+  it("a restore never touches existing data", async () => {
     await restoreHere();
     await expect(restoreHere()).rejects.toThrow("is not empty: it contains log, meta, state.1");
     const engine = await openLmdbEngine({ directory, tables: STATE_TABLES, segmentBytes });
@@ -119,8 +119,8 @@ describe("a restore", () => {
   });
 });
 
-describe("a file of a backup", () => {
-  it("is there whole or not at all", async () => {
+describe("a backup file", () => {
+  it("a backup file appears complete or not at all", async () => {
     const path = join(work, "a.backup");
     const failing = async function* () {
       yield Buffer.from("half");
@@ -137,7 +137,7 @@ describe("a file of a backup", () => {
   });
 });
 
-it("of two who write one file at the same time each writes a whole one", async () => {
+it("two concurrent writers of one backup file each write a complete file", async () => {
   const path = join(work, "shared.backup");
   let isOtherDone = () => {};
   const other = new Promise<void>((resolve) => {
@@ -157,8 +157,8 @@ it("of two who write one file at the same time each writes a whole one", async (
   expect((await readdir(work)).filter((name) => name.startsWith("shared"))).toEqual(["shared.backup"]);
 });
 
-describe("a cut of the log", () => {
-  it("that goes back behind the state changes nothing", async () => {
+describe("log truncation", () => {
+  it("truncating the log to before the state fails, and changes nothing", async () => {
     await restoreHere();
     await expect(cut(directory, 1n)).rejects.toThrow("it cannot be truncated");
     await writeFile(join(directory, "kept"), "");

@@ -10,7 +10,7 @@ import { sidOf } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { makeDirectory, replaceFile } from "@rookery/storage/internal";
 import { lockDirectory } from "@rookery/storage-lmdb";
-import { DRAFT } from "../data-directory.ts";
+import { STAGING_DIRECTORY } from "../data-directory.ts";
 import { openEngine } from "../engine.ts";
 import { syncDirectory } from "./new-file.ts";
 import { Refusal } from "./refusal.ts";
@@ -23,7 +23,7 @@ const MOVED = "moved";
  */
 export const SEGMENT_BYTES = 4 << 20;
 /** Names that may be in a directory that counts as empty. Operators and file systems put them there. */
-const HARMLESS = ["myid", "initialize", "lost+found", "lock", DRAFT];
+const IGNORED_NAMES = ["myid", "initialize", "lost+found", "lock", STAGING_DIRECTORY];
 
 /**
  * @param givenSid - The id of the server that the directory is for, if it was given. The directory then gets a file
@@ -64,13 +64,13 @@ async function fill<T>(
   storageEngine: string | undefined,
   mustBeEmpty: boolean,
 ): Promise<T> {
-  const draft = join(directory, DRAFT);
+  const draft = join(directory, STAGING_DIRECTORY);
   // An earlier attempt may not have finished. Remove what it moved up.
   const moved = await readFile(join(draft, MOVED), "utf8").catch(() => "");
   for (const name of moved.split("\n").filter((one) => one !== "")) {
     await rm(join(directory, name), { recursive: true, force: true });
   }
-  const others = (await readdir(directory)).filter((name) => !HARMLESS.includes(name));
+  const others = (await readdir(directory)).filter((name) => !IGNORED_NAMES.includes(name));
   if (mustBeEmpty && others.length > 0) {
     throw new Refusal(
       `${directory} is not empty: it contains ${others.slice(0, 5).join(", ")}. Choose a new directory with --data-dir, or move the old data away.`,
@@ -96,7 +96,7 @@ async function fill<T>(
     await rm(draft, { recursive: true, force: true });
     throw error;
   }
-  const names = (await readdir(draft)).filter((name) => !HARMLESS.includes(name));
+  const names = (await readdir(draft)).filter((name) => !IGNORED_NAMES.includes(name));
   await writeFile(join(draft, MOVED), names.join("\n"), { flush: true } as object);
   await syncDirectory(draft);
   for (const name of names) await rename(join(draft, name), join(directory, name));

@@ -7,7 +7,7 @@ import { createGzip } from "node:zlib";
 import { Refusal } from "./refusal.ts";
 
 /** A temporary file that was not written for so long belongs to a dead writer. */
-const DRAFT_LIVES_MS = 3_600_000;
+const DRAFT_ABANDONED_MS = 3_600_000;
 
 /**
  * Writes `bytes` to `path`. If the name ends in .gz, the file is compressed.
@@ -28,7 +28,7 @@ export async function writeNewFile(
   const draft = `${path}.${randomBytes(8).toString("hex")}.part`;
   const handle = await open(draft, "wx", 0o640);
   try {
-    await removeDeadDrafts(path, (await handle.stat()).mtimeMs);
+    await removeAbandonedDrafts(path, (await handle.stat()).mtimeMs);
     const file = handle.createWriteStream({ flush: true });
     const options = signal === undefined ? {} : { signal };
     if (path.endsWith(".gz")) await pipeline(bytes, createGzip({ level: 3 }), file, options);
@@ -51,7 +51,7 @@ async function isSpecial(path: string): Promise<boolean> {
 }
 
 /** @param nowMs - The time on the clock of the file system. */
-async function removeDeadDrafts(path: string, nowMs: number): Promise<void> {
+async function removeAbandonedDrafts(path: string, nowMs: number): Promise<void> {
   const directory = dirname(path);
   for (const name of await readdir(directory)) {
     if (
@@ -61,7 +61,7 @@ async function removeDeadDrafts(path: string, nowMs: number): Promise<void> {
       continue;
     const { mtimeMs = nowMs } = (await stat(join(directory, name)).catch(() => undefined)) ?? {};
     // Another user's temporary file may not be removable.
-    if (nowMs - mtimeMs > DRAFT_LIVES_MS) await rm(join(directory, name)).catch(() => {});
+    if (nowMs - mtimeMs > DRAFT_ABANDONED_MS) await rm(join(directory, name)).catch(() => {});
   }
 }
 

@@ -11,7 +11,7 @@ const BACKUP = fileURLToPath(
   new URL("../../../../packages/backup/test/golden/backups/rookery-0000000100000050-full.backup", import.meta.url),
 );
 
-it("prints the whole state into a pipe", { timeout: 120_000 }, () => {
+it("rookery state prints its complete output into a pipe", { timeout: 120_000 }, () => {
   const script = `"$0" "$1" state "$2" --json | { read -r first; cat; } | wc -c`;
   const piped = execFileSync("bash", ["-c", script, process.execPath, MAIN, BACKUP], { encoding: "utf8" });
   expect(Number(piped)).toBeGreaterThan(600_000);
@@ -20,7 +20,7 @@ it("prints the whole state into a pipe", { timeout: 120_000 }, () => {
 describe("a backup to standard output", { timeout: 120_000 }, () => {
   const at = useRookery();
 
-  it("fails if the file cannot take its last bytes, and restore names only its zxid", () => {
+  it("a backup to standard output fails on a short write, and restore prints only its own zxid", () => {
     const { out, problem } = at.run("restore", BACKUP, "--data-dir=data");
     expect(out).toMatch(/^Restored \d+ records up to zxid 0x100000050 into .*\n$/);
     expect(problem).toMatch(/^This replaces ensemble/);

@@ -101,7 +101,7 @@ describe("a command that uses a bucket", () => {
     ["https", "https", /^CONNECT 127\.0\.0\.2:\d+$/],
     ["http", "http", /^(GET|POST) http:\/\/127\.0\.0\.2:\d+\//],
     ["http", "https", /^(GET|POST) http:\/\/127\.0\.0\.2:\d+\//],
-  ])("reaches STS and S3 over %s through an %s proxy", async (scheme, proxyScheme, line) => {
+  ])("a command reaches STS and S3 over %s through an %s proxy", async (scheme, proxyScheme, line) => {
     const aws = await startAws(scheme);
     const proxy = await startProxy(proxyScheme, aws.port);
     const problem = await verify(aws.endpoint, {
@@ -114,7 +114,7 @@ describe("a command that uses a bucket", () => {
     expect(proxy.requests).toEqual([expect.stringMatching(line), expect.stringMatching(line)]);
   });
 
-  it.each([false, true])("trusts AWS_CA_BUNDLE alone, for STS and S3; with a proxy: %s", async (hasProxy) => {
+  it.each([false, true])("a command trusts only AWS_CA_BUNDLE, for STS and S3; with a proxy: %s", async (hasProxy) => {
     const aws = await startAws("https", hasProxy ? REMOTE : "127.0.0.1");
     const endpoint = hasProxy ? aws.endpoint : `https://127.0.0.1:${aws.port}`;
     const route = { HTTPS_PROXY: hasProxy ? (await startProxy("http", aws.port)).url : "" };
@@ -131,7 +131,7 @@ describe("a command that uses a bucket", () => {
     expect(aws.signers).toEqual(["role"]);
   });
 
-  it("assumes a role at a configured endpoint, beside settings that cannot apply to it", async () => {
+  it("a role is assumed at a configured endpoint, despite AWS settings that cannot apply to it", async () => {
     const aws = await startAws("http");
     const problem = await verify(`http://127.0.0.1:${aws.port}`, {
       AWS_ROLE_ARN: "arn:aws:iam::123456789012:role/backup",
@@ -144,14 +144,14 @@ describe("a command that uses a bucket", () => {
     expect(aws.signers).toEqual(["role"]);
   });
 
-  it("verifies the bucket's certificate inside the tunnel", async () => {
+  it("the bucket's certificate is verified inside the proxy's tunnel", async () => {
     const aws = await startAws("https", "127.0.0.1");
     const proxy = await startProxy("http", aws.port);
     expect(await verify(aws.endpoint, { ...KEYS, HTTPS_PROXY: proxy.url })).toContain("does not match certificate");
     expect(aws.signers).toEqual([]);
   });
 
-  it("names a proxy that refuses, without its password", async () => {
+  it("a proxy's refusal is reported without its password", async () => {
     const aws = await startAws("https");
     const proxy = await startProxy("http", aws.port);
     const problem = await verify(aws.endpoint, { ...KEYS, HTTPS_PROXY: proxy.url.replace("ann", "bob") });
@@ -167,7 +167,7 @@ describe.each(["http", "https"])("an %s request through a proxy", (scheme) => {
     return fetchThrough(new URL(proxy.url), request, signal, toPem(ca.certificate));
   }
 
-  it("carries a large body both ways, with its length", async () => {
+  it("a proxied request carries a large body in both directions, with its length", async () => {
     const body = Buffer.alloc(8 << 20, "part");
     const echo: RequestListener = (request, response) =>
       request.pipe(response.writeHead(200, { etag: request.headers["content-length"] }));
@@ -176,7 +176,7 @@ describe.each(["http", "https"])("an %s request through a proxy", (scheme) => {
     expect(body.equals(Buffer.from(await response.arrayBuffer()))).toBe(true);
   });
 
-  it("keeps the end of a body that is read after the server has closed", async () => {
+  it("a proxied response is complete although it is read after the server has closed", async () => {
     const body = Buffer.alloc(100_000, "part");
     let closed: Promise<unknown> | undefined;
     const response = await send((request, response) => {
@@ -187,11 +187,11 @@ describe.each(["http", "https"])("an %s request through a proxy", (scheme) => {
     expect(body.equals(Buffer.from(await response.arrayBuffer()))).toBe(true);
   });
 
-  it("may have a response without a body", async () => {
+  it("a proxied response may have no body", async () => {
     expect((await send((_, response) => response.writeHead(204).end(), { method: "DELETE" })).status).toBe(204);
   });
 
-  it("fails if the response is cut short", async () => {
+  it("a proxied request fails if the response is truncated", async () => {
     let cut = () => {};
     const response = await send((_, response) => {
       response.write("half");
@@ -201,13 +201,13 @@ describe.each(["http", "https"])("an %s request through a proxy", (scheme) => {
     await expect(response.text()).rejects.toThrow();
   });
 
-  it("ends with its signal", async () => {
+  it("a proxied request is aborted by its signal", async () => {
     const stopping = new AbortController();
     await expect(send(() => stopping.abort(), {}, stopping.signal)).rejects.toThrow("aborted");
   });
 });
 
-it("a request ends with its signal while the proxy does not answer CONNECT", async () => {
+it("a request is aborted by its signal while the proxy does not answer CONNECT", async () => {
   const stopping = new AbortController();
   const { server, port } = await listen("http", "127.0.0.1", () => {});
   const closed = once(server, "connect").then(([, socket]) => {

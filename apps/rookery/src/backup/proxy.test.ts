@@ -12,7 +12,7 @@ it.each([
   [BUCKET, { HTTPS_PROXY: "https://upper:1", https_proxy: "" }, "https://upper:1"],
   ["http://localhost:9000", { HTTP_PROXY: "plain:2" }, undefined],
   ["http://[::1]:9000", { HTTP_PROXY: "plain:2" }, undefined],
-])("%s with %j goes through %s", (url, env, proxy) => {
+])("a request to %s with %j uses the proxy %s", (url, env, proxy) => {
   expect(chosen(url, env)).toBe(proxy);
 });
 
@@ -33,6 +33,6 @@ it.each([
   expect(chosen(url, { HTTPS_PROXY: "proxy:1", NO_PROXY })).toBe(isExempt ? undefined : "http://proxy:1");
 });
 
-it.each(["socks5://ann:hidden@proxy", "ann:hidden@proxy:port"])("%s is refused without its password", (HTTPS_PROXY) => {
+it.each(["socks5://ann:hidden@proxy", "ann:hidden@proxy:port"])("the proxy URL %s is refused without showing its password", (HTTPS_PROXY) => {
   expect(() => chosen(BUCKET, { HTTPS_PROXY })).toThrow(/^HTTPS_PROXY must be an HTTP or HTTPS proxy(?!.*hidden)/);
 });

@@ -109,7 +109,7 @@ async function reconfigured(directory: string): Promise<void> {
 }
 
 // kills mutation: replay-membership
-it("a directory that ended just behind a reconfig stays as it is, and is read with the new members", async () => {
+it("reading a directory whose log ends in a reconfig uses the new members, and changes no file", async () => {
   await reconfigured(join(work, "data"));
   for (const directory of [join(work, "copy"), join(work, "data")]) {
     const before = await contents(directory);

@@ -51,7 +51,7 @@ async function isRecordedAsClone(directory: string): Promise<boolean | undefined
 }
 
 describe("rookery recover", () => {
-  it("makes a new ensemble of the data, and keeps the old data, its log on another disk, and other files", async () => {
+  it("recover makes a new ensemble, and keeps the old data, its log in dataLogDir, and other files", async () => {
     const work = testDirectory();
     const [directory, logs] = [join(work, "data"), join(work, "logs")];
     const before = await visit(directory, "/kept", logs);
@@ -68,7 +68,7 @@ describe("rookery recover", () => {
     expect(await visit(join(directory, old), "/old")).toEqual({ ...before, names: ["kept", "old", "zookeeper"] });
   });
 
-  it("changes nothing in a dry run, and completes an interrupted run, before which no server starts", async () => {
+  it("recover changes nothing in a dry run, and completes an interrupted run, before which no server starts", async () => {
     const directory = join(testDirectory(), "data");
     const { clusterId } = await visit(directory, "/kept");
     const names = readdirSync(directory);
@@ -83,7 +83,7 @@ describe("rookery recover", () => {
     expect((await visit(directory, "/new")).names).toContain("kept");
   });
 
-  it("warns, before it changes anything, of a peer that accepts connections and does not answer", async () => {
+  it("recover warns, before it changes anything, of a peer that accepts connections and does not answer", async () => {
     const work = testDirectory();
     const [directory, config] = [join(work, "data"), join(work, "zoo.cfg")];
     await visit(directory, "/kept");
@@ -102,7 +102,7 @@ describe("rookery recover", () => {
     { runs: [true, false], isClone: true },
     { runs: [false, true, false], isClone: true },
     { runs: [false, false], isClone: false },
-  ])("makes a clone if any of its interrupted runs had --clone: $runs", async ({ runs, isClone }) => {
+  ])("recover makes a clone if any of its interrupted runs had --clone: $runs", async ({ runs, isClone }) => {
     const directory = join(testDirectory(), "data");
     await visit(directory, "/kept");
     for (const hasFlag of runs.slice(0, -1)) await interrupted(directory, hasFlag);
@@ -112,7 +112,7 @@ describe("rookery recover", () => {
     expect(await isRecordedAsClone(directory)).toBe(isClone);
   });
 
-  it("refuses --clone for an interrupted run that has already restored the data without it", async () => {
+  it("recover refuses --clone if an interrupted run has already restored the data without it", async () => {
     const directory = join(testDirectory(), "data");
     await visit(directory, "/kept");
     await recovered(directory);

@@ -9,8 +9,8 @@ import { type Head, type Part, readBlocks, restore, takeFull, zxidText } from "@
 import { DEFAULT_ENGINE } from "@rookery/config/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { checkLogOwner } from "@rookery/storage-lmdb";
-import { DRAFT, RECOVERING } from "../data-directory.ts";
-import { ownerOf } from "../engine.ts";
+import { STAGING_DIRECTORY, RECOVERY_DIRECTORY } from "../data-directory.ts";
+import { engineNameIn } from "../engine.ts";
 import { codeOf } from "../errors.ts";
 import { sourcesOf } from "../read-settings.ts";
 import { fillDirectory } from "./new-directory.ts";
@@ -35,20 +35,20 @@ export interface RecoverRequest {
 }
 
 const BACKUP = "last.backup";
-/** Exists once all old data is in the directory {@link RECOVERING}. */
+/** Exists once all old data is in the directory {@link RECOVERY_DIRECTORY}. */
 const MOVED = "moved";
 /** Exists if the recovery was started with `--clone`, so that a resumed run needs no flag. */
 const CLONE = "clone";
-const KEPT = "before-recovery-";
+const OLD_DATA_PREFIX = "before-recovery-";
 /** What the default engine and the server keep in a data directory. */
 const SERVER_DATA = /^(meta(\.tmp)?|state(\.\w+)?|log(\.moved|\.back)?|superseded|initialize|takeover)$/;
-/** What is not the data of any engine. The names of other engines' files are unknown. */
-const NO_DATA = new RegExp(`^(myid|lock|lost\\+found|version-2|.*\\.cfg(\\..*)?|${RECOVERING}|${KEPT}.*)$`);
+/** Files that belong to no storage engine. All others count as data, since other engines' file names are unknown. */
+const NOT_ENGINE_DATA = new RegExp(`^(myid|lock|lost\\+found|version-2|.*\\.cfg(\\..*)?|${RECOVERY_DIRECTORY}|${OLD_DATA_PREFIX}.*)$`);
 
 /** Returns the lines that say what was done, and what may be lost. */
 export async function recover(request: RecoverRequest): Promise<readonly string[]> {
   const { directory, isDryRun, signal } = request;
-  const aside = join(directory, RECOVERING);
+  const aside = join(directory, RECOVERY_DIRECTORY);
   const wasClone = existsSync(join(aside, CLONE));
   const isClone = request.isClone || wasClone;
   const path = join(aside, BACKUP);
@@ -61,28 +61,28 @@ export async function recover(request: RecoverRequest): Promise<readonly string[
     );
   const id = await myidIn(directory);
   const notes: string[] = [];
-  const look = async (engine: StorageEngine) => {
-    if (!isClone && request.isForced !== true) notes.push(...(await lookAtPeers(engine, request)));
+  const checkPeers = async (engine: StorageEngine) => {
+    if (!isClone && request.isForced !== true) notes.push(...(await refuseIfServing(engine, request)));
   };
   if (isDryRun) {
-    const head = existsSync(path) ? await headOf(backup.open()) : await withBackup(directory, look, headOf);
-    return [...describe(head, id, isClone), ...notes, "Nothing was changed."];
+    const head = existsSync(path) ? await headOf(backup.open()) : await withBackup(directory, checkPeers, headOf);
+    return [...describeRecovery(head, id, isClone), ...notes, "Nothing was changed."];
   }
-  if (!existsSync(path)) await withBackup(directory, look, (bytes) => save(bytes, directory, isClone, signal));
+  if (!existsSync(path)) await withBackup(directory, checkPeers, (bytes) => save(bytes, directory, isClone, signal));
   else if (isClone) await markClone(aside);
   const head = await headOf(backup.open());
-  const name = `${KEPT}${new Date(head.takenMs).toISOString().replace(/[-:]/g, "")}`;
+  const name = `${OLD_DATA_PREFIX}${new Date(head.takenMs).toISOString().replace(/[-:]/g, "")}`;
   if (!existsSync(join(aside, MOVED))) await moveAside(directory, name);
   const progress = new Progress("recovering", signal);
   if (!isRestored(directory)) {
     const fill: Parameters<typeof fillDirectory>[2] = (engine) =>
       restore(engine, [backup], {}, progress.add, undefined, { isClone, replaces: !isClone });
-    await fillDirectory(directory, undefined, fill, ownerOf(aside), { formerSid: head.sid });
+    await fillDirectory(directory, undefined, fill, engineNameIn(aside), { formerSid: head.sid });
   }
   await rename(aside, join(directory, name));
   await syncDirectory(directory);
   return [
-    ...describe(head, id, isClone),
+    ...describeRecovery(head, id, isClone),
     `Recovered ${directory} as a new ensemble (${progress.end()}). The old data is in ${join(directory, name)}.`,
     "Remove clusterId from the settings, if it is set. Start this server as a participant, and then the others of its server.N lines with nothing but " +
       "myid in their data directories and dataLogDir (if set). It serves when a majority of these lines runs.",
@@ -91,12 +91,12 @@ export async function recover(request: RecoverRequest): Promise<readonly string[
 
 /** Whether an unfinished recovery has already put the restored data in place. */
 function isRestored(directory: string): boolean {
-  const isMoved = existsSync(join(directory, RECOVERING, MOVED));
-  return isMoved && !existsSync(join(directory, DRAFT)) && ownerOf(directory) !== undefined;
+  const isMoved = existsSync(join(directory, RECOVERY_DIRECTORY, MOVED));
+  return isMoved && !existsSync(join(directory, STAGING_DIRECTORY)) && engineNameIn(directory) !== undefined;
 }
 
 /** Refuses if the ensemble serves, except in a dry run. Then it returns the objection. */
-async function lookAtPeers(engine: StorageEngine, request: RecoverRequest): Promise<readonly string[]> {
+async function refuseIfServing(engine: StorageEngine, request: RecoverRequest): Promise<readonly string[]> {
   const { config, isDryRun, warn } = request;
   const sources = await sourcesOf({ flags: {}, numberedFlags: {}, configPath: config });
   const serving = sources ? await servingPeers(engine, sources) : { failure: "the configuration file cannot be read" };
@@ -123,7 +123,7 @@ async function myidIn(directory: string): Promise<string | undefined> {
   return /^\s*(\d+)/.exec(await readFile(join(directory, "myid"), "utf8").catch(() => ""))?.[1];
 }
 
-function describe(head: Head, id: string | undefined, isClone: boolean) {
+function describeRecovery(head: Head, id: string | undefined, isClone: boolean) {
   const { sid, clusterId, position, end = position, takenMs, untilMs = takenMs } = head;
   return [
     `Server ${id ?? sid} of ensemble ${clusterId} has the writes up to zxid ${zxidText(end)}. Its last change was at ${new Date(untilMs).toISOString()}.`,
@@ -161,7 +161,7 @@ async function save(
   isClone: boolean,
   signal: AbortSignal,
 ): Promise<void> {
-  const aside = join(directory, RECOVERING);
+  const aside = join(directory, RECOVERY_DIRECTORY);
   const draft = join(aside, `${BACKUP}.tmp`);
   // The directory appears together with its marker, so that no crash leaves an unfinished clone without one.
   const staged = existsSync(aside) ? aside : `${aside}.tmp`;
@@ -185,12 +185,15 @@ async function markClone(aside: string): Promise<void> {
   await syncDirectory(aside);
 }
 
-/** @param suffix - For the name of a log on another disk, which stays there. */
+/**
+ * Moves the old data into the recovery directory.
+ * @param suffix - Added to the name of a log in `dataLogDir`, which stays on its disk.
+ */
 async function moveAside(directory: string, suffix: string): Promise<void> {
-  const aside = join(directory, RECOVERING);
-  const isDefault = [ownerOf(aside), ownerOf(directory)].every((owner) => (owner ?? DEFAULT_ENGINE) === DEFAULT_ENGINE);
+  const aside = join(directory, RECOVERY_DIRECTORY);
+  const isDefault = [engineNameIn(aside), engineNameIn(directory)].every((owner) => (owner ?? DEFAULT_ENGINE) === DEFAULT_ENGINE);
   for (const name of await readdir(directory)) {
-    if (isDefault ? !SERVER_DATA.test(name) : NO_DATA.test(name)) continue;
+    if (isDefault ? !SERVER_DATA.test(name) : NOT_ENGINE_DATA.test(name)) continue;
     const [from, to] = [join(directory, name), join(aside, name)];
     if (name === "log" && (await lstat(from)).isSymbolicLink()) await moveLinked(from, to, suffix);
     else await rename(from, to);
@@ -206,7 +209,7 @@ async function moveLinked(link: string, to: string, suffix: string): Promise<voi
   const target = resolve(link, "..", await readlink(link));
   const renamed = `${target}.${suffix}`;
   await rename(target, renamed).catch((error: unknown) => {
-    // An earlier run has renamed it, or it is a mount point, which `dataLogDir` does not lead to.
+    // An earlier run has renamed it, or it is a mount point. The server never creates its log as a mount point.
     if (!["ENOENT", "EBUSY"].includes(codeOf(error))) throw error;
   });
   await syncDirectory(resolve(target, ".."));

@@ -8,7 +8,7 @@ const at = useRookery();
 const headers = { authorization: "digest operator:any" };
 
 describe("the admin command restore", () => {
-  it("takes a standalone server back to a snapshot, and keeps what was there before", async () => {
+  it("the admin command restore resets a standalone server to a snapshot, and saves the previous data", async () => {
     const [port, adminPort] = [await freePorts(), await freePorts()];
     const flags = [`--client-port=${port}`, `--admin-server-port=${adminPort}`, "--data-dir=data"];
     const { child, ended, problems } = await at.start(...flags, "--admin-rate-limiter-interval-in-ms=0");

@@ -17,7 +17,7 @@ export class Replacement {
     this.done = new Promise((resolve, reject) => {
       this.#settle = { resolve, reject };
     });
-    // The caller may have gone.
+    // The caller may have disconnected, and an unhandled rejection would end the process.
     this.done.catch(() => {});
   }
 

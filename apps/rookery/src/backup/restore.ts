@@ -17,7 +17,7 @@ import {
 } from "@rookery/backup";
 import { STATE_TABLES } from "@rookery/server";
 import { KEY_BYTES_MAX } from "@rookery/storage";
-import { ownerOf } from "../engine.ts";
+import { engineNameIn } from "../engine.ts";
 import { isBucket, isDirectoryName, type Keys, partAt, storeAt } from "./location.ts";
 import { fillDirectory } from "./new-directory.ts";
 import { Progress, sizeText } from "./progress.ts";
@@ -101,7 +101,7 @@ export async function verify(
 ): Promise<void> {
   if (!isBucket(path) && !existsSync(path)) throw new Refusal(`${path} does not exist.`);
   if (!isDirectoryName(path)) return say(await verifyFile(path, keys));
-  if (!isBucket(path) && ownerOf(path) !== undefined) return say(await verifyData(path));
+  if (!isBucket(path) && engineNameIn(path) !== undefined) return say(await verifyData(path));
   const isZooKeepers = basename(path) === "version-2" || existsSync(join(path, "version-2"));
   if (!isBucket(path) && isZooKeepers) return say(await verifyZooKeeper(path, logDir));
   await verifyBackups(path, say, keys);

@@ -4,12 +4,12 @@ import { type EnsembleOptions, idOf } from "@rookery/config/internal";
 import { askPeers, publishedIn } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
 
-/** How long the peers may take to answer. A lost site never does. */
+/** How long the peers may take to answer. The servers of a lost site never answer. */
 const ANSWER_MS = 4000;
 
 /**
- * The ids of the peers that serve, if they show that there is a quorum, and of those that may be running but have not
- * answered. Or why the peers cannot be asked.
+ * `ids` are the peers that serve, if they prove a quorum. `silent` are those that may be running but have not answered.
+ * `failure` is why the peers cannot be asked.
  */
 export type Serving =
   | { readonly ids: readonly number[]; readonly silent: readonly number[] }
@@ -49,18 +49,18 @@ function ensembleOf(engine: StorageEngine, sources: ConfigurationInput): Ensembl
   if (outcome.ok && outcome.configuration.ensemble === undefined) {
     if (published.every((member) => member.sid === sid)) return undefined;
     const flags = { ...input.flags, standaloneEnabled: "false" };
-    const numberedFlags = outcome.configuration.numbered.length > 0 ? {} : { server: [PLACEHOLDER] };
+    const numberedFlags = outcome.configuration.numbered.length > 0 ? {} : { server: [PLACEHOLDER_LINE] };
     outcome = configure({ ...input, flags, numberedFlags });
   }
   if (!outcome.ok) return 'the settings are invalid, as "rookery serve --show-config" reports';
   const { ensemble, logins } = outcome.configuration;
   if (ensemble === undefined) return undefined;
-  const lines = ensemble.members.filter(({ host }) => host !== NOWHERE);
+  const lines = ensemble.members.filter(({ host }) => host !== PLACEHOLDER_HOST);
   const members = [...lines, ...published.filter((member) => !lines.some((line) => line.sid === member.sid))];
   if (!members.some((member) => member.sid === sid)) return "no server.N line names this server";
   return members.length > 1 ? { ...ensemble, sid, members, vouched: false, sasl: logins.peers } : undefined;
 }
 
-/** A line that makes the settings those of an ensemble, if they have none. */
-const NOWHERE = "nowhere.invalid";
-const PLACEHOLDER = `1=${NOWHERE}:1:2`;
+/** The host of a placeholder server line, which makes settings without any line those of an ensemble. */
+const PLACEHOLDER_HOST = "nowhere.invalid";
+const PLACEHOLDER_LINE = `1=${PLACEHOLDER_HOST}:1:2`;

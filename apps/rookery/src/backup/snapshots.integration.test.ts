@@ -4,7 +4,7 @@ import { SILENT, STATE_TABLES, startServer } from "@rookery/server";
 import { MemoryDisk, type MemoryEngine, openMemoryEngine, type Space } from "@rookery/storage";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { beforeEach, describe, expect, it, vi } from "vitest";
-import { watchCopies, writeState } from "./snapshots.ts";
+import { watchSnapshotSpace, writeState } from "./snapshots.ts";
 
 let directory: string;
 
@@ -28,14 +28,14 @@ async function withData(): Promise<MemoryEngine> {
 const HUGE = 2 ** 42;
 
 describe("the server's own snapshots", () => {
-  it("are the newest three, and nothing of those that were never finished", async () => {
+  it("only the newest three snapshots are kept, and unfinished ones are removed", async () => {
     for (const name of ["snapshot.1", "snapshot.2", "snapshot.3", "snapshot.4.part"]) await copy(name, 10);
     const { path } = await writeState(directory, await withData());
     const left = await readdir(join(directory, "snapshots"));
     expect(left.sort()).toEqual(["snapshot.2", "snapshot.3", path.slice(path.lastIndexOf("/") + 1)].sort());
   });
 
-  it("free space for the next one, which is refused when there is none", async () => {
+  it("old snapshots are removed for a new one, which is refused if disk space is still short", async () => {
     const engine = await withData();
     await copy("snapshot.1", HUGE);
     await expect(writeState(directory, engine)).rejects.toThrow("Not enough disk space");
@@ -45,11 +45,11 @@ describe("the server's own snapshots", () => {
     expect(await readdir(join(directory, "snapshots"))).not.toContain("snapshot.1");
   });
 
-  it("leave when the data needs their space, the oldest first", async () => {
+  it("snapshots are removed, oldest first, when the data needs their disk space", async () => {
     const engine: { space: Space } = { space: "ok" };
     const removed: unknown[] = [];
     const warn = (fields: object) => removed.push(fields);
-    const end = watchCopies(directory, engine, { ...SILENT, warn });
+    const end = watchSnapshotSpace(directory, engine, { ...SILENT, warn });
     try {
       await copy("snapshot.2", 20);
       await copy("snapshot.1", HUGE);

@@ -54,7 +54,7 @@ export async function writeState(dataDirectory: string, engine: StorageEngine): 
   } finally {
     snapshot.close();
   }
-  const copies = await copiesIn(directory);
+  const copies = await snapshotsIn(directory);
   for (const old of copies.slice(0, -KEPT)) await rm(old.path, { force: true });
   return { path, zxid, bytes: (await stat(path)).size };
 }
@@ -64,11 +64,11 @@ export async function writeState(dataDirectory: string, engine: StorageEngine): 
  * grows, and so may whatever else is on that disk.
  * @returns A function that stops the checks.
  */
-export function watchCopies(dataDirectory: string, engine: Pick<StorageEngine, "space">, logger: Logger): () => void {
+export function watchSnapshotSpace(dataDirectory: string, engine: Pick<StorageEngine, "space">, logger: Logger): () => void {
   const directory = join(dataDirectory, DIRECTORY);
-  let looking = false;
+  let isChecking = false;
   const poll = async () => {
-    const copies = await copiesIn(directory);
+    const copies = await snapshotsIn(directory);
     const [oldest] = copies;
     if (oldest === undefined) return;
     const isShort = engine.space !== "ok" && (await stat(directory)).dev === (await stat(dataDirectory)).dev;
@@ -80,8 +80,8 @@ export function watchCopies(dataDirectory: string, engine: Pick<StorageEngine, "
     );
   };
   const timer = setInterval(() => {
-    if (looking) return;
-    looking = true;
+    if (isChecking) return;
+    isChecking = true;
     poll()
       .catch((error: Error) =>
         logger.warn(
@@ -90,7 +90,7 @@ export function watchCopies(dataDirectory: string, engine: Pick<StorageEngine, "
         ),
       )
       .finally(() => {
-        looking = false;
+        isChecking = false;
       });
   }, CHECK_MS);
   timer.unref();
@@ -102,13 +102,13 @@ export function watchCopies(dataDirectory: string, engine: Pick<StorageEngine, "
  * @returns Bytes of the snapshots that are left.
  */
 async function pruneSnapshots(directory: string): Promise<number> {
-  const copies = await copiesIn(directory);
+  const copies = await snapshotsIn(directory);
   const size = copies.at(-1)?.bytes ?? 0;
   const free = await freeIn(directory);
   let taken = totalOf(copies);
   const all = free + taken;
   const gone: Snapshot[] = [];
-  // What is free afterwards must be at least as much as what all copies then take.
+  // The free space afterwards must be at least the total size of the snapshots.
   while (2 * (taken + size) > all) {
     const oldest = copies[gone.length];
     if (oldest === undefined) throw noSpace(directory, size);
@@ -144,7 +144,7 @@ async function removeDrafts(directory: string): Promise<void> {
 }
 
 /** The snapshots in the directory, the oldest first. */
-async function copiesIn(directory: string): Promise<Snapshot[]> {
+async function snapshotsIn(directory: string): Promise<Snapshot[]> {
   const names = await readdir(directory).catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") return [];
     throw error;

@@ -4,7 +4,7 @@ import { replay, takeFull, takeIncremental } from "@rookery/backup";
 import { STATE_TABLES } from "@rookery/server";
 import { othersIn } from "@rookery/server/internal";
 import type { LogPosition, StorageEngine } from "@rookery/storage";
-import { ownerOf, readEngine } from "../engine.ts";
+import { engineNameIn, readEngine } from "../engine.ts";
 import { askForBackup, isServed } from "./control.ts";
 import { Refusal } from "./refusal.ts";
 
@@ -25,9 +25,9 @@ export async function openSource(
   if (bytes !== undefined) return { bytes, online: true, close: async () => void bytes.destroy() };
   const engine = await readStopped(directory);
   const now = Date.now();
-  const isAlone = await isAloneIn(engine);
+  const isOnlyVoter = await isOnlyVoterIn(engine);
   const chunks =
-    after === undefined ? takeFull(engine, now, true, isAlone) : takeIncremental(engine, after, now, isAlone);
+    after === undefined ? takeFull(engine, now, true, isOnlyVoter) : takeIncremental(engine, after, now, isOnlyVoter);
   return { bytes: Readable.from(chunks, { objectMode: false }), online: false, close: () => engine.close() };
 }
 
@@ -36,7 +36,7 @@ export async function openSource(
  * state is applied in memory. In an ensemble, that is only what is known here to be committed.
  */
 export async function readStopped(directory: string): Promise<StorageEngine> {
-  const owner = ownerOf(directory);
+  const owner = engineNameIn(directory);
   if (owner === undefined) {
     throw new Refusal(`${directory} is not a server's data directory. Specify one with --data-dir or --config.`);
   }
@@ -59,13 +59,13 @@ export async function readStopped(directory: string): Promise<StorageEngine> {
 }
 
 /** Whether this server is the only voter, so that no other can have acknowledged a write. */
-async function isAloneIn(engine: StorageEngine): Promise<boolean> {
+async function isOnlyVoterIn(engine: StorageEngine): Promise<boolean> {
   return (await othersIn(engine)).length === 0;
 }
 
 async function committedIn(engine: StorageEngine): Promise<number> {
   const { log, state, recovery } = engine;
-  return (await isAloneIn(engine))
+  return (await isOnlyVoterIn(engine))
     ? log.last.index
     : Math.max(state.applied.index, Math.min(recovery.commitHint, log.last.index));
 }

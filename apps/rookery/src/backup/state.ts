@@ -22,7 +22,7 @@ export async function state(request: StateRequest): Promise<void> {
   await withContents(
     request.source,
     (contents) =>
-      request.largest === undefined ? print(contents, request) : weigh(contents, request, request.largest),
+      request.largest === undefined ? print(contents, request) : printLargest(contents, request, request.largest),
     request.keys,
   );
 }
@@ -52,7 +52,7 @@ async function print({ sessions, znodes }: Contents, { path, json, say }: StateR
   if (!json) say(`${count} znodes with ${sizeText(bytes)} of data, ${sessions.size} sessions`);
 }
 
-async function weigh({ znodes }: Contents, { path, json, depth, say }: StateRequest, largest: number): Promise<void> {
+async function printLargest({ znodes }: Contents, { path, json, depth, say }: StateRequest, largest: number): Promise<void> {
   const weights = new Map<string, { znodes: number; bytes: number }>();
   const top = path === "/" ? "" : path;
   for await (const { path: at, data } of znodes()) {

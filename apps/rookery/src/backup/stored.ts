@@ -17,7 +17,7 @@ import {
 import { DEFAULT_ENGINE } from "@rookery/config/internal";
 import type { LogEntry } from "@rookery/storage";
 import { readStoredLog } from "@rookery/storage-lmdb";
-import { ownerOf } from "../engine.ts";
+import { engineNameIn } from "../engine.ts";
 import { isBucket, type Keys, partAt } from "./location.ts";
 import { Refusal } from "./refusal.ts";
 import { readStopped } from "./source.ts";
@@ -29,18 +29,18 @@ function kindOf(path: string): Kind {
   const found = statSync(path, { throwIfNoEntry: false });
   if (found === undefined) throw new Refusal(`${path} does not exist.`);
   if (!found.isDirectory()) {
-    const begins = beginningOf(path);
+    const begins = magicOf(path);
     // A compressed file is known by its name alone.
     if (begins === "ZKSN" || /^snapshot\.[0-9a-f]+\.(gz|snappy)$/.test(basename(path))) return "zookeeper snapshot";
     return begins === "ZKLG" ? "zookeeper log" : "backup";
   }
-  if (ownerOf(path) !== undefined) return "data";
+  if (engineNameIn(path) !== undefined) return "data";
   if (existsSync(join(path, "version-2")) || basename(path) === "version-2") return "zookeeper";
   throw new Refusal(`${path} is neither a Rookery nor a ZooKeeper data directory.`);
 }
 
 /** The first four bytes, by which ZooKeeper's files are known. */
-function beginningOf(path: string): string {
+function magicOf(path: string): string {
   const file = openSync(path, "r");
   try {
     const bytes = Buffer.alloc(4);
@@ -105,7 +105,7 @@ export async function* transactionsAt(path: string, keys: Keys = {}): AsyncGener
  * The log in a data directory. The default engine's log is read directly, also if the engine would refuse to open it.
  */
 async function* entriesIn(directory: string): AsyncGenerator<LogEntry, void> {
-  if (ownerOf(directory) === DEFAULT_ENGINE) return yield* readStoredLog(directory);
+  if (engineNameIn(directory) === DEFAULT_ENGINE) return yield* readStoredLog(directory);
   const engine = await readStopped(directory);
   try {
     const { log } = engine;

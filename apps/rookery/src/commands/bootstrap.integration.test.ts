@@ -13,8 +13,8 @@ import {
 
 const { run, start } = useRookery();
 
-describe("an ensemble that grows beyond its lines", { timeout: 300_000 }, () => {
-  it("is bootstrapped by a command, and stops a second one, which stays stopped until its operator chooses it", async () => {
+describe("an ensemble that grows beyond its server lines", { timeout: 300_000 }, () => {
+  it("a bootstrapped ensemble stops a second one, which stays stopped until its operator chooses it", async () => {
     const base = await freePorts();
     const admin = `127.0.0.1:${base + 10}`;
     const line = (sid: number) =>
@@ -64,7 +64,7 @@ describe("an ensemble that grows beyond its lines", { timeout: 300_000 }, () => 
   });
 });
 
-it("rookery bootstrap says what an address may be", () => {
+it("rookery bootstrap lists the valid forms of an address", () => {
   expect(run("bootstrap", "zk-1/admin")).toMatchObject({ code: 2, problem: expect.stringContaining("host:port") });
 });
 

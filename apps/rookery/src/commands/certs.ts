@@ -27,10 +27,10 @@ const DAY_MS = 86_400_000;
 const OWN_HOSTS = ["localhost", "127.0.0.1", "::1"];
 const INVALID_INVOCATION = 2;
 
-type Maker = typeof import("@rookery/credentials");
+type CredentialsModule = typeof import("@rookery/credentials");
 
 /** One certificate, and the files that hold it. */
-interface Made {
+interface IssuedCertificate {
   readonly what: string;
   readonly files: readonly string[];
 }
@@ -51,7 +51,7 @@ export async function certs(request: CertsRequest): Promise<number> {
     const members = servers.flatMap((match) =>
       match === null ? [] : [{ id: match[1] ?? "", hosts: (match[2] ?? "").split(",") }],
     );
-    printSummary(directory, await make(directory, request, members));
+    printSummary(directory, await issueAll(directory, request, members));
     return 0;
   } catch (error) {
     process.stderr.write(`rookery: cannot create certificates in ${directory}: ${(error as Error).message}\n`);
@@ -64,22 +64,22 @@ interface Member {
   readonly hosts: readonly string[];
 }
 
-async function make(
+async function issueAll(
   directory: string,
   { hosts, clients, days }: CertsRequest,
   members: readonly Member[],
-): Promise<readonly Made[]> {
+): Promise<readonly IssuedCertificate[]> {
   const maker = await import("@rookery/credentials");
   await makeDirectory(directory, 0o700);
-  const authority = await authorityIn(directory, maker);
-  const password = await passwordIn(directory);
-  const made: Made[] = [{ what: "CA certificate, for trust stores", files: ["ca.pem", "truststore.p12"] }];
-  await put(directory, "truststore.p12", await maker.trustPkcs12([authority.certificate], password));
+  const authority = await loadOrCreateCa(directory, maker);
+  const password = await loadOrCreatePassword(directory);
+  const made: IssuedCertificate[] = [{ what: "CA certificate, for trust stores", files: ["ca.pem", "truststore.p12"] }];
+  await writeAtomically(directory, "truststore.p12", await maker.trustPkcs12([authority.certificate], password));
   const validity = { from: new Date(Date.now() - DAY_MS), to: new Date(Date.now() + days * DAY_MS) };
   const issue = async (name: string, wanted: Pick<Wanted, "commonName" | "hosts">) => {
     const credential = maker.issue(authority, { ...validity, ...wanted });
     const { cert, key } = maker.pemPair(credential);
-    await put(directory, `${name}.pem`, key + cert);
+    await writeAtomically(directory, `${name}.pem`, key + cert);
     return credential;
   };
   const wanted = members.length > 0 ? members : [{ id: "", hosts: [...hosts] }];
@@ -88,22 +88,22 @@ async function make(
     const [first = "localhost"] = own;
     const credential = await issue(name, { commonName: first, hosts: [...new Set([...own, ...OWN_HOSTS])] });
     // For a ZooKeeper server beside this one.
-    await put(directory, `${name}.p12`, await maker.keyPkcs12(credential, [authority.certificate], name, password));
-    await put(directory, `${name}.cfg`, serverLines(directory, name, id !== ""));
+    await writeAtomically(directory, `${name}.p12`, await maker.keyPkcs12(credential, [authority.certificate], name, password));
+    await writeAtomically(directory, `${name}.cfg`, serverLines(directory, name, id !== ""));
     made.push({ what: `Server ${id}`.trim(), files: [`${name}.pem`, `${name}.p12`, `${name}.cfg`] });
   }
   for (const name of clients) {
     // The subject has only a common name, since zkCli takes a comma in an ACL for the end of an entry.
     const credential = await issue(name, { commonName: name });
-    await put(directory, `${name}.p12`, await maker.keyPkcs12(credential, [authority.certificate], name, password));
-    await put(directory, `${name}.properties`, clientLines(directory, name));
+    await writeAtomically(directory, `${name}.p12`, await maker.keyPkcs12(credential, [authority.certificate], name, password));
+    await writeAtomically(directory, `${name}.properties`, clientLines(directory, name));
     made.push({ what: `Client ${name}`, files: [`${name}.pem`, `${name}.p12`, `${name}.properties`] });
   }
   return made;
 }
 
 /** The existing CA, so that the certificates that it has signed stay valid. Creates one if there is none. */
-async function authorityIn(directory: string, maker: Maker): Promise<Credential> {
+async function loadOrCreateCa(directory: string, maker: CredentialsModule): Promise<Credential> {
   const [certificate, key] = await Promise.all(["ca.pem", "ca.key"].map((name) => readIfThere(join(directory, name))));
   if (certificate !== undefined && key !== undefined) {
     return { certificate: Buffer.from(new X509Certificate(certificate).raw), key: createPrivateKey(key) };
@@ -115,17 +115,17 @@ async function authorityIn(directory: string, maker: Maker): Promise<Credential>
     organization: ORGANIZATION,
     ...validity,
   });
-  await put(directory, "ca.key", maker.pemPair(made).key);
-  await put(directory, "ca.pem", maker.toPem(made.certificate));
+  await writeAtomically(directory, "ca.key", maker.pemPair(made).key);
+  await writeAtomically(directory, "ca.pem", maker.toPem(made.certificate));
   return made;
 }
 
 /** The password of the PKCS12 files, since Java demands one. */
-async function passwordIn(directory: string): Promise<string> {
+async function loadOrCreatePassword(directory: string): Promise<string> {
   const there = await readIfThere(join(directory, "password"));
   if (there !== undefined) return there.trim();
   const password = randomBytes(18).toString("base64url");
-  await put(directory, "password", `${password}\n`);
+  await writeAtomically(directory, "password", `${password}\n`);
   return password;
 }
 
@@ -142,7 +142,7 @@ async function readIfThere(path: string): Promise<string | undefined> {
  * Writes a file atomically, since a server may be reading it. Only the owner may read it, except for the CA
  * certificate.
  */
-async function put(directory: string, name: string, content: string | Buffer): Promise<void> {
+async function writeAtomically(directory: string, name: string, content: string | Buffer): Promise<void> {
   await replaceFile(join(directory, name), content, name === "ca.pem" ? 0o644 : 0o600);
 }
 
@@ -178,7 +178,7 @@ function escaped(text: string): string {
   return text.replaceAll("\\", "\\\\");
 }
 
-function printSummary(directory: string, made: readonly Made[]): void {
+function printSummary(directory: string, made: readonly IssuedCertificate[]): void {
   const { bold, dim } = picocolors;
   const short = relative(process.cwd(), directory);
   const shown = short !== "" && !short.startsWith("..") ? short : directory;

@@ -1,4 +1,4 @@
-/** `rookery digest`: makes the text that ACLs and `superDigest` have in place of a password. */
+/** `rookery digest`: computes the hash that ACLs and `superDigest` hold in place of a password. */
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
 import { digestId } from "@rookery/client";

@@ -3,7 +3,7 @@ import { formatConfiguration } from "@rookery/config";
 import { DEFAULT_DATA_DIR } from "@rookery/config/internal";
 import { memoryOfProcess } from "@rookery/server/internal";
 import { prepareDirectory, TAKEOVER } from "../data-directory.ts";
-import { complain } from "../errors.ts";
+import { printError } from "../errors.ts";
 import { INVALID_INVOCATION, OK, UNABLE_TO_ACCESS_DATADIR } from "../exit-codes.ts";
 import { configurationOf, type SettingsRequest } from "../read-settings.ts";
 import { checkTls } from "../serve/check-tls.ts";
@@ -11,7 +11,7 @@ import { openLog } from "../serve/log.ts";
 import { keepRotating } from "../serve/log-rotation.ts";
 import { serveMember } from "../serve/member.ts";
 import { formatMemoryInForce } from "../serve/memory-in-force.ts";
-import { announce } from "../serve/startup-messages.ts";
+import { logSettingNotices } from "../serve/startup-messages.ts";
 
 export interface ServeRequest extends SettingsRequest {
   readonly showConfig: boolean;
@@ -25,12 +25,12 @@ export async function serve(request: ServeRequest): Promise<number> {
     const { mistakes, warnings } = await checkTls(configuration.values, configuration.ensemble !== undefined);
     process.stdout.write(formatConfiguration({ ...configuration, warnings: [...configuration.warnings, ...warnings] }));
     process.stdout.write(formatMemoryInForce(configuration, memoryOfProcess()));
-    for (const mistake of mistakes) complain(mistake);
+    for (const mistake of mistakes) printError(mistake);
     return mistakes.length === 0 ? OK : INVALID_INVOCATION;
   }
   const logger = openLog(configuration.values.logLevel ?? "warn");
   if (configuration.values.rotatedLogFile !== undefined) keepRotating(configuration.values.rotatedLogFile, logger);
-  announce(configuration, logger);
+  logSettingNotices(configuration, logger);
   const directory = resolve(configuration.values.dataDir ?? DEFAULT_DATA_DIR);
   const obstacle = await prepareDirectory(
     directory,
@@ -40,7 +40,7 @@ export async function serve(request: ServeRequest): Promise<number> {
   if (obstacle === TAKEOVER)
     return (await import("../takeover/serve.ts")).serveTakeover(request, configuration, logger);
   if (obstacle !== undefined) {
-    complain(obstacle);
+    printError(obstacle);
     return UNABLE_TO_ACCESS_DATADIR;
   }
   const credentials = configuration.values["takeover.credentials"] ?? configuration.values["takeover.login"];

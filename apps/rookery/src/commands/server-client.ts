@@ -13,9 +13,9 @@ import { InvalidArgumentError, Option } from "commander";
 import { codeOf } from "../errors.ts";
 import type { AdminAddress } from "./admin-address.ts";
 
-/** How long a server may take to answer a question that needs no work. */
+/** How long a server may take to answer a probe, such as `ruok` or `srvr`. */
 const ANSWER_MS = 5000;
-/** How many such questions in a row a server may miss while it runs a command. */
+/** How many consecutive probes a server may miss while it runs a command. */
 const MISSES_MAX = 4;
 const ANSWER_CHARS_MAX = 65_536;
 
@@ -62,7 +62,7 @@ export async function openClientPort(
   flags: ClientFlags,
 ): Promise<ClientPort> {
   const configured = await tlsOf(flags);
-  const secure = async () => configured ?? (await demandedTls(flags));
+  const secure = async () => configured ?? (await requiredTls(flags));
   const order = isSecure ? [secure] : configured === undefined ? [plain, secure] : [secure, plain];
   return negotiate(order, async (tls) => {
     const options = { timeoutMs: ANSWER_MS, tls };
@@ -99,7 +99,7 @@ export async function openAdminPort(
   flags: ClientFlags,
   signal?: AbortSignal,
 ): Promise<AdminPort> {
-  const secure = async () => withDefaultTrust(await demandedTls(flags));
+  const secure = async () => withDefaultTrust(await requiredTls(flags));
   const order = hasScheme ? [url.protocol === "https:" ? secure : plain] : [plain, secure];
   return negotiate(order, async (tls) => {
     const probe = (stop: AbortSignal | undefined) => exchange(url, "ruok", { tls, signal: stop, timeoutMs: ANSWER_MS });
@@ -110,7 +110,7 @@ export async function openAdminPort(
         const headers = { authorization: flags.authFile ?? "ip" };
         const answered = exchange(url, command, { tls, signal: done.signal, method, headers, body });
         try {
-          return answerIn(await Promise.race([answered, watch(probe, done.signal)]));
+          return answerIn(await Promise.race([answered, rejectWhenSilent(probe, done.signal)]));
         } catch (error) {
           throw codeOf(error) === "" ? error : new Unreachable("down", codeOf(error));
         } finally {
@@ -128,7 +128,7 @@ export function reasonOf(error: unknown): string {
 }
 
 /** Rejects when the server has stopped answering. A command such as `compact` has no deadline of its own. */
-async function watch(probe: (signal: AbortSignal) => Promise<unknown>, signal: AbortSignal): Promise<never> {
+async function rejectWhenSilent(probe: (signal: AbortSignal) => Promise<unknown>, signal: AbortSignal): Promise<never> {
   for (let misses = 0; misses < MISSES_MAX; ) {
     await sleep(misses === 0 ? ANSWER_MS : 0, undefined, { signal });
     misses = await probe(signal).then(
@@ -186,7 +186,7 @@ function answerIn({ status, text }: Response): Answer {
 
 // ── Plaintext or TLS ─────────────────────────────────────────────────────────────────────────────────────────
 
-/** The messages of `ask`. */
+/** The error messages of the shell's `ask`, by which its failures are recognised. */
 const SILENT = `no answer within ${ANSWER_MS} ms`;
 const CLOSED = "the server closed the connection without an answer";
 
@@ -214,7 +214,8 @@ async function negotiate<Port>(
         const { message, reason = message } = error as Error & { readonly reason?: string };
         throw new Unreachable("tls", `TLS has failed: ${reason.trim()}. ${TLS_ADVICE}`);
       }
-      // After another transport, silence means that the port takes this one for the start of a long request.
+      // If the first transport has failed, silence means that the server reads these bytes as the start of a long
+      // request.
       if (failure === "silent" && first === undefined) throw new Unreachable("silent", SILENT);
       first ??= error as Error;
       if (failure === "down") break;
@@ -234,13 +235,13 @@ function failureOf(error: Error, isSecure: boolean): Unreachable["kind"] | "othe
   return isSecure && !isOfNetwork ? "tls" : "down";
 }
 
-/** Key stores are slow to decrypt, and a command may ask many servers many times. */
-const loaded = new WeakMap<ClientFlags, Promise<ConnectionOptions | undefined>>();
+/** Caches the TLS options. Key stores are slow to decrypt, and a command may ask many servers many times. */
+const tlsCache = new WeakMap<ClientFlags, Promise<ConnectionOptions | undefined>>();
 
 /** The options for a port that demands TLS, also if the settings do not switch TLS on. */
-async function demandedTls(flags: ClientFlags): Promise<ConnectionOptions> {
-  const tls = loaded.get(flags) ?? tlsOf(flags, "-Dzookeeper.client.secure=true");
-  loaded.set(flags, tls);
+async function requiredTls(flags: ClientFlags): Promise<ConnectionOptions> {
+  const tls = tlsCache.get(flags) ?? tlsOf(flags, "-Dzookeeper.client.secure=true");
+  tlsCache.set(flags, tls);
   return (await tls) ?? {};
 }
 

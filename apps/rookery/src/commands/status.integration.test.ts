@@ -44,7 +44,7 @@ function openShell(servers: string, timeoutMs = 10_000) {
   return { shell, says, hasSaid, [Symbol.asyncDispose]: () => shell.close() };
 }
 
-it("status ends with the mode, also during a rollback window", async () => {
+it("status prints the mode last, also during a rollback window", async () => {
   const format = "Format: 4, and 5 from 2030-01-01T00:00:00.000Z on";
   const answer = `Zookeeper version: 3.9.5\nZxid: 0x1\nMode: leader\nNode count: 5\n${format}\n`;
   const server = createServer((socket) => socket.once("data", () => socket.end(answer)));
@@ -54,7 +54,7 @@ it("status ends with the mode, also during a rollback window", async () => {
   expect(out.split("\n").slice(1)).toEqual([format, "Mode: leader", ""]);
 });
 
-it("status finds the server by its configuration, as zkServer.sh does, and ends with 1 when it does not answer", async () => {
+it("status finds the server by its configuration, as zkServer.sh does, and exits with 1 without an answer", async () => {
   const server = await startTestServer();
   const directory = testDirectory();
   onTestFinished(() => server.stop());
@@ -77,7 +77,7 @@ it("status finds the server by its configuration, as zkServer.sh does, and ends 
   });
 });
 
-it("status and the shell say of a server that runs why it serves nobody, as its log does", async () => {
+it("status and the shell report why a running server does not serve, as its log does", async () => {
   const ensemble = await startTestEnsemble();
   onTestFinished(() => ensemble.stop());
   const [one, two, three] = ensemble.servers;

@@ -12,8 +12,8 @@ import { type Command, Option } from "commander";
 import { sourcesOf } from "../read-settings.ts";
 import { type ClientFlags, clientConfigurationOption, openClientPort, Unreachable } from "./server-client.ts";
 
-/** What follows from each way in which a server cannot be asked. */
-const CONCLUSIONS: Readonly<Record<Unreachable["kind"], string>> = {
+/** The diagnosis for each way in which a server can be unreachable. */
+const DIAGNOSES: Readonly<Record<Unreachable["kind"], string>> = {
   down: "It is probably not running.",
   silent: "It does not answer: it is frozen, overloaded or unreachable.",
   tls: "It is running, and its port demands TLS.",
@@ -75,7 +75,7 @@ export async function status(
     const kind = error instanceof Unreachable ? error.kind : undefined;
     announce(isSecure || kind === "tls");
     process.stdout.write(
-      `Error contacting service. ${kind ? CONCLUSIONS[kind] : "The client settings are invalid."}\n`,
+      `Error contacting service. ${kind ? DIAGNOSES[kind] : "The client settings are invalid."}\n`,
     );
     process.stderr.write(`${addressText(address)}: ${(error as Error).message}\n`);
     return 1;
@@ -123,7 +123,7 @@ function myidOf(settings: ReadonlyMap<string, string>): string {
   }
 }
 
-/** A server that listens on every address is asked on localhost. */
+/** The host as it stands before `:port`. A server that listens on every address is asked on localhost. */
 function bracketed(host: string): string {
   if (host === "0.0.0.0" || host === "::" || host === "*") return "localhost";
   return host.includes(":") && !host.startsWith("[") ? `[${host}]` : host;

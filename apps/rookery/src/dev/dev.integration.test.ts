@@ -11,7 +11,7 @@ const at = useRookery();
 const { run, startDev } = at;
 
 describe("rookery dev", { timeout: 120_000 }, () => {
-  it("starts a server, says when it is ready, does what is typed and stops all with 0", async () => {
+  it("dev starts a server, reports when it is ready, runs typed commands, and exits with 0", async () => {
     const ensemble = await startDev("--servers=1");
     await ensemble.said(`Ready. Clients connect to 127.0.0.1:${ensemble.clientPort}`);
     expect(await ask(ensemble.clientPort, "ruok")).toBe("imok");
@@ -31,14 +31,14 @@ describe("rookery dev", { timeout: 120_000 }, () => {
     expect(readdirSync(join(at.directory, "rookery-dev"))).toEqual(["server-1"]);
   });
 
-  it("tells of a server that dies, and ends with 1 when none is left", async () => {
+  it("dev reports a server that dies, and exits with 1 when none is left", async () => {
     const ensemble = await startDev("--servers=1", "--", "--tick-time=soon");
     await ensemble.said("must be a whole number of milliseconds");
     await ensemble.said("server 1 exited unexpectedly with code 2: s 1 starts it again");
     expect(await ensemble.ended).toEqual({ code: 1, signal: null });
   });
 
-  it("leaves no server behind when it is killed itself", async () => {
+  it("dev leaves no server running when it is killed", async () => {
     const ensemble = await startDev("--servers=1", "--", "--nio-sessionless-cnxn-timeout=600000");
     await ensemble.said("Ready.");
     ensemble.type("?");
@@ -52,7 +52,7 @@ describe("rookery dev", { timeout: 120_000 }, () => {
     await closed;
   });
 
-  it("touches nothing when a port is in use, and names one that is free", async () => {
+  it("dev changes nothing if a port is in use, and suggests a free one", async () => {
     const other = createServer().listen(await freePorts(), "127.0.0.1");
     await once(other, "listening");
     const { port } = other.address() as { port: number };
@@ -63,7 +63,7 @@ describe("rookery dev", { timeout: 120_000 }, () => {
     expect(readdirSync(at.directory)).toEqual([]);
   });
 
-  it("does not take over the data of an ensemble of another size", async () => {
+  it("dev refuses the data of an ensemble of another size", async () => {
     mkdirSync(join(at.directory, "rookery-dev", "server-1"), { recursive: true });
     expect(run("dev", `--client-port=${await freePorts()}`)).toMatchObject({
       code: 2,

@@ -3,9 +3,9 @@ import { configure } from "@rookery/config";
 import { describe, expect, it } from "vitest";
 import { flagsOf } from "./dev.ts";
 import { parseSrvr } from "./local-server.ts";
-import { describeEnd, parseCommand, type Row, readable, table } from "./prompt.ts";
+import { describeExit, parseCommand, type Row, formatLogLine, table } from "./prompt.ts";
 
-describe("the flags of a server on this machine", () => {
+describe("the flags of a local server", () => {
   const request = { servers: 3, clientPort: 2181, dataDir: "/dev-data", fresh: false, settings: ["--tick-time=500"] };
 
   /** Reads the flags as the command line does. */
@@ -26,7 +26,7 @@ describe("the flags of a server on this machine", () => {
     });
   }
 
-  it("say who all are and which it is, on the ports that people know", () => {
+  it("a local server's flags name all members and its own id, on the usual ports", () => {
     const outcome = configured(flagsOf(request, 2));
     if (!outcome.ok) throw new Error(JSON.stringify(outcome.problems));
     const { ensemble, values } = outcome.configuration;
@@ -38,7 +38,7 @@ describe("the flags of a server on this machine", () => {
     expect(outcome.configuration.warnings).toEqual([]);
   });
 
-  it("keep its data apart, and come after what is said to all", () => {
+  it("each local server gets its own data directory, which overrides the shared flags", () => {
     expect(flagsOf(request, 2).slice(0, 3)).toEqual([
       "--admin-server-port=8081",
       "--tick-time=500",
@@ -46,7 +46,7 @@ describe("the flags of a server on this machine", () => {
     ]);
   });
 
-  it("of a single server are a standalone server's", () => {
+  it("a single local server is standalone", () => {
     expect(flagsOf({ ...request, servers: 1, settings: [] }, 1)).toEqual([
       "--admin-server-port=8080",
       "--data-dir=/dev-data/server-1",
@@ -56,8 +56,8 @@ describe("the flags of a server on this machine", () => {
   });
 });
 
-describe("what is typed", () => {
-  it("is a command with the number of a server", () => {
+describe("the prompt", () => {
+  it("the prompt parses a command with a server's id", () => {
     expect(parseCommand("k 2", 3)).toEqual({ type: "kill", sid: 2 });
     expect(parseCommand(" S3 ", 3)).toEqual({ type: "start", sid: 3 });
     expect(parseCommand("p  1", 3)).toEqual({ type: "pause", sid: 1 });
@@ -66,15 +66,15 @@ describe("what is typed", () => {
     expect(parseCommand("", 3)).toBeUndefined();
   });
 
-  it("or is answered with what would be one", () => {
+  it("the prompt answers invalid input with the valid commands", () => {
     for (const line of ["k", "k 0", "k 4"])
       expect(parseCommand(line, 3)).toBe("k needs the number of a server, from 1 to 3");
     for (const line of ["x 1", "kill 1", "k 1 2"]) expect(parseCommand(line, 3)).toContain("s N starts it again");
   });
 });
 
-describe("what a server says", () => {
-  it("of itself is its mode, or that it looks for a leader", () => {
+describe("a server's output", () => {
+  it("`parseSrvr` reads a server's mode, or that it has no leader", () => {
     const answer =
       "Zookeeper version: 3.9\nReceived: 1\nConnections: 3\nZxid: 0x100000002\nMode: follower\nNode count: 5\n";
     expect(parseSrvr(answer)).toEqual({ role: "follower", zxid: "0x100000002", connections: 2 });
@@ -82,26 +82,26 @@ describe("what a server says", () => {
     expect(parseSrvr("Mode: read-only\n")).toMatchObject({ role: "read-only" });
   });
 
-  it("in its log is shown without what only programs need", () => {
+  it("a JSON log line is formatted for a terminal", () => {
     const line =
       '{"level":"warn","time":"2026-01-02T03:04:05.678Z","pid":7,"code":"PEER_GONE","peer":2,"msg":"a peer is gone"}';
-    expect(readable(line)).toBe("03:04:05.678 warn a peer is gone  code=PEER_GONE peer=2");
-    expect(readable('{"level":"error","err":{"message":"no room"},"msg":"stopped"}')).toBe("error stopped: no room");
+    expect(formatLogLine(line)).toBe("03:04:05.678 warn a peer is gone  code=PEER_GONE peer=2");
+    expect(formatLogLine('{"level":"error","err":{"message":"no room"},"msg":"stopped"}')).toBe("error stopped: no room");
   });
 
-  it("otherwise is shown as it is", () => {
-    for (const line of ["rookery: Port 1 is taken.", '{"a":1}', "{broken"]) expect(readable(line)).toBe(line);
+  it("a log line that is not JSON is shown unchanged", () => {
+    for (const line of ["rookery: Port 1 is taken.", '{"a":1}', "{broken"]) expect(formatLogLine(line)).toBe(line);
   });
 
-  it("at its end is told with the reason", () => {
-    expect(describeEnd(2, { code: null, signal: "SIGKILL", asked: true })).toBe("server 2 was killed");
-    expect(describeEnd(2, { code: 0, signal: null, asked: true })).toBe("server 2 has stopped");
-    expect(describeEnd(2, { code: 3, signal: null, asked: false })).toBe("server 2 exited unexpectedly with code 3");
-    expect(describeEnd(2, { code: null, signal: "SIGKILL", asked: false })).toBe("server 2 was ended by SIGKILL");
+  it("a server's exit is described with its reason", () => {
+    expect(describeExit(2, { code: null, signal: "SIGKILL", asked: true })).toBe("server 2 was killed");
+    expect(describeExit(2, { code: 0, signal: null, asked: true })).toBe("server 2 has stopped");
+    expect(describeExit(2, { code: 3, signal: null, asked: false })).toBe("server 2 exited unexpectedly with code 3");
+    expect(describeExit(2, { code: null, signal: "SIGKILL", asked: false })).toBe("server 2 was ended by SIGKILL");
   });
 });
 
-it("the table shows roles of those that run, and the state of the others", () => {
+it("the status table shows the roles of running servers, and the process state of the others", () => {
   const status = { role: "leader", zxid: "0x1", connections: 2 } as const;
   const row: Row = { sid: 1, clientPort: 2181, peerPort: 2888, pid: 77, state: "running", status };
   expect(table([row, { ...row, sid: 2, clientPort: 2182, peerPort: 2889, state: "paused" }])).toBe(

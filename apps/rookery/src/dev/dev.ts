@@ -1,6 +1,6 @@
 /**
- * `rookery dev`: a whole ensemble on this machine, for people who try it. Each server is a process of its own, started
- * as `rookery serve` with flags. What this program says about a server is the server's own answer to `srvr`.
+ * `rookery dev`: a local ensemble for development. Each server is a child process, started as `rookery serve` with
+ * flags. The role that this command shows for a server is that server's own answer to `srvr`.
  */
 
 import { once } from "node:events";
@@ -11,7 +11,7 @@ import { createInterface } from "node:readline";
 import { makeDirectory } from "@rookery/storage/internal";
 import picocolors from "picocolors";
 import { LocalServer, type Role } from "./local-server.ts";
-import { type Action, BECAME, COMMANDS_HELP, describeEnd, parseCommand, readable, serves, table } from "./prompt.ts";
+import { type Action, ROLE_CHANGE_TEXTS, COMMANDS_HELP, describeExit, parseCommand, formatLogLine, serves, table } from "./prompt.ts";
 
 export interface DevRequest {
   /** How many servers there are, 1 to {@link SERVERS_MAX}. A single one is standalone. */
@@ -27,22 +27,22 @@ export interface DevRequest {
 
 export const SERVERS_MAX = 9;
 /** How far a server's other ports are from its client port: as far as the usual 2888 and 3888 are from 2181. */
-export const PEER_PORT_AWAY = 707;
-export const ELECTION_PORT_AWAY = 1707;
+export const PEER_PORT_OFFSET = 707;
+export const ELECTION_PORT_OFFSET = 1707;
 /**
  * How far the admin port is from the client port: as far as 8080 is from 2181. If that is no valid port, the server
  * takes any free one.
  */
-const ADMIN_PORT_AWAY = 5899;
-export const CLIENT_PORT_MAX = 65_535 - ELECTION_PORT_AWAY - SERVERS_MAX;
+const ADMIN_PORT_OFFSET = 5899;
+export const CLIENT_PORT_MAX = 65_535 - ELECTION_PORT_OFFSET - SERVERS_MAX;
 
 const OK = 0;
 const FAILED = 1;
 const INVALID_INVOCATION = 2;
 
 /** How often servers are asked for their role, in milliseconds: while there is no leader, and while there is one. */
-const ASK_SOON_MS = 200;
-const ASK_MS = 1000;
+const POLL_MS_NO_LEADER = 200;
+const POLL_MS = 1000;
 
 /** Resolves to the exit code when all servers have stopped. */
 export async function dev(request: DevRequest): Promise<number> {
@@ -64,7 +64,7 @@ export async function dev(request: DevRequest): Promise<number> {
 /** The ports that server `sid` listens on. */
 function portsOf({ clientPort }: DevRequest, sid: number) {
   const port = clientPort + sid - 1;
-  return { client: port, peer: port + PEER_PORT_AWAY, election: port + ELECTION_PORT_AWAY };
+  return { client: port, peer: port + PEER_PORT_OFFSET, election: port + ELECTION_PORT_OFFSET };
 }
 
 function sidsOf({ servers }: DevRequest): readonly number[] {
@@ -86,7 +86,7 @@ export function flagsOf(request: DevRequest, sid: number): readonly string[] {
     `--client-port=${client}`,
     "--client-port-address=127.0.0.1",
   ];
-  const admin = client + ADMIN_PORT_AWAY;
+  const admin = client + ADMIN_PORT_OFFSET;
   const settings = [`--admin-server-port=${admin > 65_535 ? 0 : admin}`, ...request.settings];
   if (request.servers === 1) return [...settings, ...identityFlags];
   const lines = sidsOf(request).map((sid) => {
@@ -101,7 +101,7 @@ export function flagsOf(request: DevRequest, sid: number): readonly string[] {
  * is not known.
  */
 function consoleOf({ clientPort, settings }: DevRequest): string | undefined {
-  const port = clientPort + ADMIN_PORT_AWAY;
+  const port = clientPort + ADMIN_PORT_OFFSET;
   return port > 65_535 || settings.some((flag) => flag.startsWith("--admin-"))
     ? undefined
     : `http://127.0.0.1:${port}/`;
@@ -176,11 +176,11 @@ class LocalEnsemble {
         clientPort: client,
         peerPort: request.servers === 1 ? undefined : peer,
         command: [process.execPath, main, "serve", ...flagsOf(request, sid)],
-        onLine: (line) => this.#print(readable(line), server),
+        onLine: (line) => this.#print(formatLogLine(line), server),
         onEnd: (end) => {
           this.#printedRoles.delete(server);
           const again = this.#stopping === undefined ? `: s ${sid} starts it again` : "";
-          this.#print(`${describeEnd(sid, end)}${again}`);
+          this.#print(`${describeExit(sid, end)}${again}`);
           if (!end.asked) this.#onDeath();
         },
       });
@@ -198,7 +198,7 @@ class LocalEnsemble {
     const commands = this.#runCommands(typed);
     while (this.#stopping === undefined) {
       await this.#askAll();
-      await this.#sleep(this.#servers.some(({ status }) => serves(status.role)) ? ASK_MS : ASK_SOON_MS);
+      await this.#sleep(this.#servers.some(({ status }) => serves(status.role)) ? POLL_MS : POLL_MS_NO_LEADER);
     }
     typed.close();
     await this.#stopping;
@@ -215,7 +215,7 @@ class LocalEnsemble {
       if (server.state !== "running" || role === "starting" || role === this.#printedRoles.get(server)) continue;
       this.#printedRoles.set(server, role);
       const { bold } = this.#colors;
-      this.#print(`server ${server.sid} ${serves(role) ? bold(BECAME[role]) : BECAME[role]}`);
+      this.#print(`server ${server.sid} ${serves(role) ? bold(ROLE_CHANGE_TEXTS[role]) : ROLE_CHANGE_TEXTS[role]}`);
     }
     if (this.#greeted || !this.#servers.some(({ status }) => serves(status.role))) return;
     this.#greeted = true;

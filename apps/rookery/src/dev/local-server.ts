@@ -30,10 +30,10 @@ export interface Status {
 }
 
 /** How a process ended. */
-export interface End {
+export interface ProcessExit {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
-  /** Whether this program asked for the end. */
+  /** Whether `rookery dev` has stopped or killed the process. */
   readonly asked: boolean;
 }
 
@@ -46,7 +46,7 @@ export interface LocalServerOptions {
   readonly command: readonly [string, ...string[]];
   /** Called with each line that the server logs. */
   readonly onLine: (line: string) => void;
-  readonly onEnd: (end: End) => void;
+  readonly onEnd: (end: ProcessExit) => void;
 }
 
 /** How long to wait for an answer, in milliseconds. */
@@ -143,7 +143,7 @@ export class LocalServer {
   async ask(): Promise<Status> {
     const child = this.#child;
     const status = child === undefined ? DOWN : await askSrvr(this.clientPort);
-    // The process may have ended, and begun again, while it was asked.
+    // The process may have exited and restarted while the request was in flight.
     if (this.#child === child) this.#status = status;
     return this.#status;
   }
@@ -163,7 +163,7 @@ async function askSrvr(port: number): Promise<Status> {
       if (answer.length > ANSWER_BYTES_MAX) break;
     }
   } catch {
-    // Nobody listens, or the server has just ended. It is asked again in a moment.
+    // The server does not listen yet, or has just exited. The next poll asks again.
   } finally {
     clearTimeout(timer);
     socket.destroy();

@@ -1,5 +1,5 @@
 /** The text interface of `rookery dev`: its commands, the names of roles, readable log lines, and the status table. */
-import type { End, LocalServer, ProcessState, Role, Status } from "./local-server.ts";
+import type { ProcessExit, LocalServer, ProcessState, Role, Status } from "./local-server.ts";
 
 /** What can be done to one server. */
 export type Action = "kill" | "start" | "pause";
@@ -27,8 +27,8 @@ export function parseCommand(line: string, servers: number): Command | string | 
   return `${text[0]} needs the number of a server, from 1 to ${servers}`;
 }
 
-/** The words for a change of role. */
-export const BECAME: Readonly<Record<Role, string>> = {
+/** The message for each change of role. */
+export const ROLE_CHANGE_TEXTS: Readonly<Record<Role, string>> = {
   leader: "leads",
   follower: "follows",
   observer: "observes",
@@ -44,7 +44,7 @@ export function serves(role: Role): boolean {
   return role === "leader" || role === "standalone";
 }
 
-export function describeEnd(sid: number, { code, signal, asked }: End): string {
+export function describeExit(sid: number, { code, signal, asked }: ProcessExit): string {
   const how = asked
     ? signal === "SIGKILL"
       ? "was killed"
@@ -56,7 +56,7 @@ export function describeEnd(sid: number, { code, signal, asked }: End): string {
 }
 
 /** Turns a line of a server's log, which is JSON, into text for people. Any other line stays as it is. */
-export function readable(line: string): string {
+export function formatLogLine(line: string): string {
   const fields = parseFields(line);
   if (fields === undefined) return line;
   const { level, time, pid: _pid, msg, err, ...rest } = fields;

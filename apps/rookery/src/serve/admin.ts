@@ -1,7 +1,4 @@
-/**
- * The ports for operators beside a server. They are opened as the settings say; a port that cannot be bound causes a
- * warning.
- */
+/** The admin and metrics ports of a server. A port that cannot be bound causes only a warning. */
 import { resolve } from "node:path";
 import type {
   AdminOptions,
@@ -20,7 +17,7 @@ import { type LastBackup, watchLastBackup } from "../backup/last-backup.ts";
 /** The directory where the build puts the console's page, beside this program. */
 const CONSOLE_DIRECTORY = new URL("./console/", import.meta.url);
 
-/** The ports for operators that are open. Clients are served with or without them, as by ZooKeeper. */
+/** The admin and metrics ports that are open. As in ZooKeeper, clients are served with or without them. */
 export class OperatorPorts {
   /** The address of the console; undefined if it is not open. */
   readonly consoleAddress: AdminServer["address"] | undefined;
@@ -78,7 +75,7 @@ export async function openOperatorPorts(
   const open: AdminServer[] = [];
   let consoleAddress: AdminServer["address"] | undefined;
   if (wantsAdmin) {
-    const options: Partial<AdminOptions> = defined({
+    const options: Partial<AdminOptions> = withoutUndefined({
       address: values["admin.serverAddress"],
       port: values["admin.serverPort"],
       commandUrl: values["admin.commandURL"],
@@ -96,13 +93,13 @@ export async function openOperatorPorts(
       initialConfiguration,
     });
     const secure = tlsOfAdmin(values);
-    await opened("admin.serverPort", values["admin.serverPort"] ?? 8080, async () =>
-      startAdminServer({ ...options, secure: await secured("the admin port", secure) }),
+    await openPort("admin.serverPort", values["admin.serverPort"] ?? 8080, async () =>
+      startAdminServer({ ...options, secure: await securePortOf("the admin port", secure) }),
     );
     consoleAddress = open[0]?.address;
   }
   if (wantsMetrics) {
-    const options: Partial<MetricsOptions> = defined({
+    const options: Partial<MetricsOptions> = withoutUndefined({
       address: values["metricsProvider.httpHost"],
       hosts,
       exportProcess,
@@ -113,23 +110,23 @@ export async function openOperatorPorts(
     const httpPort = values["metricsProvider.httpPort"] ?? (httpsPort === undefined ? 7000 : undefined);
     // If both settings have the same number, one port serves HTTP and HTTPS.
     if (httpPort !== undefined && (httpPort !== httpsPort || httpPort === 0))
-      await opened("metricsProvider.httpPort", httpPort, () => startMetricsServer({ ...options, port: httpPort }));
+      await openPort("metricsProvider.httpPort", httpPort, () => startMetricsServer({ ...options, port: httpPort }));
     if (httpsPort !== undefined) {
       const secure = { tls: tlsOfMetrics(values), plain: httpsPort === httpPort && httpPort !== 0 };
-      await opened("metricsProvider.httpsPort", httpsPort, async () =>
-        startMetricsServer({ ...options, port: httpsPort, secure: await secured("the port for metrics", secure) }),
+      await openPort("metricsProvider.httpsPort", httpsPort, async () =>
+        startMetricsServer({ ...options, port: httpsPort, secure: await securePortOf("the port for metrics", secure) }),
       );
     }
   }
   return new OperatorPorts(open, consoleAddress, values["admin.forceHttps"], lastBackup);
 
-  async function secured(name: string, how: Secured | undefined): Promise<SecurePort | undefined> {
+  async function securePortOf(name: string, how: Secured | undefined): Promise<SecurePort | undefined> {
     if (how === undefined) return undefined;
     const { openSecurePort } = await import("@rookery/server");
     return openSecurePort({ name, ...how }, logger);
   }
 
-  async function opened(key: SettingKey, port: number, start: () => Promise<AdminServer>): Promise<void> {
+  async function openPort(key: SettingKey, port: number, start: () => Promise<AdminServer>): Promise<void> {
     try {
       const server = await start();
       open.push(server);
@@ -169,7 +166,7 @@ function tlsOfAdmin(values: Values): Secured | undefined {
 function tlsOfMetrics(values: Values): TlsOptions {
   const needs = values["metricsProvider.ssl.need.client.auth"] ?? true;
   const wants = values["metricsProvider.ssl.want.client.auth"] ?? true;
-  return defined<TlsOptions>({
+  return withoutUndefined<TlsOptions>({
     keyStore: values["metricsProvider.ssl.keyStore.location"],
     keyStorePassword: values["metricsProvider.ssl.keyStore.password"],
     trustStore: values["metricsProvider.ssl.trustStore.location"],
@@ -182,6 +179,6 @@ function tlsOfMetrics(values: Values): TlsOptions {
 }
 
 /** Leaves out unset options, so that their defaults apply. */
-function defined<T extends object>(options: { readonly [K in keyof T]: T[K] | undefined }): Partial<T> {
+function withoutUndefined<T extends object>(options: { readonly [K in keyof T]: T[K] | undefined }): Partial<T> {
   return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as Partial<T>;
 }

@@ -41,7 +41,7 @@ export function followReconfigs({ admin, stopped }: RunningServer, sources: Conf
   stopped.then(stop, stop);
 }
 
-/** Each step leaves files from which the server starts. */
+/** Writes the files in an order that lets the server start after a crash at any step. */
 export async function writeConfigFiles(config: string, sources: ConfigurationInput): Promise<void> {
   const path = sources.file?.path;
   const dynamic = path === undefined ? undefined : dynamicFileOf(path, config);

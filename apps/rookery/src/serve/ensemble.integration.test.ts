@@ -20,7 +20,7 @@ const at = useRookery();
 const { run, start, startDev } = at;
 
 describe("an ensemble of three processes", { timeout: 300_000 }, () => {
-  it("founds itself from empty directories, and says who leads", async () => {
+  it("an ensemble bootstraps from empty directories, and reports its leader", async () => {
     const servers = await startThree(await threeOf());
     expect(servers[0]?.greeting).toMatch(/^Rookery, server 1 of 3, listens on 127\.0\.0\.1:\d+, /);
     await leaderOf(servers);
@@ -28,7 +28,7 @@ describe("an ensemble of three processes", { timeout: 300_000 }, () => {
     expect(modes.sort()).toEqual(["follower", "follower", "leader"]);
   });
 
-  it("keeps what was acknowledged when its leader is killed, and takes it back", async () => {
+  it("an ensemble keeps acknowledged writes when its leader is killed, and that server rejoins", async () => {
     const flags = await threeOf();
     const servers = await startThree(flags);
     const leader = await leaderOf(servers);
@@ -43,7 +43,7 @@ describe("an ensemble of three processes", { timeout: 300_000 }, () => {
     await until(async () => (await modeOf(again.port)) === "follower");
   });
 
-  it("stops with 0 when each is asked to, and goes on from its directories", async () => {
+  it("all servers exit with 0 on request, and resume from their data directories", async () => {
     const flags = await threeOf();
     const servers = await startThree(flags);
     const leader = await leaderOf(servers);
@@ -54,7 +54,7 @@ describe("an ensemble of three processes", { timeout: 300_000 }, () => {
     expect(await readZnode(again.port, "/kept")).toBe("yes");
   });
 
-  it("grows out of one server while a client writes, and loses nothing that was acknowledged", async () => {
+  it("an ensemble grows from one server while a client writes, and loses no acknowledged write", async () => {
     const flags = await threeOf();
     const ports = flags[0]?.slice(0, 3).map((line) => Number(line.split(";")[1])) ?? [];
     const alone = await start("--data-dir=1", `--client-port=${ports[0]}`);
@@ -93,7 +93,7 @@ describe("an ensemble of three processes", { timeout: 300_000 }, () => {
     }
   });
 
-  it("deletes the file by which an empty server was vouched for, once it serves", async () => {
+  it("a server deletes the file `initialize` once it serves", async () => {
     const flags = await threeOf();
     for (const sid of [1, 2, 3]) {
       mkdirSync(join(at.directory, `${sid}`));
@@ -104,7 +104,7 @@ describe("an ensemble of three processes", { timeout: 300_000 }, () => {
     for (const sid of [1, 2, 3]) await until(async () => !existsSync(join(at.directory, `${sid}`, "initialize")));
   });
 
-  it("ends with 1 and says what to do when the port for the others is taken", async () => {
+  it("a server exits with 1 and a remedy if its peer port is in use", async () => {
     const flags = await threeOf();
     const peerPort = Number(/127\.0\.0\.1:(\d+)/.exec(flags[0]?.join(" ") ?? "")?.[1]);
     const other = createServer().listen(peerPort, "127.0.0.1");
@@ -115,7 +115,7 @@ describe("an ensemble of three processes", { timeout: 300_000 }, () => {
     expect(problem).toContain(`Peer port ${peerPort} on 127.0.0.1 is already in use.`);
   });
 
-  it("lets no other member, and no standalone server, use a member's directory", async () => {
+  it("a member's data directory is refused by other members and by a standalone server", async () => {
     const flags = await threeOf();
     const servers = await startThree(flags);
     await leaderOf(servers);
@@ -135,7 +135,7 @@ describe("an ensemble of three processes", { timeout: 300_000 }, () => {
 });
 
 describe("rookery dev with three servers", { timeout: 300_000 }, () => {
-  it("says when there is a leader, who leads when that is killed, and takes a server back", async () => {
+  it("dev reports the leader, the next one after it is killed, and the server's return", async () => {
     const ensemble = await startDev("--", ELECTION_TIMEOUT);
     const [, leader] = await ensemble.said(/server (\d) leads/);
     const ports = [0, 1, 2].map((more) => `127.0.0.1:${ensemble.clientPort + more}`);

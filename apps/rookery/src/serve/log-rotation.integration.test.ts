@@ -7,7 +7,7 @@ import { expect, it } from "vitest";
 import { canMountAt } from "../../test/small-disks.ts";
 import { rotate } from "./log-rotation.ts";
 
-it("keeps one older part of a log that is open for appending", async () => {
+it("log rotation keeps one older file of a log that is open for appending", async () => {
   const path = join(testDirectory(), "out");
   const log = await open(path, "a");
   for (const line of ["first line\n", "second line\n", "third\n"]) {
@@ -18,7 +18,7 @@ it("keeps one older part of a log that is open for appending", async () => {
   expect([await readFile(`${path}.1`, "utf8"), await readFile(path, "utf8")]).toEqual(["second line\n", "third\n"]);
 });
 
-it("loses no line that is written during the copy", async () => {
+it("log rotation loses no line that is written during the copy", async () => {
   const path = join(testDirectory(), "out");
   let text = "x".repeat(1 << 20);
   await writeFile(path, text);
@@ -33,7 +33,7 @@ it("loses no line that is written during the copy", async () => {
   expect((await readFile(`${path}.1`, "utf8")) + (await readFile(path, "utf8")) === text).toBe(true);
 });
 
-it("keeps the log when its copy cannot be written", async () => {
+it("log rotation keeps the log if its copy cannot be written", async () => {
   const path = join(testDirectory(), "out");
   await writeFile(path, "an audit line\n");
   await mkdir(`${path}.1`);
@@ -41,7 +41,7 @@ it("keeps the log when its copy cannot be written", async () => {
   expect(await readFile(path, "utf8")).toBe("an audit line\n");
 });
 
-it("keeps the log and its older part on a full disk", async ({ skip }) => {
+it("log rotation keeps the log and the older file on a full disk", async ({ skip }) => {
   const directory = testDirectory();
   skip(!canMountAt(directory), "it needs the right to mount a tmpfs");
   execFileSync("mount", ["-t", "tmpfs", "-o", "size=1m", "tmpfs", directory]);

@@ -90,7 +90,7 @@ async function stopCaughtUp(sid: number): Promise<void> {
   await server.stop();
 }
 
-it("a server whose state is corrupt takes it from another one, and keeps its log", async () => {
+it("a server with a corrupt state fetches a peer's state, and keeps its log", async () => {
   const members = await startThree();
   const leader = (engines.get(1) as StorageEngine).meta.acceptedLeader;
   const sid = leader === 3 ? 2 : 3;
@@ -126,7 +126,7 @@ it("a server whose state is corrupt takes it from another one, and keeps its log
   expect((await readdir(join(directory, `${sid}`))).filter((name) => name.startsWith("state"))).toHaveLength(1);
 });
 
-it("a follower that has discarded its state comes back although the leader is gone", async () => {
+it("a follower that has discarded its state rejoins although the leader is gone", async () => {
   const members = await startThree();
   const server = (sid: number) => servers.get(sid) as RunningServer;
   const leader = (engines.get(1) as StorageEngine).meta.acceptedLeader;

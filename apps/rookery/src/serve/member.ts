@@ -9,8 +9,8 @@ import type { StorageEngine } from "@rookery/storage";
 import type { Logger } from "pino";
 import type { Control } from "../backup/control.ts";
 import type { Replacement } from "../backup/replacement.ts";
-import { openEngine, ownerOf } from "../engine.ts";
-import { complain, sentence } from "../errors.ts";
+import { openEngine, engineNameIn } from "../engine.ts";
+import { printError, sentence } from "../errors.ts";
 import { FAILED, INVALID_INVOCATION, OK } from "../exit-codes.ts";
 import type { ReadSettings } from "../read-settings.ts";
 import { type OperatorPorts, openOperatorPorts } from "./admin.ts";
@@ -18,22 +18,22 @@ import { auditServerEvent, openAudit } from "./audit.ts";
 import { loadProviders } from "./providers.ts";
 import { exitOnUncaughtError, firstSignal, notifySystemd, type Signal } from "./signals.ts";
 import { whyNotStarted, whyRefused } from "./start-failure.ts";
-import { greet } from "./startup-messages.ts";
+import { printReadyLine } from "./startup-messages.ts";
 import { answerOldServers, recordSuperseded, refuseSuperseded } from "./superseded.ts";
 
-/** ZooKeeper's name for the file by which an operator vouches that a server with an empty directory may vote. */
-const VOUCHED_FILE = "initialize";
+/** ZooKeeper's name for the file with which an operator allows a server with an empty directory to vote. */
+const INITIALIZE_FILE = "initialize";
 
 /** What a takeover needs of the member that it starts. */
 export interface TakeoverHooks {
-  /** It is open already. */
+  /** The engine, which the takeover has already opened. */
   readonly engine: StorageEngine;
   /** The peer network of an observer of ZooKeeper, which prints its own start message. */
   readonly peers?: OwnPeers | undefined;
   onStarted(server: RunningServer, ports: OperatorPorts): void;
 }
 
-/** `halt`: all members stop at once, and the process goes on. */
+/** Resolves when the server must stop. `halt` stops it without a leadership transfer, and the process goes on. */
 type Stopping = Promise<Signal | "halt">;
 
 /** Resolves to the exit code when the server has stopped. @param stopping - Default: the first signal. */
@@ -42,7 +42,7 @@ export async function serveMember(
   logger: Logger,
   stopping?: Stopping,
   takeover?: TakeoverHooks,
-  onStarted?: Surroundings["onStarted"],
+  onStarted?: RunContext["onStarted"],
 ): Promise<number> {
   const { values, ensemble } = configuration;
   const directory = resolve(values.dataDir ?? DEFAULT_DATA_DIR);
@@ -52,7 +52,7 @@ export async function serveMember(
   try {
     authenticationProviders = await loadProviders(providers);
   } catch (error) {
-    complain(sentence(error));
+    printError(sentence(error));
     return INVALID_INVOCATION;
   }
   // Listen on every address, as ZooKeeper does, unless there is neither a configuration file nor an ensemble.
@@ -66,18 +66,18 @@ export async function serveMember(
     authenticationProviders,
     x509Acls,
   };
-  const vouched = existsSync(join(directory, VOUCHED_FILE));
+  const vouched = existsSync(join(directory, INITIALIZE_FILE));
   const own = ensemble === undefined ? undefined : { ...ensemble, vouched, sasl: peers };
   let audit: AuditSink | undefined;
   try {
     audit = await openAudit(values, logger);
   } catch (error) {
-    complain(`The audit log cannot be written: ${(error as Error).message}. Choose another file with audit.file.`);
+    printError(`The audit log cannot be written: ${(error as Error).message}. Choose another file with audit.file.`);
     return FAILED;
   }
   const admin = await openOperatorPorts(values, formatConfiguration(configuration), logger);
   if (stopping === undefined) exitOnUncaughtError(logger);
-  const surroundings = {
+  const context = {
     admin,
     audit,
     storageEngine: values.storageEngine,
@@ -85,14 +85,14 @@ export async function serveMember(
     takeover,
     // During a takeover the files are ZooKeeper's.
     sources: takeover === undefined && values.reconfigEnabled === true ? configuration.sources : undefined,
-    alone: ensemble === undefined && takeover === undefined ? configuration.sources : undefined,
+    standaloneSources: ensemble === undefined && takeover === undefined ? configuration.sources : undefined,
     onStarted,
   };
   try {
     // A server whose data is replaced stops, and starts again in the same process.
     let ended: number | Replacement | undefined;
     while (typeof ended !== "number")
-      ended = await runOnce(directory, { ...options, server }, own, logger, surroundings, ended);
+      ended = await runOnce(directory, { ...options, server }, own, logger, context, ended);
     return ended;
   } finally {
     await admin.stop();
@@ -105,7 +105,7 @@ function portsOf({ clientPort, secureClientPort }: ResolvedOptions["server"]): R
   return clientPort === undefined && secureClientPort !== undefined ? { clientPort: -1 } : {};
 }
 
-interface Surroundings {
+interface RunContext {
   readonly admin: OperatorPorts;
   readonly audit: AuditSink | undefined;
   readonly storageEngine: string | undefined;
@@ -113,8 +113,8 @@ interface Surroundings {
   readonly takeover: TakeoverHooks | undefined;
   /** Set if a reconfig is written into the configuration files. */
   readonly sources: ReadSettings["sources"];
-  /** Set for a standalone server. */
-  readonly alone: ReadSettings["sources"];
+  /** The sources of the settings, if the server is standalone. */
+  readonly standaloneSources: ReadSettings["sources"];
   readonly onStarted: ((server: RunningServer, engine: StorageEngine) => void) | undefined;
 }
 
@@ -128,12 +128,12 @@ async function runOnce(
   { server: options, engine: engineOptions }: ResolvedOptions,
   ensemble: EnsembleOptions | undefined,
   logger: Logger,
-  { admin, audit, storageEngine, stopping, takeover, sources, alone, onStarted }: Surroundings,
+  { admin, audit, storageEngine, stopping, takeover, sources, standaloneSources, onStarted }: RunContext,
   replacement: Replacement | undefined,
 ): Promise<number | Replacement | undefined> {
   const { DEFAULT_OPTIONS, STATE_TABLES, startServer } = await import("@rookery/server");
   const { BackupService, openControl } = await import("../backup/control.ts");
-  const { takeSnapshot, watchCopies } = await import("../backup/snapshots.ts");
+  const { takeSnapshot, watchSnapshotSpace } = await import("../backup/snapshots.ts");
   const { restoreSnapshot } = await import("../backup/replacement.ts");
   const { textOf } = await import("@rookery/server/internal");
   const stateElsewhere = (ensemble?.members.length ?? 1) > 1;
@@ -146,7 +146,7 @@ async function runOnce(
   try {
     // A new standalone server is member 1, so its directory can later become that of an ensemble's first server. A
     // survivor keeps its id. The server itself refuses data that has other voters.
-    const sid = ensemble?.sid ?? (ownerOf(directory) === undefined ? 1 : undefined);
+    const sid = ensemble?.sid ?? (engineNameIn(directory) === undefined ? 1 : undefined);
     const engine =
       takeover?.engine ??
       (await openEngine(storageEngine, {
@@ -182,7 +182,7 @@ async function runOnce(
     }
     server = started;
     onStarted?.(server, engine);
-    if (alone !== undefined) await answerOldServers(started, engine, alone, logger);
+    if (standaloneSources !== undefined) await answerOldServers(started, engine, standaloneSources, logger);
     const backups = new BackupService(engine, (timeoutMs) => started.commitConfirmed(timeoutMs));
     control = await openControl(directory, backups).catch((error: Error) => {
       logger.warn(
@@ -191,7 +191,7 @@ async function runOnce(
       );
       return undefined;
     });
-    const endWatching = watchCopies(directory, engine, logger);
+    const endWatching = watchSnapshotSpace(directory, engine, logger);
     server.stopped.then(endWatching, endWatching);
     admin.attach(
       server.admin,
@@ -202,7 +202,7 @@ async function runOnce(
       (await import("./dynamic-config-writer.ts")).followReconfigs(server, sources, logger);
     replacement?.succeeded();
     await auditServerEvent(audit, "serverStart", "success");
-    if (ensemble?.vouched === true) void forgetVouching(server, directory, logger);
+    if (ensemble?.vouched === true) void removeInitializeFile(server, directory, logger);
   } catch (error) {
     replacement?.failed(error as Error);
     await auditServerEvent(audit, "serverStart", "failure");
@@ -215,11 +215,11 @@ async function runOnce(
       corruptionAdvice: textOf({ problem: "", remedies: [{ action: stateElsewhere ? "replaceDisk" : "salvage" }] }),
     });
     if (message === undefined) logger.error({ code: "SERVER_START_FAILED", err: error }, "the server failed to start");
-    else complain(message);
+    else printError(message);
     return code;
   }
   if (replacement === undefined) {
-    if (takeover?.peers === undefined) greet(server, directory, ensemble, admin);
+    if (takeover?.peers === undefined) printReadyLine(server, directory, ensemble, admin);
     notifySystemd("READY=1");
   }
   logger.info({ code: "SERVER_STARTED", ...server.address }, "serving");
@@ -243,7 +243,7 @@ async function runOnce(
     await recordSuperseded(directory, ended.failure, logger);
     const refusal = whyRefused(ended.failure, directory, engineOptions.logFolder);
     if (refusal !== undefined) {
-      complain(refusal);
+      printError(refusal);
       return FAILED;
     }
     logger.error(
@@ -290,14 +290,14 @@ async function install(
 }
 
 /** Removes the file `initialize`. Once the server takes part, its disk records its vote. */
-async function forgetVouching({ serving }: RunningServer, directory: string, logger: Logger): Promise<void> {
+async function removeInitializeFile({ serving }: RunningServer, directory: string, logger: Logger): Promise<void> {
   await serving;
   try {
-    await rm(join(directory, VOUCHED_FILE), { force: true });
+    await rm(join(directory, INITIALIZE_FILE), { force: true });
   } catch (error) {
     logger.warn(
       { code: "INITIALIZE_FILE_LEFT", error: (error as Error).message },
-      `cannot remove the file ${VOUCHED_FILE} from the data directory; remove it manually`,
+      `cannot remove the file ${INITIALIZE_FILE} from the data directory; remove it manually`,
     );
   }
 }

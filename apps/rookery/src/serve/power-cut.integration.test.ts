@@ -11,7 +11,7 @@ import { straceTo, unflushedIn } from "../../test/unflushed.ts";
 const canTrace = spawnSync("strace", ["--seccomp-bpf", "-f", "-z", "-e", "trace=fsync", "true"]).status === 0;
 
 describe(`a power cut${canTrace ? "" : " (NOT RUN: it needs strace)"}`, () => {
-  it.runIf(canTrace)("takes no file that a command has created", async () => {
+  it.runIf(canTrace)("a power cut loses no file that a command has created", async () => {
     const root = realpathSync(testDirectory());
     const trace = join(testDirectory(), "trace");
     const traced = (...words: string[]) => [...straceTo(trace), ...rookeryCommand(words)] as const;

@@ -13,7 +13,7 @@ const at = useRookery();
 const { run, start, startIn } = at;
 
 describe("rookery serve", { timeout: 120_000 }, () => {
-  it("says where it listens, serves, and stops with 0 when asked", async () => {
+  it("serve prints its address, serves clients, and exits with 0 on request", async () => {
     const server = await start("--client-port=0", "--data-dir=data");
     expect(server.greeting).toMatch(
       /^Rookery listens on 127\.0\.0\.1:\d+, keeps its data in \.\/data and stops on Ctrl\+C\.\n$/,
@@ -26,7 +26,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     expect(existsSync(join(at.directory, "data"))).toBe(true);
   });
 
-  it("goes on after a SIGHUP", async () => {
+  it("serve keeps running after a SIGHUP", async () => {
     const server = await start("--client-port=0");
     server.child.kill("SIGHUP");
     expect(await ask(server.port, "ruok")).toBe("imok");
@@ -34,7 +34,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     expect(await server.ended).toEqual({ code: 0, signal: null });
   });
 
-  it("stops with 0 when it is asked while it loads", () => {
+  it("serve exits with 0 on a signal during startup", () => {
     writeFileSync(join(at.directory, "early.cjs"), 'setImmediate(() => process.kill(process.pid, "SIGTERM"));');
     expect(run({ NODE_OPTIONS: "--require ./early.cjs" }, "serve", "--client-port=0")).toMatchObject({
       code: 0,
@@ -42,7 +42,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     });
   });
 
-  it("takes zoo.cfg, variables and flags, the later over the earlier", async () => {
+  it("flags override environment variables, which override zoo.cfg", async () => {
     writeFileSync(
       join(at.directory, "zoo.cfg"),
       "tickTime=1000\nclientPort=0\ndataDir=a\ninitLimit=5\nlogLevel=info\n",
@@ -67,7 +67,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     expect(lines.map(({ msg }) => msg)).toEqual(expect.arrayContaining(["serving", "stopping", "stopped"]));
   });
 
-  it("refuses wrong settings with 2 and touches nothing", () => {
+  it("serve exits with 2 for invalid settings, and changes no file", () => {
     expect(run("serve", "--tick-time=soon", "--data-dir=data")).toMatchObject({
       code: 2,
       problem: expect.stringContaining(
@@ -81,7 +81,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     expect(readdirSync(at.directory)).toEqual([]);
   });
 
-  it("refuses an ensemble that could not work with 2 and touches nothing", () => {
+  it("serve exits with 2 for an invalid ensemble, and changes no file", () => {
     const servers = ["--server=1=127.0.0.1:2888:3888", "--server=2=127.0.0.1:2888:3889"];
     expect(run("serve", ...servers, "--data-dir=data")).toMatchObject({
       code: 2,
@@ -103,20 +103,20 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     ["clientPort=2181\nclient.portUnification=true", 2, "TLS needs a key and a certificate"],
     ["clientPort=2181", 0, "# Warning: secureClientPort stays closed"],
     ["ssl.keyStore.location=own.pem", 0, "# Warning: the server would not start here with its settings ssl.*: own.pem"],
-  ])("--show-config tells that TLS would fail the start with %j", (lines, status, message) => {
+  ])("--show-config reports that TLS would fail the start with %j", (lines, status, message) => {
     writeFileSync(join(at.directory, "zoo.cfg"), `dataDir=data\nsecureClientPort=2281\n${lines}\n`);
     const { code, out, problem } = run("serve", "--config=zoo.cfg", "--show-config");
     expect([code, problem + out]).toEqual([status, expect.stringContaining(message)]);
   });
 
-  it("leaves a secure port without a key store closed, if there is a plaintext one", async () => {
+  it("a secure port without a key store stays closed if there is a plaintext port", async () => {
     const secure = await freePorts();
     const { port } = await start("--client-port=0", `--secure-client-port=${secure}`);
     expect(await ask(port, "srvr")).toContain("Mode: standalone");
     await expect(ask(secure, "srvr")).rejects.toThrow("ECONNREFUSED");
   });
 
-  it("accepts x509 ACLs without a secure port if the provider is named", async () => {
+  it("x509 ACLs are accepted without a secure port if the provider is named", async () => {
     const provider = "org.apache.zookeeper.server.auth.X509AuthenticationProvider";
     const { port } = await start("--client-port=0", `--auth-provider=${provider}`);
     const created = run("shell", "-server", `127.0.0.1:${port}`, "create", "/a", "", "x509:CN=alice:r");
@@ -129,7 +129,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     expect(out).toContain("heap of 180m:\n#   watchBytesMax=55m\n#   cacheBytesMax=30m\n#   unreadBytesMax=1000\n");
   });
 
-  it("reads myid and the dynamic file of an ensemble", () => {
+  it("serve reads myid and the dynamic configuration file of an ensemble", () => {
     mkdirSync(join(at.directory, "data"));
     writeFileSync(join(at.directory, "data", "myid"), "2\n");
     writeFileSync(
@@ -144,7 +144,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     expect(out).toContain("# dynamic:2\nclientPort=5181\n");
   });
 
-  it("ends with 3 when the data directory is another server's", async () => {
+  it("serve exits with 3 if the data directory is another server's", async () => {
     const alone = await start("--client-port=0", "--data-dir=data");
     alone.child.kill("SIGTERM");
     await alone.ended;
@@ -159,7 +159,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     });
   });
 
-  it("ends with 3 when the data directory cannot be used", async () => {
+  it("serve exits with 3 if the data directory cannot be used", async () => {
     writeFileSync(join(at.directory, "file"), "");
     expect(run("serve", "--client-port=0", "--data-dir=file")).toMatchObject({ code: 3 });
     expect(run("serve", "--client-port=0", "--data-dir=gone", "--datadir-autocreate=false")).toMatchObject({
@@ -183,7 +183,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     });
   });
 
-  it("ends with 1 and says what to do when the port is taken", async () => {
+  it("serve exits with 1 and a remedy if the client port is in use", async () => {
     const other = createServer().listen(0, "127.0.0.1");
     await once(other, "listening");
     const { port } = other.address() as { port: number };
@@ -194,7 +194,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     expect(problem).toContain("--client-port");
   });
 
-  it("remembers what a client was told is written, also when it is killed", async () => {
+  it("an acknowledged write survives a kill of the server", async () => {
     const first = await start("--client-port=0", "--data-dir=data");
     expect(await createZnode(first.port, "/kept", "yes")).toBe("/kept");
     first.child.kill("SIGKILL");
@@ -203,14 +203,14 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     expect(await readZnode(second.port, "/kept")).toBe("yes");
   });
 
-  it("goes on when nobody reads what it says", async () => {
+  it("serve keeps running if nobody reads its output", async () => {
     const child = startIn("true", "--log-level=info");
     child.stdout.destroy();
     const { port } = await logged(child.stderr, "serving");
     expect(await ask(Number(port), "ruok")).toBe("imok");
   });
 
-  it.skipIf(!existsSync("/dev/full"))("goes on when there is no room for its log", async () => {
+  it.skipIf(!existsSync("/dev/full"))("serve keeps running if the disk of its log output is full", async () => {
     const child = startIn("exec 2>/dev/full", "--log-level=debug");
     const [greeting] = await once(child.stdout, "data");
     expect(await ask(Number(/:(\d+),/.exec(`${greeting}`)?.[1]), "ruok")).toBe("imok");
@@ -218,7 +218,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     expect(await once(child, "close")).toEqual([0, null]);
   });
 
-  it("tells systemd that it is ready, and waits until that is read", async () => {
+  it("serve notifies systemd that it is ready, and waits until the message is read", async () => {
     const notify = join(at.directory, "systemd-notify");
     writeFileSync(notify, '#!/bin/sh\necho "$@" > said.part && mv said.part said\n', { mode: 0o755 });
     const watcher = watch(at.directory);
@@ -235,7 +235,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
   });
 
   it.skipIf(!existsSync("/proc/self/limits"))(
-    "leaves storage some file descriptors when clients take all others",
+    "file descriptors stay reserved for storage when clients take all others",
     async () => {
       const child = startIn(
         "ulimit -n 256",
@@ -255,7 +255,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
   );
 
   it.skipIf(!existsSync("/proc/self/limits"))(
-    "answers probes and leaves storage its file descriptors when idle connections crowd the admin port",
+    "probes are answered, and storage keeps its file descriptors, when idle connections fill the admin port",
     async () => {
       const admin = ["--admin-server-port=0", "--admin-server-address=127.0.0.1"];
       const child = startIn("ulimit -n 128", "--log-level=info", ...admin);
@@ -274,7 +274,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     },
   );
 
-  it.skipIf(!existsSync("/proc/self/limits"))("says so when it may open too few files to serve anybody", async () => {
+  it.skipIf(!existsSync("/proc/self/limits"))("serve reports a limit of open files that is too low for any client", async () => {
     for (const limit of [24, 50]) {
       const child = startIn(`ulimit -n ${limit}`);
       const said = text(child.stderr);
@@ -283,7 +283,7 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     }
   });
 
-  it.skipIf(!existsSync("/proc/self/task"))("gives storage eight threads", async () => {
+  it.skipIf(!existsSync("/proc/self/task"))("the thread pool for storage has eight threads", async () => {
     const server = await start("--client-port=0");
     const fewer = await start({ UV_THREADPOOL_SIZE: "2" }, "--client-port=0", "--data-dir=other");
     expect(threads(server.child.pid) - threads(fewer.child.pid)).toBe(6);

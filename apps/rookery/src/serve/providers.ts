@@ -1,11 +1,11 @@
-/** Loads authentication providers that people bring, as npm packages or files. */
+/** Loads custom authentication providers from npm packages or files. */
 import type { AuthenticationProvider } from "@rookery/server";
 import { loadPackage } from "../packages.ts";
 
 /** How long to wait for a provider to get ready, in milliseconds. */
 const READY_MS_MAX = 30_000;
 
-/** Rejects with an `Error` for people. The default export of a package is the provider, or a function that makes it. */
+/** Rejects with a readable `Error`. The default export of a package is the provider, or a function that makes it. */
 export async function loadProviders(names: readonly string[]): Promise<readonly AuthenticationProvider[]> {
   const { validateProvider } = await import("@rookery/server");
   const providers: AuthenticationProvider[] = [];
@@ -13,7 +13,7 @@ export async function loadProviders(names: readonly string[]): Promise<readonly 
     const module = await loadPackage("authentication provider", name);
     const exported = module.default ?? module;
     let provider: unknown = exported;
-    if (typeof exported === "function") provider = await made(name, exported as () => unknown);
+    if (typeof exported === "function") provider = await createProvider(name, exported as () => unknown);
     const rejection = validateProvider(provider);
     if (rejection !== undefined) throw new Error(`the authentication provider ${name} ${rejection}`);
     const { scheme } = provider as AuthenticationProvider;
@@ -26,7 +26,7 @@ export async function loadProviders(names: readonly string[]): Promise<readonly 
   return providers;
 }
 
-async function made(name: string, make: () => unknown): Promise<unknown> {
+async function createProvider(name: string, make: () => unknown): Promise<unknown> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise((_, reject) => {
     const error = new Error(`the authentication provider ${name} was not ready within ${READY_MS_MAX / 1000} s`);

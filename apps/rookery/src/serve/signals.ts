@@ -9,7 +9,10 @@ import { FAILED } from "../exit-codes.ts";
 
 export type Signal = "SIGTERM" | "SIGINT";
 
-/** After Ctrl+C, npm and pnpm pass on the signal that the terminal has already sent to the server. */
+/**
+ * A second signal within this time is ignored. After Ctrl+C, npm and pnpm forward the signal that the terminal has
+ * already sent to the server.
+ */
 const DUPLICATE_MS = 500;
 
 /**

@@ -7,7 +7,7 @@ const rookery = useRookery();
 const { run, start } = rookery;
 
 describe("a survivor that is recovered as a standalone server", { timeout: 300_000 }, () => {
-  it("stops the old server that calls it, which names its writes and stays stopped", async () => {
+  it("a recovered standalone server stops an old server that connects, which reports its writes and stays stopped", async () => {
     const first = await freePorts();
     const line = (sid: number) =>
       `--server=${sid}=127.0.0.1:${first + sid}:${first + 2 + sid};127.0.0.1:${first + 4 + sid}`;

@@ -9,7 +9,7 @@ describe("why a server did not start", () => {
   const attempt = { directory: "/data", host: "127.0.0.1", port: 2181, own: undefined };
   const why = (thrown: unknown) => whyNotStarted(thrown, attempt);
 
-  it("names a taken port and what to do", () => {
+  it("a port in use is reported with a remedy", () => {
     expect(why(error("EADDRINUSE"))).toEqual({
       code: 1,
       message:
@@ -18,12 +18,12 @@ describe("why a server did not start", () => {
     });
   });
 
-  it("names an address that is not this machine's, and a port that needs rights", () => {
+  it("an address of another machine and a privileged port are reported", () => {
     expect(why(error("EADDRNOTAVAIL")).message).toContain("127.0.0.1 is not an address of this machine");
     expect(why(error("EACCES")).message).toContain("may not listen on port 2181");
   });
 
-  it("says of a data directory that cannot be used what storage says, with ZooKeeper's exit code", () => {
+  it("an unusable data directory is reported with the storage error and ZooKeeper's exit code", () => {
     expect(why(error("LOCKED", "another process holds it"))).toEqual({
       code: 3,
       message: "The data directory /data cannot be used.\nAnother process holds it.",
@@ -38,7 +38,7 @@ describe("why a server did not start", () => {
     const whyOf = (thrown: Error, port?: number) =>
       whyNotStarted(port === undefined ? thrown : Object.assign(thrown, { port }), { ...attempt, own });
 
-    it("tells the port for the other servers from that for clients", () => {
+    it("a start failure distinguishes the peer port from the client port", () => {
       expect(whyOf(error("EADDRINUSE"), 2181).message).toContain("Port 2181 on 127.0.0.1 is already in use");
       expect(whyOf(error("EADDRINUSE"), 2888)).toEqual({
         code: 1,
@@ -56,7 +56,7 @@ describe("why a server did not start", () => {
       expect(whyOf(error("EACCES"), 2888).message).toContain("may not listen on port 2888");
     });
 
-    it("says whose the directory is", () => {
+    it("another member's data directory is reported with its owner", () => {
       const thrown = error("UNUSABLE", "/data belongs to member 1 of ensemble 0, and this is member 2 of 0.");
       expect(whyOf(thrown).message).toContain("This server is member 2 of its ensemble, according to its myid.");
       expect(whyOf(thrown).message).toContain("A standalone server's data belongs to member 1");
@@ -66,7 +66,7 @@ describe("why a server did not start", () => {
       expect(whyNotStarted(third, zero).message).toContain("This server is member 0 of its ensemble");
     });
 
-    it("says what consensus says of a disk that may not take part", () => {
+    it("a disk that consensus refuses is reported with that reason", () => {
       for (const code of ["emptied", "rolledBack", "diverged"]) {
         expect(whyOf(error(code, "the log ends too early. Empty the folder"))).toEqual({
           code: 1,
@@ -78,7 +78,7 @@ describe("why a server did not start", () => {
     });
   });
 
-  it("leaves to the log what nobody foresaw", () => {
+  it("an unexpected start failure has no message, and is left to the log", () => {
     expect(why(new TypeError("x"))).toEqual({ code: 1, message: undefined });
   });
 });

@@ -5,7 +5,7 @@ import { codeOf, sentence } from "../errors.ts";
 import { FAILED, INVALID_INVOCATION, UNABLE_TO_ACCESS_DATADIR } from "../exit-codes.ts";
 
 /** The directory, address and port that the server tried to start with. */
-export interface Attempt {
+export interface StartAttempt {
   readonly directory: string;
   readonly host: string;
   readonly port: number;
@@ -23,7 +23,7 @@ export interface Attempt {
  */
 export function whyNotStarted(
   error: unknown,
-  { directory, logDirectory, host, port, own, corruptionAdvice = "" }: Attempt,
+  { directory, logDirectory, host, port, own, corruptionAdvice = "" }: StartAttempt,
 ): { readonly code: number; readonly message: string | undefined } {
   const peer = own !== undefined && portOf(error) === own.peerPort && own.peerPort !== port ? own : undefined;
   const tried = portOf(error) ?? port;
@@ -64,7 +64,7 @@ export function whyNotStarted(
     case "NEWER_FORMAT":
       return {
         code: UNABLE_TO_ACCESS_DATADIR,
-        message: `The data directory ${directory} cannot be used.\n${sentence(error)}${whose()}`,
+        message: `The data directory ${directory} cannot be used.\n${sentence(error)}${ownerAdvice()}`,
       };
     case "TLS":
       return failed(`The server's TLS settings are invalid.\n${sentence(error)}`);
@@ -72,12 +72,12 @@ export function whyNotStarted(
       return { code: INVALID_INVOCATION, message: sentence(error) };
     case "CORRUPT":
       return failed(
-        `The server cannot start from its data in ${placeOf(directory, logDirectory)}.\n${sentence(error)}\n${corruptionAdvice}`,
+        `The server cannot start from its data in ${directoriesText(directory, logDirectory)}.\n${sentence(error)}\n${corruptionAdvice}`,
       );
     case "FULL":
     case "FAILED":
       return failed(
-        `The server cannot start from its data in ${placeOf(directory, logDirectory)}.\n${sentence(error)}`,
+        `The server cannot start from its data in ${directoriesText(directory, logDirectory)}.\n${sentence(error)}`,
       );
   }
   return { code: FAILED, message: whyRefused(error, directory, logDirectory) };
@@ -90,7 +90,7 @@ export function whyNotStarted(
    * Explains a mismatch of server ids, which storage reports only by number: where this server's id comes from, and
    * which id a standalone server has.
    */
-  function whose(): string {
+  function ownerAdvice(): string {
     const owner = /belongs to member (\d+)/.exec((error as Error).message)?.[1];
     if (owner === undefined || own === undefined) return "";
     const internal = idOf(own) === own.sid ? "" : `, and is member ${own.sid} in its data`;
@@ -106,12 +106,12 @@ export function whyNotStarted(
  */
 export function whyRefused(error: unknown, directory: string, logDirectory?: string): string | undefined {
   return ["emptied", "rolledBack", "diverged", "superseded", "UNUSABLE"].includes(codeOf(error))
-    ? `The server cannot join its ensemble with the data in ${placeOf(directory, logDirectory)}.\n${sentence(error)}`
+    ? `The server cannot join its ensemble with the data in ${directoriesText(directory, logDirectory)}.\n${sentence(error)}`
     : undefined;
 }
 
 /** The directories that a remedy speaks of. */
-function placeOf(directory: string, logDirectory: string | undefined): string {
+function directoriesText(directory: string, logDirectory: string | undefined): string {
   return logDirectory === undefined ? directory : `${directory} (dataLogDir: ${logDirectory})`;
 }
 

@@ -9,8 +9,8 @@ import type { Logger } from "pino";
 import { colour } from "../errors.ts";
 import type { OperatorPorts } from "./admin.ts";
 
-/** Prints one line for people. Everything else that the server says is a log line. */
-export function greet(
+/** Prints the one line on standard output. All other output of the server is its log. */
+export function printReadyLine(
   { address, secureAddress }: RunningServer,
   directory: string,
   ensemble: EnsembleOptions | undefined,
@@ -26,7 +26,7 @@ export function greet(
   const own = ownOf(ensemble);
   const who = own === undefined ? "" : `, server ${idOf(own)} of ${ensemble?.members.length},`;
   process.stdout.write(`Rookery${who} listens on ${where}, keeps its data in ${shortest} and stops on Ctrl+C.\n`);
-  // Only for people, since programs read one line from standard output.
+  // This line is only for a terminal, since programs read one line from standard output.
   const { consoleAddress, consoleScheme } = admin;
   if (consoleAddress === undefined || process.stderr.isTTY !== true) return;
   const { host, port } = consoleAddress;
@@ -34,7 +34,7 @@ export function greet(
   process.stderr.write(`Its console is ${consoleScheme}://${joined(consoleHost, port)}/\n`);
 }
 
-export function announce(configuration: Configuration, logger: Logger): void {
+export function logSettingNotices(configuration: Configuration, logger: Logger): void {
   for (const { type, code, text } of configuration.notices) logger[type === "note" ? "info" : "warn"]({ code }, text);
   for (const idle of configuration.withoutEffect)
     logger[idle.harmless === true ? "info" : "warn"]({ code: "SETTING_IGNORED" }, describeIgnored(idle));

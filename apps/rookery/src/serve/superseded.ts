@@ -1,7 +1,7 @@
 /**
- * How an ensemble stops for another. A file records that. Without it, a supervisor would
- * restart the server, and it would serve until the next call of the older ensemble. The file holds the cluster id, and
- * then the message for operators.
+ * Records in a file that this server's ensemble has stopped because it met one that supersedes it. Without the file, a
+ * supervisor would restart the server, and it would serve until the two ensembles met again. The file holds the cluster
+ * id, and then the message for operators.
  */
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -38,7 +38,7 @@ export async function refuseSuperseded(directory: string, engine: StorageEngine,
     if (codeOf(error) !== "ENOENT") throw error;
   });
   if (text === undefined) return;
-  const [clusterId, message] = (/^.+\n.+\n/.test(text) ? text : cutShort(engine)).split("\n");
+  const [clusterId, message] = (/^.+\n.+\n/.test(text) ? text : fallbackRecordOf(engine)).split("\n");
   // A server without a vote has no cluster id in its metadata.
   const isSame = engine.meta.clusterId === clusterId || (!engine.meta.belongs && engine.meta.founders.length > 0);
   if (!isSame || chosen === clusterId) return rm(path);
@@ -46,8 +46,8 @@ export async function refuseSuperseded(directory: string, engine: StorageEngine,
   throw Object.assign(new Error(message), { code: "superseded" });
 }
 
-/** What counts if a full disk or a crash has left the file incomplete. It is about whatever data the server has. */
-function cutShort({ meta }: StorageEngine): string {
+/** The record to assume if a full disk or a crash has left the file incomplete. It applies to the current data. */
+function fallbackRecordOf({ meta }: StorageEngine): string {
   if (meta.founders.length === 0) return "";
   return `${meta.clusterId}\nTwo ensembles have met. This server belongs to ensemble ${meta.clusterId}, which has stopped for the other one. Its log of that time has the remedies.`;
 }

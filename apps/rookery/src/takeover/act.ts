@@ -11,7 +11,7 @@ import {
   type Stage,
   TakeoverError,
 } from "@rookery/takeover";
-import { codeOf, complain, sentence } from "../errors.ts";
+import { codeOf, printError, sentence } from "../errors.ts";
 import { FAILED, INVALID_INVOCATION, OK } from "../exit-codes.ts";
 import { configurationOf } from "../read-settings.ts";
 import { openLog } from "../serve/log.ts";
@@ -45,7 +45,7 @@ export async function act(step: Step, flags: Flags): Promise<number> {
   const configuration = await configurationOf(request);
   if (configuration === undefined) return INVALID_INVOCATION;
   if (configuration.file === undefined) {
-    complain(`ZooKeeper's configuration is required: rookery takeover ${step} --config zoo.cfg, or ROOKERY_CONFIG.`);
+    printError(`ZooKeeper's configuration is required: rookery takeover ${step} --config zoo.cfg, or ROOKERY_CONFIG.`);
     return INVALID_INVOCATION;
   }
   const stopping = firstSignal();
@@ -59,11 +59,11 @@ export async function act(step: Step, flags: Flags): Promise<number> {
     return (await run(step, flags, host, interrupted.signal)) === false ? FAILED : OK;
   } catch (error) {
     if (interrupted.signal.aborted) {
-      complain("The command was interrupted. `rookery takeover status` shows the current state.");
+      printError("The command was interrupted. `rookery takeover status` shows the current state.");
       return INTERRUPTED;
     }
     if (codeOf(error) === "") throw error;
-    complain(sentence(error));
+    printError(sentence(error));
     return FAILED;
   }
 }
@@ -96,7 +96,7 @@ async function run(step: Step, flags: Flags, host: Host, signal: AbortSignal): P
         return inSession((commands) =>
           step === "return" ? commands.giveBack(flags) : commands.release(flags.startOver ?? flags.anew),
         );
-      await here(host, () => giveBackHere(host, step));
+      await whileStopped(host, () => giveBackHere(host, step));
       return host.say("This server is rolled back to ZooKeeper. Start ZooKeeper here if it is not running.");
     case "finish": {
       const stage = await settledStage(host.settings.dataDir, signal);
@@ -107,7 +107,7 @@ async function run(step: Step, flags: Flags, host: Host, signal: AbortSignal): P
           "REFUSED",
           "ZooKeeper is serving, but Rookery still holds this server's vote. Run `rookery takeover release` first.",
         );
-      const keeper = await here(host, () => finishHere(host));
+      const keeper = await whileStopped(host, () => finishHere(host));
       host.say(
         `This server stays ${keeper}'s. ${keeper === "Rookery" ? "ZooKeeper's old files are" : "Rookery's data is"} removed.`,
       );
@@ -130,7 +130,7 @@ async function settledStage(dataDir: string, signal: AbortSignal): Promise<Stage
   }
 }
 
-function here<T>(host: Host, change: () => Promise<T>): Promise<T> {
+function whileStopped<T>(host: Host, change: () => Promise<T>): Promise<T> {
   return exclusively(host.settings.dataDir, change).catch((error) => {
     if (codeOf(error) !== "LOCKED") throw error;
     throw new TakeoverError("REFUSED", `\`rookery serve\` runs on ${host.settings.dataDir}. Stop it first.`);

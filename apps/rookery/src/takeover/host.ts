@@ -1,4 +1,4 @@
-/** Gives `@rookery/takeover` this host: its settings, its engine, its ports and its member. */
+/** Implements the `Host` of `@rookery/takeover`: this server's settings, engine, ports and member. */
 import { resolve } from "node:path";
 import { connect } from "@rookery/client";
 import { type SettingKey, toOptions } from "@rookery/config";
@@ -27,7 +27,7 @@ import {
 } from "@rookery/takeover";
 import type { Logger } from "pino";
 import { BackupService, openControl } from "../backup/control.ts";
-import { openEngine, ownerOf } from "../engine.ts";
+import { openEngine, engineNameIn } from "../engine.ts";
 import { configurationOf, type ReadSettings, type SettingsRequest } from "../read-settings.ts";
 import type { OperatorPorts } from "../serve/admin.ts";
 import { serveMember } from "../serve/member.ts";
@@ -93,7 +93,7 @@ export async function hostOf(
     },
     flagsMissing: (command) => flagsMissing(command, configuration),
     openEngine: () => openEngine(undefined, { ...engineOptions(), stateElsewhere: false, logger }),
-    hasData: () => ownerOf(settings.dataDir) !== undefined,
+    hasData: () => engineNameIn(settings.dataDir) !== undefined,
     removeData: () => removeLmdbData(settings.dataDir),
     importBase: (cutover, signal) => importElsewhere({ settings, cutover, engine: engineOptions() }, signal),
     connect(addresses, signal, connectTimeoutMs) {

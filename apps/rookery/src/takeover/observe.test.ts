@@ -6,7 +6,7 @@ import { type ObserveFlags, observeZooKeeper } from "./observe.ts";
 
 const SERVERS = [1, 2, 3].map((id) => `server.${id}=127.0.0.1:288${id}:388${id};218${id}`);
 
-/** Each of these ends before any server is called. The directory has no myid: an observer may be on any host. */
+/** Each of these runs is refused before it connects. The directory has no myid: an observer may be on any host. */
 async function observed(wanted: (directory: string) => Partial<ObserveFlags>, lines = SERVERS) {
   const directory = testDirectory();
   mkdirSync(join(directory, "theirs"));
@@ -27,7 +27,7 @@ async function observed(wanted: (directory: string) => Partial<ObserveFlags>, li
 
 describe("rookery takeover observe", () => {
   it.each([{ clientPort: 2182 }, { secureClientPort: 2883 }, { clientPort: 3881 }, { adminPort: 8080 }])(
-    "refuses a port of ZooKeeper's: %o",
+    "the observer refuses a port of ZooKeeper's: %o",
     async (ports) => {
       expect(await observed(() => ports)).toEqual({
         code: 2,
@@ -36,7 +36,7 @@ describe("rookery takeover observe", () => {
     },
   );
 
-  it("refuses ZooKeeper's directories by any name, and one with other files", async () => {
+  it("the observer refuses ZooKeeper's directories under any name, and a directory with other files", async () => {
     const linked = (directory: string) => {
       symlinkSync(join(directory, "theirs"), join(directory, "link"));
       return "link/below";
@@ -56,7 +56,7 @@ describe("rookery takeover observe", () => {
     expect(await observed(used)).toEqual({ code: 3, output: expect.stringContaining("not empty") });
   });
 
-  it("refuses a standalone ZooKeeper", async () => {
+  it("the observer refuses a standalone ZooKeeper", async () => {
     expect(await observed(() => ({}), [])).toEqual({ code: 2, output: expect.stringContaining("no quorum port") });
   });
 });

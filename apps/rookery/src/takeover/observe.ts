@@ -11,12 +11,12 @@ import { addressesOf } from "@rookery/server/internal";
 import { lockDirectory, removeLmdbData } from "@rookery/storage-lmdb";
 import { type ObserverHost, observe } from "@rookery/takeover";
 import { openEngine } from "../engine.ts";
-import { codeOf, complain, sentence } from "../errors.ts";
+import { codeOf, printError, sentence } from "../errors.ts";
 import { FAILED, INVALID_INVOCATION, UNABLE_TO_ACCESS_DATADIR } from "../exit-codes.ts";
 import { configurationOf, type ReadSettings } from "../read-settings.ts";
 import { openLog } from "../serve/log.ts";
 import { exitOnUncaughtError, firstSignal } from "../serve/signals.ts";
-import { announce } from "../serve/startup-messages.ts";
+import { logSettingNotices } from "../serve/startup-messages.ts";
 import { startMember } from "./host.ts";
 
 export interface ObserveFlags {
@@ -40,7 +40,7 @@ export async function observeZooKeeper(options: ObserveFlags): Promise<number> {
   if (theirs === undefined) return INVALID_INVOCATION;
   const { ensemble } = theirs;
   if (ensemble === undefined) {
-    complain(
+    printError(
       "An observer needs the zoo.cfg of an ensemble, with server.N lines. A standalone ZooKeeper has no quorum port.",
     );
     return INVALID_INVOCATION;
@@ -50,7 +50,7 @@ export async function observeZooKeeper(options: ObserveFlags): Promise<number> {
   const values = ownValues(theirs.values, options, directory);
   const lock = await claimDirectory(directory, theirs.values).catch((error) => {
     const why = codeOf(error) === "LOCKED" ? "Another observer is using it." : sentence(error);
-    complain(`The data directory ${directory} cannot be used.\n${why} Choose another with --data-dir.`);
+    printError(`The data directory ${directory} cannot be used.\n${why} Choose another with --data-dir.`);
   });
   if (lock === undefined) return UNABLE_TO_ACCESS_DATADIR;
   const logger = openLog(values.logLevel ?? "warn");
@@ -58,7 +58,7 @@ export async function observeZooKeeper(options: ObserveFlags): Promise<number> {
   const asked = new AbortController();
   void stopping.then(() => asked.abort());
   exitOnUncaughtError(logger);
-  announce(theirs, logger);
+  logSettingNotices(theirs, logger);
   const { server, engine: engineOptions } = toOptions(values);
   let hasGreeted = false;
   const host: ObserverHost = {
@@ -92,7 +92,7 @@ export async function observeZooKeeper(options: ObserveFlags): Promise<number> {
     return await observe(host, asked.signal);
   } catch (error) {
     if (codeOf(error) === "") throw error;
-    complain(sentence(error));
+    printError(sentence(error));
     return FAILED;
   } finally {
     await removeLmdbData(directory);
@@ -129,7 +129,7 @@ function hasOwnPorts(
   { values, ensemble }: ReadSettings,
 ): boolean {
   if (clientPort === undefined && secureClientPort === undefined) {
-    complain("The observer needs a port for clients: give --client-port or --secure-client-port.");
+    printError("The observer needs a port for clients: give --client-port or --secure-client-port.");
     return false;
   }
   const theirs = [
@@ -145,13 +145,13 @@ function hasOwnPorts(
     ]),
   ];
   const taken = [clientPort, secureClientPort, adminPort].find((port) => port !== undefined && theirs.includes(port));
-  if (taken !== undefined) complain(`Port ${taken} is configured for ZooKeeper. Choose another for the observer.`);
+  if (taken !== undefined) printError(`Port ${taken} is configured for ZooKeeper. Choose another for the observer.`);
   return taken === undefined;
 }
 
 async function claimDirectory(directory: string, { dataDir, dataLogDir }: Values) {
-  const own = join(realOf(directory), sep);
-  const theirs = [dataDir, dataLogDir].flatMap((path) => (path === undefined ? [] : join(realOf(resolve(path)), sep)));
+  const own = join(realPathOf(directory), sep);
+  const theirs = [dataDir, dataLogDir].flatMap((path) => (path === undefined ? [] : join(realPathOf(resolve(path)), sep)));
   if (theirs.some((path) => own.startsWith(path))) throw new Error("it is ZooKeeper's");
   if (theirs.some((path) => path.startsWith(own))) throw new Error("it contains a directory of ZooKeeper's");
   // Only the owner may enter, since the copy has all data regardless of its ACLs.
@@ -163,6 +163,6 @@ async function claimDirectory(directory: string, { dataDir, dataLogDir }: Values
 }
 
 /** The path without links, as far as it exists. */
-function realOf(path: string): string {
-  return existsSync(path) ? realpathSync(path) : join(realOf(dirname(path)), basename(path));
+function realPathOf(path: string): string {
+  return existsSync(path) ? realpathSync(path) : join(realPathOf(dirname(path)), basename(path));
 }

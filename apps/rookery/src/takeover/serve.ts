@@ -5,7 +5,7 @@ import { lockDirectory } from "@rookery/storage-lmdb";
 import { runTakeover } from "@rookery/takeover";
 import type { Logger } from "pino";
 import { TAKEOVER_DIRECTORY } from "../data-directory.ts";
-import { codeOf, complain, sentence } from "../errors.ts";
+import { codeOf, printError, sentence } from "../errors.ts";
 import { FAILED, UNABLE_TO_ACCESS_DATADIR } from "../exit-codes.ts";
 import type { ReadSettings, SettingsRequest } from "../read-settings.ts";
 import { exitOnUncaughtError, firstSignal, type Signal } from "../serve/signals.ts";
@@ -28,7 +28,7 @@ export async function serveTakeover(
     return await exclusively(host.settings.dataDir, () => runTakeover(host, asked.signal));
   } catch (error) {
     if (codeOf(error) === "") throw error;
-    complain(sentence(error));
+    printError(sentence(error));
     return ["REFUSED", "LOCKED", "UNUSABLE", "NEWER_FORMAT"].includes(codeOf(error))
       ? UNABLE_TO_ACCESS_DATADIR
       : FAILED;

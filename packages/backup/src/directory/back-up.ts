@@ -5,7 +5,7 @@ import type { Head } from "../format.ts";
 import { isAfter } from "../positions.ts";
 import type { Added, AddOptions, BackupDirectory } from "./backup-directory.ts";
 import { type Catalog, type History, timeText } from "./catalog.ts";
-import { type Backup, isOwnName } from "./facts.ts";
+import { type Backup, isGeneratedName } from "./facts.ts";
 
 /**
  * Produces a full backup, or the log after a position. If the log lacks that position, it throws a {@link BackupError}
@@ -42,7 +42,7 @@ export interface Run extends Added {
 export async function backUp(directory: BackupDirectory, source: Source, options: RunOptions = {}): Promise<Run> {
   const { incremental = false, keep, fullEveryMs, nowMs = Date.now(), ...rest } = options;
   const before = await directory.catalog();
-  const how: AddOptions = { ...rest, onHead: incremental ? (head) => mustAdd(head, before, directory) : undefined };
+  const how: AddOptions = { ...rest, onHead: incremental ? (head) => refuseStale(head, before, directory) : undefined };
   let whyFull: string | undefined;
   let added: Added | undefined;
   if (incremental) {
@@ -61,11 +61,11 @@ export async function backUp(directory: BackupDirectory, source: Source, options
     added = await directory.add(await source(undefined), how);
     ({ catalog, backup } = await directory.catalogWith(added.backup));
   }
-  // The points in time between the last incremental backup and this full backup would be in no file until the next
-  // incremental backup.
+  // Without this, no file would cover the time between the last incremental backup and this full backup until the next
+  // incremental backup is taken.
   const hole = backup.kind === "full" ? catalog.history(clusterId)?.holeBefore(backup) : undefined;
   if (hole !== undefined) {
-    const between = await addBehind(directory, source, hole, { ...how, clusterId });
+    const between = await addIncrementAfter(directory, source, hole, { ...how, clusterId });
     if (!(between instanceof BackupError)) ({ catalog } = await directory.catalogWith(backup, between.backup));
   }
   const removed = keep === undefined ? [] : await prune(directory, keep, backup);
@@ -76,7 +76,7 @@ export async function backUp(directory: BackupDirectory, source: Source, options
 /** Prunes what the last `keep` full backups do not need. Only listed files count: a restore would find no others. */
 async function prune(directory: BackupDirectory, keep: number, added: Backup): Promise<readonly Backup[]> {
   const surplus = (await directory.catalog())
-    .surplus(keep, added.clusterId, ({ name }) => isOwnName(name))
+    .surplus(keep, added.clusterId, ({ name }) => isGeneratedName(name))
     .filter(({ name }) => name !== added.name);
   try {
     // Full backups are removed first. After an interruption, the remaining incremental backups are orphans, and no
@@ -95,7 +95,7 @@ async function prune(directory: BackupDirectory, keep: number, added: Backup): P
  * it with stale backups.
  * @throws {@link BackupError} `OUT_OF_RANGE`
  */
-function mustAdd(
+function refuseStale(
   { clusterId, end, takenMs, untilMs = takenMs }: Head,
   before: Catalog,
   directory: BackupDirectory,
@@ -122,7 +122,7 @@ async function addIncrement(
   // The newest history is that of this server, unless several ensembles share the directory.
   for (const history of [...histories].reverse()) {
     for (const base of history.bases()) {
-      const added = await addBehind(directory, source, base, { ...how, clusterId: history.clusterId });
+      const added = await addIncrementAfter(directory, source, base, { ...how, clusterId: history.clusterId });
       if (!(added instanceof BackupError)) return added;
       why ??= added;
     }
@@ -130,8 +130,8 @@ async function addIncrement(
   return why;
 }
 
-/** Resolves to the error if the server's log does not have this position. */
-async function addBehind(
+/** Adds the incremental backup after this position. Resolves to the error if the server's log lacks the position. */
+async function addIncrementAfter(
   directory: BackupDirectory,
   source: Source,
   base: LogPosition,

@@ -13,9 +13,9 @@ import { verifyDirectory } from "./verify-directory.ts";
 
 const MINUTE = 60_000;
 const BEGIN = Date.UTC(2027, 0, 31);
-const LIFE = "1".padStart(16, "0");
+const CLUSTER_ID = "1".padStart(16, "0");
 
-async function stand(clusterId = LIFE, objects = new Map<string, Buffer>()) {
+async function setUp(clusterId = CLUSTER_ID, objects = new Map<string, Buffer>()) {
   const ensemble = await Ensemble.found([newDisk(1, clusterId), newDisk(2, clusterId)], BEGIN);
   const directory = new BackupDirectory(memoryStore(objects));
   return {
@@ -40,9 +40,9 @@ async function stand(clusterId = LIFE, objects = new Map<string, Buffer>()) {
   };
 }
 
-describe("a run into a directory", () => {
-  it("in a quiet time shows that nothing came, and takes nothing away", async () => {
-    const { write, run, restored, at } = await stand();
+describe("a backup into a directory", () => {
+  it("a backup without new writes records that nothing changed, and removes no file", async () => {
+    const { write, run, restored, at } = await setUp();
     await write("first", 0);
     await run(1);
     await write("second", 2);
@@ -55,8 +55,8 @@ describe("a run into a directory", () => {
     expect(await restored({ timeMs: at(1.5) })).toEqual({ "/orders": "first" });
   });
 
-  it("takes a full backup whenever one is due, once for all servers", async () => {
-    const { ensemble, write, folder: directory, at } = await stand();
+  it("a full backup is taken whenever one is due, once for all servers", async () => {
+    const { ensemble, write, folder: directory, at } = await setUp();
     const fulls: number[] = [];
     for (let minute = 0; minute <= 100; minute += 10) {
       await write(`${minute}`, minute);
@@ -70,8 +70,8 @@ describe("a run into a directory", () => {
     expect((await directory.catalog()).ranges()).toMatchObject([{ sinceMs: at(60), untilMs: at(100) }]);
   });
 
-  it("leaves no hole between the last incremental backup and a full backup", async () => {
-    const { write, run, restored, at, folder: directory } = await stand();
+  it("no gap remains between the last incremental backup and a full backup", async () => {
+    const { write, run, restored, at, folder: directory } = await setUp();
     await write("first", 0);
     await run(1);
     await run(10, { incremental: true });
@@ -82,8 +82,8 @@ describe("a run into a directory", () => {
     expect((await directory.catalog()).ranges()).toHaveLength(1);
   });
 
-  it("of a server without a leader gives what it has, and says that it is old", async () => {
-    const { ensemble, write, run, at } = await stand();
+  it("the backup of a server without a leader has its data, and is marked as not current", async () => {
+    const { ensemble, write, run, at } = await setUp();
     await write("first", 0);
     await run(1);
     await run(5, {}, 1);
@@ -97,8 +97,8 @@ describe("a run into a directory", () => {
     });
   });
 
-  it("of a server without a leader never fills the directory, and takes no night away from --keep", async () => {
-    const { ensemble, write, run, folder: directory, objects } = await stand();
+  it("backups of a server without a leader neither fill the directory nor displace others under --keep", async () => {
+    const { ensemble, write, run, folder: directory, objects } = await setUp();
     const night = 24 * 60;
     for (let count = 0; count < 6; count++) {
       await write(`${count}`, count * night);
@@ -121,8 +121,8 @@ describe("a run into a directory", () => {
     expect([...objects.keys()].filter((name) => name.includes("-full."))).toHaveLength(4);
   });
 
-  it("does not build on an empty file, so that the next incremental backup fills in what is missing", async () => {
-    const { ensemble, write, run, restored, objects, at } = await stand();
+  it("an empty file is no base for the next incremental backup, which fills the gap", async () => {
+    const { ensemble, write, run, restored, objects, at } = await setUp();
     await write("first", 0);
     await run(1);
     await write("second", 2);
@@ -134,8 +134,8 @@ describe("a run into a directory", () => {
     expect(await restored()).toEqual({ "/orders": "third" });
   });
 
-  it("with --keep leaves alone what somebody has given a name of their own", async () => {
-    const { write, run, objects } = await stand();
+  it("--keep never prunes a backup that an operator has renamed", async () => {
+    const { write, run, objects } = await setUp();
     await write("first", 0);
     const { backup } = await run(1);
     objects.set("before the upgrade.backup", objects.get(backup.name) as Buffer);
@@ -147,14 +147,14 @@ describe("a run into a directory", () => {
     expect(objects.size).toBe(3);
   });
 
-  it("takes a full backup where the log does not reach back, and says why", async () => {
-    const { ensemble, write, run, restored } = await stand();
+  it("a full backup replaces an incremental one if the log was trimmed, and the reason is reported", async () => {
+    const { ensemble, write, run, restored } = await setUp();
     await write("first", 0);
     await run(1);
     for (let count = 0; count < 5; count++) await write(`${count}`, 2);
     await run(3, {}, 1);
     await ensemble.trim(0);
-    const elsewhere = await stand("2".padStart(16, "0"));
+    const elsewhere = await setUp("2".padStart(16, "0"));
     await elsewhere.write("other", 5);
     const other = await backUp(new BackupDirectory(memoryStore(new Map())), elsewhere.ensemble.sourceAt(0, BEGIN), {
       incremental: true,
@@ -165,24 +165,24 @@ describe("a run into a directory", () => {
     expect(await restored()).toEqual({ "/orders": "last" });
   });
 
-  it("of an ensemble that was created again begins a history of its own, and leaves the old one alone", async () => {
-    const before = await stand();
+  it("a newly bootstrapped ensemble begins its own history, and leaves the old one alone", async () => {
+    const before = await setUp();
     for (let night = 0; night < 2; night++) {
       await before.write(`old ${night}`, night);
       await before.run(night, { keep: 2 });
     }
-    const today = await stand("2".padStart(16, "0"), before.objects);
+    const today = await setUp("2".padStart(16, "0"), before.objects);
     await today.write("today", 10);
     const first = await today.run(11, { incremental: true, keep: 2 });
     expect(first.whyFull).toMatch(/another ensemble|earlier backup ends/);
     await today.write("tonight", 12);
     expect((await today.run(13, { keep: 2 })).removed).toEqual([]);
     await expect(today.restored()).rejects.toThrow("--ensemble");
-    expect(await today.restored({}, LIFE)).toEqual({ "/orders": "old 1" });
+    expect(await today.restored({}, CLUSTER_ID)).toEqual({ "/orders": "old 1" });
   });
 
-  it("of an ensemble that was restored from it continues its history, also for a reader that has only the files", async () => {
-    const { write, run, objects, folder } = await stand();
+  it("a restored ensemble continues its source's history, also for a reader that has only the files", async () => {
+    const { write, run, objects, folder } = await setUp();
     for (let night = 0; night < 2; night++) {
       await write(`old ${night}`, night);
       await run(night);
@@ -195,8 +195,8 @@ describe("a run into a directory", () => {
     expect(catalog.plan()).toMatchObject([{ clusterId: disk.meta.clusterId }]);
   });
 
-  it("goes on when the place adds to the names, as encryption does", async () => {
-    const { ensemble, write, objects, at } = await stand();
+  it("backups continue in a store that adds an extension to names, as encryption does", async () => {
+    const { ensemble, write, objects, at } = await setUp();
     const plain = memoryStore(objects);
     const directory = new BackupDirectory({
       ...plain,
@@ -210,8 +210,8 @@ describe("a run into a directory", () => {
     expect([second.backup.kind, second.removed.length, objects.size]).toEqual(["increment", 0, 2]);
   });
 
-  it("reads a file under whatever name, continues it, and does not mind other files", async () => {
-    const { write, run, restored, objects } = await stand();
+  it("a renamed backup is read and continued, and other files are ignored", async () => {
+    const { write, run, restored, objects } = await setUp();
     await write("first", 0);
     const { backup } = await run(1, { compress: true });
     objects.set("from the old disk.backup.gz", objects.get(backup.name) as Buffer);
@@ -224,29 +224,29 @@ describe("a run into a directory", () => {
 });
 
 describe("a restore from a directory", () => {
-  it.each([true, false])("gives no older data when the newest file is empty (incremental: %s)", async (incremental) => {
-    const { write, run, objects } = await stand();
+  it.each([true, false])("a restore never falls back to older data if the newest file is empty (incremental: %s)", async (incremental) => {
+    const { write, run, objects } = await setUp();
     await write("first", 0);
     await run(1);
     await write("second", 2);
     const { name } = (await run(10, { incremental })).backup;
     objects.set(name, Buffer.alloc(0));
-    const { restored, at } = await stand(LIFE, objects);
+    const { restored, at } = await setUp(CLUSTER_ID, objects);
     await expect(restored()).rejects.toThrow(new RegExp(`${name}.*--to-time`));
     expect(await restored({ timeMs: at(1) })).toEqual({ "/orders": "first" });
   });
 
-  it("does not mind an empty file whose entries others have", async () => {
-    const { write, run, objects } = await stand();
+  it("a restore tolerates an empty file whose entries other files have", async () => {
+    const { write, run, objects } = await setUp();
     await write("first", 0);
     objects.set((await run(1)).backup.name, Buffer.alloc(0));
     await write("second", 2);
     await run(10);
-    expect(await (await stand(LIFE, objects)).restored()).toEqual({ "/orders": "second" });
+    expect(await (await setUp(CLUSTER_ID, objects)).restored()).toEqual({ "/orders": "second" });
   });
 
-  it("does without a corrupt file where another server's file has the same entries", async () => {
-    const { write, run, restored, objects, folder: directory } = await stand();
+  it("a restore skips a corrupt file if another server's file has the same entries", async () => {
+    const { write, run, restored, objects, folder: directory } = await setUp();
     await write("first", 0);
     await run(1);
     await write("second", 2);
@@ -263,8 +263,8 @@ describe("a restore from a directory", () => {
     expect(catalog.ranges()).toHaveLength(1);
   });
 
-  it("says which file is corrupt when nothing stands in for it, and gives no older data", async () => {
-    const { write, run, restored, objects, at } = await stand();
+  it("a restore names a corrupt file that no other replaces, and never falls back to older data", async () => {
+    const { write, run, restored, objects, at } = await setUp();
     await write("first", 0);
     await run(1);
     await write("second", 2);
@@ -280,9 +280,9 @@ describe("a restore from a directory", () => {
   });
 
   it.each([true, false])(
-    "gives no older data when the newest file is corrupt (incremental: %s)",
+    "a restore never falls back to older data if the newest file is corrupt (incremental: %s)",
     async (incremental) => {
-      const { write, run, restored, objects, at } = await stand();
+      const { write, run, restored, objects, at } = await setUp();
       await write("first", 0);
       await run(1);
       await write("second", 2);
@@ -296,8 +296,8 @@ describe("a restore from a directory", () => {
     },
   );
 
-  it("leaves out the end of a stopped server's log that its ensemble never committed", async () => {
-    const { ensemble, write, run, restored, at, folder: directory } = await stand();
+  it("a restore omits the uncommitted tail of a stopped server's log", async () => {
+    const { ensemble, write, run, restored, at, folder: directory } = await setUp();
     await write("first", 0);
     await run(1, {}, 1);
     const stopped = await ensemble.writeAlone(1, "/orders", "never acknowledged", at(2));
@@ -310,11 +310,11 @@ describe("a restore from a directory", () => {
   });
 });
 
-describe("a directory of the first version", () => {
+describe("a backup directory of the first release", () => {
   const golden = new URL("../../test/golden/backups/", import.meta.url);
   const read = () => new Map(readdirSync(golden).map((name) => [name, readFileSync(new URL(name, golden))] as const));
 
-  it("leads to the same moments, and another ensemble prunes none of its files", async () => {
+  it("the first release's backups restore the same points in time, and another ensemble prunes none of them", async () => {
     const objects = read();
     const directory = new BackupDirectory(memoryStore(objects));
     const [range, ...more] = (await directory.catalog()).ranges();
@@ -325,16 +325,16 @@ describe("a directory of the first version", () => {
     expect(catalog.ranges()).toEqual([range]);
     expect(catalog.plan({ zxid: 0x1_0000_0051n })).toHaveLength(3);
 
-    const { write, run } = await stand("2".padStart(16, "0"), objects);
+    const { write, run } = await setUp("2".padStart(16, "0"), objects);
     await write("today", 0);
     await run(1, { incremental: true, keep: 1 });
     expect([...objects.keys()]).toEqual([...read().keys(), expect.any(String)]);
   });
 
-  it("gives no older data when its newest file is cut off", async () => {
+  it("a restore never falls back to older data if the first release's newest file is truncated", async () => {
     const objects = read();
     const name = "rookery-0000000100000053-increment.backup.gz";
     objects.set(name, readFileSync(new URL(name, golden)).subarray(0, 40));
-    await expect((await stand(LIFE, objects)).restored()).rejects.toThrow(new RegExp(`${name}.*--to-time`));
+    await expect((await setUp(CLUSTER_ID, objects)).restored()).rejects.toThrow(new RegExp(`${name}.*--to-time`));
   });
 });

@@ -11,7 +11,7 @@ import { Check, checked, type Part, type Verified, verify } from "../restore.ts"
 import type { ObjectStore } from "../store/object-store.ts";
 import { untilAborted } from "../store/until-aborted.ts";
 import { Catalog } from "./catalog.ts";
-import { type Backup, factsIn, factsOf, nameOf } from "./facts.ts";
+import { type Backup, metadataInName, metadataInHead, nameOf } from "./facts.ts";
 import { compressed, decompressed } from "./packing.ts";
 
 /** The suffix of backup files. Further extensions name the compression and encryption. */
@@ -73,7 +73,7 @@ export class BackupDirectory {
         continue;
       }
       // A copy on a full disk leaves empty files.
-      const facts = bytes === 0 ? undefined : factsIn(name, bytes);
+      const facts = bytes === 0 ? undefined : metadataInName(name, bytes);
       if (facts !== undefined) {
         backups.push(facts);
         this.#known.set(name, facts);
@@ -91,7 +91,7 @@ export class BackupDirectory {
       }
     }
     for (const backup of unsure) {
-      const sure = leadsElsewhere(backup, backups) ? { ...backup, to: (await verify(this.part(backup))).end } : backup;
+      const sure = hasUnmatchedIncrement(backup, backups) ? { ...backup, to: (await verify(this.part(backup))).end } : backup;
       backups[backups.indexOf(backup)] = sure;
       this.#known.set(sure.name, sure);
     }
@@ -100,7 +100,7 @@ export class BackupDirectory {
     return { backups, unusable };
   }
 
-  /** Where ensembles share the directory, reads how they are related, from the start of one full backup of each. */
+  /** If several ensembles share the directory, reads their lineages from the start of one full backup of each. */
   async #addLineages(backups: Backup[]): Promise<void> {
     if (backups.every(({ clusterId }) => clusterId === backups[0]?.clusterId)) return;
     for (const [at, backup] of backups.entries()) {
@@ -108,8 +108,7 @@ export class BackupDirectory {
       if (kind !== "full" || backup.lineage !== undefined) continue;
       if (!this.#lineages.has(clusterId) && !this.#unreadable.has(backup.name)) {
         const { name, open } = this.part(backup);
-        // Without the key, or with a corrupt file, the ensemble counts as unrelated. Nothing is pruned or chosen for
-        // it.
+        // Without the key, or with a corrupt file, the ensemble counts as unrelated, so a restore needs `--ensemble`.
         await readLineage(open(), name).then(
           (lineage) => this.#lineages.set(clusterId, lineage),
           () => this.#unreadable.add(backup.name),
@@ -174,7 +173,7 @@ export class BackupDirectory {
           `The earlier backup belongs to another ensemble (${clusterId}): take a full backup.`,
         );
       onHead?.(head);
-      const facts = factsOf(head);
+      const facts = metadataInHead(head);
       const name = `${facts === undefined ? plainName(head) : nameOf(facts)}${compress ? ".gz" : ""}`;
       const plain = (async function* () {
         for (let next = first; next.done !== true; next = await chunks.next()) {
@@ -211,7 +210,7 @@ export class BackupDirectory {
   async #read(name: string, bytes: number): Promise<{ readonly backup: Backup; readonly isSure: boolean }> {
     const part = this.part({ name });
     const head = await headOf(part);
-    const facts = factsOf(head);
+    const facts = metadataInHead(head);
     if (facts !== undefined) return { backup: { ...facts, name, bytes }, isSure: true };
     const { kind, clusterId, position: from, takenMs: untilMs } = head;
     let to: LogPosition | undefined = endIn(await this.#tail(name, bytes))?.position;
@@ -238,7 +237,7 @@ async function headOf({ name, open }: Part): Promise<Head> {
 }
 
 /** Whether an incremental backup begins where no backup is known to end, so that this full backup may end there. */
-function leadsElsewhere({ clusterId, to }: Backup, backups: readonly Backup[]): boolean {
+function hasUnmatchedIncrement({ clusterId, to }: Backup, backups: readonly Backup[]): boolean {
   const own = backups.filter((one) => one.clusterId === clusterId);
   return own.some(
     ({ kind, from }) =>
@@ -246,7 +245,7 @@ function leadsElsewhere({ clusterId, to }: Backup, backups: readonly Backup[]): 
   );
 }
 
-/** An earlier release does not put the end position into the head. */
+/** The name for a backup whose head lacks the end position, because an earlier release has written it. */
 function plainName({ kind, takenMs }: Head): string {
   return `rookery-${takenMs.toString(16).padStart(16, "0")}-${Math.random().toString(16).slice(2, 10)}-${kind}.backup`;
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { firstEpoch } from "../incarnation.ts";
 import { Catalog } from "./catalog.ts";
-import { type Backup, factsIn, nameOf } from "./facts.ts";
+import { type Backup, metadataInName, nameOf } from "./facts.ts";
 
 const MINUTE = 60_000;
 const MIDNIGHT = Date.UTC(2026, 0, 31);
@@ -38,8 +38,8 @@ const minutesOf = (catalog: Catalog) =>
   catalog.ranges().map(({ sinceMs, untilMs }) => [(sinceMs - MIDNIGHT) / MINUTE, (untilMs - MIDNIGHT) / MINUTE]);
 const minute = (count: number) => ({ timeMs: MIDNIGHT + count * MINUTE });
 
-describe("a backup directory", () => {
-  it("leads from a full backup over incremental backups that meet or overlap, whatever the files are called", () => {
+describe("the catalog of a backup directory", () => {
+  it("a plan chains a full backup and adjacent or overlapping incremental backups, whatever their names", () => {
     const catalog = new Catalog([increment(15, 30, 30), full(10, 0), increment(10, 20, 20), increment(30, 30, 40)]);
     expect(minutesOf(catalog)).toEqual([[0, 40]]);
     expect(namesOf(catalog.plan())).toEqual(["full 10", "10-20", "15-30"]);
@@ -48,7 +48,7 @@ describe("a backup directory", () => {
     expect(namesOf(catalog.plan(minute(35)))).toEqual(["full 10", "10-20", "15-30", "30-30"]);
   });
 
-  it("names what is missing, and gives no older data in its place", () => {
+  it("a plan with a gap fails, names what is missing, and never falls back to older data", () => {
     const catalog = new Catalog([full(10, 0), increment(10, 20, 10), increment(25, 30, 30)]);
     expect(minutesOf(catalog)).toEqual([[0, 10]]);
     expect(() => catalog.plan()).toThrow(/25-30 has newer entries.*2026-01-31T00:10:00.000Z: select it with --to-time/);
@@ -59,7 +59,7 @@ describe("a backup directory", () => {
     expect(namesOf(catalog.plan({ zxid: (1n << 32n) + 19n }))).toEqual(["full 10", "10-20"]);
   });
 
-  it("continues the incremental backups where a full backup came between, so that no moment is missing", () => {
+  it("incremental backups continue across a full backup, so that no point in time is missing", () => {
     const before = [full(10, 0), increment(10, 20, 10), full(25, 20)];
     expect(minutesOf(new Catalog(before))).toEqual([
       [0, 10],
@@ -72,7 +72,7 @@ describe("a backup directory", () => {
     expect(namesOf(after.plan())).toEqual(["full 25", "20-40"]);
   });
 
-  it("takes an incremental backup of another log for no continuation, where the positions can tell", () => {
+  it("an incremental backup of another log is no continuation if the positions show that", () => {
     const other = { from: at(20, 8), to: at(40, 8) };
     expect(minutesOf(new Catalog([full(10, 0), increment(10, 20, 10), increment(20, 40, 20, other)]))).toEqual([
       [0, 10],
@@ -88,13 +88,13 @@ describe("a backup directory", () => {
     ["bootstrapped", undefined],
     ["cloned", { ...RESTORED.lineage, isClone: true }],
     ["restored from another one", { ...RESTORED.lineage, sources: ["c".repeat(16)] }],
-  ])("asks which ensemble is meant if the newest was %s", (_, lineage) => {
+  ])("a restore requires --ensemble if the newest ensemble was %s", (_, lineage) => {
     const catalog = new Catalog([full(900, 0), full(3, 60, { ...RESTORED, lineage })]);
     expect(() => catalog.plan()).toThrow(/--ensemble: aaaaaaaaaaaaaaaa .*, bbbbbbbbbbbbbbbb /);
     expect(namesOf(catalog.plan({}, "a".repeat(16)))).toEqual(["full 900"]);
   });
 
-  it("asks for a point in time too, unless that is before the first backup of the unrelated ensemble", () => {
+  it("a point-in-time restore requires --ensemble, unless it precedes the unrelated ensemble's first backup", () => {
     const backups = (more: Partial<Backup>) =>
       new Catalog([full(900, 0), increment(900, 950, 30), full(3, 60, more), increment(3, 5, 90, more)]);
     const catalog = backups({ clusterId: RESTORED.clusterId });
@@ -105,7 +105,7 @@ describe("a backup directory", () => {
     expect(namesOf(backups(RESTORED).plan(minute(70)))).toEqual(["full 3", "3-5"]);
   });
 
-  it("takes a moved ensemble for the successor of a source that was backed up once more, but not of one that goes on", () => {
+  it("a moved ensemble succeeds a source that was backed up once more, but not one that keeps running", () => {
     const moved = [full(900, 0), full(950, 58), full(903, 60, RESTORED), full(904, 70, RESTORED)];
     expect(namesOf(new Catalog(moved).plan())).toEqual(["full 904"]);
     expect(namesOf(new Catalog(moved).plan(minute(60)))).toEqual(["full 903"]);
@@ -115,12 +115,12 @@ describe("a backup directory", () => {
     expect(namesOf(beside.surplus(1, RESTORED.clusterId))).toEqual(["full 903"]);
   });
 
-  it("does not give the source of a restored ensemble whose clock is behind", () => {
+  it("a restore does not choose the source of a restored ensemble whose clock is behind", () => {
     expect(() => new Catalog([full(900, 60), full(903, 0, RESTORED)]).plan()).toThrow("--ensemble");
   });
 
   // kills mutation: retention-keeps-last-backup
-  it("prunes an earlier ensemble down to its last backup, whether or not it is the source", () => {
+  it("retention prunes an earlier ensemble down to its last backup, whether or not it is the source", () => {
     const surplus = (more: Partial<Backup>) => {
       const old = [full(900, 0), full(950, 10), increment(950, 960, 20)];
       return namesOf(new Catalog([...old, full(3, 60, more), full(4, 70, more)]).surplus(1, RESTORED.clusterId));
@@ -129,14 +129,13 @@ describe("a backup directory", () => {
     expect(surplus(RESTORED)).toEqual(["full 900", "full 3"]);
   });
 
-  it("gives the data of the ensemble that was restored from the other, whatever its positions", () => {
-    const anew = RESTORED;
-    const catalog = new Catalog([full(900, 0), full(3, 60, anew), increment(3, 5, 70, anew)]);
+  it("a restore chooses the restored ensemble over its source, whatever their positions", () => {
+    const catalog = new Catalog([full(900, 0), full(3, 60, RESTORED), increment(3, 5, 70, RESTORED)]);
     expect(namesOf(catalog.plan())).toEqual(["full 3", "3-5"]);
     expect(namesOf(catalog.plan(minute(0)))).toEqual(["full 900"]);
   });
 
-  it("asks which ensemble is meant when two of them fill it at the same time", () => {
+  it("a restore requires --ensemble if two ensembles write backups at the same time", () => {
     const other = { clusterId: "b".repeat(16) };
     const catalog = new Catalog([full(10, 0), full(3, 1, other), increment(3, 5, 11, other), increment(10, 20, 10)]);
     expect(() => catalog.plan()).toThrow(/Several ensembles .* --ensemble: aaaaaaaaaaaaaaaa .*, bbbbbbbbbbbbbbbb /);
@@ -144,13 +143,13 @@ describe("a backup directory", () => {
     expect(namesOf(catalog.plan({}, "a".repeat(16)))).toEqual(["full 10", "10-20"]);
   });
 
-  it("does not choose between a clock that was put back and a disk that was", () => {
+  it("a restore fails if either a clock or a disk may have been rolled back", () => {
     expect(() => new Catalog([full(50, 60), full(100, 0)]).plan()).toThrow(
       /full 100 has newer entries.*T01:00:00.000Z/,
     );
   });
 
-  it("does not believe a clock that ran ahead for one backup", () => {
+  it("a timestamp from a clock that ran ahead for one backup is not trusted", () => {
     const ahead = full(10, 60 * 24 * 365, { sinceMs: MIDNIGHT });
     const catalog = new Catalog([ahead, full(20, 60, { sinceMs: minute(50).timeMs })]);
     expect(minutesOf(catalog)).toEqual([
@@ -165,7 +164,7 @@ describe("a backup directory", () => {
     );
   });
 
-  it("keeps the last full backups, and every file that a moment since then needs", () => {
+  it("retention keeps the last full backups, and every file that a later point in time needs", () => {
     const catalog = new Catalog([
       ...[full(10, 0), increment(10, 20, 10), full(25, 20), increment(20, 40, 30), increment(40, 40, 40)],
       ...[full(40, 50), increment(40, 40, 60)],
@@ -175,25 +174,24 @@ describe("a backup directory", () => {
     expect(catalog.surplus(4, "a".repeat(16))).toEqual([]);
   });
 
-  it("counts a source that has ended as the past of the next ensemble, and leaves one alone that goes on", () => {
-    const anew = RESTORED;
-    const ended = new Catalog([full(900, 0), full(950, 10), full(3, 60, anew)]);
+  it("retention counts the backups of a source that has ended, and spares one that keeps running", () => {
+    const ended = new Catalog([full(900, 0), full(950, 10), full(3, 60, RESTORED)]);
     expect(namesOf(ended.surplus(2, "b".repeat(16)))).toEqual(["full 900"]);
-    const both = new Catalog([full(900, 0), full(950, 61), full(3, 60, anew), full(4, 70, anew)]);
+    const both = new Catalog([full(900, 0), full(950, 61), full(3, 60, RESTORED), full(4, 70, RESTORED)]);
     expect(both.surplus(2, "b".repeat(16))).toEqual([]);
     expect(namesOf(both.surplus(1, "b".repeat(16)))).toEqual(["full 3"]);
   });
 
-  it("knows a backup by its name alone, also when it is packed", () => {
+  it("a backup's metadata is read from its name alone, also if it is compressed or encrypted", () => {
     const { name: _, ...facts } = increment(10, 0xffff_ffff_ff, 3, {
       to: { index: 0xffff_ffff_ff, epoch: 9, counter: 0, chain: 0 },
     });
-    expect(factsIn(`${nameOf(facts)}.gz.age`, 1)).toEqual({ ...facts, name: expect.any(String) });
+    expect(metadataInName(`${nameOf(facts)}.gz.age`, 1)).toEqual({ ...facts, name: expect.any(String) });
     const { name: __, ...state } = full(10, 3, { sinceMs: 5 });
-    expect(factsIn(nameOf(state), 1)).toEqual({
+    expect(metadataInName(nameOf(state), 1)).toEqual({
       ...state,
       name: expect.stringMatching(/^rookery-20260131T000300000Z-.*-full.backup$/),
     });
-    expect(factsIn("rookery-0000000100000050-full.backup", 1)).toBeUndefined();
+    expect(metadataInName("rookery-0000000100000050-full.backup", 1)).toBeUndefined();
   });
 });

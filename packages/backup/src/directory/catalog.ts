@@ -16,7 +16,7 @@ import type { Backup } from "./facts.ts";
 import { hasTail, isDiscarded, mayHold } from "./tails.ts";
 
 /** The assumed maximum clock skew between servers. Within it, positions decide which backup is newer. */
-const CLOCKS_DIFFER_MS = 60_000;
+const CLOCK_SKEW_MS = 60_000;
 /** How many ranges a message lists. */
 const RANGES_LISTED = 5;
 
@@ -59,7 +59,7 @@ export class Catalog {
     let id: string | undefined;
     let own: Backup[] = [];
     for (const backup of backups) {
-      // Nearly always the next file is of the same ensemble.
+      // Consecutive files nearly always belong to one ensemble, so the map is consulted only when the id changes.
       if (backup.clusterId !== id) {
         id = backup.clusterId;
         own = byId.get(id) ?? [];
@@ -142,7 +142,8 @@ export class Catalog {
     if (found.length > 1) throw ambiguous(found.map(({ history }) => history));
     const [only] = found;
     if (only !== undefined) {
-      // That only one ensemble covers the point in time proves nothing if an unrelated one had existed by then.
+      // An unrelated ensemble that existed at that time may be the intended one, although it has no backup of that
+      // time.
       const atMs = until.timeMs ?? (only.path.at(-1) as Backup).untilMs;
       const { history, path } = only;
       const rivals = histories.filter((one) => one !== history && one.firstMs <= atMs && !history.continues(one));
@@ -261,7 +262,7 @@ export class History {
     if (backup.kind !== "full" || !hasTail(backup)) return false;
     const { from, to, sinceMs } = backup;
     const wentOn = (one: Backup) =>
-      one.to.epoch > to.epoch && one.to.index > from.index && one.untilMs >= sinceMs - CLOCKS_DIFFER_MS;
+      one.to.epoch > to.epoch && one.to.index > from.index && one.untilMs >= sinceMs - CLOCK_SKEW_MS;
     return this.#discarded.has(backup) || this.backups.some(wentOn);
   }
 
@@ -271,7 +272,7 @@ export class History {
     let latestMs = 0;
     for (const full of this.fulls) {
       // A chain from an older full backup that reaches a newer one also continues from the newer one.
-      if (full.untilMs < latestMs - CLOCKS_DIFFER_MS) break;
+      if (full.untilMs < latestMs - CLOCK_SKEW_MS) break;
       const reach = this.#reachOf(full);
       if (!this.isSuperseded(full)) latestMs = Math.max(latestMs, full.untilMs);
       else if (reach.to.epoch <= full.to.epoch) continue;
@@ -306,7 +307,7 @@ export class History {
    * or no incremental backup.
    */
   holeBefore(full: Backup): LogPosition | undefined {
-    // A deposed leader's backup that nothing follows says nothing about the incremental backups.
+    // A deposed leader's backup that no incremental backup continues cannot show a gap, so it is skipped.
     const isDeadEnd = (one: Backup) => this.isSuperseded(one) && this.#reachOf(one).path.length === 1;
     const before = this.fulls.find((one) => one.from.index < full.from.index && !isDeadEnd(one));
     if (before === undefined) return undefined;
@@ -371,7 +372,7 @@ export class History {
         if ((one.from.index === index ? one.from.chain : (one.chains?.get(index) ?? chain)) !== chain) return false;
         if (one.to.index === index ? one.to.chain !== chain || one.untilMs <= untilMs : one.to.index < index)
           return false;
-        if (best === undefined || leadsBetter(one, best, index)) best = one;
+        if (best === undefined || isBetterContinuation(one, best, index)) best = one;
         return true;
       });
       if (best === undefined) {
@@ -400,7 +401,7 @@ export class History {
     let missingMs = Number.POSITIVE_INFINITY;
     for (const full of this.fulls)
       if (full.from.index > to.index && full.sinceMs > sinceMs) missingMs = Math.min(missingMs, full.sinceMs);
-    if (missingMs >= untilMs - CLOCKS_DIFFER_MS) return untilMs;
+    if (missingMs >= untilMs - CLOCK_SKEW_MS) return untilMs;
     return path.reduce((ms, one) => (one.untilMs <= missingMs ? Math.max(ms, one.untilMs) : ms), sinceMs);
   }
 }
@@ -409,27 +410,27 @@ export class History {
  * Chooses between two incremental backups after entry `index`. One that begins exactly there certainly belongs to the
  * same log. With an overlap, only the entries can show that.
  */
-function leadsBetter(one: Backup, other: Backup, index: number): boolean {
+function isBetterContinuation(one: Backup, other: Backup, index: number): boolean {
   const isExact = one.from.index === index;
   if (isExact !== (other.from.index === index)) return isExact;
   return one.to.index === other.to.index ? one.untilMs > other.untilMs : one.to.index > other.to.index;
 }
 
-type Newness = Pick<Backup, "to" | "untilMs">;
+type Recency = Pick<Backup, "to" | "untilMs">;
 
 /**
  * Whether `one` has newer data. Usually its log is more recent, but a server whose disk was restored from an old copy
  * reuses positions.
  */
-function isNewer(one: Newness, other: Newness | undefined): boolean {
+function isNewer(one: Recency, other: Recency | undefined): boolean {
   if (other === undefined) return true;
   const laterMs = one.untilMs - other.untilMs;
-  return Math.abs(laterMs) > CLOCKS_DIFFER_MS
+  return Math.abs(laterMs) > CLOCK_SKEW_MS
     ? laterMs > 0 && (one.to.index !== other.to.index || one.to.epoch !== other.to.epoch)
     : isAfter(one.to, other.to);
 }
 
-function newestFirst(one: Newness, other: Newness): number {
+function newestFirst(one: Recency, other: Recency): number {
   return other.untilMs - one.untilMs || other.to.epoch - one.to.epoch || other.to.index - one.to.index;
 }
 

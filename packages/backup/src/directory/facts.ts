@@ -48,7 +48,7 @@ export function nameOf(facts: Omit<Backup, "name" | "bytes">): string {
 }
 
 /** Whether any release generated the name. A backup that an operator has renamed is never pruned. */
-export function isOwnName(name: string): boolean {
+export function isGeneratedName(name: string): boolean {
   return /^rookery-[\w.-]+-(?:full|increment)\.backup(?:\.\w+)*$/.test(name);
 }
 
@@ -59,7 +59,7 @@ export function zxidIn(name: string): bigint | undefined {
 }
 
 /** The metadata in a name. Undefined unless {@link nameOf} made it. */
-export function factsIn(name: string, bytes: number): Backup | undefined {
+export function metadataInName(name: string, bytes: number): Backup | undefined {
   const found = NAME.exec(name);
   if (found === null) return undefined;
   const [, until = "", since, clusterId = ""] = found;
@@ -77,10 +77,10 @@ export function factsIn(name: string, bytes: number): Backup | undefined {
 }
 
 /**
- * The facts in a backup's first block. Undefined if an earlier version wrote it, and only the last block says where it
- * ends.
+ * The metadata in a backup's first block. Undefined if an earlier release wrote it, since only its last block has the
+ * end position.
  */
-export function factsOf(head: Head): Omit<Backup, "name" | "bytes"> | undefined {
+export function metadataInHead(head: Head): Omit<Backup, "name" | "bytes"> | undefined {
   const { kind, clusterId, position, end, takenMs, sinceMs, untilMs } = head;
   if (end === undefined) return undefined;
   return {

@@ -4,7 +4,7 @@ import { isAfter } from "../positions.ts";
 import type { Part, Restored, Until } from "../restore.ts";
 import type { BackupDirectory, Unusable } from "./backup-directory.ts";
 import { Catalog, type History, timeText } from "./catalog.ts";
-import { type Backup, factsIn, zxidIn } from "./facts.ts";
+import { type Backup, metadataInName, zxidIn } from "./facts.ts";
 
 /** Where the newest data of a directory ends. */
 type End = Pick<Backup, "clusterId" | "to" | "untilMs">;
@@ -32,7 +32,7 @@ export async function restoreFromDirectory<T = Restored>(
     const usable = backups.filter((one) => !unusable.has(directory.part(one).name));
     const lost = [
       ...backups.filter((one) => unusable.has(directory.part(one).name)),
-      ...unread.flatMap(({ name }) => factsIn(name, 0) ?? []),
+      ...unread.flatMap(({ name }) => metadataInName(name, 0) ?? []),
     ];
     let parts: readonly Part[];
     try {
@@ -42,9 +42,9 @@ export async function restoreFromDirectory<T = Restored>(
       const last: End = { ...(history.newest() ?? (plan.at(-1) as Backup)), clusterId: history.clusterId };
       wanted ??= last;
       // The newest data may have been only in the unusable file.
-      if (isNewest && (last.clusterId !== wanted.clusterId || isAfter(wanted.to, last.to))) throw onlyOlder(last);
+      if (isNewest && (last.clusterId !== wanted.clusterId || isAfter(wanted.to, last.to))) throw onlyOlderError(last);
       const newer = isNewest ? unread.find((one) => isNewer(one, last, clusterId)) : undefined;
-      if (newer !== undefined) throw new BackupError("DAMAGED", `${newer.error.message} ${onlyOlder(last).message}`);
+      if (newer !== undefined) throw new BackupError("DAMAGED", `${newer.error.message} ${onlyOlderError(last).message}`);
       parts = plan.map((one) => ({ ...directory.part(one), hasDiscardedTail: history.hasDiscardedTail(one) }));
     } catch (error) {
       const [first] = unusable.values();
@@ -62,13 +62,13 @@ export async function restoreFromDirectory<T = Restored>(
 
 /** Whether a file that cannot be read had newer data than `last`, as far as its name shows. */
 function isNewer({ name }: Unusable, last: End, wantedId: string | undefined): boolean {
-  const facts = factsIn(name, 0);
+  const facts = metadataInName(name, 0);
   if (facts === undefined) return (zxidIn(name) ?? 0n) > zxidOf(last.to);
   if (facts.clusterId === last.clusterId) return isAfter(facts.to, last.to);
   return wantedId === undefined && facts.untilMs > last.untilMs;
 }
 
-function onlyOlder({ clusterId, untilMs }: End): BackupError {
+function onlyOlderError({ clusterId, untilMs }: End): BackupError {
   return new BackupError(
     "GAP",
     `Nothing else here has its data. The newest state that can be restored is that of ${timeText(untilMs)}, of ensemble ${clusterId}: ` +

@@ -41,7 +41,7 @@ describe("the backup of a deposed leader", () => {
     ),
   );
 
-  it.each(cases)("never wins over a later epoch, nor pushes it out of --keep: %o", async (shape) => {
+  it.each(cases)("a deposed leader's backup never wins over a later epoch, nor displaces it under --keep: %o", async (shape) => {
     const { ensemble, ofDeposed, ofLeader, restored, folder: directory } = await crashed(shape.tail);
     for (let count = 0; count < shape.elections; count++) await ensemble.elect(2);
     await ensemble.write("/orders", "acknowledged", at(shape.second));
@@ -52,7 +52,7 @@ describe("the backup of a deposed leader", () => {
     expect((await verifyDirectory(directory)).catalog.plan().at(-1)?.to.epoch).toBe(1 + shape.elections);
   });
 
-  it.each([1, 2])("loses to a stopped server that has seen only %i elections since", async (elections) => {
+  it.each([1, 2])("a deposed leader's backup loses to a stopped server's that has seen only %i elections since", async (elections) => {
     const { ensemble, ofDeposed, ofLeader, restored } = await crashed(1, 3600);
     for (let count = 0; count < elections; count++) await ensemble.elect(2);
     await ensemble.sourceAt(1, at(3601))(undefined);
@@ -62,7 +62,7 @@ describe("the backup of a deposed leader", () => {
     expect(await restored()).toEqual({ "/orders": "first" });
   });
 
-  it("is a base for incremental backups, which give every point in time without its tail", async () => {
+  it("incremental backups on a deposed leader's backup restore every point in time without its tail", async () => {
     const { ensemble, ofDeposed, ofLeader, restored, folder: directory } = await crashed(5);
     await ofDeposed();
     await ensemble.elect(2);
@@ -80,7 +80,7 @@ describe("the backup of a deposed leader", () => {
   });
 
   // kills mutation: backup-discarded-tail
-  it("gives no point in time from a tail that is known to be discarded", async () => {
+  it("no point in time is restored from a tail that is known to be discarded", async () => {
     const { ensemble, ofDeposed, ofLeader, restored } = await crashed(5);
     const { backup } = await ofDeposed();
     await ensemble.elect(2);
@@ -90,7 +90,7 @@ describe("the backup of a deposed leader", () => {
     await expect(restored({ zxid: (1n << 32n) + BigInt(backup.to.counter) })).rejects.toThrow("No backup has");
   });
 
-  it.each([0, 200])("does not stand in for a later one that is cut to %i bytes", async (bytes) => {
+  it.each([0, 200])("a deposed leader's backup does not replace a later one that is truncated to %i bytes", async (bytes) => {
     const { ensemble, ofDeposed, ofLeader, restored, objects } = await crashed(30);
     await ofDeposed();
     await ensemble.elect(2);
@@ -101,7 +101,7 @@ describe("the backup of a deposed leader", () => {
   });
 
   // kills mutation: backup-epoch-first
-  it("is not written again and again by a timer", async () => {
+  it("scheduled runs do not write a deposed leader's backup repeatedly", async () => {
     const { ensemble, ofDeposed, ofLeader, objects } = await crashed(30);
     await ensemble.elect(2);
     await ofLeader(21);

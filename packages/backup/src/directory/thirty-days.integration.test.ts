@@ -53,7 +53,7 @@ function isDue(field: string, now: number): boolean {
 }
 
 /** A seeded random number generator. */
-function diceOf(seed: number): (sides: number) => number {
+function seededRandom(seed: number): (sides: number) => number {
   let state = seed;
   return (sides) => {
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
@@ -104,7 +104,7 @@ function fullDisk(store: ObjectStore): ObjectStore {
 describe("the manual's crontab", () => {
   const jobs = jobsOf(readFileSync(PAGE, "utf8"));
 
-  it("is a full backup every night, and incremental backups in between", () => {
+  it("the manual's crontab takes a full backup every night, and incremental backups in between", () => {
     expect(jobs.map(({ options }) => options)).toEqual([
       { incremental: false, compress: true, keep: 14 },
       { incremental: true, compress: true, keep: undefined },
@@ -112,10 +112,10 @@ describe("the manual's crontab", () => {
   });
 
   it.each([Number(process.env.SEED ?? 1)])(
-    "leads back to any moment of the last two weeks, whatever happens (seed %i)",
+    "the manual's crontab can restore any point in time of the last two weeks, despite faults (seed %i)",
     { timeout: 1_200_000 },
     async (seed) => {
-      const dice = diceOf(seed);
+      const dice = seededRandom(seed);
       const objects = new Map<string, Buffer>();
       const directories = [0, 1].map(() => new BackupDirectory(memoryStore(objects)));
       const reader = new BackupDirectory(memoryStore(objects));
@@ -201,7 +201,7 @@ describe("the manual's crontab", () => {
         for (const [at, server] of ensemble.servers.entries()) server.isConnected = crashed?.server !== at;
         if (away !== undefined && day % 10 === 8 && hour < 12) away.isConnected = false;
         const due = jobs.filter((job) => job.isDue(date));
-        // Every other night the leader crashes just before the full backups, with writes that nobody else has.
+        // Every other night the leader crashes just before the full backups, with writes that no other server has.
         if (day % 2 === 1 && due.some(({ options }) => !options.incremental)) {
           const server = dice(2);
           const sourceAt = await ensemble.crashWithTail(server, 1 + dice(40), nowMs - 3000);
@@ -232,7 +232,7 @@ describe("the manual's crontab", () => {
           expect({ timeMs, seen: await restored({ timeMs }) }).toEqual({ timeMs, seen: then.seenAt(timeMs) });
         }
         if (day !== 16) continue;
-        // Somebody goes back to a point in time of the day before, and everything goes on from there.
+        // An operator restores a point in time of the day before, and the ensemble continues from there.
         const timeMs = nowMs - DAY + dice(DAY / 2);
         life++;
         const disks = await Promise.all(
@@ -257,7 +257,7 @@ describe("the manual's crontab", () => {
       expect(newest?.untilMs).toBeGreaterThan(end - 11 * MINUTE);
       expect(await restored({})).toEqual(ensemble.seenAt(end));
       const fulls = [...objects.keys()].filter((name) => name.includes("-full."));
-      // Those of deposed leaders do not count.
+      // The backups of deposed leaders do not count.
       const [history] = (await reader.catalog()).histories.slice(-1);
       const deposed = history?.fulls.filter((full) => history.hasDiscardedTail(full)) ?? [];
       expect(fulls.length - deposed.length).toBeLessThanOrEqual(14 + 2);

@@ -4,7 +4,7 @@ import { readBlocks } from "../format.ts";
 import { Check } from "../restore.ts";
 import type { BackupDirectory, Unusable } from "./backup-directory.ts";
 import { Catalog } from "./catalog.ts";
-import { type Backup, factsOf } from "./facts.ts";
+import { type Backup, metadataInHead } from "./facts.ts";
 
 export interface DirectoryReport {
   /** Only the backups that are intact. */
@@ -58,5 +58,5 @@ async function read(
   }
   const verified = check.finish();
   // The file's contents take precedence over its name.
-  return { ...backup, ...factsOf(verified), chains, lineage: verified.lineage };
+  return { ...backup, ...metadataInHead(verified), chains, lineage: verified.lineage };
 }

@@ -22,8 +22,8 @@ async function* chunks(bytes: Buffer): AsyncGenerator<Buffer, void> {
 
 const TEXT = Buffer.from("a backup ".repeat(30_000));
 
-describe("an encrypted place for backups", () => {
-  it("is written with public keys, and read with the secret key of any of them", async () => {
+describe("an encrypted backup store", () => {
+  it("a backup is encrypted to public keys, and decrypted with the secret key of any of them", async () => {
     const [ann, bob] = [await newKey(), await newKey()];
     const server = encryptedStore(localDirectory(directory), { recipients: [ann.recipient, bob.recipient] });
     await server.write("a", chunks(TEXT));
@@ -36,7 +36,7 @@ describe("an encrypted place for backups", () => {
     }
   });
 
-  it("says which key is missing, wrong or none, and shows no secret one", async () => {
+  it("a missing, wrong or malformed key is reported, and no secret key is shown", async () => {
     const [own, other] = [await newKey(), await newKey()];
     await encryptedStore(localDirectory(directory), { recipients: [own.recipient] }).write("a", chunks(TEXT));
     const read = (identities: string[]) =>
@@ -50,7 +50,7 @@ describe("an encrypted place for backups", () => {
     expect((error as Error).message).not.toContain(own.identity);
   });
 
-  it("finds every change and every missing byte", async () => {
+  it("decryption detects every changed and every missing byte", async () => {
     const { identity, recipient } = await newKey();
     const plain = localDirectory(directory);
     await encryptedStore(plain, { recipients: [recipient] }).write("a", chunks(TEXT));
@@ -65,7 +65,7 @@ describe("an encrypted place for backups", () => {
     await expect(bytesOf(reader.read("none.age"))).rejects.toMatchObject({ code: "MISSING" });
   });
 
-  it("reads armored files, with either line ending, and finds corruption in them", async () => {
+  it("armored files are read with either line ending, and their corruption is detected", async () => {
     const { identity, recipient } = await newKey();
     const plain = localDirectory(directory);
     await encryptedStore(plain, { recipients: [recipient] }).write("a", chunks(TEXT));
@@ -81,7 +81,7 @@ describe("an encrypted place for backups", () => {
       await expect(read(corrupt)).rejects.toMatchObject({ code: "DAMAGED" });
   });
 
-  it("leaves nothing behind when the source of the bytes fails", async () => {
+  it("an encrypted write leaves nothing behind if its source fails", async () => {
     const store = encryptedStore(localDirectory(directory), { recipients: [(await newKey()).recipient] });
     const failing = (async function* () {
       yield TEXT;

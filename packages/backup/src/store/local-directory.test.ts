@@ -19,7 +19,7 @@ objectStoreSuite({
 
 const ID = "0123456789abcdef";
 
-it("removes what a dead writer has left behind, and leaves living ones and files of other programs alone", async () => {
+it("a write removes the drafts of dead writers, and spares those of live writers and other programs", async () => {
   const directory = await emptyDirectory();
   const store = localDirectory(directory);
   await store.write("a", some());
@@ -36,7 +36,7 @@ it("removes what a dead writer has left behind, and leaves living ones and files
   expect((await readdir(directory)).sort()).toEqual(["a", `alive.${ID}.part`, "b", "film.part"]);
 });
 
-it("goes on beside remains that it cannot remove", async () => {
+it("a write succeeds although an abandoned draft cannot be removed", async () => {
   const directory = await emptyDirectory();
   const remains = join(directory, `dead.${ID}.part`);
   await mkdir(remains, { recursive: true });

@@ -15,8 +15,8 @@ const DRAFT = ".part";
 /** Matches the drafts of this and earlier releases, and not other programs' files with the same suffix. */
 const IS_OWN_DRAFT = /(?:\.[0-9a-f]{16}|^rookery-.*)\.part$/;
 /** A draft that is unmodified for this long was abandoned. A live writer touches its draft every minute. */
-const DRAFT_LIVES_MS = 3_600_000;
-const SIGN_EVERY_MS = 60_000;
+const DRAFT_ABANDONED_MS = 3_600_000;
+const TOUCH_EVERY_MS = 60_000;
 const READ_BYTES = 256 * 1024;
 /** The error codes of a file system without hard links. */
 const NO_LINKS = ["EPERM", "ENOTSUP", "EOPNOTSUPP", "ENOSYS", "EMLINK", "EINVAL"];
@@ -63,7 +63,7 @@ class LocalDirectory implements ObjectStore {
     const file = await open(draft, "wx+", 0o640);
     try {
       try {
-        await this.#removeDeadDrafts(draft);
+        await this.#removeAbandonedDrafts(draft);
         await fill(file, bytes, draft, signal);
       } finally {
         await file.close();
@@ -81,14 +81,14 @@ class LocalDirectory implements ObjectStore {
   }
 
   /** All modification times come from the file server's clock, so the writers' clocks do not matter. */
-  async #removeDeadDrafts(own: string): Promise<void> {
+  async #removeAbandonedDrafts(own: string): Promise<void> {
     const { mtimeMs: now } = await stat(own);
     for (const name of await readdir(this.name)) {
       if (!IS_OWN_DRAFT.test(name)) continue;
       const path = join(this.name, name);
       const facts = await stat(path).catch(orIfMissing(undefined));
       // Another user's draft may not be removable. That must not fail the backup.
-      if (facts !== undefined && now - facts.mtimeMs > DRAFT_LIVES_MS) await unlink(path).catch(() => {});
+      if (facts !== undefined && now - facts.mtimeMs > DRAFT_ABANDONED_MS) await unlink(path).catch(() => {});
     }
   }
 }
@@ -123,7 +123,7 @@ async function fill(
     found = crc32(buffer.subarray(0, bytesRead), found);
     readBack += bytesRead;
     const now = performance.now();
-    if (now - signedAt < SIGN_EVERY_MS) continue;
+    if (now - signedAt < TOUCH_EVERY_MS) continue;
     // The modification time is this writer's heartbeat.
     signedAt = now;
     const changed = new Date(writtenMs + now - began);
@@ -142,7 +142,7 @@ async function publish(draft: string, path: string): Promise<void> {
     await link(draft, path);
   } catch (error) {
     const code = codeOf(error) ?? "";
-    // NFS repeats a call whose answer was lost. The second call then finds the work of the first.
+    // NFS repeats a call whose reply was lost. The second call then finds the link that the first has made.
     if (code === "EEXIST" && (await isSameFile(draft, path))) return;
     if (code !== "EEXIST" && !NO_LINKS.includes(code)) throw error;
     if (code === "EEXIST" || (await stat(path).catch(orIfMissing(undefined))) !== undefined)

@@ -53,7 +53,7 @@ function withOneBackup() {
 // kills mutation: s3-read-back
 // kills mutation: s3-incomplete-response
 describe("a backup with --keep 1 into a bucket that fails", () => {
-  it.each(FAULTS)("$name ($lasts)", async (fault) => {
+  it.each(FAULTS)("a backup handles the S3 fault $name ($lasts)", async (fault) => {
     for (const operation of fault.hits) {
       const { s3, replace } = withOneBackup();
       let hits = 0;
@@ -72,13 +72,13 @@ describe("a backup with --keep 1 into a bucket that fails", () => {
     }
   });
 
-  it("reports that the backup exists when older ones may not be deleted", async () => {
+  it("a backup is reported as written if older ones may not be deleted", async () => {
     const { s3, replace } = withOneBackup();
     s3.intercept = ({ operation }, serve) => (operation === "delete" ? s3Error(403, "AccessDenied") : serve());
     await expect(replace()).rejects.toThrow(/was written, but older ones could not be removed.*AccessDenied/);
   });
 
-  it("removes nothing while the listing lacks the new backup", async () => {
+  it("nothing is pruned while the listing lacks the new backup", async () => {
     const { s3, replace } = withOneBackup();
     let stale: Promise<string> | undefined;
     s3.intercept = async ({ operation }, serve) => {
@@ -102,7 +102,7 @@ describe("the prefix of a bucket", () => {
     ["v1.2/..a/.b/", "v1.2/..a/.b/"],
     ["a b+c&d=(é)%2e?#/", "a b+c&d=(é)%2e?#/"],
     ["night-", "night-"],
-  ])("%j stands for %j, in writes and listings alike", async (prefix, normalized) => {
+  ])("the prefix %j stands for %j, in writes and listings alike", async (prefix, normalized) => {
     const s3 = new FakeS3();
     await s3.open({ prefix }).write("x", one("text"));
     expect([...s3.objects.keys()]).toEqual([`${normalized}x`]);
@@ -112,19 +112,19 @@ describe("the prefix of a bucket", () => {
     expect(s3.objects.size).toBe(0);
   });
 
-  it("keeps its empty segments if it has objects already", async () => {
+  it("a prefix keeps its empty segments if it has objects already", async () => {
     const s3 = new FakeS3(new Map([["a//b/old", Buffer.from("old")]]));
     await s3.open({ prefix: "a//b/" }).write("new", one("new"));
     expect([...s3.objects.keys()]).toEqual(["a//b/old", "a//b/new"]);
   });
 
-  it("is normalized for a server that refuses empty segments", async () => {
+  it("a prefix is normalized for a server that refuses empty segments", async () => {
     const s3 = new FakeS3(new Map([["a/b/x", Buffer.from("x")]]));
     s3.intercept = ({ query }, serve) => (query.get("prefix")?.includes("//") ? s3Error(400, "InvalidName") : serve());
     expect(await s3.open({ prefix: "a//b/" }).list()).toHaveLength(1);
   });
 
-  it("may not lead into another bucket", () => {
+  it("a prefix may not lead into another bucket", () => {
     expect(() => new FakeS3().open({ prefix: "a/../../other/" })).toThrow("leads out of the bucket");
   });
 });

@@ -42,8 +42,8 @@ function error(code: string, message: string): string {
   return `<?xml version="1.0"?><Error><Code>${code}</Code><Message>${message}</Message><StringToSign>the-secret</StringToSign></Error>`;
 }
 
-describe("a bucket of S3", () => {
-  it("says why its server refuses, where the bucket is, and nothing of the credentials", async () => {
+describe("an S3 bucket", () => {
+  it("an S3 refusal is reported with its reason and the bucket's location, and without credentials", async () => {
     const { store } = await bucket((_asked, answer) => {
       answer.writeHead(403, { "x-amz-bucket-region": "eu-central-1" });
       answer.end(error("AccessDenied", "the-key may not &lt;list&gt;"));
@@ -60,7 +60,7 @@ describe("a bucket of S3", () => {
     ["eu-west-1", "eu-central-1", 1, "REFUSED"],
     [undefined, "elsewhere.example/", 1, "REFUSED"],
   ])(
-    "with the region %s, and a server that names %s, takes %i requests and is %s",
+    "a listing with the region %s, at a server that names %s, takes %i requests and is %s",
     async (region, home, count, end) => {
       const { store, asked } = await bucket(
         ({ headers }, answer) =>
@@ -77,7 +77,7 @@ describe("a bucket of S3", () => {
     },
   );
 
-  it("asks again when its server is busy, and finds its own work when an answer was lost", async () => {
+  it("a write is retried if the server is busy, and recognises its own object after a lost response", async () => {
     let writer: string | undefined;
     let tries = 0;
     const { store, asked } = await bucket(({ method, headers, socket }, answer) => {
@@ -96,7 +96,7 @@ describe("a bucket of S3", () => {
     expect(asked).toEqual(["HEAD", "PUT", "PUT", "PUT", "HEAD", "GET"].map((method) => `${method} /b/at/a%20b%2Bc`));
   });
 
-  it("goes on where a connection ended in the middle of an object", async () => {
+  it("a download resumes where the connection was cut", async () => {
     const { store } = await bucket(({ headers }, answer) => {
       const [, from = "0"] = /bytes=(\d+)-/.exec(`${headers.range}`) ?? [];
       const rest = "0123456789".slice(Number(from));
@@ -108,7 +108,7 @@ describe("a bucket of S3", () => {
     expect((await bytesOf(store.read("a", 3))).toString()).toBe("3456789");
   });
 
-  it("removes what writers left that are dead, and no upload of a living one or of another program", async () => {
+  it("a write aborts the uploads of dead writers, and spares those of live writers and other programs", async () => {
     const now = Date.now();
     const time = (agoMs: number) => new Date(now - agoMs).toISOString();
     const uploads = { "rookery-dead": 90, "rookery-slow": 90, "rookery-young": 5, film: 90, "rookery-x/film": 90 };
@@ -138,7 +138,7 @@ describe("a bucket of S3", () => {
     ]);
   });
 
-  it("takes a large object from somebody who may not list unfinished uploads", async () => {
+  it("a multipart upload needs no permission to list unfinished uploads", async () => {
     const { store, asked } = await bucket(
       ({ method, url = "" }, answer) => {
         if (method === "GET" && !url.includes("?")) answer.end("two parts");
@@ -155,7 +155,7 @@ describe("a bucket of S3", () => {
     expect(asked.slice(-2)).toEqual(["POST /b/at/a?uploadId=own", "GET /b/at/a"]);
   });
 
-  it("asks again when a listing breaks off", async () => {
+  it("a truncated listing is retried", async () => {
     const listing = "<ListBucketResult><Contents><Key>at/a</Key><Size>3</Size></Contents></ListBucketResult>";
     let tries = 0;
     const { store } = await bucket((_asked, answer) => {
@@ -168,12 +168,12 @@ describe("a bucket of S3", () => {
   it.each([
     "<html>Please log in</html>",
     "<ListBucketResult><IsTruncated>true</IsTruncated><NextMarker>a</NextMarker></ListBucketResult>",
-  ])("takes this for no listing of all that is there: %s", async (text) => {
+  ])("this response is not accepted as a complete listing: %s", async (text) => {
     const { store } = await bucket((_asked, answer) => answer.end(text));
     await expect(store.list()).rejects.toThrow("returned an incomplete listing");
   });
 
-  it("stops waiting for a silent server when it is told to", async () => {
+  it("a request to a silent server is aborted by its signal", async () => {
     const stop = new AbortController();
     const { store } = await bucket(() => stop.abort(new Error("enough")), { signal: stop.signal });
     await expect(store.list()).rejects.toThrow("enough");

@@ -213,7 +213,7 @@ class S3Bucket implements ObjectStore {
       await this.#client.send({ ...request, key, onlyNew: true, signal });
     } catch (error) {
       if (!(error instanceof BackupError)) throw error;
-      // If the response to a try was lost, the next one finds the object made, or the upload gone.
+      // If the response to an attempt was lost, the retry finds that the object exists, or that the upload is gone.
       const found = await this.#writerOf(write).catch(() => undefined);
       if (found !== writer) throw found === undefined ? error : this.#exists(name);
     }

@@ -23,8 +23,8 @@ export interface ObjectStoreSubject {
 
 export function objectStoreSuite(subject: ObjectStoreSubject): void {
   const { name, open, largeBytes = 3_000_000, manyObjects = 100, timeoutMs = 60_000 } = subject;
-  describe(`place for backups: ${name}`, { timeout: timeoutMs }, () => {
-    it("lists every object with its size, and reads it whole and from any offset", async () => {
+  describe(`object store: ${name}`, { timeout: timeoutMs }, () => {
+    it("a store lists every object with its size, and reads it completely and from any offset", async () => {
       const { store, again } = await open();
       expect(await store.list()).toEqual([]);
       await store.write("rookery-1-full.backup.gz", chunks("first, ", "", "second"));
@@ -40,14 +40,14 @@ export function objectStoreSuite(subject: ObjectStoreSubject): void {
       expect(await textOf(other, "empty")).toBe("");
     });
 
-    it("never replaces an object", async () => {
+    it("a write never replaces an object", async () => {
       const { store, again } = await open();
       await store.write("a", chunks("first"));
       await expect((await again()).write("a", chunks("second"))).rejects.toMatchObject({ code: "EXISTS" });
       expect(await textOf(store, "a")).toBe("first");
     });
 
-    it("gives a name to one of several writers, and no other one's bytes to it", async () => {
+    it("one of several concurrent writers gets the name, and the object has only its bytes", async () => {
       const { store, again } = await open();
       const texts = ["a", "b", "c", "d"].map((letter) => letter.repeat(1000));
       const writers = await Promise.all(texts.map(again));
@@ -61,7 +61,7 @@ export function objectStoreSuite(subject: ObjectStoreSubject): void {
       expect(await store.list()).toHaveLength(1);
     });
 
-    it("shows nothing of an object before it is whole", async () => {
+    it("an object is invisible until it is complete", async () => {
       const { store, again } = await open();
       const other = await again();
       const seen: unknown[] = [];
@@ -82,7 +82,7 @@ export function objectStoreSuite(subject: ObjectStoreSubject): void {
       expect(await other.list()).toEqual([{ name: "slow", bytes: largeBytes + 3 }]);
     });
 
-    it("keeps every byte of a large object", async () => {
+    it("a large object keeps every byte", async () => {
       const { store } = await open();
       const bytes = Buffer.alloc(largeBytes);
       for (let at = 0; at + 4 <= bytes.length; at += 4) bytes.writeUInt32LE((at * 2_654_435_761) % 2 ** 32, at);
@@ -97,7 +97,7 @@ export function objectStoreSuite(subject: ObjectStoreSubject): void {
       expect((await bytesOf(store, "large", from)).equals(bytes.subarray(from))).toBe(true);
     });
 
-    it("leaves nothing behind when the source of the bytes fails", async () => {
+    it("a write leaves nothing behind if its source fails", async () => {
       const { store } = await open();
       const failing = (async function* () {
         yield Buffer.alloc(largeBytes);
@@ -109,7 +109,7 @@ export function objectStoreSuite(subject: ObjectStoreSubject): void {
       expect(await textOf(store, "a")).toBe("again");
     });
 
-    it("stops at once when it is told to, also while it waits for bytes", async () => {
+    it("an aborted write stops at once, also while it waits for bytes", async () => {
       const { store } = await open();
       const told = new AbortController();
       const reason = new Error("told to stop");
@@ -123,7 +123,7 @@ export function objectStoreSuite(subject: ObjectStoreSubject): void {
       expect(await store.list()).toEqual([]);
     });
 
-    it("removes an object, and does not mind when it is gone already", async () => {
+    it("removing an object succeeds, also if it is gone already", async () => {
       const { store, again } = await open();
       await store.write("a", chunks("a"));
       await store.write("b", chunks("b"));
@@ -133,7 +133,7 @@ export function objectStoreSuite(subject: ObjectStoreSubject): void {
       await expect(textOf(store, "a")).rejects.toMatchObject({ code: "MISSING" });
     });
 
-    it("lists many objects", async () => {
+    it("a listing of many objects is complete", async () => {
       const { store } = await open();
       const names = Array.from({ length: manyObjects }, (_, at) => `object-${at}`);
       for (let at = 0; at < names.length; at += 50)

@@ -4,7 +4,7 @@ import { runInNewContext } from "node:vm";
 import { expect, it } from "vitest";
 import { untilAborted } from "./until-aborted.ts";
 
-it("a stream that can be aborted holds none of the pieces that have passed", async () => {
+it("an abortable stream retains none of the chunks that it has yielded", async () => {
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc") as () => void;
   async function* endless(): AsyncGenerator<Uint8Array> {

@@ -8,7 +8,7 @@ import { setting } from "./setting.ts";
 export const DEFAULT_DATA_DIR = "rookery-data";
 export const DEFAULT_ENGINE = "@rookery/storage-lmdb";
 
-export const WHERE = {
+export const GENERAL = {
   clientPort: setting(wholeNumber("port", 0, 65_535), {
     group: "Addresses and directories",
     to: "clientPort",

@@ -56,7 +56,7 @@ export const OPERATION = {
       "Whether the log is flushed before a write is acknowledged. no is for test clusters: a crash of the machine can then lose acknowledged " +
       "writes and corrupt the log. Only the default storage engine obeys it.",
   }),
-  // Of two settings with one destination, the later wins.
+  // If two settings become the same option, the later one in this table wins.
   wayBackHours: setting(wholeNumber("h", 0, 8760), {
     group: "Operation",
     to: "wayBackMs",

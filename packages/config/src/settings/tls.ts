@@ -34,8 +34,8 @@ const PROTOCOL = z
   .pipe(z.enum([...VERSIONS, "TLS"]));
 export const STORE_HELP = "PEM, PKCS12, JKS or BCFKS, detected from the content.";
 
-/** The settings that clients and the other servers have in common. {@link under} completes their keys and options. */
-const BOTH = {
+/** The settings that clients and the other servers have in common. {@link withPrefix} completes their keys and options. */
+const COMMON = {
   "keyStore.location": setting(file(), {
     group: "TLS",
     security: "restricts",
@@ -161,20 +161,20 @@ const BOTH = {
   }),
 };
 
-type Both = typeof BOTH;
-type Under<P extends string, Part extends "tls" | "peerTls"> = {
-  readonly [K in keyof Both as `${P}.${K & string}`]: Both[K] extends Setting<infer T, infer To>
+type Common = typeof COMMON;
+type WithPrefix<P extends string, Part extends "tls" | "peerTls"> = {
+  readonly [K in keyof Common as `${P}.${K & string}`]: Common[K] extends Setting<infer T, infer To>
     ? Setting<T, To extends `tls.${infer Name}` ? Extract<Destination, `${Part}.${Name}`> : never>
     : never;
 };
 
 /** The common settings for clients or for the quorum, with complete keys and options. */
-function under<P extends string, Part extends "tls" | "peerTls">(prefix: P, part: Part, group: Group): Under<P, Part> {
-  const named = Object.entries<Setting>(BOTH).map(([key, one]) => [
+function withPrefix<P extends string, Part extends "tls" | "peerTls">(prefix: P, part: Part, group: Group): WithPrefix<P, Part> {
+  const named = Object.entries<Setting>(COMMON).map(([key, one]) => [
     `${prefix}.${key}`,
     { ...one, group, to: one.to.replace("tls.", `${part}.`) },
   ]);
-  return Object.fromEntries(named) as Under<P, Part>;
+  return Object.fromEntries(named) as WithPrefix<P, Part>;
 }
 
 export const SECURE = {
@@ -223,7 +223,7 @@ export const SECURE = {
       help: "Certificate subject of the superuser, such as CN=admin,O=Example: last component first, with commas and no spaces.",
     },
   ),
-  ...under("ssl", "tls", "TLS"),
+  ...withPrefix("ssl", "tls", "TLS"),
   sslQuorum: setting(trueOrFalse(), {
     group: "Ensemble",
     security: "restricts",
@@ -245,5 +245,5 @@ export const SECURE = {
     fallback: `${TLS_DEFAULTS.reload}`,
     help: "Reload changed key and trust stores for connections between servers, without a restart.",
   }),
-  ...under("ssl.quorum", "peerTls", "TLS between servers"),
+  ...withPrefix("ssl.quorum", "peerTls", "TLS between servers"),
 };

@@ -5,18 +5,18 @@ import {
   type Assignment,
   type ConfigurationInput,
   type Finding,
-  idle,
+  ignoredSetting,
   problem,
   type SourceItem,
   warning,
 } from "../input.ts";
-import { typed, unknownKey } from "../keys.ts";
+import { cleanValue, unknownKey } from "../keys.ts";
 import type { NumberedKey } from "../settings.ts";
 import { NUMBERED, NUMBERED_KEYS, SETTING_KEYS, type SettingKey, variableOf } from "../settings.ts";
 import { ZOOKEEPER_KEYS } from "../zookeeper-keys.ts";
 import { numberedLine } from "./flags.ts";
 
-/** A variable that belongs to no setting. */
+/** Names the configuration file. It belongs to no setting. */
 export const CONFIG_VARIABLE = "ROOKERY_CONFIG";
 /** Set by `rookery dev`: the server stops when the process that started it is gone. */
 export const DEV_VARIABLE = "ROOKERY_DEV";
@@ -43,7 +43,7 @@ export function* fromVariables({ variables }: ConfigurationInput): Generator<Sou
     if (/^(tcp|udp|sctp):\/\//.test(value) || /_(SERVICE_(HOST|PORT)(_\w+)?|PORT_\d+_(TCP|UDP|SCTP)_\w+)$/.test(name))
       continue;
     const key = byVariable.get(name);
-    const given: Assignment = { key: key ?? name, ...typed(value), place: `variable ${name}`, source: "variable" };
+    const given: Assignment = { key: key ?? name, ...cleanValue(value), place: `variable ${name}`, source: "variable" };
     const family = NUMBERED_KEYS.find((family) => NUMBERED[family].variable === name);
     if (name === SERVERS_VARIABLE) yield* fromServersVariable(given, variables);
     else if (family !== undefined) yield* numberedLines(family, given);
@@ -67,9 +67,9 @@ function numberedLines(family: NumberedKey, given: Assignment): readonly SourceI
 function fromServersVariable(given: Assignment, variables: ConfigurationInput["variables"]): readonly SourceItem[] {
   const { variable } = NUMBERED.server;
   if (CONNECT_STRING.test(given.value))
-    return [idle(given, `it is a connect string for the shell. Rename it to ${CONNECT_VARIABLE}`)];
-  const isGiven = /[^\s,]/.test(typed(variables[variable] ?? "").value);
-  return isGiven ? [idle(given, `${variable} takes precedence`)] : numberedLines("server", given);
+    return [ignoredSetting(given, `it is a connect string for the shell. Rename it to ${CONNECT_VARIABLE}`)];
+  const isGiven = /[^\s,]/.test(cleanValue(variables[variable] ?? "").value);
+  return isGiven ? [ignoredSetting(given, `${variable} takes precedence`)] : numberedLines("server", given);
 }
 
 /**
@@ -77,7 +77,7 @@ function fromServersVariable(given: Assignment, variables: ConfigurationInput["v
  * ignoring it would start several standalone servers in place of one ensemble.
  */
 export function* refuseAddressList({ variables }: ConfigurationInput): Generator<Finding> {
-  const { value } = typed(variables[SERVERS_VARIABLE] ?? "");
+  const { value } = cleanValue(variables[SERVERS_VARIABLE] ?? "");
   if (!CONNECT_STRING.test(value) || !value.includes(",")) return;
   const { variable, example } = NUMBERED.server;
   yield problem(

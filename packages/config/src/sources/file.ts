@@ -10,7 +10,7 @@ import {
   type SourceItem,
   warning,
 } from "../input.ts";
-import { familyOf, isSetting, typed, unknownKey } from "../keys.ts";
+import { familyOf, isSetting, cleanValue, unknownKey } from "../keys.ts";
 import { listOfKey } from "../settings/sasl.ts";
 import { checkIgnoredName } from "../system-properties.ts";
 import { parseProperties } from "../text/properties.ts";
@@ -26,7 +26,7 @@ export function* fromFile({ file }: ConfigurationInput): Generator<SourceItem> {
     else if (final.value !== entry.value)
       yield warning("SETTING_DUPLICATE", `${entry.key} is set twice: ${final.place} overrides ${entry.place}`);
   }
-  yield* gathered([...last.values()]);
+  yield* mergeNumberedLists([...last.values()]);
 }
 
 export function* entriesOf({ path, text, latin1Lines = [] }: NamedFile): Generator<Finding, readonly Assignment[]> {
@@ -51,7 +51,7 @@ export function* entriesOf({ path, text, latin1Lines = [] }: NamedFile): Generat
     }
     // A system property's name was copied into the file. ZooKeeper would prefix it with `zookeeper.` again.
     const key = name.replace(/^zookeeper\./, "");
-    const given: Assignment = { key, ...typed(entry.value), place, source: "file", entry };
+    const given: Assignment = { key, ...cleanValue(entry.value), place, source: "file", entry };
     const isOverlooked = key !== name && isSetting(listOfKey(key) ?? key);
     if (key !== name && !isOverlooked && classifyZookeeperKey(key, given.value)?.type === "refuse")
       yield unknownKey({ ...given, key: name }, undefined);
@@ -61,7 +61,7 @@ export function* entriesOf({ path, text, latin1Lines = [] }: NamedFile): Generat
 }
 
 /** Joins `superUser=a` and `superUser.1=b` to one `superUser=a,b`, at the place of the first. */
-export function gathered(entries: readonly Assignment[]): readonly Assignment[] {
+export function mergeNumberedLists(entries: readonly Assignment[]): readonly Assignment[] {
   const lists = new Map<string, Assignment>();
   for (const entry of entries) {
     const key = listOfKey(entry.key) ?? entry.key;

@@ -1,7 +1,7 @@
 /** The settings of the command line. */
 
 import { type Assignment, type ConfigurationInput, problem, type SourceItem } from "../input.ts";
-import { typed } from "../keys.ts";
+import { cleanValue } from "../keys.ts";
 import { flagOf, NUMBERED, NUMBERED_KEYS, type NumberedKey, SETTING_KEYS, SETTINGS } from "../settings.ts";
 
 export function* fromFlags({ flags, numberedFlags }: ConfigurationInput): Generator<SourceItem> {
@@ -9,7 +9,7 @@ export function* fromFlags({ flags, numberedFlags }: ConfigurationInput): Genera
     const flag = flags[key];
     if (flag === undefined) continue;
     const text = flag === true ? (SETTINGS[key].bare ?? "") : flag;
-    yield { key, ...typed(text), place: `flag ${flagOf(key)}`, source: "flag" };
+    yield { key, ...cleanValue(text), place: `flag ${flagOf(key)}`, source: "flag" };
   }
   for (const family of NUMBERED_KEYS) {
     for (const text of numberedFlags?.[family] ?? [])
@@ -25,11 +25,11 @@ export function numberedLine(
   text: string,
   { place, source }: Pick<Assignment, "place" | "source">,
 ): SourceItem {
-  const { value: line } = typed(text);
+  const { value: line } = cleanValue(text);
   const at = line.indexOf("=");
   const number = line.slice(0, Math.max(at, 0)).trim();
   const key = number.startsWith(`${family}.`) ? number : `${family}.${number}`;
-  const given: Assignment = { key, ...typed(line.slice(at + 1)), place, source };
+  const given: Assignment = { key, ...cleanValue(line.slice(at + 1)), place, source };
   if (family === "server" && /;\s*(server\.)?\d+=/.test(given.value))
     return problem(given, "names several servers: separate them with spaces or commas");
   return at >= 0 ? given : problem({ ...given, key: family }, `must be N=…, as ${NUMBERED[family].example}`);

@@ -47,12 +47,12 @@ describe("the scripts beside zoo.cfg", () => {
     ["apostrophes around the flag", `${SET}; JVMFLAGS="-Da=it's $JVMFLAGS -Db=it's"`],
     ["binary error output", `printf '\\0\\1x\\0\\2\\0' >&2; ${SET}`],
     ["input, tracing and a background process", `set -x; read x; echo ${SET}0; (sleep 25; :) &\n${SET}`],
-  ])("set a flag with %s", (_, script) => {
+  ])("a script sets a JVM flag with %s", (_, script) => {
     const { values, warnings } = started(inputOf(script));
     expect([values, warnings]).toEqual([{ maxCnxns: 7 }, []]);
   });
 
-  it("are the origin of their flags, and override the environment whose other flags stay, except skipACL", () => {
+  it("a script is the origin of its flags, and overrides the environment, whose other flags stay except skipACL", () => {
     const variables = { JVMFLAGS: "-Djute.maxbuffer=2000000 -Dzookeeper.superUser=ann -Dzookeeper.skipACL=yes" };
     const first = { "zookeeper-env.sh": "N=7 SERVER_JVMFLAGS=-Djute.maxbuffer=4194304" };
     const input = inputOf(SET.replace("7", "$N"), variables, first);
@@ -69,7 +69,7 @@ describe("the scripts beside zoo.cfg", () => {
     ["exit 0", "ended the shell"],
     ["set -e; false; true", "ended the shell"],
     ["JVMFLAGS=@/none", "/none cannot be read"],
-  ])("stop the start with %j, unless they are ignored", (script, reason) => {
+  ])("a script with %j stops the start, unless scripts are ignored", (script, reason) => {
     const input = inputOf(script);
     expect(() => started(input)).toThrow(reason);
     expect(JSON.stringify(configure(input))).not.toContain("hunter2");
@@ -77,7 +77,7 @@ describe("the scripts beside zoo.cfg", () => {
     expect(notices).toMatchObject([{ code: "JVM_SCRIPT_NOT_RUN" }]);
   });
 
-  it("stop the start if they cannot be read, or if there is no bash", () => {
+  it("an unreadable script stops the start, and so does a missing bash", () => {
     const input = inputOf(SET, { PATH: "/none" });
     expect(() => started(input)).toThrow("failed in bash (ENOENT)");
     const closed = { text: undefined, missing: false, reason: "permission denied" };
@@ -85,12 +85,12 @@ describe("the scripts beside zoo.cfg", () => {
     expect(started(inputOf(undefined, { PATH: "/none" })).warnings).toEqual([]);
   });
 
-  it("are killed at their deadline", () => {
+  it("a script is killed at its deadline", () => {
     const [finding] = runScripts(inputOf("trap '' TERM; sleep 600"), ["JVMFLAGS"], { timeoutMs: 200 });
     expect(finding).toMatchObject({ problem: { message: expect.stringContaining("did not finish within 0.2 s") } });
   });
 
-  it("get a warning for a failing line, and if every user may write to them", () => {
+  it("a script gets a warning for a failing line, and if it is world-writable", () => {
     const input = inputOf(`${SET}\nhunter2\nfalse`);
     expect(started(inputOf(`eval "("\n${SET}`)).values).toEqual({ maxCnxns: 7 });
     chmodSync(input.at("java.env"), 0o666);
@@ -100,7 +100,7 @@ describe("the scripts beside zoo.cfg", () => {
     });
   });
 
-  it("run once for a start, and not for a command that needs none of their settings", () => {
+  it("scripts run once for a start, and not for a command that needs none of their settings", () => {
     const input = inputOf('echo run >>"$ZOOCFGDIR/runs"; JVMFLAGS=-Dzookeeper.maxCnxns=-x');
     configureSome(input, ["dataDir", "dataLogDir"]);
     expect(read(input.at("runs")).text).toBeUndefined();
@@ -108,7 +108,7 @@ describe("the scripts beside zoo.cfg", () => {
     expect(read(input.at("runs")).text).toBe("run\n");
   });
 
-  it.runIf(process.geteuid?.() === 0)("run with their owner's rights if root starts the server", () => {
+  it.runIf(process.geteuid?.() === 0)("a script runs with its owner's permissions if root starts the server", () => {
     const script = 'JVMFLAGS="-Dzookeeper.superUser=$(id -u):$(id -G)"\n. "$ZOOCFGDIR/more"';
     const input = inputOf(script, {}, { "zookeeper-env.sh": "", more: "" });
     chownSync(input.at("java.env"), 54_321, 0);
@@ -125,7 +125,7 @@ describe("the scripts beside zoo.cfg", () => {
     [`\uFEFF${SET}\r\n`, { ok: true, configuration: { values: { maxCnxns: 7 } } }],
     [`[ -d "$ZOOKEEPER_PREFIX/debian" ] && ${SET}`, { ok: true, configuration: { values: { maxCnxns: 7 } } }],
     [`fi\n${SET}`, { ok: false }],
-  ])("have the same effect behind our zkEnv.sh: %j", (script, outcome) => {
+  ])("a script has the same effect through our zkEnv.sh: %j", (script, outcome) => {
     const input = inputOf(script);
     const zkEnv = fileURLToPath(new URL("../../../../packaging/bin/zkEnv.sh", import.meta.url));
     const env = { ...input.variables, ZOOCFGDIR: input.at("") };
@@ -136,7 +136,7 @@ describe("the scripts beside zoo.cfg", () => {
 });
 
 describe("flags for a JVM", () => {
-  it("count in the order of the JVM's command line", () => {
+  it("JVM flags apply in the order of the JVM's command line", () => {
     const variables: Record<string, string> = {};
     for (const name of ["JAVA_TOOL_OPTIONS", "KAFKA_OPTS", "SERVER_JVMFLAGS", "JVMFLAGS"]) {
       variables[name] = `-Dzookeeper.superUser=${name}`;
@@ -144,7 +144,7 @@ describe("flags for a JVM", () => {
     }
   });
 
-  it("that have no effect are named in one line, without their values", () => {
+  it("JVM flags without effect are listed in one line, without their values", () => {
     expect(started(inputOf(undefined, { JVMFLAGS: "-Xmx1g -Dzookeeper.log.dir=/l -Dtoken=hunter2" }))).toMatchObject({
       warnings: [],
       notes: ["these JVM flags have no effect: -Xmx1g -Dzookeeper.log.dir -Dtoken (variable JVMFLAGS)"],

@@ -6,13 +6,13 @@ import { resolve } from "node:path";
 import { closest } from "@rookery/protocol/internal";
 import { KERBEROS_PROPERTIES } from "@rookery/server/internal";
 import { type Assignment, type ConfigurationInput, note, problem, type SourceItem, warning } from "../input.ts";
-import { isSetting, typed, wouldProtect } from "../keys.ts";
+import { isSetting, cleanValue, wouldProtect } from "../keys.ts";
 import { listOfKey } from "../settings/sasl.ts";
 import { SETTING_KEYS } from "../settings.ts";
 import { checkIgnoredName, DISABLES_ACLS, isPropertyName } from "../system-properties.ts";
 import { argumentsOf, jaasFilePath, propertyOf, wordsOf } from "../text/jvm-flags.ts";
 import { classifyZookeeperKey } from "../zookeeper-keys.ts";
-import { gathered } from "./file.ts";
+import { mergeNumberedLists } from "./file.ts";
 import { runScripts } from "./script.ts";
 
 /** In the order of the JVM's command line, where the last one wins. */
@@ -24,7 +24,7 @@ const VARIABLES = [
 /** Every setting may be given in these variables. Elsewhere only ZooKeeper's system properties count. */
 const EXPLICIT_ORIGINS = ["variable SERVER_JVMFLAGS", "variable JVMFLAGS"];
 /** Properties that nearly every start script sets, for the Java server's logging. */
-const OF_LOGGING = /^zookeeper\.(log|tracelog|root|console|jmx)\./;
+const LOGGING_PROPERTIES = /^zookeeper\.(log|tracelog|root|console|jmx)\./;
 
 type Flag = { readonly word: string; readonly place: string };
 
@@ -70,7 +70,7 @@ export function* fromJvm(input: ConfigurationInput, jvm = jvmOf(input, "unneeded
   for (const flag of jvm.flags) {
     const [name, value] = propertyOf(flag.word) ?? ["", ""];
     const key = name.replace(/^zookeeper\./, "");
-    const one: Assignment = { key, ...typed(value), place: flag.place, source: "jvm" };
+    const one: Assignment = { key, ...cleanValue(value), place: flag.place, source: "jvm" };
     const setting = listOfKey(key) ?? key;
     if (!isSetting(setting)) {
       if (name !== key && classifyZookeeperKey(key, one.value)?.type === "refuse") given.set(key, one);
@@ -80,10 +80,10 @@ export function* fromJvm(input: ConfigurationInput, jvm = jvmOf(input, "unneeded
     else if (!EXPLICIT_ORIGINS.includes(flag.place)) unused.push(flag);
     else if (yield* checkIgnoredName(`-D${name}`, one)) given.set(key, one);
   }
-  yield* gathered([...given.values()]);
+  yield* mergeNumberedLists([...given.values()]);
   if (unused.length === 0) return;
-  const text = `these JVM flags have no effect: ${named(unused).join("; ")}`;
-  yield unused.some(isMissed) ? warning("JVM_FLAGS_IGNORED", text) : note("JVM_FLAGS_IGNORED", text);
+  const text = `these JVM flags have no effect: ${describeFlags(unused).join("; ")}`;
+  yield unused.some(isServerFlag) ? warning("JVM_FLAGS_IGNORED", text) : note("JVM_FLAGS_IGNORED", text);
 }
 
 /** Such a key gets a warning of its own, which names the nearest known key. */
@@ -92,13 +92,13 @@ function isMisspeltProtection({ key, value }: Assignment): boolean {
 }
 
 /** Whether a flag is meant for the server itself, and not for the JVM or a library. */
-function isMissed({ word }: Flag): boolean {
+function isServerFlag({ word }: Flag): boolean {
   const [name = ""] = propertyOf(word) ?? [];
-  return isSetting(name) || (name.startsWith("zookeeper.") && !OF_LOGGING.test(name));
+  return isSetting(name) || (name.startsWith("zookeeper.") && !LOGGING_PROPERTIES.test(name));
 }
 
 /** The flags by location, without their values, which may be passwords. */
-function named(flags: readonly Flag[]): readonly string[] {
+function describeFlags(flags: readonly Flag[]): readonly string[] {
   const names = new Map<string, Set<string>>();
   for (const { word, place } of flags)
     names.set(place, (names.get(place) ?? new Set<string>()).add(word.replace(/=.*/s, "")));

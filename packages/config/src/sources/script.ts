@@ -63,7 +63,7 @@ export function* runScripts(
   const { pid, stdout, error } = run("bash", words, {
     env: { ZOOCFGDIR: directory, ...variables, ZOOBINDIR: bin, LANGUAGE: "en" },
     input: `${[basename(file.path), ...slots.map((one) => one?.path), ...slots.map(convertedText)].join("\0")}\0`,
-    // A session of its own has no terminal to read from, and can be killed with its children.
+    // In a session of its own, bash has no terminal to read from, and can be killed with its children.
     detached: true,
     timeout: timeoutMs,
     killSignal: "SIGKILL",
@@ -126,7 +126,7 @@ function groupOf(uid: number, scripts: readonly Script[]): number {
   return groups.find((gid) => scripts.some(({ stats }) => stats?.gid === gid)) ?? groups[0] ?? 65_534;
 }
 
-/** A start without scripts does not load the module. */
+/** Runs the scripts. A start without scripts does not load the module for child processes. */
 function run(command: string, words: readonly string[], options: object) {
   return process.getBuiltinModule("node:child_process").spawnSync(command, words, options);
 }
@@ -135,6 +135,6 @@ function killGroup(pid: number): void {
   try {
     process.kill(-pid, "SIGKILL");
   } catch {
-    // All its processes have ended.
+    // All processes of the group have already exited.
   }
 }

@@ -9,38 +9,38 @@ function read(text: string): Record<string, string> {
 }
 
 describe("the properties format", () => {
-  it("reads keys separated from values by =, : or blanks", () => {
+  it("keys are separated from values by =, : or blanks", () => {
     expect(read("a=1\nb: 2\nc 3\nd\t=\t4\ne  :  = 5\nf")).toEqual({ a: "1", b: "2", c: "3", d: "4", e: "= 5", f: "" });
   });
 
-  it("skips comments and blank lines, whatever ends a line", () => {
+  it("comments and blank lines are skipped, with any line ending", () => {
     expect(read("# a=1\r\n  ! b=2\r\r\n \t\f\n  c=3\rd=4")).toEqual({ c: "3", d: "4" });
   });
 
-  it("keeps # and ! inside a value", () => {
+  it("a value keeps # and !", () => {
     expect(read("a=1 # no comment")).toEqual({ a: "1 # no comment" });
   });
 
-  it("joins a line that ends in an odd number of backslashes with the next, without its indentation", () => {
+  it("a line that ends in an odd number of backslashes is joined with the next, without its indentation", () => {
     expect(read("a=one,\\\n    two\\\\\nb=\\\r\n # three")).toEqual({ a: "one,two\\", b: "# three" });
   });
 
-  it("undoes escapes and drops other backslashes", () => {
+  it("escapes are resolved, and other backslashes are dropped", () => {
     expect(read("a\\ b\\=c=\\t\\n\\u0041\\q")).toEqual({ "a b=c": "\t\nAq" });
   });
 
-  it("lets the later of two equal keys count", () => {
+  it("the later of two equal keys wins", () => {
     expect(read("a=1\na=2")).toEqual({ a: "2" });
   });
 
-  it("knows where each entry began", () => {
+  it("each entry records the line where it begins", () => {
     expect(parseProperties("\n# x\na=1\\\n  2\r\nb=3").entries.map(({ key, line }) => [key, line])).toEqual([
       ["a", 3],
       ["b", 5],
     ]);
   });
 
-  it("reports a broken \\u with its line and reads on", () => {
+  it("a malformed \\u is reported with its line, and parsing continues", () => {
     const { entries, problems } = parseProperties("a=1\ndataDir=C:\\users\nb=2");
     expect(entries.map(({ key }) => key)).toEqual(["a", "b"]);
     expect(problems).toEqual([
@@ -48,7 +48,7 @@ describe("the properties format", () => {
     ]);
   });
 
-  it("keeps the value as it stood, and the lines that were joined to the first", () => {
+  it("an entry keeps its raw value and its continuation lines", () => {
     expect(parseProperties("a=C:\\b\\\n  c=2\\\nd\ne=1").entries.map(({ raw, joined }) => [raw, ...joined])).toEqual([
       ["C:\\bc=2d", "c=2", "d"],
       ["1"],
@@ -59,7 +59,7 @@ describe("the properties format", () => {
 const java = hasJava();
 
 describe(java ? "beside java.util.Properties" : "beside java.util.Properties (skipped: no JDK on PATH)", () => {
-  it.skipIf(!java)("reads the same entries from the same text, and refuses the same texts", { timeout: 60_000 }, () => {
+  it.skipIf(!java)("the parser reads the same entries as Java, and refuses the same texts", { timeout: 60_000 }, () => {
     // Alphabet of everything the format gives a meaning to; the seed is fixed so that a failure repeats.
     const token = fc.constantFrom(..."ab=: \t\f\n\r\\#!u0Gé", "\\\n", "\r\n", "\\u0041", "\n ", "a=b\n");
     const arbitrary = fc.array(token, { maxLength: 24 }).map((tokens) => tokens.join(""));

@@ -4,7 +4,7 @@ import { decodeText } from "./text-file.ts";
 describe("a text file", () => {
   const text = "dataDir=/dät\r\n# €\r\n";
 
-  it("is read as Notepad, PowerShell and others save it", () => {
+  it("a text file is decoded as Notepad, PowerShell and others save it", () => {
     const utf16 = Buffer.from(text, "utf16le");
     const forms = {
       "UTF-8": Buffer.from(text),
@@ -19,7 +19,7 @@ describe("a text file", () => {
     expect(decodeText(Buffer.alloc(0))).toEqual({ text: "" });
   });
 
-  it("is ISO-8859-1 only in the bytes that are not UTF-8, and names their lines", () => {
+  it("only bytes that are not UTF-8 are decoded as ISO-8859-1, and their lines are reported", () => {
     const bytes = Buffer.concat([
       Buffer.from("# caf\xe9\r\n", "latin1"),
       Buffer.from("dataDir=/dät\n"),

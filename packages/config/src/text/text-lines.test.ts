@@ -19,11 +19,11 @@ it.each([
   ["UTF-16 from PowerShell", Buffer.from(`\ufeff${TEXT}`, "utf16le")],
   ["UTF-16 without a byte-order mark", Buffer.from(TEXT, "utf16le")],
   ["big-endian UTF-16", Buffer.from(`\ufeff${TEXT}`, "utf16le").swap16()],
-])("reads %s, in chunks of any size", async (_, bytes) => {
+])("`textLines` reads %s, in chunks of any size", async (_, bytes) => {
   for (const size of [1, 3, 1000])
     expect(await linesOf(bytes, size)).toEqual(["create /a Köln", "", "set /a 🐦", "get /a", "quit"]);
 });
 
-it("marks a line that is not UTF-8", async () => {
+it("`textLines` marks a line that is not UTF-8", async () => {
   expect(await linesOf(Buffer.from("ls /\nget /Köln\n", "latin1"), 4)).toEqual(["ls /", ["get /Köln"]]);
 });

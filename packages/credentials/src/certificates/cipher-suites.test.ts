@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { opensslCiphers } from "./cipher-suites.ts";
 
 describe("cipher suites", () => {
-  it("are known by Java's names and by OpenSSL's", () => {
+  it("cipher suites are accepted by Java's names and by OpenSSL's", () => {
     const names = [
       "TLS_AES_256_GCM_SHA384",
       "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
@@ -17,7 +17,7 @@ describe("cipher suites", () => {
     });
   });
 
-  it("that OpenSSL would drop in silence are named", () => {
+  it("a cipher suite that OpenSSL would silently drop is reported", () => {
     const names = ["TLS_AES_256_GCM_SHA384", "TLS_ECDHE_RSA_WITH_ROT13_SHA256"];
     expect(opensslCiphers(names)).toEqual({ unknown: "TLS_ECDHE_RSA_WITH_ROT13_SHA256" });
   });

@@ -37,7 +37,7 @@ export interface ValidationContext {
  * Names the certificate at that index of a path, for a rejection reason. The variable part is in brackets, because the
  * log groups reasons by the text before them.
  */
-export function called({ name }: Certificate, at: number): string {
+export function certificateLabel({ name }: Certificate, at: number): string {
   return at === 0 ? "its certificate" : `its CA certificate (${name})`;
 }
 
@@ -53,7 +53,7 @@ export function rejectionReason(path: Path, context: ValidationContext): string 
       flawOfForm(one, isAnchor) ??
       flawOfUse(one, context, at === 0, isAnchor) ??
       flawOfStrength(one, isAnchor, context.takesWeak);
-    if (flaw !== undefined) return `${called(one, at)} ${flaw}`;
+    if (flaw !== undefined) return `${certificateLabel(one, at)} ${flaw}`;
   }
   if (satisfiesPolicies(path)) return undefined;
   return "its certificate lacks a certificate policy that one of its CAs requires: see their policy constraints";

@@ -3,7 +3,7 @@
  * OCSP or by a CRL. Without one it is refused, as by ZooKeeper. An anchor needs no status, but is refused if a CRL
  * lists it.
  */
-import { called } from "./path-rules.ts";
+import { certificateLabel } from "./path-rules.ts";
 import type { RevocationList } from "./revocation-list.ts";
 import type { Trust } from "./trust.ts";
 import { type Certificate, comparable, Extension, type Path } from "./x509.ts";
@@ -26,7 +26,7 @@ export class Revocation {
   rejectionReason(path: Path, answers: readonly OcspStatus[], nowMs: number): string | undefined {
     for (const [at, one] of path.entries()) {
       const issuer = path[at + 1];
-      const who = called(one, at);
+      const who = certificateLabel(one, at);
       if (issuer === undefined) return this.isAnchorRevoked(one, nowMs, new Set()) ? `${who} ${REVOKED}` : undefined;
       const lists = this.listsFor(one, (list) => list.isSignedBy(issuer), nowMs);
       const answer = answers[at];

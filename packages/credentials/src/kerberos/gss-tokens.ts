@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { SaslError } from "../logins/exchange.ts";
 import { makeDer, readDer } from "./fields.ts";
-import { decrypt, type KerberosKey, sameSum, sign, verify } from "./kerberos-crypto.ts";
+import { decrypt, type KerberosKey, isSameChecksum, sign, verify } from "./kerberos-crypto.ts";
 import { hmacMd5, RC4, rc4, rc4KeyFor } from "./rc4.ts";
 
 /** The object identifier of Kerberos 5, with tag and length. */
@@ -83,7 +83,7 @@ function unwrapRc4(key: KerberosKey, sender: Sender, token: Buffer): Buffer {
   let data = body.subarray(22);
   if (body.readUInt16BE(2) === RC4_SEALED)
     data = masked(Buffer.from(key.key.map((byte) => byte ^ 0xf0)), number.subarray(0, 4), data);
-  sameSum(sign(key, RC4_USAGE, RC4_HEAD.subarray(0, 2), body.subarray(0, 6), data).subarray(0, 8), sum);
+  isSameChecksum(sign(key, RC4_USAGE, RC4_HEAD.subarray(0, 2), body.subarray(0, 6), data).subarray(0, 8), sum);
   return data.subarray(8, -data.readUInt8(data.length - 1));
 }
 

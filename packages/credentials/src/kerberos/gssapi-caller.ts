@@ -1,6 +1,5 @@
 /**
- * The caller's side of SASL GSSAPI with Kerberos 5 (RFC 4752, 4121). The other side must prove that it can read the
- * ticket.
+ * The client side of SASL GSSAPI with Kerberos 5 (RFC 4752, 4121). The server must prove that it can read the ticket.
  */
 import { randomInt } from "node:crypto";
 import { SaslError } from "../logins/exchange.ts";
@@ -12,9 +11,9 @@ import {
   makeFlags,
   makeName,
   makeRealm,
-  makeSealed,
+  makeEncryptedData,
   makeTime,
-  sealedOf,
+  encryptedDataOf,
   USAGE,
 } from "./kerberos-values.ts";
 
@@ -57,7 +56,7 @@ export function apRequest(
     1: makeInteger(14),
     2: makeFlags(usage === USAGE.authenticator ? MUTUAL : 0),
     3: ticket.bytes,
-    4: makeSealed(ticket.session, usage, makeDer(0x62, authenticator)),
+    4: makeEncryptedData(ticket.session, usage, makeDer(0x62, authenticator)),
   });
   return { bytes: makeDer(0x6e, request), micros, sequence };
 }
@@ -83,7 +82,7 @@ export class GssapiCaller {
     const { bytes, micros, sequence } = apRequest(ticket, USAGE.authenticator, GSS_FLAGS, nowMs);
     const reply = unframed(TOKEN.reply, yield framed(TOKEN.request, bytes));
     if (reply === undefined) throw new SaslError("the peer did not complete mutual authentication");
-    const sealed = sealedOf(new Fields(within(readDer(reply), 0x6f)).get(2));
+    const sealed = encryptedDataOf(new Fields(within(readDer(reply), 0x6f)).get(2));
     const proof = new Fields(within(readDer(decrypt(ticket.session, USAGE.apReply, sealed.bytes)), 0x7b));
     if (timeOf(proof.get(0)) !== nowMs - (nowMs % 1000) || numberOf(proof.get(1)) !== micros)
       throw new SaslError("the peer's reply belongs to another authentication exchange");

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { SaslError } from "../logins/exchange.ts";
 import { GssapiServer, ReplayCache } from "./gssapi.ts";
-import { decrypt, encrypt, fold, sign } from "./kerberos-crypto.ts";
+import { decrypt, encrypt, nFold, sign } from "./kerberos-crypto.ts";
 import { Keytab, parseKeytab } from "./keytab.ts";
 import { type Asked, clientWith, keytabOf, newKey } from "./staged.ts";
 
@@ -28,12 +28,12 @@ function newService(type = 18) {
 }
 
 describe("Kerberos' encryption", () => {
-  it("folds as RFC 3961 shows", () => {
-    expect(fold(Buffer.from("012345"), 8)).toEqual(hex("be072631276b1955"));
-    expect(fold(Buffer.from("password"), 7)).toEqual(hex("78a07b6caf85fa"));
+  it("n-fold matches the test vectors of RFC 3961", () => {
+    expect(nFold(Buffer.from("012345"), 8)).toEqual(hex("be072631276b1955"));
+    expect(nFold(Buffer.from("password"), 7)).toEqual(hex("78a07b6caf85fa"));
   });
 
-  it("opens and signs as RFC 8009 shows", () => {
+  it("decryption and checksums match the test vectors of RFC 8009", () => {
     const short = { type: 19, key: hex("3705D96080C17728A0E800EAB6E0D23C") };
     const long = { type: 20, key: hex("6D404D37FAF79F9DF0D33568D320669800EB4836472EA8A026D16B7182460C52") };
     const text = hex("000102030405060708090A0B0C0D0E0F1011121314");
@@ -43,7 +43,7 @@ describe("Kerberos' encryption", () => {
     expect(sign(long, 2, text)).toEqual(hex("45EE791567EEFCA37F4AC1E0222DE80D43C3BFA06699672A"));
   });
 
-  it.each([17, 18, 19, 20, 23])("of type %i gives back texts of any length, and nothing that was changed", (type) => {
+  it.each([17, 18, 19, 20, 23])("encryption type %i round-trips texts of any length, and rejects modified ones", (type) => {
     const key = newKey(type);
     for (const length of [0, 1, 15, 16, 17, 31, 32, 33, 100]) {
       const sealed = encrypt(key, 2, Buffer.alloc(length, 7));
@@ -57,7 +57,7 @@ describe("Kerberos' encryption", () => {
 
 describe("Kerberos authentication", () => {
   it.each([17, 18, 19, 20])(
-    "with a ticket of type %i ends with the ticket's owner, whatever identity is wished for",
+    "a ticket of type %i authenticates its owner, whatever authorization id is requested",
     (type) => {
       const { asked, login } = newService(type);
       const client = clientWith(asked);
@@ -67,7 +67,7 @@ describe("Kerberos authentication", () => {
     },
   );
 
-  it("takes a ticket for an alias that has the server's key", () => {
+  it("a ticket for an alias with the server's key is accepted", () => {
     const { asked, login } = newService();
     const client = clientWith({ ...asked, service: "zookeeper/all@EXAMPLE.COM" });
     const server = login();
@@ -75,7 +75,7 @@ describe("Kerberos authentication", () => {
     expect(server.step(client.wish()).user).toBe(BOB);
   });
 
-  it("proves the server to who asks for it", () => {
+  it("the server proves its identity if the client requests mutual authentication", () => {
     const { asked, login } = newService();
     const client = clientWith({ ...asked, mutual: true });
     const server = login(true);
@@ -103,12 +103,12 @@ describe("Kerberos authentication", () => {
     ["a client whose clock is wrong", { sentMs: NOW + 400_000 }, "are 400 s apart"],
     ["somebody else's ticket", { bearer: "eve@EXAMPLE.COM" }, "another principal"],
     ["a ticket through realms that nobody checked", { through: "EVIL.ORG" }, "other realms"],
-  ])("refuses %s, and says why", (_, change, reason) => {
+  ])("the server refuses %s, with the reason", (_, change, reason) => {
     const { asked, login } = newService();
     expect(() => login().step(clientWith({ ...asked, ...change }).token)).toThrow(reason);
   });
 
-  it("refuses a token that was used before, and a security layer", () => {
+  it("the server refuses a replayed token, and a security layer", () => {
     const { asked, login } = newService();
     const client = clientWith(asked);
     const server = login();
@@ -117,14 +117,14 @@ describe("Kerberos authentication", () => {
     expect(() => server.step(client.wish(2))).toThrow("security layer");
   });
 
-  it("takes no more authentications than it can remember", () => {
+  it("the server refuses authentications once its replay cache is full", () => {
     const replays = new ReplayCache(2);
     for (const token of ["a", "b"]) replays.check(Buffer.from(token), 0);
     expect(() => replays.check(Buffer.from("c"), 1000)).toThrow("more than 2 Kerberos authentications");
     replays.check(Buffer.from("c"), 700_000);
   });
 
-  it("refuses whatever else comes, and nothing but a refusal comes of it", () => {
+  it("a malformed token causes a refusal, and no other error", () => {
     const { asked, login } = newService(17);
     const { token, wish } = clientWith(asked);
     for (let at = 0; at < token.length; at++) {
@@ -147,7 +147,7 @@ describe("Kerberos authentication", () => {
 });
 
 describe("a keytab", () => {
-  it("is read again when a ticket needs a newer key", () => {
+  it("a keytab is read again when a ticket needs a newer key", () => {
     const { path, asked, login } = newService();
     const key = newKey(18);
     const newer = { ...asked, key, version: 260 };
@@ -167,7 +167,7 @@ describe("a keytab", () => {
     ["removed", (path: string) => writeFileSync(path, keytabOf([{ principal: SERVICE, version: 4, key: newKey(17) }]))],
     ["emptied out", (path: string) => writeFileSync(path, "")],
     ["deleted with the file", (path: string) => rmSync(path)],
-  ])("stops accepting a key that was %s, until it is back", (_, withdraw) => {
+  ])("a key that was %s is no longer accepted, until it is restored", (_, withdraw) => {
     const { path, asked, login } = newService();
     expect(login().step(clientWith(asked).token).token).not.toBeNull();
     withdraw(path);
@@ -176,7 +176,7 @@ describe("a keytab", () => {
     expect(login().step(clientWith(asked).token).token).not.toBeNull();
   });
 
-  it("opens a ticket with the right key, whatever version either names", () => {
+  it("a ticket is decrypted with the matching key, whatever the key version numbers", () => {
     const { path, asked, login } = newService();
     for (const version of [1, 5]) expect(login().step(clientWith({ ...asked, version }).token).token).not.toBeNull();
     const key = newKey(18);
@@ -191,7 +191,7 @@ describe("a keytab", () => {
     expect(() => login().step(clientWith({ ...asked, version: 9 }).token)).toThrow("no key for");
   });
 
-  it("must have a key of the server's, of a known type", () => {
+  it("a keytab must have a key of a known type for the server's principal", () => {
     const path = join(directory, "other");
     writeFileSync(path, keytabOf([{ principal: BOB, version: 1, key: newKey(18) }]));
     expect(() => new Keytab(path, SERVICE)).toThrow(`has no key for ${SERVICE}, only for ${BOB}`);
@@ -199,7 +199,7 @@ describe("a keytab", () => {
     expect(() => new Keytab(path, SERVICE)).toThrow("no AES key");
   });
 
-  it("that is corrupt says so", () => {
+  it("a corrupt keytab is reported as corrupt", () => {
     const whole = keytabOf([{ principal: SERVICE, version: 1, key: newKey(18) }]);
     expect(() => parseKeytab(Buffer.from("[libdefaults]"))).toThrow("is not a keytab");
     expect(() => parseKeytab(whole.subarray(0, 40))).toThrow("is truncated");

@@ -10,11 +10,11 @@ import { decrypt, type KerberosKey, nameOfType } from "./kerberos-crypto.ts";
 import {
   keyOf,
   makeFields,
-  makeSealed,
+  makeEncryptedData,
   principalOf,
   realmOf,
-  type Sealed,
-  sealedOf,
+  type EncryptedData,
+  encryptedDataOf,
   USAGE,
 } from "./kerberos-values.ts";
 import type { Keytab } from "./keytab.ts";
@@ -58,7 +58,7 @@ export interface GssapiService extends KerberosPolicy {
   readonly replays: ReplayCache;
   /** By the wall clock. */
   readonly nowMs: () => number;
-  /** Whether the other side must ask for a proof that this side has the key. */
+  /** Whether the client must request mutual authentication. */
   readonly mutual?: boolean;
   /** Called with the owner of a good ticket that uses RC4. */
   readonly onWeak?: (user: string) => void;
@@ -107,7 +107,7 @@ export class GssapiServer implements SaslExchange {
     const request = new Fields(within(readDer(content), 0x6e));
     const options = request.get(2).body;
     const ticket = new Fields(within(request.get(3), 0x61));
-    const sealed = sealedOf(ticket.get(3));
+    const sealed = encryptedDataOf(ticket.get(3));
     const granted = new Fields(within(readDer(this.open(sealed, principalOf(ticket, 1))), 0x63));
     const session = keyOf(granted.get(1));
     const proof = new Fields(request.get(4)).get(2).body;
@@ -144,7 +144,7 @@ export class GssapiServer implements SaslExchange {
    * Only the key decides whether a ticket is for this server. The service's name in a ticket is not signed, and may be
    * an alias. Source: RFC 6806, section 6.
    */
-  private open(sealed: Sealed, asked: string): Buffer {
+  private open(sealed: EncryptedData, asked: string): Buffer {
     const { principal, keytab } = this.service;
     try {
       return keytab.open(USAGE.ticket, sealed);
@@ -201,7 +201,7 @@ export class GssapiServer implements SaslExchange {
       1: authenticator.get(4).raw,
       3: makeInteger(this.sequence),
     });
-    const sealed = makeSealed(session, USAGE.apReply, makeDer(0x7b, part));
+    const sealed = makeEncryptedData(session, USAGE.apReply, makeDer(0x7b, part));
     return framed(TOKEN.reply, makeDer(0x6f, makeFields({ 0: makeInteger(5), 1: makeInteger(15), 2: sealed })));
   }
 

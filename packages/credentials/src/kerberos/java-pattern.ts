@@ -1,7 +1,7 @@
 /**
  * Translates the patterns and replacements of `java.util.regex` to JavaScript. The dialects read the same text
- * differently, so nothing is copied: the pattern is parsed, and each part is written anew. What cannot be given Java's
- * exact meaning is refused.
+ * differently, so nothing is copied: the pattern is parsed, and each part is generated again. What cannot be given
+ * Java's exact meaning is refused.
  */
 
 export interface JavaPattern {

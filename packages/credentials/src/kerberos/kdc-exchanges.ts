@@ -3,19 +3,19 @@ import { randomInt } from "node:crypto";
 import { SaslError } from "../logins/exchange.ts";
 import { Fields, itemsOf, makeDer, makeInteger, numberOf, readDer, timeOf, within } from "./fields.ts";
 import { apRequest, type Ticket } from "./gssapi-caller.ts";
-import { decrypt, sign, sumTypeOf } from "./kerberos-crypto.ts";
+import { decrypt, sign, checksumTypeOf } from "./kerberos-crypto.ts";
 import {
   keyOf,
   makeFields,
   makeFlags,
   makeName,
   makeRealm,
-  makeSealed,
+  makeEncryptedData,
   makeTime,
   principalOf,
   realmOf,
-  type Sealed,
-  sealedOf,
+  type EncryptedData,
+  encryptedDataOf,
   USAGE,
 } from "./kerberos-values.ts";
 import type { Keytab } from "./keytab.ts";
@@ -32,15 +32,15 @@ export interface KdcPorts {
 }
 
 const Message = { first: 10, service: 12, error: 30 } as const;
-const Proof = { ticket: 1, timestamp: 2, types: 19 } as const;
+const PreauthType = { ticket: 1, timestamp: 2, types: 19 } as const;
 const UNKNOWN_SERVICE = 7;
-const PROOF_NEEDED = 25;
+const PREAUTH_REQUIRED = 25;
 /** The flag, in its second byte, and the name type with which a KDC may refer a request to another realm. */
 const CANONICALIZE = 0x01;
 const HOST_BASED = 3;
 const REALMS_MAX = 8;
 /** The requested ticket lifetime. The KDC shortens it. */
-const LIFE_MS = 86_400_000;
+const TICKET_LIFETIME_MS = 86_400_000;
 const ERRORS: Readonly<Record<number, string>> = {
   6: "the client principal is unknown",
   7: "the service principal is unknown: check its host, and quorum.auth.kerberos.servicePrincipal or zookeeper.server.principal",
@@ -54,7 +54,7 @@ const ERRORS: Readonly<Record<number, string>> = {
 };
 
 /** A KDC has answered with an error. */
-class Denial extends SaslError {
+class KdcError extends SaslError {
   readonly kdcCode: number;
 
   constructor({ client, service }: KdcRequest, code: number) {
@@ -63,11 +63,11 @@ class Denial extends SaslError {
   }
 }
 
-export function granterOf(client: string): string {
+export function tgsPrincipalOf(client: string): string {
   return `krbtgt/${realmOf(client)}@${realmOf(client)}`;
 }
 
-export async function firstTicket(keytab: Keytab, { conf, ask, nowMs }: KdcPorts): Promise<Ticket> {
+export async function requestTgt(keytab: Keytab, { conf, ask, nowMs }: KdcPorts): Promise<Ticket> {
   const client = keytab.principal;
   const types = requestedTypes(conf, "default_tkt_enctypes");
   const keys = keytab.newest().filter(({ type }) => types.includes(type));
@@ -78,24 +78,24 @@ export async function firstTicket(keytab: Keytab, { conf, ask, nowMs }: KdcPorts
   const own = keys.map(({ type }) => type);
   // The KDC picks the first encryption type for which it has a key. The types after the keytab's may be used for the
   // session key.
-  const kdcRequest = kdcRequestFor(client, granterOf(client), [...new Set([...own, ...types])], nowMs());
+  const kdcRequest = kdcRequestFor(client, tgsPrincipalOf(client), [...new Set([...own, ...types])], nowMs());
   let answer = await ask(realmOf(client), request(Message.first, kdcRequest));
   const error = errorOf(answer);
-  if (error !== undefined && numberOf(error.get(6)) === PROOF_NEEDED) {
+  if (error !== undefined && numberOf(error.get(6)) === PREAUTH_REQUIRED) {
     const wanted = typesIn(error) ?? own;
     const key = keys.find(({ type }) => wanted.includes(type));
     if (key === undefined)
       throw new SaslError(
         `the keytab ${keytab.path} has no key for ${client} of the KDC's types (${wanted.join(", ")})`,
       );
-    const stamp = makeSealed(
+    const stamp = makeEncryptedData(
       key,
       USAGE.timestamp,
       makeFields({ 0: makeTime(nowMs()), 1: makeInteger(randomInt(1e6)) }),
     );
-    answer = await ask(realmOf(client), request(Message.first, kdcRequest, proof(Proof.timestamp, stamp)));
+    answer = await ask(realmOf(client), request(Message.first, kdcRequest, preauthData(PreauthType.timestamp, stamp)));
   }
-  return granted(answer, Message.first, kdcRequest, (sealed) => keytab.open(USAGE.firstReply, sealed));
+  return ticketInReply(answer, Message.first, kdcRequest, (sealed) => keytab.open(USAGE.firstReply, sealed));
 }
 
 /**
@@ -106,31 +106,32 @@ export async function serviceTicket(first: Ticket, service: string, ports: KdcPo
   const name = service.slice(0, service.lastIndexOf("@"));
   let [granter, realm] = [first, realmOf(service)];
   for (let hops = 0; hops <= REALMS_MAX; hops++) {
-    if (grantsIn(granter) !== realm) {
-      granter = await towards(realm, granter, realmOf(first.client), ports);
+    if (realmOfTgt(granter) !== realm) {
+      granter = await tgtTowards(realm, granter, realmOf(first.client), ports);
       continue;
     }
-    const ask = (mayRefer: boolean) => nextTicket(granter, `${name}@${realm}`, ports, mayRefer);
+    const ask = (mayRefer: boolean) => requestWithTgt(granter, `${name}@${realm}`, ports, mayRefer);
     const ticket = await ask(false).catch((error) => {
-      if (!(error instanceof Denial && error.kdcCode === UNKNOWN_SERVICE)) throw error;
+      if (!(error instanceof KdcError && error.kdcCode === UNKNOWN_SERVICE)) throw error;
       return ask(true);
     });
     if (ticket.service === `${name}@${realm}`) return ticket;
-    [granter, realm] = [ticket, grantsIn(ticket)];
+    [granter, realm] = [ticket, realmOfTgt(ticket)];
   }
   throw new SaslError(`more than ${REALMS_MAX} realms lie between ${first.client} and ${service}`);
 }
 
 /** The realm whose KDC accepts a TGT. */
-function grantsIn({ service }: Ticket): string {
+function realmOfTgt({ service }: Ticket): string {
   return service.slice("krbtgt/".length, service.lastIndexOf("@"));
 }
 
 /**
- * Gets a TGT for the realm that is nearest to `target`. A KDC's own choice counts if no realm of the path can be had.
+ * Gets a TGT for the realm that is nearest to `target`. If the KDC has none for a realm of the path, its own suggestion
+ * is accepted.
  */
-async function towards(target: string, granter: Ticket, home: string, ports: KdcPorts): Promise<Ticket> {
-  const here = grantsIn(granter);
+async function tgtTowards(target: string, granter: Ticket, home: string, ports: KdcPorts): Promise<Ticket> {
+  const here = realmOfTgt(granter);
   const configured = configuredPath(ports.conf, home, target);
   const path = configured ?? hierarchicalPath(here, target);
   const ahead = [...path.slice(path.indexOf(here) + 1), target].reverse();
@@ -138,11 +139,11 @@ async function towards(target: string, granter: Ticket, home: string, ports: Kdc
   let denial: unknown;
   for (const realm of ahead) {
     try {
-      const ticket = await nextTicket(granter, `krbtgt/${realm}@${here}`, ports);
-      if (configured === undefined || ahead.includes(grantsIn(ticket))) return ticket;
+      const ticket = await requestWithTgt(granter, `krbtgt/${realm}@${here}`, ports);
+      if (configured === undefined || ahead.includes(realmOfTgt(ticket))) return ticket;
       offPath ??= ticket;
     } catch (error) {
-      if (!(error instanceof Denial)) throw error;
+      if (!(error instanceof KdcError)) throw error;
       denial ??= error;
     }
   }
@@ -150,7 +151,7 @@ async function towards(target: string, granter: Ticket, home: string, ports: Kdc
   return offPath;
 }
 
-async function nextTicket(
+async function requestWithTgt(
   first: Ticket,
   service: string,
   { conf, ask, nowMs }: KdcPorts,
@@ -158,10 +159,10 @@ async function nextTicket(
 ): Promise<Ticket> {
   const { client, session } = first;
   const kdcRequest = kdcRequestFor(client, service, requestedTypes(conf, "default_tgs_enctypes"), nowMs(), mayRefer);
-  const sum = { type: sumTypeOf(session), bytes: sign(session, USAGE.requestSum, kdcRequest.body) };
+  const sum = { type: checksumTypeOf(session), bytes: sign(session, USAGE.requestSum, kdcRequest.body) };
   const { bytes } = apRequest(first, USAGE.kdcAuthenticator, sum, nowMs());
-  const answer = await ask(realmOf(service), request(Message.service, kdcRequest, proof(Proof.ticket, bytes)));
-  return granted(answer, Message.service, kdcRequest, (sealed) => decrypt(session, USAGE.serviceReply, sealed.bytes));
+  const answer = await ask(realmOf(service), request(Message.service, kdcRequest, preauthData(PreauthType.ticket, bytes)));
+  return ticketInReply(answer, Message.service, kdcRequest, (sealed) => decrypt(session, USAGE.serviceReply, sealed.bytes));
 }
 
 /** The code of a KDC's error; undefined for a reply. Throws for bytes that are neither. */
@@ -176,10 +177,10 @@ function kdcRequestFor(client: string, service: string, types: readonly number[]
   const nonce = randomInt(2 ** 31);
   const body = makeFields({
     0: makeFlags(0, mayRefer ? CANONICALIZE : 0),
-    1: service === granterOf(client) ? makeName(client) : undefined,
+    1: service === tgsPrincipalOf(client) ? makeName(client) : undefined,
     2: makeRealm(service),
     3: makeName(service, mayRefer ? HOST_BASED : undefined),
-    5: makeTime(nowMs + LIFE_MS),
+    5: makeTime(nowMs + TICKET_LIFETIME_MS),
     7: makeInteger(nonce),
     8: makeDer(0x30, ...types.map(makeInteger)),
   });
@@ -190,7 +191,7 @@ function request(type: number, { body }: KdcRequest, proofs?: Buffer): Buffer {
   return makeDer(0x60 + type, makeFields({ 1: makeInteger(5), 2: makeInteger(type), 3: proofs, 4: body }));
 }
 
-function proof(type: number, value: Buffer): Buffer {
+function preauthData(type: number, value: Buffer): Buffer {
   return makeDer(0x30, makeFields({ 1: makeInteger(type), 2: makeDer(4, value) }));
 }
 
@@ -202,17 +203,17 @@ function errorOf(answer: Buffer): Fields | undefined {
 /** The encryption types that the KDC accepts for pre-authentication. Undefined if it lists none. */
 function typesIn(error: Fields): readonly number[] | undefined {
   const listIn = (bytes: Buffer | undefined) => bytes && itemsOf(readDer(bytes)).map((item) => new Fields(item));
-  const hint = listIn(error.find(12)?.body)?.find((one) => numberOf(one.get(1)) === Proof.types);
+  const hint = listIn(error.find(12)?.body)?.find((one) => numberOf(one.get(1)) === PreauthType.types);
   return listIn(hint?.get(2).body)?.map((entry) => numberOf(entry.get(0)));
 }
 
-function granted(answer: Buffer, type: number, kdcRequest: KdcRequest, open: (sealed: Sealed) => Buffer): Ticket {
+function ticketInReply(answer: Buffer, type: number, kdcRequest: KdcRequest, open: (sealed: EncryptedData) => Buffer): Ticket {
   const { client, service, nonce } = kdcRequest;
   const code = errorCodeOf(answer);
-  if (code !== undefined) throw new Denial(kdcRequest, code);
+  if (code !== undefined) throw new KdcError(kdcRequest, code);
   const reply = new Fields(within(readDer(answer), 0x61 + type));
   // The outer tag of the encrypted part differs between KDCs. Only this part of the reply is authenticated.
-  const part = new Fields(readDer(readDer(open(sealedOf(reply.get(6)))).body));
+  const part = new Fields(readDer(readDer(open(encryptedDataOf(reply.get(6)))).body));
   if (numberOf(part.get(2)) !== nonce) throw new SaslError("the KDC's reply does not match the request");
   const named = principalOf(part, 9);
   // The KDC may answer with a TGT for a realm on the way.

@@ -27,7 +27,7 @@ const PROFILES: Readonly<Record<number, Profile>> = {
 
 /** The known types, in the order in which they are asked for. */
 export const TYPES: readonly number[] = [18, 17, 20, 19, RC4];
-const SUM_TYPES: Readonly<Record<number, number>> = { 17: 15, 18: 16, 19: 19, 20: 20, 23: -138 };
+const CHECKSUM_TYPES: Readonly<Record<number, number>> = { 17: 15, 18: 16, 19: 19, 20: 20, 23: -138 };
 
 const NAMES: Readonly<Record<number, string>> = {
   1: "DES",
@@ -46,8 +46,8 @@ const INTEGRITY = 0x55;
 const CHECKSUM = 0x99;
 
 /** The checksum type number of what {@link sign} makes with this key. */
-export function sumTypeOf({ type }: KerberosKey): number {
-  return SUM_TYPES[type] ?? 0;
+export function checksumTypeOf({ type }: KerberosKey): number {
+  return CHECKSUM_TYPES[type] ?? 0;
 }
 
 export function nameOfType(type: number): string {
@@ -65,7 +65,7 @@ function profileOf({ type, key }: KerberosKey): Profile {
 }
 
 /** The n-fold function of RFC 3961, section 5.1. */
-export function fold(bytes: Buffer, size: number): Buffer {
+export function nFold(bytes: Buffer, size: number): Buffer {
   const width = BigInt(bytes.length * 8);
   const value = BigInt(`0x${bytes.toString("hex")}`);
   const mask = (1n << width) - 1n;
@@ -83,12 +83,12 @@ export function fold(bytes: Buffer, size: number): Buffer {
   return Buffer.from(sum.toString(16).padStart(size * 2, "0"), "hex");
 }
 
-function cbc(key: Buffer, text: Buffer): Buffer {
+function encryptCbc(key: Buffer, text: Buffer): Buffer {
   const cipher = createCipheriv(`aes-${key.length * 8}-cbc`, key, ZERO).setAutoPadding(false);
   return Buffer.concat([cipher.update(text), cipher.final()]);
 }
 
-function uncbc(key: Buffer, text: Buffer, iv: Buffer): Buffer {
+function decryptCbc(key: Buffer, text: Buffer, iv: Buffer): Buffer {
   const cipher = createDecipheriv(`aes-${key.length * 8}-cbc`, key, iv).setAutoPadding(false);
   return Buffer.concat([cipher.update(text), cipher.final()]);
 }
@@ -107,11 +107,11 @@ function derive({ type, key }: KerberosKey, { sha2, hash, sumBytes }: Profile, u
       .digest()
       .subarray(0, size);
   }
-  const first = cbc(key, fold(constant, BLOCK));
-  return type === 17 ? first : Buffer.concat([first, cbc(key, first)]);
+  const first = encryptCbc(key, nFold(constant, BLOCK));
+  return type === 17 ? first : Buffer.concat([first, encryptCbc(key, first)]);
 }
 
-function sumOf(key: KerberosKey, usage: number, purpose: number, parts: readonly Buffer[]): Buffer {
+function checksumOf(key: KerberosKey, usage: number, purpose: number, parts: readonly Buffer[]): Buffer {
   const profile = profileOf(key);
   const hmac = createHmac(profile.hash, derive(key, profile, usage, purpose));
   for (const part of parts) hmac.update(part);
@@ -120,14 +120,14 @@ function sumOf(key: KerberosKey, usage: number, purpose: number, parts: readonly
 
 /** Makes a checksum that only an owner of the key can make. */
 export function sign(key: KerberosKey, usage: number, ...parts: readonly Buffer[]): Buffer {
-  return key.type === RC4 ? rc4Sign(key.key, usage, parts) : sumOf(key, usage, CHECKSUM, parts);
+  return key.type === RC4 ? rc4Sign(key.key, usage, parts) : checksumOf(key, usage, CHECKSUM, parts);
 }
 
 export function verify(key: KerberosKey, usage: number, sum: Buffer, ...parts: readonly Buffer[]): void {
-  sameSum(sign(key, usage, ...parts), sum);
+  isSameChecksum(sign(key, usage, ...parts), sum);
 }
 
-export function sameSum(right: Buffer, given: Buffer): void {
+export function isSameChecksum(right: Buffer, given: Buffer): void {
   if (right.length !== given.length || !timingSafeEqual(right, given))
     throw new SaslError("a Kerberos token was encrypted with a different key, or was modified in transit");
 }
@@ -137,7 +137,7 @@ export function encrypt(key: KerberosKey, usage: number, text: Buffer): Buffer {
   const profile = profileOf(key);
   const plain = Buffer.concat([randomBytes(BLOCK), text]);
   const padded = Buffer.concat([plain, Buffer.alloc((BLOCK - (plain.length % BLOCK)) % BLOCK)]);
-  const blocks = cbc(derive(key, profile, usage, ENCRYPTION), padded);
+  const blocks = encryptCbc(derive(key, profile, usage, ENCRYPTION), padded);
   // Ciphertext stealing: the last two blocks change places, and the last one is cut to the length of the text's last
   // block.
   const last = plain.length % BLOCK || BLOCK;
@@ -149,7 +149,7 @@ export function encrypt(key: KerberosKey, usage: number, text: Buffer): Buffer {
           blocks.subarray(-BLOCK),
           blocks.subarray(-2 * BLOCK, last - 2 * BLOCK),
         ]);
-  const sum = sumOf(key, usage, INTEGRITY, profile.sha2 ? [ZERO, sealed] : [plain]);
+  const sum = checksumOf(key, usage, INTEGRITY, profile.sha2 ? [ZERO, sealed] : [plain]);
   return Buffer.concat([sealed, sum]);
 }
 
@@ -160,9 +160,9 @@ export function decrypt(key: KerberosKey, usage: number, bytes: Buffer): Buffer 
   if (bytes.length < BLOCK + profile.sumBytes) throw new SaslError("a Kerberos token is too short");
   const sealed = bytes.subarray(0, -profile.sumBytes);
   const sum = bytes.subarray(-profile.sumBytes);
-  if (profile.sha2) sameSum(sumOf(key, usage, INTEGRITY, [ZERO, sealed]), sum);
-  const plain = unsteal(derive(key, profile, usage, ENCRYPTION), sealed);
-  if (!profile.sha2) sameSum(sumOf(key, usage, INTEGRITY, [plain]), sum);
+  if (profile.sha2) isSameChecksum(checksumOf(key, usage, INTEGRITY, [ZERO, sealed]), sum);
+  const plain = decryptCts(derive(key, profile, usage, ENCRYPTION), sealed);
+  if (!profile.sha2) isSameChecksum(checksumOf(key, usage, INTEGRITY, [plain]), sum);
   return plain.subarray(BLOCK);
 }
 
@@ -175,19 +175,19 @@ function encryptRc4(key: Buffer, text: Buffer): Buffer {
 function decryptRc4(key: Buffer, bytes: Buffer): Buffer {
   const sum = bytes.subarray(0, 16);
   const plain = rc4(hmacMd5(key, sum), bytes.subarray(16));
-  sameSum(hmacMd5(key, plain), sum);
+  isSameChecksum(hmacMd5(key, plain), sum);
   return plain.subarray(8);
 }
 
-function unsteal(key: Buffer, sealed: Buffer): Buffer {
-  if (sealed.length === BLOCK) return uncbc(key, sealed, ZERO);
+function decryptCts(key: Buffer, sealed: Buffer): Buffer {
+  if (sealed.length === BLOCK) return decryptCbc(key, sealed, ZERO);
   const last = sealed.length % BLOCK || BLOCK;
   const head = sealed.subarray(0, sealed.length - BLOCK - last);
   const full = sealed.subarray(head.length, head.length + BLOCK);
   const short = sealed.subarray(head.length + BLOCK);
-  const mixed = uncbc(key, full, ZERO);
+  const mixed = decryptCbc(key, full, ZERO);
   const before = Buffer.concat([short, mixed.subarray(last)]);
   const tail = Buffer.alloc(last);
   for (let i = 0; i < last; i++) tail[i] = (mixed[i] as number) ^ (short[i] as number);
-  return Buffer.concat([uncbc(key, Buffer.concat([head, before]), ZERO), tail]);
+  return Buffer.concat([decryptCbc(key, Buffer.concat([head, before]), ZERO), tail]);
 }

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { SaslError } from "../logins/exchange.ts";
 import { kerberosNamer, parseKerberosName } from "./kerberos-name.ts";
 
-describe("what a principal is called in ACLs", () => {
+describe("the id of a principal in ACLs", () => {
   const realm = { defaultRealm: "EXAMPLE.COM" };
 
   it.each([
@@ -25,7 +25,7 @@ describe("what a principal is called in ACLs", () => {
       { authToLocal: "RULE:[1:one] RULE:[2:$2-$1] DEFAULT", removeHost: true, removeRealm: true },
       "y-x",
     ],
-  ])("%s with %j is %s", (principal, naming, id) => {
+  ])("the principal %s with %j becomes %s", (principal, naming, id) => {
     expect(kerberosNamer({ ...realm, ...naming })(principal)).toBe(id);
   });
 
@@ -33,7 +33,7 @@ describe("what a principal is called in ACLs", () => {
     ["another realm, without a rule for it", "eve@OTHER.ORG", {}],
     ["a service of another realm", "kafka/h1@OTHER.ORG", {}],
     ["a name that no rule makes short", "bob@EXAMPLE.COM", { authToLocal: "RULE:[1:$1@$0] DEFAULT" }],
-  ])("keeps its realm for %s", (_, principal, naming) => {
+  ])("a principal keeps its realm for %s", (_, principal, naming) => {
     expect(kerberosNamer({ ...realm, ...naming, removeHost: true, removeRealm: true })(principal)).toBe(principal);
   });
 
@@ -49,7 +49,7 @@ describe("what a principal is called in ACLs", () => {
     // biome-ignore lint/suspicious/noTemplateCurlyInString: Java's reference to a named group
     ["s/(?<first>.)/${first}_/", "bob", "b_ob"],
     ["(.*+b)", "bob", "bob@R"],
-  ])("follows Java's dialect: %s makes %s into %s", (rule, user, id) => {
+  ])("rules follow Java's regular expressions: %s maps %s to %s", (rule, user, id) => {
     expect(kerberosNamer({ authToLocal: `RULE:[1:$1]${rule} DEFAULT`, removeRealm: true })(`${user}@R`)).toBe(id);
   });
 
@@ -59,7 +59,7 @@ describe("what a principal is called in ACLs", () => {
     ["a user whom rules without DEFAULT do not match", "bob@EXAMPLE.COM", { authToLocal: "RULE:[1:$1](svc-.*)" }],
     ["a result that is not short, without DEFAULT", "bob@EXAMPLE.COM", { authToLocal: "RULE:[1:$1@$0]" }],
     ["rules that have DEFAULT only in a pattern", "bob@EXAMPLE.COM", { authToLocal: "RULE:[1:$1](DEFAULT)" }],
-  ])("is nothing for %s", (_, principal, naming) => {
+  ])("a principal gets no id for %s", (_, principal, naming) => {
     expect(() => kerberosNamer({ ...realm, ...naming })(principal)).toThrow(SaslError);
   });
 
@@ -72,11 +72,11 @@ describe("what a principal is called in ACLs", () => {
     ["RULE:[1:$1]s/(a)?\\1/b/", "the back reference"],
     ["RULE:[1:$1](\\G.*)", "the escape \\G"],
     ["default", 'invalid rule at "default"'],
-  ])("cannot be decided by the rule %s", (authToLocal, message) => {
+  ])("the invalid rule %s is refused", (authToLocal, message) => {
     expect(() => kerberosNamer({ authToLocal })).toThrow(message);
   });
 
-  it("is malformed where ZooKeeper says so", () => {
+  it("a principal that ZooKeeper calls malformed is refused", () => {
     expect(["a", "", "a/b@C", "a/b"].map((text) => parseKerberosName(text) !== undefined)).toEqual([
       true,
       true,

@@ -15,7 +15,7 @@ export const USAGE = {
 } as const;
 
 /** An EncryptedData. */
-export interface Sealed {
+export interface EncryptedData {
   readonly type: number;
   /** The version of the key; undefined if the sender names none. */
   readonly version: number | undefined;
@@ -30,13 +30,13 @@ export function makeFields(fields: Readonly<Record<number, Buffer | undefined>>)
   return makeDer(0x30, ...given);
 }
 
-export function sealedOf(der: Der): Sealed {
+export function encryptedDataOf(der: Der): EncryptedData {
   const fields = new Fields(der);
   const version = fields.find(1);
   return { type: numberOf(fields.get(0)), version: version && numberOf(version), bytes: fields.get(2).body };
 }
 
-export function makeSealed(key: KerberosKey, usage: number, plain: Buffer): Buffer {
+export function makeEncryptedData(key: KerberosKey, usage: number, plain: Buffer): Buffer {
   return makeFields({ 0: makeInteger(key.type), 2: makeDer(4, encrypt(key, usage, plain)) });
 }
 

@@ -5,7 +5,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { SaslError } from "../logins/exchange.ts";
 import { decrypt, type KerberosKey, nameOfType, TYPES } from "./kerberos-crypto.ts";
-import type { Sealed } from "./kerberos-values.ts";
+import type { EncryptedData } from "./kerberos-values.ts";
 
 export interface KeytabEntry extends KerberosKey {
   readonly principal: string;
@@ -99,7 +99,7 @@ export class Keytab {
    * Decrypts what the KDC has encrypted for the principal. The key version number only decides which key is tried
    * first: `ktutil` and `ktpass` write whatever number they are given, and the one in a ticket is not signed.
    */
-  open(usage: number, sealed: Sealed): Buffer {
+  open(usage: number, sealed: EncryptedData): Buffer {
     this.readAgain();
     const { type, version, bytes } = sealed;
     const isNamed = (entry: KeytabEntry) => version === undefined || [version, version & 0xff].includes(entry.version);
@@ -117,7 +117,7 @@ export class Keytab {
     throw new SaslError(`the keytab ${this.path} has no key for ${which}: export it again from the KDC`);
   }
 
-  /** The newest comes first. */
+  /** The principal's keys, the newest first. */
   private keysOf(type: number): KeytabEntry[] {
     const keys = this.entries.filter((entry) => entry.principal === this.principal && entry.type === type);
     return keys.reverse().sort((a, b) => b.version - a.version);

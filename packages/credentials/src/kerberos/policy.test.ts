@@ -6,9 +6,9 @@ import { REAL_FILES } from "../logins/files.ts";
 import { JavaLogins } from "../logins/java-login.ts";
 import { Fields, itemsOf, makeDer, makeInteger, numberOf, readDer } from "./fields.ts";
 import { GssapiServer, ReplayCache } from "./gssapi.ts";
-import { granterOf, serviceTicket } from "./kdc-exchanges.ts";
+import { tgsPrincipalOf, serviceTicket } from "./kdc-exchanges.ts";
 import { TYPES } from "./kerberos-crypto.ts";
-import { makeFields, makeName, makeRealm, makeSealed, makeTime, principalOf, USAGE } from "./kerberos-values.ts";
+import { makeFields, makeName, makeRealm, makeEncryptedData, makeTime, principalOf, USAGE } from "./kerberos-values.ts";
 import { Keytab } from "./keytab.ts";
 import { readKrb5Conf } from "./krb5-conf.ts";
 import { policyOf, requestedTypes } from "./policy.ts";
@@ -46,7 +46,7 @@ describe("a service under krb5.conf", () => {
     ["", { through: "," }],
     ["", { client: "bob@A.B.OTHER.ORG", through: "ORG,OTHER.,B.,TEST,CORP." }],
     [capaths("US.CORP.TEST = HUB.ORG", "HUB.ORG = FIRST.ORG"), { through: "FIRST.ORG,HUB.ORG" }],
-  ])("with %j accepts a ticket (%#)", (conf, change) => {
+  ])("a service with %j in krb5.conf accepts a ticket (%#)", (conf, change) => {
     expect(serviceWith(conf)(tokenOf(change)).token).not.toBeNull();
   });
 
@@ -64,7 +64,7 @@ describe("a service under krb5.conf", () => {
     [capaths("US.CORP.TEST = ."), { through: "CORP.TEST" }, "other realms"],
     [capaths("US.CORP.TEST = ."), { through: "," }, "other realms"],
     [capaths("OTHER.TEST = HUB.ORG"), { through: "HUB.ORG" }, "other realms"],
-  ])("with %j refuses a ticket (%#)", (conf, change, reason) => {
+  ])("a service with %j in krb5.conf refuses a ticket (%#)", (conf, change, reason) => {
     expect(() => serviceWith(conf)(tokenOf(change))).toThrow(reason);
   });
 
@@ -78,18 +78,18 @@ describe("a service under krb5.conf", () => {
       return new JavaLogins(new Map(), { KRB5_CONFIG: path }, { read, list });
     }
 
-    it("that cannot be read has no policy, though a client passes it over", () => {
+    it("an unreadable include fails a service's policy, although a client skips it", () => {
       const java = including("closed");
       expect(() => java.policyOf(SERVICE)).toThrow("closed cannot be read");
       expect(java.defaultRealm).toBe("R");
     });
 
-    it("that does not exist has the policy of the other files", () => {
+    it("a missing include leaves the policy of the other files in force", () => {
       expect(including("absent").policyOf(SERVICE).clockSkewMs).toBe(9000);
     });
   });
 
-  it("remembers an authenticator for as long as a larger clock skew admits it", () => {
+  it("the replay cache keeps an authenticator for as long as a larger clock skew admits it", () => {
     const [accept, token] = [serviceWith("clockskew = 900"), tokenOf({})];
     accept(token, NOW - 900_000);
     expect(() => accept(token, NOW + 900_000)).toThrow("used before");
@@ -99,7 +99,7 @@ describe("a service under krb5.conf", () => {
 describe("a ticket client under krb5.conf", () => {
   /** `kdcs` has the ticket that is issued for each request. A request for a referral ends in a question mark. */
   async function fetched(service: string, kdcs: Readonly<Record<string, string>>, conf = "") {
-    const { ticket } = clientWith({ client: BOB, service: granterOf(BOB), key: AES, version: 1, nowMs: NOW });
+    const { ticket } = clientWith({ client: BOB, service: tgsPrincipalOf(BOB), key: AES, version: 1, nowMs: NOW });
     const ask = async (_: string, message: Buffer) => {
       const body = new Fields(new Fields(readDer(readDer(message).body)).get(4));
       expect(itemsOf(body.get(8)).map(numberOf)).toEqual(requestedTypes(confOf(conf), "default_tgs_enctypes"));
@@ -114,7 +114,7 @@ describe("a ticket client under krb5.conf", () => {
         9: makeRealm(asked),
         10: makeName(`${name}@`),
       });
-      const sealed = makeSealed(ticket.session, USAGE.serviceReply, makeDer(0x7a, part));
+      const sealed = makeEncryptedData(ticket.session, USAGE.serviceReply, makeDer(0x7a, part));
       return makeDer(0x6d, makeFields({ 5: ticket.bytes, 6: sealed }));
     };
     return (await serviceTicket(ticket, service, { conf: confOf(conf), ask, nowMs: () => NOW })).service;
@@ -129,19 +129,19 @@ describe("a ticket client under krb5.conf", () => {
   const LOCAL = "zookeeper/h1@EU.CORP.TEST";
   const REFERS = { [`${LOCAL}?`]: "krbtgt/CORP.TEST" };
 
-  it("follows referrals through several realms", async () => {
+  it("the ticket client follows referrals through several realms", async () => {
     const kdcs = { ...ISSUES, ...REFERS, "zookeeper/h1@CORP.TEST?": "krbtgt/US.CORP.TEST" };
     expect(await fetched(LOCAL, kdcs, "default_tgs_enctypes = aes256-cts")).toBe(SERVICE);
   });
 
-  it("gives up on a loop of referrals, and on a ticket for another service", async () => {
+  it("the ticket client fails on a referral loop, and on a ticket for another service", async () => {
     await expect(fetched(LOCAL, { ...REFERS, "zookeeper/h1@CORP.TEST?": "krbtgt/EU.CORP.TEST" })).rejects.toThrow(
       "more than 8",
     );
     await expect(fetched(LOCAL, { [`${LOCAL}?`]: "other/h1" })).rejects.toThrow("instead of");
   });
 
-  it("takes the path through the parent domain, or that of [capaths] even if the KDC suggests another", async () => {
+  it("the ticket client goes through the parent domain, or follows [capaths] even if the KDC suggests another path", async () => {
     expect(await fetched(SERVICE, through("CORP.TEST"))).toBe(SERVICE);
     await expect(fetched(SERVICE, through("HUB.ORG"))).rejects.toThrow("error 7");
     const kdcs = { ...through("HUB.ORG"), "krbtgt/US.CORP.TEST@EU.CORP.TEST": "krbtgt/CORP.TEST" };
@@ -153,7 +153,7 @@ describe("a ticket client under krb5.conf", () => {
     ["permitted_enctypes = aes128-cts aes256-cts", [18, 17]],
     ["default_tgs_enctypes = rc4-hmac aes128-cts\nallow_weak_crypto = no", [17]],
     ["default_tgs_enctypes = des3-cbc-sha1 rc4-hmac\npermitted_enctypes = aes256-cts", [18]],
-  ])("with %j asks for the encryption types %j", (conf, types) => {
+  ])("the ticket client with %j requests the encryption types %j", (conf, types) => {
     expect(requestedTypes(confOf(conf), "default_tgs_enctypes")).toEqual(types);
   });
 });

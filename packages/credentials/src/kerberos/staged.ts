@@ -116,7 +116,7 @@ export function clientWith(asked: Asked) {
     session,
     ticket: { client, service, session, endsMs, bytes: ticket },
     token: makeDer(0x60, oid, Buffer.from([1, 0]), makeDer(0x6e, request)),
-    /** Its final token: no security layer, and an authorization id. */
+    /** The client's final token: no security layer, and an authorization id. */
     wish(layer = 1, identity = ""): Buffer {
       const head = Buffer.from([5, 4, 0, 0xff, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 77]);
       const wished = Buffer.concat([Buffer.from([layer, 0, 0, 0]), Buffer.from(identity)]);

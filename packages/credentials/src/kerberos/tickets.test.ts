@@ -11,10 +11,10 @@ import { Fields, makeDer, makeInteger, readDer } from "./fields.ts";
 import { NO_LAYER, unwrap, wrap } from "./gss-tokens.ts";
 import { GssapiServer, ReplayCache } from "./gssapi.ts";
 import { GssapiCaller } from "./gssapi-caller.ts";
-import { firstTicket, granterOf } from "./kdc-exchanges.ts";
+import { requestTgt, tgsPrincipalOf } from "./kdc-exchanges.ts";
 import { KdcNetwork } from "./kdc-network.ts";
 import { TYPES } from "./kerberos-crypto.ts";
-import { makeFields, makeName, makeRealm, makeSealed, makeTime, USAGE } from "./kerberos-values.ts";
+import { makeFields, makeName, makeRealm, makeEncryptedData, makeTime, USAGE } from "./kerberos-values.ts";
 import { Keytab } from "./keytab.ts";
 import { readKrb5Conf } from "./krb5-conf.ts";
 import { rc4 } from "./rc4.ts";
@@ -55,8 +55,8 @@ function newService(type = 18) {
   };
 }
 
-describe("a caller with a ticket", () => {
-  it.each(TYPES)("of type %i authenticates, and only RC4 is called weak", (type) => {
+describe("a GSSAPI client with a ticket", () => {
+  it.each(TYPES)("a client with a ticket of type %i authenticates, and only RC4 is reported as weak", (type) => {
     const { server, ticket, onWeak } = newService(type);
     const caller = new GssapiCaller(ticket, NOW);
     const offer = server.step(caller.answer(server.step(caller.answer(NOTHING)).token as Buffer)).token as Buffer;
@@ -66,7 +66,7 @@ describe("a caller with a ticket", () => {
     expect(onWeak.mock.calls).toEqual(type === 23 ? [[client]] : []);
   });
 
-  it("takes neither its own token nor the proof of an earlier authentication", () => {
+  it("a client rejects its own reflected token, and the proof of an earlier authentication", () => {
     const { server, ticket } = newService();
     const first = new GssapiCaller(ticket, NOW);
     const token = first.answer(NOTHING);
@@ -77,7 +77,7 @@ describe("a caller with a ticket", () => {
     expect(() => second.answer(NOTHING)).toThrow("already ended");
   });
 
-  it.each(TYPES)("of type %i takes no message that is its own, changed or cut off", (type) => {
+  it.each(TYPES)("a client with a ticket of type %i rejects a reflected, modified or truncated message", (type) => {
     const key = newKey(type);
     const token = wrap(key, "acceptor", 7, NO_LAYER);
     expect(unwrap(key, "acceptor", token)).toEqual(NO_LAYER);
@@ -86,7 +86,7 @@ describe("a caller with a ticket", () => {
     for (const at of token.keys()) expect(() => unwrap(key, "acceptor", token.subarray(0, at))).toThrow(SaslError);
   });
 
-  it("has the RC4 of RFC 6229", () => {
+  it("RC4 matches the test vectors of RFC 6229", () => {
     expect(rc4(Buffer.of(1, 2, 3, 4, 5), Buffer.alloc(8)).toString("hex")).toBe("b2396305f03dc027");
   });
 });
@@ -100,28 +100,28 @@ describe("the answer of a KDC", () => {
         2: new Fields(new Fields(readDer(readDer(message).body)).get(4)).get(7).raw,
         7: makeTime(NOW),
         9: makeRealm(principal),
-        10: makeName(granterOf(principal)),
+        10: makeName(tgsPrincipalOf(principal)),
         ...change,
       });
-      return makeDer(0x6b, makeFields({ 5: ticket.bytes, 6: makeSealed(by, USAGE.firstReply, makeDer(0x79, part)) }));
+      return makeDer(0x6b, makeFields({ 5: ticket.bytes, 6: makeEncryptedData(by, USAGE.firstReply, makeDer(0x79, part)) }));
     };
-    return firstTicket(keytab, { conf: new Map(), ask, nowMs: () => NOW });
+    return requestTgt(keytab, { conf: new Map(), ask, nowMs: () => NOW });
   };
 
-  it("counts only with the keytab's key, for this question and this service", async () => {
+  it("a KDC's reply is accepted only with the keytab's key, for this request and this service", async () => {
     expect((await answered({})).session).toEqual(ticket.session);
     await expect(answered({}, newKey(18))).rejects.toThrow("a different key");
     await expect(answered({ 2: makeInteger(-1) })).rejects.toThrow("does not match the request");
     await expect(answered({ 10: makeName(client) })).rejects.toThrow(`issued a ticket for ${client}`);
   });
 
-  it("is explained when it is an error", async () => {
+  it("a KDC's error is explained", async () => {
     await expect(
-      firstTicket(keytab, { conf: new Map(), ask: async () => errorOf(37), nowMs: () => NOW }),
+      requestTgt(keytab, { conf: new Map(), ask: async () => errorOf(37), nowMs: () => NOW }),
     ).rejects.toThrow("clock skew");
   });
 
-  it("comes over UDP when TCP brings none, and that way is then tried first", async () => {
+  it("a KDC is asked over UDP if TCP fails, and UDP is then tried first", async () => {
     const onCall = vi.fn((socket) =>
       socket
         .on("error", () => {})
@@ -148,7 +148,7 @@ describe("the answer of a KDC", () => {
 describe("tickets", () => {
   const { ticket, keytab } = newService();
 
-  it("are fetched once, outlive the KDC until their end, and are not asked for in a storm", async () => {
+  it("tickets are fetched once, stay in use during a KDC outage, and are requested at a limited rate", async () => {
     let nowMs = NOW;
     const fetch = vi.fn().mockResolvedValueOnce(ticket).mockRejectedValue(new Error("down"));
     const tickets = new Tickets(fetch, () => nowMs);
@@ -160,7 +160,7 @@ describe("tickets", () => {
     expect(fetch).toHaveBeenCalledTimes(2);
   });
 
-  it("are fetched again after authentication has failed", async () => {
+  it("a ticket is fetched again after authentication has failed", async () => {
     let nowMs = NOW;
     const newer = { ...ticket };
     const tickets = new Tickets(vi.fn().mockResolvedValueOnce(ticket).mockResolvedValue(newer), () => nowMs);
@@ -175,14 +175,14 @@ describe("tickets", () => {
     [{ ticketCache: "KCM:0" }, "is not a file"],
     [{ ticketCache: join(directory, "none") }, "run kinit"],
     [{ ticketCache: file("half", Buffer.from("0504000000000001ffffffff00000000", "hex")) }, "truncated"],
-  ])("that cannot be fetched come with a reason (%#)", async (source, reason) => {
+  ])("a ticket that cannot be fetched is reported with the reason (%#)", async (source, reason) => {
     const krb5Conf = file("quiet.conf", "[libdefaults]\ndns_lookup_kdc = false");
     await expect(fromKdc({ ...source, krb5Conf }, () => NOW)("a/b")).rejects.toThrow(reason);
   });
 });
 
 describe("krb5.conf", () => {
-  it("is read with its directories, comments, BOM and CRLF", () => {
+  it("krb5.conf is read with included directories, comments, a BOM and CRLF", () => {
     mkdirSync(join(directory, "d"));
     for (const name of ["a.conf", "a.conf~"]) file(`d/${name}`, "[realms]\nR = {\nkdc = one\n}");
     const lines = [
@@ -201,7 +201,7 @@ describe("krb5.conf", () => {
     expect(conf.get("realms R kdc")).toEqual(["one", "two:750"]);
   });
 
-  it("that includes itself is refused", () => {
+  it("a krb5.conf that includes itself is refused", () => {
     expect(() => readKrb5Conf(file("loop", `include ${directory}/loop`), REAL_FILES)).toThrow("includes itself");
   });
 });

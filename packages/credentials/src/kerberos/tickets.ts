@@ -7,7 +7,7 @@ import { readFile } from "node:fs/promises";
 import { SaslError } from "../logins/exchange.ts";
 import { REAL_FILES } from "../logins/files.ts";
 import type { Ticket } from "./gssapi-caller.ts";
-import { firstTicket, granterOf, serviceTicket } from "./kdc-exchanges.ts";
+import { requestTgt, tgsPrincipalOf, serviceTicket } from "./kdc-exchanges.ts";
 import { KdcNetwork } from "./kdc-network.ts";
 import { realmOf } from "./kerberos-values.ts";
 import type { Keytab } from "./keytab.ts";
@@ -15,7 +15,7 @@ import { type Krb5Conf, readKrb5Conf } from "./krb5-conf.ts";
 import { parseTicketCache } from "./ticket-cache.ts";
 
 /** The minimum interval between two ticket requests for one service. Servers connect to each other much more often. */
-const PAUSE_MS = 5000;
+const REQUEST_INTERVAL_MS = 5000;
 const SERVICES_MAX = 1024;
 
 export interface TicketSource {
@@ -34,7 +34,7 @@ export interface TicketSource {
 /** Gets a new ticket for `service/host`. Without a realm, that of the client is meant. */
 export type FetchTicket = (service: string) => Promise<Ticket>;
 
-interface Held {
+interface CachedTicket {
   ticket?: Ticket;
   renewMs: number;
   /** The last try, and when it ended. The time is undefined while the try goes on. */
@@ -42,7 +42,7 @@ interface Held {
 }
 
 export class Tickets {
-  private readonly held = new Map<string, Held>();
+  private readonly held = new Map<string, CachedTicket>();
   private readonly fetch: FetchTicket;
   private readonly nowMs: () => number;
 
@@ -69,9 +69,9 @@ export class Tickets {
     if (held !== undefined) held.renewMs = 0;
   }
 
-  private renew(service: string, held: Held): Promise<Ticket> {
+  private renew(service: string, held: CachedTicket): Promise<Ticket> {
     const nowMs = this.nowMs();
-    if (held.last !== undefined && Math.abs(nowMs - (held.last.endedMs ?? nowMs)) < PAUSE_MS) return held.last.outcome;
+    if (held.last !== undefined && Math.abs(nowMs - (held.last.endedMs ?? nowMs)) < REQUEST_INTERVAL_MS) return held.last.outcome;
     const outcome: Promise<Ticket> = this.fetch(service)
       .then((ticket) => {
         held.ticket = ticket;
@@ -93,7 +93,7 @@ export function fromKdc(source: TicketSource, nowMs: () => number): FetchTicket 
     for (const [realm, kdcs] of Object.entries(source.kdcs ?? {})) conf.set(`realms ${realm} kdc`, [kdcs]);
     const ports = { conf, nowMs, ask: (realm: string, message: Buffer) => network.ask(conf, realm, message) };
     const { keytab } = source;
-    const first = await (keytab ? firstTicket(keytab, ports) : fromCache(source, conf));
+    const first = await (keytab ? requestTgt(keytab, ports) : fromCache(source, conf));
     return serviceTicket(first, service.includes("@") ? service : `${service}@${realmOf(first.client)}`, ports);
   };
 }
@@ -109,7 +109,7 @@ async function fromCache({ ticketCache, principal }: TicketSource, conf: Krb5Con
   const isOwn = (client: string) =>
     principal === undefined || client === principal || client.startsWith(`${principal}@`);
   const first = parseTicketCache(bytes).findLast(
-    ({ client, service }) => isOwn(client) && service === granterOf(client),
+    ({ client, service }) => isOwn(client) && service === tgsPrincipalOf(client),
   );
   if (first === undefined)
     throw new SaslError(`the ticket cache ${path} has no ticket for ${principal ?? "any principal"}: run kinit`);

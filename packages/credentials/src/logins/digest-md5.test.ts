@@ -22,14 +22,14 @@ function login(user: string, password: string, change = (response: string) => re
 }
 
 describe("DIGEST-MD5", () => {
-  it("begins with ZooKeeper's words, whatever came first, and a nonce of its own", () => {
+  it("the DIGEST-MD5 challenge has ZooKeeper's directives and a fresh nonce, whatever the first token", () => {
     const challenges = ["", "what"].map((token) => server().step(Buffer.from(token)).token?.toString());
     for (const challenge of challenges)
       expect(challenge).toMatch(/^realm="zk-sasl-md5",nonce="[\w+/]{40}",charset=utf-8,algorithm=md5-sess$/);
     expect(challenges[0]).not.toBe(challenges[1]);
   });
 
-  it.each([...USERS])("lets in %s, and proves that the server knows the password, too", (user, password) => {
+  it.each([...USERS])("DIGEST-MD5 admits %s, and proves that the server knows the password too", (user, password) => {
     const { client, last } = login(user, password);
     expect(last.user).toBe(user);
     expect(() => client.verify(last.token as Buffer)).not.toThrow();
@@ -51,7 +51,7 @@ describe("DIGEST-MD5", () => {
     ["a long response", () => login("bob", "bobsecret", (text) => text + ",x=".repeat(2000))],
     ["a token more", () => login("bob", "bobsecret").asked.step(NOTHING)],
     ["the proof for another port", () => server(PEER_SCOPE).step(NOTHING).token && wrongPlace()],
-  ])("refuses %s", (_, attempt) => {
+  ])("DIGEST-MD5 refuses %s", (_, attempt) => {
     expect(attempt).toThrow(SaslError);
   });
 
@@ -60,7 +60,7 @@ describe("DIGEST-MD5", () => {
     return new DigestMd5Client(CLIENT_SCOPE, "bob", "bobsecret").answer(asked.step(NOTHING).token as Buffer);
   }
 
-  it("tells an unknown user and a wrong password alike, and never the password", () => {
+  it("an unknown user and a wrong password get the same error, which never shows the password", () => {
     const messages = [() => login("bob", "hunter2"), () => login("eve", "hunter2")].map((attempt) => {
       try {
         attempt();
@@ -73,7 +73,7 @@ describe("DIGEST-MD5", () => {
     expect(messages[1]).toBe('user "eve" is not known, or the password is wrong');
   });
 
-  it("reads directives as they are quoted", () => {
+  it("quoted DIGEST-MD5 directives are parsed", () => {
     expect([...directives('a="x\\"y, z", b=1,c=""')]).toEqual([
       ["a", 'x"y, z'],
       ["b", "1"],

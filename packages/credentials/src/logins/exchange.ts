@@ -5,7 +5,7 @@ export class SaslError extends Error {
   override readonly name = "SaslError";
 }
 
-/** No KDC could be reached. Unlike a refusal, this may be over at the next attempt. */
+/** No KDC could be reached. Unlike a refusal, this is transient, so a retry may succeed. */
 export class KdcUnreachableError extends SaslError {
   readonly code = "KDC_UNREACHABLE";
 }

@@ -30,22 +30,22 @@ function problemOf(text: string): string {
 }
 
 describe("a JAAS file", () => {
-  it.each(cases.filter(({ name }) => name !== "unquoted"))("means what Java makes of it: $name", ({ text, java }) => {
+  it.each(cases.filter(({ name }) => name !== "unquoted"))("a JAAS file is parsed as in Java: $name", ({ text, java }) => {
     expect(shown(text)).toBe(java.replaceAll("<tab>", "\t"));
   });
 
-  it("may have numbers without quotes, which Java refuses", () => {
+  it("a JAAS file may have numbers without quotes, which Java refuses", () => {
     expect(shown("A { m required useKeyTab=true user_n=123 user_d=1.50; };")).toBe(
       "A {useKeyTab=true, user_d=1.50, user_n=123}",
     );
   });
 
-  it("can be saved on Windows", () => {
+  it("a JAAS file that was saved on Windows is read", () => {
     expect(shown('\ufeffServer {\r\n  m required\r\n  user_a="b";\r\n};\r\n')).toBe("Server {user_a=b}");
     expect(problemOf('Server {\r\n  m required\r\n  user_a="b"\r\n};')).toMatch(/^line 4: /);
   });
 
-  it("stands in for Java's properties", () => {
+  it("system properties are substituted in a JAAS file", () => {
     // biome-ignore lint/suspicious/noTemplateCurlyInString: the file says so
     const text = 'Server { m required keyTab="${user.home}/k"; };';
     expect([...(readJaas(text, () => "/home/zk").get("Server")?.[0]?.options ?? [])]).toEqual([
@@ -53,7 +53,7 @@ describe("a JAAS file", () => {
     ]);
   });
 
-  it("never makes an empty password of an empty property", () => {
+  it("an empty property never becomes an empty password", () => {
     // biome-ignore lint/suspicious/noTemplateCurlyInString: the file says so
     expect(() => readJaas('Server { m required user_a="${unset}"; };', () => "")).toThrow("properties that are empty");
   });
@@ -81,12 +81,12 @@ describe("a JAAS file", () => {
       'Server { m required user_a="${hunter2}"; };',
       "line 1: what $ begins refers to a Java property that is not set",
     ],
-  ])("says where it is wrong and what belongs there, and no password: %j", (text, problem) => {
+  ])("a syntax error is reported with its line and what is expected, and without passwords: %j", (text, problem) => {
     expect(problemOf(text)).toBe(problem);
     expect(problem).not.toContain("hunter2");
   });
 
-  it("that is hostile is refused quickly", () => {
+  it("a hostile JAAS file is refused quickly", () => {
     expect(problemOf(`${'"'.repeat(1 << 15)}`)).toMatch(/^line 1/);
     expect(problemOf(" ".repeat(1 << 21))).toMatch(/longer/);
   });
@@ -98,7 +98,7 @@ describe("a JAAS file of which only the section Server is used", () => {
 
   // biome-ignore lint/suspicious/noTemplateCurlyInString: JAAS files refer to system properties
   it.each(['a required k="${unset}";', "a needed;", "a required keyTab=/k@R;", 'a required k="v"'])(
-    "may have a fault in another section: %s",
+    "a fault in an unused section is tolerated: %s",
     (entry) => {
       expect(sectionsOf(`Client { ${entry} };\n${SERVER}`)).toEqual(["Server"]);
       expect(() => sectionsOf(`Server { ${entry} };`)).toThrow("line 1");
@@ -109,5 +109,5 @@ describe("a JAAS file of which only the section Server is used", () => {
     `Client { a required;\n${SERVER}`,
     'Client { a b="; }; Server { a required user_a="b; };',
     `${SERVER}${SERVER}`,
-  ])("is refused if a fault could hide that section: %j", (text) => expect(() => sectionsOf(text)).toThrow(/^line \d/));
+  ])("a fault that could hide the used section is refused: %j", (text) => expect(() => sectionsOf(text)).toThrow(/^line \d/));
 });

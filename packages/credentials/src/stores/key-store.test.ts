@@ -33,35 +33,35 @@ const CONTENT: Readonly<Record<string, readonly [keys: string, trusted: number]>
 };
 
 describe("a key store", () => {
-  it("names every test file that is opened, or why it is not", () => {
+  it("every test store is listed, as readable or with the reason why not", () => {
     const others = ["enc-pbe-md5-des.pem", "openssl-empty.p12", "two.jks"];
     expect([...Object.keys(CONTENT), ...others].sort()).toEqual(readdirSync(directory).sort());
   });
 
-  it.each(Object.entries(CONTENT))("is read and taken by OpenSSL: %s", async (name, [keys, trusted]) => {
+  it.each(Object.entries(CONTENT))("a key store is read, and OpenSSL accepts its content: %s", async (name, [keys, trusted]) => {
     const store = await read(name);
     expect(store.entries.map(({ key, chain }) => `${key.asymmetricKeyType}+${chain.length}`).join(" ")).toBe(keys);
     expect(store.trusted).toHaveLength(trusted);
     createSecureContext({ ...identityOptions(store), ca: store.trusted.map(toPem) });
   });
 
-  it("may have an empty password", async () => {
+  it("a key store may have an empty password", async () => {
     expect((await read("openssl-empty.p12", "")).entries).toHaveLength(1);
   });
 
   it.each(["java17.p12", "key.jks", "key.bcfks", "enc-pkcs8.pem"])(
-    "says that its password is wrong: %s",
+    "a wrong key store password is reported: %s",
     async (name) => {
       await expect(read(name, "secret2")).rejects.toThrow(/password/);
     },
   );
 
-  it("says what to do about a key that cannot be opened", async () => {
+  it("a key that cannot be decrypted is reported with a remedy", async () => {
     await expect(read("two.jks")).rejects.toThrow(/keytool -keypasswd/);
     await expect(read("enc-pbe-md5-des.pem")).rejects.toThrow(/openssl pkcs8 -topk8/);
   });
 
-  it("fails with a StoreError wherever it is cut off or changed", async () => {
+  it("a truncated or modified key store fails with a StoreError", async () => {
     // These are the formats whose passwords cost little. They are cut off at many lengths, and bits are changed here
     // and there.
     for (const name of ["key.jks", "java-trust-nopw.p12", "all.pem"]) {
@@ -80,7 +80,7 @@ describe("a key store", () => {
     }
   });
 
-  it("that we write is read again, key and chain, or certificates to trust", async () => {
+  it("written key stores and trust stores are read back intact", async () => {
     const validity = { from: new Date("2026-01-01"), to: new Date("2060-01-01") };
     const authority = createAuthority({ commonName: "A", ...validity });
     const server = issue(authority, { commonName: "server", hosts: ["localhost", "127.0.0.1", "::1"], ...validity });

@@ -36,7 +36,7 @@ const CIPHERS: Readonly<Record<string, readonly [name: BlockCipher | AeadCipher,
 const PBES2 = "1.2.840.113549.1.5.13";
 const SCRYPT = "1.3.6.1.4.1.11591.4.11";
 /** The encryptions of PKCS12 itself: the number of key bytes, and the effective bits of RC2, or 0 for 3DES. */
-const OLD: Readonly<Record<string, readonly [keyBytes: number, rc2Bits: number]>> = {
+const PKCS12_CIPHERS: Readonly<Record<string, readonly [keyBytes: number, rc2Bits: number]>> = {
   "1.2.840.113549.1.12.1.3": [24, 0],
   "1.2.840.113549.1.12.1.5": [16, 128],
   "1.2.840.113549.1.12.1.6": [5, 40],
@@ -123,7 +123,7 @@ export async function decrypt(
   const name = oidOf(child(algorithm, 0));
   const parameters = child(algorithm, 1);
   if (name === PBES2) return await decryptPbes2(parameters, data, secret);
-  const [keyBytes, rc2Bits] = OLD[name] ?? [0, 0];
+  const [keyBytes, rc2Bits] = PKCS12_CIPHERS[name] ?? [0, 0];
   if (keyBytes === 0) throw new StoreError(`it uses an unsupported encryption scheme (${name})`);
   const salt = child(parameters, 0).body;
   const iterations = integerOf(child(parameters, 1));

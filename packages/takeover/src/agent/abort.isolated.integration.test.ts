@@ -27,7 +27,7 @@ const PROMISED = 2 ** 30;
 const ZOOKEEPERS_EPOCH = `${PROMISED + 1}`;
 
 /** Draws whole numbers below `bound`. */
-function diceOf(seed: number): (bound: number) => number {
+function seededRandom(seed: number): (bound: number) => number {
   let state = seed;
   return (bound) => {
     state = Math.imul(state ^ (state >>> 15), 0x2c1b3c6d) + 0x9e3779b9;
@@ -67,8 +67,8 @@ async function expectNoZooKeeper(host: StoppedHost): Promise<void> {
 
 describe("a cutover after which neither side has a quorum", () => {
   // kills mutation: abort-without-quorum
-  it.each(SEEDS)("gives the vote back by the deadline unless an epoch was promised: seed %i", async (seed) => {
-    const dice = diceOf(seed);
+  it.each(SEEDS)("a cutover without a quorum returns the vote by the deadline, unless an epoch was promised: seed %i", async (seed) => {
+    const dice = seededRandom(seed);
     const promises = (["never", "never", "while it waits", "as it stops"] as const)[dice(4)];
     const [promiseAtMs, hasCommand] = [dice(30) * 1000, dice(6) > 0];
     const host = await taken({ order: hasCommand ? "go" : undefined });
@@ -95,7 +95,7 @@ describe("a cutover after which neither side has a quorum", () => {
         stop: async () => (promises === "as it stops" && !stop.signal.aborted ? promiseIfPowered(opened) : undefined),
       } as Member;
     };
-    // Following is not played.
+    // The stage `following` is not simulated.
     const show = () => {
       stop.abort();
       return host.offer();
@@ -124,7 +124,7 @@ describe("a member that has served, and whose data was removed from beside its s
   }
 
   // kills mutation: lost-disk-keeps-vote
-  it.each(["finds no quorum", "does not start"])("leaves ZooKeeper's old data fenced if it %s", async (fault) => {
+  it.each(["finds no quorum", "does not start"])("a member whose data was removed leaves ZooKeeper's old data fenced if it %s", async (fault) => {
     const host = await emptied();
     vi.useFakeTimers({ toFake: ["performance"] });
     const stop = new AbortController();
@@ -145,7 +145,7 @@ describe("a member that has served, and whose data was removed from beside its s
     await expectFence(host);
   });
 
-  it("refuses `return --here`", async () => {
+  it("a member whose data was removed refuses `return --here`", async () => {
     const host = await emptied();
     await expect(giveBackHere(host, "return")).rejects.toThrow("empty disk");
     await expectFence(host);
@@ -191,8 +191,8 @@ describe("a rollback after which ZooKeeper does not start", () => {
     return { host, hasVoted, stage: (await recordOf(host)).stage };
   }
 
-  it.each(SEEDS)("leaves the vote with exactly one side, and with all data: seed %i", async (seed) => {
-    const dice = diceOf(seed);
+  it.each(SEEDS)("a failed rollback leaves the vote with exactly one side, and with all data: seed %i", async (seed) => {
+    const dice = seededRandom(seed);
     const failures = [0, 2, 99, 99, 99][dice(5)] as number;
     const { host, hasVoted, stage } = await play(failures, dice(2) === 0 ? dice(2) : undefined, dice(24));
     expect(hasVoted ? ["returned", "returning"] : ["taken"]).toContain(stage);
@@ -201,19 +201,19 @@ describe("a rollback after which ZooKeeper does not start", () => {
   });
 
   // kills mutation: reclaim-only-unused, record-reclaim-first
-  it("never takes back a vote that ZooKeeper has used in the last moment, wherever the power is cut", async () => {
+  it("a vote that ZooKeeper has just used is never reclaimed, wherever the power is cut", async () => {
     for (let cutAt = 8; cutAt < 20; cutAt++) {
       const { host, hasVoted } = await play(99, 0, cutAt);
       expect([hasVoted, await isFenced(host.settings)]).toEqual([true, false]);
     }
   });
 
-  it("stays in the stage `returning` if the other servers are ZooKeeper's", async () => {
+  it("a failed rollback stays in the stage `returning` if the other servers are ZooKeeper's", async () => {
     expect((await play(99, undefined, 99, true)).stage).toBe("returning");
   });
 });
 
-describe("the proof before a rollback", () => {
+describe("the checks before a rollback", () => {
   function launchWith(...flags: string[]): Launch {
     const command = ["java", ...flags, MAIN_CLASSES[1] as string, "2181", "/data"];
     return { command, folder: "/", variables: {}, output: undefined, unit: undefined };
@@ -236,7 +236,7 @@ describe("the proof before a rollback", () => {
       says: "/ttl is a TTL znode",
       flag: "-Dzookeeper.extendedTypesEnabled=true",
     },
-  ])("asks ZooKeeper's command line, whatever Rookery's settings allow: $says", async ({ znode, says, flag }) => {
+  ])("a rollback checks the limits of ZooKeeper's command line, whatever Rookery's settings allow: $says", async ({ znode, says, flag }) => {
     const launch = launchWith("-Djute.maxbuffer=1000");
     const host = await serving({ launch }, [...WITH_CUTOVER, znode], { hasTtl: true });
     await expectRefusal(host, says);
@@ -249,14 +249,14 @@ describe("the proof before a rollback", () => {
     { load: () => Promise.reject(new Error("OutOfMemoryError")), says: "OutOfMemoryError" },
     { load: async () => ({ znodes: 5, digest: undefined }), says: "kept 5 of 6 znodes" },
     { load: async () => ({ znodes: 6, digest: 1n }), says: "digest differed" },
-  ])("keeps the vote if ZooKeeper fails its test load: $says", async ({ load, says }) => {
+  ])("a member keeps the vote if ZooKeeper fails its test load: $says", async ({ load, says }) => {
     const host = await serving({ launch: launchWith() });
     host.old.tryLoad = load;
     await expectRefusal(host, says);
   });
 
   // kills mutation: test-load-in-sidecar
-  it("asks the sidecar in a pod, where no command line is known", async () => {
+  it("the test load runs in a pod's sidecar, where no command line is known", async () => {
     const host = await serving({}, LOG, { hasTestLoadSidecar: true });
     host.old.tryLoadInSidecar = async () => ({ znodes: 5, digest: undefined });
     await expectRefusal(host, "kept 5 of 6 znodes");

@@ -66,7 +66,7 @@ describe("a copy whose ZooKeeper server has taken a snapshot from its leader", (
     { asked: "the first", logs: [COMPLETE] },
     { asked: "one that is silent", logs: ["silent", COMPLETE] as const },
     { asked: "one that lacks them", logs: [BEFORE, COMPLETE] },
-  ])("gets the missing entries from another copy, and is the same as that: $asked", async ({ logs }) => {
+  ])("a copy with a gap gets the missing entries from another copy, and then equals it: $asked", async ({ logs }) => {
     const { state, late, others, names } = await repaired(...logs);
     await late.copy.applyBatch(LAST, 0);
     const donor = others.at(-1);
@@ -75,12 +75,12 @@ describe("a copy whose ZooKeeper server has taken a snapshot from its leader", (
   });
 
   // kills mutation: relayed-chain
-  it("takes nothing from a copy with another history", async () => {
+  it("a gap is not filled from a copy with another history", async () => {
     const { state, late } = await repaired([...WITH_CUTOVER, written(at(1, 3), "/other"), ...MISSED, ...AFTER]);
     expect([state, late.copy.zxid]).toEqual(["failed", at(1, 3)]);
   });
 
-  it("asks nobody without credentials", async () => {
+  it("a gap is not repaired without takeover credentials", async () => {
     const { host, copy } = await copyOf(1, BEFORE);
     writeFileSync(join(snapshotDirectory(host.settings), "snapshot.200000002"), "");
     expect(await GapRepair.begin({ ...host.settings, login: undefined }, copy, LAST)).toBeUndefined();

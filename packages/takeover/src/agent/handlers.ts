@@ -31,8 +31,8 @@ import { openSession, testClientOf } from "./client-session.ts";
 import { GapRelay, GapRepair } from "./gap-repair.ts";
 import { identityOf } from "./initial-import.ts";
 import { LinkCheck, refusalOfMembers } from "./link-check.ts";
-import { appendRest, LiveCopy, tailBehind } from "./live-copy.ts";
-import { checkStart, findingsFromAfar, findingsOf, needsCredentials } from "./preflight.ts";
+import { appendRest, LiveCopy, tailAfter } from "./live-copy.ts";
+import { checkStart, remoteFindings, findingsOf, needsCredentials } from "./preflight.ts";
 import {
   areOldFilesAside,
   emptyDirectories,
@@ -64,14 +64,14 @@ interface Context {
 }
 
 /** The resources that several groups of operations share. */
-interface Held {
+interface SharedResources {
   engine?: StorageEngine | undefined;
   control?: ControlZnodes | undefined;
   copy?: LiveCopy | undefined;
 }
 
 export function handlersOf(context: Context): Handlers {
-  const held: Held = {};
+  const held: SharedResources = {};
   return {
     ...programHandlers(context),
     ...zooKeeperHandlers(context),
@@ -134,7 +134,7 @@ function zooKeeperHandlers({ host }: Context) {
   } satisfies Partial<Handlers>;
 }
 
-function engineHandlers({ host, signal }: Context, held: Held) {
+function engineHandlers({ host, signal }: Context, held: SharedResources) {
   const engine = () => opened(held.engine);
   return {
     hasData: () => host.hasData(),
@@ -165,7 +165,7 @@ function engineHandlers({ host, signal }: Context, held: Held) {
     stateBytes: () => engine().sizes().stateBytes,
     needsCredentials: () => needsCredentials(host.settings, held.engine?.state),
     async appendLogTail(currentEpoch, isBehindCopy) {
-      const tail = isBehindCopy ? opened(held.copy).tail : await tailBehind(engine(), host.settings);
+      const tail = isBehindCopy ? opened(held.copy).tail : await tailAfter(engine(), host.settings);
       await appendRest(engine(), tail, currentEpoch);
     },
     grantVote(base, acceptedEpoch) {
@@ -180,7 +180,7 @@ function engineHandlers({ host, signal }: Context, held: Held) {
   } satisfies Partial<Handlers>;
 }
 
-function copyHandlers({ host, agent }: Context, held: Held) {
+function copyHandlers({ host, agent }: Context, held: SharedResources) {
   const copy = () => opened(held.copy);
   let endShow: (() => Promise<void>) | undefined;
   let endOffer: (() => Promise<void>) | undefined;
@@ -236,7 +236,7 @@ function copyHandlers({ host, agent }: Context, held: Held) {
   } satisfies Partial<Handlers>;
 }
 
-function linkHandlers({ host }: Context, held: Held) {
+function linkHandlers({ host }: Context, held: SharedResources) {
   let links: LinkCheck | undefined;
   const freePort = (): void => void links?.close();
   return {
@@ -254,7 +254,7 @@ function linkHandlers({ host }: Context, held: Held) {
   } satisfies Partial<Handlers>;
 }
 
-function memberHandlers({ host, deliver }: Context, held: Held) {
+function memberHandlers({ host, deliver }: Context, held: SharedResources) {
   let running: Member | undefined;
   const member = () => opened(running);
   return {
@@ -281,7 +281,7 @@ function memberHandlers({ host, deliver }: Context, held: Held) {
   } satisfies Partial<Handlers>;
 }
 
-function rollbackHandlers({ host }: Context, held: Held) {
+function rollbackHandlers({ host }: Context, held: SharedResources) {
   let snapshot: Prepared | undefined;
   let cancellation = new AbortController();
   let barrier: LoadBarrier | undefined;
@@ -321,7 +321,7 @@ function rollbackHandlers({ host }: Context, held: Held) {
   } satisfies Partial<Handlers>;
 }
 
-function ensembleHandlers({ host, signal, deliver }: Context, held: Held) {
+function ensembleHandlers({ host, signal, deliver }: Context, held: SharedResources) {
   const control = () => opened(held.control);
   const onChange = () => deliver({ type: "changed" });
   const disconnect = async () => {
@@ -357,7 +357,7 @@ function ensembleHandlers({ host, signal, deliver }: Context, held: Held) {
     renewCutover: (view) => control().renew(view),
     replaceCutover: (view, secret) => control().replace(view, cutoverText(secret, ownId(host.settings))),
     publishStatus: (status, view, timeoutMs) => held.control?.publish(status, view, timeoutMs),
-    examineFromAfar: (srvr) => findingsFromAfar(host.settings, srvr, control().client),
+    examineFromAfar: (srvr) => remoteFindings(host.settings, srvr, control().client),
   } satisfies Partial<Handlers>;
 }
 

@@ -78,7 +78,7 @@ describe("the test connections before a cutover", () => {
   it.each([
     { how: "without TLS", securityOf: () => ({}) },
     { how: "with TLS and SASL", securityOf: () => ({ ...tlsFor("127.0.0.1"), ...saslWith("secret") }) },
-  ])("leave no objection $how", async ({ securityOf }) => {
+  ])("the test connections find no blocker $how", async ({ securityOf }) => {
     expect(await blockersWith(securityOf, 30_000)).toEqual([]);
   });
 
@@ -109,11 +109,11 @@ describe("the test connections before a cutover", () => {
       ),
       says: "server 2 cannot connect to Rookery on server 1",
     },
-  ])("object to $what", async ({ securityOf, says }) => {
+  ])("the test connections block the cutover for $what", async ({ securityOf, says }) => {
     expect((await blockersWith(securityOf, 0)).join("\n")).toContain(says);
   });
 
-  it("hold the quorum port until the others have answered, and free it for ZooKeeper", async () => {
+  it("the link check holds the quorum port until the others have answered, and frees it for ZooKeeper", async () => {
     const [first, second] = (await hostsWith(() => ({}))) as Awaited<ReturnType<typeof hostsWith>>;
     const check = new LinkCheck(first as StoppedHost, "q", new Map(), true);
     await expect.poll(() => check.result, { timeout: 60_000 }).toEqual({ links: [] });
@@ -157,32 +157,32 @@ describe("a server that listens and is silent", () => {
     { how: "without TLS", security: () => ({}) },
     { how: "with TLS", security: () => tlsFor("127.0.0.1") },
     { how: "with SASL", security: () => saslWith("secret") },
-  ])("is reported as a timeout $how", async ({ security }) => {
+  ])("a silent server is reported as a timeout $how", async ({ security }) => {
     const { reach } = await calling(security());
     vi.advanceTimersByTime(60_000);
     expect(await reach).toEqual(TIMEOUT);
   });
 
-  it("is reported as a timeout when the check ends first", async () => {
+  it("a silent server is reported as a timeout if the check ends first", async () => {
     const { probe, reach } = await calling(tlsFor("127.0.0.1"));
     await probe?.close();
     expect(await reach).toEqual({ outcome: "timeout", why: "no answer before the connection test ended" });
   });
 
-  it("does not hide an earlier refusal", async () => {
+  it("a timeout does not hide an earlier refusal", async () => {
     const host = await hostWhoseCallsEnd({ outcome: "refused", why: "a wrong certificate" });
     const check = new LinkCheck(host, "q", new Map([[1, { id: 1, address: "", stage: "member" }]]), false, 300);
     onTestFinished(() => check.close());
     expect(await check.finished).toEqual({ links: [{ id: 1, problem: "a wrong certificate" }] });
   });
 
-  it("blocks the takeover, with a message that does not blame the settings", async () => {
+  it("a silent server blocks the takeover, with a message that does not blame the settings", async () => {
     const host = await hostWhoseCallsEnd();
     expect(await refusalOfMembers(host, [1])).toContain(TIMEOUT.why);
     expect(await checkStart(host)).toEqual([{ level: "stop", text: expect.stringContaining("this host's load") }]);
   });
 
-  it.each([0, Number.NaN, Number.POSITIVE_INFINITY])("cannot be awaited for %d ms", async (timeoutMs) => {
+  it.each([0, Number.NaN, Number.POSITIVE_INFINITY])("a probe timeout of %d ms is refused", async (timeoutMs) => {
     const opening = openPeerProbe({ sid: 1, members: [], listenOnAllIps: false, timeoutMs });
     await expect(opening).rejects.toThrow(`timeoutMs must be from 1 to 600000, not ${timeoutMs}`);
   });
@@ -209,19 +209,19 @@ describe("check --peers", () => {
   }
   const { signal } = new AbortController();
 
-  it("passes when this host connects to all others", async () => {
+  it("check --peers passes if this host connects to all others", async () => {
     const { host, lines } = await checking(3, "leader", () => tlsFor("127.0.0.1"));
     expect(await checkPeers(host, signal)).toBe(true);
     expect(lines).toEqual(["ok   connected to Rookery on server 1", "ok   connected to Rookery on server 2"]);
   });
 
-  it("fails with the reason if another server has a wrong certificate", async () => {
+  it("check --peers fails with the reason if another server has a wrong certificate", async () => {
     const { host, lines } = await checking(3, "leader", (sid) => tlsFor(sid === 2 ? "elsewhere" : "127.0.0.1"));
     expect(await checkPeers(host, signal, 0)).toBe(false);
     expect(lines[1]).toMatch(/^stop cannot connect to Rookery on server 2: .*is not for 127.0.0.1/);
   });
 
-  it("listens beside a follower, and frees the quorum port when ZooKeeper closes its connections", async () => {
+  it("check --peers listens beside a follower, and frees the quorum port when ZooKeeper closes its connections", async () => {
     const { host, server, others } = await checking(1, "follower", () => ({}));
     const outcome = checkPeers(host, signal, 600_000).catch(({ message }) => message);
     await expect.poll(() => others[0]?.call(1, false), { timeout: 60_000 }).toEqual({ outcome: "connected" });
@@ -240,13 +240,13 @@ describe("a stopped server, as in a pod", () => {
       security: () => ({ secure: true, tls: { keyStore: "/nowhere" } }),
       says: "would not start",
     },
-  ])("leaves the vote to ZooKeeper if it $what", async ({ security, says }) => {
+  ])("a stopped server leaves the vote to ZooKeeper if it $what", async ({ security, says }) => {
     const [host] = (await hostsWith(security)) as StoppedHost[] as [StoppedHost];
     await expect(runTakeover(host, new AbortController().signal)).rejects.toThrow(says);
     expect([await isFenced(host.settings), await readRecord(host.settings.dataDir)]).toEqual([false, undefined]);
   });
 
-  it("waits without a vote while it cannot connect to the member before it", async () => {
+  it("a stopped server waits without a vote while it cannot connect to an earlier member", async () => {
     const [first, second] = await hostsWith((sid) => tlsFor(sid === 1 ? "elsewhere" : "127.0.0.1"));
     const member = await first?.openPeerProbe();
     onTestFinished(() => member?.close());

@@ -19,8 +19,8 @@ import { type Failure, moreInformative } from "./reach.ts";
 const CALL_MS = 8000;
 const CALL_AGAIN_MS = 150;
 /**
- * ZooKeeper needs the port if this server wins an election, so it is held only this much longer than calls are
- * repeated.
+ * How much longer than the retries the quorum port stays open. It is short, since ZooKeeper needs the port if this
+ * server wins an election.
  */
 const LINGER_MS = 4000;
 

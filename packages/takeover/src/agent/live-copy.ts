@@ -54,7 +54,7 @@ export class LiveCopy {
   /** The engine's log must hold only committed entries. */
   static async open(engine: StorageEngine, settings: Settings): Promise<LiveCopy> {
     await replay(engine, engine.log.last.index);
-    const copy = new LiveCopy(engine, settings, await tailBehind(engine, settings));
+    const copy = new LiveCopy(engine, settings, await tailAfter(engine, settings));
     if (!settings.comparesDigests) return copy;
     const snapshot = engine.state.snapshot();
     try {
@@ -118,7 +118,7 @@ export class LiveCopy {
         if (entry.kind === EPOCH_START) applyEpochStart(this.tree, entry);
         else this.#applyTransaction(entry);
       }
-      this.#tail = await tailBehind(this.#engine, this.#settings);
+      this.#tail = await tailAfter(this.#engine, this.#settings);
       await this.#commit();
     });
   }
@@ -191,7 +191,7 @@ export class LiveCopy {
 }
 
 /** A reader of ZooKeeper's log, positioned where the engine's log ends. */
-export async function tailBehind({ log }: StorageEngine, settings: Settings): Promise<LogTail> {
+export async function tailAfter({ log }: StorageEngine, settings: Settings): Promise<LogTail> {
   const { last } = log;
   const [entry] = log.firstIndex > last.index ? [] : await log.read(last.index, { entriesMax: 1, bytesMax: 1 });
   return new LogTail(

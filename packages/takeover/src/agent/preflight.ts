@@ -74,7 +74,7 @@ export async function findingsOf(
  * @param srvr - The `srvr` reply of another server.
  * @param client - A session on the ensemble.
  */
-export async function findingsFromAfar(settings: Settings, srvr: Srvr, client: Client): Promise<readonly Finding[]> {
+export async function remoteFindings(settings: Settings, srvr: Srvr, client: Client): Promise<readonly Finding[]> {
   const directories = await checkDirectories(settings);
   return [
     checkVersion(srvr),
@@ -110,7 +110,9 @@ export async function checkStart(
   }
 }
 
-/** Whether unauthenticated commands would let a client do what it cannot do anyway. */
+/**
+ * Whether the takeover needs credentials, because unauthenticated commands would give clients a power that they lack.
+ */
 export function needsCredentials(settings: Settings, state: StateReader | undefined): boolean {
   if (settings.login !== undefined) return false;
   return settings.isQuorumSecure || (state !== undefined && [...schemesIn(state)].some((scheme) => scheme !== "world"));

@@ -89,13 +89,13 @@ export async function writeLogFile(
   engine: StorageEngine,
   prepared: Prepared,
 ): Promise<void> {
-  await files.write(logBehind(settings, prepared.position), writeLog(behind(engine, prepared)));
+  await files.write(logAfter(settings, prepared.position), writeLog(transactionsAfter(engine, prepared)));
 }
 
 /** Creates the load barrier, at which ZooKeeper waits between loading this snapshot and reading its log. */
 export async function makeBarrier({ files, settings }: Disks, { position }: Prepared): Promise<LoadBarrier> {
   // ZooKeeper lists its logs before it opens the first, so the second file must exist already.
-  await files.write(logBehind(settings, position), writeLog([]));
+  await files.write(logAfter(settings, position), writeLog([]));
   return LoadBarrier.make(join(logDirectory(settings), `log.${zxidOf(position).toString(16)}`));
 }
 
@@ -127,7 +127,7 @@ export async function removeOld(disks: Disks, isTaken: boolean): Promise<void> {
   for (const directory of directoriesOf(disks.settings)) await disks.files.remove(join(directory, ASIDE));
 }
 
-async function* behind({ log }: StorageEngine, { position, capacity }: Prepared): AsyncGenerator<ZkTransaction, void> {
+async function* transactionsAfter({ log }: StorageEngine, { position, capacity }: Prepared): AsyncGenerator<ZkTransaction, void> {
   // ZooKeeper truncates a log after the first record at or above a zxid. Without a record at the snapshot's own zxid,
   // it could not remove the next one.
   yield { session: 0n, cxid: 0, zxid: zxidOf(position), timeMs: 0n, type: FAILED, body: Buffer.alloc(4) };
@@ -184,7 +184,7 @@ export async function refuseOthersVote(settings: Settings, engine: StorageEngine
   );
 }
 
-function logBehind(settings: Settings, position: LogPosition): string {
+function logAfter(settings: Settings, position: LogPosition): string {
   return join(logDirectory(settings), `log.${(zxidOf(position) + 1n).toString(16)}`);
 }
 

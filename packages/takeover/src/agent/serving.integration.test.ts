@@ -12,7 +12,7 @@ import { rejoinTakeover } from "./rejoin.ts";
 import { runTakeover } from "./run.ts";
 import { readRecord } from "./stage-file.ts";
 
-const GOES_ON = new AbortController().signal;
+const NEVER_ABORTED = new AbortController().signal;
 const TIMEOUT = { timeout: 60_000 };
 
 /** One real server holds the znodes. */
@@ -23,7 +23,7 @@ async function ensemble(maxClientConnections = 0) {
     const auth = [{ scheme: "digest", credentials: "a:b" }];
     const client = await connect(`127.0.0.1:${server.address.port}`, { auth });
     onTestFinished(() => client.close({ timeoutMs: 100 }));
-    // The played servers have no addresses.
+    // The simulated servers have no addresses.
     return Object.assign(client, { updateServers() {} });
   };
   onTestFinished(() => server.stop());
@@ -37,7 +37,7 @@ describe("a member that prepares a rollback", () => {
     const { session, control, issue } = await ensemble();
     await control.open();
     const host = Object.assign(await StoppedHost.with(WITH_CUTOVER, 1), { connect: session });
-    await runTakeover(host, GOES_ON);
+    await runTakeover(host, NEVER_ABORTED);
     const stop = new AbortController();
     const engine = await host.openEngine();
     await engine.writeMeta({ ...engine.meta, acceptedLeader: 2 });
@@ -68,14 +68,14 @@ describe("a member that prepares a rollback", () => {
   }
 
   // kills mutation: limits-for-moved-clients
-  it("admits the clients of the early servers, and serves on without a restart when it is aborted", async () => {
+  it("a preparing member admits the early servers' clients, and serves on without a restart after an abort", async () => {
     const { calls, issue, own } = await attended([2, 3]);
     await issue({ kind: "stay", id: "back", why: "" });
     await expect.poll(async () => (await own())?.stage, TIMEOUT).toBe("serving");
     expect(calls).toEqual(["limits × 3", "limits × 1"]);
   });
 
-  it("closes its ports only when ZooKeeper has taken the data of all servers", async () => {
+  it("a preparing member closes its ports only when ZooKeeper has loaded the data of all servers", async () => {
     const { calls, say } = await attended([1, 2]);
     await say(2, true);
     await say(3, false);
@@ -84,7 +84,7 @@ describe("a member that prepares a rollback", () => {
     await expect.poll(() => calls, TIMEOUT).toContain("close ports");
   });
 
-  it("has a server whose limit of connections grows", async () => {
+  it("a member's connection limit can be scaled up for a rollback", async () => {
     const { server, session } = await ensemble(1);
     server.scaleConnectionLimits(2);
     expect((await session()).state).toBe("connected");
@@ -103,9 +103,9 @@ describe("a server whose data directory was replaced or restored", () => {
     return { host, hasRejoined: await rejoinTakeover(host, engine.state) };
   }
 
-  it("takes part in the takeover again, and keeps ZooKeeper from starting", async () => {
+  it("a server with replaced data rejoins the takeover, and keeps ZooKeeper from starting", async () => {
     const { host, hasRejoined } = await rejoins(GO, "a:b");
-    await runTakeover(host, GOES_ON);
+    await runTakeover(host, NEVER_ABORTED);
     const stage = (await readRecord(host.settings.dataDir))?.stage;
     expect([hasRejoined, stage, await isFenced(host.settings)]).toEqual([true, "taken", true]);
   });
@@ -116,7 +116,7 @@ describe("a server whose data directory was replaced or restored", () => {
     ["after `finish --here`", GO, "a:b", false],
     ["without credentials", GO, undefined],
     ["with the command of an old rollback", { kind: "return", id: "back", servers: [1] }, "a:b"],
-  ])("stays an ordinary server %s", async (_, command, credentials, isReplaced) => {
+  ])("a server with replaced data stays an ordinary server %s", async (_, command, credentials, isReplaced) => {
     const { host, hasRejoined } = await rejoins(command, credentials, isReplaced);
     expect([hasRejoined, await readRecord(host.settings.dataDir)]).toEqual([false, undefined]);
   });

@@ -21,12 +21,12 @@ import { LiveCopy } from "./live-copy.ts";
 import { finishHere, giveBackHere, runTakeover } from "./run.ts";
 import { type Cutover, readRecord, type TakeoverRecord, writeRecord } from "./stage-file.ts";
 
-const GOES_ON = new AbortController().signal;
+const NEVER_ABORTED = new AbortController().signal;
 /** With this signal `serve` ends where it would begin to follow. */
 const STOPPED = AbortSignal.abort();
 const LOG = [...WITH_CUTOVER, written(at(1, 3)), written(at(2, 1))];
 
-const serve = (host: StoppedHost, signal = GOES_ON) => runTakeover(host, signal);
+const serve = (host: StoppedHost, signal = NEVER_ABORTED) => runTakeover(host, signal);
 const recordOf = async ({ settings }: StoppedHost) => (await readRecord(settings.dataDir)) as TakeoverRecord;
 
 async function taken(...all: Parameters<typeof StoppedHost.with>): Promise<StoppedHost> {
@@ -44,7 +44,7 @@ async function promised(host: StoppedHost, acceptedEpoch: number): Promise<Stopp
   return host;
 }
 
-/** T1. */
+/** Checks invariant T1: the vote has exactly one owner. */
 async function expectOneOwner(host: StoppedHost): Promise<void> {
   const stage = (await readRecord(host.settings.dataDir))?.stage;
   const mayBeMember = (stage === "taking" || stage === "taken") && host.engine?.disk.meta?.belongs === true;
@@ -85,7 +85,7 @@ async function memberOf(host: StoppedHost, members: readonly EnsembleMember[]): 
 }
 
 describe("a vote that is taken", () => {
-  it("gives the same disk wherever the power is cut", async () => {
+  it("taking a vote results in the same disk wherever the power is cut", async () => {
     const diskOf = ({ engine }: StoppedHost) => ({ meta: engine?.disk.meta, last: engine?.log.last });
     const complete = await taken(LOG, 3);
     expect(diskOf(complete)).toMatchObject({
@@ -105,7 +105,7 @@ describe("a vote that is taken", () => {
     expect(writes).toBeGreaterThan(6);
   });
 
-  it("begins at the last baseline zxid of the log, and at none that was removed", async () => {
+  it("taking a vote begins at the log's last baseline zxid, and never at a removed one", async () => {
     const renewal = { type: "setData", path: CONTROL_PATH, data: Buffer.from("6".repeat(32)), version: 1 } as const;
     const renewed = [...LOG, transactionOf(at(2, 2), renewal), written(at(2, 3), `${CONTROL_PATH}/order`)];
     expect((await recordOf(await taken(renewed, 2))).base?.mark).toMatchObject({ zxid: "0x200000002" });
@@ -113,7 +113,7 @@ describe("a vote that is taken", () => {
     await expect(taken(removed, 2)).rejects.toThrow("have no control znode");
   });
 
-  it("keeps a standalone server from starting, wherever the power is cut", async () => {
+  it("taking a vote keeps a standalone ZooKeeper from starting, wherever the power is cut", async () => {
     const log = [written(1n), written(2n)];
     await atEachWrite(
       () => StoppedHost.with(log, 0, { members: [] }),
@@ -126,18 +126,18 @@ describe("a vote that is taken", () => {
   });
 
   // kills mutation: take-vote-once
-  it("keeps what the member has promised since, though the stage was not written", async () => {
+  it("taking a vote again keeps the member's promised epoch, although the stage was not written", async () => {
     const host = await promised(await taken(LOG, 2), 2 ** 30);
     await writeRecord(host.files, host.settings.dataDir, { ...(await recordOf(host)), stage: "taking" });
     await serve(host);
     expect(host.engine?.meta).toMatchObject({ acceptedEpoch: 2 ** 30, acceptedLeader: 2 });
   });
 
-  it("goes on in an epoch far above ZooKeeper's, so that old servers turn its clients away", async () => {
+  it("a member continues in an epoch far above ZooKeeper's, so that old servers reject its clients", async () => {
     expect((await taken(LOG, 2)).engine?.meta.acceptedEpoch).toBeGreaterThan(1_000_000);
   });
 
-  it("bootstraps another ensemble with another state at the baseline zxid, other votes or other credentials", async () => {
+  it("another state at the baseline zxid, other votes or other credentials give another cluster id", async () => {
     const others = [
       await taken([written(at(1, 1), "/other"), ...LOG.slice(1)], 2),
       await taken(LOG, 2, { members: membersOf([1, 2, 3]).map((member) => ({ ...member, weight: member.sid })) }),
@@ -163,7 +163,7 @@ describe("a vote that is taken", () => {
       says: "members of the ensemble have changed",
     },
     { what: "a state that it lacks", log: LOG, snapshot: "snapshot.200000009", says: "has a later state" },
-  ])("goes back at once when the log has $what behind the baseline zxid", async ({ log, snapshot, says }) => {
+  ])("a vote is released at once if the log has $what after the baseline zxid", async ({ log, snapshot, says }) => {
     const host = await StoppedHost.with(log, 2);
     if (snapshot !== undefined) writeFileSync(join(snapshotDirectory(host.settings), snapshot), "");
     await expect(serve(host)).rejects.toThrow(says);
@@ -171,7 +171,7 @@ describe("a vote that is taken", () => {
     expect(host.engine?.disk.meta?.belongs).toBe(false);
   });
 
-  it("is not taken without a baseline zxid, with other server lines, or a second time after its data was removed", async () => {
+  it("a vote is not taken without a baseline zxid, with other server lines, or again after its data was removed", async () => {
     const withoutCutover = await StoppedHost.with([written(at(1, 1))], 1);
     await expect(serve(withoutCutover)).rejects.toThrow("rookery import");
     expect([await readRecord(withoutCutover.settings.dataDir), await isFenced(withoutCutover.settings)]).toEqual([
@@ -195,7 +195,7 @@ describe("the votes of a majority", () => {
     { present: [1, 2], later: 3, second: [written(at(2, 1))], names: ["100000001", "100000003", "200000001"] },
     { present: [1, 3], later: 2, second: [], names: ["100000001", "100000003"] },
   ])(
-    "serve what ZooKeeper's own election would have kept: servers $present",
+    "a majority serves what ZooKeeper's own election would have kept: servers $present",
     async ({ present, later, second, names }) => {
       const { ports, release } = await reservePorts(3);
       onTestFinished(release);
@@ -255,7 +255,7 @@ describe("a stopped server without the baseline zxid, while the others serve", (
     return stop.signal.reason;
   }
 
-  /** T4. */
+  /** Checks invariant T4: a blank voter is fenced while its baseline zxid is set. */
   async function expectFencedUnderItsCutover(host: StoppedHost): Promise<void> {
     const [record, cutover] = [await readRecord(host.settings.dataDir), await cutoverNow()];
     if (cutover === undefined || ![record?.secret, record?.base?.mark.secret].includes(cutover.secret)) return;
@@ -264,7 +264,7 @@ describe("a stopped server without the baseline zxid, while the others serve", (
   }
 
   // kills mutation: fence-before-cutover
-  it("is fenced before it sets the baseline zxid, and is an initial member with an empty log, wherever the power is cut", async () => {
+  it("a blank voter is fenced before it sets the baseline zxid, and has an empty log, wherever the power is cut", async () => {
     const writes = await atEachWrite(
       () => control.remove().then(() => pod()),
       serve,
@@ -284,7 +284,7 @@ describe("a stopped server without the baseline zxid, while the others serve", (
   });
 
   // kills mutation: forget-cutover
-  it("forgets a baseline zxid that it gives up before ZooKeeper can start again, wherever the power is cut", async () => {
+  it("a blank voter forgets an abandoned baseline zxid before ZooKeeper can start, wherever the power is cut", async () => {
     const failing = async () => {
       await control.remove();
       const host = await pod();
@@ -306,7 +306,7 @@ describe("a stopped server without the baseline zxid, while the others serve", (
     expect([given?.blank, (await recordOf(host)).base?.mark.secret === given?.secret]).toEqual([1, false]);
   });
 
-  it("serves with a server that has the baseline zxid, and gets from it all that was written", async () => {
+  it("a blank voter serves with a server that has the baseline zxid, and gets all writes from it", async () => {
     const { ports, release } = await reservePorts(3);
     onTestFinished(release);
     const members = membersOf(ports);
@@ -329,7 +329,7 @@ describe("a stopped server without the baseline zxid, while the others serve", (
   });
 
   // kills mutation: own-cutover-only
-  it("is the only blank voter, though another sets a baseline zxid at the same time", async () => {
+  it("only one server becomes a blank voter if two set a baseline zxid at the same time", async () => {
     const host = await pod();
     const { stop } = host.old;
     host.old.stop = async () => {
@@ -344,7 +344,7 @@ describe("a stopped server without the baseline zxid, while the others serve", (
     expect((await cutoverNow())?.blank).toBe(2);
   });
 
-  it("sets no baseline zxid over one that has come since it looked", async () => {
+  it("a stopped server does not overwrite a baseline zxid that was set since it last read", async () => {
     for (const begin of [() => control.remove(), () => control.open()]) {
       await begin();
       const view = await control.read();
@@ -354,7 +354,7 @@ describe("a stopped server without the baseline zxid, while the others serve", (
     }
   });
 
-  it("leaves a baseline zxid alone on which another server follows, and replaces one that nobody uses", async () => {
+  it("a stopped server keeps a baseline zxid that another server follows, and replaces an unused one", async () => {
     await control.open();
     await control.publish({ id: 2, address: "127.0.0.1:2", stage: "following" }, await control.read());
     expect(await waiting(await pod())).toContain("another server has set the baseline zxid");
@@ -369,12 +369,12 @@ describe("a stopped server without the baseline zxid, while the others serve", (
       settings: { members: membersOf([1, 2, 3]).map((member) => ({ ...member, weight: member.sid === 1 ? 3 : 1 })) },
       says: "its vote alone is a majority",
     },
-  ])("waits without a vote if $says", async ({ settings, says }) => {
+  ])("a stopped server waits without a vote if $says", async ({ settings, says }) => {
     expect(await waiting(await pod(settings))).toContain(says);
     expect(await cutoverNow()).toBeUndefined();
   });
 
-  it("is refused with other server lines than ZooKeeper has, and leaves nothing behind", async () => {
+  it("a stopped server with other server lines than ZooKeeper's is refused, and leaves nothing behind", async () => {
     const host = await pod({ members: membersOf([1, 2, 3, 4, 5]) });
     await expect(serve(host)).rejects.toThrow("ZooKeeper counts other votes");
     const left = [await readRecord(host.settings.dataDir), await isFenced(host.settings), await cutoverNow()];
@@ -382,7 +382,7 @@ describe("a stopped server without the baseline zxid, while the others serve", (
   });
 
   // kills mutation: blank-is-no-copy
-  it("releases its vote wherever the power is cut, and has no copy then", async () => {
+  it("a blank voter releases its vote wherever the power is cut, and has no copy then", async () => {
     const blank = async () => {
       const host = await pod();
       await serve(host);
@@ -401,7 +401,7 @@ describe("a stopped server without the baseline zxid, while the others serve", (
     );
   });
 
-  it("returns its vote as the oldest of all, if it has promised an epoch and has no state yet", async () => {
+  it("a blank voter that has promised an epoch and has no state returns its vote as the oldest of all", async () => {
     const host = await pod();
     await serve(host);
     await giveBackHere(await promised(host, 2 ** 30), "return");
@@ -412,22 +412,22 @@ describe("a stopped server without the baseline zxid, while the others serve", (
 
 describe("a copy", () => {
   // kills mutation: copy-only-applied
-  it("has only what its server has applied, though the log has more", async () => {
+  it("a copy has only what its server has applied, although the log has more", async () => {
     const host = await StoppedHost.with(LOG, 2);
-    await host.importBase("stored", GOES_ON);
+    await host.importBase("stored", NEVER_ABORTED);
     await using engine = await host.openEngine();
     const copy = await LiveCopy.open(engine, host.settings);
     await copy.applyBatch(at(1, 3), 5000);
     expect([zxidOf(engine.log.last), zxidOf(engine.state.applied)]).toEqual([at(1, 3), at(1, 3)]);
   });
 
-  it("is given up at the first transaction behind which ZooKeeper has another digest", async () => {
+  it("a copy is discarded at the first transaction whose digest differs from ZooKeeper's", async () => {
     const last = written(at(1, 3));
     const host = await StoppedHost.with(
       [...WITH_CUTOVER, { ...last, body: Buffer.concat([last.body, Buffer.from("000000020000000000000007", "hex")]) }],
       1,
     );
-    await host.importBase({ zxid: "0x100000002", timeMs: 0, secret: "5".repeat(32) }, GOES_ON);
+    await host.importBase({ zxid: "0x100000002", timeMs: 0, secret: "5".repeat(32) }, NEVER_ABORTED);
     await using engine = await host.openEngine();
     const copy = await LiveCopy.open(engine, host.settings);
     await expect(copy.applyBatch(at(1, 3), 0)).rejects.toMatchObject({
@@ -438,7 +438,7 @@ describe("a copy", () => {
 });
 
 describe("a vote that is released", () => {
-  it("is ZooKeeper's as it was, wherever the power is cut, and the copy has lost the end that may be cut", async () => {
+  it("a release restores ZooKeeper's files wherever the power is cut, and truncates the copy's uncommitted tail", async () => {
     await atEachWrite(
       () => taken(LOG, 3),
       (host) => giveBackHere(host, "release"),
@@ -456,14 +456,14 @@ describe("a vote that is released", () => {
     );
   });
 
-  it.each(["release", "return"] as const)("leaves no trace in a directory that has no takeover: %s", async (how) => {
+  it.each(["release", "return"] as const)("a directory without a takeover stays unchanged: %s", async (how) => {
     const host = await StoppedHost.with(LOG, 2);
     await expect(giveBackHere(host, how)).rejects.toThrow("No takeover has begun");
     expect(host.hasData()).toBe(false);
   });
 
   // kills mutation: no-release-after-promise
-  it("is refused once the member has promised an epoch", async () => {
+  it("a release is refused once the member has promised an epoch", async () => {
     const host = await promised(await taken(LOG, 2), 2 ** 30);
     await expect(giveBackHere(host, "release")).rejects.toThrow("rookery takeover return");
     expect(await isFenced(host.settings)).toBe(true);
@@ -474,7 +474,7 @@ describe("a vote that is returned", () => {
   const member = async (log = LOG) => promised(await taken(log, 3), 2 ** 30);
 
   // kills mutation: record-rollback-first
-  it("brings ZooKeeper the full log and both epochs, wherever the power is cut", async () => {
+  it("a returned vote brings ZooKeeper the full log and both epochs, wherever the power is cut", async () => {
     await atEachWrite(
       member,
       (host) => giveBackHere(host, "return"),
@@ -490,7 +490,7 @@ describe("a vote that is returned", () => {
     );
   });
 
-  it("begins its log at the snapshot's own zxid, so that ZooKeeper can cut the entry behind it", async () => {
+  it("the returned log begins at the snapshot's zxid, so that ZooKeeper can truncate the next entry", async () => {
     const host = await member();
     await giveBackHere(host, "return");
     const zxids = [];
@@ -499,7 +499,7 @@ describe("a vote that is returned", () => {
     expect(zxids).toEqual([at(1, 2), at(1, 3), at(2, 1)]);
   });
 
-  it("leaves ZooKeeper's files alone once ZooKeeper may have gone on", async () => {
+  it("a return leaves ZooKeeper's files alone once ZooKeeper may have written to them", async () => {
     const host = await member();
     await giveBackHere(host, "return");
     writeFileSync(join(snapshotDirectory(host.settings), "acceptedEpoch"), "2000000000");
@@ -508,7 +508,7 @@ describe("a vote that is returned", () => {
     expect(host.epochText("acceptedEpoch")).toBe("2000000000");
   });
 
-  it("is refused with a time to live that ZooKeeper would not know, and stays the member's", async () => {
+  it("a return is refused for a TTL znode that ZooKeeper would not support, and the member keeps its vote", async () => {
     const host = await member([...LOG, written(at(2, 2), "/ttl", "", KIND.ttl)]);
     await expect(giveBackHere(host, "return")).rejects.toThrow("/ttl is a TTL znode");
     expect((await recordOf(host)).stage).toBe("taken");
@@ -516,7 +516,7 @@ describe("a vote that is returned", () => {
   });
 
   it.skipIf(process.platform === "win32").each(["given back", "abandoned"])(
-    "holds ZooKeeper before its log until it is %s",
+    "the load barrier holds ZooKeeper before its log until it is %s",
     async (end) => {
       const host = await member();
       const driver = new Driver(host);
@@ -549,7 +549,7 @@ describe("a vote that is returned", () => {
 });
 
 describe("the end of a takeover", () => {
-  it("removes ZooKeeper's old files and keeps it from starting, and the vote can still go back", async () => {
+  it("finish removes ZooKeeper's old files and keeps it from starting, and the vote can still be returned", async () => {
     const host = await promised(await taken(LOG, 3), 2 ** 30);
     expect(await finishHere(host)).toBe("Rookery");
     expect(readdirSync(snapshotDirectory(host.settings)).sort()).toEqual(["acceptedEpoch", "currentEpoch"]);

@@ -25,7 +25,7 @@ export interface CopyProgress {
 }
 
 export class AgentState implements Observed {
-  // `step` sets these five from its inputs.
+  // `step` sets the next five fields from its inputs.
   nowMs = 0;
   dateMs = 0;
   isStopping = false;

@@ -5,7 +5,7 @@
 import {
   type Answer,
   blockers,
-  earlyOnes,
+  earlyServers,
   earlyServersHoldAll,
   type Go,
   holdAllClients,
@@ -89,7 +89,7 @@ export function planReturn(survey: Survey, options: ReturnOptions): Prepare | un
   }
   if (leader === undefined || !isQuorum(servers, present))
     throw refusal(`The servers ${present.join(", ")} lack the leader or a majority.`);
-  const wanted = options.atOnce === true ? [] : earlyOnes(servers, present, leader);
+  const wanted = options.atOnce === true ? [] : earlyServers(servers, present, leader);
   const early = holdAllClients(answers, wanted) ? wanted : [];
   if (early.length < wanted.length)
     say("All servers keep their client ports open until the switch, since fewer cannot hold all clients.");

@@ -35,7 +35,7 @@ describe("a rollback whose ZooKeeper is up", () => {
   }
 
   // kills mutation: announce-turn-back
-  it("ends with a write through ZooKeeper, and turns a standing `go` into `return`", () => {
+  it("a rollback ends with a write through ZooKeeper, and turns a standing `go` into `return`", () => {
     const issueCommand = vi.fn();
     expect(outcomeOf({ askSrvr: () => [{ isRookery: false }], issueCommand })).toMatchObject({
       stage: "returned",
@@ -45,16 +45,16 @@ describe("a rollback whose ZooKeeper is up", () => {
   });
 
   // kills mutation: reclaimed-vote-is-unconfirmed
-  it("takes the vote again after 30 s without a quorum, and that vote is unconfirmed", () => {
+  it("a returned vote is reclaimed after 30 s without a quorum, and is then unconfirmed", () => {
     expect(outcomeOf({})).toMatchObject({ stage: "taken", unconfirmed: "go", seconds: 30 });
   });
 
   // kills mutation: turn-back-when-outvoted
-  it("takes it sooner while Rookery serves", () => {
+  it("a returned vote is reclaimed sooner while Rookery serves", () => {
     expect(outcomeOf({ askSrvr: () => [{ isRookery: true }] })).toMatchObject({ stage: "taken", seconds: 10 });
   });
 
-  it("keeps waiting, and records the cause, if ZooKeeper has used the vote and admits no client", () => {
+  it("a host keeps waiting, and records the cause, if ZooKeeper has used the vote and admits no client", () => {
     const stopZooKeeper = vi.fn();
     expect(outcomeOf({ fingerprint: () => "used", connect: refuse, stopZooKeeper })).toMatchObject({
       stage: "returning",
@@ -65,7 +65,7 @@ describe("a rollback whose ZooKeeper is up", () => {
   });
 
   // kills mutation: restart-after-late-use
-  it("begins again if ZooKeeper uses the vote just as it is stopped", () => {
+  it("a rollback starts over if ZooKeeper uses the vote just as it is stopped", () => {
     const fingerprint = ({ record }: AgentState) => (record.isReclaiming === true || hasStopped ? "used" : "unused");
     let hasStopped = false;
     const stopZooKeeper = () => {
@@ -91,7 +91,7 @@ describe("a member that has a leader after `go`", () => {
     return { outcome: ended?.value, problem: agent.record.problem, unconfirmed: agent.record.unconfirmed };
   }
 
-  it("returns its vote if no client has ever written", () => {
+  it("a member with a leader returns its vote if no client has ever written", () => {
     expect(lockedOutFrom(0).outcome).toEqual({
       next: "return",
       command: "go",
@@ -100,7 +100,7 @@ describe("a member that has a leader after `go`", () => {
   });
 
   // kills mutation: confirm-cutover, record-lockout
-  it("keeps its vote, and records the cause, if clients are locked out later", () => {
+  it("a confirmed member keeps its vote, and records the cause, if clients are locked out later", () => {
     expect(lockedOutFrom(1000)).toEqual({
       outcome: undefined,
       problem: expect.stringContaining("no client can write"),
@@ -108,7 +108,7 @@ describe("a member that has a leader after `go`", () => {
     });
   });
 
-  it("keeps serving while a full disk cannot record the client's write, and records it later", () => {
+  it("a member keeps serving while a full disk cannot record the confirmation, and records it later", () => {
     const writeRecord = ({ nowMs }: AgentState) => {
       if (nowMs < 50_000) throw new Error("ENOSPC: no space left on device");
     };
@@ -136,7 +136,7 @@ describe("a member that has promised an epoch, and does not start again", () => 
   }
 
   // kills mutation: turn-back-without-member
-  it("returns an unconfirmed vote, and keeps a confirmed one", () => {
+  it("a member that does not restart returns an unconfirmed vote, and keeps a confirmed one", () => {
     expect([endOf("go"), endOf(undefined)]).toEqual([
       [0, "returned"],
       [1, "taken"],

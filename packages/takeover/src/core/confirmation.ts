@@ -8,7 +8,7 @@ import { codeOf, interruption, messageOf } from "../takeover-error.ts";
 import type { AgentState } from "./agent-state.ts";
 import { ignoringFailure, perform, type Task } from "./machine.ts";
 import { noWriteText, type Side } from "./remedies.ts";
-import { BY_HAND_MS, reclaim, startAndAwait } from "./zookeeper-start.ts";
+import { MANUAL_START_MS, reclaim, startAndAwait } from "./zookeeper-start.ts";
 
 /** A vote turns back when no client has written through its new side for this long. */
 export const CONFIRM_MS = 30_000;
@@ -44,7 +44,7 @@ export function deadlineOn(side: Side, { record }: AgentState, command: string |
  */
 export function* confirmRollback(agent: AgentState, loadMs: number): Task<void> {
   const isByHand = !(yield* agent.canStartZooKeeper());
-  const limitMs = isByHand ? BY_HAND_MS : deadlineOn("ZooKeeper", agent, agent.record.doneWith) + loadMs;
+  const limitMs = isByHand ? MANUAL_START_MS : deadlineOn("ZooKeeper", agent, agent.record.doneWith) + loadMs;
   let cause: string | undefined;
   for (const beganMs = agent.nowMs; ; ) {
     const side = yield* sideWithQuorum(agent);

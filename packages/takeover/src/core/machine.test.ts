@@ -13,7 +13,7 @@ function started(main: (agent: AgentState) => Task<unknown>) {
 const call = (id: number, name: string) => ({ type: "call", id, call: { name, args: [] } });
 
 describe("a step", () => {
-  it("gives the next effect only when the one before has its result", () => {
+  it("`step` returns the next effect only when the previous one has its result", () => {
     const { feed, first } = started(function* (agent) {
       yield* perform("block");
       return [yield* perform("isFenced"), agent.nowMs];
@@ -24,7 +24,7 @@ describe("a step", () => {
     expect(feed({ type: "done", id: 2, value: true }, 7)).toEqual([{ type: "return", value: [true, 7] }]);
   });
 
-  it("lets a task clean up after a failed effect, and then reports the error", () => {
+  it("`step` lets a task clean up after a failed effect, and then reports the error", () => {
     const error = new Error("no space left on device");
     const { feed } = started(function* () {
       try {
@@ -37,7 +37,7 @@ describe("a step", () => {
     expect(feed({ type: "done", id: 2, value: undefined })).toEqual([{ type: "throw", error }]);
   });
 
-  it("ends a pause when the program is asked to stop, and ignores the timer if it fires all the same", () => {
+  it("a stop request ends a pause, and its timer is ignored if it still fires", () => {
     const { feed, first } = started(function* (agent) {
       yield* agent.pause(500);
       yield* perform("disconnect");
@@ -47,7 +47,7 @@ describe("a step", () => {
     expect(feed({ type: "done", id: 1, value: undefined })).toEqual([]);
   });
 
-  it("wakes a task that waits for a forked one", () => {
+  it("`step` wakes a task that waits for a forked one", () => {
     let isWritten = false;
     function* write(): Task<void> {
       yield* perform("writeLog");

@@ -82,14 +82,16 @@ export interface EngineFacts {
 
 interface EngineOperations {
   hasData(): boolean;
-  /** These two need a closed engine. */
+  /** This operation and the next need a closed engine. */
   removeData(): void;
   importBase(cutover: Cutover | "stored" | "end"): Base;
   openEngine(): void;
   closeEngine(): void;
   engineFacts(): EngineFacts;
   stateBytes(): number;
-  /** Whether commands without credentials would let a client do what it cannot do anyway. */
+  /**
+   * Whether the takeover needs credentials, because unauthenticated commands would give clients a power that they lack.
+   */
   needsCredentials(): boolean;
   /**
    * Appends the rest of the stopped server's log. @param isBehindCopy - Whether to go on where the live copy has

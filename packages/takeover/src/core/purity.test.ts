@@ -46,7 +46,7 @@ function inspect(source: string): { readonly faults: string[]; readonly loads: s
 }
 
 describe("the core", () => {
-  it("has no clock, file system, socket, process, randomness or promise, nor does anything that it loads", () => {
+  it("the core and its imports use no clock, file system, socket, process, randomness or promise", () => {
     const sources = readdirSync(CORE).filter((name) => !name.endsWith(".test.ts"));
     const paths = new Set(sources.map((name) => join(CORE, name)));
     const found: string[] = [];
@@ -69,7 +69,7 @@ describe("the core", () => {
     "const now = performance.now();",
     "const dice = Math.random();",
     "async function wait() {}",
-  ])("could not have %s", (source) => {
+  ])("the purity check detects %s", (source) => {
     expect(inspect(source).faults).toHaveLength(1);
   });
 });

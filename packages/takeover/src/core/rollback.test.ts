@@ -3,7 +3,7 @@ import type { AgentState } from "./agent-state.ts";
 import { abandon } from "./rollback.ts";
 
 // kills mutation: stop-restarted-zookeeper
-it("leaves no ZooKeeper at the barrier of an aborted rollback, although a supervisor restarts it", () => {
+it("an aborted rollback leaves no ZooKeeper at the barrier, although a supervisor restarts it", () => {
   const zooKeeper = { isRunning: true, isBlocked: false };
   const task = abandon({} as AgentState);
   for (let next = task.next(); next.done !== true; ) {

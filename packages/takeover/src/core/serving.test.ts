@@ -42,17 +42,17 @@ describe.each<Command>([PREPARE, { kind: "stay", id: "back", why: "" }, { kind: 
       outcomeOf(false, { readControl: () => viewOf(command), askSrvr: () => others });
 
     // kills mutation: release-after-uncommanded-return
-    it("releases its vote if the others have returned to ZooKeeper", () => {
+    it("a member releases its vote if the others have returned to ZooKeeper", () => {
       expect(beside({ isRookery: false }, undefined)).toBe("release");
     });
 
     // kills mutation: ignore-earlier-takeover
-    it("keeps its vote if the command is left from an earlier takeover", () => {
+    it("a member keeps its vote if the command is left from an earlier takeover", () => {
       const readControl = () => ({ ...viewOf(command), commandZxid: 1n });
       expect(outcomeOf(false, { readControl, askSrvr: () => [{ isRookery: false }] })).not.toBe("release");
     });
 
-    it("keeps its vote if Rookery serves, or if no server answers", () => {
+    it("a member keeps its vote if Rookery serves, or if no server answers", () => {
       expect(beside({ isRookery: true }, { isRookery: false })).not.toBe("release");
       expect(beside(undefined, undefined)).not.toBe("release");
     });
@@ -79,11 +79,11 @@ describe("a member that is cut off after its own test load", () => {
   }
 
   // kills mutation: all-proved-before-ports
-  it("keeps its vote while another server's test load may still fail", () => {
+  it("a cut-off member keeps its vote while another server's test load may still fail", () => {
     expect(cutOff(false)).toBe("restart");
   });
 
-  it("returns its vote once all have passed, since the others may have returned", () => {
+  it("a cut-off member returns its vote once all test loads have passed, since the others may have returned", () => {
     expect(cutOff(true)).toBe("return");
   });
 });
@@ -94,24 +94,24 @@ describe.each<Command>([PREPARE, { kind: "stay", id: "back", why: "" }])(
     const replies: Replies = { readControl: () => viewOf(command), askSrvr: () => [{ isRookery: false }] };
 
     // kills mutation: follow-uncommanded-return
-    it("returns its vote if the others have returned to ZooKeeper", () => {
+    it("a cut-off member returns its vote if the others have returned to ZooKeeper", () => {
       expect(outcomeOf(true, replies)).toBe("return");
     });
 
-    it("keeps its vote if Rookery serves, or if no server answers", () => {
+    it("a cut-off member keeps its vote if Rookery serves, or if no server answers", () => {
       expect(outcomeOf(true, { ...replies, memberMode: () => "follower" })).toBeUndefined();
       for (const others of [[{ isRookery: true }, { isRookery: false }], [undefined]])
         expect(outcomeOf(true, { ...replies, askSrvr: () => others })).toBeUndefined();
     });
 
-    it("does not repeat a return that has failed", () => {
+    it("a cut-off member does not repeat a return that has failed", () => {
       expect(outcomeOf(true, replies, newAgent("back"))).toBeUndefined();
     });
   },
 );
 
 // kills mutation: close-ports-once
-it("aborts a rollback for which it had to reopen its ports, and does not close them again", () => {
+it("a member aborts a rollback for which it had to reopen its ports, and does not close them again", () => {
   const agent = newAgent();
   const statuses = [1, 2, 3].map(
     (id): Status => ({ id, address: `host-${id}:2181`, stage: "preparing", order: "back" }),

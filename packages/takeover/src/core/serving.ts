@@ -28,15 +28,15 @@ const MISSING_MS = 60_000;
  * Disconnected clients get this long to find another server, before ZooKeeper opens the port and would let them wait
  * there.
  */
-const MOVE_MS = 2500;
+const RECONNECT_MS = 2500;
 /**
  * The delay between seeing the command `return` and stopping, so that all members see it before they lose their leader.
  * Followers stop a little later than the leader, so that no log is ahead of theirs: ZooKeeper would then send them a
  * full snapshot.
  */
-const SPREAD_MS = { leader: 80, others: 130 };
+const PROPAGATION_MS = { leader: 80, others: 130 };
 /** How often the other hosts are asked whether a ZooKeeper server runs there. */
-const GUARD_MS = 30_000;
+const ZOOKEEPER_CHECK_MS = 30_000;
 
 /** Why the member must stop. */
 export type ServeOutcome =
@@ -53,7 +53,10 @@ interface Preparation {
   /** Its task runs while it is `preparing`. */
   state: "preparing" | "prepared" | "failed";
   missingSinceMs: number | undefined;
-  /** Lets this server become prepared, and an early one close its ports. */
+  /**
+   * Set once all servers have passed their test load. This server then becomes prepared, and closes its ports if it is
+   * an early one.
+   */
   areAllProved: boolean;
 }
 
@@ -152,7 +155,7 @@ export class ServingStage {
     if (command?.kind === "return" && (isOutlived || command.id === agent.record.doneWith))
       yield* this.#stay(view, command.id);
     else if (command?.kind === "return" && isPromised) {
-      yield* agent.pause((yield* perform("memberMode")) === "leader" ? SPREAD_MS.leader : SPREAD_MS.others);
+      yield* agent.pause((yield* perform("memberMode")) === "leader" ? PROPAGATION_MS.leader : PROPAGATION_MS.others);
       return { next: "return", command: command.id };
     }
     // mutation: follow-uncommanded-return
@@ -370,7 +373,7 @@ export class ServingStage {
     agent.closedPortsFor = preparation.command.id;
     yield* perform("updateServers", this.#addresses());
     yield* perform("closePorts");
-    yield* agent.pause(MOVE_MS);
+    yield* agent.pause(RECONNECT_MS);
     if (preparation.isCancelled) throw interruption();
     if (!(yield* agent.canStartZooKeeper()))
       agent.problem = "start ZooKeeper on this host now. It loads the data, and waits";
@@ -432,7 +435,7 @@ export class ServingStage {
 
   *#guard(): Task<void> {
     const { nowMs } = this.#agent;
-    if (nowMs - this.#guardedMs < GUARD_MS) return;
+    if (nowMs - this.#guardedMs < ZOOKEEPER_CHECK_MS) return;
     this.#guardedMs = nowMs;
     yield* perform("warnOfZooKeepers");
   }

@@ -278,8 +278,8 @@ function* follow(agent: AgentState): Task<number | undefined> {
 }
 
 /**
- * Joins a running Rookery ensemble with an empty disk. A late server's data may be a copy of a disk that has made
- * promises since. So it gets a new disk, and the leader moves the old disk's vote to it.
+ * Joins a running Rookery ensemble with an empty disk. A late server's data may be a copy of a disk that has promised
+ * epochs since. So it gets a new disk, and the leader moves the old disk's vote to it.
  */
 function* joinEmpty(agent: AgentState): Task<void> {
   yield* perform("say", "The other servers run Rookery. Stopping ZooKeeper here, and synchronising from them.");

@@ -18,7 +18,7 @@ const POLL_MS = 250;
 const LOAD_MS = 600_000;
 const APPEAR_MS = 120_000;
 /** How long an operator may take to start ZooKeeper here, and then on a majority. */
-export const BY_HAND_MS = 60_000;
+export const MANUAL_START_MS = 60_000;
 
 /**
  * Whether this host can observe ZooKeeper's start, whoever starts it. A pod cannot: its ZooKeeper starts only after
@@ -95,7 +95,7 @@ function* startOnce(agent: AgentState): Task<string | undefined> {
     const [srvr] = handedOver === undefined ? yield* perform("askSrvr", [localAddress(agent.settings)]) : [];
     if (srvr !== undefined) return undefined;
     hasRun = runs;
-    const limitMs = isVisible(agent) && !runs ? (canStart ? APPEAR_MS : BY_HAND_MS) : LOAD_MS;
+    const limitMs = isVisible(agent) && !runs ? (canStart ? APPEAR_MS : MANUAL_START_MS) : LOAD_MS;
     if (agent.nowMs - beganMs > limitMs) throw notStarted(`it was not up within ${limitMs / 1000} s`);
     yield* agent.pause(POLL_MS);
     if (agent.isStopping) throw interruption();

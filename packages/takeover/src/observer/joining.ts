@@ -26,7 +26,7 @@ export const BACKLOG_BYTES_MAX = 256 << 20;
 const OVERHEAD_BYTES = 256;
 
 /** What the observer has already. */
-export interface Held {
+export interface ObserverPosition {
   /** The zxid of the last transaction. */
   readonly zxid: bigint;
   /** The text of `/zookeeper/config`. */
@@ -34,7 +34,7 @@ export interface Held {
 }
 
 /** The result of the synchronisation: the full state, which is exact, or the transactions that the observer lacked. */
-export type SyncResult = Held & ({ readonly tree: ZkTree } | { readonly missed: readonly ZkTransaction[] });
+export type SyncResult = ObserverPosition & ({ readonly tree: ZkTree } | { readonly missed: readonly ZkTransaction[] });
 
 export interface Joiner {
   readonly id: number;
@@ -42,7 +42,7 @@ export interface Joiner {
   readonly epoch: number;
   /** `reconfigEnabled`. */
   readonly isDynamic: boolean;
-  readonly held: Held | undefined;
+  readonly held: ObserverPosition | undefined;
   readonly backlogBytesMax: number;
   send(packet: Buffer): void;
 }
@@ -120,7 +120,7 @@ export class Synchronizer {
       return;
     }
     this.#missed.push(transaction);
-    this.#bytes += weightOf(transaction);
+    this.#bytes += queuedBytesOf(transaction);
     if (this.#bytes > this.#joiner.backlogBytesMax) throw new TakeoverError("STALE", "the observer lacks too much");
   }
 
@@ -152,7 +152,7 @@ export function isNewTransaction(last: bigint, { zxid }: ZkTransaction): boolean
   return true;
 }
 
-export function weightOf({ body }: ZkTransaction): number {
+export function queuedBytesOf({ body }: ZkTransaction): number {
   return body.length + OVERHEAD_BYTES;
 }
 

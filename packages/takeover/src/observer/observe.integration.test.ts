@@ -72,7 +72,7 @@ async function confirm(call: Call, session: bigint): Promise<void> {
 }
 
 describe("an observer of ZooKeeper's", () => {
-  it("makes a state exact that was ahead of itself", async () => {
+  it("the observer makes a fuzzy snapshot exact with the transactions that follow it", async () => {
     const { leader, serving, client: open } = await observing();
     const call = await leader.greet(1);
     expect(call.asksFrom).toBe(0n);
@@ -95,7 +95,7 @@ describe("an observer of ZooKeeper's", () => {
     expect(`${(await client.getConfig()).data}`).toBe(LINES);
   });
 
-  it("passes a write on with its connection's identities, and answers with its own transaction alone", async () => {
+  it("the observer forwards a write with its connection's identities, and answers only from its own transaction", async () => {
     const observer = await observing();
     const call = await observer.joined();
     const { client, session } = await observer.client(call, at(1, 2));
@@ -117,7 +117,7 @@ describe("an observer of ZooKeeper's", () => {
     await expect(refused).rejects.toMatchObject({ code: "NO_AUTH" });
   });
 
-  it("answers a sync when it has all that came before the leader's answer, and keeps sessions alive with their timeouts", async () => {
+  it("the observer answers a sync once it has caught up, and keeps sessions alive with their timeouts", async () => {
     const observer = await observing();
     const call = await observer.joined();
     const { client, session } = await observer.client(call, at(1, 2));
@@ -130,7 +130,7 @@ describe("an observer of ZooKeeper's", () => {
     expect([data.readBigInt64BE(), data.readInt32BE(8)]).toEqual([session, 300_000]);
   });
 
-  it("goes on with the next leader from its last transaction, and its clients keep their sessions", async () => {
+  it("the observer resumes with the next leader from its last transaction, and clients keep their sessions", async () => {
     const observer = await observing();
     const first = await observer.joined();
     const { client, session } = await observer.client(first, at(1, 2));
@@ -156,7 +156,7 @@ describe("an observer of ZooKeeper's", () => {
     ["a TRUNC", (call) => call.say(PACKET.trunc, at(1, 1))],
     ["a gap", (call) => call.inform(setData(at(1, 9), "/a", ""))],
     ["other server lines", (call) => call.upToDate(LINES.replace("3888", "3889"))],
-  ])("starts over after %s", async (_, disturb) => {
+  ])("the observer starts over after %s", async (_, disturb) => {
     const observer = await observing();
     const first = await observer.joined();
     const { client, session } = await observer.client(first, at(1, 2));
@@ -170,7 +170,7 @@ describe("an observer of ZooKeeper's", () => {
     expect(`${(await retry(() => client.get("/a"))).data}`).toBe("anew");
   });
 
-  it("answers pings while its member is being made, and hangs up when too much waits", async () => {
+  it("the observer answers pings while its member starts, and disconnects if its backlog is too large", async () => {
     let proceed = () => {};
     const held = new Promise<void>((resolve) => {
       proceed = resolve;
@@ -189,7 +189,7 @@ describe("an observer of ZooKeeper's", () => {
     expect((await leader.greet(1)).asksFrom).toBe(at(1, 1));
   });
 
-  it("starts over when its digest stays another than ZooKeeper's, and ends the second time", async () => {
+  it("the observer starts over if its digest keeps differing from ZooKeeper's, and exits the second time", async () => {
     const observer = await observing();
     const sum = (path: string, data: string, longs: readonly bigint[], version = 0) => {
       const stat = bytesOf((out) => {
@@ -218,7 +218,7 @@ describe("an observer of ZooKeeper's", () => {
     await expect(observer.ended).rejects.toMatchObject({ code: "DIFFERS" });
   });
 
-  it("passes over a server that hangs, and over a leader whose epoch is over", async () => {
+  it("the observer skips a hung server, and a leader of an old epoch", async () => {
     const hanging = await ScriptedLeader.open();
     const observer = await observing({}, [hanging.port]);
     const first = await observer.leader.greet(2);
@@ -229,7 +229,7 @@ describe("an observer of ZooKeeper's", () => {
     expect((await observer.leader.greet(3)).asksFrom).toBe(at(2, 1));
   });
 
-  it("refuses the id of a server, also of one that only the leader knows", async () => {
+  it("the observer refuses a server's id, also one that only the leader knows", async () => {
     await expect((await observing({ id: 1 })).ended).rejects.toThrow("is that of ZooKeeper's server.1");
     const { leader, ended } = await observing();
     const call = await leader.greet(1);
@@ -238,7 +238,7 @@ describe("an observer of ZooKeeper's", () => {
     await expect(ended).rejects.toThrow("is that of ZooKeeper's server.456");
   });
 
-  it("stops when it is asked to, also in the middle of a state", async () => {
+  it("the observer stops on request, also in the middle of a snapshot", async () => {
     const { leader, ended, stop } = await observing();
     (await leader.greet(1)).say(PACKET.snap, at(1, 1));
     stop.abort();

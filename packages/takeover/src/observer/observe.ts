@@ -15,7 +15,7 @@ import { serversIn } from "./config-text.ts";
 import { Digests } from "./digests.ts";
 import { digestIn, ensembleOf, installState } from "./first-state.ts";
 import { type Handshake, openHandshake } from "./handshake.ts";
-import { BACKLOG_BYTES_MAX, type Held, refuseTaken, Synchronizer, type SyncResult, ZOOKEEPER } from "./joining.ts";
+import { BACKLOG_BYTES_MAX, type ObserverPosition, refuseTaken, Synchronizer, type SyncResult, ZOOKEEPER } from "./joining.ts";
 import type { Link } from "./link.ts";
 import { ackEpoch, PACKET, SIGNATURE } from "./packets.ts";
 import { findLeader, type Leader } from "./search.ts";
@@ -82,7 +82,7 @@ class Observer {
   #link: Link | undefined;
   /** Undefined while the full state is needed. */
   #peer: ZooKeeperPeer | undefined;
-  /** Resolves when the newest member has started or failed, to the function that stops it. */
+  /** Resolves when the newest member has started or failed. Its value is the function that stops that member. */
   #life: Promise<() => Promise<void>> = Promise.resolve(async () => {});
   /** The epoch of the last leader that was joined. */
   #epoch = 0;
@@ -219,7 +219,7 @@ class Observer {
   }
 
   /** Replaces the member by one with this state. Meanwhile the leader's packets are still read and answered. */
-  #startOver(tree: ZkTree, held: Held): ZooKeeperPeer {
+  #startOver(tree: ZkTree, held: ObserverPosition): ZooKeeperPeer {
     const { id, backlogBytesMax = BACKLOG_BYTES_MAX } = this.#host;
     const onFailure = (error: Error) => {
       const isAgain = this.#hasDiffered && codeOf(error) === "DIFFERS";

@@ -15,7 +15,7 @@ async function* inPieces(complete: Buffer, size: number) {
 }
 
 describe("packets of the quorum port", () => {
-  it("are written as ZooKeeper reads them", () => {
+  it("quorum packets are encoded as ZooKeeper reads them", () => {
     expect(packets.observerInfo(77)).toEqual(
       bytes("00000010 0000000000000000 00000014 000000000000004d 00010000 0000000000000000 ffffffff"),
     );
@@ -32,11 +32,11 @@ describe("packets of the quorum port", () => {
     expect(packets.saslStep(bytes("ab"))).toEqual(bytes("5f2435013501edcc 00000000 00000001 ab"));
   });
 
-  it("answer a ping with empty data, and never with null", () => {
+  it("a ping is answered with empty data, and never with null", () => {
     expect(packets.ping(5n)).toEqual(bytes("00000005 0000000000000005 00000000 ffffffff"));
   });
 
-  it("give a transaction with its digest, also behind the name of the next leader", () => {
+  it("a transaction is decoded with its digest, also after the next leader's id", () => {
     const packet = packets.packetIn(new JuteReader(INFORM));
     const transaction = packets.transactionIn(packet);
     expect(transaction).toMatchObject({ session: 0x1000050b6870000n, cxid: 1, zxid: 0x1_0000_0004n, type: 15 });
@@ -48,7 +48,7 @@ describe("packets of the quorum port", () => {
     expect(packets.transactionIn({ ...packet, type: packets.PACKET.informAndActivate, data })).toEqual(transaction);
   });
 
-  it("are read from pieces of any size", async () => {
+  it("quorum packets are decoded from chunks of any size", async () => {
     const withIdentity = packets.request({
       session: 1n,
       cxid: 1,
@@ -65,7 +65,7 @@ describe("packets of the quorum port", () => {
     }
   });
 
-  it("are refused when they are cut, too long, or have lengths that cannot be", async () => {
+  it("quorum packets are refused if they are truncated, too long, or have impossible lengths", async () => {
     const read = (complete: Buffer) => new ByteSource(inPieces(complete, 7)).record(packets.packetIn, 1000);
     for (let length = 0; length < INFORM.length; length++)
       await expect(read(INFORM.subarray(0, length))).rejects.toMatchObject({ code: "TRUNCATED" });

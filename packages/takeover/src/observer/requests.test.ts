@@ -3,7 +3,7 @@ import { fromZooKeeper } from "@rookery/zookeeper-files";
 import { describe, expect, it } from "vitest";
 import { bytesOf } from "../../test/scripted-leader.ts";
 import { at, transactionOf, written } from "../../test/stopped-host.ts";
-import { endingOf, rejectionCode, STAND_IN, withResults } from "./requests.ts";
+import { disconnectCodeOf, rejectionCode, EMPTY_MULTI, withResults } from "./requests.ts";
 
 const creation = (path: string, flags = 0) => ({ path, data: null, acl: OPEN_ACL, flags });
 const create = (path: string, flags = 0) => bytesOf((out) => createRequest.encode(out, creation(path, flags)));
@@ -22,19 +22,19 @@ function multiOf(...parts: readonly (readonly [type: number, body: Buffer])[]) {
 }
 
 describe("a write on its way to ZooKeeper's leader", () => {
-  it("goes as it is, if it does no harm there", () => {
+  it("a harmless write is forwarded to ZooKeeper's leader unchanged", () => {
     expect(rejectionCode(OpCode.create, create("no path at all"))).toBeUndefined();
-    expect(rejectionCode(STAND_IN.opcode, STAND_IN.body)).toBeUndefined();
+    expect(rejectionCode(EMPTY_MULTI.opcode, EMPTY_MULTI.body)).toBeUndefined();
     expect(rejectionCode(OpCode.closeSession, new Uint8Array(0))).toBeUndefined();
   });
 
-  it("is kept back when it is cut anywhere", () => {
+  it("a truncated write is not forwarded", () => {
     const complete = create("/a");
     for (let length = 0; length < complete.length; length++)
       expect(rejectionCode(OpCode.create, complete.subarray(0, length))).toBe(ErrorCode.MARSHALLINGERROR);
   });
 
-  it("is kept back when ZooKeeper would die of it, or would never answer it", () => {
+  it("a write that would crash ZooKeeper, or get no answer, is not forwarded", () => {
     const withTtl = (flags: number) => Buffer.concat([create("/a", flags), Buffer.alloc(8, 0xff)]);
     expect(rejectionCode(OpCode.createTTL, withTtl(0))).toBe(ErrorCode.BADARGUMENTS);
     expect(rejectionCode(OpCode.createTTL, withTtl(5))).toBeUndefined();
@@ -50,20 +50,20 @@ describe("a write on its way to ZooKeeper's leader", () => {
 describe("the answer to a multi", () => {
   const { body } = written(at(1, 1));
 
-  it("has a Stat for each create that ZooKeeper gives one", () => {
+  it("a multi's reply has a Stat for each create that has one in ZooKeeper", () => {
     expect(multiOf([OpCode.create, body], [OpCode.create2, body])).toMatchObject({
       operations: [{ withStat: false }, { withStat: true }],
     });
   });
 
-  it("has a code for each part if one has failed", () => {
+  it("a failed multi's reply has a code for each operation", () => {
     const failed = multiOf([OpCode.create, body], error(ErrorCode.NONODE), error(ErrorCode.RUNTIMEINCONSISTENCY));
     const operations = [0, -101, -2].map((code) => ({ type: "failure", code }));
     expect(failed).toEqual({ type: "multi", operations });
-    expect(endingOf(OpCode.multi, failed)).toBeUndefined();
+    expect(disconnectCodeOf(OpCode.multi, failed)).toBeUndefined();
   });
 
-  it("is a closed connection if the session has moved", () => {
-    expect(endingOf(OpCode.multi, multiOf(error(ErrorCode.SESSIONMOVED)))).toBe(ErrorCode.SESSIONMOVED);
+  it("a multi closes the connection if the session has moved", () => {
+    expect(disconnectCodeOf(OpCode.multi, multiOf(error(ErrorCode.SESSIONMOVED)))).toBe(ErrorCode.SESSIONMOVED);
   });
 });

@@ -23,7 +23,7 @@ import { CONFIG } from "./config-text.ts";
  * An empty multi, which is forwarded instead of a request that must not reach the leader. So that request still gets a
  * zxid, and its reply stays in order.
  */
-export const STAND_IN = { opcode: OpCode.multi, body: Buffer.from("ffffffff01ffffffff", "hex") } as const;
+export const EMPTY_MULTI = { opcode: OpCode.multi, body: Buffer.from("ffffffff01ffffffff", "hex") } as const;
 
 const ROOT_QUOTA = /^\/zookeeper\/quota\/zookeeper_(limits|stats)$/;
 const CREATES: readonly number[] = [OpCode.create, OpCode.create2, OpCode.createContainer, OpCode.createTTL];
@@ -81,7 +81,7 @@ export function withResults({ type, body }: ZkTransaction, change: Change): Chan
  * The code with which the client's connection ends without a reply, as at a ZooKeeper server. Undefined if there is a
  * reply.
  */
-export function endingOf(opcode: number, change: Change): number | undefined {
+export function disconnectCodeOf(opcode: number, change: Change): number | undefined {
   if (opcode === OpCode.createSession && change.type === "failure") return ErrorCode.SESSIONEXPIRED;
   const all = change.type === "multi" ? change.operations : [change];
   const hasMoved = all.some((one) => one.type === "failure" && one.code === ErrorCode.SESSIONMOVED);

@@ -24,9 +24,9 @@ import {
 import { hex, TakeoverError } from "../takeover-error.ts";
 import { idsIn } from "./config-text.ts";
 import type { Digests } from "./digests.ts";
-import { configBehind, type Held, isNewTransaction, refuseTaken, weightOf, ZOOKEEPER } from "./joining.ts";
+import { configBehind, type ObserverPosition, isNewTransaction, refuseTaken, queuedBytesOf, ZOOKEEPER } from "./joining.ts";
 import { PACKET, type Packet, ping, request, revalidate, transactionIn, verdictIn } from "./packets.ts";
-import { endingOf, reconfigIn, rejectionCode, STAND_IN, withResults } from "./requests.ts";
+import { disconnectCodeOf, reconfigIn, rejectionCode, EMPTY_MULTI, withResults } from "./requests.ts";
 
 const BATCH = { entries: 1024, bytes: 1 << 20 };
 /** How many bytes the member may have that are not on its disk yet. */
@@ -44,7 +44,7 @@ const SYNC = { session: 0n, cxid: 0, opcode: OpCode.sync, body: Buffer.from("000
 export interface PeerSetup {
   readonly id: number;
   /** What the member's state has. */
-  readonly held: Held;
+  readonly held: ObserverPosition;
   /**
    * A random number from 0 to {@link CXID_MIN}, since requests of an earlier process may still be in flight in the
    * leader.
@@ -63,7 +63,7 @@ interface Pending {
   readonly session: bigint;
   readonly cxid: number;
   readonly opcode: number;
-  /** The error for the client, if the leader was sent {@link STAND_IN} instead. */
+  /** The error for the client, if the leader was sent {@link EMPTY_MULTI} instead. */
   readonly rejection: number | undefined;
 }
 
@@ -73,7 +73,7 @@ type Waiting =
   | { readonly type: "synced"; readonly id: number };
 
 /** The state of one connection to a leader. The leader answers each kind of request in order. */
-class Term {
+class LeaderConnection {
   /** Whether the member has acknowledged the epoch. */
   isLed = false;
   readonly backlog = new Fifo<Waiting>();
@@ -102,10 +102,10 @@ export class ZooKeeperPeer implements OwnPeers {
   /** Must be set before the member opens, if digests are compared. */
   digests: Digests | undefined;
   /** What the member has been given so far. The observer joins a leader with this. */
-  held: Held;
+  held: ObserverPosition;
   readonly #setup: PeerSetup;
   readonly #identities = new IdentityReader();
-  #term: Term | undefined;
+  #term: LeaderConnection | undefined;
   #member: { readonly tree: () => Tree; last: LogPosition } | undefined;
   /** The batch that the tree does not have yet. */
   #batch: { readonly prev: LogPosition; readonly entries: LogEntry[]; readonly compare?: () => void } | undefined;
@@ -126,7 +126,7 @@ export class ZooKeeperPeer implements OwnPeers {
 
   /** The observer is up to date with the leader of this epoch, once it has what it `missed`. */
   onJoined(epoch: number, missed: readonly ZkTransaction[], send: (packet: Buffer) => void): void {
-    const term = new Term(epoch, this.held.zxid, send);
+    const term = new LeaderConnection(epoch, this.held.zxid, send);
     this.#term = term;
     const isOld = ({ zxid }: ZkTransaction) => Number(zxid >> 32n) < epoch;
     for (const transaction of missed) this.#onTransaction(term, transaction);
@@ -139,7 +139,7 @@ export class ZooKeeperPeer implements OwnPeers {
    * helps.
    */
   onPacket(packet: Packet): void {
-    const term = this.#term as Term;
+    const term = this.#term as LeaderConnection;
     switch (packet.type) {
       case PACKET.inform:
       case PACKET.informAndActivate:
@@ -169,14 +169,14 @@ export class ZooKeeperPeer implements OwnPeers {
     this.#schedule();
   }
 
-  /** What the member was not given is dropped. The next leader sends it again. */
+  /** Drops the transactions that the member has not received yet. The next leader sends them again. */
   onLeft(): void {
     if (this.#term === undefined) return;
     this.#term = undefined;
     if (this.#member !== undefined) this.handlers.onLinkDown(ZOOKEEPER);
   }
 
-  #onTransaction(term: Term, transaction: ZkTransaction): void {
+  #onTransaction(term: LeaderConnection, transaction: ZkTransaction): void {
     if (!isNewTransaction(term.zxid, transaction)) return;
     const { zxid, type, session, cxid } = transaction;
     term.zxid = zxid;
@@ -186,7 +186,7 @@ export class ZooKeeperPeer implements OwnPeers {
     const asked = next?.session === session && next.cxid === cxid ? term.requests.shift() : undefined;
     term.backlog.push({ type: "transaction", transaction, asked });
     term.backlogTransactions++;
-    term.backlogBytes += weightOf(transaction);
+    term.backlogBytes += queuedBytesOf(transaction);
     if (term.backlogBytes > this.#setup.backlogBytesMax) throw new Error("the observer does not keep up");
   }
 
@@ -245,7 +245,7 @@ export class ZooKeeperPeer implements OwnPeers {
     this.#schedule();
   }
 
-  #ask(term: Term, message: PeerMessage): void {
+  #ask(term: LeaderConnection, message: PeerMessage): void {
     switch (message.type) {
       case "forward":
         this.#forward(term, message);
@@ -277,7 +277,7 @@ export class ZooKeeperPeer implements OwnPeers {
     }
   }
 
-  #forward(term: Term, { first, requests, identities: encoded }: PeerMessage & { readonly type: "forward" }): void {
+  #forward(term: LeaderConnection, { first, requests, identities: encoded }: PeerMessage & { readonly type: "forward" }): void {
     const lists = encoded.map((bytes) => this.#identities.decode(bytes));
     for (const [at, forwarded] of requests.entries()) {
       const { opcode, body, identity } = forwarded;
@@ -287,7 +287,7 @@ export class ZooKeeperPeer implements OwnPeers {
       const rejection = rejectionCode(opcode, body);
       if (opcode === OpCode.createSession) term.timeouts.set(session, Buffer.from(body).readInt32BE());
       term.requests.push({ number: first + at, session, cxid, opcode, rejection });
-      const sent = rejection === undefined ? { opcode, body } : STAND_IN;
+      const sent = rejection === undefined ? { opcode, body } : EMPTY_MULTI;
       term.send(request({ session, cxid, ...sent, identities: lists[identity] ?? [] }));
     }
   }
@@ -350,7 +350,7 @@ export class ZooKeeperPeer implements OwnPeers {
     this.#poll = this.#setup.runtime.after(POLL_MS, () => this.#schedule());
   }
 
-  #deliverBatch(term: Term, member: { readonly tree: () => Tree; last: LogPosition }): void {
+  #deliverBatch(term: LeaderConnection, member: { readonly tree: () => Tree; last: LogPosition }): void {
     const prev = member.last;
     const entries: LogEntry[] = [];
     const batch: Translated[] = [];
@@ -374,7 +374,7 @@ export class ZooKeeperPeer implements OwnPeers {
       } else {
         const { transaction: from, asked } = next;
         term.backlogTransactions--;
-        term.backlogBytes -= weightOf(from);
+        term.backlogBytes -= queuedBytesOf(from);
         const { transaction, digest } = fromZooKeeper(from);
         const change = changeFor(from, transaction.change, asked);
         begin(Number(from.zxid >> 32n));
@@ -394,7 +394,7 @@ export class ZooKeeperPeer implements OwnPeers {
     this.#append(term, prev, entries);
   }
 
-  #append({ messages, epoch }: Term, prev: LogPosition, entries: readonly LogEntry[]): void {
+  #append({ messages, epoch }: LeaderConnection, prev: LogPosition, entries: readonly LogEntry[]): void {
     messages.push({ type: "append", epoch, prev, entries, commit: prev.index + entries.length, sentAt: 0 });
   }
 }
@@ -407,7 +407,7 @@ function changeFor(from: ZkTransaction, canonical: Change, asked: Pending | unde
 }
 
 function replyTo({ number, opcode }: Pending, change: Change, index: number): PeerMessage {
-  const code = endingOf(opcode, change);
+  const code = disconnectCodeOf(opcode, change);
   const outcome = code === undefined ? { indexes: [index], codes: [] } : { indexes: [0], codes: [code] };
   return { type: "forwardReply", first: number, ...outcome };
 }

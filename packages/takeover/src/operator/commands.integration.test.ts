@@ -12,17 +12,17 @@ import { go } from "./go.ts";
 import { giveBack } from "./return.ts";
 
 const IDS = [1, 2, 3];
-const GOES_ON = new AbortController().signal;
+const NEVER_ABORTED = new AbortController().signal;
 const addressOf = (id: number) => `127.0.0.1:${id}`;
 
 /** The status that a scripted server publishes when it sees the znodes. Undefined: it has no session. */
-type Part = (id: number, view: View) => Partial<Status> | undefined;
+type Script = (id: number, view: View) => Partial<Status> | undefined;
 
-const following: Part = () => ({ stage: "following" });
-const serving: Part = () => ({ stage: "serving" });
+const following: Script = () => ({ stage: "following" });
+const serving: Script = () => ({ stage: "serving" });
 
-/** One real server holds the znodes. The three servers of the takeover are played, and server 3 leads. */
-async function played(first: Part, side: "ZooKeeper" | "Rookery" = "ZooKeeper") {
+/** One real server holds the znodes. The test simulates the three servers of the takeover, and server 3 leads. */
+async function simulated(first: Script, side: "ZooKeeper" | "Rookery" = "ZooKeeper") {
   const server = await startTestServer();
   const session = () => connect(server.connectString, { auth: [{ scheme: "digest", credentials: "a:b" }] });
   const control = new ControlZnodes(await session(), "a:b");
@@ -68,18 +68,18 @@ async function played(first: Part, side: "ZooKeeper" | "Rookery" = "ZooKeeper") 
   });
   return Object.assign(play, {
     host,
-    /** From now on the servers play this part. */
-    async become(part: Part) {
+    /** From now on the simulated servers follow this script. */
+    async become(part: Script) {
       play.part = part;
       again();
       await acting;
     },
     async session(stillMs?: number, addresses = IDS.map(addressOf)) {
       const own = new ControlZnodes(await session(), "a:b");
-      // The played addresses have no server.
+      // No server listens at the simulated servers' addresses.
       own.client.updateServers = () => {};
       onTestFinished(() => own.close());
-      return new CommandSession(host, GOES_ON, own, addresses, stillMs);
+      return new CommandSession(host, NEVER_ABORTED, own, addresses, stillMs);
     },
     async issue(command: Command) {
       expect(await control.issue(command, await control.read())).toBe(true);
@@ -91,7 +91,7 @@ async function played(first: Part, side: "ZooKeeper" | "Rookery" = "ZooKeeper") 
         change(client);
         return client;
       };
-      return Commands.run(Object.assign(Object.create(host), { connect: changed }), GOES_ON, act);
+      return Commands.run(Object.assign(Object.create(host), { connect: changed }), NEVER_ABORTED, act);
     },
     hasReported: (words: string, times = 1) =>
       expect.poll(() => printed.filter((line) => line.includes(words)).length, { timeout: 60_000 }).toBe(times),
@@ -140,12 +140,12 @@ function losingReplies(client: ControlZnodes["client"]): void {
 
 describe("a dry run", () => {
   const DRY = { kind: "go", id: "dry", first: [1], rest: [], leader: undefined, isDry: true } as const;
-  const back = (more: Partial<Status>): Part => {
+  const back = (more: Partial<Status>): Script => {
     return (id, { command }) => (id === 1 && command !== undefined ? { order: command.id, ...more } : {});
   };
 
-  it("passes for both of two operators who ask for it at the same time", async () => {
-    const play = await played(following);
+  it("a dry run passes for two operators who start it at the same time", async () => {
+    const play = await simulated(following);
     const watchers = [await play.session(), await play.session()];
     together(...watchers);
     const both = Promise.all(watchers.map((session) => go(session, { dryRun: true })));
@@ -155,8 +155,8 @@ describe("a dry run", () => {
     await play.hasReported("The dry run has passed.", 2);
   });
 
-  it("passes for an operator who looks only after another has ended it", async () => {
-    const play = await played(following);
+  it("a dry run passes for an operator who polls only after another has ended it", async () => {
+    const play = await simulated(following);
     await play.issue(DRY);
     const dry = go(await play.session(), { dryRun: true });
     await play.hasReported("A cutover is already in progress");
@@ -165,8 +165,8 @@ describe("a dry run", () => {
     expect(play.printed.at(-1)).toBe("The dry run has passed.");
   });
 
-  it("says so when another command has replaced it", async () => {
-    const play = await played(following);
+  it("a dry run reports that another command has replaced it", async () => {
+    const play = await simulated(following);
     await play.issue(DRY);
     const dry = go(await play.session(30_000), { dryRun: true });
     await play.hasReported("A cutover is already in progress");
@@ -174,8 +174,8 @@ describe("a dry run", () => {
     await expect(dry).rejects.toThrow("Another command has replaced this one");
   });
 
-  it("ends with the server's error when its import fails again and again", async () => {
-    const play = await played(back({ stage: "importing", problem: "no space left on device" }));
+  it("a dry run ends with the server's error if its import keeps failing", async () => {
+    const play = await simulated(back({ stage: "importing", problem: "no space left on device" }));
     await expect(go(await play.session(1000), { dryRun: true })).rejects.toThrow(
       "The new copies are not ready:\n  server 1 is not ready: no space left on device",
     );
@@ -183,8 +183,8 @@ describe("a dry run", () => {
 });
 
 describe("a takeover", () => {
-  it("is carried out for both of two operators who issue it at the same time", async () => {
-    const play = await played(following);
+  it("a takeover succeeds for two operators who issue it at the same time", async () => {
+    const play = await simulated(following);
     const watchers = [await play.session(), await play.session()];
     together(...watchers);
     const both = Promise.all(watchers.map((session) => go(session, {})));
@@ -195,8 +195,8 @@ describe("a takeover", () => {
     await play.hasReported("The ensemble is Rookery's. To roll back", 2);
   });
 
-  it("ends with the cause when a server cannot stop its ZooKeeper, and Rookery serves without it", async () => {
-    const play = await played(
+  it("a takeover ends with the cause if a server cannot stop its ZooKeeper, and Rookery serves without it", async () => {
+    const play = await simulated(
       (id) => (id === 3 ? { stage: "taking", problem: "not in sudoers" } : { stage: "serving" }),
       "Rookery",
     );
@@ -206,8 +206,8 @@ describe("a takeover", () => {
     );
   });
 
-  it("ends with the cause when the servers have turned back", async () => {
-    const play = await played(following);
+  it("a takeover ends with the cause if the servers have turned back", async () => {
+    const play = await simulated(following);
     await play.issue({ kind: "go", id: "go", first: [1], rest: [2], leader: 3, isDry: false });
     const ended = go(await play.session(), {});
     await play.hasReported("A cutover is already in progress");
@@ -215,8 +215,8 @@ describe("a takeover", () => {
     await expect(ended).rejects.toThrow("aborted by server 2: no client can write\nThe ensemble is ZooKeeper's.");
   });
 
-  it("is not called done because a new command stands where its own was aborted", async () => {
-    const play = await played(following);
+  it("an aborted takeover is not reported as done because a new command has replaced its own", async () => {
+    const play = await simulated(following);
     const command = { kind: "go", id: "first", first: [1], rest: [2], leader: 3, isDry: false } as const;
     await play.issue(command);
     const session = await play.session();
@@ -232,8 +232,8 @@ describe("a takeover", () => {
     await expect(go(session, {})).rejects.toThrow("Another command has replaced this one");
   });
 
-  it("is reported by `status` as it is, when its command comes while `status` asks", async () => {
-    const play = await played(() => ({ answer: undefined }));
+  it("`status` reports a takeover correctly if its command arrives while `status` waits", async () => {
+    const play = await simulated(() => ({ answer: undefined }));
     const status = play.command((commands) => commands.status());
     await expect.poll(async () => (await play.control.read()).question).toBeDefined();
     await play.issue({ kind: "go", id: "go", first: [1], rest: [2], leader: 3, isDry: false });
@@ -243,8 +243,8 @@ describe("a takeover", () => {
     ]);
   });
 
-  it("is refused when a command of another kind comes in the last moment", async () => {
-    const play = await played(following);
+  it("a takeover is refused if a command of another kind arrives just before it", async () => {
+    const play = await simulated(following);
     const session = await play.session();
     const issue = session.control.issue.bind(session.control);
     session.control.issue = (...all) => play.issue({ kind: "release", id: "r", why: "" }).then(() => issue(...all));
@@ -256,8 +256,8 @@ describe("a takeover", () => {
 describe("the rollback", () => {
   const RETURN = { kind: "return", id: "back", servers: IDS } as const;
 
-  it("is watched by both of two operators who issue it at the same time", async () => {
-    const play = await played(serving, "Rookery");
+  it("two operators who issue a rollback at the same time both watch it", async () => {
+    const play = await simulated(serving, "Rookery");
     const watchers = [await play.session(), await play.session()];
     together(...watchers);
     const both = Promise.all(watchers.map((session) => giveBack(session, {})));
@@ -269,8 +269,8 @@ describe("the rollback", () => {
     await play.hasReported("The ensemble is ZooKeeper's.", 2);
   });
 
-  it("ends with the reason when it is aborted while a second command waits", async () => {
-    const play = await played(() => undefined, "Rookery");
+  it("a rollback ends with the reason if it is aborted while a second command waits", async () => {
+    const play = await simulated(() => undefined, "Rookery");
     await play.issue(RETURN);
     const second = giveBack(await play.session(), {});
     await play.hasReported("All members stop");
@@ -279,8 +279,8 @@ describe("the rollback", () => {
   });
 
   // kills mutation: confirm-after-abort
-  it("does not claim that Rookery serves after an abort, when no server does", async () => {
-    const play = await played(() => ({ stage: "prepared" }), "Rookery");
+  it("an aborted rollback does not claim that Rookery serves if no server does", async () => {
+    const play = await simulated(() => ({ stage: "prepared" }), "Rookery");
     await play.issue({ kind: "prepare", id: "back", servers: IDS, early: [] });
     const ended = giveBack(await play.session(1000), {});
     await play.hasReported("is prepared", 3);
@@ -290,8 +290,8 @@ describe("the rollback", () => {
   });
 
   // kills mutation: return-ends-with-write
-  it("is no success while ZooKeeper answers `srvr` and admits no client, and names this host's remedy", async () => {
-    const play = await played(serving);
+  it("a rollback fails with this host's remedy while ZooKeeper answers `srvr` and admits no client", async () => {
+    const play = await simulated(serving);
     const { files, settings } = play.host;
     await writeRecord(files, settings.dataDir, {
       stage: "returning",
@@ -306,8 +306,8 @@ describe("the rollback", () => {
     );
   });
 
-  it("counts a server once, though it is known by two addresses", async () => {
-    const play = await played((id) => (id === 1 ? { stage: "serving", address: "first:1" } : undefined));
+  it("a rollback counts a server with two addresses once", async () => {
+    const play = await simulated((id) => (id === 1 ? { stage: "serving", address: "first:1" } : undefined));
     play.sideOf = (address) => (address === addressOf(3) ? undefined : "ZooKeeper");
     await play.issue(RETURN);
     const session = await play.session();
@@ -332,8 +332,8 @@ function before(act: () => Promise<unknown>): (client: ControlZnodes["client"]) 
 }
 
 describe("`finish`", () => {
-  it("is refused while a dead server's status still says that it serves", async () => {
-    const play = await played((id, { command }) => {
+  it("`finish` is refused while a dead server's status still shows it as serving", async () => {
+    const play = await simulated((id, { command }) => {
       if (command !== undefined) return undefined;
       return id === 3 ? { stage: "serving", answer: answerOf(3, "0x1") } : { stage: "serving" };
     }, "Rookery");
@@ -345,14 +345,14 @@ describe("`finish`", () => {
 describe("a second `finish`", () => {
   const finish = (commands: Commands) => commands.finish({});
 
-  it("succeeds when the first has removed the znodes just before its command", async () => {
-    const play = await played(serving, "Rookery");
+  it("a second `finish` succeeds if the first has just removed the znodes", async () => {
+    const play = await simulated(serving, "Rookery");
     const first = () => play.become(() => undefined).then(() => play.control.remove());
     expect(await play.command(finish, before(first))).toBe(true);
   });
 
-  it("succeeds when the first issues the command while it waits for a server", async () => {
-    const play = await played((id) => (id === 2 ? undefined : { stage: "serving" }), "Rookery");
+  it("a second `finish` succeeds if the first issues the command while it waits for a server", async () => {
+    const play = await simulated((id) => (id === 2 ? undefined : { stage: "serving" }), "Rookery");
     const second = play.command(finish, (client) => {
       const exists = client.exists.bind(client);
       let reads = 0;
@@ -366,8 +366,8 @@ describe("a second `finish`", () => {
 });
 
 describe("`release --start-over`", () => {
-  it("is refused, and claims no new copies, when another command comes in the last moment", async () => {
-    const play = await played(following);
+  it("`release --start-over` is refused, and claims no new copies, if another command arrives just before it", async () => {
+    const play = await simulated(following);
     const late = before(() => play.issue({ kind: "release", id: "other", why: "" }));
     const release = play.command(
       (commands) => commands.release(true),
@@ -379,8 +379,8 @@ describe("`release --start-over`", () => {
 });
 
 describe("a command whose replies are lost", () => {
-  it("finishes the takeover", async () => {
-    const play = await played(
+  it("`finish` completes although its replies are lost", async () => {
+    const play = await simulated(
       (_, { command }) => (command === undefined ? { stage: "serving" } : undefined),
       "Rookery",
     );
@@ -388,8 +388,8 @@ describe("a command whose replies are lost", () => {
     expect((await play.control.read()).cutover).toBeUndefined();
   });
 
-  it("lets the servers start over, once", async () => {
-    const play = await played(following);
+  it("`release --start-over` takes effect once although its replies are lost", async () => {
+    const play = await simulated(following);
     await play.command((commands) => commands.release(true), losingReplies);
     expect((await play.control.read()).versions.cutover).toBe(1);
   });
@@ -421,23 +421,23 @@ describe("an ensemble whose system znodes have ACLs", () => {
     { path: "/zookeeper", perms: 1, line: /^stop the ACL of \/zookeeper does not give Rookery the create permission/ },
     { path: "/zookeeper", perms: 5, line: /^note `finish` cannot remove .* the delete permission/ },
     { path: "/zookeeper/config", perms: 0, line: /^stop the ACL of \/zookeeper\/config .* the read permission/ },
-  ])("is reported by `check`, which leaves nothing behind: $path with $perms", async ({ path, perms, line }) => {
+  ])("`check` reports a restrictive system ACL, and leaves nothing behind: $path with $perms", async ({ path, perms, line }) => {
     const { host, session, lines } = await hardened(path, perms);
-    await check(host, GOES_ON);
+    await check(host, NEVER_ABORTED);
     expect(lines("the ACL of")).toEqual([expect.stringMatching(line)]);
     await using client = await session();
     expect(await client.exists("/zookeeper/rookery")).toBeUndefined();
   });
 
-  it("has no finding where the permissions suffice", async () => {
+  it("`check` has no finding if the system ACLs grant enough", async () => {
     const { host, lines } = await hardened("/zookeeper", 13);
-    await check(host, GOES_ON);
+    await check(host, NEVER_ABORTED);
     expect(lines("the ACL of")).toEqual([]);
   });
 
-  it("is not ready for `status`, which names the ACL", async () => {
+  it("`status` reports a restrictive system ACL as a blocker", async () => {
     const { host, lines } = await hardened("/zookeeper", 1);
-    expect(await Commands.run(host, GOES_ON, (commands) => commands.status())).toBe(false);
+    expect(await Commands.run(host, NEVER_ABORTED, (commands) => commands.status())).toBe(false);
     expect(lines("the ACL of /zookeeper")).toHaveLength(1);
   });
 });
@@ -462,18 +462,18 @@ describe("`check`", () => {
           : "Zookeeper version: 3.9.5\nZxid: 0x100000003\nMode: standalone\nConnections: 51\n",
       ...more,
     });
-    await check(host, GOES_ON);
+    await check(host, NEVER_ABORTED);
     return printed.filter((line) => !line.startsWith("ok"));
   }
 
   // kills mutation: test-client
-  it("stops if the test server does not admit the operator's client", async () => {
+  it("`check` fails if the test server does not admit the operator's client", async () => {
     expect(await checked({ tryStart: (client?: TestClient) => client?.write(9) })).toContainEqual(
       expect.stringMatching(/^stop Rookery would not serve: .* the certificate has expired/),
     );
   });
 
-  it("compares the connections, the watches and the tree with Rookery's limits", async () => {
+  it("`check` compares the connections, the watches and the tree with Rookery's limits", async () => {
     const memberLimits = () => ({
       connectionsMax: 49,
       maxCnxns: 0,
@@ -488,8 +488,8 @@ describe("`check`", () => {
 });
 
 describe("a server that has missed a rollback", () => {
-  it("is named by `status`, with the command that helps", async () => {
-    const play = await played((id) => (id === 2 ? { stage: "member" } : undefined));
+  it("`status` names a server that has missed a rollback, with the remedy", async () => {
+    const play = await simulated((id) => (id === 2 ? { stage: "member" } : undefined));
     await play.issue({ kind: "prepare", id: "back", servers: IDS, early: [] });
     expect(await play.command((commands) => commands.status())).toBe(false);
     expect(play.printed.filter((line) => line.includes("return --here"))).toEqual([
@@ -499,8 +499,8 @@ describe("a server that has missed a rollback", () => {
 });
 
 // kills mutation: see-uncommanded-return
-it("ends `return` when the servers have returned alone, and the command is still `prepare`", async () => {
-  const play = await played(() => ({ stage: "prepared", order: "back" }), "Rookery");
+it("`return` ends when the servers have returned by themselves, and the command is still `prepare`", async () => {
+  const play = await simulated(() => ({ stage: "prepared", order: "back" }), "Rookery");
   await play.issue({ kind: "prepare", id: "back", servers: IDS, early: [] });
   const ended = giveBack(await play.session(), {}).catch((error: unknown) => error);
   await play.hasReported("is prepared", 3);

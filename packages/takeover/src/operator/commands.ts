@@ -51,7 +51,7 @@ export async function check(host: Host, signal: AbortSignal): Promise<boolean> {
     for (const { level, text } of findings) host.say(`${level.padEnd(5)}${text}`);
     return findings.every(({ level }) => level !== "stop");
   } catch (error) {
-    throw await explained(host, error);
+    throw await withRemedy(host, error);
   } finally {
     await control.close();
   }
@@ -70,7 +70,7 @@ export class Commands {
     try {
       return await act(new Commands(new CommandSession(host, signal, control, addresses)));
     } catch (error) {
-      throw await explained(host, error);
+      throw await withRemedy(host, error);
     } finally {
       await control.close();
     }
@@ -257,11 +257,11 @@ export async function connectTo(host: Host, addresses: readonly string[], signal
     return await openSession(host, addresses, signal, CONNECT_MS);
   } catch (error) {
     signal.throwIfAborted();
-    throw isUnanswered(error) ? await noSession(host, addresses, error) : await explained(host, error);
+    throw isUnanswered(error) ? await noSession(host, addresses, error) : await withRemedy(host, error);
   }
 }
 
-async function explained(host: Host, error: unknown): Promise<unknown> {
+async function withRemedy(host: Host, error: unknown): Promise<unknown> {
   const record = await readRecord(host.settings.dataDir).catch(() => undefined);
   // This host's agent has the same credentials. If it cannot write either, they are not the cause.
   const remedy = record?.problem === undefined ? "" : remedyText(record);

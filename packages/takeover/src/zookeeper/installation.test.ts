@@ -31,20 +31,20 @@ function installed(files: readonly string[], calledAs = "java", classPath = "lib
 describe.skipIf(process.platform === "win32")("ZooKeeper's command line after a package update", () => {
   const JAR = "lib/zookeeper-1.jar";
 
-  it("keeps the JVM that ran, as long as it exists", () => {
+  it("a launch keeps the JVM that ran, as long as it exists", () => {
     expect(installed(["java-1/java", "bin/java", JAR])).toEqual({ java: "java-1/java", missing: [] });
   });
 
-  it("gets the JVM to which its name leads today", () => {
+  it("a launch whose JVM is gone gets the one to which its name resolves now", () => {
     expect(installed(["bin/java", JAR])).toEqual({ java: "bin/java", missing: [] });
     expect(installed(["current/java", "bin/java", JAR], "current/java").java).toBe("current/java");
   });
 
-  it("lacks a JVM that was called by its versioned path", () => {
+  it("a removed JVM that was called by its versioned path is reported as missing", () => {
     expect(installed(["bin/java", JAR], "java-1/java").missing).toEqual(["java-1/java"]);
   });
 
-  it("lacks a jar that it names, but not one that a wildcard finds in another version", () => {
+  it("a removed jar is reported as missing, unless a wildcard finds another version", () => {
     const updated = ["bin/java", "lib/zookeeper-2.jar"];
     expect(installed(updated).missing).toEqual([JAR]);
     expect(installed(updated, "java", "lib/*").missing).toEqual([]);

@@ -24,7 +24,7 @@ describe("what ZooKeeper can hold", () => {
     { flags: [], variables: { JAVA_TOOL_OPTIONS: "-Xmx1g -Djute.maxbuffer=5" }, bytes: 5 },
     { flags: ["-Djute.maxbuffer=6"], variables: { JAVA_TOOL_OPTIONS: "-Djute.maxbuffer=5" }, bytes: 6 },
     { flags: [], variables: { SERVER_JVMFLAGS: "-Djute.maxbuffer=5" }, bytes: 0xfffff },
-  ])("is $bytes bytes with $flags $variables $config", ({ flags, variables, config = "", bytes }) => {
+  ])("ZooKeeper's frame limit is $bytes bytes with $flags $variables $config", ({ flags, variables, config = "", bytes }) => {
     expect(capacityOf(launchOf(flags, variables), config).frameBytesMax).toBe(bytes);
   });
 
@@ -36,17 +36,17 @@ describe("what ZooKeeper can hold", () => {
     { flags: [], config: "# a comment \\\r\nextendedTypesEnabled : true \r\n", hasTtl: true },
     { flags: [], config: "other=a\\\nextendedTypesEnabled=true", hasTtl: false },
     { flags: [], config: "zookeeper.extendedTypesEnabled=true", hasTtl: false },
-  ])("has TTL znodes with $flags $config: $hasTtl", ({ flags, config, hasTtl }) => {
+  ])("ZooKeeper supports TTL znodes with $flags $config: $hasTtl", ({ flags, config, hasTtl }) => {
     expect(capacityOf(launchOf(flags), config).hasTtl).toBe(hasTtl);
   });
 
-  it("follows the flags that the operator adds", () => {
+  it("ZooKeeper's limits follow the JVM flags that the operator adds", () => {
     expect(capacityOf(withFlags(launchOf(["-Djute.maxbuffer=1"]), ["-Djute.maxbuffer=2"]), "").frameBytesMax).toBe(2);
   });
 });
 
 describe("a test load", () => {
-  it("runs without Java agents, whose ports Rookery may hold", () => {
+  it("a test load runs without Java agents, whose ports Rookery may hold", () => {
     const agent = "-javaagent:/opt/exporter.jar=7070:rules.yaml";
     const launch = launchOf([agent, "-Xmx1g"], { JAVA_TOOL_OPTIONS: `${agent} -Xss1m` });
     const { command, variables } = testLoadLaunchOf(launch, "/trial/zoo.cfg");
@@ -54,7 +54,7 @@ describe("a test load", () => {
     expect(variables).toEqual({ JAVA_TOOL_OPTIONS: " -Xss1m" });
   });
 
-  it("keeps the JVM's flags, and names no file or port of the real server", () => {
+  it("a test load keeps the JVM's flags, and names no file or port of the real server", () => {
     expect([configPathOf(launchOf([])), configPathOf(launchOf([], {}, ["2181", "/data"]))]).toEqual([
       "/opt/conf/zoo.cfg",
       undefined,

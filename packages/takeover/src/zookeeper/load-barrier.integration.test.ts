@@ -6,7 +6,7 @@ import { type Files, REAL_FILES } from "../durable-files.ts";
 import { LoadBarrier } from "./load-barrier.ts";
 
 it.skipIf(process.platform === "win32")(
-  "a barrier has a writer while it is removed, so that no server waits on at it",
+  "a barrier has a writer while it is removed, so that no server keeps waiting at it",
   async () => {
     const directory = testDirectory();
     const path = join(directory, "log.1");

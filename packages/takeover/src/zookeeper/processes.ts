@@ -26,9 +26,9 @@ export async function serversOn(dataDir: string): Promise<readonly number[]> {
     if (main < 0) continue;
     // The arguments are a file of settings, or a port and a directory.
     const [first = "", second] = command.slice(main + 1);
-    const settings = second === undefined ? await textOf(seenBy(pid, first)) : "";
+    const settings = second === undefined ? await textOf(pathSeenBy(pid, first)) : "";
     const directory = second ?? [...settings.matchAll(/^[ \t]*dataDir[ \t]*[=:][ \t]*(.*?)\s*$/gm)].at(-1)?.[1];
-    if (directory !== undefined && own !== undefined && (await identityOf(seenBy(pid, directory))) === own)
+    if (directory !== undefined && own !== undefined && (await identityOf(pathSeenBy(pid, directory))) === own)
       found.push(pid);
   }
   return found;
@@ -39,7 +39,7 @@ export async function isOpenInJava(directory: string): Promise<boolean> {
   const own = await identityOf(directory);
   for (const [pid] of await javaProcesses()) {
     for (const target of await openFiles(pid))
-      if (basename(target).startsWith("log.") && (await identityOf(seenBy(pid, join(target, "..")))) === own)
+      if (basename(target).startsWith("log.") && (await identityOf(pathSeenBy(pid, join(target, "..")))) === own)
         return true;
   }
   return false;
@@ -120,7 +120,7 @@ async function javaProcesses(): Promise<readonly (readonly [pid: number, command
 }
 
 /** A path as that process sees it. */
-function seenBy(pid: number, path: string): string {
+function pathSeenBy(pid: number, path: string): string {
   return `/proc/${pid}/${isAbsolute(path) ? "root" : "cwd"}/${path}`;
 }
 

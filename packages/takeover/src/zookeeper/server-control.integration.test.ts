@@ -24,12 +24,12 @@ async function running(stopCommand: string, startCommand?: string) {
 }
 
 describe("a stop command that fails", () => {
-  it("refuses with the end of its output while ZooKeeper runs on", async () => {
+  it("a failed stop command is reported with the end of its output while ZooKeeper keeps running", async () => {
     const { old } = await running(`echo ${"x".repeat(2000)} user NOT in sudoers >&2; exit 3`);
     await expect(old.stop(true)).rejects.toThrow(/stopCommand ended with code 3: x{1,300} user NOT in sudoers$/);
   });
 
-  it("is no obstacle when ZooKeeper has stopped already", async () => {
+  it("a failed stop command is harmless if ZooKeeper has stopped already", async () => {
     const { server, old } = await running("exit 1");
     await once(server.close(), "close");
     await expect(old.stop(true)).resolves.toBeUndefined();
@@ -46,19 +46,19 @@ describe("a start command that fails", () => {
     return reported;
   }
 
-  it("is reported with the end of its output before the start has ended, though a child of it lives on", async () => {
+  it("a failed start command is reported promptly with the end of its output, although its child keeps running", async () => {
     const why = await failureOf(`sleep 2 & echo ${"x".repeat(2000)} unit is masked >&2; exit 4`);
     expect(why).toMatch(/startCommand ended with code 4: x{1,300} unit is masked$/);
   });
 
-  it("quotes nothing of a line that is cut, since the name of a secret may be what is missing", async () => {
+  it("a truncated line of a command's output is not quoted, since the name of a secret may be missing", async () => {
     const line = `-Dkey.password=${"s".repeat(20)} -Dtrust.password=${"x".repeat(8160)}`;
     expect(await failureOf(`echo ${line} >&2; echo no >&2; exit 4`)).toMatch(/ended with code 4: no$/);
     const { old } = await running(`echo ${line} >&2; exit 3`);
     await expect(old.stop(true)).rejects.toThrow(/stopCommand ended with code 3\.$/);
   });
 
-  it("may open /dev/stderr, and its passwords are hidden", async () => {
+  it("a start command may open /dev/stderr, and its passwords are hidden", async () => {
     const why = await failureOf(
       "set -e; echo A=java -Dssl.keyStore.password=two words >>/dev/stderr; echo failed >&2; exit 4",
     );
@@ -67,7 +67,7 @@ describe("a start command that fails", () => {
 });
 
 describe("a server that ran in a container", () => {
-  it("can only be started with a start command, since its command line means nothing on this host", async () => {
+  it("a server that ran in a container needs a start command, since its command line is useless on this host", async () => {
     const launch = { command: ["java"], folder: "/", variables: {}, output: undefined, unit: undefined };
     const contained = { ...launch, isContained: true };
     expect((await running("true")).old.canStart(contained)).toBe(false);

@@ -37,7 +37,7 @@ export function oldServer(settings: () => Settings, isSecret: (name: string) => 
   const quote = (output: string) => quoteOutput(output, isSecret);
   const isRunning = async (): Promise<boolean> => {
     const now = settings();
-    if ((await serversOn(now.dataDir)).length > 0 || (await takenPort(now)) !== undefined) return true;
+    if ((await serversOn(now.dataDir)).length > 0 || (await portInUse(now)) !== undefined) return true;
     return isOpenInJava(logDirectory(now));
   };
   return {
@@ -58,7 +58,7 @@ export function oldServer(settings: () => Settings, isSecret: (name: string) => 
         // ZooKeeper has no graceful shutdown, and needs none: all that it has acknowledged is on its disk.
         for (const pid of pids) kill(pid);
         while (Date.now() < endMs && (await Promise.all(pids.map(isAlive))).includes(true)) await sleep(POLL_MS);
-        const taken = await takenPort(now);
+        const taken = await portInUse(now);
         if (taken === undefined && Date.now() < endMs) return;
         if (Date.now() >= endMs) {
           const what = taken === undefined ? "its process is still running" : `${formatHostPort(taken)} is still taken`;
@@ -124,7 +124,7 @@ function accepts(endpoint: HostPort): Promise<boolean> {
 }
 
 /** Whether the port is in use. Only this host's addresses can be tested. */
-async function isTaken({ host, port }: HostPort): Promise<boolean> {
+async function isPortInUse({ host, port }: HostPort): Promise<boolean> {
   const tried = (address: string | undefined) =>
     new Promise<string | undefined>((resolve) => {
       const server = createServer().once("error", (error) => resolve(codeOf(error)));
@@ -141,13 +141,13 @@ async function isTaken({ host, port }: HostPort): Promise<boolean> {
  * Finds a port of the server that is in use. ZooKeeper has no lock file, but every server listens for clients, and
  * every member for elections.
  */
-async function takenPort(settings: Settings): Promise<HostPort | undefined> {
+async function portInUse(settings: Settings): Promise<HostPort | undefined> {
   const line = ownLine(settings);
   const endpoints = [
     settings.clientPlace,
     ...(line === undefined ? [] : [{ host: line.host, port: line.electionPort }]),
   ];
-  for (const endpoint of endpoints) if (await isTaken(endpoint)) return endpoint;
+  for (const endpoint of endpoints) if (await isPortInUse(endpoint)) return endpoint;
   return undefined;
 }
 
@@ -196,7 +196,7 @@ function run(command: string, quote: Quoter): Promise<string | undefined> {
  * pipe.
  */
 function startDetached(command: string, quote: Quoter, onFailure: (why: string) => void): ChildProcess {
-  const errors = namelessFile();
+  const errors = unlinkedFile();
   const child = detached(command, [], { shell: true, env: ownVariables() }, "ignore", errors ?? "ignore");
   watch(child, "takeover.startCommand", (why) =>
     onFailure(`${why}${quote(errors === undefined ? "" : endOf(errors))}`),
@@ -206,7 +206,7 @@ function startDetached(command: string, quote: Quoter, onFailure: (why: string) 
 }
 
 /** Returns undefined if no file can be made. A failure is then reported without the command's output. */
-function namelessFile(): number | undefined {
+function unlinkedFile(): number | undefined {
   const path = join(tmpdir(), `rookery-start-${randomUUID()}`);
   try {
     const descriptor = openSync(path, "ax+", 0o600);

@@ -27,7 +27,7 @@ function pod(server?: string, config = "zoo.cfg") {
 }
 
 describe.skipIf(process.platform === "win32")("a test load in a sidecar", TIMEOUT, () => {
-  it("starts a standalone server with the sidecar's zoo.cfg, and reports why it has ended", async () => {
+  it("a test load starts a standalone server with the sidecar's zoo.cfg, and reports why it has ended", async () => {
     const { home, directory, load } = pod('cp "$1" seen; echo java.lang.OutOfMemoryError; echo bye; exit 3');
     await expect(load).rejects.toThrow("In the test load, ZooKeeper exited with code 3: java.lang.OutOfMemoryError");
     const seen = readFileSync(join(home, "seen"), "utf8");
@@ -35,7 +35,7 @@ describe.skipIf(process.platform === "win32")("a test load in a sidecar", TIMEOU
     expect(existsSync(directory)).toBe(false);
   });
 
-  it("ends the server when the rollback is aborted", async () => {
+  it("a sidecar's test server is stopped when the rollback is aborted", async () => {
     const { home, load, stop, ended } = pod("echo $$ >draft; mv draft pid; exec sleep 600");
     await expect.poll(() => existsSync(join(home, "pid")), TIMEOUT).toBe(true);
     stop.abort();
@@ -44,11 +44,11 @@ describe.skipIf(process.platform === "win32")("a test load in a sidecar", TIMEOU
     expect(() => process.kill(Number(readFileSync(join(home, "pid"), "utf8")), 0)).toThrow("ESRCH");
   });
 
-  it("fails if the sidecar has no zoo.cfg", async () => {
+  it("a test load fails if the sidecar has no zoo.cfg", async () => {
     await expect(pod("", "missing.cfg").load).rejects.toThrow(/cannot read ZooKeeper's configuration: .*missing.cfg/);
   });
 
-  it("fails if no sidecar runs", async () => {
+  it("a test load fails if no sidecar runs", async () => {
     await expect(pod().load).rejects.toThrow("No sidecar has run");
   });
 });

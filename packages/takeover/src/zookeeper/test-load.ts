@@ -25,7 +25,7 @@ const OUTPUT_CHARS_MAX = 16_384;
  * The shell execs the JVM, which is killed when descriptor 3 closes without a line. So it never outlives a Rookery that
  * crashes.
  */
-const GUARDED = '{ read -r _ <&3 || kill -9 $$; } >/dev/null 2>&1 & exec "$@" 3<&-';
+const WATCHDOG_SCRIPT = '{ read -r _ <&3 || kill -9 $$; } >/dev/null 2>&1 & exec "$@" 3<&-';
 
 /** Starts the ZooKeeper of a test load. Both methods get its directory. */
 export interface TestLoadRunner {
@@ -123,7 +123,7 @@ class Jvm implements TestLoadServer {
   #output = "";
 
   constructor({ command, folder: directory, variables }: Launch) {
-    const child = startProgram("/bin/sh", ["-c", GUARDED, "sh", ...command], {
+    const child = startProgram("/bin/sh", ["-c", WATCHDOG_SCRIPT, "sh", ...command], {
       cwd: directory,
       env: variables,
       stdio: ["ignore", "pipe", "pipe", "pipe"],
