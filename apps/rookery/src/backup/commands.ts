@@ -3,14 +3,9 @@ import { resolve } from "node:path";
 import { DEFAULT_DATA_DIR } from "@rookery/config/internal";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { printError, REASONS } from "../errors.ts";
+import { FAILED, INTERRUPTED, INVALID_INVOCATION, OK, UNABLE_TO_ACCESS_DATADIR } from "../exit-codes.ts";
 import { Refusal } from "./refusal.ts";
 import { type ServerFlags, settingsToCreate, settingsToRead } from "./server-settings.ts";
-
-const OK = 0;
-const FAILED = 1;
-const INVALID_INVOCATION = 2;
-const UNABLE_TO_ACCESS_DATADIR = 3;
-const INTERRUPTED = 130;
 
 export function addBackupCommands(program: Command, done: (code: number) => void): void {
   addCopyCommands(program, done);

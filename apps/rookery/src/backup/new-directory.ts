@@ -8,11 +8,10 @@ import { join } from "node:path";
 import { STATE_TABLES } from "@rookery/server";
 import { sidOf } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
-import { makeDirectory, replaceFile } from "@rookery/storage/internal";
+import { makeDirectory, replaceFile, syncDirectory } from "@rookery/storage/internal";
 import { lockDirectory } from "@rookery/storage-lmdb";
 import { STAGING_DIRECTORY } from "../data-directory.ts";
 import { openEngine } from "../engine.ts";
-import { syncDirectory } from "./new-file.ts";
 import { Refusal } from "./refusal.ts";
 
 /** The file in the staging directory that lists the names being moved up, one per line. */

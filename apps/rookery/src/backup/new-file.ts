@@ -4,6 +4,7 @@ import { lstat, open, readdir, rename, rm, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { createGzip } from "node:zlib";
+import { syncDirectory } from "@rookery/storage/internal";
 import { Refusal } from "./refusal.ts";
 
 /** A temporary file that was not written for so long belongs to a dead writer. */
@@ -62,15 +63,5 @@ async function removeAbandonedDrafts(path: string, nowMs: number): Promise<void>
     const { mtimeMs = nowMs } = (await stat(join(directory, name)).catch(() => undefined)) ?? {};
     // Another user's temporary file may not be removable.
     if (nowMs - mtimeMs > DRAFT_ABANDONED_MS) await rm(join(directory, name)).catch(() => {});
-  }
-}
-
-export async function syncDirectory(path: string): Promise<void> {
-  if (process.platform === "win32") return;
-  const directory = await open(path, "r");
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
   }
 }

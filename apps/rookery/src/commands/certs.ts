@@ -10,6 +10,7 @@ import { join, relative, resolve } from "node:path";
 import type { Credential, Wanted } from "@rookery/credentials";
 import { makeDirectory, replaceFile } from "@rookery/storage/internal";
 import picocolors from "picocolors";
+import { INVALID_INVOCATION } from "../exit-codes.ts";
 
 export interface CertsRequest {
   readonly dir: string;
@@ -25,7 +26,6 @@ export const CERTS_DAYS_MAX = 3650;
 const ORGANIZATION = "Rookery trial";
 const DAY_MS = 86_400_000;
 const OWN_HOSTS = ["localhost", "127.0.0.1", "::1"];
-const INVALID_INVOCATION = 2;
 
 type CredentialsModule = typeof import("@rookery/credentials");
 

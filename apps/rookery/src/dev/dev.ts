@@ -10,6 +10,7 @@ import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { makeDirectory } from "@rookery/storage/internal";
 import picocolors from "picocolors";
+import { FAILED, INVALID_INVOCATION, OK } from "../exit-codes.ts";
 import { LocalServer, type Role } from "./local-server.ts";
 import { type Action, ROLE_CHANGE_TEXTS, COMMANDS_HELP, describeExit, parseCommand, formatLogLine, serves, table } from "./prompt.ts";
 
@@ -36,9 +37,6 @@ export const ELECTION_PORT_OFFSET = 1707;
 const ADMIN_PORT_OFFSET = 5899;
 export const CLIENT_PORT_MAX = 65_535 - ELECTION_PORT_OFFSET - SERVERS_MAX;
 
-const OK = 0;
-const FAILED = 1;
-const INVALID_INVOCATION = 2;
 
 /** How often servers are asked for their role, in milliseconds: while there is no leader, and while there is one. */
 const POLL_MS_NO_LEADER = 200;

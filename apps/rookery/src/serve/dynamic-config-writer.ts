@@ -9,7 +9,7 @@ import { basename, dirname, join } from "node:path";
 import type { ConfigurationInput } from "@rookery/config";
 import { dynamicFileOf, staticTextOf } from "@rookery/config/internal";
 import type { Logger, RunningServer } from "@rookery/server";
-import { syncDirectory } from "../backup/new-file.ts";
+import { syncDirectory } from "@rookery/storage/internal";
 import { readIfThere } from "../read-settings.ts";
 
 const POLL_MS = 100;

@@ -12,7 +12,7 @@ import {
   TakeoverError,
 } from "@rookery/takeover";
 import { codeOf, printError, sentence } from "../errors.ts";
-import { FAILED, INVALID_INVOCATION, OK } from "../exit-codes.ts";
+import { FAILED, INTERRUPTED, INVALID_INVOCATION, OK } from "../exit-codes.ts";
 import { configurationOf } from "../read-settings.ts";
 import { openLog } from "../serve/log.ts";
 import { firstSignal } from "../serve/signals.ts";
@@ -34,7 +34,6 @@ export interface Flags {
   readonly atOnce?: boolean;
 }
 
-const INTERRUPTED = 130;
 /** How long `finish` waits for `rookery serve` to end after a rollback. */
 const ENDING_MS = 10_000;
 const POLL_MS = 100;

@@ -5,7 +5,7 @@ import { createReadStream } from "node:fs";
 import { type FileHandle, link, open, readdir, rename, stat, unlink } from "node:fs/promises";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
-import { makeDirectory } from "@rookery/storage/internal";
+import { makeDirectory, syncDirectory } from "@rookery/storage/internal";
 import { BackupError } from "@rookery/zookeeper-files";
 import type { ObjectStore, StoredObject } from "./object-store.ts";
 import { untilAborted } from "./until-aborted.ts";
@@ -154,16 +154,6 @@ async function publish(draft: string, path: string): Promise<void> {
 async function isSameFile(one: string, other: string): Promise<boolean> {
   const [a, b] = await Promise.all([stat(one, { bigint: true }), stat(other, { bigint: true })]);
   return a.ino === b.ino && a.dev === b.dev;
-}
-
-async function syncDirectory(path: string): Promise<void> {
-  if (process.platform === "win32") return;
-  const directory = await open(path, "r");
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
-  }
 }
 
 function codeOf(error: unknown): string | undefined {
