@@ -213,6 +213,17 @@ describe("an ACL whose password hashes the server masks", () => {
     expect(reader.shell.exitCode).toBe(1);
   });
 
+  it("an edited export is not copied until every mask in an ACL is replaced", async () => {
+    const write = (other: string) =>
+      writeFileSync(file, JSON.stringify({ znodes: [{ path: "/", acl: [ACL[0], `digest:${other}:cdrwa`] }] }));
+    await using owner = openShell(source.connectString);
+    write("other:x");
+    expect(await owner.outputOf(ADDAUTH, `cp ${file} ${to}`)).toContain(MASKED);
+    expect(owner.shell.exitCode).toBe(1);
+    write(digestOf("other:secret"));
+    expect(await owner.outputOf(`cp ${file} ${to}`)).toContain("1 created");
+  });
+
   it("an ACL with masked password hashes is not reported as equal to another one", async () => {
     await using owner = openShell(target.connectString);
     await owner.outputOf(`create /orders top digest:${digestOf("app:other")}:cdrwa,world:anyone:r`);

@@ -76,12 +76,16 @@ export async function* entriesOf(zk: Client, root: string, signal: AbortSignal, 
  * Whether this is an ACL as a server shows it to a client without the admin permission, with `x` for every password
  * hash. No password matches such an entry.
  */
-export function isMasked(acl: readonly Acl[]): boolean {
-  const digests = acl.filter(({ scheme }) => scheme === "digest");
-  return digests.length > 0 && digests.every(({ id }) => id.endsWith(":x")) && !allowsAnyone(acl, Permission.ADMIN);
+function isMasked(acl: readonly Acl[]): boolean {
+  return hasMask(acl) && acl.every(({ scheme, id }) => scheme !== "digest" || id.endsWith(":x"));
 }
 
-/** The fields of an entry whose ACL {@link isMasked}. */
+/** Whether any hash may be a mask. A server masks all hashes of an ACL, but an edited file may have only some left. */
+export function hasMask(acl: readonly Acl[]): boolean {
+  return acl.some(({ scheme, id }) => scheme === "digest" && id.endsWith(":x")) && !allowsAnyone(acl, Permission.ADMIN);
+}
+
+/** The fields of an entry whose ACL is masked. */
 export function masked(remedy: string): Pick<Entry, "problem" | "isMasked"> {
   return { isMasked: true, problem: `the password hashes in its ACL are masked (${remedy})` };
 }

@@ -16,7 +16,7 @@ import { aclEntryOf, aclText } from "./acl-text.ts";
 import { dataJson, dataOfJson } from "./data-text.ts";
 import { Failure } from "./failure.ts";
 import { QUOTA_FIELDS, type Quota, type QuotaField } from "./quota.ts";
-import { type Entries, type Entry, isMasked, masked, sameAcl } from "./tree-entry.ts";
+import { type Entries, type Entry, hasMask, masked, sameAcl } from "./tree-entry.ts";
 import { comparePaths } from "./walk.ts";
 
 const FORMAT = "rookery-tree";
@@ -230,7 +230,7 @@ function entryOf(znode: ZnodeJson, where: string): Entry {
     path,
     data: bytes,
     acl: entries,
-    ...(isMasked(entries) && masked("replace each x in the file by the hash that rookery digest prints")),
+    ...(hasMask(entries) && masked("replace each x in the file by the hash that rookery digest prints")),
     isEphemeral: false,
     sequence: sequence as number | undefined,
     mode,
