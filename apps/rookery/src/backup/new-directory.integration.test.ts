@@ -113,6 +113,7 @@ describe("a restore", () => {
   it("a restore never touches existing data", async () => {
     await restoreHere();
     await expect(restoreHere()).rejects.toThrow("is not empty: it contains log, meta, state.1");
+    await expect(restoreHere()).rejects.toThrow("together with its log in dataLogDir");
     const engine = await openLmdbEngine({ directory, tables: STATE_TABLES, segmentBytes });
     await expect(restoreHere()).rejects.toMatchObject({ code: "LOCKED" });
     await engine.close();

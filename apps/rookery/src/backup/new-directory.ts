@@ -42,7 +42,7 @@ export async function fillDirectory<T>(
   // A running server or another restore may hold the lock.
   const lock = await lockDirectory(directory);
   try {
-    const written = await idIn(directory);
+    const written = await myidIn(directory);
     if (givenSid !== undefined && written !== undefined && givenSid !== written)
       throw new Refusal(
         `${join(directory, "myid")} contains ${written}, but --myid is ${givenSid}. Correct the wrong one.`,
@@ -72,7 +72,7 @@ async function fill<T>(
   const others = (await readdir(directory)).filter((name) => !IGNORED_NAMES.includes(name));
   if (mustBeEmpty && others.length > 0) {
     throw new Refusal(
-      `${directory} is not empty: it contains ${others.slice(0, 5).join(", ")}. Choose a new directory with --data-dir, or move the old data away.`,
+      `${directory} is not empty: it contains ${others.slice(0, 5).join(", ")}. Choose a new directory with --data-dir, or move the old data away, together with its log in dataLogDir (if set).`,
     );
   }
   await rm(draft, { recursive: true, force: true });
@@ -111,7 +111,7 @@ async function fill<T>(
  * The id of the server that a directory is for, as its myid says. Undefined without one: such a directory is for server
  * 1, which a standalone server is.
  */
-async function idIn(directory: string): Promise<number | undefined> {
+export async function myidIn(directory: string): Promise<number | undefined> {
   const text = await readFile(join(directory, "myid"), "utf8").catch(() => "");
   return /^\s*\d{1,10}\s*(?:[\r\n]|$)/.test(text) ? Number.parseInt(text, 10) : undefined;
 }

@@ -5,9 +5,11 @@ import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { connect } from "@rookery/client";
 import { STATE_TABLES, startServer } from "@rookery/server";
-import { lineageIn } from "@rookery/server/internal";
+import { lineageIn, sidOf } from "@rookery/server/internal";
+import { ENSEMBLE_DEFAULTS } from "@rookery/testkit/ensemble-options";
+import { reservePorts } from "@rookery/testkit/ports";
 import { testDirectory } from "@rookery/testkit/vitest";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { prepareDirectory } from "../data-directory.ts";
 import { openEngine } from "../engine.ts";
 import { type RecoverRequest, recover } from "./recover.ts";
@@ -96,6 +98,25 @@ describe("rookery recover", () => {
     const warn = (line: string) => void warnings.push([line, existsSync(join(directory, "recovering"))]);
     expect((await recovered(directory, { config, warn }))[2]).toMatch(/^Recovered/);
     expect(warnings).toEqual([["Server 0 did not answer, and may still be serving clients.", false]]);
+  });
+
+  it.each([0, 300])("recover shows the id %i of a server that has no file myid", async (id) => {
+    const directory = testDirectory();
+    const { ports, release } = await reservePorts(2);
+    onTestFinished(release);
+    const [peerPort = 0, electionPort = 0] = ports;
+    const sid = sidOf(id);
+    const own = { sid, id, host: "127.0.0.1", peerPort, electionPort, role: "participant", weight: 1, group: 0 } as const;
+    {
+      const engine = await openEngine(undefined, { folder: directory, tables: STATE_TABLES, sid, segmentBytes: 1 << 20 });
+      const ensemble = { ...ENSEMBLE_DEFAULTS, sid, members: [own], standaloneEnabled: false };
+      await using server = await startServer(engine, { clientPort: 0, ensemble });
+      await server.serving;
+      await using client = await connect(`127.0.0.1:${server.address.port}`);
+      await client.create("/kept", "");
+    }
+    for (const isDryRun of [true, false])
+      expect((await recovered(directory, { isDryRun }))[0]).toContain(`Server ${id} of ensemble`);
   });
 
   it.each([

@@ -3,10 +3,11 @@
  * starts until that is complete, and a second run continues an interrupted one.
  */
 import { createReadStream, existsSync } from "node:fs";
-import { lstat, mkdir, readdir, readFile, readlink, rename, rm, symlink, writeFile } from "node:fs/promises";
+import { lstat, mkdir, readdir, readlink, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { type Head, type Part, readBlocks, restore, takeFull, zxidText } from "@rookery/backup";
-import { DEFAULT_ENGINE } from "@rookery/config/internal";
+import { DEFAULT_ENGINE, idOf } from "@rookery/config/internal";
+import { publishedIn } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { syncDirectory } from "@rookery/storage/internal";
 import { checkLogOwner } from "@rookery/storage-lmdb";
@@ -14,7 +15,7 @@ import { STAGING_DIRECTORY, RECOVERY_DIRECTORY } from "../data-directory.ts";
 import { engineNameIn } from "../engine.ts";
 import { codeOf } from "../errors.ts";
 import { sourcesOf } from "../read-settings.ts";
-import { fillDirectory } from "./new-directory.ts";
+import { fillDirectory, myidIn } from "./new-directory.ts";
 import { Progress } from "./progress.ts";
 import { Refusal } from "./refusal.ts";
 import { servingPeers } from "./serving-peers.ts";
@@ -59,16 +60,19 @@ export async function recover(request: RecoverRequest): Promise<readonly string[
       `An interrupted run without --clone has already restored ${directory}. Complete it by running rookery recover without --clone, ` +
         "and then run it with --clone before you start the server. Nothing was changed.",
     );
-  const id = await myidIn(directory);
+  let id = await myidIn(directory);
   const notes: string[] = [];
-  const checkPeers = async (engine: StorageEngine) => {
+  const inspect = async (engine: StorageEngine) => {
+    // The id may be a setting, without a file. The engine has only the internal id, which differs for 0 and above 255.
+    const own = publishedIn(engine).find(({ sid }) => sid === engine.meta.sid);
+    id ??= own && idOf(own);
     if (!isClone && request.isForced !== true) notes.push(...(await refuseIfServing(engine, request)));
   };
   if (isDryRun) {
-    const head = existsSync(path) ? await headOf(backup.open()) : await withBackup(directory, checkPeers, headOf);
+    const head = existsSync(path) ? await headOf(backup.open()) : await withBackup(directory, inspect, headOf);
     return [...describeRecovery(head, id, isClone), ...notes, "Nothing was changed."];
   }
-  if (!existsSync(path)) await withBackup(directory, checkPeers, (bytes) => save(bytes, directory, isClone, signal));
+  if (!existsSync(path)) await withBackup(directory, inspect, (bytes) => save(bytes, directory, isClone, signal));
   else if (isClone) await markClone(aside);
   const head = await headOf(backup.open());
   const name = `${OLD_DATA_PREFIX}${new Date(head.takenMs).toISOString().replace(/[-:]/g, "")}`;
@@ -118,12 +122,7 @@ async function refuseIfServing(engine: StorageEngine, request: RecoverRequest): 
   throw new Refusal(`${objection} Nothing was changed.`);
 }
 
-/** The text of the file `myid`, which differs from the internal id for 0 and above 255. */
-async function myidIn(directory: string): Promise<string | undefined> {
-  return /^\s*(\d+)/.exec(await readFile(join(directory, "myid"), "utf8").catch(() => ""))?.[1];
-}
-
-function describeRecovery(head: Head, id: string | undefined, isClone: boolean) {
+function describeRecovery(head: Head, id: number | undefined, isClone: boolean) {
   const { sid, clusterId, position, end = position, takenMs, untilMs = takenMs } = head;
   return [
     `Server ${id ?? sid} of ensemble ${clusterId} has the writes up to zxid ${zxidText(end)}. Its last change was at ${new Date(untilMs).toISOString()}.`,
