@@ -83,10 +83,13 @@ it("a rolling takeover accepts an ensemble without a log yet, and refuses a log 
   expect(start({ ...ROLLS, dataLogDir })).toEqual(["elsewhere", "version-2"]);
 });
 
-it.each(["marking", "taking", "taken", "releasing", "returning"])("a volume in the takeover stage %s is left to the server", (stage) => {
-  writeStage(stage, true);
-  expect(start()).toEqual(["takeover", "version-2"]);
-});
+it.each(["marking", "taking", "taken", "releasing", "returning"])(
+  "a volume in the takeover stage %s is left to the server",
+  (stage) => {
+    writeStage(stage, true);
+    expect(start()).toEqual(["takeover", "version-2"]);
+  },
+);
 
 it("a volume whose takeover is finished is left to the server, despite the record of an earlier import", () => {
   write("version-2/log.7fffffffffffffff", "log/1", "meta", "taken-over");

@@ -82,7 +82,9 @@ async function readConfig(path: string): Promise<TextFile | undefined> {
   } catch (error) {
     const reason = REASONS[codeOf(error)] ?? (error as Error).message;
     const mistake = likelyMistakeIn(path);
-    printError(`The configuration file ${path} cannot be read: ${reason}${mistake === undefined ? "" : `; ${mistake}`}.`);
+    printError(
+      `The configuration file ${path} cannot be read: ${reason}${mistake === undefined ? "" : `; ${mistake}`}.`,
+    );
     return undefined;
   }
 }

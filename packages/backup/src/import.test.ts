@@ -95,12 +95,15 @@ describe("a root's ACL that no operator has set", () => {
     return written;
   }
 
-  it.each([1, -1])("a root's ACL stays unconfirmed through an export, an import, a snapshot and a restore: %i", async (aversion) => {
-    const engine = openEngine();
-    await replaceTree(engine, await snapshotWith(aversion));
-    expect(unconfirmedRootIn(engine.state)).toBe(aversion);
-    await engine.close();
-  });
+  it.each([1, -1])(
+    "a root's ACL stays unconfirmed through an export, an import, a snapshot and a restore: %i",
+    async (aversion) => {
+      const engine = openEngine();
+      await replaceTree(engine, await snapshotWith(aversion));
+      expect(unconfirmedRootIn(engine.state)).toBe(aversion);
+      await engine.close();
+    },
+  );
 
   it("a takeover counts the root's ACL as ZooKeeper's own, since all servers must agree", async () => {
     const engine = openEngine();

@@ -38,7 +38,10 @@ export function isCommented(value: string): boolean {
 /**
  * The path that a shell would have made of a value. Undefined if a variable is not known, or if something is still odd.
  */
-export function shellExpansionOf(value: string, variables: Readonly<Record<string, string | undefined>>): string | undefined {
+export function shellExpansionOf(
+  value: string,
+  variables: Readonly<Record<string, string | undefined>>,
+): string | undefined {
   const home = variables.HOME ?? variables.USERPROFILE;
   let known = true;
   const filled = value

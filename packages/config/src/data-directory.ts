@@ -4,7 +4,7 @@
  */
 
 import { resolve } from "node:path";
-import { shellExpansionOf, isCommented, isForeignPath, likelyMistakeIn } from "./as-typed.ts";
+import { isCommented, isForeignPath, likelyMistakeIn, shellExpansionOf } from "./as-typed.ts";
 import { type Assignment, type ConfigurationInput, type Finding, problem, redacted, warning } from "./input.ts";
 import type { Selection } from "./selection.ts";
 

@@ -148,9 +148,12 @@ server.3=zk3:2888:3888;2181`;
     expect(notes).toEqual([]);
   });
 
-  it.each(["=/a b", "file:/a b", "file:///a%20b", "=file://localhost/a%20b"])("the JAAS file may be named as %s", (name) => {
-    expect(accepted(`java.security.auth.login.config=${name}`, { "/a b": USERS }).logins.sasl?.users?.size).toBe(2);
-  });
+  it.each(["=/a b", "file:/a b", "file:///a%20b", "=file://localhost/a%20b"])(
+    "the JAAS file may be named as %s",
+    (name) => {
+      expect(accepted(`java.security.auth.login.config=${name}`, { "/a b": USERS }).logins.sasl?.users?.size).toBe(2);
+    },
+  );
 
   it("the passwords of a JAAS file are never shown", () => {
     const input = ["java.security.auth.login.config=/jaas", "SASLAuthenticationProvider.superPassword=hunter3"];

@@ -2,7 +2,7 @@
 import { resolve } from "node:path";
 import type { JaasModule, PeerSaslOptions, SaslOptions, SaslSecrets } from "@rookery/server";
 import { isKerberos, JavaLogins, type KerberosLogin, SaslError } from "@rookery/server/internal";
-import { type ConfigurationInput, strictProblem, type Finding, warning } from "./input.ts";
+import { type ConfigurationInput, type Finding, strictProblem, warning } from "./input.ts";
 import type { Selection } from "./selection.ts";
 import { isExternalProvider, SASL_CLASS } from "./settings/sasl.ts";
 import type { SettingKey, Values } from "./settings.ts";
@@ -60,7 +60,13 @@ export function* resolveSasl(
   return logins;
 }
 
-function saslOf({ read }: ConfigurationInput, values: Values, java: JavaLogins, isEnsemble: boolean, blame: ReportProblem) {
+function saslOf(
+  { read }: ConfigurationInput,
+  values: Values,
+  java: JavaLogins,
+  isEnsemble: boolean,
+  blame: ReportProblem,
+) {
   const { authProvider = [] } = values;
   const providers = authProvider.filter(isExternalProvider);
   const name = values["sasl.serverconfig"] ?? "Server";

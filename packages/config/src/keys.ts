@@ -1,6 +1,6 @@
 /** Rules for keys and values that all sources share. */
 import { trimmed, unquoted } from "./as-typed.ts";
-import { type Assignment, strictProblem, type Finding, isSecret, SOURCES, warning } from "./input.ts";
+import { type Assignment, type Finding, isSecret, SOURCES, strictProblem, warning } from "./input.ts";
 import type { Setting } from "./settings/setting.ts";
 import { NUMBERED_KEYS, type NumberedKey, SETTINGS, type SettingKey } from "./settings.ts";
 import { classifyZookeeperKey, decidesAccess } from "./zookeeper-keys.ts";

@@ -4,8 +4,16 @@ import { join, resolve } from "node:path";
 import { DEFAULT_OPTIONS } from "@rookery/server";
 import { type MemberEntry as AnyMemberEntry, membership } from "@rookery/server/internal";
 import { likelyMistakeIn } from "./as-typed.ts";
-import { type Assignment, type ConfigurationInput, type Finding, ignoredSetting, problem, SOURCES, warning } from "./input.ts";
-import { familyOf, highestPrecedence, cleanValue } from "./keys.ts";
+import {
+  type Assignment,
+  type ConfigurationInput,
+  type Finding,
+  ignoredSetting,
+  problem,
+  SOURCES,
+  warning,
+} from "./input.ts";
+import { cleanValue, familyOf, highestPrecedence } from "./keys.ts";
 import type { Selection } from "./selection.ts";
 import { type EnsembleOptions, idOf } from "./server-line.ts";
 import { ENSEMBLE_DEFAULTS } from "./settings/ensemble.ts";
@@ -35,7 +43,11 @@ export function* resolveEnsemble(
 ): Generator<Finding, Settled> {
   const lines = [...given, ...(yield* dynamicLines(read, given, chosen.origins.get("dynamicConfigFile")))];
   const of = (family: NumberedKey) => lines.filter(({ key }) => familyOf(key) === family);
-  const [server, weight, group] = [highestPrecedence(of("server")), highestPrecedence(of("weight")), highestPrecedence(of("group"))];
+  const [server, weight, group] = [
+    highestPrecedence(of("server")),
+    highestPrecedence(of("weight")),
+    highestPrecedence(of("group")),
+  ];
   // Overridden lines are validated one by one, since together they need not form an ensemble.
   const ofHidden = of("server")
     .filter((line) => !server.includes(line))

@@ -98,17 +98,23 @@ describe("a required scheme", () => {
 });
 
 describe("a protection", () => {
-  it.each(["variable", "zoo.cfg", "KAFKA_OPTS"])("a protection with a misspelt key in %s is refused or gets a warning", (source) => {
-    const outcome = configure(SOURCES[source]?.("enforce.auth.enable", "true") as ConfigurationInput);
-    expect(outcome.ok).toBe(source !== "variable");
-    expect(JSON.stringify(outcome)).toMatch(/did you mean \w*enforce.auth.enabled/i);
-  });
+  it.each(["variable", "zoo.cfg", "KAFKA_OPTS"])(
+    "a protection with a misspelt key in %s is refused or gets a warning",
+    (source) => {
+      const outcome = configure(SOURCES[source]?.("enforce.auth.enable", "true") as ConfigurationInput);
+      expect(outcome.ok).toBe(source !== "variable");
+      expect(JSON.stringify(outcome)).toMatch(/did you mean \w*enforce.auth.enabled/i);
+    },
+  );
 
-  it.each(["", "no", "Off", "0"])("a protection whose switch is %j stays off with a warning, as in ZooKeeper", (value) => {
-    expect(configure(inputOf(`enforce.auth.enabled=${value}`))).toMatchObject({
-      configuration: { values: { "enforce.auth.enabled": false }, notices: [{ code: "SETTING_COERCED" }] },
-    });
-  });
+  it.each(["", "no", "Off", "0"])(
+    "a protection whose switch is %j stays off with a warning, as in ZooKeeper",
+    (value) => {
+      expect(configure(inputOf(`enforce.auth.enabled=${value}`))).toMatchObject({
+        configuration: { values: { "enforce.auth.enabled": false }, notices: [{ code: "SETTING_COERCED" }] },
+      });
+    },
+  );
 
   it.each([
     "ssl.keyStore.location=/k\nssl.protocol=SSL",

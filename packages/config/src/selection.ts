@@ -1,7 +1,7 @@
 /** The effective value of each setting, and its origin. */
 import { validateKerberosRules } from "@rookery/server";
 import { likelyMistakeIn } from "./as-typed.ts";
-import { type Assignment, strictProblem, type Finding, ignoredSetting, problem, redacted, warning } from "./input.ts";
+import { type Assignment, type Finding, ignoredSetting, problem, redacted, strictProblem, warning } from "./input.ts";
 import type { Setting } from "./settings/setting.ts";
 import { SETTINGS, type SettingKey, type Values } from "./settings.ts";
 import { asJavaReads } from "./system-properties.ts";

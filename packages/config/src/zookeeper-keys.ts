@@ -70,7 +70,10 @@ const RULES: readonly Rule[] = [
     key: "ssl.sslProvider",
     classify: () => ({ type: "no-effect", why: "TLS is provided by OpenSSL", harmless: true }),
   },
-  { key: "ssl.authProvider", classify: refuseUnless("x509", "the certificates of clients are read by the scheme x509 only") },
+  {
+    key: "ssl.authProvider",
+    classify: refuseUnless("x509", "the certificates of clients are read by the scheme x509 only"),
+  },
   { key: "client.secure", classify: () => ({ type: "no-effect", why: CLIENT_SETTING }) },
   { key: "fips-mode", classify: fipsMode },
 

@@ -103,7 +103,12 @@ function Charts({ at, series, onRange }: LoadAnswer & { onRange(from: number, to
           { label: "p50", values: series.latencyP50 },
         ],
       },
-      { title: "Fsync time (ms)", isCount: false, format: axisNumber, lines: [{ label: "average", values: series.flush }] },
+      {
+        title: "Fsync time (ms)",
+        isCount: false,
+        format: axisNumber,
+        lines: [{ label: "average", values: series.flush }],
+      },
       {
         title: "Event loop delay (ms)",
         isCount: false,
@@ -116,7 +121,12 @@ function Charts({ at, series, onRange }: LoadAnswer & { onRange(from: number, to
         format: axisNumber,
         lines: [{ label: "used", values: series.memory.map((each) => (each === null ? null : each / 2 ** 20)) }],
       },
-      { title: "Connections", isCount: true, format: axisNumber, lines: [{ label: "clients", values: series.connections }] },
+      {
+        title: "Connections",
+        isCount: true,
+        format: axisNumber,
+        lines: [{ label: "clients", values: series.connections }],
+      },
     ],
     [series],
   );

@@ -5,7 +5,7 @@ import { useFocusReturn } from "../shared/focus.ts";
 import { Empty } from "../shared/notes.tsx";
 import { post } from "../shared/server.ts";
 import { useLoggedIn } from "../shared/user.tsx";
-import { ALL, permissionsText, PERMISSIONS, identityText } from "./acl-words.ts";
+import { ALL, identityText, PERMISSIONS, permissionsText } from "./acl-words.ts";
 import { Confirm, useChange } from "./change.tsx";
 
 export interface AclTabProps {

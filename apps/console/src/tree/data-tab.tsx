@@ -9,7 +9,18 @@ import { useNarrow } from "../shared/use-narrow.ts";
 import { useLoggedIn } from "../shared/user.tsx";
 import { bytes, counted } from "../shared/words.ts";
 import { Confirm, useChange } from "./change.tsx";
-import { bestForm, bytesIn, type Form, formsOf, hexRows, pretty, SHOWN_MAX, textIn, toEditorText, fromEditorText } from "./data.ts";
+import {
+  bestForm,
+  bytesIn,
+  type Form,
+  formsOf,
+  fromEditorText,
+  hexRows,
+  pretty,
+  SHOWN_MAX,
+  textIn,
+  toEditorText,
+} from "./data.ts";
 import { formatOf, storedText } from "./stored-text.ts";
 
 export interface DataTabProps {

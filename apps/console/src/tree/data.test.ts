@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { bestForm, bytesIn, fromBytes, pretty, toEditorText, fromEditorText } from "./data.ts";
+import { bestForm, bytesIn, fromBytes, fromEditorText, pretty, toEditorText } from "./data.ts";
 
 const text = (value: string) => ({ form: "text", value }) as const;
 

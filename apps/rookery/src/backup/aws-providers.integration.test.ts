@@ -107,11 +107,14 @@ describe("AWS credential providers", { timeout: 120_000 }, () => {
     },
   };
 
-  it.each(Object.entries(sources))("a bucket is accessed with the credentials of %s, and nothing else is printed", async (key, variables) => {
-    const { signers, problem } = await verify(variables);
-    expect(signers).toEqual([`${key} session`]);
-    expect(problem.trim()).toMatch(/^[^\n]*contains neither backups nor a server's data\.$/);
-  });
+  it.each(Object.entries(sources))(
+    "a bucket is accessed with the credentials of %s, and nothing else is printed",
+    async (key, variables) => {
+      const { signers, problem } = await verify(variables);
+      expect(signers).toEqual([`${key} session`]);
+      expect(problem.trim()).toMatch(/^[^\n]*contains neither backups nor a server's data\.$/);
+    },
+  );
 
   it("a refusal by STS is reported with its reason", async () => {
     const { signers, problem } = await verify(() => ({

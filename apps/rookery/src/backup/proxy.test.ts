@@ -33,6 +33,9 @@ it.each([
   expect(chosen(url, { HTTPS_PROXY: "proxy:1", NO_PROXY })).toBe(isExempt ? undefined : "http://proxy:1");
 });
 
-it.each(["socks5://ann:hidden@proxy", "ann:hidden@proxy:port"])("the proxy URL %s is refused without showing its password", (HTTPS_PROXY) => {
-  expect(() => chosen(BUCKET, { HTTPS_PROXY })).toThrow(/^HTTPS_PROXY must be an HTTP or HTTPS proxy(?!.*hidden)/);
-});
+it.each(["socks5://ann:hidden@proxy", "ann:hidden@proxy:port"])(
+  "the proxy URL %s is refused without showing its password",
+  (HTTPS_PROXY) => {
+    expect(() => chosen(BUCKET, { HTTPS_PROXY })).toThrow(/^HTTPS_PROXY must be an HTTP or HTTPS proxy(?!.*hidden)/);
+  },
+);

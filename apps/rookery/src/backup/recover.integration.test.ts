@@ -106,9 +106,23 @@ describe("rookery recover", () => {
     onTestFinished(release);
     const [peerPort = 0, electionPort = 0] = ports;
     const sid = sidOf(id);
-    const own = { sid, id, host: "127.0.0.1", peerPort, electionPort, role: "participant", weight: 1, group: 0 } as const;
+    const own = {
+      sid,
+      id,
+      host: "127.0.0.1",
+      peerPort,
+      electionPort,
+      role: "participant",
+      weight: 1,
+      group: 0,
+    } as const;
     {
-      const engine = await openEngine(undefined, { folder: directory, tables: STATE_TABLES, sid, segmentBytes: 1 << 20 });
+      const engine = await openEngine(undefined, {
+        folder: directory,
+        tables: STATE_TABLES,
+        sid,
+        segmentBytes: 1 << 20,
+      });
       const ensemble = { ...ENSEMBLE_DEFAULTS, sid, members: [own], standaloneEnabled: false };
       await using server = await startServer(engine, { clientPort: 0, ensemble });
       await server.serving;

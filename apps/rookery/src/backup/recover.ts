@@ -11,7 +11,7 @@ import { publishedIn } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { syncDirectory } from "@rookery/storage/internal";
 import { checkLogOwner } from "@rookery/storage-lmdb";
-import { STAGING_DIRECTORY, RECOVERY_DIRECTORY } from "../data-directory.ts";
+import { RECOVERY_DIRECTORY, STAGING_DIRECTORY } from "../data-directory.ts";
 import { engineNameIn } from "../engine.ts";
 import { codeOf } from "../errors.ts";
 import { sourcesOf } from "../read-settings.ts";
@@ -44,7 +44,9 @@ const OLD_DATA_PREFIX = "before-recovery-";
 /** What the default engine and the server keep in a data directory. */
 const SERVER_DATA = /^(meta(\.tmp)?|state(\.\w+)?|log(\.moved|\.back)?|superseded|initialize|takeover)$/;
 /** Files that belong to no storage engine. All others count as data, since other engines' file names are unknown. */
-const NOT_ENGINE_DATA = new RegExp(`^(myid|lock|lost\\+found|version-2|.*\\.cfg(\\..*)?|${RECOVERY_DIRECTORY}|${OLD_DATA_PREFIX}.*)$`);
+const NOT_ENGINE_DATA = new RegExp(
+  `^(myid|lock|lost\\+found|version-2|.*\\.cfg(\\..*)?|${RECOVERY_DIRECTORY}|${OLD_DATA_PREFIX}.*)$`,
+);
 
 /** Returns the lines that say what was done, and what may be lost. */
 export async function recover(request: RecoverRequest): Promise<readonly string[]> {
@@ -190,7 +192,9 @@ async function markClone(aside: string): Promise<void> {
  */
 async function moveAside(directory: string, suffix: string): Promise<void> {
   const aside = join(directory, RECOVERY_DIRECTORY);
-  const isDefault = [engineNameIn(aside), engineNameIn(directory)].every((owner) => (owner ?? DEFAULT_ENGINE) === DEFAULT_ENGINE);
+  const isDefault = [engineNameIn(aside), engineNameIn(directory)].every(
+    (owner) => (owner ?? DEFAULT_ENGINE) === DEFAULT_ENGINE,
+  );
   for (const name of await readdir(directory)) {
     if (isDefault ? !SERVER_DATA.test(name) : NOT_ENGINE_DATA.test(name)) continue;
     const [from, to] = [join(directory, name), join(aside, name)];

@@ -64,7 +64,11 @@ export async function writeState(dataDirectory: string, engine: StorageEngine): 
  * grows, and so may whatever else is on that disk.
  * @returns A function that stops the checks.
  */
-export function watchSnapshotSpace(dataDirectory: string, engine: Pick<StorageEngine, "space">, logger: Logger): () => void {
+export function watchSnapshotSpace(
+  dataDirectory: string,
+  engine: Pick<StorageEngine, "space">,
+  logger: Logger,
+): () => void {
   const directory = join(dataDirectory, DIRECTORY);
   let isChecking = false;
   const poll = async () => {

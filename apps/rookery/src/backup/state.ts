@@ -52,7 +52,11 @@ async function print({ sessions, znodes }: Contents, { path, json, say }: StateR
   if (!json) say(`${count} znodes with ${sizeText(bytes)} of data, ${sessions.size} sessions`);
 }
 
-async function printLargest({ znodes }: Contents, { path, json, depth, say }: StateRequest, largest: number): Promise<void> {
+async function printLargest(
+  { znodes }: Contents,
+  { path, json, depth, say }: StateRequest,
+  largest: number,
+): Promise<void> {
   const weights = new Map<string, { znodes: number; bytes: number }>();
   const top = path === "/" ? "" : path;
   for await (const { path: at, data } of znodes()) {

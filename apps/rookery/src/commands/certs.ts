@@ -88,14 +88,22 @@ async function issueAll(
     const [first = "localhost"] = own;
     const credential = await issue(name, { commonName: first, hosts: [...new Set([...own, ...OWN_HOSTS])] });
     // For a ZooKeeper server beside this one.
-    await writeAtomically(directory, `${name}.p12`, await maker.keyPkcs12(credential, [authority.certificate], name, password));
+    await writeAtomically(
+      directory,
+      `${name}.p12`,
+      await maker.keyPkcs12(credential, [authority.certificate], name, password),
+    );
     await writeAtomically(directory, `${name}.cfg`, serverLines(directory, name, id !== ""));
     made.push({ what: `Server ${id}`.trim(), files: [`${name}.pem`, `${name}.p12`, `${name}.cfg`] });
   }
   for (const name of clients) {
     // The subject has only a common name, since zkCli takes a comma in an ACL for the end of an entry.
     const credential = await issue(name, { commonName: name });
-    await writeAtomically(directory, `${name}.p12`, await maker.keyPkcs12(credential, [authority.certificate], name, password));
+    await writeAtomically(
+      directory,
+      `${name}.p12`,
+      await maker.keyPkcs12(credential, [authority.certificate], name, password),
+    );
     await writeAtomically(directory, `${name}.properties`, clientLines(directory, name));
     made.push({ what: `Client ${name}`, files: [`${name}.pem`, `${name}.p12`, `${name}.properties`] });
   }

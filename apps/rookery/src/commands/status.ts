@@ -74,9 +74,7 @@ export async function status(
   } catch (error) {
     const kind = error instanceof Unreachable ? error.kind : undefined;
     announce(isSecure || kind === "tls");
-    process.stdout.write(
-      `Error contacting service. ${kind ? DIAGNOSES[kind] : "The client settings are invalid."}\n`,
-    );
+    process.stdout.write(`Error contacting service. ${kind ? DIAGNOSES[kind] : "The client settings are invalid."}\n`);
     process.stderr.write(`${addressText(address)}: ${(error as Error).message}\n`);
     return 1;
   }

@@ -3,7 +3,7 @@ import { configure } from "@rookery/config";
 import { describe, expect, it } from "vitest";
 import { flagsOf } from "./dev.ts";
 import { parseSrvr } from "./local-server.ts";
-import { describeExit, parseCommand, type Row, formatLogLine, table } from "./prompt.ts";
+import { describeExit, formatLogLine, parseCommand, type Row, table } from "./prompt.ts";
 
 describe("the flags of a local server", () => {
   const request = { servers: 3, clientPort: 2181, dataDir: "/dev-data", fresh: false, settings: ["--tick-time=500"] };
@@ -86,7 +86,9 @@ describe("a server's output", () => {
     const line =
       '{"level":"warn","time":"2026-01-02T03:04:05.678Z","pid":7,"code":"PEER_GONE","peer":2,"msg":"a peer is gone"}';
     expect(formatLogLine(line)).toBe("03:04:05.678 warn a peer is gone  code=PEER_GONE peer=2");
-    expect(formatLogLine('{"level":"error","err":{"message":"no room"},"msg":"stopped"}')).toBe("error stopped: no room");
+    expect(formatLogLine('{"level":"error","err":{"message":"no room"},"msg":"stopped"}')).toBe(
+      "error stopped: no room",
+    );
   });
 
   it("a log line that is not JSON is shown unchanged", () => {

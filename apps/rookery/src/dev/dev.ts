@@ -12,7 +12,16 @@ import { makeDirectory } from "@rookery/storage/internal";
 import picocolors from "picocolors";
 import { FAILED, INVALID_INVOCATION, OK } from "../exit-codes.ts";
 import { LocalServer, type Role } from "./local-server.ts";
-import { type Action, ROLE_CHANGE_TEXTS, COMMANDS_HELP, describeExit, parseCommand, formatLogLine, serves, table } from "./prompt.ts";
+import {
+  type Action,
+  COMMANDS_HELP,
+  describeExit,
+  formatLogLine,
+  parseCommand,
+  ROLE_CHANGE_TEXTS,
+  serves,
+  table,
+} from "./prompt.ts";
 
 export interface DevRequest {
   /** How many servers there are, 1 to {@link SERVERS_MAX}. A single one is standalone. */
@@ -36,7 +45,6 @@ export const ELECTION_PORT_OFFSET = 1707;
  */
 const ADMIN_PORT_OFFSET = 5899;
 export const CLIENT_PORT_MAX = 65_535 - ELECTION_PORT_OFFSET - SERVERS_MAX;
-
 
 /** How often servers are asked for their role, in milliseconds: while there is no leader, and while there is one. */
 const POLL_MS_NO_LEADER = 200;

@@ -1,5 +1,5 @@
 /** The text interface of `rookery dev`: its commands, the names of roles, readable log lines, and the status table. */
-import type { ProcessExit, LocalServer, ProcessState, Role, Status } from "./local-server.ts";
+import type { LocalServer, ProcessExit, ProcessState, Role, Status } from "./local-server.ts";
 
 /** What can be done to one server. */
 export type Action = "kill" | "start" | "pause";

@@ -9,7 +9,7 @@ import type { StorageEngine } from "@rookery/storage";
 import type { Logger } from "pino";
 import type { Control } from "../backup/control.ts";
 import type { Replacement } from "../backup/replacement.ts";
-import { openEngine, engineNameIn } from "../engine.ts";
+import { engineNameIn, openEngine } from "../engine.ts";
 import { printError, sentence } from "../errors.ts";
 import { FAILED, INVALID_INVOCATION, OK } from "../exit-codes.ts";
 import type { ReadSettings } from "../read-settings.ts";

@@ -274,14 +274,17 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     },
   );
 
-  it.skipIf(!existsSync("/proc/self/limits"))("serve reports a limit of open files that is too low for any client", async () => {
-    for (const limit of [24, 50]) {
-      const child = startIn(`ulimit -n ${limit}`);
-      const said = text(child.stderr);
-      expect(await once(child, "close")).toEqual([1, null]);
-      expect(await said).toMatch(/^rookery: This process may open too few files\. Raise the limit: .*\n$/);
-    }
-  });
+  it.skipIf(!existsSync("/proc/self/limits"))(
+    "serve reports a limit of open files that is too low for any client",
+    async () => {
+      for (const limit of [24, 50]) {
+        const child = startIn(`ulimit -n ${limit}`);
+        const said = text(child.stderr);
+        expect(await once(child, "close")).toEqual([1, null]);
+        expect(await said).toMatch(/^rookery: This process may open too few files\. Raise the limit: .*\n$/);
+      }
+    },
+  );
 
   it.skipIf(!existsSync("/proc/self/task"))("the thread pool for storage has eight threads", async () => {
     const server = await start("--client-port=0");

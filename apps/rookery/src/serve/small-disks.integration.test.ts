@@ -27,7 +27,9 @@ const EVERY_FAULT: Round = {
 };
 
 describe.each(layouts)("an ensemble on small %s disks, %i for each server,", (type, volumes) => {
-  it("an ensemble recovers by itself each time its disks are filled and emptied", { timeout: 300_000 * (count + 1) }, async ({ skip }) => {
+  it("an ensemble recovers by itself each time its disks are filled and emptied", {
+    timeout: 300_000 * (count + 1),
+  }, async ({ skip }) => {
     const directory = testDirectory();
     skip(!canMountAt(directory), "it needs the right to mount a tmpfs");
     await using disks = new SmallDisks();

@@ -27,7 +27,7 @@ import {
 } from "@rookery/takeover";
 import type { Logger } from "pino";
 import { BackupService, openControl } from "../backup/control.ts";
-import { openEngine, engineNameIn } from "../engine.ts";
+import { engineNameIn, openEngine } from "../engine.ts";
 import { configurationOf, type ReadSettings, type SettingsRequest } from "../read-settings.ts";
 import type { OperatorPorts } from "../serve/admin.ts";
 import { serveMember } from "../serve/member.ts";

@@ -151,7 +151,9 @@ function hasOwnPorts(
 
 async function claimDirectory(directory: string, { dataDir, dataLogDir }: Values) {
   const own = join(realPathOf(directory), sep);
-  const theirs = [dataDir, dataLogDir].flatMap((path) => (path === undefined ? [] : join(realPathOf(resolve(path)), sep)));
+  const theirs = [dataDir, dataLogDir].flatMap((path) =>
+    path === undefined ? [] : join(realPathOf(resolve(path)), sep),
+  );
   if (theirs.some((path) => own.startsWith(path))) throw new Error("it is ZooKeeper's");
   if (theirs.some((path) => path.startsWith(own))) throw new Error("it contains a directory of ZooKeeper's");
   // Only the owner may enter, since the copy has all data regardless of its ACLs.

@@ -224,17 +224,20 @@ describe("a backup into a directory", () => {
 });
 
 describe("a restore from a directory", () => {
-  it.each([true, false])("a restore never falls back to older data if the newest file is empty (incremental: %s)", async (incremental) => {
-    const { write, run, objects } = await setUp();
-    await write("first", 0);
-    await run(1);
-    await write("second", 2);
-    const { name } = (await run(10, { incremental })).backup;
-    objects.set(name, Buffer.alloc(0));
-    const { restored, at } = await setUp(CLUSTER_ID, objects);
-    await expect(restored()).rejects.toThrow(new RegExp(`${name}.*--to-time`));
-    expect(await restored({ timeMs: at(1) })).toEqual({ "/orders": "first" });
-  });
+  it.each([true, false])(
+    "a restore never falls back to older data if the newest file is empty (incremental: %s)",
+    async (incremental) => {
+      const { write, run, objects } = await setUp();
+      await write("first", 0);
+      await run(1);
+      await write("second", 2);
+      const { name } = (await run(10, { incremental })).backup;
+      objects.set(name, Buffer.alloc(0));
+      const { restored, at } = await setUp(CLUSTER_ID, objects);
+      await expect(restored()).rejects.toThrow(new RegExp(`${name}.*--to-time`));
+      expect(await restored({ timeMs: at(1) })).toEqual({ "/orders": "first" });
+    },
+  );
 
   it("a restore tolerates an empty file whose entries other files have", async () => {
     const { write, run, objects } = await setUp();

@@ -11,7 +11,7 @@ import { Check, checked, type Part, type Verified, verify } from "../restore.ts"
 import type { ObjectStore } from "../store/object-store.ts";
 import { untilAborted } from "../store/until-aborted.ts";
 import { Catalog } from "./catalog.ts";
-import { type Backup, metadataInName, metadataInHead, nameOf } from "./facts.ts";
+import { type Backup, metadataInHead, metadataInName, nameOf } from "./facts.ts";
 import { compressed, decompressed } from "./packing.ts";
 
 /** The suffix of backup files. Further extensions name the compression and encryption. */
@@ -91,7 +91,9 @@ export class BackupDirectory {
       }
     }
     for (const backup of unsure) {
-      const sure = hasUnmatchedIncrement(backup, backups) ? { ...backup, to: (await verify(this.part(backup))).end } : backup;
+      const sure = hasUnmatchedIncrement(backup, backups)
+        ? { ...backup, to: (await verify(this.part(backup))).end }
+        : backup;
       backups[backups.indexOf(backup)] = sure;
       this.#known.set(sure.name, sure);
     }

@@ -44,7 +44,8 @@ export async function restoreFromDirectory<T = Restored>(
       // The newest data may have been only in the unusable file.
       if (isNewest && (last.clusterId !== wanted.clusterId || isAfter(wanted.to, last.to))) throw onlyOlderError(last);
       const newer = isNewest ? unread.find((one) => isNewer(one, last, clusterId)) : undefined;
-      if (newer !== undefined) throw new BackupError("DAMAGED", `${newer.error.message} ${onlyOlderError(last).message}`);
+      if (newer !== undefined)
+        throw new BackupError("DAMAGED", `${newer.error.message} ${onlyOlderError(last).message}`);
       parts = plan.map((one) => ({ ...directory.part(one), hasDiscardedTail: history.hasDiscardedTail(one) }));
     } catch (error) {
       const [first] = unusable.values();

@@ -41,26 +41,32 @@ describe("the backup of a deposed leader", () => {
     ),
   );
 
-  it.each(cases)("a deposed leader's backup never wins over a later epoch, nor displaces it under --keep: %o", async (shape) => {
-    const { ensemble, ofDeposed, ofLeader, restored, folder: directory } = await crashed(shape.tail);
-    for (let count = 0; count < shape.elections; count++) await ensemble.elect(2);
-    await ensemble.write("/orders", "acknowledged", at(shape.second));
-    if (shape.isFirst) await ofDeposed({ keep: 1 });
-    expect(await ofLeader(shape.second + 1, { keep: 1 })).toMatchObject({ isLonger: true });
-    if (!shape.isFirst) expect(await ofDeposed({ keep: 1 })).toMatchObject({ isLonger: false });
-    expect(await restored()).toEqual({ "/orders": "acknowledged" });
-    expect((await verifyDirectory(directory)).catalog.plan().at(-1)?.to.epoch).toBe(1 + shape.elections);
-  });
+  it.each(cases)(
+    "a deposed leader's backup never wins over a later epoch, nor displaces it under --keep: %o",
+    async (shape) => {
+      const { ensemble, ofDeposed, ofLeader, restored, folder: directory } = await crashed(shape.tail);
+      for (let count = 0; count < shape.elections; count++) await ensemble.elect(2);
+      await ensemble.write("/orders", "acknowledged", at(shape.second));
+      if (shape.isFirst) await ofDeposed({ keep: 1 });
+      expect(await ofLeader(shape.second + 1, { keep: 1 })).toMatchObject({ isLonger: true });
+      if (!shape.isFirst) expect(await ofDeposed({ keep: 1 })).toMatchObject({ isLonger: false });
+      expect(await restored()).toEqual({ "/orders": "acknowledged" });
+      expect((await verifyDirectory(directory)).catalog.plan().at(-1)?.to.epoch).toBe(1 + shape.elections);
+    },
+  );
 
-  it.each([1, 2])("a deposed leader's backup loses to a stopped server's that has seen only %i elections since", async (elections) => {
-    const { ensemble, ofDeposed, ofLeader, restored } = await crashed(1, 3600);
-    for (let count = 0; count < elections; count++) await ensemble.elect(2);
-    await ensemble.sourceAt(1, at(3601))(undefined);
-    for (const server of ensemble.servers) server.isConnected = false;
-    await ofDeposed();
-    await ofLeader(4000);
-    expect(await restored()).toEqual({ "/orders": "first" });
-  });
+  it.each([1, 2])(
+    "a deposed leader's backup loses to a stopped server's that has seen only %i elections since",
+    async (elections) => {
+      const { ensemble, ofDeposed, ofLeader, restored } = await crashed(1, 3600);
+      for (let count = 0; count < elections; count++) await ensemble.elect(2);
+      await ensemble.sourceAt(1, at(3601))(undefined);
+      for (const server of ensemble.servers) server.isConnected = false;
+      await ofDeposed();
+      await ofLeader(4000);
+      expect(await restored()).toEqual({ "/orders": "first" });
+    },
+  );
 
   it("incremental backups on a deposed leader's backup restore every point in time without its tail", async () => {
     const { ensemble, ofDeposed, ofLeader, restored, folder: directory } = await crashed(5);
@@ -90,15 +96,18 @@ describe("the backup of a deposed leader", () => {
     await expect(restored({ zxid: (1n << 32n) + BigInt(backup.to.counter) })).rejects.toThrow("No backup has");
   });
 
-  it.each([0, 200])("a deposed leader's backup does not replace a later one that is truncated to %i bytes", async (bytes) => {
-    const { ensemble, ofDeposed, ofLeader, restored, objects } = await crashed(30);
-    await ofDeposed();
-    await ensemble.elect(2);
-    await ensemble.write("/orders", "acknowledged", at(20));
-    const { name } = (await ofLeader(21)).backup;
-    objects.set(name, (objects.get(name) as Buffer).subarray(0, bytes));
-    await expect(restored()).rejects.toThrow(name);
-  });
+  it.each([0, 200])(
+    "a deposed leader's backup does not replace a later one that is truncated to %i bytes",
+    async (bytes) => {
+      const { ensemble, ofDeposed, ofLeader, restored, objects } = await crashed(30);
+      await ofDeposed();
+      await ensemble.elect(2);
+      await ensemble.write("/orders", "acknowledged", at(20));
+      const { name } = (await ofLeader(21)).backup;
+      objects.set(name, (objects.get(name) as Buffer).subarray(0, bytes));
+      await expect(restored()).rejects.toThrow(name);
+    },
+  );
 
   // kills mutation: backup-epoch-first
   it("scheduled runs do not write a deposed leader's backup repeatedly", async () => {

@@ -34,7 +34,9 @@ const PROTOCOL = z
   .pipe(z.enum([...VERSIONS, "TLS"]));
 export const STORE_HELP = "PEM, PKCS12, JKS or BCFKS, detected from the content.";
 
-/** The settings that clients and the other servers have in common. {@link withPrefix} completes their keys and options. */
+/**
+ * The settings that clients and the other servers have in common. {@link withPrefix} completes their keys and options.
+ */
 const COMMON = {
   "keyStore.location": setting(file(), {
     group: "TLS",
@@ -169,7 +171,11 @@ type WithPrefix<P extends string, Part extends "tls" | "peerTls"> = {
 };
 
 /** The common settings for clients or for the quorum, with complete keys and options. */
-function withPrefix<P extends string, Part extends "tls" | "peerTls">(prefix: P, part: Part, group: Group): WithPrefix<P, Part> {
+function withPrefix<P extends string, Part extends "tls" | "peerTls">(
+  prefix: P,
+  part: Part,
+  group: Group,
+): WithPrefix<P, Part> {
   const named = Object.entries<Setting>(COMMON).map(([key, one]) => [
     `${prefix}.${key}`,
     { ...one, group, to: one.to.replace("tls.", `${part}.`) },

@@ -10,7 +10,7 @@ import {
   type SourceItem,
   warning,
 } from "../input.ts";
-import { familyOf, isSetting, cleanValue, unknownKey } from "../keys.ts";
+import { cleanValue, familyOf, isSetting, unknownKey } from "../keys.ts";
 import { listOfKey } from "../settings/sasl.ts";
 import { checkIgnoredName } from "../system-properties.ts";
 import { parseProperties } from "../text/properties.ts";

@@ -6,7 +6,7 @@ import { resolve } from "node:path";
 import { closest } from "@rookery/protocol/internal";
 import { KERBEROS_PROPERTIES } from "@rookery/server/internal";
 import { type Assignment, type ConfigurationInput, note, problem, type SourceItem, warning } from "../input.ts";
-import { isSetting, cleanValue, wouldProtect } from "../keys.ts";
+import { cleanValue, isSetting, wouldProtect } from "../keys.ts";
 import { listOfKey } from "../settings/sasl.ts";
 import { SETTING_KEYS } from "../settings.ts";
 import { checkIgnoredName, DISABLES_ACLS, isPropertyName } from "../system-properties.ts";

@@ -15,9 +15,12 @@ const CASES = JSON.parse(
 const REFUSED_BY_OPENSSL = CASES.filter(({ certificate }) => parsed(certificate) === undefined);
 
 describe("the name of a certificate's subject", () => {
-  it.each(CASES.filter((one) => !REFUSED_BY_OPENSSL.includes(one)))("the subject name equals Java's: $name", ({ java, certificate }) => {
-    expect(subjectName(parsed(certificate) as Buffer)).toBe(java);
-  });
+  it.each(CASES.filter((one) => !REFUSED_BY_OPENSSL.includes(one)))(
+    "the subject name equals Java's: $name",
+    ({ java, certificate }) => {
+      expect(subjectName(parsed(certificate) as Buffer)).toBe(java);
+    },
+  );
 
   it("only subject names that OpenSSL refuses are exempt from the comparison with Java", () => {
     expect(REFUSED_BY_OPENSSL.length).toBeLessThan(5);

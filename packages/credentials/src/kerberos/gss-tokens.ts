@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { SaslError } from "../logins/exchange.ts";
 import { makeDer, readDer } from "./fields.ts";
-import { decrypt, type KerberosKey, isSameChecksum, sign, verify } from "./kerberos-crypto.ts";
+import { decrypt, isSameChecksum, type KerberosKey, sign, verify } from "./kerberos-crypto.ts";
 import { hmacMd5, RC4, rc4, rc4KeyFor } from "./rc4.ts";
 
 /** The object identifier of Kerberos 5, with tag and length. */

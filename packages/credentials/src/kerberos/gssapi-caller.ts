@@ -7,13 +7,13 @@ import { Fields, makeDer, makeInteger, numberOf, readDer, timeOf, within } from 
 import { framed, NO_LAYER, TOKEN, unframed, unwrap, wrap } from "./gss-tokens.ts";
 import { decrypt, type KerberosKey } from "./kerberos-crypto.ts";
 import {
+  encryptedDataOf,
+  makeEncryptedData,
   makeFields,
   makeFlags,
   makeName,
   makeRealm,
-  makeEncryptedData,
   makeTime,
-  encryptedDataOf,
   USAGE,
 } from "./kerberos-values.ts";
 

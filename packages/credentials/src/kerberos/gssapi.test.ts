@@ -43,16 +43,19 @@ describe("Kerberos' encryption", () => {
     expect(sign(long, 2, text)).toEqual(hex("45EE791567EEFCA37F4AC1E0222DE80D43C3BFA06699672A"));
   });
 
-  it.each([17, 18, 19, 20, 23])("encryption type %i round-trips texts of any length, and rejects modified ones", (type) => {
-    const key = newKey(type);
-    for (const length of [0, 1, 15, 16, 17, 31, 32, 33, 100]) {
-      const sealed = encrypt(key, 2, Buffer.alloc(length, 7));
-      expect(decrypt(key, 2, sealed)).toEqual(Buffer.alloc(length, 7));
-      expect(() => decrypt(key, 3, sealed)).toThrow(SaslError);
-      sealed[length] = (sealed[length] as number) ^ 1;
-      expect(() => decrypt(key, 2, sealed)).toThrow(SaslError);
-    }
-  });
+  it.each([17, 18, 19, 20, 23])(
+    "encryption type %i round-trips texts of any length, and rejects modified ones",
+    (type) => {
+      const key = newKey(type);
+      for (const length of [0, 1, 15, 16, 17, 31, 32, 33, 100]) {
+        const sealed = encrypt(key, 2, Buffer.alloc(length, 7));
+        expect(decrypt(key, 2, sealed)).toEqual(Buffer.alloc(length, 7));
+        expect(() => decrypt(key, 3, sealed)).toThrow(SaslError);
+        sealed[length] = (sealed[length] as number) ^ 1;
+        expect(() => decrypt(key, 2, sealed)).toThrow(SaslError);
+      }
+    },
+  );
 });
 
 describe("Kerberos authentication", () => {

@@ -8,13 +8,13 @@ import { Fields, makeDer, makeInteger, numberOf, readDer, timeOf, within } from 
 import { framed, NO_LAYER, TOKEN, unframed, unwrap, wrap } from "./gss-tokens.ts";
 import { decrypt, type KerberosKey, nameOfType } from "./kerberos-crypto.ts";
 import {
-  keyOf,
-  makeFields,
-  makeEncryptedData,
-  principalOf,
-  realmOf,
   type EncryptedData,
   encryptedDataOf,
+  keyOf,
+  makeEncryptedData,
+  makeFields,
+  principalOf,
+  realmOf,
   USAGE,
 } from "./kerberos-values.ts";
 import type { Keytab } from "./keytab.ts";

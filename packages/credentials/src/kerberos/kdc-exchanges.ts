@@ -3,19 +3,19 @@ import { randomInt } from "node:crypto";
 import { SaslError } from "../logins/exchange.ts";
 import { Fields, itemsOf, makeDer, makeInteger, numberOf, readDer, timeOf, within } from "./fields.ts";
 import { apRequest, type Ticket } from "./gssapi-caller.ts";
-import { decrypt, sign, checksumTypeOf } from "./kerberos-crypto.ts";
+import { checksumTypeOf, decrypt, sign } from "./kerberos-crypto.ts";
 import {
+  type EncryptedData,
+  encryptedDataOf,
   keyOf,
+  makeEncryptedData,
   makeFields,
   makeFlags,
   makeName,
   makeRealm,
-  makeEncryptedData,
   makeTime,
   principalOf,
   realmOf,
-  type EncryptedData,
-  encryptedDataOf,
   USAGE,
 } from "./kerberos-values.ts";
 import type { Keytab } from "./keytab.ts";
@@ -161,8 +161,13 @@ async function requestWithTgt(
   const kdcRequest = kdcRequestFor(client, service, requestedTypes(conf, "default_tgs_enctypes"), nowMs(), mayRefer);
   const sum = { type: checksumTypeOf(session), bytes: sign(session, USAGE.requestSum, kdcRequest.body) };
   const { bytes } = apRequest(first, USAGE.kdcAuthenticator, sum, nowMs());
-  const answer = await ask(realmOf(service), request(Message.service, kdcRequest, preauthData(PreauthType.ticket, bytes)));
-  return ticketInReply(answer, Message.service, kdcRequest, (sealed) => decrypt(session, USAGE.serviceReply, sealed.bytes));
+  const answer = await ask(
+    realmOf(service),
+    request(Message.service, kdcRequest, preauthData(PreauthType.ticket, bytes)),
+  );
+  return ticketInReply(answer, Message.service, kdcRequest, (sealed) =>
+    decrypt(session, USAGE.serviceReply, sealed.bytes),
+  );
 }
 
 /** The code of a KDC's error; undefined for a reply. Throws for bytes that are neither. */
@@ -207,7 +212,12 @@ function typesIn(error: Fields): readonly number[] | undefined {
   return listIn(hint?.get(2).body)?.map((entry) => numberOf(entry.get(0)));
 }
 
-function ticketInReply(answer: Buffer, type: number, kdcRequest: KdcRequest, open: (sealed: EncryptedData) => Buffer): Ticket {
+function ticketInReply(
+  answer: Buffer,
+  type: number,
+  kdcRequest: KdcRequest,
+  open: (sealed: EncryptedData) => Buffer,
+): Ticket {
   const { client, service, nonce } = kdcRequest;
   const code = errorCodeOf(answer);
   if (code !== undefined) throw new KdcError(kdcRequest, code);

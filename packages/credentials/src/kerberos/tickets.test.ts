@@ -14,7 +14,7 @@ import { GssapiCaller } from "./gssapi-caller.ts";
 import { requestTgt, tgsPrincipalOf } from "./kdc-exchanges.ts";
 import { KdcNetwork } from "./kdc-network.ts";
 import { TYPES } from "./kerberos-crypto.ts";
-import { makeFields, makeName, makeRealm, makeEncryptedData, makeTime, USAGE } from "./kerberos-values.ts";
+import { makeEncryptedData, makeFields, makeName, makeRealm, makeTime, USAGE } from "./kerberos-values.ts";
 import { Keytab } from "./keytab.ts";
 import { readKrb5Conf } from "./krb5-conf.ts";
 import { rc4 } from "./rc4.ts";
@@ -103,7 +103,10 @@ describe("the answer of a KDC", () => {
         10: makeName(tgsPrincipalOf(principal)),
         ...change,
       });
-      return makeDer(0x6b, makeFields({ 5: ticket.bytes, 6: makeEncryptedData(by, USAGE.firstReply, makeDer(0x79, part)) }));
+      return makeDer(
+        0x6b,
+        makeFields({ 5: ticket.bytes, 6: makeEncryptedData(by, USAGE.firstReply, makeDer(0x79, part)) }),
+      );
     };
     return requestTgt(keytab, { conf: new Map(), ask, nowMs: () => NOW });
   };

@@ -7,7 +7,7 @@ import { readFile } from "node:fs/promises";
 import { SaslError } from "../logins/exchange.ts";
 import { REAL_FILES } from "../logins/files.ts";
 import type { Ticket } from "./gssapi-caller.ts";
-import { requestTgt, tgsPrincipalOf, serviceTicket } from "./kdc-exchanges.ts";
+import { requestTgt, serviceTicket, tgsPrincipalOf } from "./kdc-exchanges.ts";
 import { KdcNetwork } from "./kdc-network.ts";
 import { realmOf } from "./kerberos-values.ts";
 import type { Keytab } from "./keytab.ts";
@@ -71,7 +71,8 @@ export class Tickets {
 
   private renew(service: string, held: CachedTicket): Promise<Ticket> {
     const nowMs = this.nowMs();
-    if (held.last !== undefined && Math.abs(nowMs - (held.last.endedMs ?? nowMs)) < REQUEST_INTERVAL_MS) return held.last.outcome;
+    if (held.last !== undefined && Math.abs(nowMs - (held.last.endedMs ?? nowMs)) < REQUEST_INTERVAL_MS)
+      return held.last.outcome;
     const outcome: Promise<Ticket> = this.fetch(service)
       .then((ticket) => {
         held.ticket = ticket;

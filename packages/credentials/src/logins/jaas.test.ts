@@ -30,9 +30,12 @@ function problemOf(text: string): string {
 }
 
 describe("a JAAS file", () => {
-  it.each(cases.filter(({ name }) => name !== "unquoted"))("a JAAS file is parsed as in Java: $name", ({ text, java }) => {
-    expect(shown(text)).toBe(java.replaceAll("<tab>", "\t"));
-  });
+  it.each(cases.filter(({ name }) => name !== "unquoted"))(
+    "a JAAS file is parsed as in Java: $name",
+    ({ text, java }) => {
+      expect(shown(text)).toBe(java.replaceAll("<tab>", "\t"));
+    },
+  );
 
   it("a JAAS file may have numbers without quotes, which Java refuses", () => {
     expect(shown("A { m required useKeyTab=true user_n=123 user_d=1.50; };")).toBe(
@@ -109,5 +112,7 @@ describe("a JAAS file of which only the section Server is used", () => {
     `Client { a required;\n${SERVER}`,
     'Client { a b="; }; Server { a required user_a="b; };',
     `${SERVER}${SERVER}`,
-  ])("a fault that could hide the used section is refused: %j", (text) => expect(() => sectionsOf(text)).toThrow(/^line \d/));
+  ])("a fault that could hide the used section is refused: %j", (text) =>
+    expect(() => sectionsOf(text)).toThrow(/^line \d/),
+  );
 });

@@ -38,12 +38,15 @@ describe("a key store", () => {
     expect([...Object.keys(CONTENT), ...others].sort()).toEqual(readdirSync(directory).sort());
   });
 
-  it.each(Object.entries(CONTENT))("a key store is read, and OpenSSL accepts its content: %s", async (name, [keys, trusted]) => {
-    const store = await read(name);
-    expect(store.entries.map(({ key, chain }) => `${key.asymmetricKeyType}+${chain.length}`).join(" ")).toBe(keys);
-    expect(store.trusted).toHaveLength(trusted);
-    createSecureContext({ ...identityOptions(store), ca: store.trusted.map(toPem) });
-  });
+  it.each(Object.entries(CONTENT))(
+    "a key store is read, and OpenSSL accepts its content: %s",
+    async (name, [keys, trusted]) => {
+      const store = await read(name);
+      expect(store.entries.map(({ key, chain }) => `${key.asymmetricKeyType}+${chain.length}`).join(" ")).toBe(keys);
+      expect(store.trusted).toHaveLength(trusted);
+      createSecureContext({ ...identityOptions(store), ca: store.trusted.map(toPem) });
+    },
+  );
 
   it("a key store may have an empty password", async () => {
     expect((await read("openssl-empty.p12", "")).entries).toHaveLength(1);

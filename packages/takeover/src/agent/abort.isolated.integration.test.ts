@@ -67,49 +67,54 @@ async function expectNoZooKeeper(host: StoppedHost): Promise<void> {
 
 describe("a cutover after which neither side has a quorum", () => {
   // kills mutation: abort-without-quorum
-  it.each(SEEDS)("a cutover without a quorum returns the vote by the deadline, unless an epoch was promised: seed %i", async (seed) => {
-    const dice = seededRandom(seed);
-    const promises = (["never", "never", "while it waits", "as it stops"] as const)[dice(4)];
-    const [promiseAtMs, hasCommand] = [dice(30) * 1000, dice(6) > 0];
-    const host = await taken({ order: hasCommand ? "go" : undefined });
-    vi.useFakeTimers({ toFake: ["performance"] });
-    const stop = new AbortController();
-    let [engine, startedMs] = [undefined as StorageEngine | undefined, 0];
-    // A member whose write fails has promised nothing.
-    const promiseIfPowered = async (opened: StorageEngine) => (host.writesLeft > 0 ? promise(opened) : undefined);
-    // Each attempt to connect takes ten seconds.
-    const connect = async (): Promise<never> => {
-      vi.advanceTimersByTime(10_001);
-      const waitedMs = performance.now() - startedMs;
-      if (promises === "while it waits" && waitedMs > promiseAtMs && engine) await promiseIfPowered(engine);
-      if (waitedMs > 50_000) stop.abort();
-      throw new CoordinationError("TIMEOUT", "no quorum");
-    };
-    const startMember: Host["startMember"] = async (opened) => {
-      await expectNoZooKeeper(host);
-      [engine, startedMs] = [opened, performance.now()];
-      const ended = new Promise<number>((resolve) => stop.signal.addEventListener("abort", () => resolve(0)));
-      return {
-        ended,
-        facts: () => ({ mode: undefined }),
-        stop: async () => (promises === "as it stops" && !stop.signal.aborted ? promiseIfPowered(opened) : undefined),
-      } as Member;
-    };
-    // The stage `following` is not simulated.
-    const show = () => {
-      stop.abort();
-      return host.offer();
-    };
-    Object.assign(host, { connect, startMember, show });
-    await host.withPowerFor(dice(16), () => runTakeover(host, stop.signal));
-    if (!stop.signal.aborted) await runTakeover(host, stop.signal);
+  it.each(SEEDS)(
+    "a cutover without a quorum returns the vote by the deadline, unless an epoch was promised: seed %i",
+    async (seed) => {
+      const dice = seededRandom(seed);
+      const promises = (["never", "never", "while it waits", "as it stops"] as const)[dice(4)];
+      const [promiseAtMs, hasCommand] = [dice(30) * 1000, dice(6) > 0];
+      const host = await taken({ order: hasCommand ? "go" : undefined });
+      vi.useFakeTimers({ toFake: ["performance"] });
+      const stop = new AbortController();
+      let [engine, startedMs] = [undefined as StorageEngine | undefined, 0];
+      // A member whose write fails has promised nothing.
+      const promiseIfPowered = async (opened: StorageEngine) => (host.writesLeft > 0 ? promise(opened) : undefined);
+      // Each attempt to connect takes ten seconds.
+      const connect = async (): Promise<never> => {
+        vi.advanceTimersByTime(10_001);
+        const waitedMs = performance.now() - startedMs;
+        if (promises === "while it waits" && waitedMs > promiseAtMs && engine) await promiseIfPowered(engine);
+        if (waitedMs > 50_000) stop.abort();
+        throw new CoordinationError("TIMEOUT", "no quorum");
+      };
+      const startMember: Host["startMember"] = async (opened) => {
+        await expectNoZooKeeper(host);
+        [engine, startedMs] = [opened, performance.now()];
+        const ended = new Promise<number>((resolve) => stop.signal.addEventListener("abort", () => resolve(0)));
+        return {
+          ended,
+          facts: () => ({ mode: undefined }),
+          stop: async () => (promises === "as it stops" && !stop.signal.aborted ? promiseIfPowered(opened) : undefined),
+        } as Member;
+      };
+      // The stage `following` is not simulated.
+      const show = () => {
+        stop.abort();
+        return host.offer();
+      };
+      Object.assign(host, { connect, startMember, show });
+      await host.withPowerFor(dice(16), () => runTakeover(host, stop.signal));
+      if (!stop.signal.aborted) await runTakeover(host, stop.signal);
 
-    const mustStay = !hasCommand || host.engine?.meta.acceptedLeader !== 0;
-    const { stage } = await recordOf(host);
-    expect({ stage, isFenced: await isFenced(host.settings), runs: host.isZooKeeperRunning }).toEqual(
-      mustStay ? { stage: "taken", isFenced: true, runs: false } : { stage: "following", isFenced: false, runs: true },
-    );
-  });
+      const mustStay = !hasCommand || host.engine?.meta.acceptedLeader !== 0;
+      const { stage } = await recordOf(host);
+      expect({ stage, isFenced: await isFenced(host.settings), runs: host.isZooKeeperRunning }).toEqual(
+        mustStay
+          ? { stage: "taken", isFenced: true, runs: false }
+          : { stage: "following", isFenced: false, runs: true },
+      );
+    },
+  );
 });
 
 describe("a member that has served, and whose data was removed from beside its stage", () => {
@@ -124,26 +129,29 @@ describe("a member that has served, and whose data was removed from beside its s
   }
 
   // kills mutation: lost-disk-keeps-vote
-  it.each(["finds no quorum", "does not start"])("a member whose data was removed leaves ZooKeeper's old data fenced if it %s", async (fault) => {
-    const host = await emptied();
-    vi.useFakeTimers({ toFake: ["performance"] });
-    const stop = new AbortController();
-    let looks = 0;
-    const connect = async (): Promise<never> => {
-      vi.advanceTimersByTime(31_000);
-      if (++looks === 2) stop.abort();
-      throw new CoordinationError("TIMEOUT", "no quorum");
-    };
-    const ended = new Promise<number>((resolve) => stop.signal.addEventListener("abort", () => resolve(0)));
-    const startMember = async () =>
-      fault === "does not start" ? 1 : { ended, facts: () => ({}), stop: async () => {} };
-    const show = () => {
-      stop.abort();
-      return host.offer();
-    };
-    await runTakeover(Object.assign(host, { connect, startMember, show }), stop.signal);
-    await expectFence(host);
-  });
+  it.each(["finds no quorum", "does not start"])(
+    "a member whose data was removed leaves ZooKeeper's old data fenced if it %s",
+    async (fault) => {
+      const host = await emptied();
+      vi.useFakeTimers({ toFake: ["performance"] });
+      const stop = new AbortController();
+      let looks = 0;
+      const connect = async (): Promise<never> => {
+        vi.advanceTimersByTime(31_000);
+        if (++looks === 2) stop.abort();
+        throw new CoordinationError("TIMEOUT", "no quorum");
+      };
+      const ended = new Promise<number>((resolve) => stop.signal.addEventListener("abort", () => resolve(0)));
+      const startMember = async () =>
+        fault === "does not start" ? 1 : { ended, facts: () => ({}), stop: async () => {} };
+      const show = () => {
+        stop.abort();
+        return host.offer();
+      };
+      await runTakeover(Object.assign(host, { connect, startMember, show }), stop.signal);
+      await expectFence(host);
+    },
+  );
 
   it("a member whose data was removed refuses `return --here`", async () => {
     const host = await emptied();
@@ -191,14 +199,17 @@ describe("a rollback after which ZooKeeper does not start", () => {
     return { host, hasVoted, stage: (await recordOf(host)).stage };
   }
 
-  it.each(SEEDS)("a failed rollback leaves the vote with exactly one side, and with all data: seed %i", async (seed) => {
-    const dice = seededRandom(seed);
-    const failures = [0, 2, 99, 99, 99][dice(5)] as number;
-    const { host, hasVoted, stage } = await play(failures, dice(2) === 0 ? dice(2) : undefined, dice(24));
-    expect(hasVoted ? ["returned", "returning"] : ["taken"]).toContain(stage);
-    expect(await isFenced(host.settings)).toBe(stage === "taken");
-    if (stage !== "taken") expect((await readZooKeeper(host.settings)).tree.find("/100000003")).toBeDefined();
-  });
+  it.each(SEEDS)(
+    "a failed rollback leaves the vote with exactly one side, and with all data: seed %i",
+    async (seed) => {
+      const dice = seededRandom(seed);
+      const failures = [0, 2, 99, 99, 99][dice(5)] as number;
+      const { host, hasVoted, stage } = await play(failures, dice(2) === 0 ? dice(2) : undefined, dice(24));
+      expect(hasVoted ? ["returned", "returning"] : ["taken"]).toContain(stage);
+      expect(await isFenced(host.settings)).toBe(stage === "taken");
+      if (stage !== "taken") expect((await readZooKeeper(host.settings)).tree.find("/100000003")).toBeDefined();
+    },
+  );
 
   // kills mutation: reclaim-only-unused, record-reclaim-first
   it("a vote that ZooKeeper has just used is never reclaimed, wherever the power is cut", async () => {
@@ -236,13 +247,16 @@ describe("the checks before a rollback", () => {
       says: "/ttl is a TTL znode",
       flag: "-Dzookeeper.extendedTypesEnabled=true",
     },
-  ])("a rollback checks the limits of ZooKeeper's command line, whatever Rookery's settings allow: $says", async ({ znode, says, flag }) => {
-    const launch = launchWith("-Djute.maxbuffer=1000");
-    const host = await serving({ launch }, [...WITH_CUTOVER, znode], { hasTtl: true });
-    await expectRefusal(host, says);
-    Object.assign(host, { settings: { ...host.settings, jvmFlags: [flag] } });
-    expect(await giveBackHere(host, "return")).toBe("returned");
-  });
+  ])(
+    "a rollback checks the limits of ZooKeeper's command line, whatever Rookery's settings allow: $says",
+    async ({ znode, says, flag }) => {
+      const launch = launchWith("-Djute.maxbuffer=1000");
+      const host = await serving({ launch }, [...WITH_CUTOVER, znode], { hasTtl: true });
+      await expectRefusal(host, says);
+      Object.assign(host, { settings: { ...host.settings, jvmFlags: [flag] } });
+      expect(await giveBackHere(host, "return")).toBe("returned");
+    },
+  );
 
   // kills mutation: test-load
   it.each<{ load: () => Promise<Loaded>; says: string }>([

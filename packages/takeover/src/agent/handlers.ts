@@ -32,7 +32,7 @@ import { GapRelay, GapRepair } from "./gap-repair.ts";
 import { identityOf } from "./initial-import.ts";
 import { LinkCheck, refusalOfMembers } from "./link-check.ts";
 import { appendRest, LiveCopy, tailAfter } from "./live-copy.ts";
-import { checkStart, remoteFindings, findingsOf, needsCredentials } from "./preflight.ts";
+import { checkStart, findingsOf, needsCredentials, remoteFindings } from "./preflight.ts";
 import {
   areOldFilesAside,
   emptyDirectories,

@@ -127,7 +127,10 @@ export async function removeOld(disks: Disks, isTaken: boolean): Promise<void> {
   for (const directory of directoriesOf(disks.settings)) await disks.files.remove(join(directory, ASIDE));
 }
 
-async function* transactionsAfter({ log }: StorageEngine, { position, capacity }: Prepared): AsyncGenerator<ZkTransaction, void> {
+async function* transactionsAfter(
+  { log }: StorageEngine,
+  { position, capacity }: Prepared,
+): AsyncGenerator<ZkTransaction, void> {
   // ZooKeeper truncates a log after the first record at or above a zxid. Without a record at the snapshot's own zxid,
   // it could not remove the next one.
   yield { session: 0n, cxid: 0, zxid: zxidOf(position), timeMs: 0n, type: FAILED, body: Buffer.alloc(4) };

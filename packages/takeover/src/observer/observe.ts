@@ -15,7 +15,14 @@ import { serversIn } from "./config-text.ts";
 import { Digests } from "./digests.ts";
 import { digestIn, ensembleOf, installState } from "./first-state.ts";
 import { type Handshake, openHandshake } from "./handshake.ts";
-import { BACKLOG_BYTES_MAX, type ObserverPosition, refuseTaken, Synchronizer, type SyncResult, ZOOKEEPER } from "./joining.ts";
+import {
+  BACKLOG_BYTES_MAX,
+  type ObserverPosition,
+  refuseTaken,
+  Synchronizer,
+  type SyncResult,
+  ZOOKEEPER,
+} from "./joining.ts";
 import type { Link } from "./link.ts";
 import { ackEpoch, PACKET, SIGNATURE } from "./packets.ts";
 import { findLeader, type Leader } from "./search.ts";

@@ -3,7 +3,7 @@ import { fromZooKeeper } from "@rookery/zookeeper-files";
 import { describe, expect, it } from "vitest";
 import { bytesOf } from "../../test/scripted-leader.ts";
 import { at, transactionOf, written } from "../../test/stopped-host.ts";
-import { disconnectCodeOf, rejectionCode, EMPTY_MULTI, withResults } from "./requests.ts";
+import { disconnectCodeOf, EMPTY_MULTI, rejectionCode, withResults } from "./requests.ts";
 
 const creation = (path: string, flags = 0) => ({ path, data: null, acl: OPEN_ACL, flags });
 const create = (path: string, flags = 0) => bytesOf((out) => createRequest.encode(out, creation(path, flags)));

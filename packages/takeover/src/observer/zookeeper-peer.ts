@@ -24,9 +24,16 @@ import {
 import { hex, TakeoverError } from "../takeover-error.ts";
 import { idsIn } from "./config-text.ts";
 import type { Digests } from "./digests.ts";
-import { configBehind, type ObserverPosition, isNewTransaction, refuseTaken, queuedBytesOf, ZOOKEEPER } from "./joining.ts";
+import {
+  configBehind,
+  isNewTransaction,
+  type ObserverPosition,
+  queuedBytesOf,
+  refuseTaken,
+  ZOOKEEPER,
+} from "./joining.ts";
 import { PACKET, type Packet, ping, request, revalidate, transactionIn, verdictIn } from "./packets.ts";
-import { disconnectCodeOf, reconfigIn, rejectionCode, EMPTY_MULTI, withResults } from "./requests.ts";
+import { disconnectCodeOf, EMPTY_MULTI, reconfigIn, rejectionCode, withResults } from "./requests.ts";
 
 const BATCH = { entries: 1024, bytes: 1 << 20 };
 /** How many bytes the member may have that are not on its disk yet. */
@@ -277,7 +284,10 @@ export class ZooKeeperPeer implements OwnPeers {
     }
   }
 
-  #forward(term: LeaderConnection, { first, requests, identities: encoded }: PeerMessage & { readonly type: "forward" }): void {
+  #forward(
+    term: LeaderConnection,
+    { first, requests, identities: encoded }: PeerMessage & { readonly type: "forward" },
+  ): void {
     const lists = encoded.map((bytes) => this.#identities.decode(bytes));
     for (const [at, forwarded] of requests.entries()) {
       const { opcode, body, identity } = forwarded;

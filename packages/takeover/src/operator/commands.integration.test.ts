@@ -421,13 +421,16 @@ describe("an ensemble whose system znodes have ACLs", () => {
     { path: "/zookeeper", perms: 1, line: /^stop the ACL of \/zookeeper does not give Rookery the create permission/ },
     { path: "/zookeeper", perms: 5, line: /^note `finish` cannot remove .* the delete permission/ },
     { path: "/zookeeper/config", perms: 0, line: /^stop the ACL of \/zookeeper\/config .* the read permission/ },
-  ])("`check` reports a restrictive system ACL, and leaves nothing behind: $path with $perms", async ({ path, perms, line }) => {
-    const { host, session, lines } = await hardened(path, perms);
-    await check(host, NEVER_ABORTED);
-    expect(lines("the ACL of")).toEqual([expect.stringMatching(line)]);
-    await using client = await session();
-    expect(await client.exists("/zookeeper/rookery")).toBeUndefined();
-  });
+  ])(
+    "`check` reports a restrictive system ACL, and leaves nothing behind: $path with $perms",
+    async ({ path, perms, line }) => {
+      const { host, session, lines } = await hardened(path, perms);
+      await check(host, NEVER_ABORTED);
+      expect(lines("the ACL of")).toEqual([expect.stringMatching(line)]);
+      await using client = await session();
+      expect(await client.exists("/zookeeper/rookery")).toBeUndefined();
+    },
+  );
 
   it("`check` has no finding if the system ACLs grant enough", async () => {
     const { host, lines } = await hardened("/zookeeper", 13);

@@ -24,9 +24,12 @@ describe("what ZooKeeper can hold", () => {
     { flags: [], variables: { JAVA_TOOL_OPTIONS: "-Xmx1g -Djute.maxbuffer=5" }, bytes: 5 },
     { flags: ["-Djute.maxbuffer=6"], variables: { JAVA_TOOL_OPTIONS: "-Djute.maxbuffer=5" }, bytes: 6 },
     { flags: [], variables: { SERVER_JVMFLAGS: "-Djute.maxbuffer=5" }, bytes: 0xfffff },
-  ])("ZooKeeper's frame limit is $bytes bytes with $flags $variables $config", ({ flags, variables, config = "", bytes }) => {
-    expect(capacityOf(launchOf(flags, variables), config).frameBytesMax).toBe(bytes);
-  });
+  ])(
+    "ZooKeeper's frame limit is $bytes bytes with $flags $variables $config",
+    ({ flags, variables, config = "", bytes }) => {
+      expect(capacityOf(launchOf(flags, variables), config).frameBytesMax).toBe(bytes);
+    },
+  );
 
   it.each([
     { flags: [], config: "", hasTtl: false },
