@@ -70,6 +70,40 @@ describe("the pump", () => {
     expect(served.indexOf(0)).toBeLessThan(10);
   });
 
+  it("a client whose last reply was short is served before those that read large values", async () => {
+    const { clients, send, served, iterations, runtime } = await fleet(100);
+    const [quiet, ...herd] = clients as [HandTransport, ...HandTransport[]];
+    await iterations((iteration) => iteration === 0 && send(quiet, ask.set(1, "/", Buffer.alloc(5000))));
+    const readAtOnce = (asking: readonly HandTransport[]) =>
+      iterations((iteration) => {
+        if (iteration === 0) for (const client of asking) send(client, ask.get(2, "/"));
+      });
+    await readAtOnce(herd);
+    runtime.stall(100);
+    served.length = 0;
+    await readAtOnce([...herd, quiet]);
+    expect(served.indexOf(0)).toBeGreaterThanOrEqual(0);
+    expect(served.indexOf(0)).toBeLessThan(20);
+  });
+
+  // kills mutation: small-writes-first
+  it.each([
+    ["a small write is dispatched before a herd of readers", 4000, true],
+    ["a large write waits behind a herd of readers", 4100, false],
+  ])("%s", async (_, bytes, isFirst) => {
+    const { clients, send, served, iterations, runtime } = await fleet(100);
+    const [writer, ...herd] = clients as [HandTransport, ...HandTransport[]];
+    runtime.stall(100);
+    let servedBefore = -1;
+    await iterations((iteration) => {
+      if (iteration > 0 && servedBefore < 0 && writer.client.inbox.length === 0) servedBefore = served.length;
+      if (iteration > 0) return;
+      for (const client of herd) send(client, ask.get(1, "/"));
+      send(writer, ask.set(1, "/", Buffer.alloc(bytes)));
+    });
+    expect(servedBefore >= 0 && servedBefore < 20).toBe(isFirst);
+  });
+
   it("a flood of requests does not delay a ping or a new connection", async () => {
     const { clients, send, member, connect } = await fleet(100);
     const [quiet, ...herd] = clients as [HandTransport, ...HandTransport[]];

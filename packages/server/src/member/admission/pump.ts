@@ -30,7 +30,7 @@ const ACCEPTING_RUNS = 2;
 const REQUESTS_PER_CLOCK_READ = 8;
 /** A ping overtakes requests that only wait for their time slice or their write once they have waited this long. */
 const OVERTAKEN_AFTER_MS = 100;
-/** A client that asks no sooner than this after its last reply counts as quiet, and is served first. */
+/** A client that asks no sooner than this after a short reply counts as quiet, and is served first. */
 const QUIET_MS = 10;
 
 export interface Gates {
@@ -130,8 +130,8 @@ export class Pump {
     if (isPing && this.answerPingEarly(client)) return true;
     inbox.push(request);
     if (inbox.length === 1) {
-      const isQuiet = client.waiting.length === 0 && turn.nowMs - client.stats.lastResponseMs >= QUIET_MS;
-      this.parts.connections.wakeups.wake(client, isQuiet);
+      const wasIdle = client.waiting.length === 0 && turn.nowMs - client.stats.lastResponseMs >= QUIET_MS;
+      this.parts.connections.wakeups.wake(client, wasIdle && !client.outbox.wasLastFlushLarge);
     }
     return !inbox.pauseIfFull();
   }

@@ -5,7 +5,7 @@
  * An inbox that reads ahead goes on taking frames when it is full (`liveness.ts`). It keeps them as ranges of bytes,
  * and they count as arrived when the queue can take them.
  */
-import { OpCode } from "@rookery/protocol/client";
+import { kindOf, OpCode } from "@rookery/protocol/client";
 import { Fifo, intAt } from "@rookery/protocol/internal";
 import type { Bounds } from "../base/bounds.ts";
 import type { WaitList } from "./wakeups.ts";
@@ -18,6 +18,8 @@ const INBOX_BYTES_MAX = 256 << 10;
 const INBOX_BYTES_MIN = 2 << 10;
 /** How much an inbox reads ahead. Linux buffers about as much for a connection, at both ends together. */
 const AHEAD_BYTES_MAX = 8 << 20;
+/** A write is small up to this length, unless it begins a longer pipeline than this. */
+const SMALL_WRITE = { bytesMax: 4096, requestsMax: 64 };
 const HEADER_BYTES = 8;
 const LENGTH_BYTES = 4;
 
@@ -110,6 +112,11 @@ export class Inbox {
 
   get length(): number {
     return this.requests.length + this.aheadFrames;
+  }
+
+  get beginsWithSmallWrite(): boolean {
+    const first = this.length > SMALL_WRITE.requestsMax ? undefined : this.requests.peek();
+    return first !== undefined && first.length <= SMALL_WRITE.bytesMax && kindOf(first.opcode) === "write";
   }
 
   /** Whether the socket is not read. */

@@ -54,6 +54,8 @@ export class Outbox implements ReplyParts {
   /** What the transport last held. Asking it would cost a tenth of a read. */
   private pendingBytes = 0;
   private flushedBytes = 0;
+  /** Whether the last flush had as many bytes as a large reply. */
+  wasLastFlushLarge = false;
   /** Whether the frame that is being written takes the headroom. Undefined until its first shared part. */
   private isInHeadroom: boolean | undefined = undefined;
   private splices: Splice[] = [];
@@ -200,6 +202,7 @@ export class Outbox implements ReplyParts {
     const bytes = this.unflushedBytes;
     if (bytes === 0) return;
     this.flushedBytes += bytes;
+    this.wasLastFlushLarge = bytes >= LARGE_REPLY_BYTES;
     const isSmall = bytes + transport.pendingBytes() <= Math.min(CHUNK_BYTES, pendingBytesMax);
     if (isSmall && this.splicedBytes === 0 && this.queuedBytes === 0 && !this.isHeld) {
       this.isLent = !transport.write(out.take());

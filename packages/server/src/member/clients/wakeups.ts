@@ -5,31 +5,45 @@ import { Fifo } from "@rookery/protocol/internal";
 export interface Waiter {
   isReady: boolean;
   readonly state: string;
+  readonly inbox: { readonly beginsWithSmallWrite: boolean };
 }
+
+/** The flags whose sum is the number of a queue. */
+const QUIET = 1;
+const WRITING = 2;
+const QUEUES = 4;
 
 export class Wakeups {
   /** Schedules the pump. */
   onReady: () => void = () => {};
   size = 0;
-  /** In the order in which they were woken. The two queues take turns. */
-  private readonly busy = new Fifo<Waiter>();
-  private readonly quiet = new Fifo<Waiter>();
-  private wasQuiet = false;
+  /**
+   * In the order in which they were woken. The queues take turns. So a small write waits for no herd of readers, and a
+   * client that had been idle waits for no flood.
+   */
+  private readonly queues = Array.from({ length: QUEUES }, () => new Fifo<Waiter>());
+  private lastQueue = 0;
 
-  /** @param isQuiet - The client had been idle. It does not wait behind those that ask without a pause. */
+  /** @param isQuiet - The client had been idle. */
   wake(client: Waiter, isQuiet = false): void {
     if (client.isReady || client.state === "closed") return;
     client.isReady = true;
     this.size++;
     // mutation: quiet-clients-first
-    (isQuiet ? this.quiet : this.busy).push(client);
+    const quiet = isQuiet ? QUIET : 0;
+    // mutation: small-writes-first
+    const writing = client.inbox.beginsWithSmallWrite ? WRITING : 0;
+    this.queues[quiet + writing]?.push(client);
     this.onReady();
   }
 
   /** Must not be called while the size is 0. */
   next(): Waiter {
-    this.wasQuiet = this.busy.length === 0 || (this.quiet.length > 0 && !this.wasQuiet);
-    const client = (this.wasQuiet ? this.quiet : this.busy).shift() as Waiter;
+    let client: Waiter | undefined;
+    while (client === undefined) {
+      this.lastQueue = (this.lastQueue + 1) % QUEUES;
+      client = this.queues[this.lastQueue]?.shift();
+    }
     client.isReady = false;
     this.size--;
     return client;
