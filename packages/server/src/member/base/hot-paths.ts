@@ -18,6 +18,8 @@ interface Counted extends PathLoad {
 
 export class HotPaths {
   private readonly paths = new Map<string, Counted>();
+  /** No path has a lower rank. So the search for the lowest rank can end at a path that has this one. */
+  private rankMin = 0;
 
   /**
    * @param weight - How many requests this sample represents. A path that is not tracked yet gets only 1, since the
@@ -32,9 +34,11 @@ export class HotPaths {
 
   clear(): void {
     this.paths.clear();
+    this.rankMin = 0;
   }
 
   halve(): void {
+    this.rankMin = 0;
     for (const counted of this.paths.values()) {
       for (const name of ["reads", "writes", "rank"] as const) counted[name] = Math.floor(counted[name] / 2);
       if (counted.reads + counted.writes === 0) this.paths.delete(counted.path);
@@ -49,12 +53,20 @@ export class HotPaths {
 
   /** A new path replaces the one with the lowest rank, and inherits that rank. So no hot path is missed. */
   private add(path: string): Counted {
-    let least: Counted | undefined;
-    if (this.paths.size >= PATHS_MAX)
-      for (const one of this.paths.values()) if (least === undefined || one.rank < least.rank) least = one;
+    const least = this.paths.size >= PATHS_MAX ? this.lowest() : undefined;
     if (least !== undefined) this.paths.delete(least.path);
     const fresh = { path, reads: 0, writes: 0, rank: least?.rank ?? 0 };
     this.paths.set(path, fresh);
     return fresh;
+  }
+
+  private lowest(): Counted | undefined {
+    let least: Counted | undefined;
+    for (const one of this.paths.values()) {
+      if (one.rank <= this.rankMin) return one;
+      if (least === undefined || one.rank < least.rank) least = one;
+    }
+    this.rankMin = least?.rank ?? 0;
+    return least;
   }
 }
