@@ -16,17 +16,21 @@ const STEP_PERCENT = 50;
 const PERCENT_MIN = 150;
 /** What V8 chooses for a small heap limit. With a large one, it lets the old generation grow fourfold. */
 const PERCENT_SMALL = 30;
+/** Up to this size, the old generation of a large process only doubles. A full collection is still cheap there. */
+const DOUBLING = { oldBytesMax: 384 * MIB, processBytesMin: 4096 * MIB };
 /** Below this much memory, a young generation of V8's full size takes too much of it. */
 const FULL_YOUNG_BYTES_MIN = 1024 * MIB;
 const SAMPLE_MS = 500;
 /** A container can be resized while it runs. */
 const LIMIT_SAMPLE_MS = 2000;
 
-/** Whatever the percentage, V8 starts a full collection for every 64 MiB of buffers. This flag ends that rule. */
+/** Whatever the percentage, V8 starts a full collection before 64 MiB of buffers are new. This flag ends that rule. */
 const BUFFERS_FLAG = "external-memory-accounted-in-global-limit";
 /** Node 24's V8, which has that flag and leaves it off. Earlier ones lack it. */
 const HAS_BUFFERS_FLAG = process.versions.v8.startsWith("13.6.");
-const BUFFERS = { bytesMin: 64 * MIB, headroomBytesMax: 256 * MIB, share: 0.06, percentMin: 50, percentMax: 150 };
+const BUFFERS = { bytesMin: 64 * MIB, headroomBytesMax: 256 * MIB, share: 0.06, percentMin: 50, percentMax: 200 };
+/** How much of the buffers' peak is remembered from one sample to the next. */
+const PEAK_DECAY = 0.9;
 
 /** By how much the old generation may grow between two full collections. 0 leaves that to V8. */
 export function growthPercent(oldBytes: number, processBytes: number): number {
@@ -35,15 +39,23 @@ export function growthPercent(oldBytes: number, processBytes: number): number {
   return percent < PERCENT_MIN ? 0 : percent;
 }
 
+/** The growth of an old generation that {@link growthPercent} leaves alone, where V8 would let it grow fourfold. */
+export function boundedGrowthPercent(oldBytes: number, processBytes: number, isHeapLimitTooLarge: boolean): number {
+  if (isHeapLimitTooLarge) return PERCENT_SMALL;
+  return processBytes >= DOUBLING.processBytesMin && oldBytes <= DOUBLING.oldBytesMax ? 100 : 0;
+}
+
 /**
  * By how much the old generation and the buffers together may grow, while large values make up most of them. 0 leaves
  * the buffers to V8's own rule.
+ * @param peakBytes - The recent peak of the buffers. V8 applies the percentage to what survives the next collection,
+ * which is about that peak without the garbage that was allowed.
  */
-export function bufferGrowthPercent(oldBytes: number, bufferBytes: number, processBytes: number): number {
-  if (bufferBytes < Math.max(BUFFERS.bytesMin, 2 * oldBytes)) return 0;
+export function bufferGrowthPercent(oldBytes: number, peakBytes: number, processBytes: number): number {
   const headroom = Math.min(BUFFERS.headroomBytesMax, BUFFERS.share * (processBytes - BASE_BYTES));
-  const percent = Math.floor((100 * headroom) / (oldBytes + bufferBytes) / STEP_PERCENT) * STEP_PERCENT;
-  return headroom < 2 * BUFFERS.bytesMin || percent < BUFFERS.percentMin ? 0 : Math.min(percent, BUFFERS.percentMax);
+  if (headroom < BUFFERS.bytesMin || peakBytes < Math.max(BUFFERS.bytesMin, 2 * oldBytes)) return 0;
+  const percent = Math.floor((100 * headroom) / (oldBytes + Math.max(0, peakBytes - headroom)));
+  return percent < BUFFERS.percentMin ? 0 : Math.min(percent, BUFFERS.percentMax);
 }
 
 /**
@@ -68,18 +80,19 @@ export function keepHeapHeadroom(): void {
   const mayCountBuffers =
     HAS_BUFFERS_FLAG && !process.execArgv.some((flag) => /external[-_]memory[-_]accounted/.test(flag));
   let current = 0;
+  let peakBytes = 0;
   let countsBuffers = false;
   const adjust = () => {
     let oldBytes = 0;
     for (const { space_name: name, space_used_size: bytes } of getHeapSpaceStatistics())
       if (!name.startsWith("new_")) oldBytes += bytes;
-    const withBuffers = mayCountBuffers
-      ? bufferGrowthPercent(oldBytes, getHeapStatistics().external_memory, processBytes)
-      : 0;
+    peakBytes = Math.max(getHeapStatistics().external_memory, PEAK_DECAY * peakBytes);
+    const withBuffers = mayCountBuffers ? bufferGrowthPercent(oldBytes, peakBytes, processBytes) : 0;
     const shouldCount = withBuffers > 0;
     if (shouldCount !== countsBuffers) setFlagsFromString(`--${shouldCount ? "" : "no-"}${BUFFERS_FLAG}`);
     countsBuffers = shouldCount;
-    const percent = withBuffers || growthPercent(oldBytes, processBytes) || (isTight ? PERCENT_SMALL : 0);
+    const percent =
+      withBuffers || growthPercent(oldBytes, processBytes) || boundedGrowthPercent(oldBytes, processBytes, isTight);
     if (percent !== current) setFlagsFromString(`--heap-growing-percent=${percent}`);
     current = percent;
   };
