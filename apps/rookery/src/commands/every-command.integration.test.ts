@@ -105,6 +105,7 @@ it("every command works, or names the cause, with TLS only, dataLogDir, ids from
 
   await kill(two);
   await expect.poll(() => run("recover", config(2), "--dry-run"), EVENTUALLY).toMatch(/server 0, 1 is serving/);
+  expect(await run("recover", "--data-dir=data2", "--dry-run")).toMatch(/Server 0, 1 did not answer.*pass --config/);
   expect(await run("recover", config(2))).toMatch(/^exit 1: .*has a quorum.*--force.*Nothing was changed/);
   expect(await run("recover", config(2), "--force")).toMatch(/^exit 0: Server 2 of ensemble/);
 
