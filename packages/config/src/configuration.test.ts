@@ -548,6 +548,8 @@ describe("an ensemble", () => {
     // "Every address" does not contradict the line. The line is more exact and counts, as with ZooKeeper.
     const everywhere = accepted({ ...saying, files: myid("3"), flags: { clientPortAddress: "0.0.0.0" } });
     expect(everywhere.values.clientPortAddress).toBe("10.0.0.3");
+    const anywhere = { ...saying, file: saying.file.replace(";2181", ";0.0.0.0:2181") };
+    expect(accepted({ ...anywhere, flags: { clientPortAddress: "::1" } }).values.clientPortAddress).toBe("::1");
   });
 
   it("a client port that equals the server's peer port is refused with a remedy", () => {

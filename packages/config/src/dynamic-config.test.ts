@@ -31,6 +31,12 @@ describe("after a reconfig", () => {
     expect(edited(`${text}`)).toBe(text);
   });
 
+  it("zoo.cfg keeps the client address if the server's line names every address, also when the port moves", () => {
+    const kept = `dataDir=/d\nclientPortAddress=127.0.0.1\n${NAMED}\n`;
+    expect(edited("dataDir=/d\nclientPortAddress=127.0.0.1\nserver.1=a:2888:3888;2181\n")).toBe(kept);
+    expect(edited("dataDir=/d\nclientPortAddress=127.0.0.1\nclientPort=2181\nserver.2=b:2888:3888\n", 2)).toBe(kept);
+  });
+
   it("zoo.cfg loses a client port that contradicts the server's line", () => {
     expect(edited("dataDir=/d\nclientPort=2181\nserver.2=b:2888:3888\n", 2)).toBe(`dataDir=/d\n${NAMED}\n`);
   });

@@ -34,7 +34,7 @@ export function staticTextOf(file: NamedFile, dynamic: DynamicFile, sources: Con
     return outcome.ok && outcome.configuration.ensemble !== undefined;
   };
   // The client port may have moved into this server's line.
-  return [[], ["clientPort", "clientPortAddress"]]
+  return [[], ["clientPort"], ["clientPort", "clientPortAddress"]]
     .map((dropped) => withDynamicFile(file.text, dynamic.path, dropped))
     .find(starts);
 }

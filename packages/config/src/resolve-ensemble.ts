@@ -224,6 +224,8 @@ function* adoptClientAddress(
     const differs = own !== undefined && `${chosen.values[key]}` !== value;
     const everyAddress = key.endsWith("Address") && !isOneHost(`${chosen.values[key]}`);
     if (differs && !everyAddress && (as === "member" || own.source === line.source)) {
+      // A reconfig writes a line without a client host as one for every address. That must not widen the setting.
+      if (key.endsWith("Address") && !isOneHost(value)) return;
       const message = `contradicts ${line.key} = ${line.value} (${line.place}): remove one of them`;
       yield problem(own, message);
     } else if (!differs || everyAddress || SOURCES.indexOf(own.source) < SOURCES.indexOf(line.source)) {

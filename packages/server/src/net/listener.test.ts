@@ -12,17 +12,20 @@ import { reservePorts } from "../testing/reserved-ports.ts";
 
 let ports: readonly number[];
 let release: () => void;
-const disk = new MemoryDisk();
+let disk: MemoryDisk;
 const warnings: string[] = [];
+const infos: object[] = [];
 beforeEach(async () => {
+  disk = new MemoryDisk();
   ({ ports, release } = await reservePorts(4));
 });
 afterEach(() => release());
 
-function start(peerPort: number, clientPort: number): Promise<RunningServer> {
+function start(peerPort: number, clientPort: number, namesHost = true): Promise<RunningServer> {
   const member: EnsembleMember = {
     ...{ sid: 1, role: "participant", weight: 1, group: 0 },
-    ...{ host: "127.0.0.1", peerPort, electionPort: peerPort, clientHost: "127.0.0.1", clientPort },
+    ...{ host: "127.0.0.1", peerPort, electionPort: peerPort, clientPort },
+    ...(namesHost && { clientHost: "127.0.0.1" }),
   };
   const ensemble = {
     ...ENSEMBLE_DEFAULTS,
@@ -31,7 +34,11 @@ function start(peerPort: number, clientPort: number): Promise<RunningServer> {
     electionTimeoutMs: 1000,
     standaloneEnabled: false,
   };
-  const logger = { ...SILENT, warn: (_: object, message: string) => warnings.push(message) };
+  const logger = {
+    ...SILENT,
+    info: (fields: object) => infos.push(fields),
+    warn: (_: object, message: string) => warnings.push(message),
+  };
   const engine = openMemoryEngine({ tables: STATE_TABLES, disk, sid: 1, nonce: 7 });
   return startServer(engine, { clientPort, ensemble, reconfigEnabled: true, skipAcl: true }, logger);
 }
@@ -71,4 +78,14 @@ it("the listener opens the client port of a reconfig, also after a restart, and 
   await move(third, peer);
   await vi.waitFor(() => expect(warnings.join()).toMatch(/cannot bind the reconfigured address/));
   expect(await root(own)).toBeInstanceOf(Buffer);
+});
+
+it("a reconfig whose line names no client host opens its port only at clientPortAddress", async () => {
+  const [peer = 0, own = 0, second = 0] = ports;
+  await using server = await start(peer, own, false);
+  await server.serving;
+  const joiningServers = `server.1=127.0.0.1:${peer}:${peer}:participant;0.0.0.0:${second}`;
+  await ask(own, OpCode.reconfig, { joiningServers, leavingServers: null, newMembers: null, curConfigId: -1n });
+  const opened = { code: "RECONFIG_PORT_OPEN", address: "127.0.0.1", port: second };
+  await vi.waitFor(() => expect(infos).toContainEqual(expect.objectContaining(opened)));
 });

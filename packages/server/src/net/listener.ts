@@ -146,7 +146,9 @@ export class Listener {
     for (const { moved, secure, own } of kinds) {
       // A server whose settings have no port of this kind opens none.
       if (own.port === undefined || own.port === NO_PORT || (secure && !this.hasTls)) continue;
-      const endpoint = addressIn(line, secure, own.host);
+      const before = addressIn(given, secure, "*");
+      // A line for every address does not widen a host that only the settings name.
+      const endpoint = addressIn(line, secure, isEveryAddress(before?.host ?? "*") ? own.host : "0.0.0.0");
       const isOpen = endpoint?.port === own.port && (endpoint.host === own.host || isEveryAddress(own.host));
       await moved.moveTo(isOpen || isSame(endpoint, addressIn(given, secure, own.host)) ? undefined : endpoint);
     }
@@ -324,11 +326,14 @@ export class Listener {
   };
 }
 
-/** The secure or the plain client address of a `server.N` line. */
+/**
+ * The secure or the plain client address of a `server.N` line.
+ * @param anywhere - The host for a line that names none, or every address.
+ */
 function addressIn(line: EnsembleMember | undefined, secure: boolean, anywhere: string): ListenAddress | undefined {
   const port = secure ? line?.secureClientPort : line?.clientPort;
   const host = secure ? line?.secureClientHost : line?.clientHost;
-  return port === undefined ? undefined : { host: host ?? anywhere, port };
+  return port === undefined ? undefined : { host: host === undefined || isEveryAddress(host) ? anywhere : host, port };
 }
 
 function isSame(a: ListenAddress | undefined, b: ListenAddress | undefined): boolean {
