@@ -27,7 +27,7 @@ function fresh(options: Partial<LoneOptions> = {}): Lone {
 }
 
 describe("bootstrapping an ensemble (D11)", () => {
-  it("first step: when every voter is new, each writes all of them down", () => {
+  it("in the first step of a bootstrap, when every voter is new, each records the disks of all", () => {
     const lone = fresh();
     lone.hear(2, hail(2));
     expect(lone.stores).toEqual([]);
@@ -35,7 +35,7 @@ describe("bootstrapping an ensemble (D11)", () => {
     expect(lone.stores).toMatchObject([{ type: "promise", promises: { founders: FOUNDERS, belongs: false } }]);
   });
 
-  it("second step: when every voter has written the same down, it belongs and votes", () => {
+  it("in the second step of a bootstrap, when every voter has recorded the same disks, it belongs and votes", () => {
     const lone = fresh();
     for (const sid of [2, 3]) lone.hear(sid, hail(sid));
     lone.persist();
@@ -49,7 +49,7 @@ describe("bootstrapping an ensemble (D11)", () => {
     expect(lone.taken("notify").map(({ to }) => to)).toEqual([2, 3]);
   });
 
-  it("what is not on the disk is not said", () => {
+  it("a server announces its initial members only when they are durable", () => {
     const lone = fresh();
     for (const sid of [2, 3]) lone.hear(sid, hail(sid));
     lone.core.linkUp(lone.now, 2);
@@ -59,7 +59,7 @@ describe("bootstrapping an ensemble (D11)", () => {
     expect(lone.taken("hail").at(-1)?.message.founders).toEqual(FOUNDERS);
   });
 
-  it("what a voter said over a connection that has broken counts no more: it may have been emptied since", () => {
+  it("a voter's greeting is forgotten when its connection breaks, since its disk may have been emptied", () => {
     const lone = fresh();
     lone.hear(2, hail(2));
     lone.core.linkDown(lone.now, 2);
@@ -68,7 +68,7 @@ describe("bootstrapping an ensemble (D11)", () => {
     expect(lone.stores).toEqual([]);
   });
 
-  it("servers with different configurations found nothing together", () => {
+  it("servers with different configurations do not bootstrap together", () => {
     const lone = fresh();
     lone.hear(2, hail(2));
     lone.hear(3, hail(3, { configHash: 9 }));
@@ -79,7 +79,7 @@ describe("bootstrapping an ensemble (D11)", () => {
     expect(cluster.leader).toBe(0);
   });
 
-  it("a voter that is named in what another has written down writes the same, also when others have gone on", () => {
+  it("a voter that another has recorded as an initial member records the same, also when the others have gone on", () => {
     const lone = fresh();
     lone.hear(2, hail(2, { founders: FOUNDERS }));
     expect(lone.stores).toMatchObject([{ promises: { founders: FOUNDERS, belongs: false } }]);
@@ -92,7 +92,7 @@ describe("bootstrapping an ensemble (D11)", () => {
     expect(lone.core.belongs).toBe(true);
   });
 
-  it("who does not belong greets now and then, and does nothing else: it neither votes nor joins nor promises", () => {
+  it("a server that does not belong only greets periodically: it neither votes nor joins nor promises", () => {
     const lone = fresh();
     lone.sent = [];
     lone.hear(2, join());
@@ -106,7 +106,7 @@ describe("bootstrapping an ensemble (D11)", () => {
     expect(lone.stores).toEqual([]);
   });
 
-  it("a log from before initial members were recorded speaks for itself", () => {
+  it("a server belongs if its log is from before initial members were recorded", () => {
     const log = history({ epoch: 1, leader: 2, writes: 2 });
     const lone = fresh({ log });
     lone.persist();
@@ -114,7 +114,7 @@ describe("bootstrapping an ensemble (D11)", () => {
     expect(lone.core.promises.founders).toEqual([{ sid: 1, nonce: 101 }]);
   });
 
-  it("observers need not be there, and take part without being initial members", () => {
+  it("a bootstrap does not wait for observers, which take part without being initial members", () => {
     const cluster = new Cluster({ members: ensembleOf(3, 1) });
     cluster.start(1, 2, 3);
     expect(cluster.elect()).toBe(3);
@@ -137,14 +137,14 @@ describe("bootstrapping an ensemble (D11)", () => {
 });
 
 describe("a disk that was emptied (D11)", () => {
-  it("is refused, and its server stops and says what to do", () => {
+  it("an emptied disk is refused, and its server stops with advice", () => {
     const lone = fresh();
     lone.hear(2, { type: "refuse", reason: "emptied", epoch: 0, leader: 0, index: 0 });
     expect(lone.fatal?.code).toBe("emptied");
     expect(lone.fatal?.message).toContain("Vouch for this disk only if");
   });
 
-  it("is recognised by who has written down another identity in its place, and told so", () => {
+  it("an emptied disk is detected and notified by a server that has recorded another identity for it", () => {
     const lone = new Lone({ sid: 1, promises: { founders: FOUNDERS, belongs: true } });
     lone.sent = [];
     lone.hear(2, hail(2, { nonce: 999 }));
@@ -153,7 +153,7 @@ describe("a disk that was emptied (D11)", () => {
     expect(lone.taken("refuse")).toEqual([]);
   });
 
-  it("is recognised also while the bootstrap is under way", () => {
+  it("an emptied disk is also detected during the bootstrap", () => {
     const lone = fresh({ promises: { founders: FOUNDERS, belongs: false } });
     lone.hear(2, hail(2, { nonce: 999, founders: [] }));
     lone.hear(3, hail(3, { founders: FOUNDERS }));
@@ -161,14 +161,14 @@ describe("a disk that was emptied (D11)", () => {
     expect(lone.taken("refuse")).toMatchObject([{ to: 2 }]);
   });
 
-  it("a late refusal harms nobody who belongs", () => {
+  it("a late refusal does not stop a server that belongs", () => {
     const lone = new Lone({ sid: 1 });
     lone.hear(2, { type: "refuse", reason: "emptied", epoch: 0, leader: 0, index: 0 });
     expect(lone.fatal).toBeUndefined();
   });
 
   // kills mutation: refusal-of-other-disk
-  it("is not stopped by the refusal of another disk that its server had before", () => {
+  it("a server is not stopped by the refusal of its earlier disk", () => {
     const witness = new Lone({ sid: 1, promises: { founders: FOUNDERS, belongs: true } });
     witness.sent = [];
     witness.hear(2, hail(2, { nonce: 999 }));
@@ -181,7 +181,7 @@ describe("a disk that was emptied (D11)", () => {
     expect(lone.fatal?.code).toBe("emptied");
   });
 
-  it("does not vote: with the only other server that is left it elects nobody, and what was written is not lost", () => {
+  it("an emptied disk elects nobody with the only other server that is left, so no write is lost", () => {
     const cluster = new Cluster({ members: ensembleOf(3) });
     cluster.start();
     cluster.elect();
@@ -201,7 +201,7 @@ describe("a disk that was emptied (D11)", () => {
     expect(cluster.values(1)).toEqual(["a"]);
   });
 
-  it("takes part when its operator vouches for it, and is synchronised", () => {
+  it("an emptied disk takes part when its operator vouches for it, and is synchronised", () => {
     const cluster = new Cluster({ members: ensembleOf(3) });
     cluster.start();
     const leader = cluster.elect();
@@ -231,7 +231,7 @@ describe("an ensemble that grows", () => {
     return cluster;
   };
 
-  it("gets its data from the server that has it, whoever starts first", () => {
+  it("a growing ensemble gets its data from the server that has it, whichever starts first", () => {
     for (const order of [
       [1, 2, 3],
       [3, 2, 1],
@@ -248,7 +248,7 @@ describe("an ensemble that grows", () => {
     }
   });
 
-  it("is not started over by the new servers, though they are a quorum and know of the one with the data", () => {
+  it("new servers do not bootstrap although they are a quorum, if they know of the server with the data", () => {
     const cluster = grown();
     cluster.start();
     cluster.advanceUntil(() => cluster.core(2).belongs && cluster.core(3).belongs);
@@ -287,7 +287,7 @@ describe("an ensemble that grows", () => {
 });
 
 describe("without autocreate", () => {
-  it("an empty disk bootstraps nothing unless its operator vouches for it", () => {
+  it("without autocreate, an empty disk bootstraps nothing unless its operator vouches for it", () => {
     const lone = fresh({ autocreate: false });
     for (const sid of [2, 3]) lone.hear(sid, hail(sid));
     lone.hear(2, hail(2, { founders: FOUNDERS }));
@@ -297,7 +297,7 @@ describe("without autocreate", () => {
     expect(vouched.stores).toMatchObject([{ promises: { founders: FOUNDERS } }]);
   });
 
-  it("a standalone server bootstraps nothing either", () => {
+  it("without autocreate, a standalone server bootstraps nothing either", () => {
     const alone = { members: ensembleOf(1), autocreate: false };
     expect(fresh(alone).stores).toEqual([]);
     expect(fresh({ ...alone, vouched: true }).stores).not.toEqual([]);
@@ -307,7 +307,7 @@ describe("without autocreate", () => {
 describe("a disk that was restored from an old copy", () => {
   const older = history({ epoch: 1, leader: 3, writes: 2 });
 
-  it("is recognised by a leader that saw more acknowledged, which refuses it and does not count it", () => {
+  it("a disk restored from an old copy is refused and not counted by a leader that saw it acknowledge more", () => {
     const lone = new Lone({ sid: 3 });
     lone.lead([1, 2]);
     lone.hear(1, ack(1, 1, lone.now));
@@ -322,7 +322,7 @@ describe("a disk that was restored from an old copy", () => {
     expect(lone.core.learners.get(1)?.active).toBe(false);
   });
 
-  it("is recognised although it was put back before the next heartbeat", () => {
+  it("a restored disk is detected although it was put back before the next heartbeat", () => {
     const lone = new Lone({ sid: 3 });
     lone.lead([1, 2]);
     lone.hear(1, ack(1, 1, lone.now));
@@ -335,7 +335,7 @@ describe("a disk that was restored from an old copy", () => {
     ]);
   });
 
-  it("is recognised by its promise alone, which it has forgotten", () => {
+  it("a restored disk is detected by its forgotten promise alone", () => {
     const lone = new Lone({ sid: 3 });
     lone.claim([1, 2]);
     lone.hear(1, ackEpoch(1));
@@ -348,7 +348,7 @@ describe("a disk that was restored from an old copy", () => {
     ]);
   });
 
-  it("is recognised by having promised the same epoch to another since", () => {
+  it("a restored disk is detected by having promised the same epoch to another leader since", () => {
     const lone = new Lone({ sid: 3 });
     lone.lead([1, 2]);
     lone.sent = [];
@@ -356,7 +356,7 @@ describe("a disk that was restored from an old copy", () => {
     expect(lone.taken("refuse")).toMatchObject([{ to: 1, message: { reason: "rolledBack", epoch: 1, leader: 3 } }]);
   });
 
-  it("stops its server, if that has forgotten a promise of an epoch that it has made to another since", () => {
+  it("a restored disk stops its server if it has forgotten a promise, and promised that epoch to another since", () => {
     const refuse = (epoch: number, leader: number) =>
       ({ type: "refuse", reason: "rolledBack", epoch, leader, index: 0 }) as const;
     const lone = new Lone({ sid: 1, log: older });
@@ -375,7 +375,7 @@ describe("a disk that was restored from an old copy", () => {
     expect(lone.fatal?.message).toContain("of epoch 2 acknowledged to server 2");
   });
 
-  it("is recognised by a follower that becomes leader, from what its leader had said of everybody", () => {
+  it("a restored disk is detected by a follower that becomes leader, from what its leader had reported", () => {
     const [, second, third] = older as [Entry, Entry, Entry];
     const lone = new Lone({ sid: 3, log: older });
     lone.led(2, 2, third);
@@ -395,7 +395,7 @@ describe("a disk that was restored from an old copy", () => {
   });
 
   // kills mutation: levels-need-current-log
-  it("is not taken for one by a follower that lacks entries, which may give the vote to another disk", () => {
+  it("a follower that lacks entries does not take a disk for restored, since they may give the vote to another disk", () => {
     const lone = new Lone({ sid: 3, log: older });
     lone.led(2, 2, older[2] as Entry);
     lone.hear(2, heartbeat(2, 3, { levels: [{ sid: 1, index: 3 }] }));
@@ -405,7 +405,7 @@ describe("a disk that was restored from an old copy", () => {
   });
 
   // kills mutation: needs-vouching
-  it("may come with another identity: what was seen of its server counts until an operator vouches for the disk", () => {
+  it("a restored disk with another identity is judged by what was seen of its server, until an operator vouches for it", () => {
     const lone = new Lone({ sid: 3, log: older });
     lone.led(2, 2, older[2] as Entry);
     lone.hear(2, heartbeat(2, 0, { levels: [{ sid: 1, index: 3 }] }));
@@ -416,7 +416,7 @@ describe("a disk that was restored from an old copy", () => {
     expect(lone.core.witnessed.get(1)).toBeUndefined();
   });
 
-  it("stops its server, if it does lack what it is told, and not otherwise", () => {
+  it("a server that is told of a rollback stops only if its disk does lack what was seen", () => {
     const refuse = (index: number) => ({ type: "refuse", reason: "rolledBack", epoch: 1, leader: 3, index }) as const;
     const lone = new Lone({ sid: 1, log: older });
     lone.hear(2, refuse(3));
@@ -426,7 +426,7 @@ describe("a disk that was restored from an old copy", () => {
     expect(lone.fatal?.message).toContain("entry 4 of epoch 1");
   });
 
-  it("has no vote any more once another has taken its place, vouched for", () => {
+  it("a restored disk has no vote once a vouched disk has replaced it", () => {
     const cluster = new Cluster({ members: ensembleOf(3) });
     cluster.start();
     const leader = cluster.elect();
@@ -451,7 +451,7 @@ describe("a disk that was restored from an old copy", () => {
     expect(cluster.core(leader).lostDisks).toEqual([{ sid: 1, why: "off" }]);
   });
 
-  it("does not vote in a running ensemble, and the others go on", () => {
+  it("a restored disk does not vote in a running ensemble, and the others go on", () => {
     const cluster = new Cluster({ members: ensembleOf(3) });
     cluster.start();
     const leader = cluster.elect();
@@ -470,14 +470,14 @@ describe("a disk that was restored from an old copy", () => {
     expect(cluster.values(2)).toEqual(["a", "b", "c"]);
   });
 
-  it("is recognised by itself when it knows no initial members and hears one that belongs with exactly this disk", () => {
+  it("a restored disk detects itself if it knows no initial members, and a member has recorded exactly this disk", () => {
     const lone = fresh();
     lone.hear(2, hail(2, { founders: FOUNDERS, belongs: true }));
     expect(lone.fatal?.code).toBe("rolledBack");
     expect(lone.core.belongs).toBe(false);
   });
 
-  it("is not suspected when it only lags, however often it starts again", () => {
+  it("a lagging disk is not taken for restored, however often its server restarts", () => {
     const cluster = new Cluster({ members: ensembleOf(3) });
     cluster.start();
     const leader = cluster.elect();

@@ -27,18 +27,18 @@ function row(payload: Uint8Array, kind: number = ENTRY.reconfig) {
 }
 
 describe("an entry that sets the configuration (§11.2)", () => {
-  it("says everything by itself", () => {
+  it("a configuration entry is self-contained", () => {
     expect(configurationsOf(row(encodeConfigurations([before, after])))).toEqual([before, after]);
     expect(configurationsOf(row(encodeConfigurations([after]), ENTRY.reconfigDone))).toEqual([after]);
   });
 
-  it("is read from the middle of other bytes, too", () => {
+  it("a configuration entry is decoded from the middle of a larger buffer, too", () => {
     const payload = encodeConfigurations([before, after]);
     const frame = Uint8Array.of(1, 2, 3, ...payload, 4, 5, 6);
     expect(configurationsOf(row(frame.subarray(3, 3 + payload.length)))).toEqual([before, after]);
   });
 
-  it("is refused when it is cut short, has too much, or is of the other kind", () => {
+  it("a configuration entry is rejected if it is truncated, too long, or of the other kind", () => {
     const payload = encodeConfigurations([before, after]);
     for (let length = 0; length < payload.length; length++)
       expect(() => configurationsOf(row(payload.subarray(0, length))), `${length} bytes`).toThrow(InvariantError);
@@ -46,7 +46,7 @@ describe("an entry that sets the configuration (§11.2)", () => {
     expect(() => configurationsOf(row(payload, ENTRY.reconfigDone))).toThrow("2 configurations");
   });
 
-  it("is not made of members out of order, named twice, or with numbers that do not fit", () => {
+  it("a configuration entry is not encoded with members out of order, duplicates, or numbers out of range", () => {
     const make =
       (...members: Configuration["members"]) =>
       () =>

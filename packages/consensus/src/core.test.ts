@@ -21,12 +21,12 @@ describe("the core", () => {
     expect(run()).toBe(run());
   });
 
-  it("hands out nothing when nothing has happened", () => {
+  it("the core has no effects without an input", () => {
     const lone = new Lone({ sid: 1 });
     expect(lone.core.takeEffects()).toBeUndefined();
   });
 
-  it("drops what comes from nobody it knows, or from itself", () => {
+  it("the core drops messages from unknown servers, and from itself", () => {
     const lone = new Lone({ sid: 1 });
     lone.sent = [];
     for (const from of [1, 9, 0, 256]) lone.hear(from, leading(from, 1));
@@ -34,13 +34,13 @@ describe("the core", () => {
     expect(lone.sent).toEqual([]);
   });
 
-  it("sends to nobody without a connection", () => {
+  it("the core sends nothing to a server without a connection", () => {
     const lone = new Lone({ sid: 1, links: [2] });
     lone.wait(3000);
     expect(new Set(lone.sent.map(({ to }) => to))).toEqual(new Set([2]));
   });
 
-  it("survives every message in every role without sending, writing or doing what only its leader may ask for", () => {
+  it("the core survives every message in every role, and obeys only its leader", () => {
     const messages = [
       newEpoch(3),
       append(3, GENESIS, [], 0),
@@ -63,7 +63,7 @@ describe("the core", () => {
     }
   });
 
-  it("answers who joins one that does not lead with what it is", () => {
+  it("a server that does not lead answers a join with its state", () => {
     const lone = new Lone({ sid: 1 });
     lone.find(2);
     lone.sent = [];
@@ -71,7 +71,7 @@ describe("the core", () => {
     expect(lone.sent).toMatchObject([{ to: 3, message: { type: "notify", state: "following", leader: 2 } }]);
   });
 
-  it("time that goes back is taken for the time that was", () => {
+  it("the core ignores a clock that goes back", () => {
     const lone = new Lone({ sid: 1 });
     lone.led(2, 1, GENESIS);
     lone.wait(lone.electionMs - 1);
@@ -94,7 +94,7 @@ describe("the core", () => {
     expect(cluster.core(1).role).toMatchObject({ role: "following", leader, canServe: true });
   });
 
-  it("a follower whose leader leads another only one way leaves it, and finds its way back", () => {
+  it("a follower leaves a leader that it reaches in only one direction, and rejoins later", () => {
     const cluster = new Cluster({ members: ensembleOf(3) });
     cluster.start();
     const leader = cluster.elect();
@@ -170,7 +170,7 @@ describe("the core", () => {
     expect(cluster.core(1).epochs.at(-1)).toMatchObject({ epoch: 1, leader: 3, startIndex: 1 });
   });
 
-  it("a vote is not heard by who has failed", () => {
+  it("a failed core ignores votes", () => {
     const lone = new Lone({ sid: 3 });
     lone.core.storageFailed(lone.now, "gone");
     lone.flush();
@@ -180,7 +180,7 @@ describe("the core", () => {
     expect(lone.sent).toEqual([]);
   });
 
-  it("a configuration without this member is not one it votes in", () => {
+  it("a server does not vote in a configuration that lacks it", () => {
     const core = new Core(
       {
         sid: 9,

@@ -28,7 +28,7 @@ function votes(cluster: Cluster, sid: number): boolean {
 }
 
 describe("a server whose disk was lost (§13.4)", () => {
-  it("comes back without help, and its new disk gets the vote of the lost one", () => {
+  it("a server that lost its disk rejoins by itself, and its new disk gets the vote of the lost one", () => {
     const cluster = ensemble(3);
     const [lost, other] = followersOf(cluster) as [number, number];
     lose(cluster, lost);
@@ -43,7 +43,7 @@ describe("a server whose disk was lost (§13.4)", () => {
     expect(cluster.values(lost)).toEqual(["a", "b"]);
   });
 
-  it("does so when it was the leader", () => {
+  it("a leader that lost its disk rejoins by itself, too", () => {
     const cluster = ensemble(3);
     const { leader } = cluster;
     lose(cluster, leader);
@@ -51,7 +51,7 @@ describe("a server whose disk was lost (§13.4)", () => {
     cluster.advanceUntil(() => cluster.leader > 0 && cluster.leader !== leader && votes(cluster, leader));
   });
 
-  it("has no vote before an entry has given it one: its old disk counts in the old members, and nothing else does", () => {
+  it("a replacement disk has no vote before an entry gives it one: only the old disk counts in the old configuration", () => {
     const cluster = ensemble(3);
     const { leader } = cluster;
     const [lost, other] = followersOf(cluster) as [number, number];
@@ -65,7 +65,7 @@ describe("a server whose disk was lost (§13.4)", () => {
     expect(cluster.acknowledged).toEqual([]);
   });
 
-  it("two of five come back at once", () => {
+  it("two of five servers that lost their disks rejoin at once", () => {
     const cluster = ensemble(5);
     const [one, two] = followersOf(cluster) as [number, number];
     lose(cluster, one, two);
@@ -73,7 +73,7 @@ describe("a server whose disk was lost (§13.4)", () => {
     cluster.advanceUntil(() => votes(cluster, one) && votes(cluster, two));
   });
 
-  it("two of three elect nobody, and everybody knows whose disks are missing", () => {
+  it("with two of three disks lost, nobody is elected, and every server knows whose disks are missing", () => {
     const cluster = ensemble(3);
     const [kept, ...lost] = [cluster.leader, ...followersOf(cluster)] as [number, number, number];
     cluster.propose(kept, "a");
@@ -87,7 +87,7 @@ describe("a server whose disk was lost (§13.4)", () => {
     for (const sid of cluster.sids) expect(cluster.core(sid).lostDisks).toEqual(expected);
   });
 
-  it("is emptied again while it gets its vote, and gets it once more", () => {
+  it("a replacement disk that is emptied again while it gets its vote gets it once more", () => {
     const cluster = ensemble(3);
     const [lost] = followersOf(cluster) as [number];
     for (let times = 0; times < 3; times++) {
@@ -99,7 +99,7 @@ describe("a server whose disk was lost (§13.4)", () => {
     expect(cluster.core(cluster.leader).lostDisks).toEqual([]);
   });
 
-  it("gets its old disk back: that one has no say until it has been synchronised", () => {
+  it("an old disk that returns after its replacement has no vote until it is synchronised", () => {
     const cluster = ensemble(3);
     const [lost, other] = followersOf(cluster) as [number, number];
     const { leader } = cluster;
@@ -123,7 +123,7 @@ describe("a server whose disk was lost (§13.4)", () => {
     for (const sid of cluster.sids) expect(cluster.values(sid)).toEqual(["a"]);
   });
 
-  it("is refused where that is switched off, and the leader says so", () => {
+  it("a replacement disk is refused where replacement is off, and the leader reports that", () => {
     const cluster = ensemble(3, { replacesDisks: false });
     const [lost] = followersOf(cluster) as [number];
     lose(cluster, lost);
@@ -132,7 +132,7 @@ describe("a server whose disk was lost (§13.4)", () => {
     expect(cluster.running).not.toContain(lost);
   });
 
-  it("waits while the ensemble may still go back to a version that counts server ids", () => {
+  it("a replacement disk waits while a rollback to a release that counts server ids is possible", () => {
     const cluster = ensemble(3);
     const [lost] = followersOf(cluster) as [number];
     for (const sid of cluster.sids) cluster.core(sid).setFormat(3);
@@ -149,7 +149,7 @@ describe("a server whose disk was lost (§13.4)", () => {
 describe("a server that a change of members has added", () => {
   const voters = (...sids: number[]): MemberSpec[] => ensembleOf(4).filter(({ sid }) => sids.includes(sid));
 
-  it.each([true, false])("gets another disk, vouched for, where disks are replaced: %s", (replacesDisks) => {
+  it.each([true, false])("a server that a reconfig has added can get another, vouched disk where disks are replaced: %s", (replacesDisks) => {
     const given = Object.fromEntries([1, 2, 3].map((sid) => [sid, ensembleOf(3)]));
     const cluster = ensemble(4, { given, guests: true, replacesDisks });
     cluster.advanceUntil(() => cluster.reconfigure(cluster.leader, voters(1, 2, 3, 4)).accepted);
@@ -168,7 +168,7 @@ describe("a server that a change of members has added", () => {
 });
 
 describe("an ensemble that grew from one server", () => {
-  it("elects nobody from a disk that is new and one that is behind", () => {
+  it("an ensemble that grew from one server elects nobody from a new disk and a lagging one", () => {
     const cluster = new Cluster({ members: ensembleOf(3), given: { 1: ensembleOf(1) } });
     cluster.start(1);
     cluster.elect();
@@ -222,7 +222,7 @@ describe("a server with all the data, while the first of two empty ones hangs be
   }
 
   // kills mutation: first-disks
-  it.each([3, 4])("serves with the second, in format %i", (format) => {
+  it.each([3, 4])("a server with all the data serves with the second of two empty servers while the first hangs, in format %i", (format) => {
     const cluster = synchronising(format);
     cluster.start(3);
     cluster.advance(1000);
@@ -231,7 +231,7 @@ describe("a server with all the data, while the first of two empty ones hangs be
   });
 
   // kills mutation: first-disks-unnamed
-  it("does not serve with a disk that replaces the first", () => {
+  it("a server with all the data does not serve with a disk that replaces a hung empty server's", () => {
     const cluster = synchronising(3);
     lose(cluster, 2);
     cluster.start(2);
@@ -240,7 +240,7 @@ describe("a server with all the data, while the first of two empty ones hangs be
   });
 
   // kills mutation: first-disks-end
-  it("lets a disk wait as usual once it has committed", () => {
+  it("a server with all the data makes a new disk wait as usual once it has committed", () => {
     const cluster = synchronising(3);
     cluster.start(3);
     cluster.advanceUntil(() => cluster.core(3).role.canServe);
@@ -277,7 +277,7 @@ describe("a vouched disk, while votes go by id (§13.6)", () => {
     });
   }
 
-  it("commits nothing with a suspended leader whose successor the lost disk has elected", () => {
+  it("a vouched disk commits nothing with a suspended leader whose successor the lost disk has elected", () => {
     const cluster = byId();
     const deposed = cluster.leader;
     const others = followersOf(cluster);
@@ -303,7 +303,7 @@ describe("a vouched disk, while votes go by id (§13.6)", () => {
   });
 
   // kills mutation: epoch-for-newcomer
-  it("serves soon in an idle ensemble, under the same leader", () => {
+  it("a vouched disk serves soon in an idle ensemble, under the same leader", () => {
     const cluster = byId();
     const { leader } = cluster;
     const [lost] = followersOf(cluster) as [number];
@@ -316,7 +316,7 @@ describe("a vouched disk, while votes go by id (§13.6)", () => {
   });
 
   // kills mutation: relayed-level-of-old-disk
-  it("serves under a leader that, as a follower, got a late heartbeat about the lost disk", () => {
+  it("a vouched disk serves under a leader that, as a follower, got a late heartbeat about the lost disk", () => {
     const cluster = byId();
     const { leader } = cluster;
     const [lost, successor] = followersOf(cluster) as [number, number];
@@ -341,7 +341,7 @@ describe("a vouched disk, while votes go by id (§13.6)", () => {
     expect([cluster.leader, cluster.values(lost)]).toEqual([successor, ["a"]]);
   });
 
-  it("waits for a commit of the others, and not only for their answers", () => {
+  it("a vouched disk waits for a commit of the others, and not only for their answers", () => {
     const cluster = byId();
     const [lost, slow] = followersOf(cluster) as [number, number];
     lose(cluster, lost);
@@ -353,7 +353,7 @@ describe("a vouched disk, while votes go by id (§13.6)", () => {
     cluster.advanceUntil(() => cluster.core(lost).role.canServe, 2000);
   });
 
-  it("elects as soon as it has served, even if its leader is gone in the next instant", () => {
+  it("a vouched disk elects as soon as it has served, even if its leader is gone in the next instant", () => {
     const cluster = byId();
     const { leader } = cluster;
     const [lost] = followersOf(cluster) as [number];

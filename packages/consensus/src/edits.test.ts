@@ -23,7 +23,7 @@ function ensemble(voters: number, guests = false) {
 }
 
 describe("an edit of the server lines (§13.7)", () => {
-  it.each([false, true])("lets no server lead with only its own line, with guests: %s", (guests) => {
+  it.each([false, true])("an edit of the server lines lets no server lead with only its own line, with guests: %s", (guests) => {
     const { cluster, edit, leaders } = ensemble(3, guests);
     edit([3], linesOf(3));
     cluster.advance(20_000);
@@ -34,7 +34,7 @@ describe("an edit of the server lines (§13.7)", () => {
   });
 
   // kills mutation: unsafe-lines-wait
-  it("lets no server stand whose lines leave out most voters, so the others elect without a delay", () => {
+  it("a server whose edited lines leave out most voters is no candidate, so the others elect without a delay", () => {
     const { cluster, edit, leaders } = ensemble(3);
     for (const sid of [1, 2, 3]) cluster.crash(sid);
     edit([3], linesOf(3));
@@ -43,7 +43,7 @@ describe("an edit of the server lines (§13.7)", () => {
     expect(leaders()).toEqual([2]);
   });
 
-  it("removes a stopped voter while a quorum of the logged ones runs", () => {
+  it("an edit of the server lines removes a stopped voter while a quorum of the logged ones runs", () => {
     const { cluster, edit } = ensemble(4);
     cluster.crash(4);
     edit([1, 2, 3], linesOf(1, 2, 3));
@@ -55,7 +55,7 @@ describe("an edit of the server lines (§13.7)", () => {
     expect(cluster.values(1)).toEqual(["first", "second"]);
   });
 
-  it("waits if it leaves out a majority of the logged voters", () => {
+  it("an edit of the server lines waits if it leaves out a majority of the logged voters", () => {
     const { cluster, edit, leaders } = ensemble(5);
     for (const sid of [3, 4, 5]) cluster.crash(sid);
     edit([1, 2], linesOf(1, 2));
@@ -65,7 +65,7 @@ describe("an edit of the server lines (§13.7)", () => {
   });
 
   // kills mutation: logged-quorum
-  it("needs a quorum of the logged voters, although fewer are a quorum of the new lines", () => {
+  it("an edit of the server lines needs a quorum of the logged voters, although fewer are a quorum of the new lines", () => {
     const { cluster, edit, leaders } = ensemble(5);
     for (const sid of [3, 4, 5]) cluster.crash(sid);
     edit([1, 2], linesOf(1, 2, 3));
@@ -76,7 +76,7 @@ describe("an edit of the server lines (§13.7)", () => {
   });
 
   // kills mutation: uncommitted-edit
-  it("still needs the logged voters while the epoch start with the new ones may be uncommitted", () => {
+  it("an edit of the server lines still needs the logged voters while the epoch start with the new ones may be uncommitted", () => {
     const { cluster, edit, leaders } = ensemble(5);
     for (const sid of [4, 5]) cluster.crash(sid);
     edit([1, 2, 3], linesOf(1, 2, 3));
@@ -94,7 +94,7 @@ describe("an edit of the server lines (§13.7)", () => {
 
 describe("empty servers that have joined a standalone one without a marker (§13.6)", () => {
   // kills mutation: newcomer-after-restart
-  it("do not elect each other after a restart", () => {
+  it("empty servers that joined a standalone one without a marker do not elect each other after a restart", () => {
     const given: Record<number, readonly MemberSpec[]> = { 1: linesOf(1) };
     const cluster = new Cluster({ members: ensembleOf(3), given });
     cluster.start(1);

@@ -7,7 +7,7 @@ const log = history({ epoch: 1, leader: 2, writes: 2 });
 const END = { epoch: 1, counter: 2 };
 
 describe("an election", () => {
-  it("E1 takes up a higher round, forgets the votes of the lower, and tells everybody", () => {
+  it("E1 a voter adopts a higher round, forgets the votes of the lower, and notifies all others", () => {
     const lone = new Lone({ sid: 2, members: ensembleOf(5) });
     lone.hear(1, looking(2, 1));
     lone.sent = [];
@@ -20,7 +20,7 @@ describe("an election", () => {
     ]);
   });
 
-  it("E1 answers a lower round with its own, and does not count it", () => {
+  it("E1 a voter answers a vote of a lower round with its own, and does not count it", () => {
     const lone = new Lone({ sid: 3 });
     lone.hear(1, looking(1, 7));
     lone.sent = [];
@@ -30,7 +30,7 @@ describe("an election", () => {
     expect(lone.core.role.role).toBe("looking");
   });
 
-  it("E1 begins a new round each time it looks again", () => {
+  it("E1 a voter begins a new round each time it looks for a leader", () => {
     const lone = new Lone({ sid: 1 });
     expect(lone.taken("notify").at(-1)?.message.round).toBe(1);
     lone.find(2);
@@ -39,7 +39,7 @@ describe("an election", () => {
     expect(lone.taken("notify").at(-1)?.message.round).toBe(2);
   });
 
-  it("E1 restarts a round that has led to nothing for some election timeouts: it may wait for one that hears nobody", () => {
+  it("E1 a voter restarts a round without a result after some election timeouts, since it may wait for a deaf server", () => {
     const lone = new Lone({ sid: 1, members: ensembleOf(5) });
     lone.hear(2, looking(2, 1));
     lone.wait(2 * lone.electionMs);
@@ -49,7 +49,7 @@ describe("an election", () => {
   });
 
   // kills mutation: only-candidate-stands
-  it("E5 stands in every round after split votes, if no older log can win without it", () => {
+  it("E5 a voter is a candidate in every round after split votes, if no older log can win without it", () => {
     const lone = new Lone({ sid: 2, members: ensembleOf(2), log });
     for (let round = 10; round <= 200; round += 10) {
       lone.hear(1, looking(1, round));
@@ -58,7 +58,7 @@ describe("an election", () => {
     }
   });
 
-  it("E2 votes for nobody it has not heard from itself", () => {
+  it("E2 a voter votes for no server that it has not heard from directly", () => {
     const lone = new Lone({ sid: 1, members: ensembleOf(5) });
     lone.hear(2, looking(5, 1, END));
     expect(lone.taken("notify").at(-1)?.message.vote.sid).toBe(1);
@@ -66,7 +66,7 @@ describe("an election", () => {
     expect(lone.taken("notify").at(-1)?.message.vote.sid).toBe(5);
   });
 
-  it("E2 votes for nobody it has no connection to, or last heard from too long ago", () => {
+  it("E2 a voter votes for no server that is disconnected, or has been silent for too long", () => {
     const lone = new Lone({ sid: 1, members: ensembleOf(5) });
     lone.hear(5, { ...looking(1, 1), vote: { epoch: 0, counter: 0, priority: 0, sid: 1 } });
     lone.wait(4 * lone.electionMs + 1);
@@ -82,21 +82,21 @@ describe("an election", () => {
     expect(lone.taken("notify").filter(({ message }) => message.vote.sid === 5)).toEqual([]);
   });
 
-  it("E2 votes for nobody whose connection is gone, though its last words arrive late", () => {
+  it("E2 a voter votes for no server whose connection is gone, though its last messages arrive late", () => {
     const lone = new Lone({ sid: 1, members: ensembleOf(5), links: [2, 3, 4] });
     lone.sent = [];
     lone.hear(5, looking(5, 1, END));
     expect(lone.taken("notify").filter(({ message }) => message.vote.sid === 5)).toEqual([]);
   });
 
-  it("E2 a vote for me as I was in an earlier life does not elect me", () => {
+  it("E2 a vote for a server from before its restart does not elect it", () => {
     const lone = new Lone({ sid: 3 });
     for (const from of [1, 2]) lone.hear(from, looking(3, 1, END));
     lone.wait(TIMEOUTS.finalizeMs * 2);
     expect(lone.core.role.role).toBe("looking");
   });
 
-  it("E3 is decided at once when everybody who can be reached agrees", () => {
+  it("E3 an election is decided at once when all reachable voters agree", () => {
     const lone = new Lone({ sid: 3 });
     lone.hear(1, looking(3, 1));
     expect(lone.core.role.role).toBe("looking");
@@ -104,7 +104,7 @@ describe("an election", () => {
     expect(lone.core.role.role).toBe("leading");
   });
 
-  it("E3 waits a moment for a better vote when a quorum agrees and somebody else can be reached", () => {
+  it("E3 an election waits briefly for a better vote when a quorum agrees and another voter is reachable", () => {
     const lone = new Lone({ sid: 3 });
     lone.hear(1, looking(3, 1));
     lone.wait(TIMEOUTS.finalizeMs - 1);
@@ -113,7 +113,7 @@ describe("an election", () => {
     expect(lone.core.role.role).toBe("leading");
   });
 
-  it("E3 needs fewer to agree once a connection has broken", () => {
+  it("E3 an election needs fewer voters to agree once a connection has broken", () => {
     const lone = new Lone({ sid: 3 });
     lone.hear(1, looking(3, 1));
     lone.core.linkDown(lone.now, 2);
@@ -128,7 +128,7 @@ describe("an election", () => {
     expect(lone.core.role.role).toBe("looking");
   });
 
-  it("E4 repeats its vote to the voters less and less often, down to once an election timeout", () => {
+  it("E4 a voter repeats its vote with back-off, down to once an election timeout", () => {
     const lone = new Lone({ sid: 1, members: ensembleOf(3, 1) });
     lone.sent = [];
     lone.wait(60_000);
@@ -138,7 +138,7 @@ describe("an election", () => {
     expect(votes.length).toBeLessThan(2 * 60);
   });
 
-  it("E5 an observer does not stand, and its vote does not count", () => {
+  it("E5 an observer is no candidate, and its vote does not count", () => {
     const observer = new Lone({ sid: 4, members: ensembleOf(3, 1) });
     expect(observer.taken("notify").every(({ message }) => message.vote.sid === 0)).toBe(true);
     const voter = new Lone({ sid: 3, members: ensembleOf(3, 1) });
@@ -157,21 +157,21 @@ describe("an election", () => {
     expect(lone.core.role.role).toBe(role);
   });
 
-  it("E5 a member of weight 0 does not stand", () => {
+  it("E5 a member of weight 0 is no candidate", () => {
     const members = ensembleOf(3).map((member) => (member.sid === 3 ? { ...member, weight: 0 } : member));
     const cluster = new Cluster({ members });
     cluster.start();
     expect(cluster.elect()).toBe(2);
   });
 
-  it("E6 joins who leads an established epoch, whatever the votes are", () => {
+  it("E6 a server joins the leader of an established epoch, whatever the votes are", () => {
     const lone = new Lone({ sid: 3, log });
     lone.sent = [];
     lone.hear(1, leading(1, 1, true));
     expect(lone.taken("join")).toMatchObject([{ to: 1 }]);
   });
 
-  it("E6 joins who would lead only if it votes for it, or for nobody with so new a log", () => {
+  it("E6 a server joins a prospective leader only if it votes for it, or for nobody with so new a log", () => {
     const lone = new Lone({ sid: 2, log });
     lone.hear(1, leading(1, 1, false));
     expect(lone.core.role.role).toBe("looking");
@@ -184,7 +184,7 @@ describe("an election", () => {
     expect(other.core.role).toMatchObject({ role: "following", leader: 1 });
   });
 
-  it("E6 who follows or leads answers one that looks with its state, and stays", () => {
+  it("E6 a follower or leader answers a looking server with its state, and keeps its role", () => {
     const lone = new Lone({ sid: 1 });
     lone.find(2);
     lone.sent = [];
@@ -193,7 +193,7 @@ describe("an election", () => {
     expect(lone.core.role.role).toBe("following");
   });
 
-  it("E6 who would lead gives way to a better vote when three heartbeats have passed without an election, and not before", () => {
+  it("E6 a prospective leader yields to a better vote after three heartbeats without an election, and not before", () => {
     const lone = new Lone({ sid: 3 });
     for (const from of [1, 2]) lone.hear(from, looking(3, 1));
     lone.hear(1, looking(1, 2, END));
@@ -205,14 +205,14 @@ describe("an election", () => {
     expect(lone.core.role.role).toBe("looking");
   });
 
-  it("E6 who would lead gives way to who leads", () => {
+  it("E6 a prospective leader yields to an established leader", () => {
     const lone = new Lone({ sid: 3 });
     for (const from of [1, 2]) lone.hear(from, looking(3, 1));
     lone.hear(1, leading(1, 1, true));
     expect(lone.core.role.role).toBe("looking");
   });
 
-  it("E6 who would lead looks again when no quorum has promised in time", () => {
+  it("E6 a prospective leader returns to the election when no quorum has promised in time", () => {
     const lone = new Lone({ sid: 3 });
     for (const from of [1, 2]) lone.hear(from, looking(3, 1));
     lone.wait(1.5 * lone.electionMs);
@@ -254,7 +254,7 @@ describe("an election", () => {
     expect(cluster.elect()).toBe(2);
   });
 
-  it("E1 the vote of a leader that steps down counts with those who leave it for it", () => {
+  it("E1 the vote of a leader that steps down counts with the followers that leave it because of that vote", () => {
     const lone = new Lone({ sid: 1 });
     lone.led(2, 1, log[2] ?? END_POSITION);
     lone.sent = [];
@@ -315,7 +315,7 @@ describe("links that are cut for some", () => {
     expect(cluster.core(cluster.leader).role.canPropose).toBe(true);
   });
 
-  it("who has no connection with a quorum does not stand, and does so as soon as it has one", () => {
+  it("a server without a connection to a quorum is no candidate, and becomes one as soon as it has one", () => {
     const lone = new Lone({ sid: 5, members: ensembleOf(5) });
     for (const peer of [1, 2, 3]) lone.core.linkDown(lone.now, peer);
     lone.wait(6 * lone.electionMs);
@@ -346,7 +346,7 @@ describe("members that are unhealthy", () => {
     for (const sid of sids) cluster.core(sid).setHealthy(cluster.now, false);
   };
 
-  it.each(["takes promises", "hangs"])("leave the lead to those that are: their disk %s", (disk) => {
+  it.each(["takes promises", "hangs"])("unhealthy members leave the leadership to healthy ones: their disk %s", (disk) => {
     const cluster = new Cluster({ members: ensembleOf(3) });
     cluster.start();
     expect(cluster.elect()).toBe(3);
@@ -361,7 +361,7 @@ describe("members that are unhealthy", () => {
     expect([1, 2]).toContain(cluster.elect());
   });
 
-  it("do not win by what only they hold when it was not committed", () => {
+  it("unhealthy members do not win with uncommitted entries that only they hold", () => {
     const cluster = new Cluster({ members: ensembleOf(3) });
     cluster.start();
     expect(cluster.elect()).toBe(3);
@@ -378,7 +378,7 @@ describe("members that are unhealthy", () => {
     expect([1, 2]).toContain(cluster.elect());
   });
 
-  it("lead when they alone hold what was committed", () => {
+  it("unhealthy members lead when they alone hold committed entries", () => {
     const cluster = new Cluster({ members: ensembleOf(3) });
     cluster.start();
     expect(cluster.elect()).toBe(3);
@@ -392,7 +392,7 @@ describe("members that are unhealthy", () => {
     cluster.advanceUntil(() => cluster.leader === 3 && cluster.values(1).includes("kept"));
   });
 
-  it("lead when nobody is healthy, and at once", () => {
+  it("an unhealthy member leads at once when no member is healthy", () => {
     const cluster = new Cluster({ members: ensembleOf(3) });
     cluster.start();
     const leader = cluster.elect();
@@ -422,13 +422,13 @@ describe("a voter whose disk hangs while the ensemble is idle", () => {
   }
 
   // kills mutation: timed-out-claim-stands-back
-  it("E5 stands back after its claim has timed out", () => {
+  it("E5 a voter with a hung disk withdraws its candidacy after its claim has timed out", () => {
     const cluster = hung();
     cluster.advance(2 * TIMEOUTS.electionMs);
     expect(cluster.leader).toBe(2);
   });
 
-  it("E5 stands again once it has followed a leader", () => {
+  it("E5 a voter that has withdrawn is a candidate again once it has followed a leader", () => {
     const cluster = hung();
     cluster.advance(2 * TIMEOUTS.electionMs);
     cluster.setDisk(3, 1);
@@ -437,7 +437,7 @@ describe("a voter whose disk hangs while the ensemble is idle", () => {
     expect(cluster.elect()).toBe(3);
   });
 
-  it("expects no leader after an election timeout", () => {
+  it("a voter with a hung disk expects no leader after an election timeout", () => {
     const cluster = hung();
     cluster.advance(5 * TIMEOUTS.electionMs);
     expect(cluster.core(3).electionOutlook(() => true)).toBe("leftOut");
@@ -453,7 +453,7 @@ describe("an observer", () => {
   }
 
   // kills mutation: step-down-notifies-observers
-  it("stops serving as soon as its leader steps down", () => {
+  it("an observer stops serving as soon as its leader steps down", () => {
     const cluster = observed();
     cluster.cut([1, 2], [3, 4]);
     cluster.advanceUntil(() => !cluster.core(3).role.canServe);
@@ -462,7 +462,7 @@ describe("an observer", () => {
   });
 
   // kills mutation: early-join-of-observer
-  it.each(["a transfer", "a crash"])("serves within a few round trips of the next leader after %s", (event) => {
+  it.each(["a transfer", "a crash"])("an observer serves within a few round trips of the next leader after %s", (event) => {
     const cluster = observed();
     if (event === "a transfer") cluster.transfer(3, 1);
     else cluster.crash(3);
@@ -481,7 +481,7 @@ describe("the outlook of a member that has lost its leader", () => {
     return cluster;
   }
 
-  it("is an election if the responsive voters are a quorum", () => {
+  it("a member without a leader expects an election if the responsive voters are a quorum", () => {
     const core = lost([5], [1, 2, 3, 4]).core(1);
     expect([core.electionOutlook((sid) => sid <= 3), core.electionOutlook((sid) => sid <= 2)]).toEqual([
       "plausible",
@@ -498,7 +498,7 @@ describe("the outlook of a member that has lost its leader", () => {
       ],
     },
     { outlook: "leftOut", groups: [[1], [5]] },
-  ])("is $outlook after a partition into $groups", ({ outlook, groups }) => {
+  ])("the outlook of a member without a leader is $outlook after a partition into $groups", ({ outlook, groups }) => {
     const cluster = lost(...groups);
     cluster.advance(100);
     expect(cluster.core(1).electionOutlook(() => true)).toBe(outlook);

@@ -90,7 +90,7 @@ describe("the epoch table (D7, §7.2)", () => {
       expect(matchPoint([...before, row], 9, [...before, other], 9)).toBe(other.startIndex === 4 ? 3 : 4);
   });
 
-  it("the rows say the zxid of every entry", () => {
+  it("the epoch table gives the zxid of every entry", () => {
     fc.assert(
       fc.property(worlds, (logs) => {
         for (const log of logs) {
@@ -110,7 +110,7 @@ describe("the epoch table (D7, §7.2)", () => {
     expect(zxidAt([{ epoch: 4, leader: 1, startIndex: 9 }], 8)).toBeUndefined();
   });
 
-  it("an epoch's start names who opens it", () => {
+  it("an epoch's start names the leader that opens it", () => {
     expect(rowOf({ epoch: 4, index: 9, payload: encodeEpochStart(255) })).toEqual({
       epoch: 4,
       leader: 255,

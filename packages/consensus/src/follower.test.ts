@@ -27,14 +27,14 @@ describe("a follower's promise", () => {
     lone.sent = [];
   });
 
-  it("P2 is given for a higher epoch, to the leader it follows", () => {
+  it("P2 a follower promises a higher epoch to the leader that it follows", () => {
     lone.hear(2, newEpoch(5, at(4)));
     expect(lone.stores).toMatchObject([{ type: "promise", promises: { acceptedEpoch: 5, acceptedLeader: 2 } }]);
     lone.persist();
     expect(lone.taken("ackEpoch")).toMatchObject([{ to: 2, message: { epoch: 5, leaderBoot: 5, last: { index: 3 } } }]);
   });
 
-  it("§5.3 is not acknowledged before it is on the disk", () => {
+  it("§5.3 a promise is not acknowledged before it is durable", () => {
     lone.hear(2, newEpoch(5, at(4)));
     lone.hear(2, newEpoch(5, at(4)));
     expect(lone.taken("ackEpoch")).toEqual([]);
@@ -42,7 +42,7 @@ describe("a follower's promise", () => {
     expect(lone.taken("ackEpoch")).toHaveLength(1);
   });
 
-  it("§5.3 is not acknowledged before it is on the disk, also when the follower has left the same leader meanwhile and come back", () => {
+  it("§5.3 a promise is not acknowledged before it is durable, also if the follower has left and rejoined the leader", () => {
     lone.hear(2, newEpoch(5, at(4)));
     lone.core.linkDown(lone.now, 2);
     lone.core.linkUp(lone.now, 2);
@@ -53,7 +53,7 @@ describe("a follower's promise", () => {
     expect(lone.taken("ackEpoch").length).toBeGreaterThan(0);
   });
 
-  it("§5.3 is not acknowledged while a part of the log that it reports is not on the disk", () => {
+  it("§5.3 a promise is not acknowledged while a part of the log that it reports is not durable", () => {
     lone.led(2, 2, at(4));
     lone.hear(2, append(2, at(3), [at(4)]));
     lone.sent = [];
@@ -64,7 +64,7 @@ describe("a follower's promise", () => {
     expect(lone.taken("ackEpoch")[0]?.message.last.index).toBe(4);
   });
 
-  it("P2 is repeated to the same leader without another write", () => {
+  it("P2 a promise is repeated to the same leader without another write", () => {
     lone.hear(2, newEpoch(5, at(4)));
     lone.persist();
     const writes = lone.stores.length;
@@ -74,7 +74,7 @@ describe("a follower's promise", () => {
     expect(lone.stores).toHaveLength(writes);
   });
 
-  it("P2 is refused to a second leader of the same epoch, which is told by the next join what was promised to whom", () => {
+  it("P2 a promise is refused to a second leader of the same epoch, and the next join reports the first promise", () => {
     const promised = new Lone({ sid: 1, promises: { acceptedEpoch: 5, acceptedLeader: 3 } });
     promised.find(2, 5);
     promised.sent = [];
@@ -88,7 +88,7 @@ describe("a follower's promise", () => {
     ]);
   });
 
-  it("P2 is refused for a lower epoch", () => {
+  it("P2 a promise is refused for a lower epoch", () => {
     const promised = new Lone({ sid: 1, promises: { acceptedEpoch: 5, acceptedLeader: 2 } });
     promised.find(2, 4);
     promised.sent = [];
@@ -98,27 +98,27 @@ describe("a follower's promise", () => {
     expect(promised.core.promises.acceptedEpoch).toBe(5);
   });
 
-  it("P2 is refused to who it does not follow", () => {
+  it("P2 a promise is refused to a server that the follower does not follow", () => {
     lone.hear(3, newEpoch(9, at(6)));
     lone.persist();
     expect(lone.stores).toEqual([]);
     expect(lone.sent).toEqual([]);
   });
 
-  it("I10 is refused to a prospective leader whose log is older than its own, which it leaves", () => {
+  it("I10 a follower refuses its promise to a prospective leader with an older log, and leaves it", () => {
     lone.hear(2, newEpoch(5, at(2), false));
     lone.persist();
     expect(lone.stores).toEqual([]);
     expect(lone.core.role.role).toBe("looking");
   });
 
-  it("I10 is given to an elected leader whose log was older when it was elected: the rest was never committed", () => {
+  it("I10 a promise is given to an elected leader whose log was older at its election: the rest was never committed", () => {
     lone.hear(2, newEpoch(5, at(2), true));
     lone.persist();
     expect(lone.taken("ackEpoch")).toHaveLength(1);
   });
 
-  it("P2 is not asked of a member that is being led by another, whatever the epoch", () => {
+  it("P2 a member that follows another leader gives no promise, whatever the epoch", () => {
     lone.led(2, 2, at(4));
     lone.sent = [];
     lone.hear(3, leading(3, 9));
@@ -141,7 +141,7 @@ describe("a follower's log", () => {
   const kinds = () => lone.stores.map(({ type }) => type);
   const lastAck = () => lone.taken("appendAck").at(-1)?.message;
 
-  it("S1 takes nothing from another than its leader, and nothing of another epoch", () => {
+  it("S1 a follower takes entries only from its leader, and only of its epoch", () => {
     follow(leaderLog.slice(0, 3));
     lone.hear(3, append(3, at(3), [at(4)], 4));
     lone.hear(2, append(2, at(3), [at(4)], 4));
@@ -151,7 +151,7 @@ describe("a follower's log", () => {
     expect(lone.core.commit).toBe(0);
   });
 
-  it("S1 takes nothing while its promise is not on the disk", () => {
+  it("S1 a follower takes no entries while its promise is not durable", () => {
     lone = new Lone({ sid: 1, log: leaderLog.slice(0, 3) });
     lone.find(2);
     lone.hear(2, newEpoch(3, at(6)));
@@ -159,7 +159,7 @@ describe("a follower's log", () => {
     expect(lone.core.last.index).toBe(3);
   });
 
-  it("S1 an append whose predecessor it does not have is rejected, with what the leader needs to find the match point", () => {
+  it("S1 an append with an unknown predecessor is rejected, with what the leader needs to find the match point", () => {
     follow(leaderLog.slice(0, 3));
     lone.hear(2, append(3, at(4), [at(5)]));
     expect(lastAck()).toMatchObject({
@@ -181,7 +181,7 @@ describe("a follower's log", () => {
     expect(lone.core.last.index).toBe(3);
   });
 
-  it("§4.5 rejects at most once a heartbeat, so that rejections do not multiply", () => {
+  it("§4.5 a follower rejects at most once a heartbeat, so that rejections do not multiply", () => {
     follow(leaderLog.slice(0, 3));
     const reject = { last: positionOf(at(3)), epochs: rowsOf(leaderLog.slice(0, 3)) };
     const rejects = () => lone.taken("appendAck").flatMap(({ message }) => message.reject ?? []);
@@ -192,7 +192,7 @@ describe("a follower's log", () => {
     expect(rejects()).toEqual([reject]);
   });
 
-  it("S2 entries that are there are skipped, and the rest is appended", () => {
+  it("S2 a follower skips the entries that it has, and appends the rest", () => {
     follow(leaderLog.slice(0, 4));
     lone.hear(2, append(3, at(2), [at(3), at(4), at(5)]));
     expect(lone.stores).toMatchObject([{ type: "append", entries: [{ index: 5 }] }]);
@@ -229,7 +229,7 @@ describe("a follower's log", () => {
     expect(lone.stores).toEqual([]);
   });
 
-  it("S3 commits no further than its log is known to be the leader's, whatever the leader has committed", () => {
+  it("S3 a follower commits no further than its log is known to match the leader's, whatever the leader has committed", () => {
     const other = history({ epoch: 1, leader: 3, writes: 5 });
     follow(other);
     lone.hear(2, heartbeat(3, 6));
@@ -239,7 +239,7 @@ describe("a follower's log", () => {
     expect(lone.deliveredTo).toBe(3);
   });
 
-  it("S3 commits with a heartbeat what it has verified before", () => {
+  it("S3 on a heartbeat, a follower commits the entries that it has verified before", () => {
     follow(leaderLog.slice(0, 3));
     lone.hear(2, append(3, at(3), [at(4), at(5)], 3));
     expect(lone.core.commit).toBe(3);
@@ -249,7 +249,7 @@ describe("a follower's log", () => {
     expect(lone.core.commit).toBe(5);
   });
 
-  it("I12 acknowledges what is durable and known to be the leader's, and nothing else of its log", () => {
+  it("I12 a follower acknowledges only what is durable and known to match the leader's log", () => {
     const other = history({ epoch: 1, leader: 3, writes: 5 });
     follow(other);
     lone.hear(2, heartbeat(3));
@@ -272,7 +272,7 @@ describe("a follower's log", () => {
     expect(kinds()).toEqual(["append"]);
   });
 
-  it("what was proven of an earlier life of the leader is not proven of the next", () => {
+  it("a follower forgets which entries it had verified when its leader restarts", () => {
     follow(leaderLog.slice(0, 3));
     lone.hear(2, append(3, at(3), [at(4)]));
     lone.persist();
@@ -284,7 +284,7 @@ describe("a follower's log", () => {
     expect(lone.core.commit).toBe(0);
   });
 
-  it("D10 an answer to a round of reads of an earlier life of the leader is not one to the next", () => {
+  it("D10 an answer to a round of reads from before the leader's restart does not count afterwards", () => {
     follow(leaderLog.slice(0, 3));
     lone.hear(2, heartbeat(3, 0, { readSeq: 500 }));
     lone.hear(2, newEpoch(4, at(6), true, 6));
@@ -297,7 +297,7 @@ describe("a follower's log", () => {
 
 describe("a follower whose leader was deposed and elected again, without a restart", () => {
   // kills mutation: verified-across-epochs
-  it("S3 replaces the entries that the leader has truncated in between, instead of committing them", () => {
+  it("S3 a follower replaces the entries that its re-elected leader has truncated, instead of committing them", () => {
     const start = { epoch: 1, leader: 2, writes: 0 };
     const before = history({ ...start, writes: 2 });
     const after = history(start, { epoch: 2, leader: 3, writes: 0 }, { epoch: 3, leader: 2, writes: 0 });
@@ -316,7 +316,7 @@ describe("a follower whose leader was deposed and elected again, without a resta
 });
 
 describe("a follower's clients", () => {
-  it("S4 are served when the start of the epoch is committed and applied, and not before", () => {
+  it("S4 a follower serves clients when the start of the epoch is committed and applied, and not before", () => {
     const lone = new Lone({ sid: 1, log: leaderLog.slice(0, 4), applied: 4 });
     lone.led(2, 2, at(4));
     lone.hear(2, append(2, at(4), [at(5)], 4));
@@ -327,7 +327,7 @@ describe("a follower's clients", () => {
     expect(lone.core.role).toMatchObject({ phase: "broadcast", canServe: true, canPropose: false });
   });
 
-  it("S4 are served on while the same leader opens another epoch in place", () => {
+  it("S4 a follower goes on serving while the same leader opens another epoch in place", () => {
     const lone = new Lone({ sid: 1, log: leaderLog.slice(0, 5), applied: 5 });
     lone.led(2, 2, at(4));
     expect(lone.core.role.canServe).toBe(false);
@@ -347,7 +347,7 @@ describe("a follower leaves", () => {
     lone.led(2, 1, GENESIS);
   });
 
-  it("§6.1 a leader that is silent for the election timeout, and not one that says something", () => {
+  it("§6.1 a follower leaves a leader that is silent for the election timeout, and not one that sends anything", () => {
     for (let times = 0; times < 5; times++) {
       lone.wait(lone.electionMs - 1);
       lone.hear(2, heartbeat(1));
@@ -359,7 +359,7 @@ describe("a follower leaves", () => {
     expect(lone.core.role.role).toBe("looking");
   });
 
-  it("§6.1 a leader whose connection breaks, at once", () => {
+  it("§6.1 a follower leaves its leader at once when the connection breaks", () => {
     lone.core.linkDown(lone.now, 3);
     lone.flush();
     expect(lone.core.role.role).toBe("following");
@@ -368,12 +368,12 @@ describe("a follower leaves", () => {
     expect(lone.core.role.role).toBe("looking");
   });
 
-  it("E6 a leader that looks for one itself", () => {
+  it("E6 a follower leaves a leader that is looking for a leader itself", () => {
     lone.hear(2, looking(2, 3));
     expect(lone.core.role.role).toBe("looking");
   });
 
-  it("E6 a candidate that does not answer within the election timeout", () => {
+  it("E6 a follower leaves a candidate that does not answer within the election timeout", () => {
     const waiting = new Lone({ sid: 1 });
     waiting.find(2);
     waiting.wait(waiting.electionMs - 1);
@@ -385,7 +385,7 @@ describe("a follower leaves", () => {
 });
 
 describe("an observer", () => {
-  it("§9 promises and acknowledges like a follower", () => {
+  it("§9 an observer promises and acknowledges like a follower", () => {
     const lone = new Lone({ sid: 4, members: ensembleOf(3, 1) });
     lone.led(2, 2, at(4));
     lone.hear(2, append(2, GENESIS, leaderLog.slice(0, 5), 5));
@@ -407,7 +407,7 @@ describe("a snapshot of the leader's", () => {
     lone.stores = [];
   }
 
-  it("takes the place of log and state, and counts when it is on the disk", () => {
+  it("a snapshot replaces the log and the state, and counts when it is durable", () => {
     follow([]);
     expect(lone.core.install(lone.now, 2, positionOf(at(6)), rows)).toBe(true);
     lone.flush();
@@ -418,14 +418,14 @@ describe("a snapshot of the leader's", () => {
     expect([lone.core.commit, lone.core.last.index]).toEqual([6, 6]);
   });
 
-  it("is thrown away when entries have overtaken it", () => {
+  it("a snapshot is discarded when entries have overtaken it", () => {
     follow(leaderLog.slice(0, 3));
     lone.hear(2, append(3, at(3), [at(4), at(5), at(6)], 6));
     expect(lone.core.install(lone.now, 2, positionOf(at(5)), rowsOf(leaderLog.slice(0, 5)))).toBe(false);
     expect(lone.core.install(lone.now, 2, positionOf(at(6)), rows)).toBe(false);
   });
 
-  it("I7 never takes away what is committed here", () => {
+  it("I7 a snapshot never removes entries that the follower has committed", () => {
     follow(leaderLog, 6);
     expect(lone.core.install(lone.now, 2, positionOf(at(6)), rows)).toBe(false);
     expect(lone.core.install(lone.now, 2, positionOf(at(4)), rowsOf(leaderLog.slice(0, 4)))).toBe(false);
@@ -433,7 +433,7 @@ describe("a snapshot of the leader's", () => {
     expect(lone.core.install(lone.now, 2, positionOf(at(6)), rowsOf(leaderLog.slice(0, 6)))).toBe(false);
   });
 
-  it("is thrown away when it comes from a server that is no longer the leader", () => {
+  it("a snapshot is discarded when it comes from a server that is no longer the leader", () => {
     follow([]);
     expect(lone.core.install(lone.now, 3, positionOf(at(6)), rows)).toBe(false);
     lone.core.linkDown(lone.now, 2);
@@ -444,14 +444,14 @@ describe("a snapshot of the leader's", () => {
     expect(lone.core.install(lone.now, 3, positionOf(at(6)), rows)).toBe(true);
   });
 
-  it("is thrown away by who follows nobody", () => {
+  it("a snapshot is discarded by a server without a leader", () => {
     const looking = new Lone({ sid: 1 });
     expect(looking.core.install(looking.now, 2, positionOf(at(6)), rows)).toBe(false);
   });
 });
 
 describe("D12 a disk that fails", () => {
-  it("stops the server: nothing is sent, written or acknowledged after it", () => {
+  it("a disk failure stops the server: nothing is sent, written or acknowledged after it", () => {
     const lone = new Lone({ sid: 1, log: leaderLog.slice(0, 3) });
     lone.led(2, 3, at(6));
     lone.hear(2, append(3, at(3), [at(4)]));
@@ -468,9 +468,9 @@ describe("D12 a disk that fails", () => {
   });
 });
 
-describe("who comes back", () => {
+describe("a follower that rejoins", () => {
   // kills mutation: serve-when-caught-up
-  it("serves nobody before it has applied what its leader had committed when it came", () => {
+  it("a follower that rejoins serves no client before it has applied what its leader had committed by then", () => {
     const lone = new Lone({ sid: 1, log: leaderLog.slice(0, 5), applied: 5 });
     lone.led(2, 2, at(4));
     expect(lone.core.leaderCommit).toBe(0);

@@ -37,7 +37,7 @@ describe("discovery", () => {
     expect(lone.stores).toMatchObject([{ type: "promise", promises: { acceptedEpoch: 8, acceptedLeader: 5 } }]);
   });
 
-  it("P1 is claimed by nobody with fewer joins than a quorum, and repeated joins count once", () => {
+  it("P1 no epoch is claimed with fewer joins than a quorum, and repeated joins count once", () => {
     const lone = prospective();
     lone.hear(1, join());
     lone.hear(1, join());
@@ -82,14 +82,14 @@ describe("discovery", () => {
       lone.persist();
     });
 
-    it("of a quorum elects, and only then the epoch is opened in the log", () => {
+    it("a quorum of promises elects the leader, and only then is the epoch opened in the log", () => {
       lone.hear(1, ackEpoch(3, log));
       expect(lone.core.last.index).toBe(log.length);
       lone.hear(2, ackEpoch(3, log));
       expect(lone.core.last).toMatchObject({ index: log.length + 1, epoch: 3, counter: 0 });
     });
 
-    it("of a quorum lets in a server with a longer log, before the start of the epoch is committed", () => {
+    it("an elected leader admits a server with a longer log, before the start of the epoch is committed", () => {
       for (const from of [1, 2]) lone.hear(from, ackEpoch(3, log));
       const longer = history({ epoch: 1, leader: 2, writes: 2 }, { epoch: 2, leader: 3, writes: 4 });
       lone.sent = [];
@@ -100,23 +100,23 @@ describe("discovery", () => {
       expect(lone.core.learners.get(3)).toMatchObject({ voter: true, match: log.length });
     });
 
-    it("counts once", () => {
+    it("a repeated AckEpoch counts once", () => {
       lone.hear(1, ackEpoch(3, log));
       lone.hear(1, ackEpoch(3, log));
       expect(lone.core.last.index).toBe(log.length);
     });
 
-    it("to an earlier life is void", () => {
+    it("an AckEpoch from before the leader's restart is ignored", () => {
       for (const from of [1, 2]) lone.hear(from, ackEpoch(3, log, 1234));
       expect(lone.core.last.index).toBe(log.length);
     });
 
-    it("of another epoch is void", () => {
+    it("an AckEpoch of another epoch is ignored", () => {
       for (const from of [1, 2]) lone.hear(from, ackEpoch(2, log));
       expect(lone.core.last.index).toBe(log.length);
     });
 
-    it("I10 by somebody whose log is newer makes it step down", () => {
+    it("I10 an AckEpoch with a newer log makes the leader step down", () => {
       lone.hear(
         1,
         ackEpoch(3, [
@@ -128,7 +128,7 @@ describe("discovery", () => {
       expect(lone.core.last.index).toBe(log.length);
     });
 
-    it("of an observer counts for nothing", () => {
+    it("an observer's AckEpoch does not count", () => {
       const five = ensembleOf(5, 2);
       const other = prospective({ members: five });
       for (const from of [6, 7]) other.hear(from, join());
@@ -140,7 +140,7 @@ describe("discovery", () => {
     });
   });
 
-  it("P4 who is not elected within the time to an election gives up", () => {
+  it("P4 a prospective leader gives up if it is not elected within the election timeout", () => {
     const lone = prospective();
     for (const from of [1, 2]) lone.hear(from, join(2, 3));
     lone.persist();
@@ -149,7 +149,7 @@ describe("discovery", () => {
     expect(lone.core.role.role).toBe("looking");
   });
 
-  it("§7.4 who is elected and synchronises no quorum gives up after syncMs without progress, and not while there is some", () => {
+  it("§7.4 an elected leader that synchronises no quorum gives up after syncMs without progress, and not before", () => {
     const lone = prospective();
     for (const from of [1, 2]) lone.hear(from, join(2, 3));
     lone.persist();
@@ -190,7 +190,7 @@ describe("synchronization (§7.2)", () => {
     expect(firstTo(history({ epoch: 1, leader: 3, writes: 1 }))).toEqual({ prev: 2, entries: [3, 4] });
   });
 
-  it("TRUNC: what the follower has of another epoch is sent over", () => {
+  it("TRUNC: a follower's entries of another epoch are overwritten", () => {
     const other = history({ epoch: 1, leader: 2, writes: 5 });
     expect(firstTo(other)).toEqual({ prev: 0, entries: [1, 2, 3, 4] });
   });
@@ -238,7 +238,7 @@ describe("synchronization (§7.2)", () => {
   });
 
   // kills mutation: outdated-log-read
-  it("needs no snapshot for entries that cannot be read any more and that the learner has meanwhile", () => {
+  it("a leader sends no snapshot for unreadable entries that the learner has got meanwhile", () => {
     const lone = new Lone({ sid: 3, log: history({ epoch: 1, leader: 2, writes: 2 }) });
     for (const from of [1, 2]) lone.hear(from, looking(3, 1, { epoch: 1, counter: 2 }));
     for (const from of [1, 2]) lone.hear(from, join());
@@ -252,7 +252,7 @@ describe("synchronization (§7.2)", () => {
     expect(lone.taken("append")).toMatchObject([{ to: 1, message: { entries: [{ index: 4 }] } }]);
   });
 
-  it("snapshots that have lost their point are called off", () => {
+  it("a leader cancels snapshots that are no longer needed", () => {
     const lone = new Lone({ sid: 3 });
     lone.lead([2]);
     propose(lone, "a", "b");
@@ -281,7 +281,7 @@ describe("commitment", () => {
     ]);
   });
 
-  it("B2 is what a quorum holds durably: one follower and the leader's own disk", () => {
+  it("B2 an entry is committed when a quorum holds it durably: one follower and the leader's own disk", () => {
     const lone = established();
     propose(lone, "a", "b");
     lone.hear(1, ack(1, 3));
@@ -299,7 +299,7 @@ describe("commitment", () => {
     expect(lone.core.commit).toBe(2);
   });
 
-  it("B2 observers do not count", () => {
+  it("B2 observers do not count for a commit", () => {
     const lone = established({}, 2);
     for (const from of [4, 5]) {
       lone.hear(from, join());
@@ -369,7 +369,7 @@ describe("commitment", () => {
     expect(lone.core.propose(lone.now, bytes("a"))).toEqual({ accepted: false, reason: "notLeader" });
   });
 
-  it("B3 what is not acknowledged is asked for, and sent again only when it is missing there", () => {
+  it("B3 a leader asks about unacknowledged entries, and resends them only if they are missing", () => {
     const lone = established();
     propose(lone, "a");
     lone.persist();
@@ -387,7 +387,7 @@ describe("commitment", () => {
     expect(lone.taken("append")).toMatchObject([{ to: 2, message: { entries: [{ index: 2 }] } }]);
   });
 
-  it("B3 nothing is sent again to one that was not heard for long while its connection stood", () => {
+  it("B3 nothing is resent to a learner that was silent for long while its connection was open", () => {
     const lone = established();
     propose(lone, "a");
     lone.persist();
@@ -403,7 +403,7 @@ describe("commitment", () => {
   });
 
   // kills mutation: progress-of-same-disk
-  it("a server that comes back with another disk has none of what the one before had", () => {
+  it("a server that returns with another disk is credited with none of the earlier disk's entries", () => {
     const lone = established({}, 1);
     lone.hear(4, ackEpoch(1));
     lone.hear(4, ack(1, 1, lone.now));
@@ -432,7 +432,7 @@ describe("commitment", () => {
   });
 
   // kills mutation: note-new-disk
-  it("a server with a new disk is not taken for one that is in sync, whatever its lost disk says late", () => {
+  it("a server with a new disk does not count as in sync, whatever late messages its lost disk has sent", () => {
     const lone = established({}, 1);
     lone.hear(4, { ...join(), disk: 9 });
     lone.hear(4, { ...ackEpoch(1), disk: 9 });
@@ -444,7 +444,7 @@ describe("commitment", () => {
     expect(lone.core.learners.get(4)).toBeUndefined();
   });
 
-  it("B3 a rejection moves what is sent next, and counts for nothing durable", () => {
+  it("B3 a rejection changes what is sent next, and acknowledges nothing", () => {
     const lone = established();
     propose(lone, "a", "b");
     lone.persist();
@@ -463,7 +463,7 @@ describe("commitment", () => {
 });
 
 describe("a leader whose quorum is gone", () => {
-  it("§6.1 steps down when no quorum has been heard for the election timeout, and not before", () => {
+  it("§6.1 a leader steps down when no quorum has been heard for the election timeout, and not before", () => {
     const lone = established();
     lone.wait(lone.electionMs - lone.heartbeatMs);
     expect(lone.core.role.role).toBe("leading");
@@ -471,7 +471,7 @@ describe("a leader whose quorum is gone", () => {
     expect(lone.core.role).toMatchObject({ role: "looking", canServe: false, canPropose: false });
   });
 
-  it("§6.1 stays while one of two followers answers", () => {
+  it("§6.1 a leader stays while one of two followers answers", () => {
     const lone = established();
     for (let times = 0; times < 30; times++) {
       lone.wait(lone.heartbeatMs);
@@ -480,7 +480,7 @@ describe("a leader whose quorum is gone", () => {
     expect(lone.core.role.role).toBe("leading");
   });
 
-  it("§6.1 steps down at once after a pause of its own, although answers from before it are there", () => {
+  it("§6.1 a leader steps down at once after its own pause, although answers from before the pause are waiting", () => {
     const lone = established();
     const before = lone.now;
     lone.core.receive(before + 5 * lone.electionMs, 1, ack(1, 1, before));
@@ -489,7 +489,7 @@ describe("a leader whose quorum is gone", () => {
     expect(lone.core.role).toMatchObject({ role: "looking", canServe: false });
   });
 
-  it("§6.1 observers do not keep it in the lead", () => {
+  it("§6.1 observers do not keep a leader from stepping down", () => {
     const lone = established({}, 2);
     for (const from of [4, 5]) {
       lone.hear(from, join());
@@ -516,7 +516,7 @@ describe("a learner that is not heard (I14)", () => {
   }
   const toFirst = (lone: Lone) => lone.sent.filter(({ to }) => to === 1);
 
-  it("is sent nothing any more, so that it leaves, by heartbeats, entries, rounds of reads or offers of the epoch", () => {
+  it("a silent learner is sent no heartbeats, entries, rounds of reads or offers of the epoch, so that it leaves", () => {
     const lone = halfHeard();
     propose(lone, "a");
     lone.core.readIndex(lone.now, 7);
@@ -526,7 +526,7 @@ describe("a learner that is not heard (I14)", () => {
     expect(toFirst(lone)).toEqual([]);
   });
 
-  it("is spoken to again when it joins again, or is heard after all", () => {
+  it("a silent learner gets messages again when it rejoins, or is heard after all", () => {
     const joined = halfHeard();
     joined.hear(1, join(1, 3, joined.core.last));
     expect(toFirst(joined).map(({ message }) => message.type)).toEqual(["newEpoch"]);
@@ -583,7 +583,7 @@ describe("the bounds of a leader (§4.5)", () => {
     expect(lone.core.propose(lone.now, bytes("123")).accepted).toBe(true);
   });
 
-  it("who was put off is told once there is capacity for it, whatever freed it", () => {
+  it("a refused proposer is notified once there is capacity, whatever freed it", () => {
     const lone = established({ uncommittedBytes: 10 });
     propose(lone, "12345678");
     expect(lone.core.mayPropose(5)).toBe("later");
@@ -597,7 +597,7 @@ describe("the bounds of a leader (§4.5)", () => {
     expect(lone.capacityEffects).toBe(1);
   });
 
-  it("who was put off while the next epoch was being opened is told when it is open", () => {
+  it("a proposer that was refused while the next epoch was being opened is notified when it is open", () => {
     const lone = established();
     lone.hear(1, join(5, 1));
     expect(lone.core.mayPropose(1)).toBe("later");
@@ -610,7 +610,7 @@ describe("the bounds of a leader (§4.5)", () => {
     expect(lone.capacityEffects).toBe(1);
   });
 
-  it("a proposal that may be made is taken although it has become longer than it was thought to be", () => {
+  it("an admitted proposal is accepted although it has become longer than estimated", () => {
     const lone = established({ uncommittedBytes: 10 });
     propose(lone, "1234");
     expect(lone.core.mayPropose(6)).toBe("yes");
@@ -625,7 +625,7 @@ describe("the bounds of a leader (§4.5)", () => {
     expect(lone.core.mayPropose(10)).toBe("yes");
   });
 
-  it("appendEntries: what is more is split", () => {
+  it("appendEntries: an append with more entries is split", () => {
     const lone = established({ appendEntries: 2 });
     propose(lone, "a", "b", "c");
     expect(lone.taken("append").map(({ to, message }) => [to, message.entries.length])).toEqual([
@@ -636,7 +636,7 @@ describe("the bounds of a leader (§4.5)", () => {
     ]);
   });
 
-  it("appendBytes: what is longer is split, and an entry that is longer alone goes alone", () => {
+  it("appendBytes: a longer append is split, and an entry above the bound is sent alone", () => {
     const lone = established({ appendBytes: 4 });
     propose(lone, "aa", "bb", "123456", "c");
     const sizes = lone
@@ -682,7 +682,7 @@ describe("the bounds of a leader (§4.5)", () => {
     expect(lone.taken("append").map(({ to }) => to)).toEqual([1]);
   });
 
-  it("logReads: so many at a time, the next when one is answered", () => {
+  it("logReads: only so many reads run at a time, and the next begins when one is answered", () => {
     const lone = new Lone({ sid: 5, members: ensembleOf(5), log, limits: { logReads: 1 } });
     for (const from of [1, 2, 3, 4]) lone.hear(from, looking(5, 1, END));
     for (const from of [1, 2, 3]) lone.hear(from, join());
@@ -694,7 +694,7 @@ describe("the bounds of a leader (§4.5)", () => {
     expect(lone.logReads).toHaveLength(2);
   });
 
-  it("snapshotSends: so many at a time, voters before observers, the next when one has gone out or failed, which is tried again after a heartbeat", () => {
+  it("snapshotSends: only so many transfers run at a time, voters first, and a failed one is retried after a heartbeat", () => {
     // Server 1 is the observer.
     const members = ensembleOf(6).map((member) =>
       member.sid === 1 ? { ...member, role: "observer" as const } : member,
@@ -781,7 +781,7 @@ describe("an epoch that is left in place (D8, §10)", () => {
     expect(lone.core.propose(lone.now, bytes("a"))).toEqual({ accepted: false, reason: "overloaded" });
   });
 
-  it("a rejoiner that has promised a higher epoch makes the leader open a higher one, and nobody is left", () => {
+  it("a rejoining server that has promised a higher epoch makes the leader open a higher one, and no follower leaves", () => {
     const lone = established();
     lone.hear(1, join(7, 2, lone.core.last));
     expect(lone.core.promises).toMatchObject({ acceptedEpoch: 8, acceptedLeader: 3 });
@@ -796,7 +796,7 @@ describe("an epoch that is left in place (D8, §10)", () => {
     expect(lone.core.last).toMatchObject({ epoch: 8, counter: 0, index: 2 });
   });
 
-  it("is done at most once in two election timeouts, however high the promises of those who join", () => {
+  it("a leader opens a new epoch in place at most once in two election timeouts, however high the joiners' promises", () => {
     const lone = established();
     lone.hear(1, join(7, 2, lone.core.last));
     lone.persist();
@@ -814,7 +814,7 @@ describe("an epoch that is left in place (D8, §10)", () => {
     expect(lone.core.promises.acceptedEpoch).toBe(21);
   });
 
-  it("I10 is an election like any other: a follower with a newer log makes the leader step down", () => {
+  it("I10 a new epoch in place is an election like any other: a follower with a newer log makes the leader step down", () => {
     const lone = established();
     lone.hear(1, join(7, 2, lone.core.last));
     lone.persist();
@@ -823,7 +823,7 @@ describe("an epoch that is left in place (D8, §10)", () => {
     expect(lone.core.role.role).toBe("looking");
   });
 
-  it("commits nothing of the epoch that is left by what was acknowledged in it before, but with the start of the new one", () => {
+  it("entries of the old epoch are committed with the start of the new one, and not by earlier acknowledgements", () => {
     const lone = established();
     propose(lone, "a");
     lone.hear(1, join(7, 2, GENESIS));
@@ -851,7 +851,7 @@ describe("an epoch that is left in place (D8, §10)", () => {
 });
 
 describe("handing over (§6.2)", () => {
-  it("goes to a voter that holds everything, and to no other", () => {
+  it("the leadership is transferred only to a voter that holds every entry", () => {
     const lone = established();
     propose(lone, "a");
     lone.persist();
@@ -865,7 +865,7 @@ describe("handing over (§6.2)", () => {
     expect(lone.core.role).toMatchObject({ role: "following", leader: 1 });
   });
 
-  it("waits until everything is committed", () => {
+  it("a leadership transfer waits until everything is committed", () => {
     const lone = established();
     propose(lone, "a");
     lone.hear(1, ack(1, 2));
@@ -877,7 +877,7 @@ describe("handing over (§6.2)", () => {
     expect(lone.taken("transferLead")).toMatchObject([{ to: 1 }]);
   });
 
-  it("does not go to a voter that has not been heard for two heartbeats", () => {
+  it("a leadership transfer does not go to a voter that has not been heard for two heartbeats", () => {
     const lone = established();
     lone.wait(lone.heartbeatMs);
     lone.hear(2, ack(1, 1, lone.now));
@@ -890,7 +890,7 @@ describe("handing over (§6.2)", () => {
     expect(lone.taken("transferLead")).toMatchObject([{ to: 1 }]);
   });
 
-  it("never goes to an observer", () => {
+  it("a leadership transfer never goes to an observer", () => {
     const lone = established({}, 1);
     lone.hear(4, join());
     lone.hear(4, ackEpoch(1, history({ epoch: 1, leader: 3, writes: 0 })));
@@ -899,7 +899,7 @@ describe("handing over (§6.2)", () => {
     expect(lone.taken("transferLead")).toEqual([]);
   });
 
-  it("is given up after the election timeout, and proposals are taken again", () => {
+  it("a leadership transfer is abandoned after the election timeout, and proposals are accepted again", () => {
     const lone = established();
     propose(lone, "a");
     lone.persist();
@@ -914,7 +914,7 @@ describe("handing over (§6.2)", () => {
     expect(lone.core.propose(lone.now, bytes("b")).accepted).toBe(true);
   });
 
-  it("takes no vote: the receiver claims the next epoch at once and calls the others", () => {
+  it("a leadership transfer needs no election: the receiver claims the next epoch at once and calls the others", () => {
     const cluster = new Cluster({ members: ensembleOf(5) });
     cluster.start();
     const leader = cluster.elect();
@@ -928,7 +928,7 @@ describe("handing over (§6.2)", () => {
     expect(cluster.values(2)).toEqual(["a"]);
   });
 
-  it("a server that is told to take over out of another epoch does not", () => {
+  it("a server ignores a request to take over that comes from another epoch", () => {
     const lone = new Lone({ sid: 1 });
     lone.led(2, 3, GENESIS);
     lone.hear(2, { type: "transferLead", epoch: 2 });

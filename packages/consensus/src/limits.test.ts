@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { timeoutsOf } from "./limits.ts";
 
-describe("the times that follow from what an operator sets (§15)", () => {
-  it("are 200 ms between heartbeats and 2 s to an election with the defaults of tickTime, initLimit and syncLimit", () => {
+describe("the timeouts that follow from the settings (§15)", () => {
+  it("the default tickTime, initLimit and syncLimit give a heartbeat of 200 ms and an election timeout of 2 s", () => {
     expect(timeoutsOf(2000, 10, 5)).toEqual({
       heartbeatMs: 200,
       electionMs: 2000,
@@ -12,7 +12,7 @@ describe("the times that follow from what an operator sets (§15)", () => {
     });
   });
 
-  it("an election never waits longer than syncLimit ticks, unless it is told to", () => {
+  it("the election timeout is at most syncLimit ticks, unless it is set", () => {
     expect(timeoutsOf(200, 10, 5).electionMs).toBe(1000);
     expect(timeoutsOf(2000, 10, 5, 10_000).electionMs).toBe(10_000);
   });
@@ -22,7 +22,7 @@ describe("the times that follow from what an operator sets (§15)", () => {
     expect(timeoutsOf(1000, 10, 50, 10_000).heartbeatMs).toBe(500);
   });
 
-  it("progress is waited for at least as long as an election", () => {
+  it("the timeout for progress is at least the election timeout", () => {
     expect(timeoutsOf(100, 1, 50, 4000).syncMs).toBe(4000);
   });
 });

@@ -23,7 +23,7 @@ function follower(options: Partial<ConstructorParameters<typeof Lone>[0]> = {}):
 }
 
 describe("a follower", () => {
-  it("commits an entry when it is on its own disk and on the leader's, in either order", () => {
+  it("a follower commits an entry when it is on its own disk and on the leader's, in either order", () => {
     const lone = follower();
     lone.hear(2, announcing(2, 1, at(1), [at(2), at(3)], 1));
     expect(lone.core.commit).toBe(1);
@@ -34,7 +34,7 @@ describe("a follower", () => {
     expect([lone.deliveredTo, lone.core.leaderCommit]).toEqual([3, 3]);
   });
 
-  it("waits for the commit index of a leader that announces nothing, as earlier releases do", () => {
+  it("a follower waits for the commit index of a leader that announces nothing, as earlier releases do", () => {
     const lone = follower();
     lone.hear(2, append(1, at(1), [at(2)], 1));
     lone.persist();
@@ -46,7 +46,7 @@ describe("a follower", () => {
     ["four voters", ensembleOf(4), 1],
     ["three voters, of which the third weighs as much as both", weighted(1, 1, 2), 1],
     ["five voters, of which it and the leader weigh more than half", weighted(2, 2, 1, 1, 1), 2],
-  ])("asks the ordinary quorum predicate: %s", (_, members, commit) => {
+  ])("a follower asks the ordinary quorum predicate: %s", (_, members, commit) => {
     const lone = follower({ members });
     lone.hear(2, announcing(2, 1, at(1), [at(2)], 1));
     lone.persist();
@@ -54,7 +54,7 @@ describe("a follower", () => {
   });
 
   // kills mutation: local-commit-own-vote
-  it("does not count a disk that has replaced a lost one and has no vote yet", () => {
+  it("a follower does not count a disk that has replaced a lost one and has no vote yet", () => {
     const lone = follower({ promises: { nonce: 999, belongs: false } });
     lone.hear(2, announcing(2, 1, at(1), [at(2)], 1));
     lone.persist();
@@ -62,7 +62,7 @@ describe("a follower", () => {
   });
 
   // kills mutation: announcement-of-own-epoch
-  it("forgets an announcement with the epoch in which it was made", () => {
+  it("a follower forgets an announcement with the epoch in which it was made", () => {
     const lone = follower();
     lone.hear(2, announcing(4, 1, at(1), [], 1));
     // The leader has restarted, and has lost its entries to another leader in between.
@@ -90,7 +90,7 @@ describe("a leader", () => {
     return { lone, acknowledge, sent };
   }
 
-  it("announces its durable index to a follower that asks, and sends the commit index only to the other", () => {
+  it("a leader announces its durable index to a follower that asks, and sends the commit index only to the other", () => {
     const { lone, acknowledge, sent } = leader();
     lone.persist();
     expect(sent()).toEqual([{ to: 1, commit: 1, durable: 2 }]);
@@ -98,7 +98,7 @@ describe("a leader", () => {
     expect(sent()).toEqual([{ to: 2, commit: 2, durable: undefined }]);
   });
 
-  it("sends the commit index while its own disk is slow", () => {
+  it("a leader sends the commit index while its own disk is slow", () => {
     const { acknowledge, sent } = leader();
     acknowledge(1, 2);
     acknowledge(2, 2);
@@ -109,7 +109,7 @@ describe("a leader", () => {
   });
 
   // kills mutation: commit-despite-slow-disk
-  it("sends the commit index to a follower whose disk is slow", () => {
+  it("a leader sends the commit index to a follower whose disk is slow", () => {
     const { lone, acknowledge, sent } = leader();
     lone.persist();
     sent();
@@ -117,7 +117,7 @@ describe("a leader", () => {
     expect(sent()).toContainEqual({ to: 1, commit: 2, durable: 2 });
   });
 
-  it("announces nothing to a follower that is no quorum with it by its own log", () => {
+  it("a leader announces nothing to a follower that is no quorum with it by its own log", () => {
     const { lone, sent } = leader(ensembleOf(5));
     lone.persist();
     expect(sent()).toEqual([]);
@@ -146,7 +146,7 @@ describe("an entry that a follower has committed before its leader", () => {
     }
   };
 
-  it("is covered by a linearizable read on the leader", () => {
+  it("an entry that a follower commits before its leader is covered by a linearizable read on the leader", () => {
     const cluster = ahead();
     cluster.read(3, 7);
     cluster.advance(10);
@@ -159,7 +159,7 @@ describe("an entry that a follower has committed before its leader", () => {
   it.each([
     ["the leader", 3],
     ["that follower", 1],
-  ])("survives the crash of %s", (_, sid) => {
+  ])("an entry that a follower commits before its leader survives the crash of %s", (_, sid) => {
     const cluster = ahead();
     cluster.crash(sid);
     resume(cluster);
@@ -169,7 +169,7 @@ describe("an entry that a follower has committed before its leader", () => {
   it.each([
     ["the leader", 3],
     ["that follower", 1],
-  ])("survives the loss of the disk of %s, while all servers restart", (_, sid) => {
+  ])("an entry that a follower commits before its leader survives the loss of the disk of %s, while all servers restart", (_, sid) => {
     const cluster = ahead();
     for (const each of cluster.sids) cluster.crash(each);
     resume(cluster);
@@ -178,7 +178,7 @@ describe("an entry that a follower has committed before its leader", () => {
     cluster.advanceUntil(() => everywhere(cluster));
   });
 
-  it("survives a transfer of the leadership to the server that lacks it", () => {
+  it("an entry that a follower commits before its leader survives a transfer of the leadership to the server that lacks it", () => {
     const cluster = ahead();
     cluster.transfer(3, 2);
     cluster.advance(10);
@@ -186,7 +186,7 @@ describe("an entry that a follower has committed before its leader", () => {
     cluster.advanceUntil(() => cluster.leader === 2 && everywhere(cluster));
   });
 
-  it("survives the removal of that follower", () => {
+  it("an entry that a follower commits before its leader survives the removal of that follower", () => {
     const cluster = ahead();
     expect(cluster.reconfigure(3, ensembleOf(3, 1).slice(1)).accepted).toBe(true);
     cluster.advance(10);

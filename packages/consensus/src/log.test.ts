@@ -37,7 +37,7 @@ describe("the log in memory (§5.2)", () => {
 
   beforeEach(() => open());
 
-  it("memory leads the disk: what is appended is durable when its operation has completed", () => {
+  it("an appended entry is in memory at once, and durable when its operation has completed", () => {
     const sequence = append(...ten.slice(0, 3));
     expect([log.last.index, log.durable]).toEqual([3, 0]);
     log.stored(sequence);
@@ -99,7 +99,7 @@ describe("the log in memory (§5.2)", () => {
     expect(() => log.append({ ...(ten[3] as Entry), epoch: 2, counter: 1 })).toThrow(/entry 4/);
   });
 
-  it("I18 a counter of 0 is an epoch's start and nothing else is", () => {
+  it("I18 an entry has the counter 0 exactly if it starts an epoch", () => {
     append(...ten.slice(0, 3));
     const fourth = ten[3] as Entry;
     expect(() => log.append({ ...fourth, epoch: 2, counter: 0 })).toThrow(/entry 4/);
@@ -119,7 +119,7 @@ describe("the log in memory (§5.2)", () => {
     expect(told).toBe(true);
   });
 
-  it("a snapshot takes the place of everything, and nothing is durable before it is", () => {
+  it("a snapshot replaces the entire log, and nothing is durable before it is", () => {
     const old = append(...ten.slice(0, 5));
     const other = history({ epoch: 2, leader: 2, writes: 8 });
     log.install(other[8] as Entry, rowsOf(other), stores, 0);
@@ -163,7 +163,7 @@ describe("the log in memory (§5.2)", () => {
     expect(log.tailFirst).toBeGreaterThan(8);
   });
 
-  it("where an entry is, is known as long as its row is; its chain only while it is in memory", () => {
+  it("an entry's position is known as long as its epoch's row is, and its chain only while it is in memory", () => {
     open(ten.slice(0, 4));
     log.append(ten[4] as Entry);
     expect(log.positionAt(5)).toMatchObject({ index: 5, counter: 4, chain: (ten[4] as Entry).chain });
@@ -180,7 +180,7 @@ describe("the log in memory (§5.2)", () => {
     expect(log.slice(2, 3, 9, 1000).map(({ index }) => index)).toEqual([2, 3]);
   });
 
-  it("rows that do not fit to the last entry are a bug of recovery, and stop", () => {
+  it("epoch rows that do not match the last entry are a bug of recovery, and stop the server", () => {
     const boot = { ...bootOf(ten), epochs: rowsOf(ten.slice(0, 0)) };
     expect(() => new CoreLog(boot, DEFAULT_LIMITS)).toThrow(/epoch rows/);
   });

@@ -10,7 +10,7 @@ function configurationOf(...sids: number[]): Configuration {
 describe("D9 membership with two configurations in force", () => {
   const joint = new Membership([configurationOf(1, 2, 3), configurationOf(3, 4, 5)]);
 
-  it("a quorum is one of each of them", () => {
+  it("a joint quorum is a quorum of each configuration", () => {
     const isQuorum = (...sids: number[]) => joint.isQuorum((sid) => sids.includes(sid));
     expect(isQuorum(1, 2)).toBe(false);
     expect(isQuorum(4, 5)).toBe(false);
@@ -18,7 +18,7 @@ describe("D9 membership with two configurations in force", () => {
     expect(isQuorum(1, 2, 4, 5)).toBe(true);
   });
 
-  it("what a quorum has reached is what quorums of both have", () => {
+  it("the joint quorum index is what quorums of both configurations have reached", () => {
     const reached = new Map([
       [1, 9],
       [2, 9],
@@ -30,7 +30,7 @@ describe("D9 membership with two configurations in force", () => {
     expect(joint.quorumIndex((sid) => reached.get(6 - sid) ?? 0)).toBe(5);
   });
 
-  it("its voters are those of either", () => {
+  it("the voters of a joint configuration are those of either configuration", () => {
     expect(joint.voters).toEqual([1, 2, 3, 4, 5]);
     expect(joint.isVoter(5)).toBe(true);
     expect(joint.isVoter(6)).toBe(false);

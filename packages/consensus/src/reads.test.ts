@@ -20,7 +20,7 @@ describe("reads of a leader (D10)", () => {
 
   const answer = (from: number, readSeq: number) => lone.hear(from, ack(1, 1, lone.now, { readSeq }));
 
-  it("are answered when a quorum has confirmed the lead since they were asked, and not before", () => {
+  it("a leader answers reads when a quorum has confirmed its leadership since they were asked, and not before", () => {
     read(7);
     const rounds = lone.taken("heartbeat");
     expect(rounds.map(({ to, message }) => [to, message.readSeq])).toEqual([
@@ -36,14 +36,14 @@ describe("reads of a leader (D10)", () => {
     expect(lone.reads).toEqual([{ cookie: 7, index: 1 }]);
   });
 
-  it("see everything that was proposed before them", () => {
+  it("a leader's reads see everything that was proposed before them", () => {
     lone.core.propose(lone.now, bytes("a"));
     read(7);
     for (const from of [1, 2]) answer(from, 1);
     expect(lone.reads).toEqual([{ cookie: 7, index: 2 }]);
   });
 
-  it("of one turn share a round, and those of the next have another", () => {
+  it("a leader's reads of one turn share a round, and those of the next have another", () => {
     read(1, 2, 3);
     expect(lone.taken("heartbeat").filter(({ to }) => to === 1)).toHaveLength(1);
     read(4);
@@ -59,7 +59,7 @@ describe("reads of a leader (D10)", () => {
     expect(lone.reads.map(({ cookie }) => cookie)).toEqual([1, 2, 3, 4]);
   });
 
-  it("are not confirmed by observers", () => {
+  it("a leader's reads are not confirmed by observers", () => {
     lone = new Lone({ sid: 3, members: ensembleOf(3, 2) });
     lone.lead([1, 2]);
     for (const from of [4, 5]) {
@@ -71,13 +71,13 @@ describe("reads of a leader (D10)", () => {
     expect(lone.reads).toEqual([]);
   });
 
-  it("are not confirmed by an answer of another epoch", () => {
+  it("a leader's reads are not confirmed by an answer of another epoch", () => {
     read(7);
     for (const from of [1, 2]) lone.hear(from, ack(9, 1, lone.now, { readSeq: 1 }));
     expect(lone.reads).toEqual([]);
   });
 
-  it("fail before it is established", () => {
+  it("a leader's reads fail before its epoch is established", () => {
     lone = new Lone({ sid: 3 });
     lone.claim([1, 2]);
     read(7);
@@ -86,7 +86,7 @@ describe("reads of a leader (D10)", () => {
     expect(lone.taken("readIndexAck")).toMatchObject([{ to: 1, message: { id: 5, index: 0 } }]);
   });
 
-  it("fail when it steps down, and those of others are answered that it cannot say", () => {
+  it("a leader's reads fail when it steps down, and its followers' reads get no index", () => {
     read(7);
     lone.hear(1, { type: "readIndex", id: 5 });
     lone.sent = [];
@@ -96,7 +96,7 @@ describe("reads of a leader (D10)", () => {
     expect(lone.reads).toEqual([]);
   });
 
-  it("pendingReads: those beyond fail at once, and there is capacity again when some are answered", () => {
+  it("pendingReads: a leader's reads beyond the bound fail at once, until some are answered", () => {
     lone = new Lone({ sid: 3, limits: { pendingReads: 2 } });
     lone.lead([1, 2]);
     read(1, 2, 3);
@@ -106,7 +106,7 @@ describe("reads of a leader (D10)", () => {
     expect(lone.failedReads).toEqual([3]);
   });
 
-  it("a repeated question of a follower is one question", () => {
+  it("a leader counts a follower's repeated read request once", () => {
     lone.hear(1, { type: "readIndex", id: 5 });
     lone.hear(1, { type: "readIndex", id: 5 });
     for (const from of [1, 2, 4]) answer(from, 2);
@@ -134,7 +134,7 @@ describe("reads of a follower (D10)", () => {
 
   beforeEach(() => follow());
 
-  it("are one question to the leader for all of a turn, and answered with its index", () => {
+  it("a follower's reads of one turn are one request to the leader, and are answered with its index", () => {
     read(1, 2);
     const [question, ...more] = lone.taken("readIndex");
     expect(more).toEqual([]);
@@ -145,7 +145,7 @@ describe("reads of a follower (D10)", () => {
     ]);
   });
 
-  it("are asked for again when no answer comes within two heartbeats", () => {
+  it("a follower repeats its read request when no answer comes within two heartbeats", () => {
     read(1);
     const [first] = lone.taken("readIndex");
     lone.hear(2, append(1, log[1] as Entry, [], 2));
@@ -153,13 +153,13 @@ describe("reads of a follower (D10)", () => {
     expect(lone.taken("readIndex").map(({ message }) => message.id)).toEqual([first?.message.id]);
   });
 
-  it("fail when the leader cannot say", () => {
+  it("a follower's reads fail when the leader has no index for them", () => {
     read(1);
     lone.hear(2, { type: "readIndexAck", id: lone.taken("readIndex")[0]?.message.id ?? 0, index: 0 });
     expect(lone.failedReads).toEqual([1]);
   });
 
-  it("fail when the leader is lost, asked for or not", () => {
+  it("a follower's reads fail when the leader is lost, whether or not they were sent", () => {
     read(1);
     lone.core.readIndex(lone.now, 2);
     lone.core.linkDown(lone.now, 2);
@@ -167,7 +167,7 @@ describe("reads of a follower (D10)", () => {
     expect(lone.failedReads).toEqual([1, 2]);
   });
 
-  it("fail while no clients are served", () => {
+  it("a follower's reads fail while it serves no clients", () => {
     lone = new Lone({ sid: 1 });
     read(1);
     expect(lone.failedReads).toEqual([1]);
@@ -176,13 +176,13 @@ describe("reads of a follower (D10)", () => {
     expect(lone.failedReads).toEqual([1, 2]);
   });
 
-  it("an answer to a question of an earlier life answers none of this", () => {
+  it("an answer to a read request from before the follower's restart is ignored", () => {
     read(1);
     lone.hear(2, { type: "readIndexAck", id: 1, index: 1 });
     expect(lone.reads).toEqual([]);
   });
 
-  it("pendingReads: those beyond fail at once", () => {
+  it("pendingReads: a follower's reads beyond the bound fail at once", () => {
     follow(2);
     read(1);
     read(2, 3);
@@ -191,7 +191,7 @@ describe("reads of a follower (D10)", () => {
 });
 
 describe("a leader that has been replaced (I13)", () => {
-  it("answers no read, while the new one does, with everything that was written meanwhile", () => {
+  it("a replaced leader answers no read, while the new one does, with everything that was written meanwhile", () => {
     const cluster = new Cluster({ members: ensembleOf(3) });
     cluster.start();
     const old = cluster.elect();

@@ -92,7 +92,7 @@ describe("changing the members (§11.3)", () => {
     expect(cluster.core(leader).role).toMatchObject({ role: "observing", leader: cluster.leader, canServe: true });
   });
 
-  it("while it goes on, a quorum of the old members and one of the new ones are needed", () => {
+  it("during a reconfig, a quorum of the old members and one of the new ones are needed", () => {
     const cluster = ensemble(3, 6);
     const { leader } = cluster;
     cluster.cut([1, 2, 3], [4, 5, 6]);
@@ -108,7 +108,7 @@ describe("changing the members (§11.3)", () => {
     cluster.advanceUntil(() => cluster.leader > 3);
   });
 
-  it("another leader ends what the one before began", () => {
+  it("a new leader completes the reconfig that the previous one began", () => {
     const cluster = ensemble(3, 4);
     const { leader } = cluster;
     cluster.reconfigure(leader, voters(1, 2, 3, 4));
@@ -119,7 +119,7 @@ describe("changing the members (§11.3)", () => {
     expect(countedBy(cluster, next)).toEqual([[1, 2, 3, 4]]);
   });
 
-  it("D9: what is cut from the log does not count any more", () => {
+  it("D9: a configuration that is truncated from the log no longer counts", () => {
     const cluster = ensemble(3, 4);
     const { leader } = cluster;
     const others = cluster.sids.filter((sid) => sid !== leader);
@@ -172,7 +172,7 @@ describe("changing the members (§11.3)", () => {
     expect(countedBy(cluster, cluster.leader)).toEqual([[2, 3, 4]]);
   });
 
-  it("a voter that slept through a change finds the new members", () => {
+  it("a voter that missed a reconfig finds the new members", () => {
     const cluster = ensemble(3, 5);
     const sleeper = [1, 2, 3].find((sid) => sid !== cluster.leader) as number;
     cluster.crash(sleeper);
@@ -239,7 +239,7 @@ describe("a voter that is away when it is added", () => {
   }
 
   // kills mutation: add-absent-voter
-  it("counts in the size of a quorum and for nothing else, and gets its vote with the first disk that comes", () => {
+  it("an absent new voter counts only in the size of a quorum, and its first disk gets the vote", () => {
     const cluster = joined();
     const disks = () =>
       cluster
@@ -259,7 +259,7 @@ describe("a voter that is away when it is added", () => {
   });
 
   // kills mutation: absent-voter-has-no-disk
-  it("may come with another disk than the one with which it was a guest", () => {
+  it("an absent new voter may come with another disk than the one with which it was a guest", () => {
     const cluster = ensemble(3, 4);
     cluster.crash(4);
     cluster.advance(3000);
@@ -270,14 +270,14 @@ describe("a voter that is away when it is added", () => {
     expect(cluster.core(4).role.role).toBe("following");
   });
 
-  it("is missed when one more is away, as in ZooKeeper", () => {
+  it("an absent new voter costs the quorum when one more is away, as in ZooKeeper", () => {
     const cluster = joined();
     cluster.crash([1, 2, 3].find((sid) => sid !== cluster.leader) as number);
     cluster.advance(5000);
     expect(cluster.leader).toBe(0);
   });
 
-  it("has its vote with the disk that it had before, if it was a member once", () => {
+  it("an absent new voter that was a member before has its vote with its earlier disk", () => {
     const cluster = ensemble(3, 4);
     change(cluster, 1, 2, 3, 4);
     change(cluster, 1, 2, 3);
@@ -294,13 +294,13 @@ describe("a voter that is away when it is added", () => {
 });
 
 describe("a change of members is refused", () => {
-  it("by who does not lead", () => {
+  it("a reconfig is refused by a server that does not lead", () => {
     const cluster = ensemble(3);
     const follower = [1, 2, 3].find((sid) => sid !== cluster.leader) as number;
     expect(cluster.reconfigure(follower, voters(1, 2))).toEqual({ accepted: false, reason: "notLeader" });
   });
 
-  it("while another one goes on, until its end is committed", () => {
+  it("a reconfig is refused until the end of the previous one is committed", () => {
     const cluster = ensemble(3, 4);
     const { leader } = cluster;
     cluster.reconfigure(leader, voters(1, 2, 3, 4));
@@ -311,7 +311,7 @@ describe("a change of members is refused", () => {
     expect(cluster.core(leader).mayReconfigure(cluster.now, voters(1, 2, 3))).toBe("yes");
   });
 
-  it("when too few of the new members are there", () => {
+  it("a reconfig is refused when too few of the new members are connected", () => {
     const cluster = ensemble(3, 6);
     const { leader } = cluster;
     const may = (...sids: number[]) => cluster.core(leader).mayReconfigure(cluster.now, voters(...sids));
@@ -329,7 +329,7 @@ describe("a change of members is refused", () => {
     expect(may()).toBe("noQuorum");
   });
 
-  it("while a server of an earlier version follows, and such a server does not follow later", () => {
+  it("a reconfig is refused while a server of an earlier release follows, and such a server does not follow later", () => {
     const lone = new Lone({ sid: 1, members: ensembleOf(3), guests: true });
     const epoch = lone.lead([2, 3]);
     const comeBack = () => {
@@ -349,7 +349,7 @@ describe("a change of members is refused", () => {
     expect(lone.taken("append").filter(({ to }) => to === 3)).toEqual([]);
   });
 
-  it("when the log has no capacity, and the effect `room` says when it has", () => {
+  it("a reconfig is refused when the log has no capacity, and the effect `room` reports when it has", () => {
     const cluster = ensemble(1, 2, { limits: { uncommittedEntries: 1 } });
     cluster.setDisk(1, Number.POSITIVE_INFINITY);
     cluster.propose(1, "a");
@@ -372,7 +372,7 @@ describe("a vote belongs to a disk, and not to a server id (§13.4)", () => {
     expect(cluster.running).toEqual([1, 2, 3]);
   });
 
-  it("only who has served refuses an empty disk: the vote may have been given to it meanwhile", () => {
+  it("only a server that has served refuses an empty disk, which may have got the vote meanwhile", () => {
     const lone = new Lone({ sid: 1, members: ensembleOf(3), guests: true });
     const stranger = { type: "hail", nonce: 999, configHash: 1, founders: [], belongs: false } as const;
     lone.hear(3, stranger);
@@ -397,7 +397,7 @@ describe("a vote belongs to a disk, and not to a server id (§13.4)", () => {
     expect(cluster.core(4).role.role).toBe("following");
   });
 
-  it("a removed id with another disk needs the word of its operator, and can then get a vote again", () => {
+  it("a removed id with another disk needs its operator to vouch for it, and can then get a vote again", () => {
     const cluster = ensemble(3, 4);
     change(cluster, 1, 2, 3, 4);
     change(cluster, 1, 2, 3);
@@ -453,7 +453,7 @@ describe("a vote belongs to a disk, and not to a server id (§13.4)", () => {
   });
 
   // kills mutation: levels-of-committed-voters
-  it("what a disk acknowledges before its vote is committed is not told to others, who may know another one", () => {
+  it("what a disk acknowledges before its vote is committed is not reported to others, which may know another disk", () => {
     const lone = new Lone({ sid: 1, members: ensembleOf(2), links: [2, 3], guests: true });
     const epoch = lone.lead([2]);
     const guest = 301;

@@ -31,7 +31,7 @@ function after(rows: number, commit: number): readonly (readonly number[])[] {
   return [membership.voters, configurations.map(({ version }) => version.counter), electors];
 }
 
-describe("D9, E5: who has to do with a change", () => {
+describe("D9, E5: the servers that take part in a reconfig", () => {
   it.each([
     ["nobody but the first members before any change", 0, 0, [[1], [0], [1]]],
     [

@@ -3,7 +3,7 @@ import type { Vote } from "./types.ts";
 import { compareVote, compareZxid, nameOf } from "./zxid.ts";
 
 describe("votes", () => {
-  it("§6 are compared by epoch, then counter, then priority, then sid", () => {
+  it("§6 votes are compared by epoch, then counter, then priority, then sid", () => {
     const vote = (epoch: number, counter: number, priority: number, sid: number): Vote => ({
       epoch,
       counter,

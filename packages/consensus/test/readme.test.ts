@@ -10,7 +10,7 @@ it("the README's example runs and prints what it says", async () => {
   expect(printed).toEqual([expected]);
 });
 
-it("the README says every bound with its default", () => {
+it("the README lists every bound with its default", () => {
   const figures = (value: number): readonly string[] => [
     value.toLocaleString("en"),
     `${value / (1 << 20)} MiB`,

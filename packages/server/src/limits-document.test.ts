@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { changeLimits, readLimits } from "./limits-document.ts";
 
-it("a change sets and removes single limits, and a target without limits goes", () => {
+it("a change sets and removes single limits, and a target without limits is removed", () => {
   const set = changeLimits({ "chroot:/a": { watches: 1 } }, "chroot:/a", { bytesPerSecond: "2k", ephemerals: "0" });
   expect(set).toEqual({ "chroot:/a": { watches: 1, bytesPerSecond: 2048, ephemerals: 0 } });
   expect(changeLimits(set, "chroot:/a", { watches: null, bytesPerSecond: null, ephemerals: null })).toEqual({});
@@ -31,7 +31,7 @@ it.each([
   expect(() => changeLimits({}, target, changes)).toThrow(reason);
 });
 
-it("what is invalid in stored limits is reported, and the rest holds", () => {
+it("invalid stored limits are reported, and the valid ones apply", () => {
   const text = '{"address:*": {"watches": 5, "later": 1}, "__proto__": {"watches": 1}, "server": 3}';
   const { limits, problems } = readLimits(Buffer.from(text));
   expect([limits, problems.length]).toEqual([{ "address:*": { watches: 5 } }, 3]);

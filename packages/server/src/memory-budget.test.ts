@@ -12,7 +12,7 @@ const container = (mebibytes: number) => ({
 });
 
 describe("the memory budget", () => {
-  it("scales the settings up on a large machine, and leaves the queues of writes as they are", () => {
+  it("the memory budget scales the settings up on a large machine, and leaves the queues of writes as they are", () => {
     const { options, bounds, replyCacheBytesMax, excess } = budgetOf(container(16_384), {});
     const twice = budgetOf(container(32_768), {}).options;
     for (const name of Object.keys(options) as (keyof typeof options)[]) {
@@ -23,7 +23,7 @@ describe("the memory budget", () => {
     expect([replyCacheBytesMax, excess]).toEqual([512 * MIB, undefined]);
   });
 
-  it.each([256, 384, 512, 1024, 4096, 65_536])("keeps all bounds together within %i MiB", (mebibytes) => {
+  it.each([256, 384, 512, 1024, 4096, 65_536])("the memory budget keeps all bounds together within %i MiB", (mebibytes) => {
     const { options, bounds, limits, replyCacheBytesMax, largeFrameBytesMax, excess } = budgetOf(
       container(mebibytes),
       {},
@@ -35,7 +35,7 @@ describe("the memory budget", () => {
     expect(excess).toBeUndefined();
   });
 
-  it("gives containers what the manual says", () => {
+  it("the memory budget gives containers what the manual says", () => {
     const manual = readFileSync(new URL("../../../apps/docs/pages/capacity.md", import.meta.url), "utf8");
     const budgets = [256, 512, 1024, 8192].map((mebibytes) => {
       const { options, replyCacheBytesMax } = budgetOf(container(mebibytes), {});
@@ -48,25 +48,25 @@ describe("the memory budget", () => {
     }
   });
 
-  it("keeps watches and the znode cache within a heap that is small for its machine", () => {
+  it("the memory budget keeps watches and the znode cache within a heap that is small for its machine", () => {
     const { options } = budgetOf({ processBytes: 16_384 * MIB, heapBytes: 144 * MIB }, {});
     expect(options.watchBytesMax + options.cacheBytesMax).toBeLessThan(64 * MIB);
     expect(options.unreadBytesMax).toBeGreaterThan(DEFAULT_OPTIONS.unreadBytesMax);
   });
 
-  it("takes 64 MiB for each I/O thread before it shares the rest", () => {
+  it("the memory budget takes 64 MiB for each I/O thread before it shares the rest", () => {
     const withThreads = budgetOf(container(1024), { ioThreads: 2 });
     expect(withThreads).toEqual(budgetOf({ ...container(1024), processBytes: 896 * MIB }, {}));
     expect(withThreads).not.toEqual(budgetOf(container(1024), {}));
   });
 
-  it("bounds the znode cache's objects only while its size is not set", () => {
+  it("the memory budget bounds the znode cache's objects only while its size is not set", () => {
     expect(budgetOf(container(8192), {}).bounds).not.toHaveProperty("cacheHeapBytesMax");
     const { bounds } = budgetOf(container(8192), { cacheBytesMax: 1024 * MIB });
     expect(bounds.cacheHeapBytesMax).toBe(Number.POSITIVE_INFINITY);
   });
 
-  it("lets a setting win, and names it if it cannot fit", () => {
+  it("the memory budget lets a setting win, and names it if it cannot fit", () => {
     const { options, excess } = budgetOf(container(512), { watchBytesMax: 400 * MIB });
     expect(options.watchBytesMax).toBe(400 * MIB);
     expect(excess).toMatchObject({ settings: ["watchBytesMax"], limit: 176 * MIB });

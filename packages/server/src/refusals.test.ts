@@ -4,7 +4,7 @@ import { Refusals } from "./refusals.ts";
 
 const code = "TOO_MUCH";
 
-it("names eight addresses a minute, and counts every refusal", () => {
+it("the log names eight refused addresses a minute, and every refusal is counted", () => {
   const named: unknown[] = [];
   const logger = { ...SILENT, warn: (fields: object) => named.push(Reflect.get(fields, "address")) };
   const counts = new Map<string, number>();
@@ -15,7 +15,7 @@ it("names eight addresses a minute, and counts every refusal", () => {
   expect(Object.fromEntries(counts)).toEqual({ jute_maxbuffer: 13, TLS: 1 });
 });
 
-it("warns at once, then once a minute with the number of those in between, and of each limit by itself", () => {
+it("a refusal is logged at once, then once a minute with the number in between, for each limit separately", () => {
   let nowMs = 5;
   const lines: string[] = [];
   const logger = {

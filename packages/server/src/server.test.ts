@@ -8,7 +8,7 @@ import { SILENT, STATE_TABLES, startServer } from "./index.ts";
 
 const engine = () => openMemoryEngine({ tables: STATE_TABLES });
 
-it("listens on a port of the system's choice, and again after a stop has freed it", async () => {
+it("a server listens on a port of the system's choice, and again after a stop has freed it", async () => {
   const first = await startServer(engine(), { clientPort: 0 });
   const { port } = first.address;
   await first.stop();
@@ -17,7 +17,7 @@ it("listens on a port of the system's choice, and again after a stop has freed i
   expect(second.address).toEqual({ host: "127.0.0.1", port });
 });
 
-it("rejects with the system's error when the port is taken, and closes the engine it was given", async () => {
+it("startServer rejects with the system's error when the port is taken, and closes the engine it was given", async () => {
   await using holder = await startServer(engine(), { clientPort: 0 });
   const given = engine();
   await expect(startServer(given, { clientPort: holder.address.port })).rejects.toMatchObject({ code: "EADDRINUSE" });
@@ -25,7 +25,7 @@ it("rejects with the system's error when the port is taken, and closes the engin
   expect(() => openMemoryEngine({ tables: STATE_TABLES, disk: given.disk })).not.toThrow();
 });
 
-it("tells through `stopped` that storage has failed, and takes no more connections", async () => {
+it("a server reports a storage failure through `stopped`, and takes no more connections", async () => {
   const failing = engine();
   const server = await startServer(failing, { clientPort: 0 });
   failing.failNext("log");
@@ -38,7 +38,7 @@ it("tells through `stopped` that storage has failed, and takes no more connectio
   await server.stop();
 });
 
-it("refuses connections above the bound for one address, and counts again when one has gone", async () => {
+it("a server refuses connections above the bound for one address, and counts again when one has gone", async () => {
   await using server = await startServer(engine(), { clientPort: 0, maxClientConnections: 2 });
   const open = [connect(server.address.port), connect(server.address.port)];
   await Promise.all(open.map((socket) => once(socket, "connect")));
@@ -66,7 +66,7 @@ it("refuses connections above the bound for one address, and counts again when o
   for (const socket of open) socket.destroy();
 });
 
-it("refuses a request above jute.maxbuffer with one warning that names both lengths and the client", async () => {
+it("a server refuses a request above jute.maxbuffer with one warning that names both lengths and the client", async () => {
   const warnings: object[] = [];
   const logger = { ...SILENT, warn: (fields: object, message: string) => warnings.push({ ...fields, message }) };
   await using server = await startServer(engine(), { clientPort: 0, frameBytesMax: 1000 }, logger);
@@ -87,7 +87,7 @@ it("refuses a request above jute.maxbuffer with one warning that names both leng
   ]);
 });
 
-it("stops offering multi-read to a ClickHouse whose request was above jute.maxbuffer", async () => {
+it("a server stops offering multi-read to a ClickHouse whose request was above jute.maxbuffer", async () => {
   await using server = await startServer(engine(), { clientPort: 0, frameBytesMax: 1000, clickhouseExtensions: true });
   const flags: unknown[] = [];
   for (let time = 0; time < 2; time++) {
@@ -100,7 +100,7 @@ it("stops offering multi-read to a ClickHouse whose request was above jute.maxbu
   expect(flags).toEqual([0xf8, 0xb8]);
 });
 
-it("gives the whole of a long answer to somebody who reads it slowly", async () => {
+it("a server sends all of a long answer to a slow reader", async () => {
   await using server = await startServer(engine(), { clientPort: 0, fourLetterWords: "*" });
   const watcher = await RawClient.open(server.address.port);
   const name = "x".repeat(8000);
@@ -123,7 +123,7 @@ it("gives the whole of a long answer to somebody who reads it slowly", async () 
   }
 });
 
-it("closes a connection that never says anything", async () => {
+it("a server closes a connection that never sends anything", async () => {
   await using server = await startServer(engine(), { clientPort: 0, sessionlessTimeoutMs: 50 });
   const silent = connect(server.address.port);
   silent.resume();

@@ -38,7 +38,7 @@ it("the README's ensemble elects a leader", async () => {
   await Promise.all(servers.map((server) => server.halt()));
 });
 
-it("takes the current and the deprecated name of an option, and the current one has precedence", () => {
+it("startServer takes the current and the deprecated name of an option, and the current one has precedence", () => {
   const old = { dataFolder: "/old", logFolder: "/old-log", wayBackMs: 5 };
   expect(checkedOptions(old)).toEqual(old);
   expect(checkedOptions({ ...old, dataDirectory: "/new", logDirectory: "/log", rollbackWindowMs: 0 })).toEqual({

@@ -16,7 +16,7 @@ async function leaderWith<Result>(apply: (command: Uint8Array, rows: Rows) => Re
   return replica;
 }
 
-it("refuses text as a command, a key or a value", async () => {
+it("a replica refuses text as a command, a key or a value", async () => {
   const replica = await leaderWith((_, rows) => rows.put(KEY, "text" as never));
   await expect(replica.propose("text" as never)).rejects.toThrow("the command is of type string");
   await expect(replica.read("text" as never)).rejects.toThrow("the key is of type string");
@@ -24,7 +24,7 @@ it("refuses text as a command, a key or a value", async () => {
   await expect(replica.stopped).rejects.toThrow("a value is of type string");
 });
 
-it("keeps the bytes that it was given, whatever the program does with them afterwards", async () => {
+it("a replica keeps the bytes that it was given, whatever the program does with them afterwards", async () => {
   const replica = await leaderWith((command, rows) => {
     const key = KEY.slice();
     rows.put(key, command);
@@ -40,7 +40,7 @@ it("keeps the bytes that it was given, whatever the program does with them after
   expect(await read).toEqual(Uint8Array.of(7));
 });
 
-it("does not acknowledge a change that an asynchronous apply makes too late", async () => {
+it("a replica does not acknowledge a change that an asynchronous apply makes too late", async () => {
   const replica = await leaderWith(async (command, rows) => rows.put(KEY, await Promise.resolve(command)));
   await expect(replica.propose(KEY)).rejects.toThrow("apply must be synchronous");
 });

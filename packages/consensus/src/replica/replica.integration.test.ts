@@ -123,7 +123,7 @@ function linkName(a: number, b: number): string {
 const FIRST_SEED = Number(process.env.PROPERTY_SEED ?? 1);
 const SEEDS = Array.from({ length: Number(process.env.REPLICA_SEEDS ?? 2) }, (_, at) => FIRST_SEED + at);
 
-it.each(SEEDS)("keeps every acknowledged command once, and no read is stale (seed %i)", async (seed) => {
+it.each(SEEDS)("replicas keep every acknowledged command once, and no read is stale (seed %i)", async (seed) => {
   const chance = new Chance(seed);
   const world = new World(chance);
   const acknowledged = new Map<string, number>();

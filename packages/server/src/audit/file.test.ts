@@ -7,7 +7,7 @@ import { AuditFile } from "./file.ts";
 it.each([
   ["stays", 5],
   ["is removed a moment later", 0],
-])("of a line that meets a file as it is moved, and the file %s, %i bytes count as written", async (fate, bytes) => {
+])("if the audit file is moved during a write, and the file %s, %i bytes count as written", async (fate, bytes) => {
   const directory = testDirectory();
   const file = new AuditFile(join(directory, "new"), 1000, 1);
   onTestFinished(() => file.close());
@@ -23,7 +23,7 @@ it.each([
   expect(await file.append(Buffer.from("line\n"))).toBe(bytes);
 });
 
-it("a rotation that is repeated after it failed halfway pushes out no further file", async () => {
+it("a rotation that is repeated after it failed halfway removes no further file", async () => {
   const path = join(testDirectory(), "audit");
   // The first attempt has shifted the older files, and could not rename the newest.
   writeFileSync(`${path}.2`, "older\n");

@@ -7,7 +7,7 @@ import { auditLine } from "./event.ts";
 import { openAuditSink, streamSink } from "./sink.ts";
 
 describe("an audit log whose reader does not keep up", () => {
-  it("loses lines beyond a bound, and the server's log says how many", async () => {
+  it("an audit log with a slow reader drops lines beyond a bound, and the server logs how many", async () => {
     const errors: unknown[] = [];
     const logger = { error: (fields: unknown) => errors.push(fields) } as unknown as Logger;
     const written: string[] = [];
@@ -43,7 +43,7 @@ describe("an audit log in a file", () => {
     ],
     ["emptied", (file) => truncateSync(file)],
     ["removed with its folder", (file) => rmSync(dirname(file), { recursive: true })],
-  ])("goes on under its name when the file is %s", async (_, change) => {
+  ])("an audit log continues under its name when the file is %s", async (_, change) => {
     const file = join(mkdtempSync(join(tmpdir(), "audit-")), "audit.log");
     onTestFinished(() => rmSync(dirname(file), { recursive: true, force: true }));
     writeFileSync(file, "\n".repeat(999));
@@ -54,7 +54,7 @@ describe("an audit log in a file", () => {
     expect(readFileSync(file, "utf8")).toMatch(/^.*user=ann.*\n$/);
   });
 
-  it.runIf(existsSync("/dev/full"))("says at its end how many lines a full disk never took", async () => {
+  it.runIf(existsSync("/dev/full"))("an audit log reports on close how many lines a full disk never took", async () => {
     const errors: unknown[] = [];
     const sink = await openAuditSink(
       { ...options, file: "/dev/full" },

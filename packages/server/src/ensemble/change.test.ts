@@ -17,8 +17,8 @@ function change({ joining, leaving, members }: Asked, before: readonly string[] 
   return typeof outcome === "string" ? outcome : linesOf(outcome).split("\n");
 }
 
-describe("a change of the ensemble", () => {
-  it("adds servers, takes others out, and replaces those that it names again", () => {
+describe("a reconfig", () => {
+  it("a reconfig adds servers, removes others, and replaces those that it names again", () => {
     const joining = "server.4=d:2888:3888;2181,server.2=b:1:2:observer;10.0.0.9:3";
     expect(change({ joining, leaving: "1, 9" })).toEqual([
       "server.2=b:1:2:observer;10.0.0.9:3",
@@ -27,18 +27,18 @@ describe("a change of the ensemble", () => {
     ]);
   });
 
-  it("may leave everybody where they are", () => {
+  it("a reconfig may leave the members unchanged", () => {
     expect(change({})).toEqual(THREE);
     expect(change({ joining: "", leaving: "" })).toEqual(THREE);
   });
 
-  it("may replace all servers, with groups and weights", () => {
+  it("a reconfig may replace all servers, with groups and weights", () => {
     const lines = [...THREE, "group.1=1:2:3", "weight.2=3"];
     expect(change({ members: lines.join(",") })).toEqual(lines);
     expect(change({ members: `${lines.join("\n")}\nversion=100000002` })).toEqual(lines);
   });
 
-  it("is refused with a reason", () => {
+  it("an invalid reconfig is refused with a reason", () => {
     expect(change({ joining: "some thing" })).toBe(
       '"some thing" is not server.N=HOST:PORT:PORT[:ROLE];[HOST:]CLIENTPORT',
     );
@@ -52,13 +52,13 @@ describe("a change of the ensemble", () => {
     expect(change({ members: `${THREE.join(",")},tickTime=5` })).toMatch(/^"tickTime" is neither/);
   });
 
-  it("leaves enough servers that vote", () => {
+  it("a reconfig must leave enough voters", () => {
     expect(change({ leaving: "1,2" })).toMatch(/^1 of the servers would vote, and there must be at least 2/);
     expect(change({ leaving: "1,2" }, THREE, 1)).toEqual([THREE[2]]);
     expect(change({ leaving: "1,2,3" }, THREE, 1)).toBe("0 of the servers would vote, and there must be at least 1");
   });
 
-  it("is made all at once where votes do not count the same", () => {
+  it("a reconfig must list all members where votes have different weights", () => {
     expect(change({ leaving: "3" }, [...THREE, "weight.1=2"])).toMatch(/^servers with groups or weights/);
   });
 });

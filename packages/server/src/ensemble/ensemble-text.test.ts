@@ -3,7 +3,7 @@ import type { EnsembleMember } from "../options.ts";
 import { configText, linesOf, membersIn } from "./ensemble-text.ts";
 
 describe("the ensemble as clients read it", () => {
-  it("has the numbers of the configuration's own lines", () => {
+  it("the configuration text has the numbers of the configuration's own lines", () => {
     const member: EnsembleMember = {
       sid: 3,
       role: "participant",
@@ -21,7 +21,7 @@ describe("the ensemble as clients read it", () => {
     );
   });
 
-  it("is read back as it was written, with addresses, groups and weights", () => {
+  it("the configuration text is read back as it was written, with addresses, groups and weights", () => {
     const lines = [
       "server.1=a:2888:3888:participant;0.0.0.0:2181;0.0.0.0:2281",
       "server.2=[::1]:2888:3888:participant;[::1]:2181",

@@ -10,7 +10,7 @@ const STRANGERS = [1, 8, 9].map((sid) => `server.${sid}=10.0.0.${sid}:2888:3888:
 
 describe("what a super user writes to /zookeeper/config", () => {
   it.each([false, true])(
-    "wakes watches, changes no member, and stays until the next leader (reconfigured: %s)",
+    "a write to /zookeeper/config fires watches, changes no member, and stays until the next leader (reconfigured: %s)",
     async (isChanged) => {
       const cluster = await Cluster.start({ options, ports: { bounds: { step: 1 } } });
       const client = await cluster.open(cluster.leader);
@@ -34,7 +34,7 @@ describe("what a super user writes to /zookeeper/config", () => {
     },
   );
 
-  it("does not make a standalone server believe that it has others", async () => {
+  it("a write to /zookeeper/config does not give a standalone server other members", async () => {
     const { connect, send, runtime, member, engine } = await rig(options);
     send(await connect(), LOGIN, requests.set(1, CONFIG_PATH, STRANGERS));
     await runtime.advance(6000);

@@ -6,7 +6,7 @@ const EPHEMERAL = 1;
 const SEQUENTIAL = 2;
 
 describe("requests at a follower (specification §3.5)", () => {
-  it("answers a write after having applied it, with the leader's zxid", async () => {
+  it("a follower answers a write after having applied it, with the leader's zxid", async () => {
     const cluster = await Cluster.start();
     const [follower] = two(cluster.followers);
     const { leader } = cluster;
@@ -22,7 +22,7 @@ describe("requests at a follower (specification §3.5)", () => {
     expect(client.zxids.get(1)).toBe(appliedZxid(cluster, leader));
   });
 
-  it("does not acknowledge a write before a quorum has it on its disks", async () => {
+  it("a follower does not acknowledge a write before a quorum has it on its disks", async () => {
     const cluster = await Cluster.start();
     const [follower, other] = two(cluster.followers);
     const client = await cluster.open(follower);
@@ -35,7 +35,7 @@ describe("requests at a follower (specification §3.5)", () => {
     cluster.engine(follower).release();
   });
 
-  it("keeps a session's reads and writes in order, and lets no other session wait for them", async () => {
+  it("a follower keeps a session's reads and writes in order, and lets no other session wait for them", async () => {
     const cluster = await Cluster.start();
     const [follower] = two(cluster.followers);
     const [client, other] = [await cluster.open(follower), await cluster.open(follower)];
@@ -56,7 +56,7 @@ describe("requests at a follower (specification §3.5)", () => {
     expect(client.take()).toEqual(["1: /a", '2: "one"', "-2: ok", "3: ok", '4: "two"', "5: error -101"]);
   });
 
-  it("sends the event before any reply that shows the change", async () => {
+  it("a follower sends the event before any reply that shows the change", async () => {
     const cluster = await Cluster.start();
     const [follower] = two(cluster.followers);
     const [writer, watcher] = [await cluster.open(cluster.leader), await cluster.open(follower)];
@@ -74,7 +74,7 @@ describe("requests at a follower (specification §3.5)", () => {
     ]);
   });
 
-  it("sends a writer its own event before its reply", async () => {
+  it("a follower sends a writer its own event before its reply", async () => {
     const cluster = await Cluster.start();
     const [follower] = two(cluster.followers);
     const client = await cluster.open(follower);
@@ -82,7 +82,7 @@ describe("requests at a follower (specification §3.5)", () => {
     expect(await cluster.ask(client, requests.create(2, "/a"))).toEqual(["event 1 /a", "2: /a"]);
   });
 
-  it("shows after a sync what another server's client wrote before, and need not without one", async () => {
+  it("a follower shows another server's earlier write after a sync, and need not without one", async () => {
     const cluster = await Cluster.start();
     const [follower] = two(cluster.followers);
     const [writer, reader] = [await cluster.open(cluster.leader), await cluster.open(follower)];
@@ -95,7 +95,7 @@ describe("requests at a follower (specification §3.5)", () => {
     expect(reader.take()).toEqual(["2: ok", "3: ok"]);
   });
 
-  it("answers a sync behind the writes before it and ahead of those after", async () => {
+  it("a follower answers a sync after the writes before it, and before those after it", async () => {
     const cluster = await Cluster.start();
     const [follower] = two(cluster.followers);
     const client = await cluster.open(follower);
@@ -111,7 +111,7 @@ describe("requests at a follower (specification §3.5)", () => {
     expect(answers).toEqual(["1: /a", "2: ok", '3: "1"', "4: ok", "5: ok", '6: "2"']);
   });
 
-  it("gives sequential nodes of all servers numbers from one sequence", async () => {
+  it("sequential znodes get their numbers from one sequence, whichever server takes the request", async () => {
     const cluster = await Cluster.start();
     const clients = await everywhere(cluster);
     await cluster.ask(clients[0] as ClusterClient, requests.create(1, "/queue"));
@@ -122,7 +122,7 @@ describe("requests at a follower (specification §3.5)", () => {
     expect(made.sort()).toEqual([0, 1, 2, 3, 4, 5].map((n) => `/queue/n-000000000${n}`));
   });
 
-  it("carries out a multi whole or not at all", async () => {
+  it("a forwarded multi is applied completely or not at all", async () => {
     const cluster = await Cluster.start();
     const [follower] = two(cluster.followers);
     const client = await cluster.open(follower);
@@ -137,7 +137,7 @@ describe("requests at a follower (specification §3.5)", () => {
     }
   });
 
-  it("lets one of two servers' clients win the race for a name", async () => {
+  it("only one of two servers' clients can create the same znode", async () => {
     const cluster = await Cluster.start();
     const clients = await Promise.all(cluster.followers.map((sid) => cluster.open(sid)));
     for (const client of clients) client.send(requests.create(1, "/lock", "", EPHEMERAL));
@@ -146,7 +146,7 @@ describe("requests at a follower (specification §3.5)", () => {
     expect(answers.sort()).toEqual(["1: /lock", "1: error -110"]);
   });
 
-  it("checks permissions with the identities that the client showed the follower", async () => {
+  it("the leader checks permissions with the identities that the client proved to the follower", async () => {
     const cluster = await Cluster.start();
     const [follower, other] = two(cluster.followers);
     const [owner, stranger] = [await cluster.open(follower), await cluster.open(other)];
@@ -166,7 +166,7 @@ describe("requests at a follower (specification §3.5)", () => {
     expect(again).toEqual(["-4: ok", "2: ok"]);
   });
 
-  it("closes the session it is asked to close, with its ephemerals, on every server", async () => {
+  it("closeSession at a follower ends the session and its ephemerals on every server", async () => {
     const cluster = await Cluster.start();
     const [follower] = two(cluster.followers);
     const client = await cluster.open(follower);
@@ -179,7 +179,7 @@ describe("requests at a follower (specification §3.5)", () => {
     }
   });
 
-  it("shows the same configuration at /zookeeper/config on every server", async () => {
+  it("every server shows the same configuration at /zookeeper/config", async () => {
     const cluster = await Cluster.start({ voters: 3, observers: 1 });
     for (const client of await everywhere(cluster)) {
       expect(await cluster.ask(client, requests.get(1, "/zookeeper/config"))).toEqual([
@@ -197,7 +197,7 @@ describe("requests at a follower (specification §3.5)", () => {
   });
 
   // kills mutation: send-held-writes
-  it("sends the leader no more at a time than the connection has capacity for, however many clients write", async () => {
+  it("a follower forwards no more at a time than the connection has capacity for, however many clients write", async () => {
     const cluster = await Cluster.start({ ports: { bounds: { forwardedBytesMax: 2000 } } });
     const [follower] = two(cluster.followers);
     const clients = [];
@@ -218,7 +218,7 @@ describe("requests at a follower (specification §3.5)", () => {
     expect(clients.map((client) => client.take())).toEqual(clients.map((_, at) => [`1: /n${at}`]));
   });
 
-  it("answers in order what the leader decides over several turns", async () => {
+  it("a follower answers in order what the leader decides over several turns", async () => {
     const cluster = await Cluster.start({ ports: { bounds: { decidedMax: 1 } } });
     const [here, there] = [await cluster.open(cluster.leader), await cluster.open(two(cluster.followers)[0])];
     const names = Array.from({ length: 20 }, (_, n) => n + 1);
@@ -230,7 +230,7 @@ describe("requests at a follower (specification §3.5)", () => {
     expect(here.take()).toEqual(names.map((n) => `${n}: /l${n}`));
   });
 
-  it("does not ask for a session behind other clients' writes when the client has gone on to another server", async () => {
+  it("a follower does not revalidate a session behind other clients' writes once its client has moved to another server", async () => {
     const cluster = await Cluster.start({ ports: { bounds: { forwardedBytesMax: 0 } } });
     const [follower, other] = two(cluster.followers);
     const [writer, client] = [await cluster.open(follower), await cluster.open(other)];
@@ -247,7 +247,7 @@ describe("requests at a follower (specification §3.5)", () => {
     expect(await cluster.ask(stayed, requests.create(1, "/b"))).toEqual(["1: /b"]);
   });
 
-  it("answers everything that was sent, also when the leader cannot propose for a while", async () => {
+  it("a follower answers every request, also when the leader cannot propose for a while", async () => {
     const cluster = await Cluster.start({ options: { globalOutstandingLimit: 10 } });
     const clients = await everywhere(cluster);
     const count = 200;
@@ -263,7 +263,7 @@ describe("requests at a follower (specification §3.5)", () => {
 });
 
 describe("sessions in an ensemble (specification §2)", () => {
-  it("makes a session that was opened at a follower known to all", async () => {
+  it("a session that was opened at a follower is known to all servers", async () => {
     const cluster = await Cluster.start();
     const [follower] = two(cluster.followers);
     const { sessionId } = await cluster.open(follower, { timeoutMs: 7000 });
@@ -273,7 +273,7 @@ describe("sessions in an ensemble (specification §2)", () => {
     }
   });
 
-  it("never has an earlier one's id, though the server's clock is set back over a restart and another server gave the last id", async () => {
+  it("a session id is not reused, though the clock is set back over a restart and another server gave the last id", async () => {
     const cluster = await Cluster.start();
     const [follower, other] = two(cluster.followers);
     const { startedMs } = cluster.member(follower).base;
@@ -289,7 +289,7 @@ describe("sessions in an ensemble (specification §2)", () => {
     expect((await cluster.open(follower)).sessionId).not.toBe(first.sessionId);
   });
 
-  it("never has the id of one that the same server asked for shortly before a restart, and that is not committed yet", async () => {
+  it("a restarted server does not reuse the id of a session whose creation is not committed yet", async () => {
     const cluster = await Cluster.start();
     const [follower, other] = two(cluster.followers);
     const { startedMs } = cluster.member(follower).base;
@@ -310,7 +310,7 @@ describe("sessions in an ensemble (specification §2)", () => {
     expect(cluster.member(follower).base.tree.sessions.size).toBe(2);
   });
 
-  it("moves with its client: the old server reads for it and writes no more, the new one does both", async () => {
+  it("a session moves with its client: the old server still reads for it, and only the new one writes", async () => {
     const cluster = await Cluster.start();
     const [first, second] = two(cluster.followers);
     const old = await cluster.open(first);
@@ -328,7 +328,7 @@ describe("sessions in an ensemble (specification §2)", () => {
     for (const sid of cluster.sids) expect(cluster.member(sid).base.tree.find("/stale")).toBeUndefined();
   });
 
-  it("refuses a multi of the old server, too", async () => {
+  it("a multi from a moved session's old server is refused, too", async () => {
     const cluster = await Cluster.start();
     const [first, second] = two(cluster.followers);
     const old = await cluster.open(first);
@@ -338,7 +338,7 @@ describe("sessions in an ensemble (specification §2)", () => {
     expect(cluster.member(cluster.leader).base.tree.find("/stale")).toBeUndefined();
   });
 
-  it("hears its client again at a server where an old connection has tried to close it", async () => {
+  it("a session is renewed again at a server where an old connection has tried to close it", async () => {
     const cluster = await Cluster.start();
     const [first, second] = two(cluster.followers);
     const old = await cluster.open(first);
@@ -350,7 +350,7 @@ describe("sessions in an ensemble (specification §2)", () => {
     expect(await cluster.ask(back, requests.set(1, "/a", "x"), requests.get(2, "/a"))).toEqual(["1: ok", '2: "x"']);
   });
 
-  it("takes the leader's connection away when a session moves to another server", async () => {
+  it("the leader closes its connection of a session that moves to another server", async () => {
     const cluster = await Cluster.start();
     const [follower] = two(cluster.followers);
     const old = await cluster.open(cluster.leader);
@@ -359,7 +359,7 @@ describe("sessions in an ensemble (specification §2)", () => {
     expect(await cluster.ask(moved, requests.create(1, "/a"))).toEqual(["1: /a"]);
   });
 
-  it("moves back and forth", async () => {
+  it("a session moves back and forth", async () => {
     const cluster = await Cluster.start();
     const [first, second] = two(cluster.followers);
     let client = await cluster.open(first);
@@ -369,7 +369,7 @@ describe("sessions in an ensemble (specification §2)", () => {
     }
   });
 
-  it("refuses a wrong password at every server", async () => {
+  it("a wrong session password is refused at every server", async () => {
     const cluster = await Cluster.start();
     const { sessionId } = await cluster.open(cluster.leader);
     for (const sid of cluster.sids) {
@@ -380,7 +380,7 @@ describe("sessions in an ensemble (specification §2)", () => {
     }
   });
 
-  it("refuses a session that nobody knows, or that has expired, at every server", async () => {
+  it("an unknown or expired session is refused at every server", async () => {
     const cluster = await Cluster.start();
     const [follower] = two(cluster.followers);
     const expired = await cluster.open(follower, { timeoutMs: 2000 });
@@ -396,7 +396,7 @@ describe("sessions in an ensemble (specification §2)", () => {
     }
   });
 
-  it("keeps a session alive by what its follower hears, and expires a silent one beside it", async () => {
+  it("a follower's reports keep a session alive, while a silent session beside it expires", async () => {
     const cluster = await Cluster.start();
     const [follower, other] = two(cluster.followers);
     const heard = await cluster.open(follower, { timeoutMs: 2000 });
@@ -420,7 +420,7 @@ describe("sessions in an ensemble (specification §2)", () => {
   });
 
   // kills mutation: expiry-waits-for-follower
-  it("does not expire a session while its follower, which it does not hear, may still answer the client", async () => {
+  it("a session does not expire while its unreachable follower may still answer the client", async () => {
     const timeoutMs = 400;
     const cluster = await Cluster.start({ options: { tickTimeMs: 200 } });
     const { leader, runtime } = cluster;
@@ -437,7 +437,7 @@ describe("sessions in an ensemble (specification §2)", () => {
     expect(runtime.ms - answeredMs).toBeGreaterThanOrEqual(timeoutMs);
   });
 
-  it("expires a session between its timeout and a tick later", async () => {
+  it("a session expires between its timeout and a tick later", async () => {
     const cluster = await Cluster.start();
     const [follower] = two(cluster.followers);
     const client = await cluster.open(follower, { timeoutMs: 5000 });
@@ -448,7 +448,7 @@ describe("sessions in an ensemble (specification §2)", () => {
     expect(livedMs).toBeLessThanOrEqual(5000 + 500 + 1000 + 125);
   });
 
-  it("renews with the timeout that the client asks for now", async () => {
+  it("a resumed session gets the timeout that the client asks for now", async () => {
     const cluster = await Cluster.start();
     const [first, second] = two(cluster.followers);
     const client = await cluster.open(first, { timeoutMs: 4000 });
@@ -460,7 +460,7 @@ describe("sessions in an ensemble (specification §2)", () => {
     expect(moved.closed).toBe("destroyed");
   });
 
-  it("gives every session its full timeout again under a new leader", async () => {
+  it("every session gets its full timeout again under a new leader", async () => {
     const cluster = await Cluster.start();
     const [follower] = two(cluster.followers);
     const client = await cluster.open(follower, { timeoutMs: 6000 });
@@ -475,7 +475,7 @@ describe("sessions in an ensemble (specification §2)", () => {
     expect(there()).toBe(false);
   });
 
-  it("refuses who has seen more than this server", async () => {
+  it("a server refuses a client that has seen a later zxid", async () => {
     const cluster = await Cluster.start();
     const [follower] = two(cluster.followers);
     const writer = await cluster.open(cluster.leader);
@@ -491,7 +491,7 @@ describe("sessions in an ensemble (specification §2)", () => {
 });
 
 describe("when the leader dies (specification §12)", () => {
-  it("only its own clients are dropped, and all sessions go on with their ephemerals", async () => {
+  it("when the leader dies, only its own clients are dropped, and all sessions go on with their ephemerals", async () => {
     const cluster = await Cluster.start();
     const clients = await everywhere(cluster);
     for (const client of clients) await cluster.ask(client, requests.create(1, `/e${client.sid}`, "", EPHEMERAL));
@@ -509,7 +509,7 @@ describe("when the leader dies (specification §12)", () => {
     }
   });
 
-  it("what was acknowledged is there, under a new epoch", async () => {
+  it("acknowledged writes survive the leader's death, under a new epoch", async () => {
     const cluster = await Cluster.start();
     const [follower] = two(cluster.followers);
     const client = await cluster.open(follower);
@@ -525,7 +525,7 @@ describe("when the leader dies (specification §12)", () => {
     }
   });
 
-  it("what was acknowledged is there after a crash of all", async () => {
+  it("acknowledged writes survive a crash of all servers", async () => {
     const cluster = await Cluster.start();
     const [follower] = two(cluster.followers);
     const client = await cluster.open(follower);
@@ -605,7 +605,7 @@ describe("when the leader dies (specification §12)", () => {
     expect(client.take()).toEqual([]);
   });
 
-  it("requests on their way are answered once, and done once", async () => {
+  it("requests in flight when the leader dies are answered once, and applied once", async () => {
     const cluster = await Cluster.start();
     const [follower, other] = two(cluster.followers);
     const client = await cluster.open(follower);
@@ -669,7 +669,7 @@ describe("when the leader dies (specification §12)", () => {
 
 describe("servers that are not equally fast", () => {
   // kills mutation: resume-on-capacity, proposal-bytes
-  it("answer every forwarded write, also one that has capacity only when the log is empty", async () => {
+  it("servers of unequal speed answer every forwarded write, also one that fits only an empty log", async () => {
     const cluster = await Cluster.start({ ports: { limits: { uncommittedBytes: 500 } } });
     const client = await cluster.open(two(cluster.followers)[0]);
     const writes = [10, 300, 400, 10, 450, 2000, 10].map((bytes, at) =>
@@ -680,7 +680,7 @@ describe("servers that are not equally fast", () => {
   });
 
   // kills mutation: empty-request-bytes
-  it("close a session whose request has no body while the log is full to the last byte", async () => {
+  it("a closeSession, which has no body, is applied while the log is full to the last byte", async () => {
     const cluster = await Cluster.start({ ports: { limits: { uncommittedBytes: 500 } } });
     // The entry of one of these writes has exactly 500 bytes.
     for (let bytes = 440; bytes < 480; bytes++) {
@@ -690,7 +690,7 @@ describe("servers that are not equally fast", () => {
     }
   });
 
-  it("keep what they serve when a follower has a slow disk", async () => {
+  it("the ensemble goes on serving when a follower has a slow disk", async () => {
     const cluster = await Cluster.start();
     const [slow, other] = two(cluster.followers);
     const client = await cluster.open(other, { timeoutMs: 20_000 });
@@ -705,7 +705,7 @@ describe("servers that are not equally fast", () => {
     expect(cluster.engine(slow).log.last.index).toBe(cluster.member(slow).replication.core.last.index);
   });
 
-  it("lose no session and mix up no answer while the leader still reads its log", async () => {
+  it("no session is lost and no reply is mixed up while the leader still reads its log", async () => {
     const cluster = await Cluster.start();
     const [first, second] = two(cluster.followers);
     const clients = [await cluster.open(first), await cluster.open(second)];
@@ -733,7 +733,7 @@ describe("servers that are not equally fast", () => {
         expect(cluster.member(sid).base.tree.find(path), path).toBeDefined();
   });
 
-  it("let no client wait for a request that a leader could not hold while it read its log", async () => {
+  it("no client waits for a request that a leader could not hold while it read its log", async () => {
     const cluster = await Cluster.start({ ports: { bounds: { earlyMax: 0 } } });
     const [follower] = two(cluster.followers);
     const writer = await cluster.open(follower);
@@ -751,7 +751,7 @@ describe("servers that are not equally fast", () => {
     expect(await cluster.ask(await cluster.open(follower), requests.create(1, "/a"))).toEqual(["1: /a"]);
   });
 
-  it("stop in good order while clients go on writing", async () => {
+  it("servers of unequal speed stop cleanly while clients go on writing", async () => {
     const cluster = await Cluster.start();
     const [follower] = two(cluster.followers);
     const client = await cluster.open(follower);
@@ -770,7 +770,7 @@ describe("servers that are not equally fast", () => {
 });
 
 describe("when an epoch has no zxids left (§10 of the consensus design)", () => {
-  it("goes on in the next without anybody noticing", async () => {
+  it("an epoch without zxids left is followed by the next, and no client notices", async () => {
     const cluster = await Cluster.start({ ports: { limits: { counterMax: 20 } } });
     const clients = await everywhere(cluster);
     const epoch = clients.map(() => cluster.member(1).base.tree.applied.epoch)[0] as number;
@@ -801,7 +801,7 @@ describe("without a quorum", () => {
     }
   });
 
-  it("two of three go on, and serve again after a rest when the quorum was lost for a while", async () => {
+  it("two servers of three go on, and serve again after the quorum was lost for a while", async () => {
     const cluster = await Cluster.start();
     const [first, second] = two(cluster.followers);
     cluster.crash(first);
@@ -818,7 +818,7 @@ describe("without a quorum", () => {
 });
 
 describe("observers", () => {
-  it("serve reads, forward writes and hold sessions", async () => {
+  it("observers serve reads, forward writes and hold sessions", async () => {
     const cluster = await Cluster.start({ voters: 3, observers: 1 });
     expect(cluster.member(4).role.mode).toBe("observer");
     const [client, writer] = [await cluster.open(4), await cluster.open(cluster.leader)];
@@ -831,7 +831,7 @@ describe("observers", () => {
     await cluster.open(cluster.leader, { session: client });
   });
 
-  it("never vote and never lead: with one voter of three they are no quorum", async () => {
+  it("observers never vote and never lead: with one voter of three they are no quorum", async () => {
     const cluster = await Cluster.start({ voters: 3, observers: 2 });
     const { leader } = cluster;
     const client = await cluster.open(leader);
@@ -844,7 +844,7 @@ describe("observers", () => {
     expect(client.take()).toEqual([]);
   });
 
-  it("follow a new leader", async () => {
+  it("observers follow a new leader", async () => {
     const cluster = await Cluster.start({ voters: 3, observers: 1 });
     const client = await cluster.open(4);
     cluster.crash(cluster.leader);
@@ -852,7 +852,7 @@ describe("observers", () => {
     expect(await cluster.ask(client, requests.create(1, "/a"))).toEqual(["1: /a"]);
   });
 
-  it("are not missed when they are gone", async () => {
+  it("the ensemble goes on without its observers", async () => {
     const cluster = await Cluster.start({ voters: 3, observers: 1 });
     const client = await cluster.open(cluster.leader);
     cluster.crash(4);
@@ -866,7 +866,7 @@ describe("read-only mode (specification §2.6)", () => {
   const READ_ONLY = { ensemble: { readOnly: true, localSessions: true } };
   const READ_ONLY_GLOBAL = { ensemble: { readOnly: true } };
 
-  it("answers reads and refuses writes and syncs, for clients that accept it", async () => {
+  it("a read-only server answers reads and refuses writes and syncs, for clients that accept it", async () => {
     const { cluster, alone } = await aloneOf(READ_ONLY);
     const client = await cluster.connect(alone, { readOnly: true });
     expect(client.take()).toEqual(["opened read-only"]);
@@ -896,7 +896,7 @@ describe("read-only mode (specification §2.6)", () => {
     expect(client.closed).toBe("ended");
   });
 
-  it("closes whoever wants to write, and whoever renews a session of the ensemble", async () => {
+  it("a read-only server closes clients that want to write, or to resume a global session", async () => {
     const { cluster, alone, session } = await aloneOf(READ_ONLY_GLOBAL);
     for (const options of [{}, { session }, { session, readOnly: true }]) {
       const client = await cluster.connect(alone, options);
@@ -905,7 +905,7 @@ describe("read-only mode (specification §2.6)", () => {
     }
   });
 
-  it("does not call a session expired that began when it was cut off already", async () => {
+  it("a read-only server does not report a session as expired that began after the partition", async () => {
     const cluster = await Cluster.start(READ_ONLY_GLOBAL);
     const [alone, other] = two(cluster.followers);
     cluster.isolate(alone);
@@ -916,14 +916,14 @@ describe("read-only mode (specification §2.6)", () => {
     expect(client.closed).toBe("destroyed");
   });
 
-  it("gives no new session where there are no local ones", async () => {
+  it("a read-only server opens no session unless local sessions are enabled", async () => {
     const { cluster, alone } = await aloneOf(READ_ONLY_GLOBAL);
     const client = await cluster.connect(alone, { readOnly: true });
     expect(client.take()).toEqual([]);
     expect(client.closed).toBe("destroyed");
   });
 
-  it("begins two seconds after the quorum is gone, not before", async () => {
+  it("read-only mode begins two seconds after the quorum is gone, not before", async () => {
     const cluster = await Cluster.start(READ_ONLY);
     const [alone] = two(cluster.followers);
     for (const sid of cluster.others(alone)) cluster.crash(sid);
@@ -934,7 +934,7 @@ describe("read-only mode (specification §2.6)", () => {
     expect(cluster.member(alone).role.mode).toBe("read-only");
   });
 
-  it("ends with all its connections and sessions when the quorum returns", async () => {
+  it("read-only mode ends with all its connections and sessions when the quorum returns", async () => {
     const { cluster, alone } = await aloneOf(READ_ONLY);
     const client = await cluster.connect(alone, { readOnly: true });
     const [back] = cluster.others(alone) as [number];
@@ -960,8 +960,8 @@ describe("options of an ensemble", () => {
   });
 });
 
-describe("what a follower has answered and not told of yet", () => {
-  it.each(["its server dies", "its connection ends"])("counts as heard when %s", async (what) => {
+describe("contact that a follower has not reported yet", () => {
+  it.each(["its server dies", "its connection ends"])("a session that a follower has answered and not reported yet counts as heard when %s", async (what) => {
     const cluster = await Cluster.start();
     const [follower] = two(cluster.followers);
     const client = await cluster.open(follower, { timeoutMs: 4000 });
@@ -977,8 +977,8 @@ describe("what a follower has answered and not told of yet", () => {
   });
 });
 
-describe("a session that is asked for (§2.3 of the specification)", () => {
-  it("is not said to be gone by a leader that has not applied its creation", async () => {
+describe("a session that is resumed (§2.3 of the specification)", () => {
+  it("a session is not reported as expired by a leader that has not applied its creation", async () => {
     const cluster = await Cluster.start();
     const [follower] = cluster.followers as [number];
     const leader = cluster.member(cluster.leader);
@@ -994,7 +994,7 @@ describe("a session that is asked for (§2.3 of the specification)", () => {
     expect(moved.take()).toEqual(["opened"]);
   });
 
-  it("is not said to be gone while its end is not committed, and lives if that never is", async () => {
+  it("a session is not reported as expired while its close is not committed, and lives if that never is", async () => {
     const cluster = await Cluster.start();
     const { leader } = cluster;
     const client = await cluster.open(leader, { timeoutMs: 4000 });
@@ -1017,7 +1017,7 @@ describe("a session that is asked for (§2.3 of the specification)", () => {
     expect(await cluster.ask(again, requests.exists(2, "/a"))).toEqual(["2: ok"]);
   });
 
-  it("is asked for again when the leader could not say in time", async () => {
+  it("a session is revalidated again when the leader did not answer in time", async () => {
     const cluster = await Cluster.start({ ports: { limits: { counterMax: 20 } } });
     const [follower, other] = two(cluster.followers);
     const { leader } = cluster;
@@ -1049,7 +1049,7 @@ describe("a session that is asked for (§2.3 of the specification)", () => {
 });
 
 describe("a server that must not go on", () => {
-  it("stops when its data is not the leader's though its log is", async () => {
+  it("a server stops when its data differs from the leader's though its log does not", async () => {
     const cluster = await Cluster.start();
     const [follower, other] = two(cluster.followers);
     const client = await cluster.open(other);
@@ -1063,7 +1063,7 @@ describe("a server that must not go on", () => {
     expect(await cluster.ask(client, requests.create(3, "/c"))).toEqual(["3: /c"]);
   });
 
-  it("refuses new data and takes deletes while most disks have little space, though the leader's has much", async () => {
+  it("the ensemble refuses new data and takes deletes while most disks have little space, though the leader's has much", async () => {
     const cluster = await Cluster.start();
     const client = await cluster.open(cluster.leader);
     await cluster.ask(client, requests.create(1, "/a"), requests.create(2, "/b"));
@@ -1087,7 +1087,7 @@ describe("a server that must not go on", () => {
     expect(await cluster.ask(client, requests.create(7, "/d"))).toEqual(["7: /d"]);
   });
 
-  it("applies nothing of what it is to truncate, while its disk has no space for that", async () => {
+  it("a server applies none of the entries that it must truncate, while its disk has no space for that", async () => {
     const cluster = await Cluster.start();
     const old = cluster.leader;
     const client = await cluster.open(old);
@@ -1113,7 +1113,7 @@ describe("a server that must not go on", () => {
     ).toEqual(["1: ok", "2: error -101", "3: ok"]);
   });
 
-  it("takes a new disk that is vouched for, although its leader does not hear of it and still tells of the one before", async () => {
+  it("a server takes a vouched new disk, although its leader does not hear of it and still reports the earlier one", async () => {
     const cluster = await Cluster.start();
     const [replaced, follower] = two(cluster.followers);
     const { leader } = cluster;
@@ -1129,7 +1129,7 @@ describe("a server that must not go on", () => {
     await cluster.untilAllServe();
   });
 
-  it("stops when its disk fails, and the others go on", async () => {
+  it("a server stops when its disk fails, and the others go on", async () => {
     const cluster = await Cluster.start();
     const [follower, other] = two(cluster.followers);
     const [own, client] = [await cluster.open(follower), await cluster.open(other)];
@@ -1139,7 +1139,7 @@ describe("a server that must not go on", () => {
     expect(own.closed).toBe("destroyed");
   });
 
-  it("is replaced by another when it leads", async () => {
+  it("a leader whose disk fails is replaced by another", async () => {
     const cluster = await Cluster.start();
     const old = cluster.leader;
     const [follower] = two(cluster.followers);
@@ -1195,7 +1195,7 @@ async function aloneOf(settings: ClusterOptions) {
 }
 
 describe("two of three disks that are lost", () => {
-  it.each([false, true])("are named by every server, whether or not they are vouched for: %s", async (vouched) => {
+  it.each([false, true])("two lost disks of three are named by every server, whether or not they are vouched for: %s", async (vouched) => {
     const cluster = await Cluster.start();
     for (const sid of cluster.sids) cluster.crash(sid);
     for (const sid of [2, 3]) cluster.replaceDisk(sid);

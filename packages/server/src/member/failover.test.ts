@@ -43,7 +43,7 @@ it("a connection whose session's creation overtakes the leader's reply is closed
 describe("a client of a server that keeps running", () => {
   // kills mutation: recognise-from-log
   // kills mutation: resend-writes
-  it("gets each reply once and in order, whether or not the old leader has logged the write", async () => {
+  it("in a failover, a client gets each reply once and in order, whether or not the old leader has logged the write", async () => {
     const { cluster, old, follower, client, replies } = await start();
     cluster.hold(old, follower);
     await cluster.ask(client, push(), push(), requests.children(2, "/q"));
@@ -57,7 +57,7 @@ describe("a client of a server that keeps running", () => {
   });
 
   it.each(["arrives late", "is lost with the leader"])(
-    "has each write applied once if the leader's reply %s",
+    "in a failover, each write is applied once if the leader's reply %s",
     async (fate) => {
       const { cluster, old, follower, client, replies } = await start();
       const late = delayReplies(cluster);
@@ -71,7 +71,7 @@ describe("a client of a server that keeps running", () => {
   );
 
   // kills mutation: stop-forwarding-at-link-loss
-  it("keeps the order of its writes when a new connection to the leader replaces the old one", async () => {
+  it("a client's writes keep their order when a new connection to the leader replaces the old one", async () => {
     const { cluster, old, follower, client, replies } = await start();
     cluster.network.pass = (message) => (message.type === "forward" ? undefined : message);
     await cluster.ask(client, requests.create(1, "/a"));
@@ -83,7 +83,7 @@ describe("a client of a server that keeps running", () => {
     expect(await replies(client, 2)).toEqual(["1: /a", "1: /b"]);
   });
 
-  it("stays connected to an observer whose leader steps down and is elected again", async () => {
+  it("a client stays connected to an observer whose leader steps down and is elected again", async () => {
     const { cluster, old, follower, other, replies } = await start({ observers: 1 });
     const client = await cluster.open(4);
     for (const sid of [follower, other]) cluster.hold(sid, old);
@@ -95,7 +95,7 @@ describe("a client of a server that keeps running", () => {
   });
 
   // kills mutation: resend-syncs
-  it("has its sync asked again as soon as there is a leader", async () => {
+  it("a client's sync is sent again as soon as there is a leader", async () => {
     const { cluster, old, follower, client } = await start();
     cluster.hold(follower, old);
     await cluster.ask(client, requests.sync(1));
@@ -104,7 +104,7 @@ describe("a client of a server that keeps running", () => {
     expect(client.take()).toEqual(["1: ok"]);
   });
 
-  it("keeps its watches, also on an observer", async () => {
+  it("a client keeps its watches in a failover, also on an observer", async () => {
     const { cluster, old, client, replies } = await start({ observers: 1 });
     const watcher = await cluster.open(4);
     await cluster.ask(watcher, requests.children(1, "/q", true));
@@ -115,7 +115,7 @@ describe("a client of a server that keeps running", () => {
     expect([await replies(watcher, 2), watcher.closed]).toEqual([["event 4 /q", "2: ok"], ""]);
   });
 
-  it("gets the reply to the close of its session", async () => {
+  it("a client gets the reply to its closeSession after a failover", async () => {
     const { cluster, old, follower, client, replies } = await start();
     cluster.hold(follower, old);
     await cluster.ask(client, push(), requests.close(2));
@@ -123,7 +123,7 @@ describe("a client of a server that keeps running", () => {
     expect([await replies(client, 2), client.closed]).toEqual([[pushed(0), "2: ok"], "ended"]);
   });
 
-  it("has its writes decided with the identities that it had when it sent them", async () => {
+  it("resent writes are decided with the identities that the client had when it sent them", async () => {
     const { cluster, old, follower, client, replies } = await start();
     cluster.hold(follower, old);
     await cluster.ask(client, requests.createPrivate(1, "/a"), requests.auth(-4, "digest", "ann:secret"));
@@ -132,7 +132,7 @@ describe("a client of a server that keeps running", () => {
   });
 
   // kills mutation: resend-behind-index
-  it("goes on when its server finds the same leader again", async () => {
+  it("a client stays connected when its server finds the same leader again", async () => {
     const { cluster, old, follower, other, client, replies } = await start();
     // The first write is in the leader's log, and not committed before the follower is back.
     for (const sid of [old, other]) cluster.engine(sid).hold();
@@ -146,7 +146,7 @@ describe("a client of a server that keeps running", () => {
   });
 
   // kills mutation: reclaim-timeout
-  it("keeps the session timeout that it has negotiated last", async () => {
+  it("a client keeps its last negotiated session timeout in a failover", async () => {
     const { cluster, old, follower, other } = await start();
     const session = await cluster.open(follower, { timeoutMs: 2000 });
     const client = await cluster.open(follower, { session, timeoutMs: 20_000 });
@@ -156,7 +156,7 @@ describe("a client of a server that keeps running", () => {
   });
 
   // kills mutation: local-writes-close
-  it("keeps a local session, unless it has a write in flight", async () => {
+  it("a client keeps a local session in a failover, unless it has a write in flight", async () => {
     const { cluster, old, follower, client, replies } = await start({ ensemble: { localSessions: true } });
     const writer = await cluster.open(follower);
     await cluster.ask(client, requests.children(1, "/q", true));
@@ -171,7 +171,7 @@ describe("a client of a server that keeps running", () => {
     expect(cluster.member(follower).sessions.all.size).toBe(0);
   });
 
-  it("notices nothing of a transfer, on the old leader or on the new one", async () => {
+  it("a client notices nothing of a leadership transfer, on the old leader or on the new one", async () => {
     const { cluster, old, follower, client, replies } = await start();
     const atLeader = await cluster.open(old);
     const transfer = transferLeadership(cluster.member(old), follower);
@@ -200,7 +200,7 @@ it("a transfer is refused by a follower, and for a server that cannot lead", asy
 
 describe("a server without a leader", () => {
   // kills mutation: hold-ends
-  it("answers nothing, and closes each connection while its client has time to move", async () => {
+  it("a server without a leader answers nothing, and closes each connection while its client has time to move", async () => {
     const { cluster, old, follower, other } = await start();
     const client = await cluster.open(follower, { timeoutMs: 3000 });
     cluster.engine(other).hold();
@@ -211,7 +211,7 @@ describe("a server without a leader", () => {
     expect([client.take(), waitedMs > 900]).toEqual([[], true]);
   });
 
-  it("does not wait if it is connected to no other voter", async () => {
+  it("a server without a leader does not wait if it is connected to no other voter", async () => {
     const { cluster, old, follower, other, client } = await start();
     cluster.cut([follower, other], [follower, old]);
     await cluster.settle();
@@ -219,7 +219,7 @@ describe("a server without a leader", () => {
   });
 
   // kills mutation: hold-needs-election
-  it.each(["follower", "observer"])("as a %s, waits briefly if the others keep their leader", async (role) => {
+  it.each(["follower", "observer"])("a %s without a leader holds its connections only briefly if the others keep their leader", async (role) => {
     const { cluster, old, follower } = await start({ observers: 1 });
     const sid = role === "follower" ? follower : 4;
     const client = await cluster.open(sid, { timeoutMs: 20_000 });
@@ -233,7 +233,7 @@ describe("a server without a leader", () => {
     { voters: 3, lost: "inbound" },
     { voters: 3, lost: "outbound" },
     { voters: 5, lost: "both" },
-  ])("waits briefly if its link to the leader of $voters voters loses $lost messages", async ({ voters, lost }) => {
+  ])("a server holds its connections only briefly if its link to the leader of $voters voters loses $lost messages", async ({ voters, lost }) => {
     const { cluster, old, follower } = await start({ voters });
     const client = await cluster.open(follower, { timeoutMs: 20_000 });
     if (lost !== "outbound") cluster.hold(old, follower);
@@ -243,7 +243,7 @@ describe("a server without a leader", () => {
     expect(await cluster.until(() => client.closed !== "")).toBeLessThan(electionMs);
   });
 
-  it.each(["closed", "silent"])("waits briefly in a minority whose links to the others are %s", async (links) => {
+  it.each(["closed", "silent"])("a server holds its connections only briefly in a minority whose links to the others are %s", async (links) => {
     const { cluster, follower, other } = await start({ voters: 5 });
     const client = await cluster.open(follower, { timeoutMs: 20_000 });
     for (const near of [follower, other]) {
@@ -257,7 +257,7 @@ describe("a server without a leader", () => {
     expect(await cluster.until(() => client.closed !== "")).toBeLessThan(1.25 * electionMs);
   });
 
-  it("stops waiting when its last link ends", async () => {
+  it("a server without a leader stops holding its connections when its last link ends", async () => {
     const { cluster, old, follower, other, client } = await start();
     cluster.engine(other).hold();
     cluster.crash(old);
@@ -268,7 +268,7 @@ describe("a server without a leader", () => {
     expect([client.closed, cluster.serves(follower)]).toEqual(["destroyed", false]);
   });
 
-  it("stops waiting when its last link falls silent", async () => {
+  it("a server without a leader stops holding its connections when its last link falls silent", async () => {
     const { cluster, old, follower, other } = await start();
     const client = await cluster.open(follower, { timeoutMs: 20_000 });
     cluster.engine(other).hold();
@@ -281,7 +281,7 @@ describe("a server without a leader", () => {
 
   describe.each([100, 500, 2000])("with ticks of %i ms and the shortest session timeout", (tickTimeMs) => {
     it.each(["follower", "leader", "observer"])(
-      "does not wait if it was the %s, and its links are silent",
+      "a server does not hold its connections if it was the %s, and its links are silent",
       async (role) => {
         const { cluster, old, follower } = await start({ observers: 1, options: { tickTimeMs } });
         const sid = { follower, leader: old, observer: 4 }[role] as number;
@@ -300,7 +300,7 @@ describe("a server without a leader", () => {
   });
 
   // kills mutation: ask-silent-voters
-  it("waits if only its leader is silent", async () => {
+  it("a server holds its connections if only its leader is silent", async () => {
     const { cluster, old, follower, other, client, replies } = await start();
     cluster.hold(old, follower);
     cluster.hold(follower, old);
@@ -311,7 +311,7 @@ describe("a server without a leader", () => {
     expect([await replies(client, 1), client.closed]).toEqual([[pushed(0)], ""]);
   });
 
-  it("waits for a voter that is slow to answer after the leader was killed", async () => {
+  it("a server holds its connections for a voter that is slow to answer after the leader was killed", async () => {
     const { cluster, old, follower, other, client, replies } = await start();
     cluster.hold(other, follower);
     cluster.crash(old);
@@ -321,7 +321,7 @@ describe("a server without a leader", () => {
     expect(await replies(client, 1)).toEqual([pushed(0)]);
   });
 
-  it("closes its connections under a leader of an earlier release", async () => {
+  it("a server closes its held connections under a leader of an earlier release", async () => {
     const { cluster, old, follower, other, client } = await start();
     const atOther = await cluster.open(other);
     for (const sid of [follower, other]) cluster.network.formats.set(sid, 4);
@@ -334,7 +334,7 @@ describe("a server without a leader", () => {
 describe("the write of a connection whose session has moved is never applied", () => {
   // kills mutation: log-moves
   // kills mutation: close-stale-connection
-  it.each([1, 2])("after %i elections", async (elections) => {
+  it.each([1, 2])("the write of a moved session's old connection is not applied after %i elections", async (elections) => {
     const { cluster, old, follower, other, client } = await start({ voters: 5 });
     for (const sid of cluster.others(follower)) cluster.hold(sid, follower);
     cluster.hold(follower, old);
@@ -355,7 +355,7 @@ describe("the write of a connection whose session has moved is never applied", (
   });
 
   // kills mutation: reclaim-by-owner
-  it("if it moves under the new leader, before its server has reclaimed it", async () => {
+  it("an old connection's write is not applied if its session moves under the new leader, before it is reclaimed", async () => {
     const { cluster, old, follower, other, client } = await start();
     cluster.hold(follower, old);
     await cluster.ask(client, push());

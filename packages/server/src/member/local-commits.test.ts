@@ -24,7 +24,7 @@ async function start(settings: ClusterOptions = {}) {
 }
 
 describe("a follower that is ahead of its leader", () => {
-  it("answers a write, and the leader shows it after a sync, behind the event", async () => {
+  it("a follower ahead of its leader answers a write, and the leader shows it after a sync, behind the event", async () => {
     const { cluster, writer, reader, stall, resume } = await start();
     stall();
     expect(await cluster.ask(writer, requests.create(1, "/a"))).toEqual(["1: /a"]);
@@ -34,7 +34,7 @@ describe("a follower that is ahead of its leader", () => {
     expect(reader.take()).toEqual(["event 1 /a", "2: ok", "3: ok"]);
   });
 
-  it("has its writes considered by the leader's next decisions", async () => {
+  it("the leader's next decisions take into account the writes that only a follower has committed", async () => {
     const { cluster, writer, reader, stall, resume } = await start();
     stall();
     expect(await cluster.ask(writer, requests.create(1, "/a"), requests.set(2, "/a", "x"))).toEqual(["1: /a", "2: ok"]);
@@ -47,7 +47,7 @@ describe("a follower that is ahead of its leader", () => {
   it.each([
     ["a create that fills the quota", requests.create(6, "/q/b"), "7: error -125", 3],
     ["a delete that frees the quota", requests.delete(6, "/q/a"), "7: /q/c", 2],
-  ])("has its client's next write checked against %s", async (_, first, outcome, limit) => {
+  ])("the next write at a follower ahead of its leader is checked against %s", async (_, first, outcome, limit) => {
     const { cluster, leader, follower, other, writer } = await start({ options: { enforceQuota: true } });
     const quota = "/zookeeper/quota/q";
     await cluster.ask(
@@ -72,7 +72,7 @@ describe("a follower that is ahead of its leader", () => {
     expect(writer.take()).toEqual([outcome]);
   });
 
-  it("has a client that the leader refuses until it has caught up", async () => {
+  it("the leader refuses the client of a follower that is ahead of it, until it has caught up", async () => {
     const { cluster, leader, writer, stall, resume } = await start();
     stall();
     await cluster.ask(writer, requests.create(1, "/a"));
@@ -83,7 +83,7 @@ describe("a follower that is ahead of its leader", () => {
     expect(await cluster.ask(await cluster.open(leader, moved), requests.exists(2, "/a"))).toEqual(["2: ok"]);
   });
 
-  it("grants a session that the leader does not report as expired", async () => {
+  it("the leader does not report a session as expired that a follower ahead of it has granted", async () => {
     const { cluster, leader, follower, stall, resume } = await start();
     stall();
     // A client that has had no reply yet knows no zxid.
@@ -93,7 +93,7 @@ describe("a follower that is ahead of its leader", () => {
     expect(moved.take()).toEqual(["opened"]);
   });
 
-  it("closes a session that the leader does not renew", async () => {
+  it("the leader does not renew a session that a follower ahead of it has closed", async () => {
     const { cluster, leader, writer, reader, stall, resume } = await start();
     await cluster.ask(writer, requests.create(1, "/lock", "", EPHEMERAL));
     stall();
@@ -104,7 +104,7 @@ describe("a follower that is ahead of its leader", () => {
     expect(await cluster.ask(reader, requests.exists(1, "/lock"))).toEqual(["1: error -101"]);
   });
 
-  it("keeps its write when the leader is cut off without having committed it", async () => {
+  it("a follower keeps a write that it has committed when the leader is cut off without having committed it", async () => {
     const { cluster, leader, other, writer, stall, resume } = await start();
     stall();
     cluster.cut([leader, other]);

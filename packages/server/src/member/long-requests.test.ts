@@ -41,7 +41,7 @@ describe.each(["leader", "follower"] as const)("a long multi of a client of the 
   const CREATES = op.multi(...PATHS.map((path) => op.create(path)));
 
   // kills mutation: finish-forwarded-batch
-  it("is decided over many passes, and before the writes that come meanwhile", async () => {
+  it("a long multi is decided over many event-loop iterations, and before the writes that come meanwhile", async () => {
     const { cluster, open, sids } = await start();
     const [client, other] = [await open(sids[where]), await open(sids.leader)];
     const { core } = cluster.member(sids.leader).replication;
@@ -57,7 +57,7 @@ describe.each(["leader", "follower"] as const)("a long multi of a client of the 
   });
 
   // kills mutation: undo-abandoned-multi
-  it("leaves no trace if its session moves away in the middle", async () => {
+  it("a long multi leaves no trace if its session moves away in the middle", async () => {
     const { cluster, open, sids } = await start();
     const [client, other] = [await open(sids[where]), await open(sids.leader)];
     const [elsewhere = 0] = cluster.others(sids.leader, sids.follower);
@@ -76,7 +76,7 @@ describe.each(["leader", "follower"] as const)("a long multi of a client of the 
 
 describe("a long multiRead", () => {
   // kills mutation: writes-wait-for-read
-  it.each([false, true])("shows one moment, whatever is written meanwhile (ClickHouse: %s)", async (isKeeper) => {
+  it.each([false, true])("a long multiRead shows one point in time, whatever is written meanwhile (ClickHouse: %s)", async (isKeeper) => {
     const { cluster, open, sids } = await start();
     const [reader, writer] = [await open(sids.follower), await open(sids.leader)];
     if (isKeeper) await reader.ask(op.get("/keeper/feature_flags"));
@@ -91,7 +91,7 @@ describe("a long multiRead", () => {
     expect([others, last]).toEqual([range(399).map(() => first), "100"]);
   });
 
-  it("holds nothing back once its client has left", async () => {
+  it("a long multiRead delays nothing once its client has disconnected", async () => {
     const { cluster, open, sids } = await start();
     const [reader, other] = [await open(sids.leader), await open(sids.leader)];
     const { tree } = cluster.member(sids.leader).base;
@@ -100,7 +100,7 @@ describe("a long multiRead", () => {
     expect([await reader.ask(), await other.ask(op.create("/a"))]).toEqual([[], ["/a"]]);
   });
 
-  it("is refused if its end cannot be decoded, and the session goes on", async () => {
+  it("a long multiRead is refused if its end cannot be decoded, and the session goes on", async () => {
     const { open, sids } = await start();
     const reader = await open(sids.leader);
     const cut: Op = [OpCode.getData, (out) => out.int(1000)];
@@ -109,7 +109,7 @@ describe("a long multiRead", () => {
   });
 });
 
-describe("in passes that take long", () => {
+describe("in slow event-loop iterations", () => {
   const counted = (clients: readonly HandTransport[]) => () => clients.flatMap((one) => one.take()).length;
   const sum = (counts: readonly number[]) => counts.reduce((all, count) => all + count);
 
@@ -197,7 +197,7 @@ it("many persistent watches are set some at a time", async () => {
   expect(counts.at(-1)).toBe(3 * PATHS.length);
 });
 
-it("many containers that are due are found in steps, and go", async () => {
+it("many containers that are due are found in steps, and deleted", async () => {
   const { cluster, open, sids } = await start();
   const client = await open(sids.leader);
   await client.ask(op.multi(...PATHS.flatMap((path) => [op.create(path, { flags: 4 }), op.create(`${path}/a`)])));

@@ -6,7 +6,7 @@ import { ask, dispatched, frame, type Rig, request, rig } from "../../test/harne
 import { SILENT } from "../logger.ts";
 
 describe("order (specification §3.5)", () => {
-  it("answers a read behind its own session's write only after that write", async () => {
+  it("a read behind its own session's write is answered only after that write", async () => {
     const { connect, send, engine, runtime } = await rig();
     const client = await connect();
     client.take();
@@ -26,7 +26,7 @@ describe("order (specification §3.5)", () => {
     ]);
   });
 
-  it("does not let a session's read wait for another session's write", async () => {
+  it("a session's read does not wait for another session's write", async () => {
     const { connect, send, engine, runtime } = await rig();
     const writer = await connect();
     const reader = await connect();
@@ -39,7 +39,7 @@ describe("order (specification §3.5)", () => {
     engine.release();
   });
 
-  it("sends an event before the reply to the write that caused it, and before any read that could show it", async () => {
+  it("an event is sent before the reply to the write that caused it, and before any read that could show it", async () => {
     const { connect, send, runtime } = await rig();
     const [watcher, writer] = [await connect(), await connect()];
     send(watcher, ask.exists(1, "/a", true), ask.children(2, "/", true));
@@ -52,7 +52,7 @@ describe("order (specification §3.5)", () => {
     expect(watcher.take()).toEqual(["event 1 /a", "event 4 /", "3: zxid 3 err 0 +72"]);
   });
 
-  it("answers auth in its turn and lets it count from when it was sent", async () => {
+  it("auth is answered in request order, and counts from when it was sent", async () => {
     const { connect, send, engine, runtime } = await rig();
     const client = await connect();
     client.take();
@@ -64,7 +64,7 @@ describe("order (specification §3.5)", () => {
     expect(client.take()).toEqual(["1: zxid 2 err 0 +6", "-4: zxid 0 err 0", "3: zxid 3 err 0 +9"]);
   });
 
-  it("answers nothing behind a closeSession, and closes", async () => {
+  it("nothing is answered after a closeSession, and the connection is closed", async () => {
     const { connect, send, runtime } = await rig();
     const client = await connect();
     client.take();
@@ -74,7 +74,7 @@ describe("order (specification §3.5)", () => {
     expect(client.closed).toBe("ended");
   });
 
-  it("says that an opcode is not implemented behind what was asked before, and closes", async () => {
+  it("an unknown opcode gets UNIMPLEMENTED after the earlier replies, and the connection is closed", async () => {
     const { connect, send, runtime } = await rig();
     for (const opcode of [OpCode.check, OpCode.deleteContainer, OpCode.createSession, 999]) {
       const client = await connect();
@@ -88,7 +88,7 @@ describe("order (specification §3.5)", () => {
 });
 
 describe("bounds", () => {
-  it("lets 1024 requests of a client wait behind a write and as many in its inbox, and then stops reading it", async () => {
+  it("the server lets 1024 requests of a client wait behind a write and as many in its inbox, and then stops reading it", async () => {
     const { connect, send, engine, runtime } = await rig();
     const client = await connect();
     client.take();
@@ -102,7 +102,7 @@ describe("bounds", () => {
     expect([client.take().length, client.resumed]).toEqual([2048, 1]);
   });
 
-  it("holds back clients that have requests outstanding while globalOutstandingLimit writes are in flight, not the others", async () => {
+  it("at globalOutstandingLimit, only clients with outstanding requests are held back", async () => {
     const { connect, send, engine, runtime } = await rig({ globalOutstandingLimit: 10 });
     const [busy, other] = [await connect(), await connect()];
     engine.hold();
@@ -115,7 +115,7 @@ describe("bounds", () => {
   });
 
   // kills mutation: light-clients
-  it("reads a client with a few small writes in flight, although a flood has used up globalOutstandingLimit", async () => {
+  it("the server reads a client with a few small writes in flight, although a flood has used up globalOutstandingLimit", async () => {
     const { connect, send, engine } = await rig({ globalOutstandingLimit: 500 });
     const [flood, light, large] = [await connect(), await connect(), await connect()];
     engine.hold();
@@ -130,7 +130,7 @@ describe("bounds", () => {
   it.each([
     ["many clients", 1000],
     ["clients under a very high globalOutstandingLimit", 100_000],
-  ])("bounds the small writes that wait for the log, of %s", async (_, globalOutstandingLimit) => {
+  ])("the server bounds the small writes that wait for the log, of %s", async (_, globalOutstandingLimit) => {
     const bounds = { allCostMax: 1, forwardedBytesMax: 1, undecidedMax: 30 };
     const { connect, send, engine } = await rig({ globalOutstandingLimit }, undefined, { bounds });
     const clients = [];
@@ -141,7 +141,7 @@ describe("bounds", () => {
     engine.release();
   });
 
-  it("closes on a frame without a whole header, and on a connect request that cannot be decoded", async () => {
+  it("a frame without a complete header, or an undecodable connect request, closes the connection", async () => {
     const { connect, send, member } = await rig();
     const client = await connect();
     expect(send(client, Buffer.alloc(7))).toBe(false);
@@ -151,7 +151,7 @@ describe("bounds", () => {
 });
 
 describe("sessions", () => {
-  it("expire in several turns when they are many, all of them, and each once", async () => {
+  it("many sessions expire over several turns, and each once", async () => {
     const { connect, runtime, member } = await rig({ maxClientConnections: 0 });
     for (let n = 0; n < 600; n++) await connect({ timeoutMs: 4000 });
     const { index } = member.base.tree.applied;
@@ -170,7 +170,7 @@ describe("sessions", () => {
     expect(most).toBeLessThan(300);
   });
 
-  it("expire after their timeout and at most a tick, with their ephemerals, and not while something is heard", async () => {
+  it("sessions expire with their ephemerals within a tick of their timeout, and not while they are heard", async () => {
     const { connect, send, runtime, member } = await rig();
     const [quiet, alive] = [await connect({ timeoutMs: 4000 }), await connect({ timeoutMs: 4000 })];
     send(quiet, ask.create(1, "/e", "", 1));
@@ -191,7 +191,7 @@ describe("sessions", () => {
     expect((await connect({ id: alive.sessionId, password: alive.password })).take()).toEqual(["opened"]);
   });
 
-  it("are given the time for which the server itself was paused", async () => {
+  it("sessions are extended by the time for which the server itself was paused", async () => {
     const { connect, runtime, member } = await rig();
     await connect({ timeoutMs: 4000 });
     await runtime.advance(100);
@@ -202,7 +202,7 @@ describe("sessions", () => {
     expect(member.sessions.all.size).toBe(0);
   });
 
-  it("go on at a server that was paused", async () => {
+  it("sessions go on at a server that was paused", async () => {
     const { connect, runtime, send } = await rig();
     const client = await connect();
     await runtime.advance(100);
@@ -212,7 +212,7 @@ describe("sessions", () => {
     expect(client.take()).toEqual(["opened", "-2: zxid 1 err 0"]);
   });
 
-  it("move to a new connection with the right password alone; the old connection goes only then", async () => {
+  it("a session moves to a new connection only with the right password, and only then is the old one closed", async () => {
     const { connect } = await rig();
     const first = await connect();
     const wrong = await connect({ id: first.sessionId, password: new Uint8Array(16) });
@@ -221,7 +221,7 @@ describe("sessions", () => {
     expect([right.take(), right.timeoutMs, first.closed]).toEqual([["opened"], 5000, "destroyed"]);
   });
 
-  it("are kept through a crash with their ephemerals, and get their whole timeout again", async () => {
+  it("sessions survive a crash with their ephemerals, and get their full timeout again", async () => {
     const before = await rig();
     const client = await before.connect({ timeoutMs: 4000 });
     before.send(client, ask.create(1, "/e", "", 1));
@@ -236,7 +236,7 @@ describe("sessions", () => {
     expect(after.member.base.tree.find("/e")).toBeUndefined();
   });
 
-  it("of a client that has seen a later zxid is not opened here", async () => {
+  it("no session is opened for a client that has seen a later zxid", async () => {
     const { member, connect } = await rig();
     await connect();
     const { HandTransport } = await import("../../test/harness.ts");
@@ -251,7 +251,7 @@ describe("sessions", () => {
 });
 
 describe("storage", () => {
-  it("refuses writes while there is little space, in their turn, and takes them again when there is", async () => {
+  it("writes are refused in request order while disk space is low, and accepted again afterwards", async () => {
     const { connect, send, engine, runtime } = await rig();
     const client = await connect();
     send(client, ask.create(1, "/a"));
@@ -267,7 +267,7 @@ describe("storage", () => {
     expect(client.take()).toEqual(["4: zxid 4 err 0 +68"]);
   });
 
-  it("names the heaviest znodes when there is little space", async () => {
+  it("the server logs the largest znodes when disk space is low", async () => {
     const told: unknown[] = [];
     const logger = { ...SILENT, warn: (fields: object) => told.push(fields) };
     const { connect, send, engine, runtime } = await rig({}, undefined, { logger });
@@ -283,7 +283,7 @@ describe("storage", () => {
     });
   });
 
-  it("takes deletes while there is little space, also some at a time", async () => {
+  it("deletes are accepted while disk space is low, also several at a time", async () => {
     const { connect, send, engine, runtime } = await rig();
     const client = await connect();
     send(client, ask.create(1, "/a"), ask.create(2, "/b"));
@@ -312,7 +312,7 @@ describe("storage", () => {
     ]);
   });
 
-  it("keeps what was proposed when the log turns out to have no space, and writes it when there is", async () => {
+  it("proposals are kept when the log turns out to have no space, and written when it has", async () => {
     const { connect, send, engine, runtime, failures } = await rig();
     const client = await connect();
     client.take();
@@ -328,7 +328,7 @@ describe("storage", () => {
     expect(client.take()).toEqual(["1: zxid 2 err 0 +6"]);
   });
 
-  it("stops at a failed flush: nothing is acknowledged, every client is closed, and the error is told once", async () => {
+  it("a failed flush stops the server: nothing is acknowledged, every client is closed, and the error is reported once", async () => {
     const { connect, send, engine, runtime, failures } = await rig();
     const client = await connect();
     client.take();
@@ -340,7 +340,7 @@ describe("storage", () => {
     expect(failures.map((error) => (error as StorageError).code)).toEqual(["FAILED"]);
   });
 
-  it("stops at a failed state commit, and recovers all of it from the log", async () => {
+  it("a failed state commit stops the server, which then recovers everything from the log", async () => {
     const before = await rig();
     const client = await before.connect();
     before.send(client, ask.create(1, "/a", "kept"));
@@ -352,7 +352,7 @@ describe("storage", () => {
     expect(after.member.base.tree.find("/a")?.data()?.toString()).toBe("kept");
   });
 
-  it("commits its state while it runs, so that a restart replays little", async () => {
+  it("the server commits its state while it runs, so that a restart replays little", async () => {
     const { connect, send, engine, runtime } = await rig();
     const client = await connect();
     for (let at = 0; at < 100; at++) send(client, ask.create(at, `/n${at}`));
@@ -362,7 +362,7 @@ describe("storage", () => {
     expect(engine.crash().recovery.replayEntries).toBe(0);
   });
 
-  it("finishes what is in flight when it is stopped, then closes clients and leaves nothing to replay", async () => {
+  it("a server that is stopped finishes what is in flight, then closes its clients and leaves nothing to replay", async () => {
     const { connect, send, engine, runtime, member } = await rig();
     const client = await connect();
     client.take();
@@ -380,7 +380,7 @@ describe("storage", () => {
   });
 });
 
-it("opens an engine that another member wrote to", async () => {
+it("a member opens an engine that another member wrote to", async () => {
   const disk = new MemoryDisk();
   const first = await rig({}, openMemoryEngine({ tables: STATE_TABLES, disk }));
   await first.connect();
@@ -390,7 +390,7 @@ it("opens an engine that another member wrote to", async () => {
   expect(second.member.sessions.all.size).toBe(1);
 });
 
-it("does not stop reading a client whose transport takes all it is sent, however much that is", async () => {
+it("the server does not stop reading a client whose transport takes all it is sent, however much that is", async () => {
   const { connect, send, runtime } = await rig({ outputBytesPause: 1000 });
   const client = await connect();
   send(client, ask.create(1, "/a"), ask.set(2, "/a", Buffer.alloc(2000)));
@@ -399,7 +399,7 @@ it("does not stop reading a client whose transport takes all it is sent, however
 });
 
 describe("what one client may cost the others", () => {
-  it("holds few bytes of requests behind a write, and none of a connection that is gone", async () => {
+  it("the server holds few bytes of requests behind a write, and none of a closed connection", async () => {
     const { connect, send, engine, runtime } = await rig();
     const client = await connect();
     engine.hold();
@@ -417,7 +417,7 @@ describe("what one client may cost the others", () => {
     expect(moved.take()).toEqual(["1: zxid 2 err 0 +68"]);
   });
 
-  it("hands on the events of one batch as they come to much, and drops who does not take them", async () => {
+  it("the events of one batch are sent as soon as they are many, and a client that does not read them is dropped", async () => {
     const { connect, send, runtime } = await rig({ outputBytesPause: 1000, outputBytesMax: 4000 });
     const path = `/${"n".repeat(200)}`;
     const [watcher, writer] = [await connect(), await connect()];
@@ -431,7 +431,7 @@ describe("what one client may cost the others", () => {
     expect(watcher.unread).toBeLessThan(6000);
   });
 
-  it("answers no more than 32 MiB to one multiRead; the reads beyond say that they were not done", async () => {
+  it("one multiRead returns at most 32 MiB, and the reads beyond that report that they were not done", async () => {
     const { member, connect, send, runtime } = await rig();
     const client = await connect();
     send(client, ask.create(1, "/big"), ask.set(2, "/big", Buffer.alloc(1_000_000)));
@@ -450,7 +450,7 @@ describe("what one client may cost the others", () => {
   });
 
   // kills mutation: waiting-is-heard
-  it("does not expire a client that the server itself does not read for lack of capacity", async () => {
+  it("the server does not expire a client that the server itself does not read for lack of capacity", async () => {
     const { connect, send, engine, runtime, member } = await rig({ globalOutstandingLimit: 2 }, undefined, {
       // There is no memory to read ahead.
       bounds: { allHeldBytesMax: 1000 },
@@ -468,7 +468,7 @@ describe("what one client may cost the others", () => {
   });
 });
 
-it("tries again by itself what the log had no space for, and does not wait for it when it is stopped", async () => {
+it("the server retries entries that the log had no space for, and does not wait for them when it is stopped", async () => {
   const { connect, send, engine, runtime, member } = await rig();
   const client = await connect();
   client.take();
@@ -487,7 +487,7 @@ it("tries again by itself what the log had no space for, and does not wait for i
   expect(client.closed).toBe("ended");
 });
 
-it("gives no session id twice, though the clock does not advance over a restart", async () => {
+it("no session id is assigned twice, though the clock does not advance over a restart", async () => {
   const before = await rig();
   const first = await before.connect();
   before.send(first, ask.close(1));
@@ -498,7 +498,7 @@ it("gives no session id twice, though the clock does not advance over a restart"
   expect((await after.connect({ id: first.sessionId, password: first.password })).take()).toEqual(["refused"]);
 });
 
-it("proposes no collecting while there is no space at all, and some while there is little", async () => {
+it("containers are not collected while the disk is full, but are while space is only low", async () => {
   const { connect, send, engine, runtime, member } = await rig({ containerCheckIntervalMs: 1000 });
   const client = await connect({ timeoutMs: 20_000 });
   const ttl = request(1, OpCode.createTTL, { path: "/t", data: null, acl: OPEN_ACL, flags: 5, ttl: 100n });
@@ -512,7 +512,7 @@ it("proposes no collecting while there is no space at all, and some while there 
   expect(member.base.tree.find("/t")).toBeUndefined();
 });
 
-it("gives up counting a digest that its state lacks when it is stopped, and leaves no snapshot open", async () => {
+it("a stop abandons the recount of a missing digest, and leaves no snapshot open", async () => {
   const before = await rig();
   const client = await before.connect();
   for (let round = 0; round < 12; round++) {
@@ -554,7 +554,7 @@ async function stop({ member, runtime }: Rig): Promise<void> {
 }
 
 describe("a log with little space", () => {
-  it("refuses a write that it can never hold, in its turn, and goes on", async () => {
+  it("a write that the log can never hold is refused in request order, and the server goes on", async () => {
     const { connect, send, runtime, failures } = await rig({}, undefined, { limits: { uncommittedBytes: 1000 } });
     const client = await connect();
     client.take();
@@ -569,7 +569,7 @@ describe("a log with little space", () => {
     expect(failures).toEqual([]);
   });
 
-  it("answers every write, however few it holds at a time", async () => {
+  it("every write is answered, however few the log holds at a time", async () => {
     const { connect, send, runtime } = await rig({}, undefined, {
       limits: { uncommittedEntries: 1, uncommittedBytes: 200 },
     });
@@ -584,7 +584,7 @@ describe("a log with little space", () => {
     expect(client.take().length).toBe(21);
   });
 
-  it("applies writes that take long over several turns, so that other work gets its own", async () => {
+  it("slow writes are applied over several turns, so that other work gets time", async () => {
     const { connect, send, engine, runtime, member } = await rig();
     const client = await connect();
     client.take();

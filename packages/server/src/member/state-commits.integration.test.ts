@@ -44,7 +44,7 @@ describe("state commits", () => {
   const parents = Array.from({ length: 30 }, (_, at) => `/p${at}`);
 
   // kills mutation: gradual-back-pressure
-  it("slow down a flood that outruns the disk, and no write waits for one of them", async () => {
+  it("state commits slow down a flood that outruns the disk, and no write waits for one of them", async () => {
     const { durations, waitedMsMax } = await flood(320, (rows) => 0.15 * rows);
     expect(Math.max(...durations)).toBeGreaterThan(4000);
     expect(waitedMsMax).toBeGreaterThan(20);
@@ -52,26 +52,26 @@ describe("state commits", () => {
   });
 
   // kills mutation: replay-is-bounded-in-commits
-  it("stay short under a flood that outruns a disk of 20,000 rows a second, so that a restart replays little", async () => {
+  it("state commits stay short under a flood that outruns a disk of 20,000 rows a second, so that a restart replays little", async () => {
     const { durations } = await flood(200, (rows) => 0.05 * rows, 10);
     expect(Math.max(...durations)).toBeLessThan(550);
   });
 
   // kills mutation: resume-after-take
-  it("let a write that waits at the limit through as soon as the next one begins", async () => {
+  it("state commits let a write that waits at the limit through as soon as the next one begins", async () => {
     const { waitedMsMax } = await flood(5, () => 3000, 20, { dirtyCommit: 400, dirtyMax: 400 });
     expect(waitedMsMax).toBeGreaterThan(2000);
     expect(waitedMsMax).toBeLessThan(4000);
   });
 
-  it("hold nothing back while one stalls under a light load", async () => {
+  it("a stalled state commit delays no write under a light load", async () => {
     const { durations, waitedMsMax } = await flood(40, () => 8000, 300);
     expect(durations[0]).toBe(8000);
     expect(waitedMsMax).toBe(300);
   });
 
   // kills mutation: replay-is-bounded
-  it("follow the operations that a restart would replay, however few entries and znodes those are", async () => {
+  it("state commits follow the operations that a restart would replay, however few entries and znodes those are", async () => {
     const { cluster, client, engine } = await serverWith(parents);
     const before = engine.state.applied.index;
     const operations = Array.from({ length: 5000 }, () => ({ type: "set", path: "/p0" }) as const);

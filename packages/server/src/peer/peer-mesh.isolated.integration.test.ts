@@ -115,7 +115,7 @@ async function pair(
 }
 
 describe("members that are connected", () => {
-  it("find each other when only one of them knows where the other is, whatever its id, and use the address from which it called", async () => {
+  it("members connect when only one knows the other's address, whatever its id, and use the address from which it called", async () => {
     const [a = 0, b = 0] = await freePorts(2);
     const asked: string[] = [];
     const moved = { ...member(2, b), host: "two.example" };
@@ -135,7 +135,7 @@ describe("members that are connected", () => {
     await two.hears("1: snapshotCredit");
   });
 
-  it("find each other through a third one while no name server knows where they are now", async () => {
+  it("members find each other through a third one while no name server knows where they are now", async () => {
     const [a = 0, b = 0, c = 0] = await freePorts(3);
     const members = [
       member(1, a),
@@ -152,7 +152,7 @@ describe("members that are connected", () => {
     await Promise.all([two.hears("up 3"), three.hears("up 2"), one.hears("up 3")]);
   });
 
-  it("find each other at the discovery host while every name leads to an old address", async () => {
+  it("members find each other at the discovery host while every name leads to an old address", async () => {
     const [port = 0] = await freePorts(1);
     const members = [1, 2].map((sid) => ({ ...member(sid, port), host: `server${sid}.example` }));
     // Calls on the loopback come from 127.0.0.1, so server 1 is there.
@@ -165,7 +165,7 @@ describe("members that are connected", () => {
     expect(one.count(/^refused/) + two.count(/^refused/)).toBe(0);
   });
 
-  it("have one control connection, opened by the lower id", async () => {
+  it("two members have one control connection, opened by the lower id", async () => {
     const [one, two] = await pair();
     await Promise.all([one.hears("up 2"), two.hears("up 1")]);
     one.mesh.send(2, TOUCH);
@@ -174,7 +174,7 @@ describe("members that are connected", () => {
     expect(one.count("up 2") + two.count("up 1")).toBe(2);
   });
 
-  it("hear all that was sent in one turn in order, then that the turn is over", async () => {
+  it("a member receives all messages of one turn in order, and then the end of the turn", async () => {
     const [one, two] = await pair();
     await Promise.all([one.hears("up 2"), two.hears("up 1")]);
     await two.hears("turn");
@@ -184,7 +184,7 @@ describe("members that are connected", () => {
     expect(two.said.slice(2)).toEqual([...Array.from({ length: 20 }, (_, id) => `1: readIndex${id}`), "turn"]);
   });
 
-  it("are all of them: voters and observers, but not observers with each other", async () => {
+  it("all members connect to each other, except observers to observers", async () => {
     const ports = await freePorts(4);
     const members = ports.map((port, i) => member(i + 1, port, i < 2 ? "participant" : "observer"));
     const stations = members.map(({ sid }) => station(sid, members));
@@ -194,7 +194,7 @@ describe("members that are connected", () => {
     expect(three.count("up 4") + four.count("up 3")).toBe(0);
   });
 
-  it("open a bulk connection when there is something for it, from either side, and keep it", async () => {
+  it("members open a bulk connection when there is something for it, from either side, and keep it", async () => {
     for (const from of [1, 2]) {
       const [one, two] = await pair();
       await Promise.all([one.hears("up 2"), two.hears("up 1")]);
@@ -209,7 +209,7 @@ describe("members that are connected", () => {
     }
   });
 
-  it("find each other again after one was restarted, which replaces its connections", async () => {
+  it("members find each other again after one was restarted, which replaces its connections", async () => {
     const [one, two, members] = await pair();
     await Promise.all([one.hears("up 2"), two.hears("up 1")]);
     await two.mesh.close();
@@ -221,7 +221,7 @@ describe("members that are connected", () => {
     await again.hears("1: touch");
   });
 
-  it("find each other however often calling has failed", async () => {
+  it("members find each other however often connecting has failed", async () => {
     const [a = 0, b = 0] = await freePorts(2);
     const members = [member(1, a), member(2, b)];
     const server = await listening(b);
@@ -234,19 +234,19 @@ describe("members that are connected", () => {
     await Promise.all([one.hears("up 2"), two.hears("up 1")]);
   });
 
-  it("are told of other server lines, and connected all the same", async () => {
+  it("members with different server lines are warned, and connect all the same", async () => {
     const [one, two] = await pair({ configHash: 1 }, { configHash: 2 });
     await Promise.all([one.hears("up 2"), two.hears("up 1")]);
     expect(one.logged.join()).toContain("server.N lines have other servers");
     expect(two.logged.join()).toContain("server.N lines have other servers");
   });
 
-  it("need not belong to an ensemble yet", async () => {
+  it("servers that belong to no ensemble yet can connect", async () => {
     const [one, two] = await pair({ clusterId: () => "0".repeat(16) });
     await Promise.all([one.hears("up 2"), two.hears("up 1")]);
   });
 
-  it("say something while they have nothing to say, and are given up when the other does not", async () => {
+  it("idle members send heartbeats, and close the connection when the other does not", async () => {
     const two = station(2, [member(1, 1), member(2, 0)], { silenceMs: 100 });
     await two.mesh.start();
     const wire = await shakenHands(two.mesh.port);
@@ -307,7 +307,7 @@ describe("heartbeats and data", () => {
     expect(pulse.received.filter(({ type }) => type === "appendAck")).toHaveLength(1);
   });
 
-  it("have one connection where the other side knows of no second", async () => {
+  it("members use one connection if the other side does not support a heartbeat connection", async () => {
     const two = station(2, [member(1, 1), member(2, 0)]);
     await two.mesh.start();
     const control = await shakenHands(two.mesh.port);
@@ -317,7 +317,7 @@ describe("heartbeats and data", () => {
     await Promise.all([control.reads("heartbeat"), control.reads("appendAck")]);
   });
 
-  it("have two that the lower id opens, and the second is there again when it has broken", async () => {
+  it("the lower id opens a control and a heartbeat connection, and reopens the second when it breaks", async () => {
     const server = await listening(0);
     const one = station(1, [member(1, 0), member(2, portOf(server))]);
     const calls = { plane: "", wire: undefined as Wire | undefined };
@@ -343,7 +343,7 @@ describe("heartbeats and data", () => {
     expect(one.count("down 2")).toBe(0);
   });
 
-  it("lose the second connection with the first", async () => {
+  it("the heartbeat connection is closed with the control connection", async () => {
     const two = station(2, [member(1, 1), member(2, 0)]);
     await two.mesh.start();
     const control = await shakenHands(two.mesh.port, { protoMax: 2 });
@@ -359,7 +359,7 @@ describe("a member that is known by a name", () => {
   const LOOPBACK = [{ address: "127.0.0.1", family: 4 }];
 
   // kills mutation: timeout-after-lookup
-  it("is found however long its name takes to look up, and the log says which name is slow", async () => {
+  it("a member is found however long its name takes to resolve, and the log says which name is slow", async () => {
     const server = await listening(0);
     let found: (() => void) | undefined;
     const one = station(1, [member(1, 0), named(portOf(server))], {
@@ -382,7 +382,7 @@ describe("a member that is known by a name", () => {
     expect(one.logged.join()).toMatch(/host name takes more than.*two\.example/);
   });
 
-  it("is waited for while nobody knows its name, beside a member that is there", async () => {
+  it("a member whose name does not resolve is waited for, beside a member that is connected", async () => {
     const [a = 0, b = 0] = await freePorts(2);
     const members = [member(1, a), member(2, b), { ...member(3, 1), host: "three.invalid" }];
     // The system's own look-up.
@@ -401,7 +401,7 @@ describe("a member that is known by a name", () => {
     ["an empty server, at once", "0".repeat(16), 0, true],
     ["a server with data, not at once", ENSEMBLE, 0, false],
     ["a server with data, after five minutes", ENSEMBLE, 300_000, true],
-  ])("is absent when the name server fails: for %s", async (_, clusterId, laterMs, isAbsent) => {
+  ])("a member is absent when the name server fails: for %s", async (_, clusterId, laterMs, isAbsent) => {
     const lookups = new EventEmitter();
     let skippedMs = 0;
     const one = station(1, [member(1, 0), named(1)], {
@@ -419,7 +419,7 @@ describe("a member that is known by a name", () => {
     expect(one.mesh.isAbsent(2)).toBe(isAbsent);
   });
 
-  it("is found where it was last while its name cannot be looked up, or not in time", async () => {
+  it("a member is found at its last address while its name cannot be resolved, or not in time", async () => {
     const server = await listening(0);
     const answers = [LOOPBACK, undefined, new Error("EAI_AGAIN")];
     const one = station(1, [member(1, 0), named(portOf(server))], {
@@ -448,13 +448,13 @@ describe("a member that is known by a name", () => {
 });
 
 describe("a member that cannot be a peer", () => {
-  it("belongs to another ensemble: both sides say so", async () => {
+  it("a member of another ensemble is rejected, and both sides report that", async () => {
     const [one, two] = await pair({ clusterId: () => "00000000000000bb" });
     await Promise.all([one.hears(/^refused 2: .*ensemble/), two.hears(/^refused 1: .*ensemble/)]);
     expect(one.count(/^up/) + two.count(/^up/)).toBe(0);
   });
 
-  it("belongs to an older ensemble: the members that this one is connected to hear of it", async () => {
+  it("a member that meets an older ensemble notifies the members that it is connected to", async () => {
     const [one, two] = await pair();
     await Promise.all([one.hears("up 2"), two.hears("up 1")]);
     const older = { fromSid: 7, clusterId: "00000000000000bb" };
@@ -477,7 +477,7 @@ describe("a member that cannot be a peer", () => {
     expect(await heard).toEqual([2, older]);
   });
 
-  it("learns from the refusal who has answered, if that ensemble was restored from its own", async () => {
+  it("a member learns from a refusal which server has answered, if that ensemble was restored from its own", async () => {
     const [a = 0, b = 0] = await freePorts(2);
     const old = station(1, [member(1, a), member(2, b)]);
     const restored = station(2, [member(2, b)]);
@@ -492,7 +492,7 @@ describe("a member that cannot be a peer", () => {
     expect(await met).toMatchObject({ fromSid: 2, lineage });
   });
 
-  it("is called again, but seldom, and each reason for its refusal is logged once", async () => {
+  it("a rejected member is called again, but seldom, and each reason is logged once", async () => {
     const server = await listening(0);
     const one = station(1, [member(1, 0), member(2, portOf(server))], { runtime: BRISK });
     await one.mesh.start();
@@ -510,7 +510,7 @@ describe("a member that cannot be a peer", () => {
     expect(one.logged).toHaveLength(2);
   });
 
-  it("is let in once the reason is gone", async () => {
+  it("a rejected member is admitted once the reason is gone", async () => {
     let clusterId = "00000000000000bb";
     const [one, two] = await pair({ clusterId: () => clusterId, runtime: HASTY });
     await one.hears(/^refused 2/);
@@ -543,7 +543,7 @@ describe("a member that cannot be a peer", () => {
     expect(two.logged.join()).toMatch(reason);
   });
 
-  it("is known by its greeting: who answers for another is refused by who called", async () => {
+  it("a server that answers with another's id is refused by the caller", async () => {
     const server = await listening(0);
     const one = station(1, [member(1, 1), member(2, portOf(server)), member(3, 1)], { listenPort: 0 });
     const accepted = once(server, "connection") as Promise<[Socket]>;
@@ -555,7 +555,7 @@ describe("a member that cannot be a peer", () => {
     expect((await wire.reads("helloReject")).reason).toContain("server 3 answers");
   });
 
-  it("is agreed with on the highest version that both speak", async () => {
+  it("members agree on the highest protocol version that both speak", async () => {
     const two = station(2, [member(1, 1), member(2, 0)]);
     await two.mesh.start();
     const wire = await Wire.to(two.mesh.port);
@@ -568,7 +568,7 @@ describe("a member that cannot be a peer", () => {
 });
 
 describe("bytes that no member sends", () => {
-  it("close their connection, with a reason in the log, and nothing else", async () => {
+  it("invalid bytes on the peer port close only their connection, with a reason in the log", async () => {
     const two = station(2, [member(1, 1), member(2, 0), member(3, 1)]);
     await two.mesh.start();
     const wire = await shakenHands(two.mesh.port);
@@ -591,7 +591,7 @@ describe("bytes that no member sends", () => {
     ["an acknowledgement before the handshake", encodePeerMessage({ type: "helloAck", proto: 1 })],
     ["two greetings", Buffer.concat([encodePeerMessage(hello(1, 2)), encodePeerMessage(hello(1, 2))])],
     ["more than a handshake can need", encodePeerMessage({ type: "touch", sessions: Buffer.alloc(20_000) })],
-  ])("never make a connection of it: %s", async (_, bytes) => {
+  ])("invalid bytes on the peer port never establish a connection: %s", async (_, bytes) => {
     const two = station(2, [member(1, 1), member(2, 0)]);
     await two.mesh.start();
     const wire = await Wire.to(two.mesh.port);
@@ -603,14 +603,14 @@ describe("bytes that no member sends", () => {
     expect(two.logged.join()).toContain("unknown caller on the peer port");
   });
 
-  it("are waited for only so long", async () => {
+  it("an incomplete peer handshake times out", async () => {
     const two = station(2, [member(1, 1), member(2, 0)], { runtime: HASTY });
     await two.mesh.start();
     const wire = await Wire.to(two.mesh.port);
     await wire.closed();
   });
 
-  it("cannot hold more than so many connections", async () => {
+  it("the number of connections in an incomplete peer handshake is bounded", async () => {
     const two = station(2, [member(1, 1), member(2, 0)]);
     await two.mesh.start();
     const wires = await Promise.all(Array.from({ length: 64 }, () => Wire.to(two.mesh.port)));
@@ -620,8 +620,8 @@ describe("bytes that no member sends", () => {
   });
 });
 
-describe("two connections of one kind", () => {
-  it("are one: another process with the same id is refused on every plane while the first is connected", async () => {
+describe("duplicate connections", () => {
+  it("another process with the same id is refused on every plane while the first is connected", async () => {
     const [one, two, members] = await pair();
     await Promise.all([one.hears("up 2"), two.hears("up 1")]);
     const duplicate = station(1, [member(1, 0), ...members.slice(1)], { bootId: 5 });
@@ -634,7 +634,7 @@ describe("two connections of one kind", () => {
     expect([two.count("up 1"), two.count("down 1"), duplicate.count("up 2")]).toEqual([1, 0, 0]);
   });
 
-  it("are one: a restarted member's follows the end of the old, and its bulk connection goes with it", async () => {
+  it("a restarted member's connection follows the end of the old one, whose bulk connection is closed with it", async () => {
     const two = station(2, [member(1, 1), member(2, 0)]);
     await two.mesh.start();
     const old = await shakenHands(two.mesh.port);
@@ -652,7 +652,7 @@ describe("two connections of one kind", () => {
     await fresh.reads("touch");
   });
 
-  it("are one: who calls again has lost the first", async () => {
+  it("a second call from the same member replaces its first connection", async () => {
     const two = station(2, [member(1, 1), member(2, 0)]);
     await two.mesh.start();
     const old = await shakenHands(two.mesh.port);
@@ -663,7 +663,7 @@ describe("two connections of one kind", () => {
     expect(two.said.filter((line) => line !== "turn")).toEqual(["up 1", "down 1", "up 1"]);
   });
 
-  it("are one: of two calls at a time that of the lower id counts, and who calls later has lost the first", async () => {
+  it("of two simultaneous calls that of the lower id wins, and a later call replaces the first connection", async () => {
     const server = await listening(0);
     const members = [member(1, 0), member(2, portOf(server))];
     const accepted = once(server, "connection") as Promise<[Socket]>;
@@ -689,7 +689,7 @@ describe("two connections of one kind", () => {
     await second.reads("touch");
   });
 
-  it("are one: a server of an earlier release refuses the call of a higher id without a word in the log, and calls by itself", async () => {
+  it("a server of an earlier release silently refuses the call of a higher id, and calls by itself", async () => {
     const server = await listening(0);
     const accepted = once(server, "connection") as Promise<[Socket]>;
     const two = station(2, [member(1, portOf(server)), member(2, 0)], { silenceMs: 500 });
@@ -704,7 +704,7 @@ describe("two connections of one kind", () => {
     expect(two.logged).toEqual([expect.stringMatching(/^connected to a peer/)]);
   });
 
-  it("are one: of two bulk calls at a time, that of the lower id counts", async () => {
+  it("of two simultaneous bulk calls, that of the lower id wins", async () => {
     const server = await listening(0);
     const two = station(2, [member(1, portOf(server)), member(2, 0)]);
     await two.mesh.start();
@@ -725,7 +725,7 @@ describe("two connections of one kind", () => {
 });
 
 describe("a member that does not read", () => {
-  it("is congested, says so when it is not any more, and is given up when far too much waits", async () => {
+  it("a member that does not read is congested until it drains, and is disconnected when far too much waits", async () => {
     const two = station(2, [member(1, 1), member(2, 0)]);
     await two.mesh.start();
     const wire = await shakenHands(two.mesh.port);
@@ -748,7 +748,7 @@ describe("a member that does not read", () => {
   it.each([
     ["by default", 0xfffff],
     ["of 34 MB", 34_000_000],
-  ])("is sent the longest requests with a jute.maxbuffer %s", async (_, requestBytesMax) => {
+  ])("a member is sent the longest requests with a jute.maxbuffer %s", async (_, requestBytesMax) => {
     const bounds = peerBoundsFor(requestBytesMax);
     const [one, two] = await pair({ bounds }, { bounds });
     await Promise.all([one.hears("up 2"), two.hears("up 1")]);
@@ -768,7 +768,7 @@ describe("a member that does not read", () => {
     expect(one.count("down 2")).toBe(0);
   });
 
-  it("gets nothing while it is not connected, and nothing is kept for it", async () => {
+  it("a disconnected member is sent nothing, and nothing is kept for it", async () => {
     const [one, two] = await pair();
     one.mesh.send(2, TOUCH);
     one.mesh.send(2, CREDIT);
@@ -780,7 +780,7 @@ describe("a member that does not read", () => {
     expect(one.mesh.congested(9)).toBe(false);
   });
 
-  it("is told of when its bulk connection cannot be opened, or breaks", async () => {
+  it("the mesh reports a bulk connection that cannot be opened, or breaks", async () => {
     const [nowhere = 0] = await freePorts(1);
     const two = station(2, [member(1, nowhere), member(2, 0)]);
     await two.mesh.start();
@@ -800,7 +800,7 @@ describe("a member that does not read", () => {
 describe("a change of the members", () => {
   const OPEN = { guests: true, silenceMs: 500 };
 
-  it("connects to those that come, wherever they are, and calls those that left no more", async () => {
+  it("after a reconfig, the mesh connects to new members, wherever they are, and stops calling removed ones", async () => {
     const [a = 0, b = 0, c = 0] = await freePorts(3);
     const two = station(2, [member(2, b)]);
     const three = station(3, [member(3, c), member(1, a)], OPEN);
@@ -813,7 +813,7 @@ describe("a change of the members", () => {
     expect(one.count("up 2")).toBe(0);
   });
 
-  it("lets in a server that is to be added, which calls by itself and opens its bulk connection", async () => {
+  it("the mesh admits a server that is to be added, which calls by itself and opens its bulk connection", async () => {
     const [a = 0, b = 0] = await freePorts(2);
     const one = station(1, [member(1, a)], OPEN);
     const two = station(2, [member(1, a), member(2, b)], { ...OPEN, clusterId: () => "0".repeat(16) });
@@ -832,7 +832,7 @@ describe("a change of the members", () => {
   it.each([
     ["do not name it", () => []],
     ["have its earlier address", (port: number) => [member(4, port)]],
-  ])("leads a new server to the leader through a follower, if its own lines %s", async (_, linesAt) => {
+  ])("a new server finds the leader through a follower, if its own lines %s", async (_, linesAt) => {
     const [a = 0, b = 0, c = 0, earlier = 0] = await freePorts(4);
     const members = [member(1, a), member(4, b)];
     const follower = station(1, members, OPEN);
@@ -847,7 +847,7 @@ describe("a change of the members", () => {
   });
 
   // kills mutation: member-addresses
-  it("connects two members that lack each other's addresses, through one that both reach", async () => {
+  it("two members that lack each other's addresses connect through one that both reach", async () => {
     const [a = 0, b = 0, c = 0, outdated = 0] = await freePorts(4);
     const unknown = (sid: number) => ({ ...member(sid, outdated), host: `server-${sid}.invalid` });
     const one = station(1, [member(1, a)], OPEN);
@@ -862,7 +862,7 @@ describe("a change of the members", () => {
   });
 
   // kills mutation: leader-from-members
-  it("takes the leader's address from a server of its configuration, and not from a guest", async () => {
+  it("a server takes the leader's address from a server of its configuration, and not from a guest", async () => {
     const [a = 0, b = 0, c = 0, d = 0] = await freePorts(4);
     const two = station(2, [member(1, a), member(2, b)], OPEN);
     const three = station(3, [member(3, c)], OPEN);
@@ -877,7 +877,7 @@ describe("a change of the members", () => {
     expect(two.count("up 3")).toBe(0);
   });
 
-  it("keeps the connection of a server that left until that goes, and then forgets it", async () => {
+  it("the mesh keeps the connection of a removed server until it ends, and then forgets the server", async () => {
     const [a = 0, b = 0] = await freePorts(2);
     const members = [member(1, a), member(2, b)];
     const one = station(1, members, OPEN);
@@ -893,7 +893,7 @@ describe("a change of the members", () => {
     expect(one.mesh.congested(2)).toBe(false);
   });
 
-  it("leads to a member's new address", async () => {
+  it("the mesh connects to a member's new address after a reconfig", async () => {
     const [a = 0, b = 0, c = 0] = await freePorts(3);
     const findAddresses: PeerMeshOptions["findAddresses"] = (_, found) =>
       found(null, [{ address: "127.0.0.1", family: 4 }]);
@@ -906,7 +906,7 @@ describe("a change of the members", () => {
     await Promise.all([one.hears("up 2", 2), after.hears("up 1"), before.hears("down 1")]);
   });
 
-  it("opens a member's new port at once, and leaves its connections and its old port as they are", async () => {
+  it("a reconfig opens a member's new port at once, and leaves its connections and its old port as they are", async () => {
     const [a = 0, b = 0, c = 0] = await freePorts(3);
     const before = [member(1, a), member(2, b)];
     const one = station(1, before);
@@ -926,7 +926,7 @@ describe("a change of the members", () => {
     await Wire.to(b);
   });
 
-  it("has either member call, since one of them may know nothing of the other", async () => {
+  it("after a reconfig either member may call, since one of them may know nothing of the other", async () => {
     const [a = 0, b = 0] = await freePorts(2);
     const one = station(1, [member(1, a)], OPEN);
     const two = station(2, [member(2, b)], OPEN);
@@ -936,7 +936,7 @@ describe("a change of the members", () => {
   });
 
   // kills mutation: ask-unknown-peer
-  it("leaves a server that slept through it able to ask those that it has never heard of", async () => {
+  it("a server that missed a reconfig can still ask members that it has never heard of", async () => {
     const [a = 0, b = 0] = await freePorts(2);
     const asleep = station(1, [member(1, a)], OPEN);
     const two = station(2, [member(1, a), member(2, b)], OPEN);
@@ -948,7 +948,7 @@ describe("a change of the members", () => {
     await asleep.hears("2: snapshotCredit");
   });
 
-  it("may give a vote to one of two observers, and the other lets it in without having heard of that", async () => {
+  it("a reconfig may make one of two observers a voter, and the other admits it without having heard of that", async () => {
     const [a = 0, b = 0] = await freePorts(2);
     const lines = [member(1, a, "observer"), member(2, b, "observer")];
     const asleep = station(1, lines, OPEN);
@@ -958,7 +958,7 @@ describe("a change of the members", () => {
     await Promise.all([asleep.hears("up 2"), two.hears("up 1")]);
   });
 
-  it("says where a server listens that has not started yet", async () => {
+  it("a reconfig gives the address of a server that has not started yet", async () => {
     const [a = 0, b = 0] = await freePorts(2);
     const one = station(1, [member(1, a)]);
     one.mesh.connectTo([member(1, b)]);
@@ -966,7 +966,7 @@ describe("a change of the members", () => {
     expect(one.mesh.port).toBe(b);
   });
 
-  it("does not keep a server from a machine to which it has moved since", async () => {
+  it("a reconfig's address does not keep a server from a machine to which it has moved since", async () => {
     const [a = 0, b = 0] = await freePorts(2);
     const one = station(1, [member(1, a)]);
     one.mesh.connectTo([{ ...member(1, b), host: "192.0.2.1" }]);
@@ -978,7 +978,7 @@ describe("a change of the members", () => {
 describe("closing", () => {
   const OURS = /^TCP|^Timeout$/;
 
-  it("leaves nothing behind that would keep the process alive", async () => {
+  it("a closed mesh leaves nothing behind that would keep the process alive", async () => {
     const before = held(OURS).length;
     const [nowhere = 0] = await freePorts(1);
     const [one, two] = await pair();
@@ -995,7 +995,7 @@ describe("closing", () => {
     expect((await heldAtLast(OURS, before)).length).toBeLessThanOrEqual(before);
   });
 
-  it("is possible before it has started; starting where somebody listens fails", async () => {
+  it("a mesh can be closed before it has started, and fails to start on a port in use", async () => {
     const one = station(1, [member(1, 0)]);
     await one.mesh.close();
     const two = station(2, [member(2, 0)]);
@@ -1011,7 +1011,7 @@ describe("a member with several addresses", () => {
     otherAddresses: [{ host: "127.0.0.1", peerPort, electionPort: 1 }],
   });
 
-  it("starts and is reached at the second while the first is not to be had", async () => {
+  it("a member with two addresses starts, and is reached at the second while the first is unavailable", async () => {
     const [a = 0, b = 0, c = 0, nowhere = 0] = await freePorts(4);
     (await listening(b)).on("connection", (socket) => socket.destroy());
     const one = station(1, [member(1, a), withTwo(2, b, c)]);
@@ -1022,7 +1022,7 @@ describe("a member with several addresses", () => {
     await two.hears("1: snapshotCredit");
   });
 
-  it("listens on an address that a change brings, until a change takes it away", async () => {
+  it("a member listens on an address that a reconfig adds, until a reconfig removes it", async () => {
     const [a = 0, b = 0, c = 0, nowhere = 0] = await freePorts(4);
     const one = station(1, [member(1, a), member(2, c)]);
     const two = station(2, [member(1, nowhere), member(2, b)], { multiAddress: true });

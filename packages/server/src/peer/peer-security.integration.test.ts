@@ -51,7 +51,7 @@ describe("TLS between members", () => {
     ["plain, takes both", "TLS, takes both"],
     ["TLS, takes both", "TLS"],
     ["TLS", "TLS, takes both"],
-  ])("connects one that speaks %s with one that speaks %s, both ways", async (one, other) => {
+  ])("a member that speaks %s connects with one that speaks %s, both ways", async (one, other) => {
     const [first, second] = await pair(await security(one), await security(other));
     await Promise.all([first.hears("up 2"), second.hears("up 1")]);
     first.mesh.send(2, { type: "readIndex", id: 1 });
@@ -65,7 +65,7 @@ describe("TLS between members", () => {
   it.each([
     ["has its id at another host", 2, { ...member(1, 1), host: "localhost" }],
     ["has another id than it expects", 3, member(1, 1)],
-  ])("tells a replaced server of its successor, if the server that answers %s", async (_, sid, line) => {
+  ])("with TLS, a replaced server learns of its successor, if the server that answers %s", async (_, sid, line) => {
     const [a = 0, b = 0] = await freePorts(2);
     const old = station(1, [member(1, a), member(2, b)], await security("TLS"));
     const recovered = station(sid, [{ ...line, peerPort: a }, member(sid, b)], await security("TLS"));
@@ -81,7 +81,7 @@ describe("TLS between members", () => {
     expect(await met).toMatchObject({ clusterId: successor, lineage, isDialled: sid === 2 });
   });
 
-  it("does not introduce a server to an unrelated caller whose certificate fits no line", async () => {
+  it("with TLS, a server does not introduce itself to an unrelated caller whose certificate fits no line", async () => {
     const [a = 0, b = 0] = await freePorts(2);
     const caller = station(1, [member(1, a), member(2, b)], await security("TLS"));
     const called = station(2, [{ ...member(1, a), host: "localhost" }, member(2, b)], await security("TLS"));
@@ -94,12 +94,12 @@ describe("TLS between members", () => {
     expect(meet.mock.calls.filter(([rival]) => rival.isDialled !== undefined)).toEqual([]);
   });
 
-  it("refuses a member without it, and tells both why", async () => {
+  it("peer TLS refuses a member without it, and both sides log why", async () => {
     const [first, second] = await pair({}, await security("TLS"));
     await Promise.all([tells(first, /over TLS only: set sslQuorum=true there/), tells(second, /over TLS only/)]);
   });
 
-  it("says what a member is missing that is called with it", async () => {
+  it("a member without TLS that is called with TLS logs what it is missing", async () => {
     const [first, second] = await pair(await security("TLS"), {});
     await tells(first, /neither sslQuorum nor portUnification/);
     await tells(second, /speaks something else: malformed: TLS, and this server has neither sslQuorum/);
@@ -122,7 +122,7 @@ describe("TLS between members", () => {
       certificates.issue({ commonName: "z", hosts: ["127.0.0.1"], ...validity(-9, -1) }),
       /has expired/,
     ],
-  ])("refuses a certificate %s, whoever calls", async (_, by, reason) => {
+  ])("peer TLS refuses a certificate %s, whoever calls", async (_, by, reason) => {
     const [caller, called] = await pair(await security("TLS", by), await security("TLS"));
     await Promise.all([tells(called, reason), tells(caller, reason)]);
     expect([caller.count("up 2"), called.count("up 1")]).toEqual([0, 0]);
@@ -160,7 +160,7 @@ describe("TLS between members", () => {
       ["a client's certificate", client],
       ["a certificate for a host of its own", elsewhere],
     ])(
-      "asks for more than %s, and lets it in when it is named with a host that the certificate is for",
+      "a server outside the configuration needs more than %s, and is admitted once it is named with its certificate's host",
       async (_, by) => {
         const { one, two, lines } = await joining(by);
         const reason = /server 2 is not in the configuration of this ensemble, and a client could have its certificate/;
@@ -177,13 +177,13 @@ describe("TLS between members", () => {
       },
     );
 
-    it("takes a certificate that is for one of the ensemble's hosts, or that all servers share", async () => {
+    it("a server outside the configuration is admitted with a certificate for one of the ensemble's hosts, or a shared one", async () => {
       const first = await joining(good);
       const second = await joining(shared, shared);
       await Promise.all([first.one.hears("up 2"), second.one.hears("up 2")]);
     });
 
-    it("takes one that has the ensemble's data, wherever it is: this server may have slept through a change", async () => {
+    it("a server with the ensemble's data is admitted at any address, since this server may have missed a reconfig", async () => {
       const founders = () => [{ sid: 1, nonce: 12_345 }];
       const { one, two } = await joining(elsewhere, good, { founders });
       await Promise.all([one.hears("up 2"), two.hears("up 1")]);
@@ -191,7 +191,7 @@ describe("TLS between members", () => {
       await tells(others.one, /a client could have its certificate/);
     });
 
-    it("accepts credentials, and asks for nothing while it takes connections without TLS", async () => {
+    it("a server outside the configuration is admitted with credentials, and needs nothing while plain connections are taken", async () => {
       const authenticate = () => Promise.resolve();
       const first = await joining(client, good, { authenticate, loginDemanded: true });
       const second = await joining(client, good, {}, "TLS, takes both");
@@ -199,13 +199,13 @@ describe("TLS between members", () => {
     });
   });
 
-  it("takes any name where that is not checked", async () => {
+  it("a certificate with any name is accepted where host names are not checked", async () => {
     const anywhere = await security("TLS", certificates.issue({ commonName: "any" }), { checkHostNames: false });
     const [first, second] = await pair(anywhere, await security("TLS", good, { checkHostNames: false }));
     await Promise.all([first.hears("up 2"), second.hears("up 1")]);
   });
 
-  it("takes renewed certificates into use both ways, and leaves the connections that stand", async () => {
+  it("renewed peer certificates are used in both directions, and open connections stay", async () => {
     const changing = async (name: string, by: Credential) => {
       const keyStore = certificates.store(name, by);
       const options = { keyStore, trustStore: `${certificates.directory}/ca.pem`, checkClientHostNames: true };
@@ -236,7 +236,7 @@ describe("TLS between members", () => {
     expect([first.count("down 2"), second.count("down 1")]).toEqual([0, 0]);
   });
 
-  it("gives nobody more time than without it", async () => {
+  it("a peer handshake with TLS gets no more time than one without", async () => {
     const [a = 0, b = 0] = await freePorts(2);
     const quick = station(2, [member(1, a), member(2, b)], { ...(await security("TLS")), runtime: HASTY });
     await quick.mesh.start();
@@ -245,7 +245,7 @@ describe("TLS between members", () => {
     await once(silent.resume(), "close");
   });
 
-  it("lets authentication happen behind it, before the first message", async () => {
+  it("SASL authentication runs inside peer TLS, before the first message", async () => {
     const seen: string[] = [];
     const login = async (who: string): Promise<Partial<PeerMeshOptions>> => ({
       ...(await security("TLS")),

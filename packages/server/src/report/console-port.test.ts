@@ -5,7 +5,7 @@ import { rig } from "../../test/harness.ts";
 import { consolePortOf } from "./console-port.ts";
 import { Report } from "./report.ts";
 
-it("a page of children must wait while very many of them have come or gone since the last commit", async () => {
+it("a page of children must wait while very many of them were created or deleted since the last commit", async () => {
   const { member, runtime } = await rig();
   const port = consolePortOf(new Report(member, runtime));
   const root = member.base.tree.find("/") as Znode;

@@ -13,7 +13,7 @@ const ALL_WORDS = { options: { fourLetterWords: "*" as const, dataFolder: "/data
 const NOT_SERVING = "This ZooKeeper instance is not currently serving requests\n";
 
 describe("srvr and stat (specification §10.2)", () => {
-  it("name the leader's mode, and the sizes of its proposals at the end", async () => {
+  it("srvr and stat name the leader's mode, and the sizes of its proposals at the end", async () => {
     const { cluster, leader } = await ensemble();
     const lines = ask(cluster, leader, "srvr").split("\n");
     expect(lines.slice(0, -2)).toEqual([
@@ -32,7 +32,7 @@ describe("srvr and stat (specification §10.2)", () => {
     expect(lines.at(-1)).toBe("");
   });
 
-  it("name a follower's and an observer's mode, and nothing of proposals", async () => {
+  it("srvr and stat name a follower's and an observer's mode, and nothing of proposals", async () => {
     const { cluster, follower, observer } = await ensemble();
     for (const [sid, mode] of [
       [follower, "follower"],
@@ -45,7 +45,7 @@ describe("srvr and stat (specification §10.2)", () => {
     }
   });
 
-  it("count proposals of every server's clients at the leader", async () => {
+  it("srvr and stat count proposals of every server's clients at the leader", async () => {
     const { cluster, leader, follower } = await ensemble();
     const sizes = () =>
       /Proposal sizes last\/min\/max: (\d+)\/(\d+)\/(\d+)/.exec(ask(cluster, leader, "srvr"))?.slice(1);
@@ -57,14 +57,14 @@ describe("srvr and stat (specification §10.2)", () => {
     expect(least).toBeLessThan(1000);
   });
 
-  it("say that a server without a quorum serves no requests", async () => {
+  it("srvr and stat say that a server without a quorum serves no requests", async () => {
     const { cluster, alone } = await withoutQuorum({});
     for (const word of ["srvr", "stat", "mntr", "conf", "cons", "dump", "wchs"])
       expect(ask(cluster, alone, word), word).toBe(NOT_SERVING);
     expect(ask(cluster, alone, "ruok")).toBe("imok");
   });
 
-  it("begin with a line of their own in read-only mode", async () => {
+  it("srvr and stat begin with a line of their own in read-only mode", async () => {
     const { cluster, alone } = await withoutQuorum({ readOnly: true });
     for (const word of ["srvr", "stat"]) {
       const lines = ask(cluster, alone, word).split("\n");
@@ -79,7 +79,7 @@ describe("srvr and stat (specification §10.2)", () => {
 });
 
 describe("isro (specification §2.6)", () => {
-  it("is rw with a quorum, ro in read-only mode, null without either", async () => {
+  it("isro is rw with a quorum, ro in read-only mode, null without either", async () => {
     const { cluster, leader, follower, observer } = await ensemble();
     for (const sid of [leader, follower, observer]) expect(ask(cluster, sid, "isro")).toBe("rw");
     const readOnly = await withoutQuorum({ readOnly: true });
@@ -89,7 +89,7 @@ describe("isro (specification §2.6)", () => {
     expect(ask(none.cluster, none.alone, "isro")).toBe("null");
   });
 
-  it("needs no whitelist where there is a read-only mode, as Java's clients would stay in it", async () => {
+  it("isro needs no whitelist where there is a read-only mode, as Java's clients would stay in it", async () => {
     const answers = [];
     for (const readOnly of [true, false]) {
       const cluster = await Cluster.start({ options: { fourLetterWords: [] }, ensemble: { readOnly } });
@@ -100,7 +100,7 @@ describe("isro (specification §2.6)", () => {
 });
 
 describe("a member that is unhealthy", () => {
-  it("says so, and why, to people and dashboards, and that its process is well to probes", async () => {
+  it("an unhealthy member reports why to people and dashboards, and still passes liveness probes", async () => {
     const { cluster, leader, follower } = await ensemble();
     cluster.member(leader).role.health.why = "its disk does not take writes in time";
     expect(ask(cluster, leader, "ruok")).toBe("imok");
@@ -135,7 +135,7 @@ describe("conf (specification §10.3)", () => {
     `peerType=${peerType}`,
   ];
 
-  it("goes on with the ensemble, and ends with its members without a newline", async () => {
+  it("conf continues with the ensemble's settings, and ends with its members without a newline", async () => {
     const { cluster, leader, follower, observer } = await ensemble();
     for (const sid of [leader, follower, observer]) {
       expect(conf(cluster, sid), `server ${sid}`).toEqual([
@@ -150,7 +150,7 @@ describe("conf (specification §10.3)", () => {
     }
   });
 
-  it("ends before the members in read-only mode", async () => {
+  it("conf ends before the members in read-only mode", async () => {
     const { cluster, alone } = await withoutQuorum({ readOnly: true });
     expect(conf(cluster, alone)).toEqual([...expected(alone, 0), ""]);
   });
@@ -163,7 +163,7 @@ describe("conf (specification §10.3)", () => {
 });
 
 describe("mntr (specification §10.5)", () => {
-  it("times each step of replication on the server that takes it", async () => {
+  it("mntr times each step of replication on the server that takes it", async () => {
     const { cluster, leader, follower, observer } = await ensemble();
     const onFollower = ["proposal_ack_creation_latency", "commit_propagation_latency"];
     const countOf = (sid: number, name: string) => Number(mntr(cluster, sid).get(`zk_cnt_${name}`));
@@ -176,7 +176,7 @@ describe("mntr (specification §10.5)", () => {
     expect([leader, follower, observer].map((sid) => countOf(sid, "observer_sync_time"))).toEqual([0, 0, 1]);
   });
 
-  it("begins with version, state and part in the ensemble", async () => {
+  it("mntr begins with the version, the state and the role in the ensemble", async () => {
     const { cluster, leader, follower, observer } = await ensemble();
     for (const [sid, state, peerState] of [
       [leader, "leader", "leading - broadcast"],
@@ -191,7 +191,7 @@ describe("mntr (specification §10.5)", () => {
     }
   });
 
-  it("tells of the leader who follows it, and how long it has led", async () => {
+  it("the leader's mntr reports its followers, and how long it has led", async () => {
     const { cluster, leader } = await ensemble();
     await cluster.advance(5000);
     const gauges = mntr(cluster, leader);
@@ -208,14 +208,14 @@ describe("mntr (specification §10.5)", () => {
     expect(gauges.get("zk_last_proposal_size")).toBe(gauges.get("zk_max_proposal_size"));
   });
 
-  it("counts a follower out when it is gone", async () => {
+  it("mntr stops counting a follower that has disconnected", async () => {
     const { cluster, leader, follower } = await ensemble();
     cluster.crash(follower);
     await cluster.advance(3000);
     expect(Object.fromEntries(mntr(cluster, leader))).toMatchObject({ zk_learners: "2", zk_synced_followers: "1" });
   });
 
-  it("tells of others how many vote, and nothing that only a leader has", async () => {
+  it("mntr on other servers reports the number of voters, and none of the leader's metrics", async () => {
     const { cluster, follower, observer } = await ensemble();
     for (const sid of [follower, observer]) {
       const gauges = mntr(cluster, sid);
@@ -225,7 +225,7 @@ describe("mntr (specification §10.5)", () => {
     }
   });
 
-  it("counts sessions of the ensemble on every server, and local ones where they are", async () => {
+  it("mntr counts global sessions on every server, and local ones where they are", async () => {
     const { cluster, leader, follower, observer } = await ensemble({
       localSessions: true,
       localSessionsUpgrading: true,
@@ -244,7 +244,7 @@ describe("mntr (specification §10.5)", () => {
     ]);
   });
 
-  it("counts elections and what they took", async () => {
+  it("mntr counts elections and their duration", async () => {
     const { cluster, leader, follower } = await ensemble();
     cluster.crash(leader);
     await cluster.untilAllServe();
@@ -254,7 +254,7 @@ describe("mntr (specification §10.5)", () => {
     expect(gauges.get("zk_cnt_unavailable_time")).toBe("2");
   });
 
-  it("says of a server in read-only mode that it looks for a leader", async () => {
+  it("mntr reports that a read-only server is looking for a leader", async () => {
     const { cluster, alone } = await withoutQuorum({ readOnly: true });
     expect(Object.fromEntries(mntr(cluster, alone))).toMatchObject({
       zk_server_state: "read-only",
@@ -264,7 +264,7 @@ describe("mntr (specification §10.5)", () => {
 });
 
 describe("dump (specification §10.6)", () => {
-  it("tells on the leader when each session of the ensemble expires", async () => {
+  it("dump on the leader reports when each global session expires", async () => {
     const { cluster, leader, clients } = await sessions();
     expect(sessionPart(cluster, leader)).toEqual([
       "SessionTracker dump:",
@@ -276,7 +276,7 @@ describe("dump (specification §10.6)", () => {
     ]);
   });
 
-  it("tells elsewhere which sessions there are and their timeouts, by their ids", async () => {
+  it("dump on other servers lists the sessions and their timeouts, by id", async () => {
     const { cluster, follower, observer, clients } = await sessions();
     for (const sid of [follower, observer]) {
       expect(sessionPart(cluster, sid), `server ${sid}`).toEqual([
@@ -287,7 +287,7 @@ describe("dump (specification §10.6)", () => {
     }
   });
 
-  it("tells of local sessions first", async () => {
+  it("dump lists local sessions first", async () => {
     const { cluster, leader, follower } = await ensemble({ localSessions: true });
     const local = await cluster.open(follower);
     expect(sessionPart(cluster, follower)).toEqual([
@@ -304,7 +304,7 @@ describe("dump (specification §10.6)", () => {
     ]);
   });
 
-  it("tells everywhere whose ephemerals there are", async () => {
+  it("dump lists the ephemerals of each session on every server", async () => {
     const { cluster, leader, follower, observer, clients } = await sessions();
     for (const sid of [leader, follower, observer]) {
       expect(ask(cluster, sid, "dump")).toContain(
@@ -313,7 +313,7 @@ describe("dump (specification §10.6)", () => {
     }
   });
 
-  it("tells of its own connections only", async () => {
+  it("dump lists only the server's own connections", async () => {
     const { cluster, leader, follower, clients } = await sessions();
     const connections = (sid: number) => ask(cluster, sid, "dump").split("Connections dump:\n")[1];
     expect(connections(follower)).toContain(`sessionId: 0x${hex(clients[0])}`);

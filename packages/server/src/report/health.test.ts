@@ -31,33 +31,33 @@ function readiness(
 
 describe("a server that has just found its leader", () => {
   it.each<Asker>(["clients", "members"])(
-    "is ready for %s when it knows enough others to go on without that",
+    "a server with a new leader is ready for %s when it is connected to enough others to go on without that leader",
     (asker) => {
       expect(readiness(asker, { forMs: 500 })).toBeUndefined();
       expect(readiness(asker, { forMs: 500, missing: [2] })).toMatch(/just started.* no connection to server 2/);
     },
   );
 
-  it("does not wait for who is gone", () => {
+  it("a server with a new leader does not wait for absent members to be ready", () => {
     expect(readiness("clients", { forMs: 35_000, missing: [2], absent: [2] })).toBeUndefined();
   });
 });
 
 describe("a server without a leader", () => {
-  it("is ready for members that are not started yet, and never for clients", () => {
+  it("a server without a leader is ready for members that are not started yet, and never for clients", () => {
     const alone = { leads: false, missing: [1, 2], absent: [1, 2], forMs: 35_000 };
     expect(readiness("members", alone)).toBeUndefined();
     expect(readiness("members", { ...alone, belongs: false, forMs: 10_000 })).toBeUndefined();
     expect(readiness("clients", alone)).toMatch(/^There is no leader/);
   });
 
-  it("stays ready for members that come back to it", () => {
+  it("a server without a leader stays ready for members that come back to it", () => {
     const left = { leads: false, hasLed: true, missing: [1, 2], forMs: 50_000 };
     expect(readiness("members", left)).toBeUndefined();
     expect(readiness("clients", left)).toMatch(/^There is no leader/);
   });
 
-  it("is not ready for members while they may come, or are there and cannot be reached", () => {
+  it("a server without a leader is not ready for members while they may come, or are there and cannot be reached", () => {
     const waiting = { leads: false, missing: [1, 2], absent: [1, 2], forMs: 3000 };
     expect(readiness("members", waiting)).toMatch(/^There is no leader/);
     expect(readiness("members", { ...waiting, forMs: 60_000, absent: [1] })).toMatch(/^There is no leader/);

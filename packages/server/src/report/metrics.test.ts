@@ -227,7 +227,7 @@ const SCENES: Readonly<Record<string, readonly [ClusterOptions, (watched: Watche
 };
 
 describe("the metrics", () => {
-  it("all move, unless they measure a part that only ZooKeeper has", async () => {
+  it("every metric changes, unless it measures a part that only ZooKeeper has", async () => {
     const moved = new Map<string, boolean>();
     for (const [options, play] of Object.values(SCENES)) await play(new Watched(await Cluster.start(options), moved));
     const still = [...moved].flatMap(([name, hasMoved]) => (hasMoved ? [] : name));

@@ -18,7 +18,7 @@ describe("four-letter words of a fresh server", () => {
     expect(await ask(port, "isro")).toBe("rw");
   });
 
-  it("srvr tells all zeros, the asking connection and five znodes", async () => {
+  it("a fresh server's srvr reports all zeros, the asking connection and five znodes", async () => {
     const { port } = await start();
     expect(await ask(port, "srvr")).toBe(
       [
@@ -36,7 +36,7 @@ describe("four-letter words of a fresh server", () => {
     );
   });
 
-  it("stat lists the connections before that", async () => {
+  it("stat lists the connections before the lines of srvr", async () => {
     const { port } = await start();
     const text = await ask(port, "stat");
     expect(mask(text)).toBe(
@@ -58,7 +58,7 @@ describe("four-letter words of a fresh server", () => {
     );
   });
 
-  it("conf tells the configuration, with the port in use", async () => {
+  it("conf reports the configuration, with the port in use", async () => {
     const { port } = await start({ dataFolder: "/var/lib/rookery", tickTimeMs: 500, clientPortListenBacklog: 7 });
     expect((await ask(port, "conf")).replaceAll(/Size=\d+/g, "Size=BYTES")).toBe(
       [
@@ -79,7 +79,7 @@ describe("four-letter words of a fresh server", () => {
     );
   });
 
-  it("cons, dump and the watch reports have their frame", async () => {
+  it("cons, dump and the watch reports of a fresh server have their fixed lines", async () => {
     const { port } = await start();
     expect(mask(await ask(port, "cons"))).toBe(" /127.0.0.1:PORT[0](queued=0,recved=1,sent=0)\n\n");
     expect(mask(await ask(port, "dump"))).toBe(
@@ -100,7 +100,7 @@ describe("four-letter words of a fresh server", () => {
     expect(await ask(port, "wchp")).toBe("\n");
   });
 
-  it("dirs tells sizes, hash nothing, crst and srst that they are done", async () => {
+  it("dirs reports sizes, hash nothing, and crst and srst that they are done", async () => {
     const { port } = await start();
     expect(await ask(port, "dirs")).toMatch(/^datadir_size: \d+\nlogdir_size: \d+\n$/);
     expect(await ask(port, "hash")).toBe("");
@@ -108,7 +108,7 @@ describe("four-letter words of a fresh server", () => {
     expect(await ask(port, "srst")).toBe("Server stats reset.\n");
   });
 
-  it("envi tells the version first, then ZooKeeper's keys in their order", async () => {
+  it("envi reports the version first, then ZooKeeper's keys in their order", async () => {
     const { port } = await start();
     const [title, ...lines] = (await ask(port, "envi")).trimEnd().split("\n");
     expect(title).toBe("Environment:");
@@ -138,7 +138,7 @@ describe("four-letter words of a fresh server", () => {
 });
 
 describe("four-letter words of a server in use", () => {
-  it("cons tells each session's last operation and times", async () => {
+  it("cons reports each session's last operation and times", async () => {
     const { port } = await start();
     const client = await open(port);
     const line = async () =>
@@ -161,7 +161,7 @@ describe("four-letter words of a server in use", () => {
     );
   });
 
-  it("hash tells the digest as of every 128th zxid", async () => {
+  it("hash reports the digest as of every 128th zxid", async () => {
     const { port } = await start();
     const client = await open(port);
     await Promise.all(Array.from({ length: 256 }, (_, n) => client.create(`/n${n}`, 0)));
@@ -211,7 +211,7 @@ describe("four-letter words of a server in use", () => {
     }
   });
 
-  it("wchs, wchc and wchp know the data watches and not those for children", async () => {
+  it("wchs, wchc and wchp list data watches, and no child watches", async () => {
     const { port } = await start();
     const client = await open(port);
     await client.call(OpCode.getData, { path: "/zookeeper", watch: true });
@@ -226,7 +226,7 @@ describe("four-letter words of a server in use", () => {
     expect(await metrics(port)).toMatchObject({ zk_watch_count: "4" });
   });
 
-  it("wchc, wchp and dump tell of more than one turn can print", async () => {
+  it("wchc, wchp and dump report more than one turn can print", async () => {
     const { port } = await start();
     const client = await open(port, 40_000);
     const names = Array.from({ length: 2500 }, (_, n) => `/${n}`);
@@ -240,7 +240,7 @@ describe("four-letter words of a server in use", () => {
     expect((await lines("dump")).filter((line) => line.startsWith("\t/")).sort()).toEqual(paths);
   });
 
-  it("srvr's and mntr's counts move as their names say", async () => {
+  it("the counters of srvr and mntr change as their names say", async () => {
     const { port } = await start();
     const client = await open(port);
     await client.exists("/e", true);
@@ -348,27 +348,27 @@ describe("four-letter words of a server in use", () => {
 });
 
 describe("four-letter words and the connection", () => {
-  it("ignores what stands behind a word, and takes it letter by letter", async () => {
+  it("a four-letter word may arrive letter by letter, and what follows it is ignored", async () => {
     const { port } = await start();
     expect(await ask(port, "ruok\r\nmntr")).toBe("imok");
     expect(await askInParts(port, [..."ruok"])).toBe("imok");
   });
 
-  it("answers a peer that has closed its half already", async () => {
+  it("a four-letter word is answered although the client has closed its side", async () => {
     const { port } = await start();
     const socket = connect({ port, host: "127.0.0.1", allowHalfOpen: true });
     socket.end("ruok");
     expect(await allOf(socket)).toBe("imok");
   });
 
-  it("answers nothing to an unknown word, to upper case and to telnet's farewell", async () => {
+  it("an unknown word, upper case and telnet's close sequence get no answer", async () => {
     const { port } = await start();
     for (const word of ["help", "RUOK", "GET ", "\xff\xf4\xff\xfd"]) {
       expect(await ask(port, Buffer.from(word, "latin1"))).toBe("");
     }
   });
 
-  it("gtmk tells the trace mask that stmk has set, a signed number", async () => {
+  it("gtmk reports the trace mask that stmk has set, as a signed number", async () => {
     const { port } = await start();
     expect(await ask(port, "gtmk")).toBe("306");
     expect(await ask(port, stmk("0000000000000012"))).toBe("18");
@@ -378,7 +378,7 @@ describe("four-letter words and the connection", () => {
     expect(await askInParts(port, [request.subarray(0, 7), request.subarray(7)])).toBe("19");
   });
 
-  it("answers nothing to stmk without all of its mask, once the peer stops or for too long", async () => {
+  it("stmk with an incomplete mask gets no answer, once the client closes its side or times out", async () => {
     const { port } = await start({ sessionlessTimeoutMs: 500 });
     const ended = connect({ port, host: "127.0.0.1", allowHalfOpen: true });
     ended.end(stmk("0000000000000012").subarray(0, 11));
@@ -387,7 +387,7 @@ describe("four-letter words and the connection", () => {
     expect(await ask(port, "gtmk")).toBe("306");
   });
 
-  it("refuses by name what is not in the whitelist, stmk without waiting, and srvr never", async () => {
+  it("a word outside the whitelist is refused by name, stmk without waiting for its mask, and srvr never", async () => {
     const { port } = await start({ fourLetterWords: ["ruok"] });
     for (const word of ["stat", "mntr", "isro", "stmk", "hash"]) {
       expect(await ask(port, word)).toBe(`${word} is not executed because it is not in the whitelist.\n`);

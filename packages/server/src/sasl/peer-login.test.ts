@@ -28,7 +28,7 @@ async function two(...options: readonly (PeerSaslOptions | undefined)[]) {
 }
 
 describe("members that authenticate", () => {
-  it("talk to each other, on every connection between them", async () => {
+  it("members authenticate on every connection between them", async () => {
     const { caller, called } = await two(ALL, ALL);
     await Promise.all([caller.hears("up 2"), called.hears("up 1")]);
     called.mesh.send(1, { type: "readIndex", id: 7 });
@@ -39,12 +39,12 @@ describe("members that authenticate", () => {
     ["nobody logs in, and then some may", undefined, { server: { users }, demanded: false }],
     ["all may, and some do", { server: { users }, learner, demanded: false }, { server: { users }, demanded: false }],
     ["all do, and some demand it", { server: { users }, learner, demanded: false }, ALL],
-  ])("are reached step by step, while %s", async (_, first, second) => {
+  ])("peer authentication can be enabled step by step, while %s", async (_, first, second) => {
     const { caller, called } = await two(first, second);
     await Promise.all([caller.hears("up 2"), called.hears("up 1")]);
   });
 
-  it("refuse who does not authenticate, and both say why", async () => {
+  it("members refuse a server that does not authenticate, and both log why", async () => {
     const { caller, called } = await two(undefined, ALL);
     await caller.hears(/^refused 2: this server requires SASL authentication/);
     await expect
@@ -53,21 +53,21 @@ describe("members that authenticate", () => {
     expect(caller.count("up 2")).toBe(0);
   });
 
-  it("refuse a wrong password, and both say why without it", async () => {
+  it("members refuse a wrong password, and both say why without it", async () => {
     const { caller, called } = await two({ ...ALL, learner: { user: "rookery", password: "hunter2" } }, ALL);
     await caller.hears(/^refused 2: the peer rejected this server's credentials: user "rookery" is not known/);
     await expect.poll(() => called.logged.join()).toContain('authentication failed: user \\"rookery\\"');
     expect([...caller.logged, ...called.logged].join()).not.toMatch(/hunter2|peersecret/);
   });
 
-  it("do not talk to who cannot prove that it knows the password", async () => {
+  it("a member does not talk to a server that cannot prove that it knows the password", async () => {
     const { caller } = await two(ALL, undefined);
     await caller.hears(
       /^refused 2: it closed the connection during SASL authentication: perhaps quorum.auth.enableSasl/,
     );
   });
 
-  it("are known by a host of the ensemble, in the realm of its servers", async () => {
+  it("a member's principal must name a host of the ensemble, in the realm of its servers", async () => {
     const principal = "zkquorum/h1.example.com@EXAMPLE.COM";
     const key = newKey(18);
     const keytab = join(mkdtempSync(join(tmpdir(), "rookery-peers-")), "keytab");
@@ -109,7 +109,7 @@ describe("members that authenticate", () => {
       expect(await answerTo(stranger)).toContain(`${stranger} is not a member of this ensemble`);
   });
 
-  it("are not held up by strangers that say nothing, too much or nonsense", async () => {
+  it("peer authentication is not held up by callers that send nothing, too much or invalid bytes", async () => {
     const { port, called } = await two(ALL, ALL);
     const head = Buffer.from("RKSASL01");
     const tooLong = Buffer.from([0, 0xff, 0xff, 0xff, 0xff]);

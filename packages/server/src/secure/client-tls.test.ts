@@ -85,7 +85,7 @@ function frame(body: Buffer): Buffer {
 }
 
 describe("TLS for clients", () => {
-  it("serves both ports, and knows a client by its certificate", async () => {
+  it("a server serves the plain and the secure port, and identifies a client by its certificate", async () => {
     await using both = await serve();
     expect(await ask(both.port, client)).toBe("imok");
     expect(await answerTo(connectPlain(both.server.address.port), "ruok")).toBe("imok");
@@ -93,13 +93,13 @@ describe("TLS for clients", () => {
     expect(await ask(both.port, client, "conf")).toContain(`secureClientPort=${both.port}\n`);
   });
 
-  it("may be the only port", async () => {
+  it("the secure port may be the only port", async () => {
     await using only = await serve({}, { clientPort: -1 });
     expect(only.server.address).toEqual(only.server.secureAddress);
     expect(await ask(only.port, client, "conf")).toContain("clientPort=-1\n");
   });
 
-  it("may share the port with plain connections", async () => {
+  it("TLS may share a port with plain connections", async () => {
     await using one = await serve({}, { clientPortUnification: true, secureClientPort: undefined });
     const { port } = one.server.address;
     expect(await ask(port, client)).toBe("imok");
@@ -107,7 +107,7 @@ describe("TLS for clients", () => {
     expect(await answerTo(connectPlain(port), WHO_AM_I)).not.toContain("x509");
   });
 
-  it("closes connections beyond the bound of handshakes, and counts them", async () => {
+  it("connections beyond the limit on TLS handshakes are closed and counted", async () => {
     await using one = await serve({}, { outstandingHandshakesMax: 1 });
     const silent = connectPlain(one.port, "127.0.0.1");
     await once(silent, "connect");
@@ -121,12 +121,12 @@ describe("TLS for clients", () => {
     silent.destroy();
   });
 
-  it("gives the holder of one certificate every right", async () => {
+  it("the certificate of the X.509 super user has every permission", async () => {
     await using server = await serve({}, { x509SuperUser: "CN=client,O=Trial" });
     expect(await ask(server.port, client, WHO_AM_I)).toContain("super");
   });
 
-  it("does without certificates of clients where none is needed, and refuses a bad one all the same", async () => {
+  it("where client certificates are optional, a client without one is served, and a bad one is still refused", async () => {
     const stranger = certificates.issue(
       { commonName: "x" },
       createAuthority({ commonName: "Other", ...validity(-1, 9) }),
@@ -160,14 +160,14 @@ describe("TLS for clients", () => {
     ["one of another authority", certificates.issue({ commonName: "x" }, selfSigned), /no CA in the trust store/],
     ["a revoked one", revoked, /has been revoked/],
     ["one for another address", elsewhere, /does not match its address 127.0.0.1/],
-  ])("refuses a client with %s, and the log says why", async (_, by, reason) => {
+  ])("the secure port refuses a client with %s, and the log says why", async (_, by, reason) => {
     await using strict = await serve({ revocationLists: [crl], checkClientHostNames: true });
     expect(await ask(strict.port, here)).toBe("imok");
     expect(await ask(strict.port, by)).toBe("");
     await strict.logs(reason);
   });
 
-  it("refuses what is no handshake, what is cut off and what says nothing, and goes on", async () => {
+  it("the secure port refuses invalid, truncated and silent handshakes, and goes on", async () => {
     await using server = await serve();
     expect(await answerTo(connectPlain(server.port), "ruok")).toBe("");
     expect(await answerTo(connectPlain(server.port), Buffer.from("160301000501000000ff", "hex"))).not.toContain("imok");
@@ -188,7 +188,7 @@ describe("TLS for clients", () => {
     await impatient.logs(/sent nothing/);
   });
 
-  it("speaks the versions and suites that it is told to", async () => {
+  it("the secure port uses the configured TLS versions and cipher suites", async () => {
     await using old = await serve({ cipherSuites: ["TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"] });
     const socket = connect({ port: old.port, ca, host: "127.0.0.1", ...pemPair(client) });
     await once(socket, "secureConnect");
@@ -201,7 +201,7 @@ describe("TLS for clients", () => {
     await old.logs(/none of the enabled TLS versions/);
   });
 
-  it("counts who comes without a certificate", async () => {
+  it("clients without a certificate are counted", async () => {
     await using server = await serve({ clientAuth: "want" });
     const plain = connectPlain(server.server.address.port);
     await once(plain, "connect");
@@ -210,7 +210,7 @@ describe("TLS for clients", () => {
     plain.destroy();
   });
 
-  it("counts a connection against the limits before its handshake", async () => {
+  it("a TLS connection counts against the limits before its handshake", async () => {
     await using server = await serve({}, { maxClientConnections: 1 });
     const silent = connectPlain(server.port);
     await once(silent, "connect");
@@ -219,7 +219,7 @@ describe("TLS for clients", () => {
     await vi.waitFor(async () => expect(await ask(server.port, client)).toBe("imok"));
   });
 
-  it("takes changed certificates into use, also behind a symbolic link, and keeps the old ones if they are bad", async () => {
+  it("changed certificates are reloaded, also behind a symbolic link, and the old ones stay if the new ones are bad", async () => {
     const name = (commonName: string) => certificates.issue({ commonName, hosts: ["127.0.0.1"] });
     const link = `${certificates.directory}/link.pem`;
     const pointTo = (target: string) => {
@@ -252,7 +252,7 @@ describe("TLS for clients", () => {
     expect(await ask(server.port, client)).toBe("imok");
   });
 
-  it("stops trusting the last CA when it is removed from the trust store", async () => {
+  it("a server stops trusting the last CA when it is removed from the trust store", async () => {
     const trustStore = `${certificates.directory}/withdrawn.p12`;
     writeFileSync(trustStore, await trustPkcs12([authority.certificate], "secret"));
     await using server = await serve({ trustStore, trustStorePassword: "secret", reload: true });
@@ -261,7 +261,7 @@ describe("TLS for clients", () => {
     await expect.poll(() => ask(server.port, client), { interval: 100 }).toBe("");
   });
 
-  it("shows the valid one of several certificates, and the next when that expires", async () => {
+  it("a server presents the valid one of several certificates, and the next when that expires", async () => {
     const day = (n: number) => new Date(Date.UTC(2030, 0, n));
     const pairs = Object.entries({ expired: 1, next: 20, present: 10 }).map(([commonName, from]) =>
       pemPair(issue(authority, { commonName, from: day(from), to: day(from + 12) })),
@@ -278,7 +278,7 @@ describe("TLS for clients", () => {
     expect(shown()).toBe("CN=next");
   });
 
-  it("does not start with files that it cannot use, and names them", async () => {
+  it("a server does not start with TLS files that it cannot use, and names them", async () => {
     await expect(serve({ keyStore: `${certificates.directory}/none.pem` })).rejects.toThrow(
       /none.pem cannot be read: it does not exist/,
     );
@@ -286,7 +286,7 @@ describe("TLS for clients", () => {
     await expect(serve({ cipherSuites: ["TLS_NONE"] })).rejects.toThrow(/has no cipher suite TLS_NONE/);
   });
 
-  it("trusts no public CA where no trust store is named", async () => {
+  it("no public CA is trusted where no trust store is configured", async () => {
     await using server = await serve({ trustStore: undefined });
     await server.logs(/no client can connect over TLS: set ssl.trustStore.location/);
     expect(await ask(server.port, client)).toBe("");

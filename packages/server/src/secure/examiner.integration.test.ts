@@ -267,22 +267,22 @@ function later(ms: number): void {
 describe.each(DOORS)("$name", ({ open, side }) => {
   const verdict = async (tls: TlsOptions, chain: Chain) => (await (await open(tls))(chain)).verdict;
 
-  it.each(GOOD)("takes %s", async (_, tls, chain) => {
+  it.each(GOOD)("certificate validation accepts %s", async (_, tls, chain) => {
     expect(await verdict(tls, chain)).toBe(SERVED);
     expect(await verdict({ ...tls, protocols: ["TLSv1.2"] }, chain)).toBe(SERVED);
   });
 
-  it.each(BAD)("refuses %s", async (_, tls, chain, reason) => {
+  it.each(BAD)("certificate validation refuses %s", async (_, tls, chain, reason) => {
     expect(await verdict(tls, chain)).toContain(reason);
   });
 
-  it("takes SHA-1 while TLS 1.1 is on", async () => {
+  it("SHA-1 signatures are accepted while TLS 1.1 is enabled", async () => {
     expect(await verdict({ ...trusting([root]), ...WITH_TLS_1_1 }, [forge("x", root, [], { hash: "sha1" })])).toBe(
       SERVED,
     );
   });
 
-  it("refuses what is meant for the other side, also when it is pinned", async () => {
+  it("a certificate that is meant for the other side of TLS is refused, also when it is pinned", async () => {
     const other = purpose(side === "client" ? Purpose.server : Purpose.client);
     const wrong = forge("x", issuing, [other]);
     expect(await verdict(trusting([issuing]), [forge("x", issuing, [purpose(Purpose[side])])])).toBe(SERVED);
@@ -294,7 +294,7 @@ describe.each(DOORS)("$name", ({ open, side }) => {
     );
   });
 
-  it("asks a responder once a minute, and hears of a revocation also in a resumed session", async () => {
+  it("an OCSP responder is asked once a minute, and a revocation also applies to a resumed TLS session", async () => {
     let status: "good" | "revoked" = "good";
     const { named, asked } = await responder((id) => ocspAnswer(id, root, status));
     const chain: Chain = [forge("x", root, named)];
@@ -309,7 +309,7 @@ describe.each(DOORS)("$name", ({ open, side }) => {
 });
 
 describe.each(DOORS.filter(({ side }) => side === "client"))("a session that is resumed at $name", ({ open }) => {
-  it.each(["TLSv1.2", "TLSv1.3"] as const)("with %s is served until its authority ends", async (maxVersion) => {
+  it.each(["TLSv1.2", "TLSv1.3"] as const)("a resumed TLS session with %s is served until its CA expires", async (maxVersion) => {
     const chain = below(forge("brief", root, CA, { days: [-1, 1] }));
     const knock = await open(trusting([root]));
     const { session } = await knock(chain, { maxVersion });
@@ -318,7 +318,7 @@ describe.each(DOORS.filter(({ side }) => side === "client"))("a session that is 
     expect((await knock(chain, { maxVersion, session })).verdict).toContain("(CN=brief) has expired");
   });
 
-  it("is refused if it was refused before", async () => {
+  it("a resumed TLS session is refused if it was refused before", async () => {
     const { named } = await responder((id) => ocspAnswer(id, root, "revoked"));
     const chain: Chain = [forge("x", root, named)];
     const knock = await open({ ...trusting([root]), ocsp: true, protocols: ["TLSv1.2"] });
@@ -386,20 +386,20 @@ describe("OCSP", () => {
     expect(await atClientPort(tls, [forge("x", root, named)])).toContain(verdict);
   });
 
-  it("asks about the CAs below the anchor, too", async () => {
+  it("OCSP also checks the CAs below the trust anchor", async () => {
     const above = await responder((id) => ocspAnswer(id, root, "revoked"));
     const middle = forge("middle", root, [...CA, ...above.named]);
     const { named } = await responder((id) => ocspAnswer(id, middle, "good"));
     expect(await atClientPort(tls, [forge("x", middle, named), middle])).toContain("(CN=middle) has been revoked");
   });
 
-  it("calls no address that a stranger names", async () => {
+  it("OCSP calls no address that an untrusted certificate names", async () => {
     const { named, asked } = await responder((id) => ocspAnswer(id, twin, "good"));
     expect(await atClientPort(tls, [forge("x", twin, named), twin])).toContain("no CA");
     expect(asked).toEqual([]);
   });
 
-  it("lets certificates wait for their turn when very many need the responder at once", async () => {
+  it("OCSP requests are queued when very many certificates need the responder at once", async () => {
     const { url, asked } = await responder((id) => ocspAnswer(id, root, "good"));
     const responders = new Responders(url, { ...RUNTIME, monotonicMs: () => 0, after: () => ({ stop() {} }) });
     const [leaf, issuer] = [bob, root].map(({ certificate }) => new Certificate(new X509Certificate(certificate))) as [
@@ -412,7 +412,7 @@ describe("OCSP", () => {
     expect([new Set(standings), asked.length]).toEqual([new Set(["good"]), 261]);
   });
 
-  it("needs a responder from the settings or a list for a certificate that names none", async () => {
+  it("OCSP needs a configured responder or a CRL for a certificate that names no responder", async () => {
     const { url } = await responder((id) => ocspAnswer(id, root, "good"));
     const fixed = { ocsp: true, ocspResponder: url };
     expect(await atClientPort(tls, [bob])).toContain("no OCSP responder");
@@ -435,7 +435,7 @@ describe("name constraints", () => {
     ["mail", ...texts(0x81, "example.org", "a@example.org", "a@b.example.org")],
     ["URIs", ...texts(0x86, ".example.org", "spiffe://a.example.org/x", "spiffe://b.test/.example.org")],
     ["addresses", address(10, 0, 0, 0, 255, 0, 0, 0), address(10, 1, 2, 3), address(11, 1, 2, 3)],
-  ])("permit and exclude %s", async (_, base, inside, outside) => {
+  ])("name constraints permit and exclude %s", async (_, base, inside, outside) => {
     const served = async (by: Forged, name: Buffer) =>
       (await atClientPort(trusting([root]), [forge("x", by, [extension(Extension.hosts, sequence(name))]), by])) ===
       SERVED;
@@ -446,7 +446,7 @@ describe("name constraints", () => {
   it.each([
     ["the subject", tagged(4, nameOf("ZK.example.org"))],
     ["a common name that stands for a host", text(0x82, "example.org")],
-  ])("of an anchor hold for %s", async (_, base) => {
+  ])("name constraints of an anchor hold for %s", async (_, base) => {
     const by = limited(0, base);
     expect(await atClientPort(trusting([by]), [forge("zk.example.org", by)])).toBe(SERVED);
     expect(await atClientPort(trusting([by]), [forge("zk.example.com", by)])).toContain("name constraints");
@@ -462,22 +462,22 @@ describe("a server with TLS", () => {
   }
   const ending = forge("root", undefined, CA, { days: [-1, 20.5], key: root.key });
 
-  it("warns weeks before a CA or a list ends", async () => {
+  it("a server warns weeks before a CA or a CRL expires", async () => {
     expect(await warningsOf(trusting([oldRoot, ending]))).toMatch(/^a CA .* within 21 days.*CN=root.*"count":2}$/);
     expect(await warningsOf(trusting([root], listOf(root, [], [-1, 12.5])))).toMatch(/^a CRL .* within 13 days.*\.crl/);
   });
 
-  it("is quiet about what has been renewed", async () => {
+  it("a server does not warn about a CA or a CRL that has been renewed", async () => {
     expect(await warningsOf(trusting([ending, root], listOf(root, [], PAST.days) + listOf(root)))).toBe("");
   });
 
-  it("does not start with a file whose last list is cut off", async () => {
+  it("a server does not start with a file whose last CRL is truncated", async () => {
     await expect(warningsOf(trusting([root], listOf(root) + listOf(twin).slice(0, 99)))).rejects.toThrow(
       /crl is not a CRL/,
     );
   });
 
-  it("takes a changed list into use also for sessions from before", async () => {
+  it("a server takes a changed list into use, also for earlier TLS sessions", async () => {
     const dave = forge("dave", issuing);
     const tls = { ...trusting([root], listOf(root) + listOf(issuing)), reload: true };
     const knock = await CLIENT_PORT.open(tls);
@@ -488,14 +488,14 @@ describe("a server with TLS", () => {
     expect((await knock([alice, issuing], { session: hers.session })).verdict).toBe(SERVED);
   });
 
-  it("refuses what only OpenSSL objects to", async () => {
+  it("a server refuses a certificate that only OpenSSL objects to", async () => {
     const pinned = forge("x", root, [usage(Usage.signsLists)]);
     expect(await atClientPort(trusting([pinned]), [pinned])).toContain(
       "OpenSSL rejects its certificate chain (INVALID_PURPOSE)",
     );
   });
 
-  it("reads only so many chains with Node's call that leaks them, and still serves chains that it has seen", async () => {
+  it("a server reads only so many chains with Node's call that leaks them, and still serves chains that it has seen", async () => {
     const leaking = vi.spyOn(TLSSocket.prototype, "getPeerX509Certificate");
     const knock = await CLIENT_PORT.open(trusting([root]));
     const unordered = async () => (await knock([forge("deep", lower), issuing, lower])).verdict;
@@ -514,7 +514,7 @@ describe("a server with TLS", () => {
     expect(await unordered()).toBe(SERVED);
   });
 
-  it("serves a chain that is out of order once the trust store has its root", async () => {
+  it("a server serves a chain that is out of order once the trust store has its root", async () => {
     const knock = await CLIENT_PORT.open({ ...trusting([twin]), reload: true });
     const chain: Chain = [forge("deep", lower), issuing, lower];
     expect((await knock(chain)).verdict).toContain("no CA");
@@ -523,12 +523,12 @@ describe("a server with TLS", () => {
     expect((await knock(chain)).verdict).toBe(SERVED);
   });
 
-  it("gives up on CAs that all sign each other", async () => {
+  it("path building gives up on CAs that all sign each other", async () => {
     const maze = Array.from({ length: 9 }, () => forge("root", twin, CA, { key: twin.key }));
     expect(await atClientPort(trusting([issuing]), [carol, ...maze])).toContain("no CA");
   });
 
-  it("speaks suites with DHE, and names those that it leaves out", async () => {
+  it("a server supports cipher suites with DHE, and names those that it leaves out", async () => {
     const cipherSuites = ["TLS_DHE_DSS_WITH_3DES_EDE_CBC_SHA", "TLS_DHE_RSA_WITH_AES_128_GCM_SHA256"];
     const tls = {
       ...trusting([root]),

@@ -78,14 +78,14 @@ async function simulate(seed: number, { clients, roundTripMs, otherMs, stalledUn
 }
 
 describe.each([1, 2])("a storm of handshakes, seed %i,", (seed) => {
-  it("takes no longer for distant clients, and keeps each iteration short", async () => {
+  it("a storm of handshakes takes no longer for distant clients, and keeps each iteration short", async () => {
     const { endedMs, longestIterationMs } = await simulate(seed, { clients: 300, roundTripMs: 300, otherMs: 1 });
     expect(endedMs).toBeLessThan(2300);
     expect(longestIterationMs).toBeLessThan(25);
   });
 
   // kills mutation: newest-handshake-first
-  it("wastes little on clients that are about to give up, when the server is busy and cannot keep up", async () => {
+  it("a server that cannot keep up with handshakes wastes little on clients that are about to give up", async () => {
     const { starts, endedMs } = await simulate(seed, { clients: 1500, roundTripMs: 300, otherMs: 20 });
     expect(starts).toBeLessThan(1500 * 1.1);
     // Handshakes get at least a third of the time.
@@ -93,13 +93,13 @@ describe.each([1, 2])("a storm of handshakes, seed %i,", (seed) => {
   });
 
   // kills mutation: handshake-slice
-  it("leaves a busy server at least a third of its time", async () => {
+  it("a storm of handshakes leaves a busy server at least a third of its time", async () => {
     const { longestIterationMs } = await simulate(seed, { clients: 600, roundTripMs: 70, otherMs: 20 });
     expect(longestIterationMs).toBeLessThan(60);
   });
 
   // kills mutation: pause-handshakes
-  it("keeps each iteration short when all replies come at once", async () => {
+  it("a storm of handshakes keeps each iteration short when all replies come at once", async () => {
     const storm = { clients: 300, roundTripMs: 10, otherMs: 1, stalledUntilMs: 1500 };
     const { endedMs, longestIterationMs } = await simulate(seed, storm);
     expect(endedMs).toBeLessThan(3000);
@@ -153,7 +153,7 @@ describe("an acceptor", () => {
     return { raw, hello, flight };
   }
 
-  it("does not answer a client that has left", async () => {
+  it("a TLS acceptor does not answer a client that has left", async () => {
     const { seen, acceptAll, port } = await listening();
     const { raw, hello } = clientOf(port);
     const closed = once(raw, "close");
@@ -163,7 +163,7 @@ describe("an acceptor", () => {
     expect([raw.bytesRead, seen.refused]).toEqual([0, [expect.stringContaining("before this server had answered")]]);
   });
 
-  it("answers all hellos without waiting for a reply, and reads a bunch of replies over several iterations", async () => {
+  it("a TLS acceptor answers all hellos without waiting for a reply, and reads a bunch of replies over several iterations", async () => {
     const { seen, acceptAll, port } = await listening();
     const clients = Array.from({ length: 12 }, () => clientOf(port));
     await acceptAll(clients.length);

@@ -36,7 +36,7 @@ it.each([
   ["an expired authority", below(forge("old", undefined, CA, { days: [-9, -1] }))],
   ["its own certificate", [forge("pinned", root)]],
   ["a root that has renewed its key", below(forge("root", root, CA), root)],
-])("accepts a path that ends at %s", async (_, path) => {
+])("the OpenSSL validator accepts a path that ends at %s", async (_, path) => {
   expect([await errorOf(path, "client"), await errorOf(path, "server")]).toEqual([undefined, undefined]);
 });
 
@@ -46,19 +46,19 @@ it.each([
   ["a path that is too long", below(forge("x", narrow, CA), narrow)],
   ["a name outside the constraints", below(forge("x", root, [...CA, onlyExample]), root)],
   ["an unknown critical extension", [forge("x", root, [extension("1.2.3", NULL, true)]), root]],
-])("refuses %s without help from our own rules", async (_, path) => {
+])("the OpenSSL validator refuses %s without help from our own rules", async (_, path) => {
   expect([await errorOf(path, "client"), await errorOf(path, "server")]).toEqual([
     expect.any(String),
     expect.any(String),
   ]);
 });
 
-it("keeps the verdicts of the two sides apart", async () => {
+it("the OpenSSL validator keeps the verdicts of the two sides apart", async () => {
   const path = [forge("x", root, [purpose(Purpose.server)]), root];
   expect([await errorOf(path, "client"), await errorOf(path, "server")]).toEqual(["INVALID_PURPOSE", undefined]);
 });
 
-it("does not keep the failure of its handshake as a verdict", async () => {
+it("the OpenSSL validator does not keep the failure of its handshake as a verdict", async () => {
   const path = below(forge("unseen", root, CA), root);
   const creating = vi.spyOn(Server.prototype, "setSecureContext").mockImplementationOnce(() => {
     throw new Error("out of memory");
@@ -68,7 +68,7 @@ it("does not keep the failure of its handshake as a verdict", async () => {
   expect(verdicts).toEqual(["out of memory", undefined]);
 });
 
-it("shares a verdict only among leaves that differ in nothing that counts", async () => {
+it("the OpenSSL validator shares a verdict only among leaves that differ in nothing that counts", async () => {
   const by = forge("by", root, CA);
   const verdicts = [errorOf([forge("a", by), by], "client"), errorOf([forge("b", by), by], "client")];
   expect(verdicts[0]).toBe(verdicts[1]);

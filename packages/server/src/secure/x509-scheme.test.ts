@@ -12,23 +12,23 @@ describe("the scheme x509", () => {
     "EMAILADDRESS=a@b",
     "CN=",
     "",
-  ])("takes what Java takes for a name: %s", (text) => {
+  ])("the x509 scheme accepts the distinguished names that Java accepts: %s", (text) => {
     expect(isDistinguishedName(text)).toBe(true);
   });
 
   it.each(["client", "CN", "CN=a,", "XX=a", "CN=a,b", 'CN="a', "CN=a<b", "=a", "CN=#zz", " "])(
-    "refuses what is none: %s",
+    "the x509 scheme refuses an invalid distinguished name: %s",
     (text) => {
       expect(isDistinguishedName(text)).toBe(false);
     },
   );
 
-  it("looks at a name of any length in time that grows with it", () => {
+  it("a distinguished name of any length is checked in linear time", () => {
     for (const text of [" ", "CN= ", 'CN="', "CN=#00"])
       expect(typeof isDistinguishedName(`${text + " ".repeat(1e6)}\\`)).toBe("boolean");
   });
 
-  it("makes the super user of one certificate", () => {
+  it("the x509 scheme makes the holder of one certificate the super user", () => {
     expect(certificateIdentities("CN=a", "CN=a")).toEqual([
       { scheme: "super", id: "CN=a" },
       { scheme: "x509", id: "CN=a" },

@@ -9,7 +9,7 @@ function beginAt(port: number, lastDistance: number): void {
   vi.spyOn(Math, "random").mockReturnValueOnce((port - 10_000 + 0.5) / (22_000 - lastDistance));
 }
 
-it("gives free neighbours, and gives them to nobody else before they are released", async () => {
+it("reservePorts returns free adjacent ports, and gives them to nobody else before they are released", async () => {
   const { ports, release } = await reservePorts(3);
   const [first = 0] = ports;
   expect(ports).toEqual([first, first + 1, first + 2]);
@@ -24,7 +24,7 @@ it("gives free neighbours, and gives them to nobody else before they are release
   again.release();
 });
 
-it("takes groups of neighbours, and no port on which somebody listens", async () => {
+it("reservePorts reserves groups of adjacent ports, and none that is in use", async () => {
   const { ports, release } = await reservePorts(1, [0, 700]);
   const [first = 0, second = 0] = ports;
   expect(second - first).toBe(700);

@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { held, heldAtLast } from "../../test/held.ts";
 import { startTestEnsemble, type TestEnsemble, type TestEnsembleOptions, type TestServer } from "./index.ts";
 
-it("serves one state at every server", async () => {
+it("a test ensemble serves one state at every server", async () => {
   const ensemble = await start();
   expect(ensemble.servers).toHaveLength(3);
   expect(ensemble.connectString).toBe(ensemble.servers.map(({ port }) => `127.0.0.1:${port}`).join(","));
@@ -13,7 +13,7 @@ it("serves one state at every server", async () => {
   expect(await other?.create("/a")).toMatchObject({ error: NODE_EXISTS });
 });
 
-it("elects another leader when the leader is killed, and takes it back when it starts", async () => {
+it("a test ensemble elects another leader when the leader is killed, and takes it back when it starts", async () => {
   const ensemble = await start();
   const first = await ensemble.leader();
   const client = await open(first);
@@ -30,7 +30,7 @@ it("elects another leader when the leader is killed, and takes it back when it s
   expect(await (await open(first)).exists("/kept")).toMatchObject({ error: 0 });
 });
 
-it("keeps its leader and its connections when the whole process is paused for longer than an election timeout", async () => {
+it("a test ensemble keeps its leader and its connections when the whole process is paused for longer than an election timeout", async () => {
   const ensemble = await start();
   const leader = await ensemble.leader();
   const clients = await Promise.all(ensemble.servers.map(open));
@@ -39,7 +39,7 @@ it("keeps its leader and its connections when the whole process is paused for lo
   expect(await ensemble.leader()).toBe(leader);
 });
 
-it("serves nobody without a quorum, has no leader, and goes on with one", async () => {
+it("a test ensemble without a quorum has no leader and serves nobody, and goes on with one", async () => {
   const ensemble = await start();
   const [one, two, three] = ensemble.servers as [TestServer, TestServer, TestServer];
   const client = await open(one);
@@ -51,7 +51,7 @@ it("serves nobody without a quorum, has no leader, and goes on with one", async 
   await RawClient.openAny([one.port, two.port], { session: client.session });
 });
 
-it("starts again from nothing but its members' data", async () => {
+it("a test ensemble starts again from nothing but its members' data", async () => {
   const ensemble = await start();
   const [server] = ensemble.servers as [TestServer];
   const client = await open(server);
@@ -62,7 +62,7 @@ it("starts again from nothing but its members' data", async () => {
   expect(await again.exists("/kept")).toMatchObject({ error: 0 });
 });
 
-it("restarts one server after the other under a session that lives on", async () => {
+it("a test ensemble restarts one server after the other under a session that lives on", async () => {
   const ensemble = await start();
   const ports = ensemble.servers.map(({ port }) => port);
   let client = await RawClient.openAny(ports);
@@ -76,7 +76,7 @@ it("restarts one server after the other under a session that lives on", async ()
   }
 });
 
-it("ends a session through any server", async () => {
+it("a test ensemble ends a session through any server", async () => {
   const ensemble = await start();
   const [one, two] = ensemble.servers as [TestServer, TestServer];
   const client = await open(one);
@@ -86,12 +86,12 @@ it("ends a session through any server", async () => {
   await expect(RawClient.openAny([one.port], { session: client.session })).rejects.toThrow(SessionExpired);
 });
 
-it("may have one server", async () => {
+it("a test ensemble may have one server", async () => {
   const ensemble = await start({ servers: 1 });
   expect(await ensemble.leader()).toBe(ensemble.servers[0]);
 });
 
-it("loses a reply at one server only", async () => {
+it("a test ensemble loses a reply at one server only", async () => {
   const ensemble = await start();
   const [one, two] = ensemble.servers as [TestServer, TestServer];
   const [client, other] = [await open(one), await open(two)];
@@ -105,11 +105,11 @@ it.each<[Record<string, unknown>, RegExp]>([
   [{ servers: 0 }, /servers is 0, and should be a whole number from 1 to 7/],
   [{ port: 2181 }, /port cannot be set; each server gets a free one/],
   [{ tick: 1 }, /startTestEnsemble: there is no option tick/],
-])("refuses the options %j", async (options, message) => {
+])("a test ensemble refuses the options %j", async (options, message) => {
   await expect(startTestEnsemble(options as TestEnsembleOptions)).rejects.toThrow(message);
 });
 
-it("leaves nothing in the process when it is stopped", async () => {
+it("a test ensemble leaves nothing in the process when it is stopped", async () => {
   const ensemble = await startTestEnsemble();
   const clients = await Promise.all(ensemble.servers.map(open));
   await (await ensemble.leader()).kill();

@@ -13,7 +13,7 @@ async function startBoth() {
   return { server, gate };
 }
 
-it("lets through what clients and server say, and knows the sessions", async () => {
+it("a test gate relays requests and replies, and knows the sessions", async () => {
   const { gate, server } = await startBoth();
   const client = await RawClient.open(gate.port);
   expect(await client.create("/a")).toMatchObject({ error: 0 });
@@ -21,7 +21,7 @@ it("lets through what clients and server say, and knows the sessions", async () 
   expect(server.sessions).toEqual([client.id]);
 });
 
-it("drops connections whose sessions live on", async () => {
+it("a test gate drops connections whose sessions live on", async () => {
   const { gate } = await startBoth();
   const client = await RawClient.open(gate.port);
   expect(await gate.dropConnections()).toBe(1);
@@ -29,7 +29,7 @@ it("drops connections whose sessions live on", async () => {
   expect(await RawClient.open(gate.port, { session: client.session })).toMatchObject({ id: client.id });
 });
 
-it("loses the reply to what was done", async () => {
+it("a test gate loses the reply to a request that was applied", async () => {
   const { gate } = await startBoth();
   const client = await RawClient.open(gate.port);
   const lost = gate.loseNextReply();
@@ -37,7 +37,7 @@ it("loses the reply to what was done", async () => {
   expect(await lost).toMatchObject({ error: 0, session: client.id });
 });
 
-it("ends a session by its password, which the server's kind derives from the id", async () => {
+it("a test gate ends a session by its password, which that kind of server derives from the id", async () => {
   const { gate } = await startBoth();
   const client = await RawClient.open(gate.port);
   await gate.expireSession(client.id);
@@ -45,7 +45,7 @@ it("ends a session by its password, which the server's kind derives from the id"
   await expect(RawClient.open(gate.port, { session: client.session })).rejects.toThrow(SessionExpired);
 });
 
-it("refuses a port that is none, and says so when its own cannot be bound", async () => {
+it("a test gate refuses an invalid port, and reports when its own cannot be bound", async () => {
   await expect(startTestGate({ server: 0 })).rejects.toThrow(/server is 0/);
   const { gate, server } = await startBoth();
   await expect(startTestGate({ server: server.port, port: gate.port })).rejects.toMatchObject({ code: "EADDRINUSE" });

@@ -13,7 +13,7 @@ const NO_NODE = -101;
 const NODE_EXISTS = -110;
 
 describe("a test server", () => {
-  it("serves on a port of the system's choice on 127.0.0.1", async () => {
+  it("a test server serves on a port of the system's choice on 127.0.0.1", async () => {
     const server = await start();
     expect(server.connectString).toBe(`127.0.0.1:${server.port}`);
     const client = await open(server);
@@ -21,12 +21,12 @@ describe("a test server", () => {
     expect(server.sessions).toEqual([client.id]);
   });
 
-  it("takes the port that it is told, and says so when it cannot be bound", async () => {
+  it("a test server uses the given port, and reports when it cannot be bound", async () => {
     const { port } = await start();
     await expect(startTestServer({ port })).rejects.toMatchObject({ code: "EADDRINUSE" });
   });
 
-  it("keeps its data in the engine that it is told, which outlives it", async () => {
+  it("a test server keeps its data in the given engine, which outlives it", async () => {
     const disk = new MemoryDisk();
     const opened: number[] = [];
     const openEngine: OpenTestEngine = async (options) => {
@@ -43,20 +43,20 @@ describe("a test server", () => {
     expect(opened).toEqual([1, 1, 1]);
   });
 
-  it("grants short session timeouts, and long ones too", async () => {
+  it("a test server grants short session timeouts, and long ones too", async () => {
     const server = await start();
     expect(await open(server, undefined, 1)).toMatchObject({ timeoutMs: 200 });
     expect(await open(server, undefined, 30_000)).toMatchObject({ timeoutMs: 30_000 });
   });
 
-  it("ends the session of a client that says nothing", async () => {
+  it("a test server expires the session of a silent client", async () => {
     const server = await start({ minSessionTimeoutMs: 50, tickTimeMs: 20 });
     const silent = await open(server, undefined, 50);
     await silent.closed;
     await expect(open(server, silent)).rejects.toThrow(SessionExpired);
   });
 
-  it("has TTL nodes by default, and a superuser when told", async () => {
+  it("a test server has TTL znodes by default, and a super user on request", async () => {
     const server = await start({ superPassword: "secret" });
     const client = await open(server);
     const ttl = { path: "/ttl", data: null, acl: READ_ACL, flags: CreateFlag.PERSISTENT_WITH_TTL, ttl: 60_000n };
@@ -80,23 +80,23 @@ describe("a test server", () => {
     [{ superPassword: 1 }, /superPassword is 1, and should be a string/],
     [{ fourLetterWords: "ruok" }, /fourLetterWords is "ruok", and should be a list of strings/],
     [{ minSessionTimeoutMs: 500, maxSessionTimeoutMs: 400 }, /minSessionTimeoutMs is 500, above .* 400/],
-  ])("refuses the options %j", async (options, message) => {
+  ])("a test server refuses the options %j", async (options, message) => {
     await expect(startTestServer(options as TestServerOptions)).rejects.toThrow(message);
   });
 
-  it("takes an option that is undefined for one left out", async () => {
+  it("a test server treats an undefined option as omitted", async () => {
     await start({ tickTimeMs: undefined } as unknown as TestServerOptions);
   });
 
-  it("lets four-letter words pass, also from who closes its half behind them", async () => {
+  it("a test server relays four-letter words, also from a client that then closes its side", async () => {
     const server = await start();
     expect(await said(server.port, "ruok")).toBe("imok");
     expect(await said(server.port, "srvr")).toContain("Mode: standalone");
   });
 });
 
-describe("the way through the gate", () => {
-  it("carries frames of any size in any number, to clients that read late too", async () => {
+describe("the gate's relay", () => {
+  it("the gate relays frames of any size and number, also to clients that read late", async () => {
     const server = await start({ frameBytesMax: 8 << 20 });
     const client = await open(server);
     const data = Buffer.alloc(4 << 20, "rookery");
@@ -109,14 +109,14 @@ describe("the way through the gate", () => {
     for (const answer of await Promise.all(creates)) expect(answer).toMatchObject({ error: 0 });
   });
 
-  it("passes on that the server closes who says nonsense", async () => {
+  it("the gate closes a client that the server closes for invalid bytes", async () => {
     const server = await start();
     expect(await said(server.port, "GET / HTTP/1.1\r\n\r\n")).toBe("");
   });
 });
 
 describe("dropConnections", () => {
-  it("closes one session's connection, and the session lives on", async () => {
+  it("dropConnections closes one session's connection, and the session lives on", async () => {
     const server = await start();
     const [one, other] = [await open(server), await open(server)];
     await one.create("/mine", EPHEMERAL);
@@ -127,7 +127,7 @@ describe("dropConnections", () => {
     expect(await other.exists("/mine")).toMatchObject({ error: 0 });
   });
 
-  it("closes them all", async () => {
+  it("dropConnections without a session closes all connections", async () => {
     const server = await start();
     const clients = [await open(server), await open(server)];
     expect(await server.dropConnections()).toBe(2);
@@ -136,7 +136,7 @@ describe("dropConnections", () => {
     expect(await server.dropConnections()).toBe(0);
   });
 
-  it("takes no number for a session's id", async () => {
+  it("dropConnections rejects a number as a session id", async () => {
     const server = await start();
     expect(() => server.dropConnections({ session: 1 as unknown as bigint })).toThrow(
       /is a number, and should be a bigint/,
@@ -145,7 +145,7 @@ describe("dropConnections", () => {
 });
 
 describe("refuseConnections", () => {
-  it("turns newcomers away until told otherwise, and leaves the others alone", async () => {
+  it("refuseConnections refuses new connections until it is undone, and leaves open ones alone", async () => {
     const server = await start();
     const client = await open(server);
     server.refuseConnections(true);
@@ -157,7 +157,7 @@ describe("refuseConnections", () => {
 });
 
 describe("pause", () => {
-  it("keeps everything back in both directions until resume", async () => {
+  it("pause holds back both directions until resume", async () => {
     const server = await start();
     const [client, other] = [await open(server), await open(server)];
     server.pause();
@@ -176,7 +176,7 @@ describe("pause", () => {
     expect(await other.exists("/a")).toMatchObject({ error: 0 });
   });
 
-  it("keeps back one direction alone, on demand", async () => {
+  it("pause can hold back only one direction", async () => {
     const server = await start();
     const [client, other] = [await open(server), await open(server)];
     const { innerPort = 0 } = server as LocalServer;
@@ -202,7 +202,7 @@ describe("pause", () => {
     expect(() => server.pause("both" as "replies")).toThrow('the way is both, and should be "requests", "replies"');
   });
 
-  it("lets sessions run out without their clients' knowledge", async () => {
+  it("pause lets sessions expire without their clients' knowledge", async () => {
     const server = await start({ tickTimeMs: 20, minSessionTimeoutMs: 50 });
     const client = await open(server, undefined, 50);
     let closed = false;
@@ -222,7 +222,7 @@ describe("pause", () => {
 });
 
 describe("delayReplies", () => {
-  it("keeps the order, and ends with 0, when all that was kept back arrives", async () => {
+  it("delayReplies keeps the order, and a delay of 0 delivers all that was held back", async () => {
     const server = await start();
     const client = await open(server);
     server.delayReplies(60);
@@ -239,14 +239,14 @@ describe("delayReplies", () => {
     expect(await client.exists("/a")).toMatchObject({ error: 0 });
   });
 
-  it("wants milliseconds", async () => {
+  it("delayReplies requires a number of milliseconds", async () => {
     const server = await start();
     expect(() => server.delayReplies(-1)).toThrow(/ms is -1/);
   });
 });
 
 describe("loseNextReply", () => {
-  it("does what was asked and closes the connection instead of saying so", async () => {
+  it("loseNextReply lets the request be applied, and closes the connection instead of replying", async () => {
     const server = await start();
     const client = await open(server);
     const lost = server.loseNextReply();
@@ -258,7 +258,7 @@ describe("loseNextReply", () => {
     expect(await again.create("/a")).toMatchObject({ error: NODE_EXISTS });
   });
 
-  it("waits for the opcode and the session that it is told, and happens once", async () => {
+  it("loseNextReply waits for the given opcode and session, and acts once", async () => {
     const server = await start();
     const [one, other] = [await open(server), await open(server)];
     const lost = server.loseNextReply({ opcode: OpCode.create, session: one.id });
@@ -270,7 +270,7 @@ describe("loseNextReply", () => {
     expect(await again.create("/b")).toMatchObject({ error: 0 });
   });
 
-  it("lets replies pass that come before, and loses those behind with the connection", async () => {
+  it("loseNextReply lets earlier replies pass, and loses later ones with the connection", async () => {
     const server = await start();
     const client = await open(server);
     void server.loseNextReply({ opcode: OpCode.create });
@@ -279,12 +279,12 @@ describe("loseNextReply", () => {
     expect(await (await open(server)).exists("/b")).toMatchObject({ error: 0 });
   });
 
-  it("takes nothing but a number for an opcode", async () => {
+  it("loseNextReply accepts only a number as an opcode", async () => {
     const server = await start();
     expect(() => server.loseNextReply({ opcode: "create" as unknown as number })).toThrow(/opcode is "create"/);
   });
 
-  it("rejects if there was no such reply, and nobody has to watch", async () => {
+  it("loseNextReply rejects if there was no such reply, and its promise need not be awaited", async () => {
     const server = await start();
     const lost = server.loseNextReply();
     void server.loseNextReply();
@@ -295,7 +295,7 @@ describe("loseNextReply", () => {
 });
 
 describe("expireSession", () => {
-  it("ends the session for everybody: ephemerals, watches, the connection, and its client when it comes back", async () => {
+  it("expireSession removes the ephemerals, watches and connection, and the client learns of it when it reconnects", async () => {
     const server = await start();
     const [client, other] = [await open(server), await open(server)];
     await client.create("/mine", EPHEMERAL);
@@ -308,7 +308,7 @@ describe("expireSession", () => {
     expect(server.sessions).toEqual([other.id]);
   });
 
-  it("works behind a pause, whose end tells the client", async () => {
+  it("expireSession works during a pause, and the client learns of it afterwards", async () => {
     const server = await start();
     const client = await open(server);
     server.pause();
@@ -318,14 +318,14 @@ describe("expireSession", () => {
     await expect(open(server, client)).rejects.toThrow(SessionExpired);
   });
 
-  it("works where every client must authenticate", async () => {
+  it("expireSession works where every client must authenticate", async () => {
     const server = await start({ enforceAuthSchemes: ["digest"] });
     const client = await open(server);
     await server.expireSession(client.id);
     await expect(open(server, client)).rejects.toThrow(SessionExpired);
   });
 
-  it("rejects for a session that there is not", async () => {
+  it("expireSession rejects for an unknown session", async () => {
     const server = await start();
     await expect(server.expireSession(7n)).rejects.toThrow("the server knows no session 0x0000000000000007");
     await expect(server.expireSession(0n)).rejects.toThrow(/not a session id/);
@@ -333,7 +333,7 @@ describe("expireSession", () => {
 });
 
 describe("restart, kill and start", () => {
-  it("keeps the data, the port and the sessions over a restart", async () => {
+  it("restart keeps the data, the port and the sessions", async () => {
     const server = await start();
     const { port } = server;
     const client = await open(server);
@@ -348,7 +348,7 @@ describe("restart, kill and start", () => {
     expect(await again.exists("/mine")).toMatchObject({ error: 0 });
   });
 
-  it("keeps what was acknowledged when it is killed, and turns everybody away until it starts", async () => {
+  it("a killed test server keeps what was acknowledged, and refuses connections until it starts", async () => {
     const server = await start();
     const client = await open(server);
     await client.create("/kept");
@@ -360,7 +360,7 @@ describe("restart, kill and start", () => {
     expect(await (await open(server, client)).exists("/kept")).toMatchObject({ error: 0 });
   });
 
-  it("starts and stops in the order asked for", async () => {
+  it("a test server starts and stops in the order asked for", async () => {
     const server = await start();
     await Promise.all([server.kill(), server.start(), server.restart(), server.start()]);
     await open(server);
@@ -368,7 +368,7 @@ describe("restart, kill and start", () => {
 });
 
 describe("stop", () => {
-  it("leaves nothing in the process, whatever was going wrong", async () => {
+  it("stop leaves nothing in the process, whatever was going wrong", async () => {
     await turns();
     const server = await startTestServer();
     const clients = await Promise.all([open(server), open(server), open(server)]);
@@ -386,7 +386,7 @@ describe("stop", () => {
     await expect(RawClient.open(server.port)).rejects.toThrow(ConnectionLost);
   });
 
-  it("comes with the end of the block", async () => {
+  it("`await using` stops the server", async () => {
     let port = 0;
     {
       await using server = await startTestServer();

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { HotPaths } from "./hot-paths.ts";
 
-it("finds a hot path among thousands that were written once, and counts those as one write", () => {
+it("HotPaths finds a hot path among thousands that were written once, and counts those as one write", () => {
   const paths = new HotPaths();
   for (let at = 0; at < 5000; at++) {
     paths.count(`/queue/item-${at}`, "writes", 64);

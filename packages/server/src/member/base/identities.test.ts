@@ -7,24 +7,24 @@ const IDENTITIES = [
   { scheme: "digest", id: "" },
 ];
 
-describe("identities on their way to the leader", () => {
-  it("are read as they were written", () => {
+describe("forwarded identities", () => {
+  it("identities are decoded as they were encoded", () => {
     const reader = new IdentityReader();
     expect(reader.decode(encodeIdentities(IDENTITIES))).toEqual(IDENTITIES);
     expect(reader.decode(encodeIdentities([]))).toEqual([]);
   });
 
-  it("pin no memory beside their own bytes", () => {
+  it("encoded identities pin no memory beside their own bytes", () => {
     const bytes = encodeIdentities(IDENTITIES);
     expect(bytes.buffer.byteLength).toBe(bytes.length);
   });
 
-  it("are the same bytes for the same list, so that a batch holds them once", () => {
+  it("the same list of identities is encoded as the same bytes, so that a batch holds it once", () => {
     expect(encodeIdentities(IDENTITIES)).toBe(encodeIdentities(IDENTITIES));
     expect(encodeIdentities([...IDENTITIES])).toEqual(encodeIdentities(IDENTITIES));
   });
 
-  it("are told apart, however alike they are", () => {
+  it("similar identities are decoded as different ones", () => {
     const lists = [
       [{ scheme: "a", id: "bc" }],
       [{ scheme: "ab", id: "c" }],
@@ -38,14 +38,14 @@ describe("identities on their way to the leader", () => {
     for (const list of lists) expect(reader.decode(encodeIdentities(list))).toEqual(list);
   });
 
-  it("are none when they are cut short anywhere but between two", () => {
+  it("truncated identities are rejected, unless the cut is between two", () => {
     const bytes = encodeIdentities(IDENTITIES.slice(0, 1));
     for (let end = 1; end < bytes.length; end++) {
       expect(new IdentityReader().decode(bytes.subarray(0, end)), `${end} bytes`).toBeUndefined();
     }
   });
 
-  it("are read right after more different ones than are remembered", () => {
+  it("identities are decoded correctly after more different ones than the cache holds", () => {
     const reader = new IdentityReader();
     for (let n = 0; n < 3000; n++) {
       const list = [{ scheme: "digest", id: `user${n}` }];

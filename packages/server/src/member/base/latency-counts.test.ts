@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { LatencyCounts } from "./latency-counts.ts";
 
-describe("latencies between two moments", () => {
-  it("have percentiles that are at most 1.6 % above what was measured, and not below it", () => {
+describe("latencies between two points in time", () => {
+  it("latency percentiles are at most 1.6 % above what was measured, and not below it", () => {
     const counts = new LatencyCounts();
     for (let us = 1; us <= 50; us++) counts.add(us);
     const before = counts.with(new LatencyCounts());
@@ -14,13 +14,13 @@ describe("latencies between two moments", () => {
     }
   });
 
-  it("are none when nothing was measured", () => {
+  it("an interval without measurements has no latencies", () => {
     const counts = new LatencyCounts();
     counts.add(5000);
     expect(counts.since(counts.with(new LatencyCounts()), 0.5)).toBeNaN();
   });
 
-  it("count from zero after a reset", () => {
+  it("latencies count from zero after a reset", () => {
     const counts = new LatencyCounts();
     for (let count = 0; count < 10; count++) counts.add(64);
     const before = counts.with(new LatencyCounts());

@@ -38,7 +38,7 @@ async function askMeanwhile({ send, runtime }: Rig, client: HandTransport, reque
 
 describe("long work", () => {
   // kills mutation: reads-wait-for-transaction
-  it("ends a session with many ephemerals over many turns, and every read sees all of them or none", async () => {
+  it("a session with many ephemerals ends over many turns, and every read sees all of them or none", async () => {
     const made = await small();
     const [holder, other, writer] = [await made.connect(), await made.connect(), await made.connect()];
     await createAll(made, holder, EPHEMERAL);
@@ -56,7 +56,7 @@ describe("long work", () => {
     expect(made.failures).toEqual([]);
   });
 
-  it("lists many children in their turn, whatever is written meanwhile", async () => {
+  it("a long child list is answered in request order, whatever is written meanwhile", async () => {
     const made = await small();
     const [client, writer] = [await made.connect(), await made.connect()];
     await createAll(made, writer);
@@ -78,7 +78,7 @@ describe("long work", () => {
     ]);
   });
 
-  it("reads several long lists for one multiRead as of one moment, whatever is written meanwhile", async () => {
+  it("a multiRead of several long lists shows one point in time, whatever is written meanwhile", async () => {
     const made = await small();
     const writer = await made.connect();
     await createAll(made, writer);
@@ -111,7 +111,7 @@ describe("long work", () => {
     expect(again.failures).toEqual([]);
   });
 
-  it("sets many watches over many turns, and tells what has changed once, also when a write comes behind them", async () => {
+  it("many watches are set over many turns, and each change is notified once, also when a write follows them", async () => {
     const made = await small();
     const [client, other] = [await made.connect(), await made.connect()];
     await createAll(made, other);
@@ -138,7 +138,7 @@ describe("long work", () => {
     expect(made.failures).toEqual([]);
   });
 
-  it("forgets the watches of a client that leaves, and tells the others what they wait for", async () => {
+  it("the watches of a disconnected client are removed, and other watchers still get their events", async () => {
     const made = await small();
     const [leaver, other, writer] = [await made.connect(), await made.connect(), await made.connect()];
     made.send(leaver, ...many.map((n) => ask.exists(n, `/a${n}`, true)));
@@ -151,7 +151,7 @@ describe("long work", () => {
     expect(made.member.base.tree.watches.count).toBe(0);
   });
 
-  it("counts a subtree over many turns", async () => {
+  it("a subtree is counted over many turns", async () => {
     const made = await small();
     const client = await made.connect();
     await createAll(made, client);
@@ -170,7 +170,7 @@ describe("a turn of long work", () => {
   it.each([
     ["some steps", 0, 16],
     ["some milliseconds", 3, 2],
-  ])("ends after %s", (_, stepMs, stepsMax) => {
+  ])("a turn of long work ends after %s", (_, stepMs, stepsMax) => {
     const turns: (() => void)[] = [];
     let nowMs = 0;
     let steps = 0;
@@ -199,7 +199,7 @@ describe("a turn of long work", () => {
 });
 
 describe("requests that wait for their client's turn", () => {
-  it("are counted over all clients, and clients go on when there is capacity again", async () => {
+  it("waiting requests are counted over all clients, and clients go on when there is capacity again", async () => {
     const engine = openMemoryEngine({ tables: STATE_TABLES, disk: new MemoryDisk() });
     const { connect, send, runtime } = await rig({}, engine, { bounds: { allHeldBytesMax: 100 } });
     const [one, other, third] = [await connect(), await connect(), await connect()];

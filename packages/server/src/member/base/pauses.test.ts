@@ -5,7 +5,7 @@ import type { Runtime } from "../../ports.ts";
 import { Pauses } from "./pauses.ts";
 import { Stats } from "./stats.ts";
 
-it("warns of a slow disk when clients have waited for it, and counts it in any case", () => {
+it("a slow flush is always counted, and logged as a warning when clients have waited for it", () => {
   const warned: object[] = [];
   const logger: Logger = { ...SILENT, warn: (fields: object) => void warned.push(fields) };
   const runtime = { monotonicMs: () => 1e6 } as Runtime;

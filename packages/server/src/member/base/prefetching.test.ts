@@ -126,7 +126,7 @@ describe("on a cold disk", () => {
     });
   });
 
-  it("a write keeps its place behind a read, and holds up neither pings nor other clients", async () => {
+  it("on a cold disk, a write keeps its place behind a read, and holds up neither pings nor other clients", async () => {
     const { cluster, disks } = await coldCluster(1);
     const [client, other] = [await cluster.open(1), await cluster.open(1)];
     const write = requests.multi(2, { type: "set", path: "/hot" });
@@ -139,7 +139,7 @@ describe("on a cold disk", () => {
 
   // kills mutation: resume-after-inbox
   // kills mutation: wake-after-prefetch
-  it("a client with a full backlog keeps its session, and gets all replies in order", async () => {
+  it("on a cold disk, a client with a full backlog keeps its session, and gets all replies in order", async () => {
     const { cluster, disks } = await coldCluster(1, { bounds: { waitingMax: 4 } });
     const client = await cluster.open(1, { timeoutMs: 2000 });
     const xids = Array.from({ length: 20 }, (_, at) => at + 1);
@@ -155,7 +155,7 @@ describe("on a cold disk", () => {
     expect(replies).toEqual(xids.map((xid) => (xid % 2 === 0 ? `${xid}: /a/${xid}` : `${xid}: ok`)));
   });
 
-  it("a client is read again after both the disk and its rate limit have made it wait", async () => {
+  it("on a cold disk, a client is read again after both the disk and its rate limit have made it wait", async () => {
     const { cluster, disks } = await coldCluster(1);
     const member = cluster.member(1);
     disks[0]?.release();
@@ -180,7 +180,7 @@ describe("on a cold disk", () => {
   });
 
   // kills mutation: hung-prefetch
-  it("a leader whose reads hang hands over the lead", async () => {
+  it("a leader whose reads hang transfers the leadership", async () => {
     const { cluster, disks } = await coldCluster(3);
     const { leader, followers } = cluster;
     for (const sid of followers) disks[sid - 1]?.release();
@@ -202,7 +202,7 @@ describe("on a cold disk", () => {
     expect(await cluster.ask(other, requests.exists(1, "/hot"))).toEqual(["1: ok"]);
   });
 
-  it("a request behind an auth waits for the provider", async () => {
+  it("on a cold disk, a request behind an auth waits for the provider", async () => {
     let identify = (_id: string) => {};
     const identified = new Promise<string>((resolve) => {
       identify = resolve;
@@ -260,7 +260,7 @@ describe("on a cold disk", () => {
     expect(disk.blocked).toEqual([]);
   });
 
-  it("a read between two writes sees only the first", async () => {
+  it("on a cold disk, a read between two writes sees only the first", async () => {
     const { cluster, disks } = await coldCluster(1);
     const client = await cluster.open(1);
     const [before, after] = [requests.create(1, "/hot/1"), requests.create(3, "/hot/3")];
@@ -279,7 +279,7 @@ describe("on a cold disk", () => {
 
   // kills mutation: decision-awaits-prefetch
   // kills mutation: entry-awaits-prefetch
-  it("writes are decided and applied without a blocking read on any server", async () => {
+  it("on a cold disk, writes are decided and applied without a blocking read on any server", async () => {
     const { cluster, disks } = await coldCluster(3);
     const { leader } = cluster;
     const [follower, other] = cluster.followers as [number, number];

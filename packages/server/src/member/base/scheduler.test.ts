@@ -32,7 +32,7 @@ const costOf = (items: readonly Item[], name: string) =>
 
 describe("the scheduler", () => {
   // kills mutation: charge-flow
-  it("gives busy flows equal shares of their real cost, whatever they were estimated at", () => {
+  it("the scheduler gives busy flows equal shares of their real cost, whatever they were estimated at", () => {
     const scheduler = new Scheduler<Item>();
     fill(scheduler, 1, 10_000, { name: "a", cost: 1 });
     fill(scheduler, 2, 1000, { name: "b", cost: 100 });
@@ -42,7 +42,7 @@ describe("the scheduler", () => {
     expect(Math.max(...costs) - Math.min(...costs)).toBeLessThanOrEqual(200 + QUANTUM);
   });
 
-  it.each([0, 1, 25, 50, 75])("serves a quiet flow first, after %i items of fifty expensive flows", (before) => {
+  it.each([0, 1, 25, 50, 75])("the scheduler serves a quiet flow first, after %i items of fifty expensive flows", (before) => {
     const scheduler = new Scheduler<Item>();
     for (let key = 1; key <= 50; key++) fill(scheduler, key, 10, { name: "b", cost: 256, realCost: 2000 });
     serve(scheduler, before);
@@ -50,7 +50,7 @@ describe("the scheduler", () => {
     expect(names(serve(scheduler, 2))).toContain("q");
   });
 
-  it("serves an expensive item although cheap items of new flows never stop coming", () => {
+  it("the scheduler serves an expensive item although cheap items of new flows never stop coming", () => {
     const scheduler = new Scheduler<Item>();
     scheduler.push(0, { name: "x", cost: 256 });
     let key = 0;
@@ -59,7 +59,7 @@ describe("the scheduler", () => {
     expect(key).toBeLessThanOrEqual(2 * 256 + 1);
   });
 
-  it("gives no credit for the time in which a flow was idle", () => {
+  it("the scheduler gives no credit for the time in which a flow was idle", () => {
     const scheduler = new Scheduler<Item>();
     fill(scheduler, 1, 5000, { name: "a", cost: 1 });
     serve(scheduler, 2000);
@@ -67,7 +67,7 @@ describe("the scheduler", () => {
     expect(costOf(serve(scheduler, 1000), "b")).toBeLessThanOrEqual(500 + 2 * QUANTUM);
   });
 
-  it("serves cheap items of one flow in runs", () => {
+  it("the scheduler serves cheap items of one flow in runs", () => {
     const scheduler = new Scheduler<Item>();
     fill(scheduler, 1, 100, { name: "a", cost: 1 });
     fill(scheduler, 2, 100, { name: "b", cost: 1 });
@@ -75,14 +75,14 @@ describe("the scheduler", () => {
   });
 
   // kills mutation: reserved-share
-  it("gives reserved items half of the capacity, however many flows are busy", () => {
+  it("the scheduler gives reserved items half of the capacity, however many flows are busy", () => {
     const scheduler = new Scheduler<Item>();
     for (let key = 1; key <= 100; key++) fill(scheduler, key, 10, { name: "b", cost: 4 });
     fill(scheduler, "reserved", 100, { name: "r", cost: 1 });
     expect(names(serve(scheduler, 15))).toBe("rbrrrrbrrrrbrrr");
   });
 
-  it("keeps an item first until it is finished", () => {
+  it("the scheduler keeps an item first until it is finished", () => {
     const scheduler = new Scheduler<Item>();
     scheduler.push(1, { name: "x", cost: 200 });
     scheduler.begin();
@@ -91,7 +91,7 @@ describe("the scheduler", () => {
     expect(names(serve(scheduler))).toBe("xrq");
   });
 
-  it("holds a flow back while it fills its window, and no other", () => {
+  it("the scheduler holds a flow back while it fills its window, and no other", () => {
     const scheduler = new Scheduler<Item>({ flowMax: 20, allMax: 1000 });
     fill(scheduler, 1, 5, { name: "a", cost: 11 });
     expect(names(serve(scheduler, 9, 7))).toBe("aa");
@@ -102,7 +102,7 @@ describe("the scheduler", () => {
     expect(names(serve(scheduler, 9, 8))).toBe("aa");
   });
 
-  it("serves only reserved items, and small items of idle flows, while the pipeline is full", () => {
+  it("the scheduler serves only reserved items, and small items of idle flows, while the pipeline is full", () => {
     const scheduler = new Scheduler<Item>({ flowMax: 20, allMax: 20 });
     scheduler.occupy(1, 11, 1);
     scheduler.occupy(2, 11, 2);
@@ -116,7 +116,7 @@ describe("the scheduler", () => {
   });
 
   it.each([1, 2, 3, 4, 5])(
-    "serves or removes each item once, in its flow's order, and forgets idle flows: seed %i",
+    "the scheduler serves or removes each item once, in its flow's order, and forgets idle flows: seed %i",
     (seed) => {
       const chance = stream(seed, "scheduler");
       const scheduler = new Scheduler<{ key: number; cost: number }>({ flowMax: 50, allMax: 120 });

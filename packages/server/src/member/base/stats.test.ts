@@ -4,7 +4,7 @@ import { Stats, Summary } from "./stats.ts";
 const MINUTE_MS = 60_000;
 
 describe("percentiles", () => {
-  it("are of the last one to two intervals, and of everything since the last reset", () => {
+  it("percentiles cover the last one to two intervals, and everything since the last reset", () => {
     const stats = new Stats();
     const readLatency = stats.metrics.readlatency;
     stats.rotate(MINUTE_MS, MINUTE_MS);
@@ -23,7 +23,7 @@ describe("percentiles", () => {
   });
 });
 
-it("a reset forgets every figure but failed authentications and moments", () => {
+it("a reset clears every statistic but failed authentications and timestamps", () => {
   const stats = new Stats();
   for (const figures of [stats, stats.metrics]) {
     for (const [name, value] of Object.entries(figures)) {

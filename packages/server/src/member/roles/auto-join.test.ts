@@ -7,9 +7,9 @@ const SETTINGS = { options: { autoJoin: true, autoLeaveMs: AWAY_MS } };
 
 const sidsOf = (cluster: Cluster) => cluster.member(cluster.leader).membership.ensemble?.members.map(({ sid }) => sid);
 
-describe("a server that the ensemble does not name", () => {
+describe("a server that is not in the configuration", () => {
   // kills mutation: name-leader
-  it("can learn the leader from every follower, also after a failover", async () => {
+  it("a joining server can learn the leader from every follower, also after a failover", async () => {
     const cluster = await Cluster.start(SETTINGS);
     const named = () => cluster.followers.map((sid) => cluster.network.followed.get(sid));
     expect(named()).toEqual([cluster.leader, cluster.leader]);
@@ -19,7 +19,7 @@ describe("a server that the ensemble does not name", () => {
   });
 
   // kills mutation: guest-not-lost
-  it("does not report its data as lost while it cannot reach the leader", async () => {
+  it("a joining server does not report its data as lost while it cannot reach the leader", async () => {
     const cluster = await Cluster.start(SETTINGS);
     cluster.cut([cluster.leader, 4]);
     await cluster.add(4);
@@ -29,7 +29,7 @@ describe("a server that the ensemble does not name", () => {
     );
   });
 
-  it("joins by itself as a voter, leaves when it is away for long, and comes back", async () => {
+  it("with autoJoin, a server joins as a voter, is removed when it is away for long, and joins again", async () => {
     const cluster = await Cluster.start(SETTINGS);
     const client = await cluster.open(cluster.leader);
     for (const sid of [4, 5]) {
@@ -59,7 +59,7 @@ describe("a server that the ensemble does not name", () => {
     { clientPortAddress: "10.0.1.4", clientPort: 2181, named: ";10.0.1.4:2181" },
     { clientPortAddress: "127.0.0.1", clientPort: 2181, named: ";127.0.0.1:2181" },
     { clientPortAddress: "10.0.1.4", clientPort: -1, secureClientPort: 2281, named: ";;10.0.1.4:2281" },
-  ])("joins with no other client address than its own: $clientPortAddress, $clientPort", async ({ named, ...own }) => {
+  ])("a server joins with no other client address than its own: $clientPortAddress, $clientPort", async ({ named, ...own }) => {
     const cluster = await Cluster.start({ options: { ...SETTINGS.options, ...own } });
     await cluster.add(4, [1, 2, 3]);
     const lines = cluster.member(4).base.options.ensemble?.members ?? [];
@@ -71,7 +71,7 @@ describe("a server that the ensemble does not name", () => {
     expect(linesOf(joined).trim()).toBe(`server.4=10.0.0.4:2888:3888:participant${named}`);
   });
 
-  it("stays out when a client has removed it", async () => {
+  it("a server that a client has removed does not join again", async () => {
     const cluster = await withFourth();
     await cluster.ask(await cluster.open(cluster.leader), requests.reconfig(1, { leaving: "4" }));
     await cluster.advance(5000);
@@ -80,7 +80,7 @@ describe("a server that the ensemble does not name", () => {
     expect(sidsOf(cluster)).toEqual([1, 2, 3, 5]);
   });
 
-  it("has time to start when a client adds it again", async () => {
+  it("a server that a client adds again has time to start", async () => {
     const cluster = await withFourth();
     cluster.crash(4);
     await cluster.until(() => sidsOf(cluster)?.length === 3);
@@ -93,7 +93,7 @@ describe("a server that the ensemble does not name", () => {
     expect(sidsOf(cluster)).toEqual([1, 2, 3, 4]);
   });
 
-  it("has no vote unless a setting allows that", async () => {
+  it("a server outside the configuration gets no vote without autoJoin", async () => {
     const cluster = await Cluster.start({ options: { reconfigEnabled: true } });
     await cluster.add(4, [1, 2, 3]);
     await cluster.until(() => cluster.serves(4));
@@ -102,7 +102,7 @@ describe("a server that the ensemble does not name", () => {
   });
 
   // kills mutation: notice-removal
-  it("comes back although the time away seemed short to it, as after a pause", async () => {
+  it("a removed server joins again although its absence seemed short to it, as after a pause", async () => {
     const cluster = await withFourth();
     Object.assign(cluster.member(4).base.options, { autoLeaveMs: 100 * AWAY_MS });
     cluster.isolate(4);

@@ -59,7 +59,7 @@ class Compacting {
 describe("compactions in an ensemble", () => {
   // kills mutation: one-compaction
   it.each(Array.from({ length: count }, (_, at) => first + at))(
-    "never overlap under crashes, cuts and delays, and all come to an end (seed %i)",
+    "compactions never overlap under crashes, cuts and delays, and all come to an end (seed %i)",
     async (seed) => {
       const chance = Chance.stream(seed, "compactions");
       const ensemble = await Compacting.start({ voters: chance.one([3, 5]), observers: chance.below(2) });
@@ -88,7 +88,7 @@ describe("compactions in an ensemble", () => {
 
   // kills mutation: compaction-new-leader
   // kills mutation: compaction-cancelled
-  it("do not overlap when a leader that compacts is deposed before it notices", async () => {
+  it("compactions do not overlap when a leader that compacts is deposed before it notices", async () => {
     const ensemble = await Compacting.start();
     const { cluster, due } = ensemble;
     const { leader } = cluster;
@@ -103,7 +103,7 @@ describe("compactions in an ensemble", () => {
   });
 
   // kills mutation: compaction-late-grant
-  it("do not begin with a late answer to a lease that was released", async () => {
+  it("compactions do not begin with a late answer to a lease that was released", async () => {
     const ensemble = await Compacting.start();
     const { cluster, due } = ensemble;
     const { leader } = cluster;
@@ -121,7 +121,7 @@ describe("compactions in an ensemble", () => {
     expect(ensemble.overlaps).toEqual([]);
   });
 
-  it("go on without a lease under a leader of an earlier release", async () => {
+  it("compactions go on without a lease under a leader of an earlier release", async () => {
     const ensemble = await Compacting.start();
     const { cluster, due } = ensemble;
     cluster.network.pass = (message) =>
@@ -130,7 +130,7 @@ describe("compactions in an ensemble", () => {
     expect(await cluster.until(() => due.size === 0)).toBeGreaterThan(15_000);
   });
 
-  it("do not wait on a server whose disk is full, even without a leader", async () => {
+  it("compactions do not wait on a server whose disk is full, even without a leader", async () => {
     const ensemble = await Compacting.start();
     const { cluster, due } = ensemble;
     cluster.isolate(1);
@@ -142,7 +142,7 @@ describe("compactions in an ensemble", () => {
     expect(await cluster.until(() => ensemble.running.has(1))).toBeLessThan(1000);
   });
 
-  it("answer a request when the server stops", async () => {
+  it("a pending request for a compaction is answered when the server stops", async () => {
     const { cluster } = await Compacting.start();
     const outcome = cluster.member(1).compactions.request();
     await cluster.stop(1);

@@ -55,7 +55,7 @@ const multisBefore = (noisy: ClusterClient, zxid: bigint | undefined) =>
 
 describe("beside a client that floods the leader", () => {
   // kills mutation: release-window
-  it.each(PAIRS)("from the %s, a write at the %s waits only for what is in the log", async (noisyAt, quietAt) => {
+  it.each(PAIRS)("beside a flood from the %s, a write at the %s waits only for what is in the log", async (noisyAt, quietAt) => {
     const { cluster, sids, stall, release, flood } = await start();
     const [noisy, quiet] = [await cluster.open(sids[noisyAt]), await cluster.open(sids[quietAt])];
     stall();
@@ -80,7 +80,7 @@ describe("beside a client that floods the leader", () => {
     expect(local.zxids.size).toBe(100);
   });
 
-  it("the leader stops reading the flood when too many bytes of it wait", async () => {
+  it("the leader stops reading a flooding client when too many of its bytes wait", async () => {
     const bounds = { sessionCostMax: 20, forwardedBytesMax: 6 * multi(0).length };
     // With this limit, no client counts as light.
     const options = { globalOutstandingLimit: 100 };
@@ -93,7 +93,7 @@ describe("beside a client that floods the leader", () => {
     expect(noisy.zxids.size).toBe(MULTIS);
   });
 
-  it("a follower of release 1.0 gets its answers in order, and its share", async () => {
+  it("beside a flood, a follower of release 1.0 gets its answers in order, and its share", async () => {
     const { cluster, sids, stall, release, flood } = await start();
     cluster.network.pass = withoutNewFields;
     const noisy = await cluster.open(sids.follower);
@@ -110,7 +110,7 @@ describe("while the sessions' writes fill the pipeline", () => {
   const options = { containerCheckIntervalMs: 1000 };
   const full = () => start({ options, ports: { bounds: { allCostMax: 20 } } });
 
-  it("a dead session expires, an empty container is deleted and a session is created", async () => {
+  it("while writes fill the pipeline, a dead session expires, an empty container is deleted and a session is created", async () => {
     const { cluster, sids, stall, flood } = await full();
     const dead = await cluster.open(sids.follower, { timeoutMs: 2000 });
     const container = requests.multi(2, { type: "create", path: "/c", flags: 4 }, { type: "create", path: "/c/a" });
@@ -125,7 +125,7 @@ describe("while the sessions' writes fill the pipeline", () => {
     expect(await cluster.ask(client, requests.children(1, "/"))).toEqual(["1: zookeeper"]);
   });
 
-  it("a server joins by itself, and is removed when it is away", async () => {
+  it("while writes fill the pipeline, a server joins by itself, and is removed when it is away", async () => {
     const settings = { options: { autoJoin: true, autoLeaveMs: 1000 }, ports: { bounds: { allCostMax: 20 } } };
     const { cluster, sids, stall, release, flood } = await start(settings);
     const noisy = await cluster.open(sids.leader, { timeoutMs: 20_000 });
@@ -147,7 +147,7 @@ describe("a session that reconnects", () => {
   const LIST = requests.children(1, "/");
 
   // kills mutation: void-on-reconnect
-  it.each(PAIRS)("from the %s to the %s never has a write take effect that the leader had queued", async (from, to) => {
+  it.each(PAIRS)("a session that moves from the %s to the %s never has a write take effect that the leader had queued", async (from, to) => {
     const { cluster, sids, stall, release } = await start();
     const old = await cluster.open(sids[from]);
     stall();
@@ -162,7 +162,7 @@ describe("a session that reconnects", () => {
   });
 
   // kills mutation: void-in-order
-  it("at a follower of release 1.0 does not either", async () => {
+  it("a session that reconnects at a follower of release 1.0 never has a queued write take effect", async () => {
     const { cluster, sids, stall, release } = await start();
     cluster.network.pass = withoutNewFields;
     const old = await cluster.open(sids.follower);
@@ -173,7 +173,7 @@ describe("a session that reconnects", () => {
     expect(await cluster.ask(resumed, requests.sync(2), LIST)).toEqual(["2: ok", "1: zookeeper"]);
   });
 
-  it("goes on although its queued request was to close it", async () => {
+  it("a session that reconnects survives although its queued request was to close it", async () => {
     const { cluster, sids, stall, release } = await start();
     const old = await cluster.open(sids.follower);
     stall();
@@ -185,7 +185,7 @@ describe("a session that reconnects", () => {
   });
 
   // kills mutation: resume-behind-writes
-  it.each(PAIRS)("from the %s to the %s reads a write that was proposed, even without a sync", async (from, to) => {
+  it.each(PAIRS)("a session that moves from the %s to the %s reads a write that was proposed, even without a sync", async (from, to) => {
     const { cluster, sids } = await start();
     const old = await cluster.open(sids[from]);
     for (const sid of cluster.sids) cluster.engine(sid).hold();
@@ -196,7 +196,7 @@ describe("a session that reconnects", () => {
     expect(await cluster.ask(resumed)).toEqual(["1: proposed zookeeper"]);
   });
 
-  it("has a write refused that was still on its way from the old server", async () => {
+  it("a moved session's write is refused if it was still in flight from the old server", async () => {
     const { cluster, sids } = await start();
     const old = await cluster.open(sids.follower);
     cluster.hold(sids.follower, sids.leader);
@@ -207,7 +207,7 @@ describe("a session that reconnects", () => {
     expect(await cluster.ask(resumed, requests.sync(2), LIST)).toEqual(["2: ok", "1: zookeeper"]);
   });
 
-  it("has such a write refused by the next leader, too, which does not know where the session is", async () => {
+  it("a moved session's old write is refused by the next leader, too, which does not know where the session is", async () => {
     const { cluster, sids } = await start();
     const old = await cluster.open(sids.follower);
     const held: PeerMessage[] = [];
@@ -226,7 +226,7 @@ describe("a session that reconnects", () => {
   it.each([
     ["under a leader of release 1.0, which answers the question before the write", false],
     ["as a local session", true],
-  ])("%s waits for the outcome of its forwarded write", async (_, localSessions) => {
+  ])("a session that reconnects %s waits for the outcome of its forwarded write", async (_, localSessions) => {
     const { cluster, sids } = await start({ ensemble: { localSessions } });
     const old = await cluster.open(sids.follower);
     const held: PeerMessage[] = [];
@@ -240,7 +240,7 @@ describe("a session that reconnects", () => {
   });
 });
 
-it("a follower gives up its clients when a request is lost, although later answers may overtake", async () => {
+it("a follower closes its clients when a request is lost, although later answers may overtake", async () => {
   const { cluster, sids, stall } = await start();
   const [noisy, client] = [await cluster.open(sids.follower), await cluster.open(sids.follower)];
   stall();

@@ -8,8 +8,8 @@ import type { Logger } from "../../logger.ts";
 const OPTIONS = { reconfigEnabled: true, superDigest: digestId("super:secret") };
 const SETTINGS: ClusterOptions = { options: OPTIONS };
 
-describe("a change of the ensemble", () => {
-  it("is answered with the new servers and the Stat of /zookeeper/config, whose watches fire", async () => {
+describe("a reconfig", () => {
+  it("a reconfig is answered with the new servers and the Stat of /zookeeper/config, whose watches fire", async () => {
     const cluster = await Cluster.start(SETTINGS);
     const [follower = 0] = cluster.followers;
     const client = await operator(cluster, follower);
@@ -29,7 +29,7 @@ describe("a change of the ensemble", () => {
     }
   });
 
-  it("is refused in ZooKeeper's order, and then changes nothing", async () => {
+  it("an invalid reconfig gets the error that ZooKeeper checks first, and changes nothing", async () => {
     const cluster = await Cluster.start(SETTINGS);
     const client = await operator(cluster, cluster.leader);
     const nobody = await cluster.open(cluster.leader);
@@ -48,7 +48,7 @@ describe("a change of the ensemble", () => {
     expect(configOf(config)).toEqual({ version: 0n, text: [line(1), line(2), line(3)] });
   });
 
-  it("does not begin while a server shows a certificate that is not for its new line", async () => {
+  it("a reconfig does not begin while a server shows a certificate that is not for its new line", async () => {
     const cluster = await Cluster.start(SETTINGS);
     const client = await operator(cluster, cluster.leader);
     await cluster.add(4);
@@ -61,13 +61,13 @@ describe("a change of the ensemble", () => {
     expect(configOf(answer).text).toHaveLength(4);
   });
 
-  it("is refused unless a setting allows it", async () => {
+  it("a reconfig is refused unless a setting allows it", async () => {
     const cluster = await Cluster.start({ options: { ...OPTIONS, reconfigEnabled: false } });
     const client = await operator(cluster, cluster.leader);
     expect(await cluster.ask(client, requests.reconfig(1, { leaving: "3" }))).toEqual(["1: error -123"]);
   });
 
-  it("can depend on the version that the client knows", async () => {
+  it("a reconfig can depend on the version that the client knows", async () => {
     const cluster = await Cluster.start(SETTINGS);
     const client = await operator(cluster, cluster.leader);
     const [first] = await cluster.ask(client, requests.reconfig(1, { joining: line(4, "observer"), from: 0n }));
@@ -77,7 +77,7 @@ describe("a change of the ensemble", () => {
     expect(configOf(second).text).toEqual([line(1), line(2), line(3)]);
   });
 
-  it("keeps the order of what its client asks behind it", async () => {
+  it("a client's requests behind a reconfig keep their order", async () => {
     const cluster = await Cluster.start(SETTINGS);
     for (const sid of [cluster.leader, ...cluster.followers]) {
       const client = await operator(cluster, sid);
@@ -92,7 +92,7 @@ describe("a change of the ensemble", () => {
     }
   });
 
-  it("is answered when an epoch begins in its middle", async () => {
+  it("a reconfig is answered when an epoch begins in its middle", async () => {
     const cluster = await Cluster.start({ ...SETTINGS, ports: { limits: { counterMax: 12 } } });
     const [follower = 0] = cluster.followers;
     const client = await operator(cluster, follower);
@@ -106,7 +106,7 @@ describe("a change of the ensemble", () => {
 });
 
 describe("a server that has no part in the ensemble", () => {
-  it("gets no state, and no answer to its requests", async () => {
+  it("a server outside the ensemble gets no state, and no answer to its requests", async () => {
     const cluster = await Cluster.start({ options: { ...OPTIONS, reconfigEnabled: false } });
     const { leader } = cluster;
     await cluster.add(4);
@@ -127,7 +127,7 @@ describe("a server that has no part in the ensemble", () => {
 });
 
 describe("the servers of a changed ensemble", () => {
-  it("are five where there were three, and go on without two", async () => {
+  it("an ensemble grows from three servers to five, and then goes on without two", async () => {
     const cluster = await Cluster.start(SETTINGS);
     const client = await operator(cluster, cluster.leader);
     await cluster.ask(client, requests.create(1, "/a", "x"));
@@ -147,7 +147,7 @@ describe("the servers of a changed ensemble", () => {
     expect(cluster.leader).toBe(0);
   });
 
-  it("can be named before they are there, and then need nothing but a start", async () => {
+  it("servers can be added before they run, and then need nothing but a start", async () => {
     const cluster = await Cluster.start(SETTINGS);
     const client = await operator(cluster, cluster.leader);
     const [answer] = await cluster.ask(client, requests.reconfig(1, { joining: line(4) }));
@@ -162,7 +162,7 @@ describe("the servers of a changed ensemble", () => {
     expect(await cluster.ask(client, requests.create(3, "/b"))).toEqual(["3: /b"]);
   });
 
-  it("can be one that grows, and to which the others shrink again", async () => {
+  it("an ensemble can grow from one server, and shrink to one again", async () => {
     const cluster = await Cluster.start({ ...SETTINGS, voters: 1, ensemble: { standaloneEnabled: false } });
     const client = await operator(cluster, 1);
     for (const sid of [2, 3]) await cluster.add(sid);
@@ -175,7 +175,7 @@ describe("the servers of a changed ensemble", () => {
     expect(await cluster.ask(client, requests.create(3, "/alone"))).toEqual(["3: /alone"]);
   });
 
-  it("lose no write and do none twice while one of them is replaced", async () => {
+  it("no write is lost or applied twice while a server is replaced", async () => {
     const cluster = await Cluster.start(SETTINGS);
     const [replaced = 0, other = 0] = cluster.followers;
     const client = await operator(cluster, cluster.leader);
@@ -194,7 +194,7 @@ describe("the servers of a changed ensemble", () => {
     expect(cluster.member(4).base.tree.nodeCount).toBe(4 + writes.length);
   });
 
-  it("have another leader when theirs is taken out, which disturbs nobody afterwards", async () => {
+  it("the ensemble elects another leader when its leader is removed, which disturbs nobody afterwards", async () => {
     const cluster = await Cluster.start(SETTINGS);
     const old = cluster.leader;
     const [follower = 0] = cluster.followers;
@@ -216,7 +216,7 @@ describe("the servers of a changed ensemble", () => {
     expect(cluster.member(leader).membership.ensemble?.members.map(({ sid }) => sid)).not.toContain(old);
   });
 
-  it("are those of the log after a restart of all, whatever the settings say, and one warning tells so", async () => {
+  it("after a restart of all servers the log decides the members, whatever the settings say, and one warning reports that", async () => {
     const warnings: string[] = [];
     const logger: Logger = { debug() {}, info() {}, warn: (_, message) => warnings.push(message), error() {} };
     const cluster = await Cluster.start({ ...SETTINGS, logger });
@@ -238,7 +238,7 @@ describe("the servers of a changed ensemble", () => {
     expect(configOf(config).text).toEqual([line(2), line(3), line(4)]);
   });
 
-  it("are known to one that gets the whole state", async () => {
+  it("a snapshot brings the reconfigured members", async () => {
     const cluster = await Cluster.start({ ...SETTINGS, ports: { logEntriesKept: 0 } });
     const client = await operator(cluster, cluster.leader);
     await cluster.ask(client, requests.reconfig(1, { joining: line(9, "observer") }));

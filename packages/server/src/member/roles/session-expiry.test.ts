@@ -30,7 +30,7 @@ describe("the session of a client that has stopped", () => {
   const TIMEOUT_MS = 10_000;
 
   // kills mutation: excuse-once
-  it.each(["crashes", "loses its link"])("ends in time although its server %s every second", async (fault) => {
+  it.each(["crashes", "loses its link"])("a stopped client's session ends in time although its server %s every second", async (fault) => {
     const { cluster, leader, follower, livesAt } = await start(TIMEOUT_MS);
     const stoppedMs = cluster.runtime.ms;
     while (livesAt(leader) && cluster.runtime.ms - stoppedMs < 2 * TIMEOUT_MS) {
@@ -44,7 +44,7 @@ describe("the session of a client that has stopped", () => {
     expect(cluster.runtime.ms - stoppedMs).toBeLessThanOrEqual(TIMEOUT_MS + 3000);
   });
 
-  it("ends in time although its server falls silent again and again", async () => {
+  it("a stopped client's session ends in time although its server falls silent again and again", async () => {
     const { cluster, leader, follower, client, livesAt } = await start(TIMEOUT_MS);
     client.disconnect();
     for (let round = 0; round < 4; round++) {
@@ -56,7 +56,7 @@ describe("the session of a client that has stopped", () => {
     expect(livesAt(leader)).toBe(false);
   });
 
-  it("ends one timeout after the election if the earlier leader has been silent for long enough", async () => {
+  it("a stopped client's session ends one timeout after the election if the earlier leader has been silent for long enough", async () => {
     const { cluster, leader, follower, other, livesAt } = await start(7000);
     const client = await cluster.open(leader, { timeoutMs: 7000 });
     await cluster.advance(1000);
@@ -66,7 +66,7 @@ describe("the session of a client that has stopped", () => {
     expect([await cluster.until(() => !lives()), livesAt(other)]).toEqual([expect.closeTo(7500, -3), false]);
   });
 
-  it("ends one timeout after a transfer, since every server follows the new leader", async () => {
+  it("a stopped client's session ends one timeout after a transfer, since every server follows the new leader", async () => {
     const { cluster, leader, other, livesAt } = await start(2000);
     cluster.member(leader).replication.transfer(other);
     await cluster.until(() => cluster.leader === other);
@@ -75,7 +75,7 @@ describe("the session of a client that has stopped", () => {
 });
 
 describe("the session of a client that keeps pinging", () => {
-  it("survives a server that loses its link again and again", async () => {
+  it("a pinging client's session survives a server that loses its link again and again", async () => {
     const { cluster, leader, follower, client, livesAt } = await start(3000);
     for (let round = 0; round < 20; round++) {
       cluster.cut([leader, follower]);
@@ -87,7 +87,7 @@ describe("the session of a client that keeps pinging", () => {
     expect([livesAt(leader), client.closed]).toEqual([true, ""]);
   });
 
-  it("survives with a timeout below half a tick", async () => {
+  it("a pinging client's session survives with a timeout below half a tick", async () => {
     const options = { tickTimeMs: 1000, minSessionTimeoutMs: 200 };
     const { cluster, leader, client, livesAt } = await start(200, { options });
     for (let round = 0; round < 100; round++) {
@@ -98,7 +98,7 @@ describe("the session of a client that keeps pinging", () => {
   });
 
   // kills mutation: expiry-waits-for-report
-  it("survives while its server's reports are late and its acknowledgements are not", async () => {
+  it("a pinging client's session survives while its server's reports are late and its acknowledgements are not", async () => {
     const { cluster, leader, client, livesAt } = await start(2000);
     await cluster.advance(1000);
     cluster.network.pass = (message) => (message.type === "touch" ? undefined : message);
@@ -109,7 +109,7 @@ describe("the session of a client that keeps pinging", () => {
     expect(livesAt(leader)).toBe(true);
   });
 
-  it("survives when its server's reports begin to lag by more than its timeout", async () => {
+  it("a pinging client's session survives when its server's reports begin to lag by more than its timeout", async () => {
     const { cluster, leader, client, livesAt } = await start(6000);
     await cluster.advance(1000);
     cluster.network.pass = (message, from, to) => {
@@ -124,7 +124,7 @@ describe("the session of a client that keeps pinging", () => {
     expect(livesAt(leader)).toBe(true);
   });
 
-  it("is not trusted when it ends within two heartbeats of a reset that only the leader has seen", async () => {
+  it("a client does not trust its session when it ends within two heartbeats of a reset that only the leader has seen", async () => {
     const settings = { options: { tickTimeMs: 200, minSessionTimeoutMs: 60 }, ensemble: { electionTimeoutMs: 2000 } };
     const { cluster, leader, follower, client, livesAt } = await start(60, settings);
     const { ms } = cluster.runtime;
@@ -139,7 +139,7 @@ describe("the session of a client that keeps pinging", () => {
     expect(await isTrustedAtEnd(cluster, client, 60, () => livesAt(leader))).toBe(false);
   });
 
-  it("is not resumed just before its end by a leader that does not know of its successor", async () => {
+  it("a session is not resumed just before its end by a leader that does not know of its successor", async () => {
     const { cluster, leader, follower, other, client, livesAt } = await start(2000, {
       ensemble: { electionTimeoutMs: 4500 },
     });
@@ -161,7 +161,7 @@ describe("the session of a client that keeps pinging", () => {
     { all: 2000, own: 2000 },
     { all: 4500, own: 4500 },
     { all: 500, own: 4500 },
-  ])("is not trusted when a new leader ends it (election timeouts $all and $own ms)", async ({ all, own }) => {
+  ])("a client does not trust its session when a new leader ends it (election timeouts $all and $own ms)", async ({ all, own }) => {
     const settings = { observers: 1, ensemble: { electionTimeoutMs: all } };
     const { cluster, leader, follower, other, client: first } = await start(2000, settings);
     cluster.crash(4);
@@ -182,7 +182,7 @@ describe("the session of a client that keeps pinging", () => {
     expect(await isTrustedAtEnd(cluster, client, 2000, lives)).toBe(false);
   });
 
-  it("is not trusted when it ends under a new leader that lost the earlier one long before its voter did", async () => {
+  it("a client does not trust its session when a new leader ends it that lost the earlier one long before its voter did", async () => {
     const cluster = await Cluster.start({ ensemble: { electionTimeoutMs: 4500 } });
     const { leader } = cluster;
     const [early, late] = cluster.followers.reverse() as [number, number];
@@ -199,7 +199,7 @@ describe("the session of a client that keeps pinging", () => {
     expect(await isTrustedAtEnd(cluster, client, 2000, lives)).toBe(false);
   });
 
-  it("is not trusted when it ends after a reset that only the leader has seen", async () => {
+  it("a client does not trust its session when it ends after a reset that only the leader has seen", async () => {
     const { cluster, leader, follower, client, livesAt } = await start(2000, { ensemble: { electionTimeoutMs: 4500 } });
     cluster.hold(leader, follower);
     cluster.hold(follower, leader);

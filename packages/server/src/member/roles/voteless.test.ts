@@ -4,7 +4,7 @@ import { SILENT } from "../../logger.ts";
 import { checksOf } from "../../report/health.ts";
 import { Formats } from "../state/formats.ts";
 
-it("a new disk that waits for its vote says so, and holds up whoever stops servers one by one", async () => {
+it("a new disk that waits for its vote reports that, and holds up a rolling restart", async () => {
   const upgrading = vi.spyOn(Formats.prototype, "inUse", "get").mockReturnValue(3);
   onTestFinished(() => upgrading.mockRestore());
   const warned: string[] = [];

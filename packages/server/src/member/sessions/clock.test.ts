@@ -13,8 +13,8 @@ function every(fromMs: number, toMs: number, step: (nowMs: number) => void): voi
   for (let nowMs = fromMs + CHECK_MS; nowMs <= toMs; nowMs += CHECK_MS) step(nowMs);
 }
 
-describe("a clock of sessions", () => {
-  it("ends a session that was silent for its timeout, although nobody could be told for longer", () => {
+describe("the session clock", () => {
+  it("the session clock ends a session that was silent for its timeout, although expiry was suspended for longer", () => {
     const clock = new SessionClock(TICK_MS, CHECK_MS, 0);
     const silent = session(0);
     const alive = session(14_900);
@@ -25,7 +25,7 @@ describe("a clock of sessions", () => {
     expect(alive.heardMs).toBe(14_900);
   });
 
-  it("gives sessions a pause of their keeper, during which nobody could be heard", () => {
+  it("the session clock extends sessions by a pause of the server, during which no client could be heard", () => {
     const clock = new SessionClock(TICK_MS, CHECK_MS, 0);
     const paused = session(0);
     clock.add(paused);
@@ -36,7 +36,7 @@ describe("a clock of sessions", () => {
   });
 
   // kills mutation: pause-credit
-  it("gives a session that was heard after the pause its timeout from then and no more", () => {
+  it("a session that was heard after a pause gets its timeout from then, and no more", () => {
     const clock = new SessionClock(TICK_MS, CHECK_MS, 0);
     const heard = session(0);
     clock.add(heard);

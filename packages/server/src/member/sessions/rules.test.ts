@@ -28,7 +28,7 @@ describe("a connection's next state and effect", () => {
     giveUp: ["-", "-", "close", "close", "close"],
   };
 
-  it.each(Object.entries(TABLE))("follow the table for the event %s", (event, row) => {
+  it.each(Object.entries(TABLE))("a connection's next state and effect follow the table for the event %s", (event, row) => {
     const cells = STATES.map((state) => {
       const [next, effect] = step(state, event as Event);
       if (effect === "close") return effect;
@@ -56,21 +56,21 @@ describe("K3: an entry at index 10 of a write's session", () => {
       change: CHANGES[change],
     });
 
-  describe.each(["open", "held", "reclaiming", "resuming"] as const)("with a connection that is %s", (continuity) => {
+  describe.each(["open", "held", "reclaiming", "resuming"] as const)("K3: an entry is matched to the write of a connection that is %s", (continuity) => {
     const client = { ...logged, continuity };
 
-    it.each([0, 9, 10, 11])("is judged by the log alone, although the leader has named index %i", (index) => {
+    it.each([0, 9, 10, 11])("K3: an entry is judged by the log alone, although the leader has named index %i", (index) => {
       const kinds = ["write", "failure", "move", "creation", "close"] as const;
       const of = (opcode: number) => kinds.map((kind) => verdict({ client, index, opcode }, kind));
       expect(of(OpCode.delete)).toEqual(["own", "own", "other", "other", "other"]);
       expect(of(OpCode.closeSession)).toEqual(["missed", "missed", "other", "other", "own"]);
     });
 
-    it("closes the connection if it has another xid", () => {
+    it("K3: an entry with another xid closes the connection", () => {
       expect(verdict({ client }, "write", 8)).toBe("missed");
     });
 
-    it("belongs to an earlier connection if the session was granted behind it", () => {
+    it("K3: an entry belongs to an earlier connection if the session was granted behind it", () => {
       expect(verdict({ client: { ...client, grantIndex: 10 } }, "write")).toBe("other");
     });
   });
@@ -79,12 +79,12 @@ describe("K3: an entry at index 10 of a write's session", () => {
     ["whose session may move unseen", { ...logged, continuity: "unlogged" }],
     ["that waits for its session", { ...logged, state: "opening" }],
     ["that is closed", { ...logged, state: "closed" }],
-  ] as const)("needs the leader's answer for a connection %s", (_, client) => {
+  ] as const)("K3: matching an entry needs the leader's answer for a connection %s", (_, client) => {
     const verdicts = [0, 9, 10, 11].map((index) => verdict({ client, index }, "write"));
     expect(verdicts).toEqual(["other", "missed", "own", "other"]);
   });
 
-  it("answers a reconfig from the index on that the leader has named", () => {
+  it("K3: an entry answers a reconfig from the index on that the leader has named", () => {
     const verdicts = [0, 9, 10, 11].map((index) => verdict({ opcode: OpCode.reconfig, index }, "write"));
     expect(verdicts).toEqual(["other", "own", "own", "other"]);
   });
@@ -98,13 +98,13 @@ describe("the leader's answers to server 1", () => {
     { owner: 0, generation: 1, reclaim: false, write: false },
     { owner: 1, generation: 1, reclaim: true, write: true },
     { owner: 2, generation: 1, reclaim: false, write: false },
-  ])("K4: follow the table for owner $owner in generation $generation", ({ owner, generation, reclaim, write }) => {
+  ])("K4: the leader's answers follow the table for owner $owner in generation $generation", ({ owner, generation, reclaim, write }) => {
     const owned = { owner, generation, loggedOwner: owner };
     const answers = [mayReclaim(owned, 1, true), mayReclaim(owned, 1, false), mayWrite(owned, 1)];
     expect(answers).toEqual([reclaim, false, write]);
   });
 
-  it("K1: log a resumption unless the log already shows that server", () => {
+  it("K1: the leader logs a resumption unless the log already shows that server", () => {
     const needs = [0, 1, 2].map((loggedOwner) => needsMoveEntry({ owner: 1, generation: 1, loggedOwner }, 1));
     expect(needs).toEqual([true, false, true]);
   });

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import type { MemberContext } from "../base/context.ts";
 import { recountDigest } from "./digest-recount.ts";
 
-it("gives up its snapshot when writes need the disk space, and starts over between two commits", () => {
+it("a digest recount gives up its snapshot when writes need the disk space, and starts over between two commits", () => {
   const timers = new Set<() => void>();
   const snapshots: { expiry: Expiry | undefined; isOpen: boolean }[] = [];
   const tree = {

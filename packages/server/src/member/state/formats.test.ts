@@ -105,7 +105,7 @@ function expectWindow(leader: ReturnType<typeof ensemble>, ms: number): void {
 
 describe("the rollback window", () => {
   // kills mutation: void-window
-  it("opens in full at a second upgrade, after the earlier release has run on this data", async () => {
+  it("the rollback window opens in full at a second upgrade, after the earlier release has run on this data", async () => {
     const leader = ensemble([FORMAT, FORMAT]);
     leader.run(6 * DAY);
     await leader.restart({ downMs: 8 * DAY, byEarlierRelease: true });
@@ -114,14 +114,14 @@ describe("the rollback window", () => {
   });
 
   // kills mutation: running-time
-  it("goes on after a restart, and does not count the downtime", async () => {
+  it("the rollback window goes on after a restart, and does not count the downtime", async () => {
     const leader = ensemble([FORMAT, FORMAT]);
     leader.run(5 * DAY);
     await leader.restart({ downMs: 30 * DAY });
     expectWindow(leader, 2 * DAY);
   });
 
-  it.each([30 * DAY, -30 * DAY])("keeps its length when the clock jumps by %i ms, and reports the new date", (ms) => {
+  it.each([30 * DAY, -30 * DAY])("the rollback window keeps its length when the clock jumps by %i ms, and reports the new date", (ms) => {
     const leader = ensemble([FORMAT, FORMAT]);
     leader.clock.wallMs = 100 * DAY;
     leader.run(DAY);
@@ -132,7 +132,7 @@ describe("the rollback window", () => {
   });
 
   // kills mutation: interrupt-window
-  it("starts over when another server has run the earlier release between two looks", () => {
+  it("the rollback window starts over when another server has run the earlier release between two looks", () => {
     const leader = ensemble([FORMAT, FORMAT]);
     leader.run(6 * DAY);
     leader.known[0] = BEFORE;
@@ -141,7 +141,7 @@ describe("the rollback window", () => {
     expectWindow(leader, 7 * DAY);
   });
 
-  it("is cancelled by a server with the earlier release, also while another one is away", () => {
+  it("the rollback window is cancelled by a server with the earlier release, also while another one is away", () => {
     const leader = ensemble([FORMAT, FORMAT]);
     leader.run(DAY);
     leader.known.splice(0, 2, BEFORE, undefined);
@@ -149,7 +149,7 @@ describe("the rollback window", () => {
     expect(leader.formats.report).toEqual({ format: BEFORE, next: undefined });
   });
 
-  it("is not closed by a finish_upgrade from before a rollback", () => {
+  it("the rollback window is not closed by a finish_upgrade from before a rollback", () => {
     const leader = ensemble([FORMAT, FORMAT]);
     expect(leader.formats.ask()).toBeUndefined();
     leader.known[0] = BEFORE;
@@ -158,7 +158,7 @@ describe("the rollback window", () => {
     expectWindow(leader, 7 * DAY);
   });
 
-  it("stays open while a server is away, and costs one entry an hour until its time is over", () => {
+  it("the rollback window stays open while a server is away, and costs one entry an hour until its time is over", () => {
     const leader = ensemble([FORMAT, FORMAT]);
     leader.look();
     leader.known[0] = undefined;
@@ -171,7 +171,7 @@ describe("the rollback window", () => {
 });
 
 describe("a format that earlier releases do not know", () => {
-  it("is used when all servers know it and the time to go back is over", () => {
+  it("a new format is used when all servers know it and the rollback window has ended", () => {
     const leader = ensemble([FORMAT, BEFORE]);
     const { formats, known, told } = leader;
     expect([formats.inUse, formats.due(0)]).toEqual([BEFORE, undefined]);
@@ -188,7 +188,7 @@ describe("a format that earlier releases do not know", () => {
     expect(formats.due(9 * DAY)).toBeUndefined();
   });
 
-  it("waits again when a server has gone back meanwhile, and is not used beside such a server", () => {
+  it("a new format waits again when a server was rolled back meanwhile, and is not used beside such a server", () => {
     const leader = ensemble([FORMAT, FORMAT]);
     const { formats, known, told } = leader;
     leader.look();
@@ -208,7 +208,7 @@ describe("a format that earlier releases do not know", () => {
     expect(told.at(-1), "a server that is away knew it").toBe(FORMAT);
   });
 
-  it("is used at once when the operator does not want to go back, but not before all know it", () => {
+  it("a new format is used at once when the operator finishes the upgrade, but not before all servers know it", () => {
     const { formats, known, look, engine } = ensemble([FORMAT, undefined], 2);
     expect([formats.inUse, formats.ask()]).toEqual([1, "a server of the ensemble is not connected"]);
     known[1] = 1;
@@ -219,7 +219,7 @@ describe("a format that earlier releases do not know", () => {
     expect([formats.inUse, engine.format]).toEqual([FORMAT, FORMAT]);
   });
 
-  it("is that of a new ensemble from the beginning", () => {
+  it("a new ensemble uses the newest format from the beginning", () => {
     const { formats } = ensemble([FORMAT, FORMAT]);
     formats.onEpochStart({ index: 1, payload: encodeEpochStart(1) } as never);
     formats.onEpochStart(epochStart(5, FORMAT));
@@ -228,7 +228,7 @@ describe("a format that earlier releases do not know", () => {
     expect([formats.inUse, formats.due(0)]).toEqual([FORMAT, undefined]);
   });
 
-  it("has a rollback window in an ensemble that a release with format 4 has bootstrapped", () => {
+  it("a new format has a rollback window in an ensemble that a release with format 4 has bootstrapped", () => {
     const { formats } = ensemble([FORMAT, FORMAT]);
     formats.onEpochStart(epochStart(1, 4));
     expect([formats.inUse, formats.due(0)]).toEqual([4, { type: "format", format: FORMAT, fromMs: 7 * DAY }]);

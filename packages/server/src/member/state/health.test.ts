@@ -26,7 +26,7 @@ function watch(of: Health, fromMs: number, toMs: number, condition: (nowMs: numb
 }
 
 describe("a member is healthy", () => {
-  it("until its disk has not taken a write for its bound, and again when all has been well for a while", () => {
+  it("a member is unhealthy when a flush exceeds its bound, and healthy again when all has been well for a while", () => {
     const one = health();
     expect(watch(one, 0, 1000, () => ({ ...WELL, last: 11 }))).toEqual([700]);
     expect([one.isHealthy, one.follows]).toEqual([false, true]);
@@ -34,20 +34,20 @@ describe("a member is healthy", () => {
     expect(one.isHealthy).toBe(true);
   });
 
-  it("while prefetches make progress, however long they take", () => {
+  it("a member is healthy while prefetches make progress, however long they take", () => {
     const one = health();
     const slow = (nowMs: number) => ({ ...WELL, prefetching: { pending: 1, parts: Math.floor(nowMs / 900) } });
     expect(watch(one, 0, 9000, slow)).toEqual([]);
     expect(watch(one, 9000, 11_000, () => slow(9000))).toEqual([10_100]);
   });
 
-  it("while its disk is only busy with very much", () => {
+  it("a member is healthy while its disk is only busy with very much", () => {
     const one = health();
     expect(watch(one, 0, 3000, () => ({ ...WELL, last: 11, flushingBytes: 48_000_000 }))).toEqual([]);
     expect(watch(one, 3000, 5000, () => ({ ...WELL, last: 11, flushingBytes: 48_000_000 }))).toEqual([3700]);
   });
 
-  it("while entries come all the time, and each is durable and applied soon", () => {
+  it("a member is healthy while entries come all the time, and each is durable and applied soon", () => {
     const of = (nowMs: number) => ({
       ...WELL,
       last: nowMs,
@@ -58,14 +58,14 @@ describe("a member is healthy", () => {
     expect(watch(health(), 0, 10_000, of)).toEqual([]);
   });
 
-  it("until its state has been behind for syncLimit", () => {
+  it("a member is healthy until its state has been behind for syncLimit", () => {
     const one = health();
     expect(watch(one, 0, 2000, () => ({ ...WELL, committed: 11 }))).toEqual([1200]);
     expect(one.follows).toBe(false);
   });
 
   // kills mutation: oldest-mark
-  it("only when it has caught up, and not each time that it reaches an earlier commit", () => {
+  it("a member is healthy again only when it has caught up, and not each time that it reaches an earlier commit", () => {
     const one = health();
     const lagging = (nowMs: number) => ({ ...WELL, committed: 10 + nowMs, applied: 10 + Math.max(0, nowMs - 3000) });
     expect(watch(one, 0, 20_000, lagging)).toEqual([1200]);
@@ -73,19 +73,19 @@ describe("a member is healthy", () => {
     expect(watch(one, 20_000, 21_000, (nowMs) => ({ ...lagging(nowMs), applied: nowMs - 500 }))).toEqual([20_300]);
   });
 
-  it("after a pause of its process, in which nothing could be written", () => {
+  it("a member is healthy after a pause of its process, in which nothing could be written", () => {
     const one = health();
     watch(one, 0, 200, () => ({ ...WELL, last: 11, committed: 11 }));
     expect(one.sample(60_000, { ...WELL, last: 11, committed: 11 })).toBe(false);
   });
 
-  it("when what was not durable has been cut off the log", () => {
+  it("a member is healthy when what was not durable has been cut off the log", () => {
     const one = health();
     watch(one, 0, 300, () => ({ ...WELL, last: 20 }));
     expect(watch(one, 300, 2000, () => WELL)).toEqual([]);
   });
 
-  it("only with space on its disk", () => {
+  it("a member is healthy only with space on its disk", () => {
     const one = health();
     expect(watch(one, 0, 100, () => ({ ...WELL, space: "low" }))).toEqual([100]);
   });
@@ -99,7 +99,7 @@ async function openElsewhere(cluster: Cluster, but: number, session?: ClusterCli
 
 describe("an ensemble of which one disk is unhealthy", () => {
   it.each(["hangs", "is full", "has little space"])(
-    "is led by another server when its leader's disk %s",
+    "an ensemble is led by another server when its leader's disk %s",
     async (how) => {
       const cluster = await Cluster.start();
       const { leader } = cluster;
@@ -116,7 +116,7 @@ describe("an ensemble of which one disk is unhealthy", () => {
   );
 
   // kills mutation: only-leader-refuses
-  it("takes writes at a follower with little space, which the others have", async () => {
+  it("a follower with little disk space accepts writes while the others have space", async () => {
     const cluster = await Cluster.start();
     const [follower] = cluster.followers as [number];
     cluster.engine(follower).setSpace("low");
@@ -125,7 +125,7 @@ describe("an ensemble of which one disk is unhealthy", () => {
   });
 
   // kills mutation: stale-follower
-  it("sends the clients of a follower elsewhere while its data is old, and serves them there again when it is not", async () => {
+  it("a follower disconnects its clients while its data is stale, and serves them again when it is not", async () => {
     const cluster = await Cluster.start({ ports: { limits: { windowEntries: 4 } } });
     const [follower] = cluster.followers as [number];
     const reader = await cluster.open(follower);
@@ -161,7 +161,7 @@ describe("a leader with a hung disk that no healthy quorum can replace", () => {
   }
 
   // kills mutation: stale-leader
-  it("disconnects its clients once its data is older than syncLimit, and they keep their sessions on a follower", async () => {
+  it("a hung leader disconnects its clients once its data is older than syncLimit, and their sessions go on at a follower", async () => {
     const { cluster, leader, healthy, reader } = await behind();
     await cluster.until(() => reader.closed !== "", 6000);
     expect([cluster.member(leader).role.mode, cluster.serves(leader)]).toEqual(["leader", false]);
@@ -171,7 +171,7 @@ describe("a leader with a hung disk that no healthy quorum can replace", () => {
   });
 
   // kills mutation: pause-expiry
-  it("expires no session while it refuses clients, and serves them again when it has caught up", async () => {
+  it("a hung leader expires no session while it refuses clients, and serves them again when it has caught up", async () => {
     const { cluster, leader, reader } = await behind();
     await cluster.advance(3 * reader.timeoutMs);
     cluster.engine(leader).release();

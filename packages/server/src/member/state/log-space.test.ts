@@ -49,7 +49,7 @@ describe("a follower with little disk space whose state lags its log", () => {
     Object.defineProperties(engine, { space: { value: "low" }, wantsCommit: { get: wantsCommit } });
 
   // kills mutation: large-entry-awaits-commit
-  it("takes small entries, and a large one only after the state commit", async () => {
+  it("a follower with little disk space takes small entries, and a large one only after the state commit", async () => {
     const { cluster, leader, followers, client } = await start();
     const sid = followers[0] as number;
     const lag = () => cluster.engine(leader).log.last.index - cluster.engine(sid).log.last.index;
@@ -62,7 +62,7 @@ describe("a follower with little disk space whose state lags its log", () => {
     await expectSameRows(cluster, sid, leader);
   });
 
-  it("takes large entries of an earlier epoch, which cannot be committed one by one", async () => {
+  it("a follower with little disk space takes large entries of an earlier epoch, which cannot be committed one by one", async () => {
     const { cluster, leader, followers, client } = await start();
     const [sid, other] = followers as [number, number];
     cluster.crash(other);
@@ -82,7 +82,7 @@ describe("a follower with little disk space whose state lags its log", () => {
 });
 
 describe("a log that holds less than a burst of writes", () => {
-  it("lets its follower catch up, and vote when the leader is gone", async () => {
+  it("a follower with a small log catches up, and votes when the leader is gone", async () => {
     const { cluster, leader, followers, client } = await start();
     const [small, other] = followers as [number, number];
     limitLog(cluster.engine(small));
@@ -95,7 +95,7 @@ describe("a log that holds less than a burst of writes", () => {
   });
 
   // kills mutation: follower-awaits-space
-  it("lets two followers elect a leader after a burst that was never committed", async () => {
+  it("two followers with small logs elect a leader after a burst that was never committed", async () => {
     const { cluster, leader, followers, client } = await start();
     for (const sid of followers) {
       limitLog(cluster.engine(sid));
@@ -112,7 +112,7 @@ describe("a log that holds less than a burst of writes", () => {
   it.each([
     ["is elected again", true],
     ["stays in office", false],
-  ])("lets two followers replace a leader with a tail that fits neither, which %s", async (_, restarts) => {
+  ])("two followers with small logs replace a leader with a tail that fits neither, which %s", async (_, restarts) => {
     const { cluster, leader, followers, client } = await start();
     if (restarts) {
       for (const sid of followers) cluster.crash(sid);
@@ -132,7 +132,7 @@ describe("a log that holds less than a burst of writes", () => {
     expect(await cluster.ask(again, requests.create(1, "/after"))).toEqual(["1: /after"]);
   });
 
-  it("does not make a follower leave a leader that no quorum can replace", async () => {
+  it("a follower with a full log does not leave a leader that no quorum can replace", async () => {
     const { cluster, leader, followers, client } = await start();
     const [small, other] = followers as [number, number];
     cluster.crash(other);
@@ -143,7 +143,7 @@ describe("a log that holds less than a burst of writes", () => {
   });
 
   // kills mutation: leader-awaits-space
-  it("lets a leader follow another after a burst that was never committed", async () => {
+  it("a leader with a small log follows another after a burst that was never committed", async () => {
     const { cluster, leader, followers, client } = await start();
     limitLog(cluster.engine(leader));
     cluster.isolate(leader);
@@ -154,7 +154,7 @@ describe("a log that holds less than a burst of writes", () => {
     await expectSameRows(cluster, leader, cluster.leader);
   });
 
-  it("lets a standalone server answer all of them, without waiting for a timer", async () => {
+  it("a standalone server with a small log answers a whole burst of writes, without waiting for a timer", async () => {
     const cluster = await Cluster.start({ voters: 1, ports: { logEntriesKept: 0 } });
     const client = await cluster.open(1);
     limitLog(cluster.engine(1));
@@ -165,7 +165,7 @@ describe("a log that holds less than a burst of writes", () => {
 
   // kills mutation: append-in-halves
   // kills mutation: apply-behind-full-log
-  it("is written piece by piece if it refuses entries that it had promised to take", async () => {
+  it("a log that refuses entries which it had space for is written piece by piece", async () => {
     const { cluster, leader, followers, client } = await start();
     const [small] = followers as [number];
     limitLog(cluster.engine(small), false);
@@ -177,7 +177,7 @@ describe("a log that holds less than a burst of writes", () => {
   });
 
   // kills mutation: stalled-follower-resyncs
-  it("is replaced by the leader's state if the follower's own state cannot take its entries", async () => {
+  it("a follower gets the leader's state if its own state cannot take the entries of its full log", async () => {
     const cluster = await Cluster.start();
     const { leader } = cluster;
     const [small] = cluster.followers as [number];
@@ -211,7 +211,7 @@ it("a leader with a full disk that no healthy server can replace lets its follow
   expect(client.take()).toEqual(["2: 2:0"]);
 });
 
-it("answers a new leader's probe although an entry of the old leader never fitted", () => {
+it("a follower answers a new leader's probe although an entry of the old leader never fitted", () => {
   const at = (index: number) => ({ index, epoch: 1, counter: index, chain: 0 });
   const core = { last: at(5), durable: 5, flushingBytes: 0 } as Core;
   const space = new LogSpace({ log: { appendableBytes: LOG_BYTES } } as StorageEngine, core, {} as Runtime);
@@ -222,7 +222,7 @@ it("answers a new leader's probe although an entry of the old leader never fitte
   expect(space.admit({ ...probe, epoch: 2 })).toEqual({ ...probe, epoch: 2 });
 });
 
-it("does not leave a new leader because an entry of the old one never fitted", () => {
+it("a follower does not leave a new leader because an entry of the old one never fitted", () => {
   const at = (index: number) => ({ index, epoch: 1, counter: index, chain: 0 });
   const role = { role: "following", leader: 2, epoch: 2 };
   const members = [1, 2, 3].map((sid) => ({ sid, role: "participant", weight: 1, group: 0 }));

@@ -10,7 +10,7 @@ import { bootOf, coreConfigOf } from "./boot.ts";
 import { Replication, type ReplicationEvents, type StateMachine } from "./replication.ts";
 
 describe("entries", () => {
-  it("are applied in order, each once, and only when they are durable", async () => {
+  it("entries are applied in order, each once, and only when they are durable", async () => {
     const { replication, machine, engine, settle } = await alone();
     engine.hold();
     for (const text of ["a", "b"]) replication.propose(Buffer.from(text));
@@ -23,7 +23,7 @@ describe("entries", () => {
     expect(engine.log.last.index).toBe(replication.core.last.index);
   });
 
-  it("that come while a batch is being written share the next", async () => {
+  it("entries that come while a batch is being written share the next", async () => {
     const { replication, engine, settle } = await alone();
     engine.hold();
     replication.propose(Buffer.from("a"));
@@ -39,7 +39,7 @@ describe("entries", () => {
     engine.release();
   });
 
-  it("wait for a state machine that has no space, and go on when it says so", async () => {
+  it("entries wait for a state machine that has no capacity, and go on when it has", async () => {
     const { replication, machine, settle } = await alone();
     machine.capacity = 2;
     for (const text of ["a", "b", "c", "d"]) replication.propose(Buffer.from(text));
@@ -53,7 +53,7 @@ describe("entries", () => {
     expect(replication.isCaughtUp).toBe(true);
   });
 
-  it("come from the log when they are in memory no longer", async () => {
+  it("entries come from the log when they are in memory no longer", async () => {
     const { replication, machine, settle } = await alone({ tailEntries: 2 });
     machine.capacity = 0;
     const texts = Array.from({ length: 20 }, (_, n) => `n${n}`);
@@ -67,7 +67,7 @@ describe("entries", () => {
     expect(machine.applied).toEqual(texts);
   });
 
-  it("that the log held at the start are applied again, behind the state", async () => {
+  it("entries that the log held at the start are applied again, behind the state", async () => {
     const first = await alone();
     for (const text of ["a", "b", "c"]) first.replication.propose(Buffer.from(text));
     await first.settle();
@@ -76,7 +76,7 @@ describe("entries", () => {
     expect(second.replication.role).toMatchObject({ role: "leading", epoch: 2, canPropose: true });
   });
 
-  it("wait in their order while the disk is full", async () => {
+  it("entries wait in their order while the disk is full", async () => {
     const { replication, machine, engine, runtime, settle } = await alone();
     engine.setSpace("none");
     replication.propose(Buffer.from("a"));
@@ -106,7 +106,7 @@ describe("an engine with several flushes at once", () => {
     return { ...member, propose };
   }
 
-  it("gets entries during a flush, and those that find no place share the next", async () => {
+  it("an engine with concurrent flushes gets entries during a flush, and those beyond its limit share the next", async () => {
     const { machine, engine, settle, propose } = await withThree();
     await propose("a", "b", "c", "d", "e");
     expect(engine.log.last.index - engine.log.durableIndex).toBe(3);
@@ -116,7 +116,7 @@ describe("an engine with several flushes at once", () => {
     expect(engine.pending.log?.items).toBe(2);
   });
 
-  it("has nothing applied behind a hole, and a crash leaves nothing of it", async () => {
+  it("with concurrent flushes, nothing behind a gap is applied, and a crash leaves nothing of it", async () => {
     const { machine, engine, settle, propose } = await withThree();
     await propose("a", "b", "c");
     engine.release(-1);
@@ -127,7 +127,7 @@ describe("an engine with several flushes at once", () => {
   });
 
   // kills mutation: overlap-only-next
-  it("gets no entry before one that found the disk full", async () => {
+  it("with concurrent flushes, no entry is written before an earlier one that found the disk full", async () => {
     const { replication, machine, engine, settle, propose } = await withThree();
     await propose("a");
     engine.setSpace("none");
@@ -142,7 +142,7 @@ describe("an engine with several flushes at once", () => {
 });
 
 describe("a member that cannot go on", () => {
-  it("stops once when its disk fails, and takes nothing more", async () => {
+  it("a member stops once when its disk fails, and takes nothing more", async () => {
     const { replication, machine, engine, settle } = await alone();
     engine.failNext("log");
     replication.propose(Buffer.from("a"));
@@ -152,7 +152,7 @@ describe("a member that cannot go on", () => {
     expect(replication.propose(Buffer.from("b"))).toBeUndefined();
   });
 
-  it("stops when its state machine contradicts the log", async () => {
+  it("a member stops when its state machine contradicts the log", async () => {
     const { replication, machine, settle } = await alone();
     machine.refuses = "b";
     for (const text of ["a", "b", "c"]) replication.propose(Buffer.from(text));
@@ -163,7 +163,7 @@ describe("a member that cannot go on", () => {
 });
 
 describe("draining", () => {
-  it("is done when all that was proposed is durable and applied", async () => {
+  it("draining is done when all that was proposed is durable and applied", async () => {
     const { replication, machine, engine, settle } = await alone();
     await replication.drained();
     engine.hold();
@@ -180,7 +180,7 @@ describe("draining", () => {
     expect(machine.applied).toEqual(["a"]);
   });
 
-  it("does not wait for a disk that is full", async () => {
+  it("draining does not wait for a disk that is full", async () => {
     const { replication, engine, settle } = await alone();
     engine.setSpace("none");
     replication.propose(Buffer.from("a"));
@@ -194,7 +194,7 @@ describe("draining", () => {
 });
 
 describe("a read that must not be stale", () => {
-  it("is answered with the index up to which the asker must have applied", async () => {
+  it("a linearizable read is answered with the index up to which the reader must have applied", async () => {
     const { replication, machine, engine, settle } = await alone();
     engine.hold();
     replication.propose(Buffer.from("a"));

@@ -25,16 +25,16 @@ async function left(engineFormat: number, ...starts: number[]) {
 
 describe("a state with the rows of format 4", () => {
   // kills mutation: rollback-by-restore
-  it("has the earlier format and no members, if an earlier release has restored and led it", async () => {
+  it("a state with rows of format 4 has the earlier format and no members, if an earlier release has restored and led it", async () => {
     expect(await left(3, 1, 9)).toEqual({ format: 3, namesMembers: false });
   });
 
-  it("keeps them if its engine has that format, or has only not stored it yet", async () => {
+  it("a state keeps its rows of format 4 if its engine has that format, or has only not stored it yet", async () => {
     expect(await left(4, 1, 9)).toEqual({ format: 4, namesMembers: true });
     expect(await left(3, 1)).toEqual({ format: 4, namesMembers: true });
   });
 
-  it("keeps the format if this release has restored it, which names no members", async () => {
+  it("a state keeps format 4 if this release has restored it, which names no members", async () => {
     expect(await left(3, 9)).toEqual({ format: 4, namesMembers: false });
   });
 });

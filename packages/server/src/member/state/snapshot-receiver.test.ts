@@ -39,17 +39,17 @@ async function adopted(rows: readonly Buffer[], { namesMembers = true, senderFor
 }
 
 describe("the format of a snapshot", () => {
-  it("is adopted during the transfer, also from a state that this release has restored", async () => {
+  it("a snapshot's format is adopted during the transfer, also from a state that this release has restored", async () => {
     expect(await adopted([MEMBERS_ROW, ACTIVE])).toEqual([FORMAT]);
     expect(await adopted([ACTIVE], { namesMembers: false })).toEqual([FORMAT]);
   });
 
-  it("is the earlier one while a rollback is possible", async () => {
+  it("a snapshot's format is the earlier one while a rollback is possible", async () => {
     const pending = formatsRow({ allowed: FORMAT - 1, next: { format: FORMAT, fromMs: 1 }, index: position.index });
     expect(await adopted([MEMBERS_ROW, pending])).toEqual([FORMAT - 1]);
   });
 
-  it("is not adopted from an earlier release, or from a state that one has restored", async () => {
+  it("a snapshot's format is not adopted from an earlier release, or from a state that one has restored", async () => {
     expect(await adopted([MEMBERS_ROW, ACTIVE], { senderFormat: FORMAT - 1 })).toEqual([]);
     expect(await adopted([MEMBERS_ROW, ACTIVE], { namesMembers: false })).toEqual([]);
   });

@@ -9,26 +9,26 @@ const ROWS = [
 const BYTES = Buffer.concat(ROWS.map(({ table, key, value }) => encodeRow(table, key, value)));
 
 describe("rows of a snapshot", () => {
-  it("are read as they were written", () => {
+  it("snapshot rows are read as they were written", () => {
     expect(decodeRows(BYTES, 6)).toEqual(ROWS);
     expect(decodeRows(Buffer.alloc(0), 6)).toEqual([]);
   });
 
-  it("are read from the middle of a larger buffer", () => {
+  it("snapshot rows are read from the middle of a larger buffer", () => {
     const larger = new Uint8Array([1, 2, 3, ...encodeRow(1, Buffer.from("k"), Buffer.from("v")), 4]);
     expect(decodeRows(larger.subarray(3, larger.length - 1), 6)).toEqual([
       { table: 1, key: Buffer.from("k"), value: Buffer.from("v") },
     ]);
   });
 
-  it("are none when they are cut short anywhere but between rows", () => {
+  it("truncated snapshot rows are rejected, unless the cut is between two", () => {
     const row = encodeRow(1, Buffer.from("key"), Buffer.from("value"));
     for (let end = 1; end < row.length; end++) expect(decodeRows(row.subarray(0, end), 6), `${end}`).toBeUndefined();
     const two = Buffer.concat([row, row]);
     for (let end = row.length + 1; end < two.length; end++) expect(decodeRows(two.subarray(0, end), 6)).toBeUndefined();
   });
 
-  it("are none when they are of a table that there is not, or their lengths lie", () => {
+  it("snapshot rows with an unknown table or a wrong length are rejected", () => {
     expect(decodeRows(BYTES, 5)).toBeUndefined();
     const lies = encodeRow(1, Buffer.from("key"), Buffer.from("value"));
     lies.writeUInt32LE(0xffff_ffff, 3);
@@ -37,7 +37,7 @@ describe("rows of a snapshot", () => {
 });
 
 describe("the checksum of rows", () => {
-  it("is the same wherever chunks end, and goes on from where it was", () => {
+  it("the checksum of rows is the same wherever chunks end, and can be resumed", () => {
     const whole = new Checksum();
     whole.addAll(BYTES, ROWS.length);
     const single = new Checksum();
@@ -52,7 +52,7 @@ describe("the checksum of rows", () => {
     expect(whole.rows).toBe(3);
   });
 
-  it("tells every byte and every order apart", () => {
+  it("the checksum of rows changes with every byte and with their order", () => {
     const of = (bytes: Uint8Array): number => {
       const checksum = new Checksum();
       checksum.addAll(bytes, 1);

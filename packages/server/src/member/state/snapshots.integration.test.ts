@@ -14,7 +14,7 @@ const DATA = "d".repeat(24 << 10);
 const SHORT_LOG = { ports: { logEntriesKept: 10, limits: { tailEntries: 8 } } };
 
 describe("a member whose log cannot be continued", () => {
-  it("gets the leader's state, then the log behind it", async () => {
+  it("a member whose log cannot be continued gets the leader's state, then the log behind it", async () => {
     const { cluster, behind, client } = await lagging();
     const { stats } = cluster.member(cluster.leader).base;
     const diffs = stats.metrics.diff_count;
@@ -30,7 +30,7 @@ describe("a member whose log cannot be continued", () => {
     await expectAlike(cluster);
   });
 
-  it("knows the sessions and ephemerals that it had not seen, and forgets those it had", async () => {
+  it("a snapshot brings the sessions and ephemerals that a member had not seen, and removes those that have ended", async () => {
     const { cluster, behind, client, ended } = await lagging();
     await cluster.ask(client, requests.create(1000, "/e", "mine", EPHEMERAL));
     await cluster.restart(behind);
@@ -44,7 +44,7 @@ describe("a member whose log cannot be continued", () => {
     await expectAlike(cluster);
   });
 
-  it("has it durably: after a crash it goes on from there", async () => {
+  it("an installed snapshot is durable: after a crash the member goes on from there", async () => {
     const { cluster, behind } = await lagging();
     await cluster.restart(behind);
     await cluster.untilAllServe();
@@ -55,7 +55,7 @@ describe("a member whose log cannot be continued", () => {
     await expectAlike(cluster);
   });
 
-  it("can lead with it", async () => {
+  it("a member can lead after it has installed a snapshot", async () => {
     const { cluster, behind, client } = await lagging();
     await cluster.restart(behind);
     await cluster.untilAllServe();
@@ -71,7 +71,7 @@ describe("a member whose log cannot be continued", () => {
     ]);
   });
 
-  it("takes writes that come during the transfer from the log behind it", async () => {
+  it("writes during a snapshot transfer reach the member through the log behind it", async () => {
     const { cluster, behind, client } = await lagging();
     let writes = 0;
     on(cluster, "snapshotChunk", () => {
@@ -88,7 +88,7 @@ describe("a member whose log cannot be continued", () => {
     await expectAlike(cluster);
   });
 
-  it("is as well an observer, or more than one", async () => {
+  it("a snapshot also goes to an observer, or to several members", async () => {
     const cluster = await Cluster.start({ voters: 3, observers: 2, ...SHORT_LOG });
     const client = await cluster.open(cluster.leader);
     for (const sid of [4, 5]) cluster.crash(sid);
@@ -99,7 +99,7 @@ describe("a member whose log cannot be continued", () => {
     await expectAlike(cluster);
   });
 
-  it("gets znodes of every size", async () => {
+  it("a snapshot transfers znodes of every size", async () => {
     const cluster = await Cluster.start(SHORT_LOG);
     const [behind] = cluster.followers as [number];
     const client = await cluster.open(cluster.leader);
@@ -113,7 +113,7 @@ describe("a member whose log cannot be continued", () => {
     await expectAlike(cluster);
   });
 
-  it("gets entries instead while the log still has them", async () => {
+  it("a member gets entries instead of a snapshot while the log still has them", async () => {
     const { cluster, behind } = await lagging({ ports: { logEntriesKept: 10_000, limits: { tailEntries: 8 } } });
     const { stats } = cluster.member(cluster.leader).base;
     const diffs = stats.metrics.diff_count;
@@ -124,8 +124,8 @@ describe("a member whose log cannot be continued", () => {
   });
 });
 
-describe("a transfer that does not go through in one go", () => {
-  it("is gone on with behind the last row when the bulk connection breaks", async () => {
+describe("an interrupted snapshot transfer", () => {
+  it("a snapshot transfer resumes behind the last row when the bulk connection breaks", async () => {
     const { cluster, behind } = await lagging();
     const { leader } = cluster;
     const seen = watch(cluster);
@@ -141,7 +141,7 @@ describe("a transfer that does not go through in one go", () => {
     await expectAlike(cluster);
   });
 
-  it("is gone on with when all connections broke for a while", async () => {
+  it("a snapshot transfer resumes when all connections broke for a while", async () => {
     const { cluster, behind } = await lagging();
     const { leader } = cluster;
     const seen = watch(cluster);
@@ -158,7 +158,7 @@ describe("a transfer that does not go through in one go", () => {
     await expectAlike(cluster);
   });
 
-  it("begins again when the sender did not keep it so long", async () => {
+  it("a snapshot transfer starts over when the sender has not kept the snapshot so long", async () => {
     const { cluster, behind } = await lagging();
     const { leader } = cluster;
     const seen = watch(cluster);
@@ -173,7 +173,7 @@ describe("a transfer that does not go through in one go", () => {
     await expectAlike(cluster);
   });
 
-  it("asks again for a piece that was corrupt on its way", async () => {
+  it("a receiver asks again for a snapshot chunk that was corrupted in transit", async () => {
     const { cluster, behind } = await lagging();
     let damaged = 0;
     cluster.network.pass = (message) => {
@@ -188,7 +188,7 @@ describe("a transfer that does not go through in one go", () => {
     await expectAlike(cluster);
   });
 
-  it("asks again when a piece was lost", async () => {
+  it("a receiver asks again for a snapshot chunk that was lost", async () => {
     const { cluster, behind } = await lagging();
     let chunks = 0;
     cluster.network.pass = (message) => (message.type === "snapshotChunk" && ++chunks === 3 ? undefined : message);
@@ -201,7 +201,7 @@ describe("a transfer that does not go through in one go", () => {
     await expectAlike(cluster);
   });
 
-  it("begins with the new leader when the old one dies", async () => {
+  it("a snapshot transfer starts over with the new leader when the old one dies", async () => {
     const { cluster, behind } = await lagging();
     const { leader } = cluster;
     let died = false;
@@ -219,7 +219,7 @@ describe("a transfer that does not go through in one go", () => {
     await expectAlike(cluster);
   });
 
-  it("goes on when the leader opens its next epoch meanwhile", async () => {
+  it("a snapshot transfer goes on when the leader opens its next epoch meanwhile", async () => {
     const { cluster, behind, client } = await lagging({
       ports: { logEntriesKept: 10, limits: { tailEntries: 8, counterMax: 150 } },
     });
@@ -236,7 +236,7 @@ describe("a transfer that does not go through in one go", () => {
     await expectAlike(cluster);
   });
 
-  it("is installed once, however long the disk takes, while writes go on", async () => {
+  it("a snapshot is installed once, however long the disk takes, while writes go on", async () => {
     const { cluster, behind, client } = await lagging();
     let held = false;
     on(cluster, "snapshotChunk", () => {
@@ -257,7 +257,7 @@ describe("a transfer that does not go through in one go", () => {
     await expectAlike(cluster);
   });
 
-  it("leaves the receiver as it was when it crashes, and begins again", async () => {
+  it("a receiver that crashes during a snapshot transfer keeps its state, and starts over", async () => {
     const { cluster, behind } = await lagging();
     let died = false;
     on(cluster, "snapshotCredit", (count) => {
@@ -274,7 +274,7 @@ describe("a transfer that does not go through in one go", () => {
     await expectAlike(cluster);
   });
 
-  it("lets the receiver stop in the middle of it", async () => {
+  it("a receiver can stop in the middle of a snapshot transfer", async () => {
     const { cluster, behind } = await lagging();
     let begun = false;
     cluster.network.pass = (message) => {

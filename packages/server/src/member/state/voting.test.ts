@@ -39,7 +39,7 @@ describe("disks that were replaced during the rollback window", () => {
   it.each([
     ["both followers", (cluster: Cluster) => cluster.followers],
     ["all three", () => SIDS],
-  ])("have the votes after the format has changed: %s", async (_, replaced) => {
+  ])("disks replaced in the rollback window have the votes after the format has changed: %s", async (_, replaced) => {
     const cluster = await replacedInWindow(replaced);
     const client = await cluster.open(cluster.leader, { timeoutMs: 20_000 });
     cluster.network.formats.clear();
@@ -47,7 +47,7 @@ describe("disks that were replaced during the rollback window", () => {
     expect(client.closed).toBe("");
   });
 
-  it("have the votes if all servers lose power as the format changes", async () => {
+  it("disks replaced in the rollback window have the votes if all servers lose power as the format changes", async () => {
     const cluster = await replacedInWindow(() => SIDS);
     for (const sid of SIDS) cluster.crash(sid);
     cluster.network.formats.clear();
@@ -55,7 +55,7 @@ describe("disks that were replaced during the rollback window", () => {
     await expectVotesOfPresentDisks(cluster);
   });
 
-  it("have the vote if they are away when the format changes", async () => {
+  it("disks replaced in the rollback window have the vote if they are away when the format changes", async () => {
     const cluster = await replacedInWindow(() => SIDS);
     const [away = 0] = cluster.followers;
     cluster.crash(away);
@@ -65,7 +65,7 @@ describe("disks that were replaced during the rollback window", () => {
     await expectVotesOfPresentDisks(cluster);
   });
 
-  it("are not reported as lost by a server without a leader", async () => {
+  it("disks replaced in the rollback window are not reported as lost by a server without a leader", async () => {
     const cluster = await replacedInWindow(() => [1]);
     for (const sid of SIDS) await cluster.stop(sid);
     await cluster.restart(1);
@@ -85,7 +85,7 @@ describe("an observer that its server line makes a voter during the rollback win
     return { cluster, members: lines.map((line) => ({ ...line, role: "participant" as const })) };
   }
 
-  it("does not become a second leader if its file has no other line", async () => {
+  it("an observer that its server line makes a voter does not become a second leader if its file has no other line", async () => {
     const { cluster, members } = await observed();
     await cluster.stop(4);
     cluster.isolate(4);
@@ -94,7 +94,7 @@ describe("an observer that its server line makes a voter during the rollback win
     expect(cluster.sids.filter((sid) => cluster.serves(sid))).toEqual(SIDS);
   });
 
-  it("joins its ensemble, and bootstraps none of its own", async () => {
+  it("an observer that its server line makes a voter joins its ensemble, and bootstraps none of its own", async () => {
     const { cluster, members } = await observed();
     for (const sid of cluster.sids) {
       await cluster.stop(sid);
