@@ -296,7 +296,7 @@ export class Leader {
     // The promise counts from now on, whatever the log of that server holds.
     const voter = this.counts(from, message);
     if (voter) context.witness(message.epoch, context.sid, { sid: from, index: 0 }, message.disk);
-    if (this.holdsBack(from, message)) return;
+    if (this.defersNewcomer(from, message)) return;
     // mutation: ack-of-claimed-epoch
     if (claim?.durable && message.epoch === claim.epoch) {
       // mutation: leader-recency
@@ -315,7 +315,7 @@ export class Leader {
    * Keeps a newcomer out until the others have confirmed this leader (§13.6). The follower repeats its promise until it
    * is admitted.
    */
-  private holdsBack(sid: number, ack: AckEpoch): boolean {
+  private defersNewcomer(sid: number, ack: AckEpoch): boolean {
     const known = this.learners.get(sid);
     if ((known?.active === true && known.disk === ack.disk) || !this.newcomers.mustWait(sid, ack)) return false;
     if (known !== undefined) this.dropLearner(sid);

@@ -16,7 +16,7 @@ const MIB = 2 ** 20;
 const BASE = { processBytes: 160 * MIB, oldBytes: 32 * MIB, youngBytes: 48 * MIB };
 /** What an I/O thread takes under load: its heap, its rings and its copies of large replies. */
 const IO_THREAD_BYTES = 64 * MIB;
-/** The least that is shared. A server with less memory than the base may still be killed. */
+/** The minimum of memory that the limits share. A server with less memory than the base may still be killed. */
 const SHARED_BYTES_MIN = 32 * MIB;
 
 /** The settings' shares of the memory above the base, and of the heap for those that can fill it. */

@@ -124,7 +124,7 @@ export async function startServerOn(
     identity = await clientTls(full, logger);
     if (engine.recovery.stateLost !== undefined) {
       if (full.ensemble === undefined) throw new StorageError("CORRUPT", engine.recovery.stateLost);
-      // The members may have changed, and who they are now was in that state.
+      // The members may have changed, and the lost state had the current ones.
       const open = { ...full, reconfigEnabled: true };
       await fetchState(engine, await meshOf(open, full.ensemble, engine, bootId, runtime, logger), runtime, logger);
     }

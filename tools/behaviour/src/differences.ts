@@ -325,7 +325,7 @@ export const DIFFERENCES = {
     zookeeper: "takes such a certificate after its end, and when it is revoked",
     rookery: "refuses it after its end, and when a list names it",
     why: "a short life and revocation must help against a stolen key",
-    untested: "packages/server/src/secure/examiner.integration.test.ts has both",
+    untested: "packages/server/src/secure/certificate-validator.integration.test.ts has both",
   },
   "foreign-principals": {
     subject: "authentication",

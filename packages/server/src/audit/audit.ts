@@ -12,7 +12,7 @@ import type { AuditEvent, AuditLog } from "./event.ts";
 import { type AuditedRequest, decodeAudited } from "./requests.ts";
 
 /** How many ephemerals of one session are logged in one step. */
-const AT_ONCE = 1000;
+const EPHEMERALS_PER_STEP = 1000;
 
 interface Pending extends AuditedRequest {
   readonly user: string;
@@ -52,7 +52,7 @@ export class Audit {
       ip: client?.transport.address,
     };
     const writeEvent = (event: Omit<AuditEvent, "user" | "session" | "ip">) =>
-      this.log.write(present({ ...who, ...event }));
+      this.log.write(withoutUndefined({ ...who, ...event }));
     const failed = change.type === "failure" || (change.type === "multi" && change.operations.some(isFailure));
     if (failed || change.type !== "multi") {
       // A sequential znode is logged under the name that it got.
@@ -81,7 +81,7 @@ export class Audit {
     const all = [...paths];
     const session = `0x${BigInt.asUintN(64, id).toString(16)}`;
     const writeEvent = (from: number) => {
-      for (const znode of all.slice(from, from + AT_ONCE))
+      for (const znode of all.slice(from, from + EPHEMERALS_PER_STEP))
         this.log.write({
           session,
           user: SERVER_USER,
@@ -91,13 +91,13 @@ export class Audit {
         });
     };
     writeEvent(0);
-    if (all.length <= AT_ONCE) return;
+    if (all.length <= EPHEMERALS_PER_STEP) return;
     this.longWork.start("keep", rest(all.length, writeEvent), () => {});
   }
 }
 
 function* rest(length: number, writeEvent: (from: number) => void): Generator<undefined, void> {
-  for (let from = AT_ONCE; from < length; from += AT_ONCE) {
+  for (let from = EPHEMERALS_PER_STEP; from < length; from += EPHEMERALS_PER_STEP) {
     yield;
     writeEvent(from);
   }
@@ -108,7 +108,7 @@ function isFailure({ type }: { readonly type: string }): boolean {
 }
 
 /** Leaves out the fields that are undefined. */
-function present(event: { readonly [K in keyof AuditEvent]: AuditEvent[K] | undefined }): AuditEvent {
+function withoutUndefined(event: { readonly [K in keyof AuditEvent]: AuditEvent[K] | undefined }): AuditEvent {
   return Object.fromEntries(Object.entries(event).filter(([, value]) => value !== undefined)) as unknown as AuditEvent;
 }
 

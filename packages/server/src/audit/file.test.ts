@@ -31,7 +31,7 @@ it("a rotation that is repeated after it failed halfway removes no further file"
   const file = new AuditFile(path, 1, 3);
   onTestFinished(() => file.close());
   await file.append(Buffer.from("line\n"));
-  await file.rotateIfLong();
+  await file.rotateIfFull();
   expect([1, 2, 3].map((number) => readFileSync(`${path}.${number}`, "utf8"))).toEqual([
     "line\n",
     "older\n",

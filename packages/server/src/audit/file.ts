@@ -32,7 +32,7 @@ export class AuditFile {
   async open(): Promise<FileHandle> {
     if (this.opened !== undefined) {
       const { handle } = this.opened;
-      if ((await this.named()) !== undefined) return handle;
+      if ((await this.statIfCurrent()) !== undefined) return handle;
       await this.close();
       await pause(MOVING_MS);
     }
@@ -46,26 +46,26 @@ export class AuditFile {
   async append(bytes: Buffer): Promise<number> {
     const handle = await this.open();
     const { bytesWritten } = await handle.write(bytes);
-    const named = await this.named();
-    if (named === undefined) {
+    const stats = await this.statIfCurrent();
+    if (stats === undefined) {
       // The file was moved during the write. If it is compressed at once, the copy may lack these lines, so write them
       // again: duplicates are better than gaps.
       await pause(COMPRESSING_MS);
       return (await handle.stat()).nlink === 0 ? 0 : bytesWritten;
     }
     // A path such as /dev/stdout is not ours to rotate.
-    if (!/^\/(dev\/(?!shm\/)|proc\/)/.test(this.path)) this.bytes = named.size;
+    if (!/^\/(dev\/(?!shm\/)|proc\/)/.test(this.path)) this.bytes = stats.size;
     return bytesWritten;
   }
 
   /** The stats of the file at `path`. Undefined if that is no longer the open file. */
-  private async named(): Promise<Stats | undefined> {
-    const named = await stat(this.path).catch(() => undefined);
+  private async statIfCurrent(): Promise<Stats | undefined> {
+    const stats = await stat(this.path).catch(() => undefined);
     const own = this.opened?.stats;
-    return named?.ino === own?.ino && named?.dev === own?.dev ? named : undefined;
+    return stats?.ino === own?.ino && stats?.dev === own?.dev ? stats : undefined;
   }
 
-  async rotateIfLong(): Promise<void> {
+  async rotateIfFull(): Promise<void> {
     if (this.bytes < this.bytesMax) return;
     const { path, kept } = this;
     await this.close();

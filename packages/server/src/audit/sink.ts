@@ -31,7 +31,7 @@ const RETRY_MS = 5000;
  * The pause after each write, in milliseconds. It batches lines, and bounds how often a busy server checks whether the
  * file was moved.
  */
-const GATHER_MS = 5;
+const BATCH_PAUSE_MS = 5;
 
 /** Rejects with the system's error if the file cannot be written. */
 export async function openAuditSink(options: AuditSinkOptions, logger: Logger): Promise<AuditSink> {
@@ -49,17 +49,17 @@ export function streamSink(
   line: (event: AuditEvent, at: Date) => string,
   logger: Logger,
 ): AuditSink {
-  const losses = new Losses(logger, "standard error");
+  const dropped = new DroppedLines(logger, "standard error");
   return {
     write(event) {
       if (stream.writableLength >= WAITING_BYTES_MAX) {
-        losses.add();
+        dropped.add();
         return;
       }
-      losses.report();
+      dropped.report();
       stream.write(line(event, new Date()));
     },
-    close: async () => losses.report(),
+    close: async () => dropped.report(),
   };
 }
 
@@ -67,7 +67,7 @@ export function streamSink(
  * Counts dropped lines. Logs an error when the first one is dropped, and another with their number when the audit log
  * recovers.
  */
-class Losses {
+class DroppedLines {
   private readonly logger: Logger;
   private readonly file: string;
   private lost = 0;
@@ -100,7 +100,7 @@ class FileSink implements AuditSink {
   private readonly file: AuditFile;
   private readonly line: (event: AuditEvent, at: Date) => string;
   private readonly logger: Logger;
-  private readonly losses: Losses;
+  private readonly dropped: DroppedLines;
   /** What is being written, and the lines that have come since. A write that fails loses neither. */
   private batch = Buffer.alloc(0);
   private waiting = "";
@@ -111,15 +111,15 @@ class FileSink implements AuditSink {
     this.file = file;
     this.line = line;
     this.logger = logger;
-    this.losses = new Losses(logger, file.path);
+    this.dropped = new DroppedLines(logger, file.path);
   }
 
   write(event: AuditEvent): void {
     if (this.closed || this.batch.length + this.waiting.length > WAITING_BYTES_MAX) {
-      this.losses.add();
+      this.dropped.add();
       return;
     }
-    this.losses.report();
+    this.dropped.report();
     this.waiting += this.line(event, new Date());
     this.writing ??= this.writeAll();
   }
@@ -129,8 +129,8 @@ class FileSink implements AuditSink {
       if (this.batch.length === 0) [this.batch, this.waiting] = [Buffer.from(this.waiting), ""];
       try {
         this.batch = this.batch.subarray(await this.file.append(this.batch));
-        if (this.batch.length === 0) await this.file.rotateIfLong();
-        await pause(GATHER_MS);
+        if (this.batch.length === 0) await this.file.rotateIfFull();
+        await pause(BATCH_PAUSE_MS);
       } catch (error) {
         const fields = { file: this.file.path, error: (error as Error).message };
         this.logger.error({ code: "AUDIT_WRITE_FAILED", ...fields }, "cannot write the audit log; retrying");
@@ -149,7 +149,7 @@ class FileSink implements AuditSink {
     this.closed = true;
     await Promise.race([this.file.close().catch(() => {}), late]);
     timeout.abort();
-    this.losses.add(`${this.batch}${this.waiting}`.split("\n").length - 1);
-    this.losses.report();
+    this.dropped.add(`${this.batch}${this.waiting}`.split("\n").length - 1);
+    this.dropped.report();
   }
 }

@@ -285,7 +285,7 @@ export class Applier implements StateMachine {
     const configWrite = this.parts.membership.apply(entry, (transaction) =>
       applyTransaction(this.parts.base.tree, entry, transaction),
     );
-    this.sessionsAfter(configWrite, undefined);
+    this.afterApply(configWrite, undefined);
     const proposal = this.takeProposalOf(entry);
     if (proposal !== undefined) this.appliedOwn(entry, proposal, configWrite, undefined);
   }
@@ -318,7 +318,7 @@ export class Applier implements StateMachine {
     this.parts.audit?.done(proposal, transaction);
     const latencyMs = this.parts.base.turn.nowMs - proposal.receivedMs;
     if (this.parts.role.leading !== undefined) this.parts.base.stats.metrics.proposal_latency.add(latencyMs);
-    this.sessionsAfter(transaction, client);
+    this.afterApply(transaction, client);
     // The member that forwarded the request counts it.
     if (client === undefined) return;
     this.parts.base.stats.latency.add(latencyMs);
@@ -347,7 +347,7 @@ export class Applier implements StateMachine {
   private applyOther(entry: Entry, transaction: Transaction): void {
     if (this.parts.audit !== undefined) this.auditEnd(this.parts.audit, transaction);
     const rest = applyInTurns(this.parts.base.tree, entry, transaction, undefined);
-    if (rest === undefined) this.sessionsAfter(transaction, undefined);
+    if (rest === undefined) this.afterApply(transaction, undefined);
     else this.applyRest(rest, entry, undefined, transaction, undefined);
   }
 
@@ -362,7 +362,7 @@ export class Applier implements StateMachine {
     results: OperationResult[] | undefined,
   ): void {
     this.parts.base.longWork.start("apply", rest, () => {
-      if (proposal === undefined) this.sessionsAfter(transaction, undefined);
+      if (proposal === undefined) this.afterApply(transaction, undefined);
       else this.appliedOwn(entry, proposal, transaction, results);
       this.parts.syncs.wake();
       this.parts.replies.resume();
@@ -379,7 +379,7 @@ export class Applier implements StateMachine {
    * Updates sessions, formats and metrics after a transaction was applied.
    * @param client - The client that sent the request.
    */
-  private sessionsAfter(transaction: Transaction, client: Client | undefined): void {
+  private afterApply(transaction: Transaction, client: Client | undefined): void {
     const { change } = transaction;
     this.decidedMs = transaction.timeMs;
     if (this.parts.base.insight.shouldSample) this.parts.base.insight.wrote(transaction);

@@ -15,7 +15,7 @@ const ZNODES_PER_MS = 6;
 /** A commit is expected to take at least this many milliseconds. */
 const EXPECTED_MS_MIN = 500;
 
-/** What no commit holds yet. */
+/** The changes that are not in a state commit yet. */
 export interface CommitFacts {
   /** Since the first of these changes, or since the last attempt. */
   readonly waitedMs: number;

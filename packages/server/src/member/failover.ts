@@ -176,7 +176,7 @@ export class Failover {
     );
   }
 
-  /** @param outcome - An index behind all of the session's entries, or an error code. */
+  /** @param decision - An index behind all of the session's entries, or an error code. */
   reclaimed(client: Client, decision: Decision): void {
     const event = isAccepted(decision) ? "granted" : "refused";
     this.dispatch([client], () => event, "the session has ended or moved", logIndexOf(decision));

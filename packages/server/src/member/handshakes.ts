@@ -26,8 +26,8 @@ import type { Writes } from "./writes.ts";
 
 type Revalidate = Extract<PeerMessage, { type: "revalidate" }>;
 
-/** How a connection comes by its session. */
-interface Grant {
+/** What a connection is told when it gets its session. */
+interface SessionGrant {
   /** The session's entries up to this index are those of earlier connections. */
   readonly index: number;
   /** The log will show it if the session moves to another server. */
@@ -92,7 +92,7 @@ export class Handshakes {
     if (!this.mayServe(client)) return;
     const timeoutMs = Math.min(Math.max(asked.timeoutMs, this.minTimeoutMs), this.maxTimeoutMs);
     if (asked.id === 0n) this.newSession(client, timeoutMs);
-    else this.oldSession(client, asked.id, asked.password, timeoutMs);
+    else this.resumeSession(client, asked.id, asked.password, timeoutMs);
   }
 
   private isAdmitted(id: bigint): boolean {
@@ -155,7 +155,7 @@ export class Handshakes {
   }
 
   /** Resumes a session that the client opened on this server or on another. */
-  private oldSession(client: Client, id: bigint, password: Uint8Array | null, timeoutMs: number): void {
+  private resumeSession(client: Client, id: bigint, password: Uint8Array | null, timeoutMs: number): void {
     this.base.stats.metrics.connection_revalidate_count++;
     const known = this.sessions.all.get(id);
     // A session that is unknown here may be a global one from the other side of a partition. It has certainly expired
@@ -193,7 +193,7 @@ export class Handshakes {
   }
 
   /** A local session cannot move. Read-only mode must end with its connections, so that their clients may write. */
-  private get localGrant(): Grant {
+  private get localGrant(): SessionGrant {
     return { index: 0, isLogged: this.areMovesLogged && !this.role.isReadOnly };
   }
 
@@ -260,7 +260,13 @@ export class Handshakes {
   }
 
   /** Completes the handshake once the session is revalidated. `valid` is undefined if the leader did not answer. */
-  private reopen(client: Client, valid: boolean | undefined, id: bigint, timeoutMs: number, granted: Grant): void {
+  private reopen(
+    client: Client,
+    valid: boolean | undefined,
+    id: bigint,
+    timeoutMs: number,
+    granted: SessionGrant,
+  ): void {
     if (client.state === "closed") return;
     if (valid === undefined) {
       this.connections.drop(client, "no leader confirmed whether the session has expired");
@@ -283,7 +289,7 @@ export class Handshakes {
    * session, so this member also awaits the outcome of its own writes.
    * @param granted - Its index is the session's last log entry, if the leader has named it.
    */
-  private resume(client: Client, session: ServerSession, timeoutMs: number, granted: Grant): void {
+  private resume(client: Client, session: ServerSession, timeoutMs: number, granted: SessionGrant): void {
     const { open } = this.writes;
     const index = Math.max(granted.index, this.role.leading?.owners.of(session).lastIndex ?? 0);
     grant(client, session.isLocal ? granted : { ...granted, index });
@@ -336,7 +342,7 @@ export class Handshakes {
   }
 }
 
-function grant(client: Client, { index, isLogged }: Grant): void {
+function grant(client: Client, { index, isLogged }: SessionGrant): void {
   client.grantIndex = index;
   client.continuity = isLogged ? "open" : "unlogged";
 }

@@ -378,16 +378,16 @@ export class Member {
 
   /**
    * Closes every client and commits the state.
-   * @param isGentle - Whether to answer the requests that were dispatched, and then to transfer leadership.
+   * @param isGraceful - Whether to answer the requests that were dispatched, and then to transfer leadership.
    */
-  async stop(isGentle = true): Promise<void> {
+  async stop(isGraceful = true): Promise<void> {
     const { base, role, connections, commits } = this;
-    if (isGentle && base.failure === undefined) await this.drain();
+    if (isGraceful && base.failure === undefined) await this.drain();
     base.isStopping = true;
     this.stopTimers();
     if (base.failure === undefined) {
-      if (isGentle && role.leading !== undefined) await this.roleChanges.handOver.begin();
-      if (isGentle) await this.within(2 * base.options.tickTimeMs, this.replication.drained());
+      if (isGraceful && role.leading !== undefined) await this.roleChanges.handOver.begin();
+      if (isGraceful) await this.waitBounded(2 * base.options.tickTimeMs, this.replication.drained());
       base.longWork.finishApplying();
     }
     for (const client of [...connections.clients]) connections.finish(client);
@@ -410,11 +410,11 @@ export class Member {
       connections.whenAnswered(resolve);
       void replication.drained().then(() => replication.awaitsSpace && resolve());
     });
-    return this.within(replication.timeouts.electionMs, answered);
+    return this.waitBounded(replication.timeouts.electionMs, answered);
   }
 
   /** Lets work in flight finish, but does not wait long for a disk or a quorum that does not answer. */
-  private async within(ms: number, work: Promise<void>): Promise<void> {
+  private async waitBounded(ms: number, work: Promise<void>): Promise<void> {
     let timer: Timer | undefined;
     const timeout = new Promise<void>((resolve) => {
       timer = this.base.runtime.after(ms, resolve);

@@ -53,7 +53,7 @@ export class RoleChanges {
   readonly firstServing: Promise<void>;
   private markServing: () => void = () => {};
   private readonly early: EarlyMessages;
-  private numbers: SequenceNumbers = { request: 1, question: 0 };
+  private numbers: SequenceNumbers = { request: 1, revalidation: 0 };
 
   constructor(private readonly parts: RoleChangeParts) {
     const { base, replication } = parts;

@@ -12,7 +12,7 @@ import { commitReasonOf, dirtyShareAt, replayMicrosOf, replayZnodesAt } from "./
 import type { Syncs } from "./roles/syncs.ts";
 import type { Replication } from "./state/replication.ts";
 
-/** The pause before a question that no leader answered is asked again, in milliseconds. */
+/** The pause before an unanswered read index request is repeated, in milliseconds. */
 const RETRY_MS = 1000;
 /** How often writes that wait for a commit are let through, in milliseconds. */
 const PACE_MS = 10;
@@ -27,7 +27,7 @@ export class StateCommits {
   private committing: Promise<void> | undefined;
   private begunMs = Number.NaN;
   /** A commit that the disk had no space for. */
-  private stuckCommit: TreeCommit | undefined;
+  private commitAwaitingSpace: TreeCommit | undefined;
   private dirtySinceMs = -1;
   /** The estimated replay time of the entries that no commit holds, without the share of their znodes. */
   private replayMicros = 0;
@@ -71,7 +71,7 @@ export class StateCommits {
   forget(): void {
     this.isSuspended = false;
     this.dirtySinceMs = -1;
-    this.stuckCommit = undefined;
+    this.commitAwaitingSpace = undefined;
     this.replayMicros = 0;
   }
 
@@ -92,17 +92,19 @@ export class StateCommits {
 
   /**
    * Resolves when the store holds everything applied until now, or when it never will.
-   * @param isPatient - Whether to wait for space on a full disk. If not, this rejects with the `StorageError` `FULL`.
+   * @param waitsForSpace - Whether to wait for space on a full disk. If not, this rejects with the `StorageError`
+   *   `FULL`.
    */
-  async commitNow(isPatient = true): Promise<void> {
+  async commitNow(waitsForSpace = true): Promise<void> {
     const { index } = this.base.tree.applied;
     while (this.base.engine.state.applied.index < index) {
       if (!this.mayCommit) return;
       const isIdle = this.committing === undefined && !this.base.tree.busy;
-      if (isIdle && (this.stuckCommit === undefined || !isPatient) && this.logHasApplied()) this.commitState();
+      if (isIdle && (this.commitAwaitingSpace === undefined || !waitsForSpace) && this.logHasApplied())
+        this.commitState();
       if (this.committing !== undefined) {
         await this.committing;
-        if (!isPatient && this.stuckCommit !== undefined)
+        if (!waitsForSpace && this.commitAwaitingSpace !== undefined)
           throw new StorageError("FULL", "the disk of the data is full, and its newest changes are in the log alone");
       } else await new Promise<void>((resolve) => this.base.runtime.after(this.base.checkMs, resolve));
     }
@@ -119,7 +121,7 @@ export class StateCommits {
     try {
       await this.commitNow(false);
     } catch (error) {
-      // Whoever learns that something is missing need not know that the disk is full, too.
+      // The caller is told that writes may be missing, so a full disk needs no error of its own.
       if (isAll) throw error;
     }
     return isAll && this.base.engine.state.applied.index >= index;
@@ -136,7 +138,7 @@ export class StateCommits {
         resolve(isAll);
       };
       const timeout = runtime.after(timeoutMs, () => end(false));
-      // The next leader answers a question that was lost with the one before.
+      // The next leader answers a request that was lost with the previous one.
       const ask = () => {
         again = runtime.after(RETRY_MS, ask);
         this.replication.readIndex((index) => {
@@ -159,7 +161,7 @@ export class StateCommits {
     if (this.dirtySinceMs < 0) this.dirtySinceMs = turn.nowMs;
     const reason = commitReasonOf({
       waitedMs: turn.nowMs - this.dirtySinceMs,
-      isStuck: this.stuckCommit !== undefined,
+      isStuck: this.commitAwaitingSpace !== undefined,
       znodes: tree.dirtyCount,
       znodesMax: Math.min(bounds.dirtyCommit, this.base.dirtyMax),
       bytes: tree.dirtyBytes,
@@ -206,10 +208,10 @@ export class StateCommits {
 
   private commitState(): void {
     this.dirtySinceMs = -1;
-    const { stuckCommit } = this;
-    this.stuckCommit = undefined;
+    const { commitAwaitingSpace } = this;
+    this.commitAwaitingSpace = undefined;
     this.begunMs = this.base.runtime.monotonicMs();
-    this.committing = (stuckCommit === undefined ? this.take() : this.commit(stuckCommit))
+    this.committing = (commitAwaitingSpace === undefined ? this.take() : this.commit(commitAwaitingSpace))
       .catch((error: Error) => this.base.fail(error))
       .finally(() => {
         this.committing = undefined;
@@ -242,7 +244,7 @@ export class StateCommits {
       await this.base.engine.state.commit(commit.changes, commit.applied);
     } catch (error) {
       if (!(error instanceof StorageError) || error.code !== "FULL") throw error;
-      this.stuckCommit = commit;
+      this.commitAwaitingSpace = commit;
       this.dirtySinceMs = begunMs;
       const wasHeldBack = this.base.isOverfull;
       this.endPacing();

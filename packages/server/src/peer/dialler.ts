@@ -44,7 +44,7 @@ export class Dialler {
   }
 
   /** Cancels the scheduled attempt until the next {@link dial}. An attempt in progress continues. */
-  rest(): void {
+  suspend(): void {
     this.timer?.stop();
     this.timer = undefined;
     this.delayMs = 0;
@@ -62,7 +62,7 @@ export class Dialler {
   }
 
   private cancel(why: string): void {
-    this.rest();
+    this.suspend();
     if (this.connection?.established === false) this.connection.destroy(why);
   }
 

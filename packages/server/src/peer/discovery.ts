@@ -74,7 +74,7 @@ export class Discovery {
   onAnnounced({ fromSid, clusterId }: Hello, { proof, address }: PeerConnection): void {
     const { peers, checks, admission } = this.parts;
     const line = peers.get(fromSid)?.member;
-    if (line === undefined || (proof !== undefined && checks.impostor(proof, line) !== undefined)) return;
+    if (line === undefined || (proof !== undefined && checks.identityMismatch(proof, line) !== undefined)) return;
     const ours = admission.introduction.clusterId;
     if (clusterId === ours || clusterId === NO_CLUSTER || ours === NO_CLUSTER)
       this.onIpAddresses([{ sid: fromSid, address }]);

@@ -7,7 +7,7 @@ import { createHmac, timingSafeEqual } from "node:crypto";
 import type { Socket } from "node:net";
 import { TLSSocket } from "node:tls";
 
-export interface Founder {
+export interface InitialMember {
   readonly sid: number;
   readonly nonce: number;
 }
@@ -16,7 +16,7 @@ const LABEL = "EXPORTER-rookery-ensemble";
 const BINDING_BYTES = 32;
 
 /** Undefined without TLS, and while no ensemble is known. */
-export function ensembleProof(socket: Socket, founders: readonly Founder[], caller: number): Buffer | undefined {
+export function ensembleProof(socket: Socket, founders: readonly InitialMember[], caller: number): Buffer | undefined {
   if (!(socket instanceof TLSSocket) || socket.destroyed || founders.length === 0) return undefined;
   const binding = socket.exportKeyingMaterial(BINDING_BYTES, LABEL, Buffer.alloc(0));
   const secret = founders.map(({ sid, nonce }) => `${sid} ${nonce}`).join("\n");
@@ -34,18 +34,18 @@ const CALLERS_MAX = 1024;
  */
 export class ProofCheck {
   /** The time of each caller's last wrong proof, the earliest first. */
-  private readonly wrongMs = new Map<string, number>();
+  private readonly failedProofMs = new Map<string, number>();
 
   /** @param caller - The subject of its certificate. */
   accepts(caller: string, shown: Uint8Array | undefined, right: Uint8Array | undefined, nowMs: number): boolean {
     if (shown === undefined || right === undefined || shown.length !== right.length) return false;
-    for (const [one, atMs] of this.wrongMs) {
+    for (const [one, atMs] of this.failedProofMs) {
       if (nowMs < atMs + PAUSE_MS) break;
-      this.wrongMs.delete(one);
+      this.failedProofMs.delete(one);
     }
-    if (this.wrongMs.has(caller) || this.wrongMs.size >= CALLERS_MAX) return false;
+    if (this.failedProofMs.has(caller) || this.failedProofMs.size >= CALLERS_MAX) return false;
     if (timingSafeEqual(shown, right)) return true;
-    this.wrongMs.set(caller, nowMs);
+    this.failedProofMs.set(caller, nowMs);
     return false;
   }
 }

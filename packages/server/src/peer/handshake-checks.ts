@@ -67,7 +67,7 @@ export class HandshakeChecks {
       wrongId: this.checkIds(hello, connection),
       mismatch: this.mismatchOf(hello, connection),
       stranger: this.checkMembership(fromSid, line),
-      isProven: () => this.isOfEnsemble(connection, hello),
+      isProven: () => this.provesMembership(connection, hello),
       connectedBootId: this.bootIdOf(fromSid),
     });
   }
@@ -88,13 +88,14 @@ export class HandshakeChecks {
   /** Why a connection must end now that the configuration has this line for its peer. */
   recheck(member: EnsembleMember, connection: PeerConnection): string | undefined {
     const { dialled, proof, hello } = connection;
-    const isProven = dialled || proof === undefined || (hello !== undefined && this.isOfEnsemble(connection, hello));
-    const impostor = isProven ? undefined : this.impostor(proof, member);
-    if (impostor !== undefined) this.log(member.sid, impostor);
+    const isProven =
+      dialled || proof === undefined || (hello !== undefined && this.provesMembership(connection, hello));
+    const identityMismatch = isProven ? undefined : this.identityMismatch(proof, member);
+    if (identityMismatch !== undefined) this.log(member.sid, identityMismatch);
     // A server whose port changes on the same host is still the same server, and opens the new port as soon as it
     // learns of it.
     const isElsewhere = dialled && !addressesOf(member).some(({ host }) => host === connection.host);
-    return impostor ?? (isElsewhere ? "the other member has another address now" : undefined);
+    return identityMismatch ?? (isElsewhere ? "the other member has another address now" : undefined);
   }
 
   objectionToMembers(members: readonly EnsembleMember[]): string | undefined {
@@ -106,16 +107,16 @@ export class HandshakeChecks {
       const hosts = hostsOf([member]).join();
       if (this.peers.members.some((before) => before.sid === sid && hostsOf([before]).join() === hosts)) continue;
       const proof = this.peers.get(sid)?.connections.control?.proof;
-      const impostor = proof && this.impostor(proof, member);
-      if (impostor !== undefined) return impostor;
+      const identityMismatch = proof && this.identityMismatch(proof, member);
+      if (identityMismatch !== undefined) return identityMismatch;
     }
     return undefined;
   }
 
   /** Why a caller cannot be this member. A certificate for one of its hosts is enough. */
-  impostor(proof: Proof, member: EnsembleMember): string | undefined {
+  identityMismatch(proof: Proof, member: EnsembleMember): string | undefined {
     const mismatches = hostsOf([member]).map((host) =>
-      this.options.security?.impostor(proof, { sid: member.sid, host }),
+      this.options.security?.identityMismatch(proof, { sid: member.sid, host }),
     );
     return mismatches.includes(undefined) ? undefined : mismatches[0];
   }
@@ -170,7 +171,7 @@ export class HandshakeChecks {
    * Whether the caller has the data of this ensemble. This server may have missed a reconfig, and its list then lacks
    * the caller or names another host.
    */
-  private isOfEnsemble(connection: PeerConnection, { fromSid, proof }: Hello): boolean {
+  private provesMembership(connection: PeerConnection, { fromSid, proof }: Hello): boolean {
     const { founders, runtime } = this.options;
     const caller = connection.proof?.certificate?.subject ?? "";
     const right = connection.proofOf(fromSid, founders?.() ?? []);
@@ -183,7 +184,7 @@ export class HandshakeChecks {
    */
   private certificateMismatch(sid: number, line: EnsembleMember | undefined, proof: Proof): string | undefined {
     const { security, loginDemanded } = this.options;
-    if (line !== undefined) return this.impostor(proof, line);
+    if (line !== undefined) return this.identityMismatch(proof, line);
     // An authenticated caller knows a secret that no client knows.
     // mutation: guest-needs-server-certificate
     if (loginDemanded === true || security?.couldBeServer(proof, this.peers.members.flatMap(addressesOf)) !== false)

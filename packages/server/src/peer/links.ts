@@ -27,7 +27,7 @@ import { type ConnectionOwner, PeerConnection, type Plane } from "./peer-connect
 import type { Peer, Roster } from "./roster.ts";
 import { connectTcp, type Endpoint } from "./sockets.ts";
 
-/** The first version of the peer protocol with a pulse connection. */
+/** The first version of the peer protocol with a pulse connection, which carries only heartbeats. */
 const PROTO_PULSE = 2;
 /**
  * The shortest time between two heartbeats on the pulse connection, in milliseconds. The other heartbeats use the
@@ -152,7 +152,7 @@ export class Links {
       peer.diallers[plane].onUp();
       if (connection.host !== undefined) this.names.reached(connection.host, connection.address);
     } else if (plane === "control") {
-      if (this.dials(sid)) peer.diallers.control.rest();
+      if (this.dials(sid)) peer.diallers.control.suspend();
       else peer.diallers.control.yield();
       if (peer.member !== undefined) this.noteCall(peer.member, connection);
     }
@@ -186,7 +186,7 @@ export class Links {
    */
   private pulseFor(peer: Peer, { type }: PeerMessage): PeerConnection | undefined {
     const { pulse } = peer.connections;
-    if (pulse === undefined || pulse.ended || pulse.doubtful) return undefined;
+    if (pulse === undefined || pulse.ended || pulse.isSuspect) return undefined;
     if (type === "appendAck") {
       if (!peer.pulseDue) return undefined;
       peer.pulseDue = false;
@@ -252,7 +252,7 @@ export class Links {
       peer.route = (peer.route + 1) % addressesOf(peer.member).length;
     this.onGone(connection);
     if (dialled)
-      peer.absent = (connection.absent || (connection.unresolved && this.takesFailureForAbsence)) && !established;
+      peer.absent = (connection.absent || (connection.unresolved && this.treatsDnsFailureAsAbsence)) && !established;
     if (dialled) peer.diallers[plane].onDown(connection);
     this.peers.forget(peer);
     if (plane === "control" && this.dials(sid)) this.dialControl(peer);
@@ -261,7 +261,7 @@ export class Links {
   }
 
   /** Whether a name that the name servers fail to resolve counts as one that does not exist. */
-  private get takesFailureForAbsence(): boolean {
+  private get treatsDnsFailureAsAbsence(): boolean {
     const { runtime, clusterId } = this.options;
     return clusterId() === NO_CLUSTER || runtime.monotonicMs() - this.startedMs >= UNRESOLVED_MS;
   }

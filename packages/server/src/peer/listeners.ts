@@ -14,7 +14,7 @@ import type { PeerMeshOptions } from "./mesh-options.ts";
 import type { PeerPorts } from "./sockets.ts";
 
 /** Errors for an address that is not this machine's. */
-const ELSEWHERE: readonly string[] = ["EADDRNOTAVAIL", "ENOTFOUND", "EAI_AGAIN"];
+const NOT_LOCAL_ERRORS: readonly string[] = ["EADDRNOTAVAIL", "ENOTFOUND", "EAI_AGAIN"];
 
 export class Listeners implements PeerPorts {
   private readonly server: Server;
@@ -25,7 +25,7 @@ export class Listeners implements PeerPorts {
   private line: EnsembleMember | undefined;
   /** Where this server should listen now, and where it has listened since its start. */
   private address: ListenAddress;
-  private home: ListenAddress | undefined;
+  private startAddress: ListenAddress | undefined;
   private isClosed = false;
 
   constructor(
@@ -56,7 +56,7 @@ export class Listeners implements PeerPorts {
   async open(): Promise<void> {
     const { logger } = this.options;
     await this.listen();
-    this.home = this.address;
+    this.startAddress = this.address;
     this.keepOtherPorts();
     this.server.on("error", (error) =>
       logger.error({ code: "PEER_ACCEPT_FAILED", error: error.message }, "cannot accept a connection on the peer port"),
@@ -66,11 +66,12 @@ export class Listeners implements PeerPorts {
 
   /** The first port stays open. */
   follow(line: EnsembleMember | undefined): void {
-    const { line: before, home } = this;
+    const { line: before, startAddress } = this;
     this.line = line;
     if (line !== undefined && (line.host !== before?.host || line.peerPort !== before.peerPort)) {
       this.address = { host: this.options.listenHost === "*" ? "*" : line.host, port: line.peerPort };
-      if (home !== undefined) void this.moved.moveTo(isSame(this.address, home) ? undefined : this.address);
+      if (startAddress !== undefined)
+        void this.moved.moveTo(isSame(this.address, startAddress) ? undefined : this.address);
     }
     this.keepOtherPorts();
   }
@@ -92,9 +93,9 @@ export class Listeners implements PeerPorts {
   }
 
   private keepOtherPorts(): void {
-    const { home, address } = this;
-    if (home === undefined || this.isClosed) return;
-    this.others.keep(this.severalAddresses.filter((other) => !isSame(other, home) && !isSame(other, address)));
+    const { startAddress, address } = this;
+    if (startAddress === undefined || this.isClosed) return;
+    this.others.keep(this.severalAddresses.filter((other) => !isSame(other, startAddress) && !isSame(other, address)));
   }
 
   private makeServer(): Server {
@@ -124,7 +125,7 @@ export class Listeners implements PeerPorts {
         await listen(this.server, this.address, { attempts: 1, wanted, logger });
         return;
       } catch (error) {
-        if (ELSEWHERE.includes((error as NodeJS.ErrnoException).code ?? "")) this.address = given;
+        if (NOT_LOCAL_ERRORS.includes((error as NodeJS.ErrnoException).code ?? "")) this.address = given;
       }
     }
     await listen(this.server, this.address, { attempts, wanted, logger });
@@ -133,7 +134,7 @@ export class Listeners implements PeerPorts {
   private warnOfExposure(): void {
     const { security, loginDemanded, logger } = this.options;
     const address = this.server.address();
-    if ((security !== undefined && !security.takesStrangers) || loginDemanded === true) return;
+    if ((security !== undefined && !security.acceptsUntrusted) || loginDemanded === true) return;
     if (address === null || typeof address === "string") return;
     const hosts = [address.address, ...this.severalAddresses.map(({ host }) => host)];
     const addresses = [...new Set(hosts.flatMap((host) => publicAddresses(host)))];

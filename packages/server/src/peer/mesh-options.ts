@@ -5,7 +5,7 @@ import type { Logger } from "../logger.ts";
 import { configHash, configurationOf } from "../member/state/boot.ts";
 import type { EnsembleMember, EnsembleOptions, ServerOptions } from "../options.ts";
 import type { Runtime } from "../ports.ts";
-import type { Founder } from "./ensemble-proof.ts";
+import type { InitialMember } from "./ensemble-proof.ts";
 import type { FindAddresses } from "./names.ts";
 import { type PeerBounds, peerBoundsFor } from "./peer-bounds.ts";
 import type { Dialled, PeerSecurity } from "./peer-security.ts";
@@ -30,7 +30,7 @@ export interface PeerMeshOptions {
    * The disks that bootstrapped the ensemble. Only its servers know them, so they are the secret by which a server
    * proves its membership.
    */
-  readonly founders?: () => readonly Founder[];
+  readonly founders?: () => readonly InitialMember[];
   /** A host name that resolves to any running member. */
   readonly discoveryHost?: string | undefined;
   readonly configHash: number;

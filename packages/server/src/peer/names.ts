@@ -27,7 +27,7 @@ export class Names {
   private readonly runtime: Runtime;
   private readonly logger: Logger;
   private readonly find: FindAddresses;
-  private readonly good = new Map<string, LookupAddress>();
+  private readonly lastGoodAddresses = new Map<string, LookupAddress>();
   private readonly callers = new Map<string, LookupAddress>();
   /** The callbacks that wait for a look-up under way, by name. */
   private readonly waiting = new Map<string, ((error: Error | null, addresses: readonly LookupAddress[]) => void)[]>();
@@ -41,7 +41,7 @@ export class Names {
 
   /** Notes the address at which a member was reached. */
   reached(name: string, address: string): void {
-    this.good.set(name, lookedUp(address));
+    this.lastGoodAddresses.set(name, lookedUp(address));
     if (this.callers.get(name)?.address !== address) this.callers.delete(name);
   }
 
@@ -54,7 +54,8 @@ export class Names {
 
   /** Forgets an address at which another server was found. */
   forget(name: string, address: string): void {
-    for (const known of [this.good, this.callers]) if (known.get(name)?.address === address) known.delete(name);
+    for (const known of [this.lastGoodAddresses, this.callers])
+      if (known.get(name)?.address === address) known.delete(name);
   }
 
   /** Takes the place of the system's look-up in `net.connect`. */
@@ -71,11 +72,11 @@ export class Names {
       else if (options.all === true) callback(null, addresses as LookupAddress[]);
       else callback(null, first.address, first.family);
     };
-    const good = this.good.get(name) ?? caller;
-    const timer = good && this.runtime.after(LOOKUP_TIMEOUT_MS, () => answer(null, [good]));
+    const lastGoodAddresses = this.lastGoodAddresses.get(name) ?? caller;
+    const timer = lastGoodAddresses && this.runtime.after(LOOKUP_TIMEOUT_MS, () => answer(null, [lastGoodAddresses]));
     this.resolve(name, (error, addresses) => {
       timer?.stop();
-      if (error !== null && good !== undefined) answer(null, [good]);
+      if (error !== null && lastGoodAddresses !== undefined) answer(null, [lastGoodAddresses]);
       else answer(error, addresses);
     });
   };

@@ -17,7 +17,7 @@ import { SocketOutput } from "../net/socket-output.ts";
 import type { Runtime, Timer } from "../ports.ts";
 import type { Proof } from "../secure/acceptor.ts";
 import { plainAddress } from "../sockets/connection.ts";
-import { ensembleProof, type Founder } from "./ensemble-proof.ts";
+import { ensembleProof, type InitialMember } from "./ensemble-proof.ts";
 import type { PeerBounds } from "./peer-bounds.ts";
 import type { Dialled, Secured } from "./peer-security.ts";
 import { type Refusal, type Rejection, refusalOf, rejection } from "./rejection.ts";
@@ -30,7 +30,7 @@ const CONGESTED_BYTES = 1 << 20;
  * The timeout of connecting and handshake together, from when the address is known, and the timeout for sending a
  * rejection, in milliseconds.
  */
-const OPENING_MS_MAX = 3000;
+const HANDSHAKE_MS_MAX = 3000;
 const REJECTION_TIMEOUT_MS = 1000;
 /** The longest frame before the handshake is complete. A handshake needs no more. */
 const HANDSHAKE_BYTES_MAX = 16_384;
@@ -43,7 +43,7 @@ const KEEP_ALIVE_MS = 5000;
  * From the second on, messages prefer another connection.
  */
 const SILENT_CHECKS_MAX = 4;
-const SILENT_CHECKS_DOUBTFUL = 2;
+const SILENT_CHECKS_SUSPECT = 2;
 
 export interface ConnectionOwner {
   /**
@@ -79,7 +79,7 @@ export class PeerConnection {
   readonly dialled: boolean;
   /** The name or address by which this side called the other; undefined if the other side called. */
   readonly host: string | undefined;
-  /** What the other side has said of itself. */
+  /** The other side's handshake message. */
   hello: Hello | undefined;
   established = false;
   /** When it was established, by the monotonic clock. */
@@ -149,15 +149,15 @@ export class PeerConnection {
     // Looking up a name may take longer than everything else, and says nothing about the other member. So the time
     // counts from the end of the look-up.
     // mutation: timeout-after-lookup
-    if (dialled === undefined || isIP(dialled.host) !== 0) this.limitOpening();
-    else socket.once("lookup", () => this.limitOpening());
+    if (dialled === undefined || isIP(dialled.host) !== 0) this.startHandshakeTimeout();
+    else socket.once("lookup", () => this.startHandshakeTimeout());
   }
 
   /** Runs TLS and authentication on the connected socket, and then starts the message exchange. */
   private begin(dialled: (Dialled & { readonly plane: Plane }) | undefined): void {
     const { secure } = this.owner;
     if (secure === undefined) {
-      this.talk(this.socket, dialled);
+      this.startExchange(this.socket, dialled);
       return;
     }
     this.securing = true;
@@ -167,7 +167,7 @@ export class PeerConnection {
         this.proof = proof;
         if (socket !== this.socket) socket.on("error", this.onError);
         if (this.ended || socket.destroyed) socket.destroy();
-        else this.talk(socket, dialled);
+        else this.startExchange(socket, dialled);
       },
       ({ message }: Error) => {
         if (this.ended) return;
@@ -178,7 +178,7 @@ export class PeerConnection {
     );
   }
 
-  private talk(socket: Socket, dialled: (Dialled & { readonly plane: Plane }) | undefined): void {
+  private startExchange(socket: Socket, dialled: (Dialled & { readonly plane: Plane }) | undefined): void {
     this.socket = socket;
     socket.on("data", (chunk: Buffer) => this.onData(chunk));
     this.output = new SocketOutput(socket, () => this.onDrain());
@@ -196,16 +196,16 @@ export class PeerConnection {
     if (!this.ended) this.reason = error.message;
   };
 
-  private limitOpening(): void {
+  private startHandshakeTimeout(): void {
     if (this.ended) return;
-    this.deadline = this.owner.runtime.after(OPENING_MS_MAX, () => this.destroy("no connection in time"));
+    this.deadline = this.owner.runtime.after(HANDSHAKE_MS_MAX, () => this.destroy("no connection in time"));
   }
 
   /**
    * The proof that server `caller` sends on this connection if it has the data of the ensemble with these initial
    * members.
    */
-  proofOf(caller: number, founders: readonly Founder[]): Uint8Array | undefined {
+  proofOf(caller: number, founders: readonly InitialMember[]): Uint8Array | undefined {
     return ensembleProof(this.socket, founders, caller);
   }
 
@@ -215,8 +215,8 @@ export class PeerConnection {
   }
 
   /** Whether nothing has arrived for a while, although the other side sends regularly. */
-  get doubtful(): boolean {
-    return this.silentChecks >= SILENT_CHECKS_DOUBTFUL;
+  get isSuspect(): boolean {
+    return this.silentChecks >= SILENT_CHECKS_SUSPECT;
   }
 
   /** Sends a frame, whole or in parts, in one write with all others of this event-loop iteration. */

@@ -1,7 +1,7 @@
 /**
- * The other members over TCP. This file makes the parts and routes the events of connections to them: `listeners.ts`
- * accepts calls, `handshake-checks.ts` decides who is let in, `discovery.ts` finds members, and `links.ts` keeps the
- * connections and sends over them.
+ * The connections to the other members, over TCP. This file makes the parts and routes the events of connections to
+ * them: `listeners.ts` accepts calls, `handshake-checks.ts` decides who is let in, `discovery.ts` finds members, and
+ * `links.ts` keeps the connections and sends over them.
  */
 import type { Socket } from "node:net";
 import {
@@ -33,7 +33,7 @@ export type { PeerMeshOptions };
 const SILENCE_MS = 5000;
 const CHECKS_PER_SILENCE = 5;
 /** How many accepted connections may be in their handshake at a time. */
-const STRANGERS_MAX = 64;
+const PENDING_HANDSHAKES_MAX = 64;
 
 export class PeerMesh implements PeerNetwork {
   private readonly peers: Roster;
@@ -147,11 +147,11 @@ export class PeerMesh implements PeerNetwork {
   }
 
   close(): Promise<void> {
-    this.closing ??= this.shut();
+    this.closing ??= this.closeAll();
     return this.closing;
   }
 
-  private async shut(): Promise<void> {
+  private async closeAll(): Promise<void> {
     this.handlers = NO_HANDLERS;
     this.timer?.stop();
     this.discovery.stop();
@@ -200,13 +200,13 @@ export class PeerMesh implements PeerNetwork {
   private onAccepted(socket: Socket): void {
     let strangers = 0;
     for (const { established, dialled } of this.links.connections) if (!established && !dialled) strangers++;
-    if (this.closing === undefined && strangers < STRANGERS_MAX) {
+    if (this.closing === undefined && strangers < PENDING_HANDSHAKES_MAX) {
       this.links.accept(socket);
       return;
     }
     socket.destroy();
     if (this.closing === undefined)
-      this.checks.log(0, `more than ${STRANGERS_MAX} connections that are not through their handshake`);
+      this.checks.log(0, `more than ${PENDING_HANDSHAKES_MAX} connections that are not through their handshake`);
   }
 
   private check(hello: Hello, connection: PeerConnection): Rejection | undefined {

@@ -28,21 +28,21 @@ export class PeerSecurity {
   /** Whether this server uses TLS for the connections that it opens. zoo.cfg: sslQuorum */
   readonly dialsSecure: boolean;
   /** Whether other members may connect without TLS. zoo.cfg: portUnification */
-  readonly takesPlain: boolean;
+  readonly acceptsPlain: boolean;
   private readonly identity: TlsIdentity;
   private readonly acceptor: TlsAcceptor;
   private context: { readonly of: Material; readonly made: SecureContext } | undefined;
 
-  constructor(identity: TlsIdentity, dialsSecure: boolean, takesPlain: boolean, runtime: Runtime) {
+  constructor(identity: TlsIdentity, dialsSecure: boolean, acceptsPlain: boolean, runtime: Runtime) {
     this.identity = identity;
     this.dialsSecure = dialsSecure;
-    this.takesPlain = takesPlain;
+    this.acceptsPlain = acceptsPlain;
     this.acceptor = new TlsAcceptor({ identity, runtime, onRefused: () => {}, checksAddresses: false });
   }
 
   /** Whether peers without a trusted certificate are accepted. */
-  get takesStrangers(): boolean {
-    return this.takesPlain || this.identity.options.clientAuth !== "need";
+  get acceptsUntrusted(): boolean {
+    return this.acceptsPlain || this.identity.options.clientAuth !== "need";
   }
 
   /** Rejects with a reason for operators. */
@@ -67,7 +67,7 @@ export class PeerSecurity {
   }
 
   private dial(socket: Socket, { host }: Dialled): Promise<Secured> {
-    const { material, options, examiner } = this.identity;
+    const { material, options, validator } = this.identity;
     if (this.context?.of !== material) this.context = { of: material, made: createSecureContext(material.context) };
     const secured = connect({
       socket,
@@ -88,7 +88,7 @@ export class PeerSecurity {
       secured.once("secureConnect", async () => {
         const shown = peerChainOf(secured);
         const certificate = shown?.leaf;
-        const rejection = shown && (await examiner.rejectionReason(secured, shown, "server"));
+        const rejection = shown && (await validator.rejectionReason(secured, shown, "server"));
         // The listener for errors stays, because an error may come before the connection's owner listens.
         secured.off("close", onClose);
         if (certificate === undefined) refuse("it presented no certificate");
@@ -107,12 +107,12 @@ export class PeerSecurity {
 
   /** Why a peer with this proof is rejected, for operators; undefined if it is accepted. */
   rejectionReason({ secure, rejection }: Proof): string | undefined {
-    if (secure || this.takesPlain) return rejection;
+    if (secure || this.acceptsPlain) return rejection;
     return "this server talks to others over TLS only: set sslQuorum=true there, or portUnification=true here while you switch";
   }
 
   /** Why the other side cannot be the member that it says it is. */
-  impostor({ certificate }: Proof, { sid, host }: Dialled): string | undefined {
+  identityMismatch({ certificate }: Proof, { sid, host }: Dialled): string | undefined {
     const { checkHostNames, checkClientHostNames } = this.identity.options;
     if (certificate === undefined || !checkHostNames || !checkClientHostNames || isFor(certificate, host))
       return undefined;
@@ -125,7 +125,7 @@ export class PeerSecurity {
    * which the caller could connect as a member.
    */
   couldBeServer({ certificate }: Proof, members: readonly { readonly host: string }[]): boolean {
-    if (this.takesStrangers) return true;
+    if (this.acceptsUntrusted) return true;
     if (certificate === undefined) return false;
     const isShared = certificate.fingerprint256 === this.identity.material.certificate.fingerprint256;
     return isShared || members.some(({ host }) => isFor(certificate, host));

@@ -89,7 +89,7 @@ export class Roster {
     for (const peer of [...this.peers.values()]) {
       if (this.isMember(peer.sid) && !this.areObservers(peer.sid)) continue;
       peer.member = undefined;
-      for (const dialler of Object.values(peer.diallers)) dialler.rest();
+      for (const dialler of Object.values(peer.diallers)) dialler.suspend();
       this.forget(peer);
     }
     const changed: Peer[] = [];

@@ -24,12 +24,12 @@ export type Asker = "clients" | "members";
  * How long DNS may return a stale answer, in milliseconds: a member's old address, or that its name does not exist. A
  * member that is not found by then counts as down, and not as starting.
  */
-const NAMES_MS = 35_000;
+const DNS_STALE_MS = 35_000;
 /**
- * The same for a server without data. Usually its ensemble is not bootstrapped yet, and only the start of the next
- * server waits for it.
+ * The same limit for a server without data. Usually its ensemble is not bootstrapped yet, and only the start of the
+ * next server waits for it.
  */
-const BEGINNING_MS = 10_000;
+const DNS_STALE_WITHOUT_DATA_MS = 10_000;
 
 export function checksOf(member: Member, asker: Asker = "clients"): readonly Check[] {
   const { options, failure } = member.base;
@@ -63,7 +63,7 @@ function whyNotServing(member: Member): string | undefined {
  * may be the next one of a rolling restart, and can return only while the others are ready.
  */
 function whyNotConnected({ base: { options, turn }, role, replication, identity }: Member): string | undefined {
-  if (options.ensemble === undefined || turn.nowMs - role.servesFromMs >= NAMES_MS) return undefined;
+  if (options.ensemble === undefined || turn.nowMs - role.servesFromMs >= DNS_STALE_MS) return undefined;
   const { unmet, core } = replication;
   if (unmet.length === 0) return undefined;
   const isThere = (sid: number) => sid !== options.ensemble?.sid && !unmet.includes(sid);
@@ -81,8 +81,8 @@ function waitsForOthers({ base: { isStopping, turn }, role, replication }: Membe
   if (serving || isStopping || isBehind) return false;
   // It has served, and lost its quorum. If DNS lists only ready servers, it must stay ready so that the others can find
   // it.
-  if (turn.nowMs - servesFromMs >= NAMES_MS) return true;
+  if (turn.nowMs - servesFromMs >= DNS_STALE_MS) return true;
   if (missing.length === 0) return false;
-  if (turn.nowMs - leaderlessSinceMs < (belongs ? NAMES_MS : BEGINNING_MS)) return false;
+  if (turn.nowMs - leaderlessSinceMs < (belongs ? DNS_STALE_MS : DNS_STALE_WITHOUT_DATA_MS)) return false;
   return missing.every((sid) => replication.isAbsent(sid));
 }

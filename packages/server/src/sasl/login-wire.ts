@@ -21,8 +21,8 @@ const REJECTION_TIMEOUT_MS = 1000;
  * The errors for a connection that closes during authentication. The first is for the side that accepted it, the second
  * for the side that dialled.
  */
-const CALLER_LEFT = "it closed the connection during SASL authentication: see its log";
-const CALLED_LEFT =
+const DIALLER_CLOSED = "it closed the connection during SASL authentication: see its log";
+const ACCEPTOR_CLOSED =
   "it closed the connection during SASL authentication: perhaps quorum.auth.enableSasl is not set there, or its version does not support it";
 
 export interface Frame {
@@ -47,13 +47,13 @@ export class SaslWire {
   private held: Buffer = Buffer.alloc(0);
   private wanted = 0;
   private wake: (() => void) | undefined;
-  private over = false;
+  private isEnded = false;
   private readonly left: string;
 
-  /** @param calls - Whether this side has called. */
-  constructor(socket: Socket, calls: boolean) {
+  /** @param isDialler - Whether this side has called. */
+  constructor(socket: Socket, isDialler: boolean) {
     this.socket = socket;
-    this.left = calls ? CALLED_LEFT : CALLER_LEFT;
+    this.left = isDialler ? ACCEPTOR_CLOSED : DIALLER_CLOSED;
     socket.on("data", this.onData);
     socket.on("close", this.onClose);
   }
@@ -63,7 +63,7 @@ export class SaslWire {
     const { socket, held } = this;
     socket.off("data", this.onData);
     socket.off("close", this.onClose);
-    if (this.over) return;
+    if (this.isEnded) return;
     socket.pause();
     if (held.length > 0) socket.unshift(held);
   }
@@ -77,7 +77,7 @@ export class SaslWire {
   };
 
   private readonly onClose = () => {
-    this.over = true;
+    this.isEnded = true;
     this.wake?.();
   };
 
@@ -85,7 +85,7 @@ export class SaslWire {
   private async has(bytes: number): Promise<void> {
     this.wanted = bytes;
     while (this.held.length < bytes) {
-      if (this.over || this.socket.destroyed) throw new Error(this.left);
+      if (this.isEnded || this.socket.destroyed) throw new Error(this.left);
       await new Promise<void>((resolve) => {
         this.wake = resolve;
         this.socket.resume();
@@ -104,7 +104,7 @@ export class SaslWire {
   }
 
   /** Whether the other side begins an authentication. If not, its bytes stay unread. */
-  async begins(): Promise<boolean> {
+  async peerStartsSasl(): Promise<boolean> {
     await this.has(MAGIC.length);
     if (!this.held.subarray(0, MAGIC.length).equals(MAGIC)) return false;
     this.take(MAGIC.length);

@@ -55,7 +55,7 @@ export function exchanges(
   const digest = users === undefined || users.size === 0 ? undefined : digestOf(users, scope);
   const gssapi = kerberos === undefined ? undefined : gssapiOf(serviceOf(kerberos, mutual, logger));
   if (digest === undefined || gssapi === undefined) return digest ?? gssapi;
-  return () => new EitherExchange(digest, gssapi);
+  return () => new NegotiatedExchange(digest, gssapi);
 }
 
 function digestOf(users: ReadonlyMap<string, string>, scope: DigestScope): () => SaslExchange {
@@ -127,7 +127,7 @@ const REASONS: Readonly<Record<string, string>> = {
 };
 
 /** Chooses the mechanism by the first token. Kerberos begins with a ticket, DIGEST-MD5 with an empty token. */
-class EitherExchange implements SaslExchange {
+class NegotiatedExchange implements SaslExchange {
   private readonly digest: () => SaslExchange;
   private readonly gssapi: () => SaslExchange;
   private chosen: SaslExchange | undefined;

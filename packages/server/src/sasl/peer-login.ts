@@ -111,7 +111,7 @@ export class PeerLogin {
     const wire = new SaslWire(socket, dialled !== undefined);
     try {
       if (dialled === undefined) await this.accept(wire);
-      else if (learner !== undefined) await this.logIn(wire, dialled.host, learner);
+      else if (learner !== undefined) await this.authenticateToPeer(wire, dialled.host, learner);
     } finally {
       wire.release();
     }
@@ -120,7 +120,7 @@ export class PeerLogin {
   // ── The side that is called ────────────────────────────────────────────────────────────────────────────────
 
   private async accept(wire: SaslWire): Promise<void> {
-    if (!(await wire.begins())) {
+    if (!(await wire.peerStartsSasl())) {
       if (!this.options.demanded) return;
       const reason =
         "this server requires SASL authentication (quorum.auth.serverRequireSasl): set quorum.auth.enableSasl and " +
@@ -129,7 +129,7 @@ export class PeerLogin {
       throw new Error("it did not authenticate, which quorum.auth.serverRequireSasl requires");
     }
     try {
-      await this.converse(wire);
+      await this.exchangeTokens(wire);
     } catch (error) {
       if (!(error instanceof SaslError)) throw error;
       await wire.end(frameOf(KIND.refused, Buffer.from(error.message)));
@@ -137,7 +137,7 @@ export class PeerLogin {
     }
   }
 
-  private async converse(wire: SaslWire): Promise<void> {
+  private async exchangeTokens(wire: SaslWire): Promise<void> {
     const exchange = (this.begin as () => SaslExchange)();
     for (let steps = 0; steps < STEPS_MAX; steps++) {
       const { token } = await wire.read();
@@ -168,13 +168,13 @@ export class PeerLogin {
 
   // ── The side that calls ────────────────────────────────────────────────────────────────────────────────────
 
-  private async logIn(wire: SaslWire, host: string, credentials: PeerCredentials): Promise<void> {
+  private async authenticateToPeer(wire: SaslWire, host: string, credentials: PeerCredentials): Promise<void> {
     wire.begin();
-    if ("password" in credentials) await this.logInByPassword(wire, credentials.user, credentials.password);
-    else await this.logInByTicket(wire, host, credentials.service);
+    if ("password" in credentials) await this.authenticateByPassword(wire, credentials.user, credentials.password);
+    else await this.authenticateByTicket(wire, host, credentials.service);
   }
 
-  private async logInByPassword(wire: SaslWire, user: string, password: string): Promise<void> {
+  private async authenticateByPassword(wire: SaslWire, user: string, password: string): Promise<void> {
     const client = new DigestMd5Client(PEER_SCOPE, user, password);
     wire.send(KIND.token, Buffer.alloc(0));
     wire.send(KIND.token, client.answer((await wire.readOrThrow()).token));
@@ -183,7 +183,7 @@ export class PeerLogin {
     client.verify(token);
   }
 
-  private async logInByTicket(wire: SaslWire, host: string, service: string): Promise<void> {
+  private async authenticateByTicket(wire: SaslWire, host: string, service: string): Promise<void> {
     const asked = serviceAt(service, host);
     try {
       const client = await (this.kerberos as Kerberos).begin(asked);

@@ -88,7 +88,7 @@ export class TlsAcceptor {
     this.pacer = new HandshakePacer(ports.runtime);
     const { identity } = ports;
     const fixed = {
-      // The examiner validates certificates, and reports why it rejects one.
+      // `CertificateValidator` validates certificates, and reports why it rejects one.
       rejectUnauthorized: false,
       requestCert: identity.options.clientAuth !== "none",
       handshakeTimeout: HANDSHAKE_MS_MAX,
@@ -142,7 +142,7 @@ export class TlsAcceptor {
         this.enqueue(incoming, first);
       } else if (plain) {
         socket.unshift(first);
-        this.handOut(incoming, socket, PLAIN);
+        this.deliver(incoming, socket, PLAIN);
       } else {
         this.refuse(incoming, "it does not speak TLS, which this port requires");
       }
@@ -225,7 +225,7 @@ export class TlsAcceptor {
       if (certificate !== undefined && rejection === undefined)
         Object.assign(socket, { authorized: true, authorizationError: null });
       if (socket.destroyed || incoming.socket.destroyed) this.refuse(incoming, LEFT);
-      else this.handOut(incoming, socket, { secure: true, certificate, subject, rejection });
+      else this.deliver(incoming, socket, { secure: true, certificate, subject, rejection });
     });
   }
 
@@ -241,7 +241,7 @@ export class TlsAcceptor {
     }
     if (subject === undefined) return "the name in its certificate cannot be read";
     const who = `; it is ${subject}`;
-    const rejection = await this.ports.identity.examiner.rejectionReason(socket, shown, "client");
+    const rejection = await this.ports.identity.validator.rejectionReason(socket, shown, "client");
     if (rejection !== undefined) return rejection + who;
     if (!this.ports.checksAddresses || !checkHostNames || !checkClientHostNames || isFor(shown.leaf, address)) {
       return undefined;
@@ -259,7 +259,7 @@ export class TlsAcceptor {
     socket.destroy();
   }
 
-  private handOut(incoming: Incoming, socket: Socket, proof: Proof): void {
+  private deliver(incoming: Incoming, socket: Socket, proof: Proof): void {
     this.forget(incoming);
     incoming.admit(socket, proof);
   }

@@ -5,13 +5,13 @@ import type { Logger } from "../logger.ts";
 import type { Material } from "./material.ts";
 
 const DAY_MS = 86_400_000;
-const ENDING_DAYS = 14;
-/** A new CA must reach every client, which takes longer. */
-const AUTHORITY_ENDING_DAYS = 28;
+const EXPIRY_WARNING_DAYS = 14;
+/** The warning for a CA comes earlier, because a new CA must reach every client. */
+const CA_EXPIRY_WARNING_DAYS = 28;
 
 export function warnOfExpiry({ chains, trust, lists }: Material, name: string, nowMs: number, logger: Logger): void {
   const leaves = chains.flatMap((chain) => chain.slice(0, 1));
-  const own = mostUrgent(leaves, ENDING_DAYS, nowMs);
+  const own = mostUrgent(leaves, EXPIRY_WARNING_DAYS, nowMs);
   if (own !== undefined) {
     const { subject, validTo } = own.one.x509;
     logger.warn(
@@ -26,7 +26,7 @@ export function warnOfExpiry({ chains, trust, lists }: Material, name: string, n
   );
   const others = new Map([...chains.flat(), ...anchors].map((one) => [one.id, one]));
   for (const { id } of leaves) others.delete(id);
-  const trusted = mostUrgent([...others.values()], AUTHORITY_ENDING_DAYS, nowMs);
+  const trusted = mostUrgent([...others.values()], CA_EXPIRY_WARNING_DAYS, nowMs);
   if (trusted !== undefined) {
     const { one, count, what } = trusted;
     const fields = { for: name, subject: one.name, validTo: one.x509.validTo, count };
@@ -39,7 +39,7 @@ export function warnOfExpiry({ chains, trust, lists }: Material, name: string, n
   const latest = lists
     .filter(({ list }) => !lists.some((other) => other.list.series === list.series && other.list.toMs > list.toMs))
     .map(({ file, list }) => ({ file, toMs: list.toMs }));
-  const listed = mostUrgent(latest, ENDING_DAYS, nowMs);
+  const listed = mostUrgent(latest, EXPIRY_WARNING_DAYS, nowMs);
   if (listed !== undefined) {
     const { one, count, what } = listed;
     const fields = { for: name, file: one.file, validTo: new Date(one.toMs).toISOString(), count };

@@ -135,7 +135,7 @@ async function listsOf(read: Read, options: SettledTlsOptions): Promise<Material
 
 async function openStore(read: Read, path: string, password = "", passwordPath: string | undefined): Promise<KeyStore> {
   const bytes = await read(path);
-  // One line end is cut off, as in ZooKeeper.
+  // One trailing newline is removed, as in ZooKeeper.
   const secret =
     passwordPath === undefined ? password : (await read(passwordPath)).toString("utf8").replace(/^\uFEFF|\r?\n$/g, "");
   try {

@@ -7,7 +7,7 @@ import { stat } from "node:fs/promises";
 import { usableSuites } from "@rookery/credentials";
 import type { Logger } from "../logger.ts";
 import type { Runtime, Timer } from "../ports.ts";
-import { Examiner } from "./examiner.ts";
+import { CertificateValidator } from "./certificate-validator.ts";
 import { warnOfExpiry } from "./expiry-warnings.ts";
 import { filesOf, loadMaterial, type Material } from "./material.ts";
 import { type SettledTlsOptions, TLS_DEFAULTS, type TlsOptions } from "./tls-options.ts";
@@ -16,11 +16,11 @@ const POLL_MS = 1000;
 const HOUR_MS = 3_600_000;
 
 /** What a port needs of an identity. An I/O thread has a copy that the main thread updates. */
-export type TlsCredentials = Pick<TlsIdentity, "options" | "examiner" | "material" | "onChange">;
+export type TlsCredentials = Pick<TlsIdentity, "options" | "validator" | "material" | "onChange">;
 
 export class TlsIdentity {
   readonly options: SettledTlsOptions;
-  readonly examiner: Examiner;
+  readonly validator: CertificateValidator;
   material: Material;
   /** Called with new material, which new connections must use. */
   onChange: (material: Material) => void = () => {};
@@ -46,7 +46,7 @@ export class TlsIdentity {
     this.version = version;
     this.runtime = runtime;
     this.logger = logger;
-    this.examiner = new Examiner(options, () => this.material, runtime);
+    this.validator = new CertificateValidator(options, () => this.material, runtime);
     const { lacking } = usableSuites(options.cipherSuites);
     if (lacking.length > 0)
       logger.warn(
@@ -78,7 +78,7 @@ export class TlsIdentity {
 
   close(): void {
     this.closed = true;
-    this.examiner.close();
+    this.validator.close();
     for (const timer of this.timers) timer.stop();
   }
 

@@ -74,12 +74,12 @@ export class Gate implements RelayOwner {
   setPaused(paused: boolean, way?: Direction): void {
     this.paused = paused && way === undefined;
     this.held = paused ? way : undefined;
-    for (const relay of this.relays) relay.regulate();
+    for (const relay of this.relays) relay.applyPause();
   }
 
   setDelay(ms: number): void {
     this.delayMs = ms;
-    for (const relay of this.relays) relay.regulate();
+    for (const relay of this.relays) relay.applyPause();
   }
 
   /** Cuts the connections of one session, or all connections. Resolves with their number when they are gone. */
@@ -89,7 +89,9 @@ export class Gate implements RelayOwner {
     return meant.length;
   }
 
-  /** Resolves with the next reply that matches, which gets lost. Rejects if there is none before {@link loseNoMore}. */
+  /**
+   * Resolves with the next reply that matches, which gets lost. Rejects if there is none before {@link cancelLosses}.
+   */
   loseNext(filter: ReplyFilter): Promise<LostReply> {
     const lost = new Promise<LostReply>((resolve, reject) => this.losses.push({ filter, resolve, reject }));
     // A test that only wants the reply to get lost need not handle a rejection.
@@ -97,12 +99,12 @@ export class Gate implements RelayOwner {
     return lost;
   }
 
-  loseNoMore(reason: string): void {
+  cancelLosses(reason: string): void {
     for (const { reject } of this.losses.splice(0)) reject(new Error(reason));
   }
 
   async close(): Promise<void> {
-    this.loseNoMore("the server was stopped before there was a reply to lose");
+    this.cancelLosses("the server was stopped before there was a reply to lose");
     const closed = new Promise<void>((resolve) => this.server.close(() => resolve()));
     await this.cut(undefined);
     await closed;

@@ -35,7 +35,7 @@ export interface Reply {
 }
 
 /** Bytes for the client, or the end of its connection, which is queued in order with the bytes. */
-interface Parcel {
+interface DelayedOutput {
   readonly dueMs: number;
   readonly bytes: Buffer | undefined;
 }
@@ -58,7 +58,7 @@ export class Relay {
   private answered = false;
   /** The opcodes of requests without a reply, by their xid. */
   private readonly opcodes = new Map<number, number>();
-  private parcels: Parcel[] = [];
+  private delayed: DelayedOutput[] = [];
   private timer: NodeJS.Timeout | undefined;
   /** The server will send no more. What the client still sends goes nowhere. */
   private over = false;
@@ -72,11 +72,11 @@ export class Relay {
     this.client = client;
     this.upstream = upstream;
     this.requests = new FrameSplitter(owner.frameBytesMax);
-    this.regulate();
+    this.applyPause();
     client.on("data", (chunk: Buffer) => this.onRequestBytes(chunk));
     upstream.on("data", (chunk: Buffer) => this.onReplyBytes(chunk));
-    client.on("drain", () => this.regulate());
-    upstream.on("drain", () => this.regulate());
+    client.on("drain", () => this.applyPause());
+    upstream.on("drain", () => this.applyPause());
     client.on("end", () => {
       // Some clients half-close the connection behind a four-letter word, and then wait for the answer.
       if (this.over) client.destroySoon();
@@ -97,7 +97,7 @@ export class Relay {
   }
 
   /** Pauses or resumes both directions, as the gate now demands. */
-  regulate(): void {
+  applyPause(): void {
     const { client, upstream, owner } = this;
     if (owner.paused || owner.held === "requests" || upstream.writableNeedDrain) client.pause();
     else client.resume();
@@ -113,7 +113,7 @@ export class Relay {
   async cut(): Promise<void> {
     this.over = true;
     clearTimeout(this.timer);
-    this.parcels = [];
+    this.delayed = [];
     const sockets = [this.client, this.upstream].filter((socket) => !socket.closed);
     const closed = sockets.map((socket) => new Promise<void>((resolve) => socket.once("close", () => resolve())));
     for (const socket of sockets) socket.destroy();
@@ -137,7 +137,7 @@ export class Relay {
       }
     }
     this.upstream.write(chunk);
-    if (this.upstream.writableNeedDrain) this.regulate();
+    if (this.upstream.writableNeedDrain) this.applyPause();
   }
 
   private readonly onRequest = (buffer: Buffer, start: number, end: number): boolean => {
@@ -153,7 +153,7 @@ export class Relay {
     this.over = true;
     this.clientGone = true;
     clearTimeout(this.timer);
-    this.parcels = [];
+    this.delayed = [];
     if (!this.owner.paused) this.upstream.destroySoon();
   }
 
@@ -201,22 +201,22 @@ export class Relay {
   }
 
   private post(bytes: Buffer | undefined): void {
-    this.parcels.push({ dueMs: performance.now() + this.owner.delayMs, bytes });
+    this.delayed.push({ dueMs: performance.now() + this.owner.delayMs, bytes });
     this.deliver();
   }
 
   /** Delivers what is due, in order. */
   private deliver(): void {
     clearTimeout(this.timer);
-    const { parcels, owner, client } = this;
-    while (parcels.length > 0 && !owner.paused) {
-      const { dueMs, bytes } = parcels[0] as Parcel;
+    const { delayed, owner, client } = this;
+    while (delayed.length > 0 && !owner.paused) {
+      const { dueMs, bytes } = delayed[0] as DelayedOutput;
       const waitMs = owner.delayMs === 0 ? 0 : dueMs - performance.now();
       if (waitMs > 0) {
         this.timer = setTimeout(() => this.deliver(), Math.ceil(waitMs));
         return;
       }
-      parcels.shift();
+      delayed.shift();
       if (bytes !== undefined) client.write(bytes);
       else client.end();
     }

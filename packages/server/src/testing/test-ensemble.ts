@@ -103,7 +103,7 @@ class LocalEnsemble implements TestEnsemble {
         throw new Error(`there can be no leader: ${up} of ${this.servers.length} servers run`);
       }
       const heard = new Promise<void>((resolve) => this.listeners.push(resolve));
-      const leads = await Promise.all(this.servers.map(leadsNow));
+      const leads = await Promise.all(this.servers.map(isLeading));
       const leader = this.servers[leads.indexOf(true)];
       if (leader !== undefined) return leader;
       await heard;
@@ -162,7 +162,7 @@ class LocalEnsemble implements TestEnsemble {
 }
 
 /** Asks the server with `srvr`, the four-letter word that is never refused. */
-function leadsNow({ innerPort }: LocalServer): Promise<boolean> {
+function isLeading({ innerPort }: LocalServer): Promise<boolean> {
   if (innerPort === undefined) return Promise.resolve(false);
   return new Promise((resolve) => {
     let answer = "";

@@ -139,7 +139,7 @@ export abstract class Gated {
     this.gate.refusing = false;
     this.gate.setPaused(false);
     this.gate.setDelay(0);
-    this.gate.loseNoMore("the server was healed before there was a reply to lose");
+    this.gate.cancelLosses("the server was healed before there was a reply to lose");
   }
 }
 

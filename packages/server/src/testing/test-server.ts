@@ -63,7 +63,7 @@ export interface Membership {
 const CLOSING_TURNS = 4;
 
 /** One run of the server, from a start to the next stop. */
-interface Life {
+interface Incarnation {
   readonly running: RunningServer;
   readonly engine: StorageEngine;
   readonly over: Promise<void>;
@@ -76,7 +76,7 @@ export class LocalServer extends Gated implements TestServer {
   private readonly openEngine: OpenTestEngine;
   private readonly wantedPort: number;
   private readonly membership: Membership | undefined;
-  private life: Life | undefined;
+  private incarnation: Incarnation | undefined;
   private stopping: Promise<void> | undefined;
   private steps: Promise<unknown> = Promise.resolve();
   private knownPort = 0;
@@ -102,16 +102,16 @@ export class LocalServer extends Gated implements TestServer {
 
   /** The port where the server itself listens, behind the gate; undefined while it does not run. */
   get innerPort(): number | undefined {
-    return this.life?.running.address.port;
+    return this.incarnation?.running.address.port;
   }
 
-  /** Resolves when clients are served for the first time in this life of the server, or when this life is over. */
+  /** Resolves when clients are served for the first time since the last start, or when the server stops before that. */
   async serving(): Promise<void> {
-    if (this.life !== undefined) await Promise.race([this.life.running.serving, this.life.over]);
+    if (this.incarnation !== undefined) await Promise.race([this.incarnation.running.serving, this.incarnation.over]);
   }
 
   async restart(): Promise<void> {
-    await this.inTurn(async () => {
+    await this.serialized(async () => {
       await this.end("in good order");
       await this.begin();
     });
@@ -119,11 +119,11 @@ export class LocalServer extends Gated implements TestServer {
   }
 
   kill(): Promise<void> {
-    return this.inTurn(() => this.end("at once"));
+    return this.serialized(() => this.end("at once"));
   }
 
   async start(): Promise<void> {
-    await this.inTurn(() => this.begin());
+    await this.serialized(() => this.begin());
     if (this.membership?.hasQuorum() !== false) await this.serving();
   }
 
@@ -142,7 +142,7 @@ export class LocalServer extends Gated implements TestServer {
   }
 
   /** Starts and stops happen one after the other, in the order in which they were asked for. */
-  private inTurn(step: () => Promise<void>): Promise<void> {
+  private serialized(step: () => Promise<void>): Promise<void> {
     if (this.stopping !== undefined) return Promise.reject(new Error("the test server was stopped"));
     return this.afterSteps(step);
   }
@@ -154,7 +154,7 @@ export class LocalServer extends Gated implements TestServer {
   }
 
   private async begin(): Promise<void> {
-    if (this.life !== undefined) return;
+    if (this.incarnation !== undefined) return;
     const { membership } = this;
     const engine = await this.openEngine({ tables: STATE_TABLES, sid: membership?.sid ?? 1 });
     const options = { ...this.options, ensemble: membership?.options(), clientPort: 0 };
@@ -163,14 +163,14 @@ export class LocalServer extends Gated implements TestServer {
     const over = new Promise<void>((resolve) => {
       finish = resolve;
     });
-    this.life = { running, engine, over, end: finish };
+    this.incarnation = { running, engine, over, end: finish };
     this.gate.target = running.address.port;
   }
 
   private async end(how: "in good order" | "at once"): Promise<void> {
-    if (this.life === undefined) return;
-    const { running, engine, end } = this.life;
-    this.life = undefined;
+    if (this.incarnation === undefined) return;
+    const { running, engine, end } = this.incarnation;
+    this.incarnation = undefined;
     end();
     this.gate.target = undefined;
     // The server sees this as a dead disk, on which nothing can be finished. That loses nothing, because only durable

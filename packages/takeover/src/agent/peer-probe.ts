@@ -133,7 +133,7 @@ class Probe implements PeerProbe {
     if (hello.type !== "hello" || hello.bootId !== PROBE_BOOT_ID) return void plain.destroy();
     const { sid } = this.#options;
     const mismatches = addressesOf(this.#lineOf(hello.fromSid)).map(
-      ({ host }) => proof && this.#security?.impostor(proof, { sid: hello.fromSid, host }),
+      ({ host }) => proof && this.#security?.identityMismatch(proof, { sid: hello.fromSid, host }),
     );
     const reason =
       (proof && this.#security?.rejectionReason(proof)) ??

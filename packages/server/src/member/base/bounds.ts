@@ -1,6 +1,5 @@
 /**
- * How much may wait in a member before it holds back whoever asks for more. ../README.md has a table of what each bound
- * holds back, and of the event that lets it go on. A simulator makes these bounds small.
+ * How much may wait in a member before it applies back-pressure. A simulator makes these bounds small.
  */
 export interface Bounds {
   /** How many requests of one client, and how many bytes of them, may wait behind its writes, and in its inbox. */

@@ -2,7 +2,7 @@
 import type { Identity } from "@rookery/tree";
 
 /** How many decoded lists are cached, by their bytes. A server's clients have few distinct lists. */
-const REMEMBERED_MAX = 1024;
+const DECODED_CACHE_MAX = 1024;
 const remembered = new WeakMap<readonly Identity[], Uint8Array>();
 
 const TEXT_BYTES_MAX = 0xffff;
@@ -56,7 +56,7 @@ export class IdentityReader {
     const identities: Identity[] = [];
     for (let i = 0; i < texts.length; i += 2)
       identities.push({ scheme: texts[i] as string, id: texts[i + 1] as string });
-    if (this.known.size >= REMEMBERED_MAX) this.known.clear();
+    if (this.known.size >= DECODED_CACHE_MAX) this.known.clear();
     this.known.set(key, identities);
     return identities;
   }

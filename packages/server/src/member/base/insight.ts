@@ -3,16 +3,16 @@
  * each top-level znode, and which requests took longest.
  *
  * **Invariant**: on the path of requests this costs a counter and a comparison. Under load, one request in
- * {@link ONE_IN} is sampled. At low rates, every request is.
+ * {@link SAMPLE_INTERVAL} is sampled. At low rates, every request is.
  */
 import { OpCode } from "@rookery/protocol/client";
 import type { Transaction } from "@rookery/tree";
 import { HotPaths } from "./hot-paths.ts";
 import { Summary } from "./stats.ts";
 
-const ONE_IN = 64;
+const SAMPLE_INTERVAL = 64;
 /** How many requests after each {@link Insight.tick} are all sampled. */
-const EXACT = 64;
+const FULLY_SAMPLED_REQUESTS = 64;
 /** How many operations of one transaction are sampled. */
 const OPERATIONS_MAX = 256;
 /** How many top-level znodes and slow requests are kept. */
@@ -46,7 +46,7 @@ export class Insight {
   slowMs = SLOW_MIN_MS;
   /** How many requests the current sample represents. */
   private weight = 1;
-  private exact = EXACT;
+  private exact = FULLY_SAMPLED_REQUESTS;
   private requestCount = 0;
   readonly paths = new HotPaths();
   /** The requests for the children of each znode. */
@@ -61,8 +61,8 @@ export class Insight {
       this.weight = 1;
       return true;
     }
-    this.weight = ONE_IN;
-    return (++this.requestCount & (ONE_IN - 1)) === 0;
+    this.weight = SAMPLE_INTERVAL;
+    return (++this.requestCount & (SAMPLE_INTERVAL - 1)) === 0;
   }
 
   /** @param frame - The request's frame; @param replyBytes - The length of the reply's body. */
@@ -122,7 +122,7 @@ export class Insight {
 
   /** Must be called periodically. Ages out old slow requests, and decays the counts. */
   tick(nowMs: number): void {
-    this.exact = EXACT;
+    this.exact = FULLY_SAMPLED_REQUESTS;
     if (nowMs - this.halvedMs < WINDOW_MS) return;
     this.halvedMs = nowMs;
     this.slowest = this.slowest.filter(({ atMs }) => nowMs - atMs < WINDOW_MS);

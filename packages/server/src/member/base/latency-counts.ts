@@ -1,13 +1,13 @@
 /**
- * A latency histogram with {@link PER_DOUBLING} buckets (steps) per power of two. The counts only increase, so the
- * difference of two copies gives the percentiles of the interval between them.
+ * A latency histogram with {@link BUCKETS_PER_DOUBLING} buckets (steps) per power of two. The counts only increase, so
+ * the difference of two copies gives the percentiles of the interval between them.
  *
  * Every request is counted here, so this avoids Node's native histogram, whose calls cost 0.1 µs each.
  */
 
-const PER_DOUBLING = 64;
-/** Values up to twice {@link PER_DOUBLING} have a step each. From 2³¹ µs on, all share the last one. */
-const STEPS = 26 * PER_DOUBLING;
+const BUCKETS_PER_DOUBLING = 64;
+/** Values up to twice {@link BUCKETS_PER_DOUBLING} have a step each. From 2³¹ µs on, all share the last one. */
+const STEPS = 26 * BUCKETS_PER_DOUBLING;
 
 export class LatencyCounts {
   private readonly counts: Float64Array;
@@ -20,7 +20,7 @@ export class LatencyCounts {
   add(us: number): void {
     const capped = us < 1 ? 1 : Math.min(us, 0x7fff_ffff);
     const doublings = 25 - Math.clz32(capped);
-    const step = doublings > 0 ? doublings * PER_DOUBLING + (capped >>> doublings) : capped;
+    const step = doublings > 0 ? doublings * BUCKETS_PER_DOUBLING + (capped >>> doublings) : capped;
     this.counts[step] = (this.counts[step] as number) + 1;
   }
 
@@ -60,7 +60,7 @@ export class LatencyCounts {
 
 /** The highest value that is counted in a step. */
 function highestOf(step: number): number {
-  if (step < 2 * PER_DOUBLING) return step;
-  const doublings = Math.floor(step / PER_DOUBLING) - 1;
-  return (step - doublings * PER_DOUBLING + 1) * 2 ** doublings - 1;
+  if (step < 2 * BUCKETS_PER_DOUBLING) return step;
+  const doublings = Math.floor(step / BUCKETS_PER_DOUBLING) - 1;
+  return (step - doublings * BUCKETS_PER_DOUBLING + 1) * 2 ** doublings - 1;
 }

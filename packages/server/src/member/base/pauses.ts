@@ -39,7 +39,7 @@ export class Pauses {
     const nowMs = this.runtime.monotonicMs();
     const pauseMs = nowMs - this.dueMs;
     this.dueMs = nowMs + this.limits.pauseLookMs;
-    if (pauseMs < LEAST_MS) return;
+    if (pauseMs < PAUSE_MS_MIN) return;
     this.stats.metrics.jvm_pause_time_ms.add(pauseMs);
     const { pauseInfoMs, pauseWarnMs } = this.limits;
     if (pauseMs < pauseInfoMs) return;
@@ -49,11 +49,11 @@ export class Pauses {
     );
   }
 
-  /** @param isAsked - Whether clients waited for the flush. If not, a slow one is counted but not logged. */
-  flushed(ms: number, isAsked: boolean): void {
+  /** @param clientsWaited - Whether clients waited for the flush. If not, a slow one is counted but not logged. */
+  flushed(ms: number, clientsWaited: boolean): void {
     if (ms < this.limits.slowFlushMs) return;
     this.stats.metrics.slow_flush_count++;
-    if (!isAsked) return;
+    if (!clientsWaited) return;
     const nowMs = this.runtime.monotonicMs();
     if (nowMs - this.warnedMs < REPEAT_MS) {
       this.suppressed++;
@@ -70,4 +70,4 @@ export class Pauses {
 }
 
 /** A shorter delay, in milliseconds, is no pause. It comes from the timer's own inaccuracy. */
-const LEAST_MS = 20;
+const PAUSE_MS_MIN = 20;

@@ -112,7 +112,7 @@ function decode(opcode: number, input: JuteReader): readonly Wanted[] {
   const writeAt = (write: { readonly opcode: number; readonly position: number }): readonly Wanted[] => {
     input.position = write.position;
     const path = input.text();
-    return OF_ONE_ZNODE.has(write.opcode) ? [{ path }] : withParent(path);
+    return SINGLE_ZNODE_READS.has(write.opcode) ? [{ path }] : withParent(path);
   };
   if (isKeeperWrite(opcode)) return keeperWritesOf(opcode, input).flatMap(writeAt);
   if (isKeeperRead(opcode))
@@ -139,7 +139,7 @@ function decode(opcode: number, input: JuteReader): readonly Wanted[] {
       return [{ path, withChildren: input.remaining === 0 }];
     }
     default:
-      return OF_ONE_ZNODE.has(opcode) ? [{ path: input.text() }] : [];
+      return SINGLE_ZNODE_READS.has(opcode) ? [{ path: input.text() }] : [];
   }
 }
 
@@ -166,7 +166,7 @@ function watchesOf(input: JuteReader): readonly Wanted[] {
 }
 
 /** These records begin with the path of the znode that they read. */
-const OF_ONE_ZNODE: ReadonlySet<number> = new Set([
+const SINGLE_ZNODE_READS: ReadonlySet<number> = new Set([
   OpCode.getData,
   OpCode.exists,
   OpCode.getACL,

@@ -191,9 +191,9 @@ export class Stats {
 function resetTo<T extends object>(figures: T, first: T): void {
   for (const [name, value] of Object.entries(figures)) {
     if (value instanceof Summary) value.reset();
-    else if (typeof value === "number" && !KEPT.has(name)) figures[name as keyof T] = first[name as keyof T];
+    else if (typeof value === "number" && !KEPT_ON_RESET.has(name)) figures[name as keyof T] = first[name as keyof T];
   }
 }
 
 /** A reset keeps the failed authentications, and the timestamps. */
-const KEPT: ReadonlySet<string> = new Set(["auth_failed_count", "committedMs", "proposedMs", "rotatedMs"]);
+const KEPT_ON_RESET: ReadonlySet<string> = new Set(["auth_failed_count", "committedMs", "proposedMs", "rotatedMs"]);

@@ -4,7 +4,7 @@ import { configText } from "../../ensemble/ensemble-text.ts";
 import type { Timer } from "../../ports.ts";
 import type { Formats } from "../state/formats.ts";
 import type { Proposer, ProposerParts } from "./proposer.ts";
-import type { Chores } from "./work.ts";
+import type { LeaderTasks } from "./work.ts";
 
 /** How often a leader checks whether the ensemble may use another format. A rolling upgrade is left alone meanwhile. */
 const FORMAT_CHECK_MS = 60_000;
@@ -20,7 +20,7 @@ export class Announcements {
   constructor(
     private readonly parts: AnnouncementParts,
     private readonly proposer: Proposer,
-    private readonly chores: Chores,
+    private readonly tasks: LeaderTasks,
   ) {
     this.timer = parts.base.runtime.every(FORMAT_CHECK_MS, () => this.announceFormat());
   }
@@ -31,7 +31,7 @@ export class Announcements {
 
   /** Writes to the log which format the ensemble may use, if that has changed. */
   announceFormat(): void {
-    this.parts.base.turn.run(() => this.chores.reserve("format", () => this.proposeFormat()));
+    this.parts.base.turn.run(() => this.tasks.reserve("format", () => this.proposeFormat()));
   }
 
   private proposeFormat(): void {
@@ -52,7 +52,7 @@ export class Announcements {
    * writes stays until the next leader.
    */
   announceConfiguration(): void {
-    if (!this.isConfigurationWritten) this.chores.reserve("configuration", () => this.proposeConfiguration());
+    if (!this.isConfigurationWritten) this.tasks.reserve("configuration", () => this.proposeConfiguration());
   }
 
   private proposeConfiguration(): void {

@@ -22,9 +22,9 @@ export class AutoJoin {
   /** The leader has confirmed this server's membership. It is asked again only when it may have removed this server. */
   private isMember = false;
   /** Whether the members included this server at the last check. */
-  private wasNamed = true;
+  private wasListed = true;
   /** Since when each removable server has been absent, as this leader sees it. */
-  private readonly awaySince = new Map<number, number>();
+  private readonly absentSinceMs = new Map<number, number>();
 
   constructor(
     private readonly base: MemberContext,
@@ -50,7 +50,7 @@ export class AutoJoin {
       leading.reserve("autoLeave", () => this.removeAbsent(leading));
       return;
     }
-    this.awaySince.clear();
+    this.absentSinceMs.clear();
     if (forwarding === undefined) this.isMember &&= nowMs - leaderlessSinceMs < this.leaveMs;
     else if (!this.isMember && !isBehind) this.ask(forwarding);
   }
@@ -62,8 +62,8 @@ export class AutoJoin {
   private noteRemoval(self: number): void {
     const { membership } = this;
     const isNamed = membership.ensemble?.members.some(({ sid }) => sid === self) === true;
-    if (this.wasNamed && !isNamed && !membership.isChangedByClient) this.isMember = false;
-    this.wasNamed = isNamed;
+    if (this.wasListed && !isNamed && !membership.isChangedByClient) this.isMember = false;
+    this.wasListed = isNamed;
   }
 
   private ask(forwarding: Forwarder): void {
@@ -88,17 +88,17 @@ export class AutoJoin {
     const { learners } = this.replication.core;
     const members = this.membership.ensemble?.members ?? [];
     // A server that is added again gets the full timeout again.
-    for (const sid of this.awaySince.keys())
-      if (!members.some((member) => member.sid === sid)) this.awaySince.delete(sid);
+    for (const sid of this.absentSinceMs.keys())
+      if (!members.some((member) => member.sid === sid)) this.absentSinceMs.delete(sid);
     for (const { sid } of members) {
       // mutation: lines-stay
       const stays = options.ensemble?.members.some((member) => member.sid === sid) ?? true;
       if (stays || learners.get(sid)?.active === true) {
-        this.awaySince.delete(sid);
+        this.absentSinceMs.delete(sid);
         continue;
       }
-      const sinceMs = this.awaySince.get(sid) ?? nowMs;
-      this.awaySince.set(sid, sinceMs);
+      const sinceMs = this.absentSinceMs.get(sid) ?? nowMs;
+      this.absentSinceMs.set(sid, sinceMs);
       // mutation: leave-late
       if (
         nowMs - sinceMs < this.leaveMs ||

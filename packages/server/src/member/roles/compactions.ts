@@ -31,9 +31,11 @@ export class Compactions {
   private leasedUntilMs = 0;
   private askingSinceMs: number | undefined;
   private hasAnswered = false;
-  /** The id of a request is the time when it was sent. Answers up to `voidId` are to requests of an earlier lease. */
+  /**
+   * The id of a request is the time when it was sent. Answers up to `staleUpToId` are to requests of an earlier lease.
+   */
   private lastId = 0;
-  private voidId = 0;
+  private staleUpToId = 0;
 
   constructor(
     private readonly base: MemberContext,
@@ -107,7 +109,7 @@ export class Compactions {
 
   private answered(id: number, granted: boolean): void {
     // mutation: compaction-late-grant
-    if (id <= this.voidId) return;
+    if (id <= this.staleUpToId) return;
     this.hasAnswered = true;
     this.leasedUntilMs = granted ? id + this.ms("holder") : 0;
     this.enforce();
@@ -151,7 +153,7 @@ export class Compactions {
   private forgetLease(): void {
     this.leasedUntilMs = 0;
     this.askingSinceMs = undefined;
-    this.voidId = this.lastId;
+    this.staleUpToId = this.lastId;
   }
 
   private get nowMs(): number {

@@ -5,13 +5,13 @@ import type { Timer } from "../../ports.ts";
 import type { MemberContext } from "../base/context.ts";
 import type { Replication } from "../state/replication.ts";
 import type { Proposer } from "./proposer.ts";
-import type { Chores } from "./work.ts";
+import type { LeaderTasks } from "./work.ts";
 
 /**
  * How many znodes are proposed for deletion at a time, and the pause between, in milliseconds. The pauses let clients'
  * writes go first.
  */
-const COLLECT_AT_ONCE = 100;
+const DELETES_PER_BATCH = 100;
 const COLLECT_PAUSE_MS = 100;
 
 export class ContainerCleanup {
@@ -24,7 +24,7 @@ export class ContainerCleanup {
     private readonly base: MemberContext,
     private readonly replication: Replication,
     private readonly proposer: Proposer,
-    private readonly chores: Chores,
+    private readonly tasks: LeaderTasks,
   ) {
     this.timers = [
       base.runtime.every(base.options.containerCheckIntervalMs, () => this.collect()),
@@ -57,12 +57,12 @@ export class ContainerCleanup {
   private collectSome(): void {
     if (this.collecting.length === 0 || this.base.engine.space === "none") return;
     this.base.turn.begin();
-    for (; this.collectsQueued < COLLECT_AT_ONCE; this.collectsQueued++) {
+    for (; this.collectsQueued < DELETES_PER_BATCH; this.collectsQueued++) {
       const path = this.collecting.pop();
       if (path === undefined) break;
-      this.chores.push(() => this.collectOne(path));
+      this.tasks.push(() => this.collectOne(path));
     }
-    this.chores.resume();
+    this.tasks.resume();
     this.base.turn.end();
   }
 
@@ -75,6 +75,6 @@ export class ContainerCleanup {
     );
     if (transaction === undefined) return;
     if (this.base.tree.find(path)?.kind === KIND.ttl) this.base.stats.metrics.ttl_node_deleted_count++;
-    this.proposer.proposeUnasked(transaction, OpCode.deleteContainer);
+    this.proposer.proposeInternal(transaction, OpCode.deleteContainer);
   }
 }

@@ -7,13 +7,13 @@ import type { MemberContext } from "../base/context.ts";
 import { RECLAIM } from "../sessions/rules.ts";
 import type { Replication } from "../state/replication.ts";
 
-interface Early {
+interface EarlyMessage {
   readonly from: number;
   readonly message: PeerMessage;
 }
 
 export class EarlyMessages {
-  private held: Early[] = [];
+  private held: EarlyMessage[] = [];
 
   constructor(
     private readonly base: MemberContext,
@@ -21,7 +21,7 @@ export class EarlyMessages {
   ) {}
 
   /** The messages, in the order in which they came. */
-  get all(): readonly Early[] {
+  get all(): readonly EarlyMessage[] {
     return this.held;
   }
 

@@ -20,13 +20,13 @@ const BATCH_MAX = 1024;
 const BATCH_BYTES_MAX = 1 << 20;
 
 /** The timeout of a session revalidation, in milliseconds. After it, the client reconnects and tries again. */
-const ANSWER_MS = 2000;
+const REVALIDATE_TIMEOUT_MS = 2000;
 
 /**
  * Receives whether the session is valid (undefined if the leader did not answer), and an index after which the session
  * has no log entry.
  */
-type Answer = (valid: boolean | undefined, index: number) => void;
+type OnRevalidated = (valid: boolean | undefined, index: number) => void;
 
 type ForwardReply = Extract<PeerMessage, { type: "forwardReply" }>;
 
@@ -34,15 +34,15 @@ type ForwardReply = Extract<PeerMessage, { type: "forwardReply" }>;
  * Receives a request that no entry will answer, and the leader's decision: an error code, the index that answers a
  * reclaim, or that of an entry which was applied before it could be recognised.
  */
-type Answered = (proposal: Proposal, decision: Decision) => void;
+type OnDecided = (proposal: Proposal, decision: Decision) => void;
 
 /**
- * The number of the next request, and of the last revalidation (question). They continue across leaders, so that a late
+ * The number of the next request, and of the last revalidation. They continue across leaders, so that a late
  * reply matches nothing newer.
  */
 export interface SequenceNumbers {
   readonly request: number;
-  readonly question: number;
+  readonly revalidation: number;
 }
 
 export class Forwarder {
@@ -52,7 +52,7 @@ export class Forwarder {
   /** The number of the first request in `requests`, and the number of the first request without an answer. */
   private first: number;
   private answered: number;
-  private question: number;
+  private revalidation: number;
   /**
    * The requests from number `answered` on, and the bytes of each. Some of them may have been answered out of order.
    */
@@ -63,7 +63,7 @@ export class Forwarder {
   /** Messages that wait until the leader has answered more of what was sent, each with the bytes of its requests. */
   private readonly held = new Fifo<{ readonly message: PeerMessage; readonly bytes: number }>();
   /** Pending revalidations, oldest first. */
-  private readonly questions = new Map<number, { readonly done: Answer; readonly askedMs: number }>();
+  private readonly revalidations = new Map<number, { readonly done: OnRevalidated; readonly askedMs: number }>();
   private isStopped = false;
 
   constructor(
@@ -75,7 +75,7 @@ export class Forwarder {
   ) {
     this.first = numbers.request;
     this.answered = numbers.request;
-    this.question = numbers.question;
+    this.revalidation = numbers.revalidation;
   }
 
   /** @param body - The request's record, without xid and opcode. */
@@ -147,7 +147,7 @@ export class Forwarder {
       const { message, bytes } = next;
       // This revalidation has timed out. The client may have moved its session to another server, and sending it would
       // move the session back.
-      if (message.type === "revalidate" && !this.questions.has(message.id)) continue;
+      if (message.type === "revalidate" && !this.revalidations.has(message.id)) continue;
       this.sentBytes += bytes;
       this.replication.send(this.leader, message);
     }
@@ -156,13 +156,13 @@ export class Forwarder {
   /** Stops forwarding to this leader. Returns the numbers with which the next forwarder continues. */
   stop(): SequenceNumbers {
     this.isStopped = true;
-    return { request: this.first, question: this.question };
+    return { request: this.first, revalidation: this.revalidation };
   }
 
   /**
    * The leader has given these requests their log indexes. Returns false if earlier requests or their answers are lost.
    */
-  replied({ first, indexes, codes, mayOvertake }: ForwardReply, answered: Answered): boolean {
+  replied({ first, indexes, codes, mayOvertake }: ForwardReply, answered: OnDecided): boolean {
     const { waiting, waitingSizes, inFlight } = this;
     if (first > this.answered && mayOvertake !== true) return false;
     let offset = first - this.answered - 1;
@@ -195,9 +195,9 @@ export class Forwarder {
    * Asks the leader whether the session is valid. If so, this member becomes its owner, and may write for it. `done` is
    * not called if the leader is lost.
    */
-  revalidate(session: bigint, timeoutMs: number, done: Answer): void {
-    const id = ++this.question;
-    this.questions.set(id, { done, askedMs: this.base.turn.nowMs });
+  revalidate(session: bigint, timeoutMs: number, done: OnRevalidated): void {
+    const id = ++this.revalidation;
+    this.revalidations.set(id, { done, askedMs: this.base.turn.nowMs });
     // The revalidation must follow any earlier requests that the session has sent through this member.
     this.flush();
     const sessionHigh = Number(BigInt.asUintN(32, session >> 32n));
@@ -205,16 +205,16 @@ export class Forwarder {
   }
 
   revalidated(id: number, valid: boolean, index: number): void {
-    const question = this.questions.get(id);
-    this.questions.delete(id);
-    question?.done(valid, index);
+    const revalidation = this.revalidations.get(id);
+    this.revalidations.delete(id);
+    revalidation?.done(valid, index);
   }
 
   /** Fails the revalidations that have timed out. */
   expireRevalidations(): void {
-    for (const [id, { done, askedMs }] of this.questions) {
-      if (this.base.turn.nowMs - askedMs < ANSWER_MS) return;
-      this.questions.delete(id);
+    for (const [id, { done, askedMs }] of this.revalidations) {
+      if (this.base.turn.nowMs - askedMs < REVALIDATE_TIMEOUT_MS) return;
+      this.revalidations.delete(id);
       done(undefined, 0);
     }
   }

@@ -6,14 +6,14 @@ import type { MemberContext } from "../base/context.ts";
 import type { Replication } from "../state/replication.ts";
 
 /** After how much silence a voter is asked, as a share of the election timeout. */
-const ASK_SHARE = 1 / 2;
+const PROBE_AFTER_SHARE = 1 / 2;
 /**
  * For which share of the election timeout the others may go on without this member. They can notice the loss of the
  * leader a little later than it does.
  */
 const LEFT_OUT_SHARE = 3 / 4;
 /** Every member of every release answers this request, and no member waits for the answer to its id. */
-const QUESTION = { type: "readIndex", id: 0 } as const;
+const PROBE = { type: "readIndex", id: 0 } as const;
 
 export class Isolation {
   /** How long each voter has been silent, and how long this member has been left out. Pauses do not count. */
@@ -50,7 +50,7 @@ export class Isolation {
       const ms = heard.has(sid) || core.missing.includes(sid) ? 0 : (silentMs.get(sid) ?? 0) + elapsedMs;
       silentMs.set(sid, ms);
       // mutation: ask-silent-voters
-      if (ms >= ASK_SHARE * timeouts.electionMs) replication.send(sid, QUESTION);
+      if (ms >= PROBE_AFTER_SHARE * timeouts.electionMs) replication.send(sid, PROBE);
     }
     heard.clear();
     this.leftOutMs = state === "holding" && this.outlook(1) === "leftOut" ? this.leftOutMs + elapsedMs : 0;
@@ -58,7 +58,7 @@ export class Isolation {
 
   private outlook(share: number) {
     const { core, heard, timeouts } = this.replication;
-    const silentMsMax = (ASK_SHARE + share) * timeouts.electionMs;
+    const silentMsMax = (PROBE_AFTER_SHARE + share) * timeouts.electionMs;
     return core.electionOutlook((sid) => heard.has(sid) || (this.silentMs.get(sid) ?? 0) < silentMsMax);
   }
 

@@ -1,6 +1,6 @@
 /**
  * The leader's role. It chooses which request is decided next, among those of its own clients, those that other members
- * forward, and its own chores. `ownership.ts` decides which server may write for each session.
+ * forward, and its own tasks. `ownership.ts` decides which server may write for each session.
  *
  * **Invariant**: whatever cannot be decided at once waits in one scheduler. A request that is not proposed when its
  * session reconnects or expires is never proposed.
@@ -19,7 +19,6 @@ import { RECLAIM } from "../sessions/rules.ts";
 import { hashOfSession } from "../sessions/session.ts";
 import type { Replication } from "../state/replication.ts";
 import { type AnnouncementParts, Announcements } from "./announcements.ts";
-import { ColdWork } from "./cold-work.ts";
 import { ContainerCleanup } from "./container-cleanup.ts";
 import { type Decision, isAccepted, logIndexOf, rejected } from "./decision.ts";
 import { type Forward, ForwardReplies } from "./forward-replies.ts";
@@ -28,14 +27,15 @@ import { Proposer } from "./proposer.ts";
 import { type ExpiryParts, SessionExpiry } from "./session-expiry.ts";
 import {
   bytesOfWork,
-  type Chores,
   estimateOf,
   type ForwardedWork,
   flowOfServer,
+  type LeaderTasks,
   type OwnWork,
   sessionOfWork,
   type Work,
 } from "./work.ts";
+import { WorkPrefetcher } from "./work-prefetcher.ts";
 
 /** Closing a session with more ephemerals than this may take long to prepare. */
 const LONG_EPHEMERALS = 64;
@@ -46,7 +46,7 @@ export interface LeaderParts extends AnnouncementParts, ExpiryParts, OwnershipPa
   readonly writes: { discarded(proposal: Proposal): void };
 }
 
-export class LeaderRole implements Chores {
+export class LeaderRole implements LeaderTasks {
   readonly proposer: Proposer;
   readonly expiry: SessionExpiry;
   readonly ownership: Ownership;
@@ -60,10 +60,10 @@ export class LeaderRole implements Chores {
   private readonly writes: LeaderParts["writes"];
   private readonly identityReader = new IdentityReader();
   private readonly scheduler: Scheduler<Work>;
-  private readonly cold: ColdWork;
+  private readonly cold: WorkPrefetcher;
   private readonly replies: ForwardReplies;
-  /** The names of the chores that wait in the scheduler. */
-  private readonly chores = new Set<string>();
+  /** The names of the tasks that wait in the scheduler. */
+  private readonly queuedTaskNames = new Set<string>();
   /** How many queued and forwarded requests were decided in the turn that began at `decidedMs`. */
   private readonly decided = new ClockReadCounter(DECISIONS_PER_CLOCK_READ);
   private decidedMs = 0;
@@ -79,12 +79,12 @@ export class LeaderRole implements Chores {
     this.sessions = sessions;
     this.writes = parts.writes;
     this.scheduler = new Scheduler({ flowMax: base.bounds.sessionCostMax, allMax: base.bounds.allCostMax });
-    this.cold = new ColdWork(base, this.scheduler, () => this.resumeLater());
+    this.cold = new WorkPrefetcher(base, this.scheduler, () => this.resumeLater());
     this.replies = new ForwardReplies((to, message) => replication.sendAhead(to, message));
     const { clock, owners } = sessions.lead(replication.core.last.index);
     this.owners = owners;
-    this.proposer = new Proposer(parts, owners, () => this.mayBeLate());
-    this.ownership = new Ownership(parts, owners, this.proposer, this, (session) => this.voidQueued(session));
+    this.proposer = new Proposer(parts, owners, () => this.onSlowDecision());
+    this.ownership = new Ownership(parts, owners, this.proposer, this, (session) => this.cancelQueued(session));
     this.expiry = new SessionExpiry(parts, clock, this);
     this.cleanup = new ContainerCleanup(base, replication, this.proposer, this);
     this.announcements = new Announcements(parts, this.proposer, this);
@@ -155,25 +155,25 @@ export class LeaderRole implements Chores {
   }
 
   /**
-   * Runs work of the server itself as soon as an entry can be proposed, in the reserved share. One chore of each name
+   * Runs work of the server itself as soon as an entry can be proposed, in the reserved share. One task of each name
    * waits at a time.
    */
   reserve(name: string, run: () => void): void {
-    if (this.chores.has(name)) return;
-    this.chores.add(name);
+    if (this.queuedTaskNames.has(name)) return;
+    this.queuedTaskNames.add(name);
     this.push(() => {
-      this.chores.delete(name);
+      this.queuedTaskNames.delete(name);
       run();
     });
     this.resume();
   }
 
   push(run: () => void): void {
-    this.scheduler.pushReserved({ kind: "chore", cost: 1, run });
+    this.scheduler.pushReserved({ kind: "task", cost: 1, run });
   }
 
   /** Forces a clock reading before the next request is decided, since the last one may have taken long. */
-  private mayBeLate(): void {
+  private onSlowDecision(): void {
     this.decided.skipInterval();
     this.base.turn.readClock();
   }
@@ -200,7 +200,7 @@ export class LeaderRole implements Chores {
 
   /** Returns false if the work takes more steps. */
   private perform(work: Work): boolean {
-    if (work.kind === "chore") {
+    if (work.kind === "task") {
       work.run();
     } else if (work.kind === "own") {
       const { proposal, frame } = work;
@@ -210,7 +210,7 @@ export class LeaderRole implements Chores {
         return false;
       this.dequeued(work);
     } else {
-      const decision = this.isVoid(work)
+      const decision = this.isCancelled(work)
         ? rejected(ErrorCode.SESSIONMOVED)
         : this.proposer.decideForwarded(work.from, work.request, work.identities);
       if (decision === undefined) return false;
@@ -332,7 +332,7 @@ export class LeaderRole implements Chores {
    * Rejects the session's queued requests. Those from a server that needs its replies in order are rejected when they
    * reach the head of the queue.
    */
-  private voidQueued(session: ServerSession): void {
+  private cancelQueued(session: ServerSession): void {
     const flow = hashOfSession(session.high, session.low);
     const removed = this.scheduler.remove((work) => sessionOfWork(work) === session, flow);
     if (removed.length === 0) return;
@@ -345,7 +345,7 @@ export class LeaderRole implements Chores {
   }
 
   /** Whether the request's session has reconnected or expired since the request arrived. */
-  private isVoid({ session, generation }: ForwardedWork): boolean {
+  private isCancelled({ session, generation }: ForwardedWork): boolean {
     // mutation: void-in-order
     return session !== undefined && (session.gone || this.owners.of(session).generation !== generation);
   }

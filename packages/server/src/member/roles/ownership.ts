@@ -16,7 +16,7 @@ import type { Formats } from "../state/formats.ts";
 import type { Replication } from "../state/replication.ts";
 import { accepted, type Decision, rejected } from "./decision.ts";
 import type { Proposer } from "./proposer.ts";
-import type { Chores } from "./work.ts";
+import type { LeaderTasks } from "./work.ts";
 
 export interface OwnershipParts {
   readonly base: MemberContext;
@@ -31,13 +31,13 @@ export class Ownership {
   /** The moves that wait for the log, each with its callback unless it is void. */
   private readonly moving = new Map<ServerSession, ((isGranted: boolean) => void) | undefined>();
 
-  /** @param voidQueued - Rejects the session's requests that wait in the scheduler. */
+  /** @param cancelQueued - Rejects the session's requests that wait in the scheduler. */
   constructor(
     private readonly parts: OwnershipParts,
     private readonly owners: Owners<ServerSession>,
     private readonly proposer: Proposer,
-    private readonly chores: Chores,
-    private readonly voidQueued: (session: ServerSession) => void,
+    private readonly tasks: LeaderTasks,
+    private readonly cancelQueued: (session: ServerSession) => void,
   ) {
     this.firstEpoch = parts.base.tree.applied.epoch;
   }
@@ -61,8 +61,8 @@ export class Ownership {
       return;
     }
     this.moving.set(session, then);
-    if (!isQueued) this.chores.push(() => this.logMove(session));
-    this.chores.resume();
+    if (!isQueued) this.tasks.push(() => this.logMove(session));
+    this.tasks.resume();
   }
 
   private logMove(session: ServerSession): void {
@@ -73,7 +73,7 @@ export class Ownership {
     if (isAlive) {
       const { high: sessionHigh, low: sessionLow } = session;
       const timeMs = this.parts.base.turn.wallMs;
-      this.proposer.proposeUnasked({ sessionHigh, sessionLow, xid: 0, timeMs, change: MOVE }, OpCode.ping, session);
+      this.proposer.proposeInternal({ sessionHigh, sessionLow, xid: 0, timeMs, change: MOVE }, OpCode.ping, session);
       this.owners.logged(session, this.owners.of(session).owner);
     }
     then(isAlive);
@@ -94,13 +94,13 @@ export class Ownership {
   private assign(session: ServerSession, owner: number): void {
     this.owners.assign(session, owner);
     // mutation: void-on-reconnect
-    this.voidRequests(session);
+    this.cancelRequests(session);
   }
 
   /** What the session has asked for so far is not proposed any more. */
-  voidRequests(session: ServerSession): void {
+  cancelRequests(session: ServerSession): void {
     this.owners.nextGeneration(session);
-    this.voidQueued(session);
+    this.cancelQueued(session);
     const then = this.moving.get(session);
     if (then === undefined) return;
     this.moving.set(session, undefined);

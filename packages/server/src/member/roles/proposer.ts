@@ -55,13 +55,13 @@ export class Proposer {
    * The session of the last request from each server. Pipelined requests of a session are consecutive, so this saves
    * most look-ups.
    */
-  private readonly lastOf = new Map<number, ServerSession>();
+  private readonly lastSessionByServer = new Map<number, ServerSession>();
 
-  /** @param mayBeLate - Called after a request that may have taken long to decide. */
+  /** @param onSlowDecision - Called after a request that may have taken long to decide. */
   constructor(
     { base, replication, membership, inFlight, sessions }: ProposerParts,
     private readonly owners: Owners<ServerSession>,
-    private readonly mayBeLate: () => void,
+    private readonly onSlowDecision: () => void,
   ) {
     this.base = base;
     this.replication = replication;
@@ -89,7 +89,7 @@ export class Proposer {
 
   /** The connection to that server is gone. */
   forget(sid: number): void {
-    this.lastOf.delete(sid);
+    this.lastSessionByServer.delete(sid);
   }
 
   /** Whether the log can take a request of so many bytes now. If not, `LeaderRole.resume` is called when it may. */
@@ -130,7 +130,8 @@ export class Proposer {
   decideForwarded(from: number, request: ForwardedRequest, identities: readonly Identity[]): Decision | undefined {
     const { input } = this;
     const { sessionHigh, sessionLow, opcode, xid, body } = request;
-    if (opcode === OpCode.reconfig && sessionHigh === 0 && sessionLow === 0) return rejected(this.joins(from, body));
+    if (opcode === OpCode.reconfig && sessionHigh === 0 && sessionLow === 0)
+      return rejected(this.decideJoin(from, body));
     let session = this.sessionOf(from, sessionHigh, sessionLow);
     if (opcode === OpCode.createSession) {
       if (body.length !== 4) return rejected(ErrorCode.MARSHALLINGERROR);
@@ -179,13 +180,13 @@ export class Proposer {
     if (code === ErrorCode.OK && opcode === OpCode.reconfig) {
       code = this.reconfiguring.begin(proposal, input, who, this.preparer, timeMs);
       if (code === ErrorCode.OK) {
-        this.begun(proposal);
+        this.trackInFlight(proposal);
         return true;
       }
     } else if (code === ErrorCode.OK) {
       const transaction = this.preparer.prepareStep(key, opcode, input, who, xid, replication.nextIndex, timeMs);
       if (transaction !== undefined) this.propose(transaction, proposal, bytes);
-      if (transaction === undefined || bytes > LONG_BYTES || isKeeperWrite(opcode)) this.mayBeLate();
+      if (transaction === undefined || bytes > LONG_BYTES || isKeeperWrite(opcode)) this.onSlowDecision();
       return transaction !== undefined;
     }
     const { sessionHigh, sessionLow } = who;
@@ -223,7 +224,7 @@ export class Proposer {
     const request = { joiningServers: null, leavingServers: null, newMembers: null, curConfigId: -1n, ...change };
     const noSession = { sessionHigh: 0, sessionLow: 0 };
     const code = this.reconfiguring.change(proposal, request, noSession, () => true, runtime.wallMs());
-    if (code === ErrorCode.OK) this.begun(proposal);
+    if (code === ErrorCode.OK) this.trackInFlight(proposal);
     return code;
   }
 
@@ -231,7 +232,7 @@ export class Proposer {
    * Handles the request of server `from` to be added (`auto-join.ts`). A server can add only itself. Returns the
    * reply's error code.
    */
-  private joins(from: number, body: Uint8Array): number {
+  private decideJoin(from: number, body: Uint8Array): number {
     const { options, logger } = this.base;
     if (options.autoJoin !== true) return ErrorCode.RECONFIGDISABLED;
     if (this.membership.ensemble?.members.some(({ sid }) => sid === from)) return ErrorCode.NODEEXISTS;
@@ -248,13 +249,13 @@ export class Proposer {
     const session = proposal.session as ServerSession;
     const transaction =
       proposal.opcode === OpCode.createSession
-        ? this.creation(session, timeoutMs === 0 ? session.timeoutMs : timeoutMs, proposal.xid)
+        ? this.prepareCreation(session, timeoutMs === 0 ? session.timeoutMs : timeoutMs, proposal.xid)
         : this.close(session, proposal.xid);
     this.propose(transaction, proposal, 1);
-    if (transaction.change.type === "closeSession" && transaction.change.paths.length > 0) this.mayBeLate();
+    if (transaction.change.type === "closeSession" && transaction.change.paths.length > 0) this.onSlowDecision();
   }
 
-  private creation(session: ServerSession, timeoutMs: number, xid: number): Transaction {
+  private prepareCreation(session: ServerSession, timeoutMs: number, xid: number): Transaction {
     const who = { sessionHigh: session.high, sessionLow: session.low, identities: NO_IDENTITIES };
     const { nextIndex } = this.replication;
     const owner = this.owners.of(session).owner || this.base.sid;
@@ -279,10 +280,10 @@ export class Proposer {
 
   /** Finds the session of a forwarded request. */
   sessionOf(from: number, high: number, low: number): ServerSession | undefined {
-    const last = this.lastOf.get(from);
+    const last = this.lastSessionByServer.get(from);
     if (last !== undefined && !last.gone && last.low === low && last.high === high) return last;
     const session = this.sessions.all.get(idOf(high, low));
-    if (session !== undefined) this.lastOf.set(from, session);
+    if (session !== undefined) this.lastSessionByServer.set(from, session);
     return session;
   }
 
@@ -293,10 +294,10 @@ export class Proposer {
   /** Proposes a change that no session has asked for. */
   proposeOwn(change: Transaction["change"], timeMs: number): void {
     if (change.type === "format" && change.fromMs === undefined) this.proposedFormat = change.format;
-    this.proposeUnasked({ sessionHigh: 0, sessionLow: 0, xid: 0, timeMs, change }, OpCode.setData);
+    this.proposeInternal({ sessionHigh: 0, sessionLow: 0, xid: 0, timeMs, change }, OpCode.setData);
   }
 
-  proposeUnasked(transaction: Transaction, opcode: number, session?: ServerSession): void {
+  proposeInternal(transaction: Transaction, opcode: number, session?: ServerSession): void {
     this.propose(transaction, proposalOf(undefined, session, 0, opcode, this.base.turn.nowMs), 1);
   }
 
@@ -314,11 +315,11 @@ export class Proposer {
     proposal.transaction = transaction;
     this.cost = costOf(transaction, payload.length);
     this.base.stats.proposed(payload.length, this.base.turn.nowMs);
-    this.begun(proposal);
+    this.trackInFlight(proposal);
   }
 
   /** Records a proposal that has its index as in flight. */
-  private begun(proposal: Proposal): void {
+  private trackInFlight(proposal: Proposal): void {
     const { session } = proposal;
     if (session !== undefined) this.owners.proposed(session, proposal.index);
     this.inFlight.proposed.push(proposal);

@@ -46,10 +46,10 @@ export class Role {
    */
   get isBehind(): boolean {
     // mutation: stale-leader
-    return !this.health.follows && this.hasLeader && !this.leadsAlone;
+    return !this.health.follows && this.hasLeader && !this.leadsWithoutFollowers;
   }
 
-  private get leadsAlone(): boolean {
+  private get leadsWithoutFollowers(): boolean {
     return this.leading !== undefined && this.replication.core.learners.size === 0;
   }
 

@@ -18,10 +18,10 @@ import type { Owners } from "../sessions/owners.ts";
 import type { Replication } from "../state/replication.ts";
 import type { Proposer } from "./proposer.ts";
 import type { SessionReports, Touch } from "./session-reports.ts";
-import type { Chores } from "./work.ts";
+import type { LeaderTasks } from "./work.ts";
 
 /** How many sessions may end in one event-loop iteration. */
-const EXPIRED_AT_ONCE = 256;
+const EXPIRIES_PER_ITERATION = 256;
 /** Clients trust a session for this share of its timeout after their last reply. */
 const TRUSTED_SHARE = 2 / 3;
 /** After so many of its intervals, a server's report is late. */
@@ -36,10 +36,10 @@ export interface ExpiryParts {
 }
 
 /** The parts of the leader that expiry uses. */
-interface Leader extends Chores {
+interface Leader extends LeaderTasks {
   readonly owners: Owners<ServerSession>;
   readonly proposer: Proposer;
-  readonly ownership: { voidRequests(session: ServerSession): void };
+  readonly ownership: { cancelRequests(session: ServerSession): void };
 }
 
 export class SessionExpiry {
@@ -98,7 +98,7 @@ export class SessionExpiry {
     this.reportedMs.set(sid, nowMs);
     if (gapMs < LATE_INTERVALS * this.reports.intervalMs) return;
     for (const session of this.leader.owners.ownedBy(sid)) {
-      const spareMs = spareMsOf(session.timeoutMs);
+      const spareMs = safetyMarginMsOf(session.timeoutMs);
       if (gapMs > spareMs && session.heardMs < nowMs - spareMs)
         this.excuse(session, Math.min(session.heardMs + gapMs, nowMs - spareMs));
     }
@@ -142,7 +142,7 @@ export class SessionExpiry {
     const { sid: self, turn } = this.base;
     if (turn.isLeadershipUnconfirmed) return false;
     const { learners } = this.replication.core;
-    const sinceMs = turn.nowMs - spareMsOf(timeoutMs);
+    const sinceMs = turn.nowMs - safetyMarginMsOf(timeoutMs);
     return this.membership.isQuorum((sid) => sid === self || (learners.get(sid)?.ackAt ?? sinceMs) > sinceMs);
   }
 
@@ -164,8 +164,8 @@ export class SessionExpiry {
       this.clock.advance(this.base.turn.nowMs);
       return;
     }
-    const due = this.clock.expire(this.base.turn.nowMs, EXPIRED_AT_ONCE);
-    if (due.length === EXPIRED_AT_ONCE) this.base.turn.runNext(this.expireMore);
+    const due = this.clock.expire(this.base.turn.nowMs, EXPIRIES_PER_ITERATION);
+    if (due.length === EXPIRIES_PER_ITERATION) this.base.turn.runNext(this.expireMore);
     for (const session of due) this.leader.push(() => this.expireIfSilent(session));
     if (due.length > 0) this.leader.resume();
   }
@@ -185,7 +185,7 @@ export class SessionExpiry {
       { code: "SESSION_EXPIRED", session: session.id.toString(16), timeoutMs: session.timeoutMs },
       "session expired",
     );
-    this.leader.ownership.voidRequests(session);
+    this.leader.ownership.cancelRequests(session);
     this.leader.proposer.decideCommand(proposalOf(undefined, session, 0, OpCode.closeSession, turn.nowMs), 0);
   }
 
@@ -231,7 +231,7 @@ export class SessionExpiry {
     const reportedMs = this.reportedMs.get(sid);
     const contactMs = reportedMs ?? server?.ackAt ?? this.beganMs;
     const lateMs = reportedMs === undefined ? 2 * timeouts.heartbeatMs : LATE_INTERVALS * this.reports.intervalMs;
-    const isInContact = this.base.turn.nowMs - contactMs < Math.min(lateMs, spareMsOf(timeoutMs));
+    const isInContact = this.base.turn.nowMs - contactMs < Math.min(lateMs, safetyMarginMsOf(timeoutMs));
     if (isInContact || contactMs >= this.reallyHeardMs(session) + timeoutMs) return Number.NEGATIVE_INFINITY;
     const untilMs = (server?.ackAt ?? contactMs) + this.answeringMs + timeoutMs;
     if (server?.link !== "broken") return untilMs;
@@ -242,6 +242,6 @@ export class SessionExpiry {
 }
 
 /** For how long a session outlives its client's trust. Only a shorter loss of contact is harmless. */
-function spareMsOf(timeoutMs: number): number {
+function safetyMarginMsOf(timeoutMs: number): number {
   return (1 - TRUSTED_SHARE) * timeoutMs;
 }

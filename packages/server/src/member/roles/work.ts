@@ -28,31 +28,31 @@ export interface ForwardedWork {
 }
 
 /** Work of the server itself. It may propose one entry. */
-export interface Chore {
-  readonly kind: "chore";
+export interface LeaderTask {
+  readonly kind: "task";
   readonly cost: number;
   readonly run: () => void;
 }
 
 /** How the leader's own jobs get their reserved share of the scheduler. */
-export interface Chores {
-  /** Queues a chore. It runs after the next {@link resume}, as soon as an entry can be proposed. */
+export interface LeaderTasks {
+  /** Queues a task. It runs after the next {@link resume}, as soon as an entry can be proposed. */
   push(run: () => void): void;
   resume(): void;
-  /** Queues a chore unless one of that name waits, and resumes. */
+  /** Queues a task unless one of that name waits, and resumes. */
   reserve(name: string, run: () => void): void;
 }
 
-export type Work = OwnWork | ForwardedWork | Chore;
+export type Work = OwnWork | ForwardedWork | LeaderTask;
 
 export function sessionOfWork(work: Work): ServerSession | undefined {
-  if (work.kind === "chore") return undefined;
+  if (work.kind === "task") return undefined;
   return work.kind === "own" ? work.proposal.session : work.session;
 }
 
 /** How many bytes the log must have capacity for. */
 export function bytesOfWork(work: Work): number {
-  if (work.kind === "chore") return 1;
+  if (work.kind === "task") return 1;
   return work.kind === "own" ? work.frame.length : work.request.body.length;
 }
 

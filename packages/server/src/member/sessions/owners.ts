@@ -7,7 +7,7 @@ interface Row extends Owned {
   generation: number;
   /** The session has no log entry behind this index. */
   lastIndex: number;
-  /** The last excuse: when the session was really heard, and when it counts as heard instead. */
+  /** The last extension of the session: when it was really heard, and when it counts as heard instead. */
   excuse: { readonly heardMs: number; readonly countedMs: number } | undefined;
 }
 

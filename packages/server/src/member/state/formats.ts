@@ -14,7 +14,7 @@ import type { Membership } from "./membership.ts";
 import type { Replication } from "./replication.ts";
 import { RollbackWindow } from "./rollback-window.ts";
 
-/** What the reports say. */
+/** The formats, as reports show them. */
 export interface FormatReport {
   /** The format in use. A release that supports it can read all data here. */
   readonly format: number;
@@ -24,7 +24,7 @@ export interface FormatReport {
 
 export class Formats {
   /** The operator has ended the rollback window. */
-  private isAsked = false;
+  private isFinishRequested = false;
   /** The newest format that the engine was allowed to use. It may support only earlier ones. */
   private allowed = 0;
   private readonly window = new RollbackWindow();
@@ -43,7 +43,10 @@ export class Formats {
    */
   get inUse(): number {
     const { tree, engine } = this.base;
-    return tree.formats?.allowed ?? ((engine.format ?? FORMAT_BEFORE) < FORMAT_BEFORE ? 1 : FORMAT_BEFORE);
+    return (
+      tree.formats?.allowed ??
+      ((engine.format ?? FORMAT_WITHOUT_RECORD) < FORMAT_WITHOUT_RECORD ? 1 : FORMAT_WITHOUT_RECORD)
+    );
   }
 
   get report(): FormatReport {
@@ -96,7 +99,7 @@ export class Formats {
     if (tree !== this.firstTree) forgetLaterRelease(this.base);
     // mutation: interrupt-window
     this.window.interrupt();
-    this.isAsked = false;
+    this.isFinishRequested = false;
   }
 
   /** The operator ends the rollback window. Returns the obstacle, if there is one. */
@@ -104,7 +107,7 @@ export class Formats {
     const { known } = this;
     if (known === undefined) return "a server of the ensemble is not connected";
     if (known < FORMAT) return "a server of the ensemble has an earlier release";
-    this.isAsked = true;
+    this.isFinishRequested = true;
     return undefined;
   }
 
@@ -118,7 +121,7 @@ export class Formats {
     if (known !== undefined && known > inUse) {
       const isOpen = left?.format === known;
       // mutation: running-time
-      if (this.isAsked || wayBackMs === 0 || (isOpen && left.ms === 0))
+      if (this.isFinishRequested || wayBackMs === 0 || (isOpen && left.ms === 0))
         return { type: "format", format: known, fromMs: undefined };
       if (!isOpen) return { type: "format", format: known, fromMs: nowMs + wayBackMs };
     }
@@ -136,7 +139,7 @@ export class Formats {
    */
   onEpochStart(entry: Entry): void {
     if (entry.index !== 1 || entry.payload.length <= 1) return;
-    this.base.tree.setFormat(formatOfEpoch(rowOf(entry)) ?? FORMAT_OF_FOUNDERS, undefined);
+    this.base.tree.setFormat(formatOfEpoch(rowOf(entry)) ?? INITIAL_MEMBERS_SINCE_FORMAT, undefined);
   }
 
   /** Called after a format change was applied to the tree. */
@@ -164,19 +167,19 @@ export class Formats {
  */
 export function forgetLaterRelease({ tree, engine }: Pick<MemberContext, "tree" | "engine">): void {
   const stored = engine.format ?? FORMAT;
-  if ((tree.formats?.allowed ?? 0) < FORMAT_OF_FOUNDERS || stored >= FORMAT_OF_FOUNDERS) return;
+  if ((tree.formats?.allowed ?? 0) < INITIAL_MEMBERS_SINCE_FORMAT || stored >= INITIAL_MEMBERS_SINCE_FORMAT) return;
   // A restore or import of this release names no members, and its engine gets the format at the first start.
   if (tree.epochMembers === undefined) return;
   const isNamed = startOfEpochMembers(tree.epochMembers) === readEpochs(tree.consensus).at(-1)?.startIndex;
   // mutation: rollback-by-restore
   if (isNamed && engine.meta.founders.length > 0) return;
-  tree.setFormat(FORMAT_BEFORE, undefined);
+  tree.setFormat(FORMAT_WITHOUT_RECORD, undefined);
   tree.setEpochMembers(writeEpochMembers({ index: NO_INDEX, payload: new Uint8Array(1) }));
 }
 
 /** No epoch starts at this index. */
 const NO_INDEX = -1;
 /** The format of the first release that logs the members at a bootstrap. */
-const FORMAT_OF_FOUNDERS = 4;
+const INITIAL_MEMBERS_SINCE_FORMAT = 4;
 /** The newest format that needs no record in the tree. */
-const FORMAT_BEFORE = 3;
+const FORMAT_WITHOUT_RECORD = 3;

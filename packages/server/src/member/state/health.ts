@@ -58,7 +58,7 @@ class Lag {
 }
 
 /** With so many pending marks, later goals are merged into the newest. That can only overstate the lag. */
-const MARKS_MAX = 1024;
+const PENDING_SAMPLES_MAX = 1024;
 
 /**
  * Measures the age of the oldest committed entry that is not applied. Unlike {@link Lag}, it stays high while a backlog
@@ -81,7 +81,7 @@ class Staleness {
     const last = marks.at(-1);
     // mutation: oldest-mark
     if (goal <= (last?.goal ?? reached)) return;
-    if (last !== undefined && marks.length >= MARKS_MAX) last.goal = goal;
+    if (last !== undefined && marks.length >= PENDING_SAMPLES_MAX) last.goal = goal;
     else marks.push({ goal, atMs: this.nowMs });
   }
 }

@@ -7,7 +7,9 @@ import type { MemberContext } from "../base/context.ts";
 const LOOK_BACK = 64;
 
 export class LastWrite {
-  /** No write is later. It is the start of the process, until the log was read or the server has served. */
+  /**
+   * An upper bound of the last write's time: the start of the process, until the log was read or the server has served.
+   */
   untilMs: number;
   private hasServed = false;
   private reading: Promise<void> | undefined;

@@ -34,7 +34,7 @@ const LARGE_ENTRY_BYTES = 64 * 1024;
  * Unwritten entries may take one of so many parts of the log's space. The state needs up to three times as much for
  * them.
  */
-const PARTS = 4;
+const UNWRITTEN_SPACE_DIVISOR = 4;
 /**
  * After so many milliseconds without a write to log or state, waiting is given up. A state commit is due after half of
  * that.
@@ -60,14 +60,16 @@ export class LogSpace {
   private wantedIndex = Number.POSITIVE_INFINITY;
   /** The epoch of the last append. */
   private epoch = 0;
-  /** What the engine has said in this turn; −1 if it was not asked. */
+  /** The free space that the engine has reported in this turn; −1 if it was not asked. */
   private freeBytes = -1;
   /** Since when an entry lacks space while log and state have stayed at `progress`. */
   private stall: { readonly sinceMs: number; readonly progress: number } | undefined;
   private requestedMs = Number.NEGATIVE_INFINITY;
   /** When this member last lacked space while no quorum was connected without its leader. */
   private irreplaceableMs = Number.NEGATIVE_INFINITY;
-  /** The leader that this member has left, until that time or until more than `last` is committed. */
+  /**
+   * The leader that this member has left. It is ignored until the given time, or until more than `last` is committed.
+   */
   private left: { readonly sid: number; readonly untilMs: number; readonly last: number } | undefined;
 
   constructor(
@@ -193,7 +195,7 @@ export class LogSpace {
     if (bytes > LARGE_ENTRY_BYTES && this.awaitsCommit) return false;
     if (this.freeBytes < 0) this.freeBytes = this.engine.log.appendableBytes ?? Number.POSITIVE_INFINITY;
     const unwritten = takenBytes + core.flushingBytes + OVERHEAD_BYTES * (core.last.index - core.durable);
-    return unwritten === 0 ? bytes <= this.freeBytes : PARTS * (unwritten + bytes) <= this.freeBytes;
+    return unwritten === 0 ? bytes <= this.freeBytes : UNWRITTEN_SPACE_DIVISOR * (unwritten + bytes) <= this.freeBytes;
   }
 
   /**

@@ -8,7 +8,7 @@ import type { PeerNetwork } from "../../ensemble/peers.ts";
 import type { Logger } from "../../logger.ts";
 import type { Runtime } from "../../ports.ts";
 import { ANY_SNAPSHOT } from "./snapshot-rows.ts";
-import type { Carrier } from "./snapshot-transfer.ts";
+import type { SnapshotTransport } from "./snapshot-transfer.ts";
 import { Snapshots } from "./snapshots.ts";
 
 /** How long a server may send nothing, in milliseconds, before another one is asked. */
@@ -31,7 +31,7 @@ export async function fetchState(
   const ended = new Promise<void>((resolve, reject) => {
     end = { resolve, reject };
   });
-  const carrier: Carrier = {
+  const carrier: SnapshotTransport = {
     send: (to, message) => peers.send(to, message),
     get role() {
       return { leader: asked, epoch: 0 };

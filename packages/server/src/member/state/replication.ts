@@ -42,7 +42,7 @@ export interface ReplicationEvents {
   /** The engine now holds another state. */
   replaced(): void;
   onRole(role: RoleState): void;
-  /** The configurations that count have changed. */
+  /** The configurations in force have changed. */
   onConfigurations?(configurations: readonly Configuration[]): void;
   /** The log has capacity for a proposal that {@link Replication.mayPropose} deferred. */
   onCapacity?(): void;
@@ -59,8 +59,8 @@ export interface ReplicationEvents {
   sendSnapshot(to: number): void;
   cancelSnapshot(to: number): void;
   onFailure(error: Error): void;
-  /** @param isAsked - Whether the flush included clients' transactions. */
-  onFlushed(ms: number, isAsked: boolean): void;
+  /** @param clientsWaited - Whether the flush included clients' transactions. */
+  onFlushed(ms: number, clientsWaited: boolean): void;
 }
 
 /** Keeps servers of other ensembles away from the consensus. */
@@ -320,7 +320,7 @@ export class Replication implements Driver {
         // Capacity and deliveries make the leader propose within this loop.
         // mutation: reply-before-entry
         this.flushAhead();
-        this.carryOut(effects);
+        this.performEffect(effects);
         if (this.stopped) return;
       }
     });
@@ -342,7 +342,7 @@ export class Replication implements Driver {
     }
   }
 
-  private carryOut(effects: Effects): void {
+  private performEffect(effects: Effects): void {
     const { stores, sends, role, room, reads, failedReads, logReads, snapshots, snapshotsCancelled, fatal } = effects;
     for (const operation of stores) {
       if (operation.type === "promise") this.screen?.onPromises();

@@ -4,7 +4,7 @@ import { EPOCH_MEMBERS_KEY, TABLE } from "@rookery/tree";
 import { describe, expect, it } from "vitest";
 import { SnapshotReceiver } from "./snapshot-receiver.ts";
 import { Checksum, encodeRow } from "./snapshot-rows.ts";
-import type { Carrier, Ports } from "./snapshot-transfer.ts";
+import type { Ports, SnapshotTransport } from "./snapshot-transfer.ts";
 
 const LEADER = 1;
 const position = { index: 9, epoch: 1, counter: 8, chain: 7 };
@@ -25,7 +25,7 @@ async function adopted(rows: readonly Buffer[], { namesMembers = true, senderFor
   const sent = new EventEmitter();
   const requested = once(sent, "request");
   const carrier = { role: { leader: LEADER }, send: () => sent.emit("request") };
-  const receiver = new SnapshotReceiver(ports as unknown as Ports, carrier as unknown as Carrier);
+  const receiver = new SnapshotReceiver(ports as unknown as Ports, carrier as unknown as SnapshotTransport);
   const epochs = [{ epoch: 1, leader: LEADER, startIndex: 1, members: namesMembers ? Buffer.from([1]) : undefined }];
   receiver.offered(LEADER, { type: "snapshotOffer", epoch: 1, position, epochs, bytes: 100 });
   await requested;

@@ -9,7 +9,7 @@ import { allowedFormatIn, EPOCH_MEMBERS_KEY, STATE_TABLES, TABLE } from "@rooker
 import type { Timer } from "../../ports.ts";
 import { readMembers } from "./boot.ts";
 import { Checksum, decodeRows } from "./snapshot-rows.ts";
-import { type Carrier, CREDITS, type Offer, type Ports, samePosition } from "./snapshot-transfer.ts";
+import { CREDITS, type Offer, type Ports, type SnapshotTransport, samePosition } from "./snapshot-transfer.ts";
 
 /** The pause before a request is repeated after a broken connection, in milliseconds. */
 const RETRY_MS = 200;
@@ -28,9 +28,9 @@ interface IncomingTransfer {
   /** How many chunks are being written. */
   writing: number;
   /** Whether the snapshot's record of the formats may be out of date. */
-  doubtsFormat: boolean;
+  mayHaveStaleFormat: boolean;
   done: boolean;
-  over: boolean;
+  isEnded: boolean;
 }
 
 /** Stops a member that has discarded its state. Its owner must reopen the engine, and start a new member on it. */
@@ -58,7 +58,7 @@ export class SnapshotReceiver {
 
   constructor(
     private readonly base: Ports,
-    private readonly replication: Carrier,
+    private readonly replication: SnapshotTransport,
   ) {}
 
   async stop(): Promise<void> {
@@ -110,9 +110,9 @@ export class SnapshotReceiver {
           cursor: { table: 0, key: NO_KEY },
           checksum: new Checksum(),
           writing: 0,
-          doubtsFormat: false,
+          mayHaveStaleFormat: false,
           done: false,
-          over: false,
+          isEnded: false,
         };
         if (this.stopped || this.newest !== undefined) this.abortReceiving("another snapshot is offered");
         else this.request();
@@ -173,7 +173,7 @@ export class SnapshotReceiver {
     this.put(receiving, rows).then(
       () => this.written(receiving),
       (error: Error) => {
-        if (receiving.over) return;
+        if (receiving.isEnded) return;
         if (error instanceof StorageError && error.code === "FULL") {
           this.abortReceiving("no space");
           this.aborting = this.aborting
@@ -195,8 +195,8 @@ export class SnapshotReceiver {
   private adoptFormat(receiving: IncomingTransfer, rows: readonly StateChange[]): void {
     const { from, offer } = receiving;
     if (rows.some(({ table, key }) => table === TABLE.meta && Buffer.compare(key, EPOCH_MEMBERS_KEY) === 0))
-      receiving.doubtsFormat = offer.epochs.every(({ members }) => members === undefined);
-    const format = receiving.doubtsFormat ? undefined : allowedFormatIn(rows);
+      receiving.mayHaveStaleFormat = offer.epochs.every(({ members }) => members === undefined);
+    const format = receiving.mayHaveStaleFormat ? undefined : allowedFormatIn(rows);
     if (format === undefined || (this.base.peers?.formatOf?.(from) ?? 0) < FORMAT) return;
     // A failure ends the engine, which reports it.
     void this.base.engine.useFormat?.(format).catch(() => {});
@@ -253,7 +253,7 @@ export class SnapshotReceiver {
 
   private written(receiving: IncomingTransfer): void {
     receiving.writing--;
-    if (receiving.over) return;
+    if (receiving.isEnded) return;
     const { from, offer, installation } = receiving;
     if (!receiving.done) {
       this.replication.send(from, { type: "snapshotCredit", position: offer.position, credits: 1 });
@@ -261,7 +261,7 @@ export class SnapshotReceiver {
     }
     if (receiving.writing > 0) return;
     this.receiving = undefined;
-    receiving.over = true;
+    receiving.isEnded = true;
     const members = offer.members && readMembers(offer.members);
     if (this.replication.install(from, installation, offer.position, offer.epochs, members)) return;
     this.base.logger.info(
@@ -279,7 +279,7 @@ export class SnapshotReceiver {
     const { receiving } = this;
     if (receiving === undefined) return;
     this.receiving = undefined;
-    receiving.over = true;
+    receiving.isEnded = true;
     this.retry?.stop();
     this.retry = undefined;
     this.base.logger.info(

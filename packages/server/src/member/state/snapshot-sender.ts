@@ -8,14 +8,14 @@ import { MEMBERS_KEY, STATE_TABLES, TABLE } from "@rookery/tree";
 import type { Timer } from "../../ports.ts";
 import { DEFAULT_BOUNDS } from "../base/bounds.ts";
 import { Checksum, encodeRow } from "./snapshot-rows.ts";
-import { type Carrier, CREDITS, type Offer, type Ports, samePosition } from "./snapshot-transfer.ts";
+import { CREDITS, type Offer, type Ports, type SnapshotTransport, samePosition } from "./snapshot-transfer.ts";
 
 /** A chunk ends after so many milliseconds, since its rows may have to be read from a slow disk. */
 const CHUNK_MS = 5;
 /**
  * No further chunk is sent above so many bytes in flight: a znode, and so a chunk, may be as long as `jute.maxbuffer`.
  */
-const FLIGHT_BYTES = 8 << 20;
+const IN_FLIGHT_BYTES_MAX = 8 << 20;
 /** The most snapshots that are held open, including those kept for a resume. Engines allow a few more. */
 const KEPT_MAX = 4;
 /** How long a snapshot is kept for a receiver that has gone away, in milliseconds. */
@@ -61,19 +61,19 @@ interface OutgoingTransfer {
 }
 
 export class SnapshotSender {
-  private readonly sendings = new Map<number, OutgoingTransfer>();
+  private readonly transfers = new Map<number, OutgoingTransfer>();
   private readonly preparing = new Set<number>();
   private stopped = false;
 
   /** @param commitNow - Resolves when the store holds all that is applied now. */
   constructor(
     private readonly base: Ports,
-    private readonly replication: Carrier,
+    private readonly replication: SnapshotTransport,
     private readonly commitNow: () => Promise<void>,
   ) {}
 
   sendTo(to: number): void {
-    const kept = this.sendings.get(to);
+    const kept = this.transfers.get(to);
     if (kept !== undefined) {
       kept.wanted = true;
       kept.finished = false;
@@ -92,13 +92,13 @@ export class SnapshotSender {
   /** How many snapshots are being prepared or sent. */
   get inFlight(): number {
     return (
-      this.preparing.size + [...this.sendings.values()].filter(({ wanted, finished }) => wanted && !finished).length
+      this.preparing.size + [...this.transfers.values()].filter(({ wanted, finished }) => wanted && !finished).length
     );
   }
 
   /** Frees a slot for a new transfer. Cancelled transfers are closed first, then those that were sent completely. */
   private freeSpace(): void {
-    const all = [...this.sendings.values()];
+    const all = [...this.transfers.values()];
     // mutation: reuse-finished-transfer
     const spare = all.find(({ wanted }) => !wanted) ?? all.find(({ finished }) => finished);
     if (spare !== undefined && all.length >= KEPT_MAX) this.close(spare);
@@ -108,7 +108,7 @@ export class SnapshotSender {
     if (!this.preparing.delete(to) || this.stopped) return;
     const { engine, logger } = this.base;
     this.freeSpace();
-    if (this.sendings.size >= KEPT_MAX) {
+    if (this.transfers.size >= KEPT_MAX) {
       this.replication.snapshotFailed(to);
       return;
     }
@@ -130,7 +130,7 @@ export class SnapshotSender {
       finished: false,
       awaitsReadAhead: false,
     };
-    this.sendings.set(to, sending);
+    this.transfers.set(to, sending);
     this.rearm(sending);
     this.repeatOffer(sending);
     const offer = this.offerOf(snapshot);
@@ -144,7 +144,7 @@ export class SnapshotSender {
   /** The engine needs the disk space that this transfer holds. Consensus begins another one. */
   private expired(sending: OutgoingTransfer): void {
     const { to, position, wanted, finished } = sending;
-    if (this.sendings.get(to) !== sending) return;
+    if (this.transfers.get(to) !== sending) return;
     this.close(sending);
     if (!wanted || finished) return;
     this.base.logger.warn(
@@ -173,7 +173,7 @@ export class SnapshotSender {
   /** Repeats an offer until it is answered, because an offer may be lost or come too early for its receiver. */
   private repeatOffer(sending: OutgoingTransfer): void {
     this.base.runtime.after(REPEAT_MS, () => {
-      if (this.sendings.get(sending.to) !== sending) return;
+      if (this.transfers.get(sending.to) !== sending) return;
       if (sending.wanted && !sending.finished && sending.cursor === undefined)
         this.replication.send(sending.to, this.offerOf(sending.snapshot));
       this.repeatOffer(sending);
@@ -196,7 +196,7 @@ export class SnapshotSender {
   /** Cancels a transfer, but keeps its snapshot for a while, since the receiver may resume it. */
   cancel(to: number): void {
     this.preparing.delete(to);
-    const sending = this.sendings.get(to);
+    const sending = this.transfers.get(to);
     if (sending === undefined || !sending.wanted) return;
     sending.wanted = false;
     sending.cursor = undefined;
@@ -205,8 +205,8 @@ export class SnapshotSender {
   }
 
   private close(sending: OutgoingTransfer): void {
-    if (this.sendings.get(sending.to) !== sending) return;
-    this.sendings.delete(sending.to);
+    if (this.transfers.get(sending.to) !== sending) return;
+    this.transfers.delete(sending.to);
     sending.timer.stop();
     sending.snapshot.close();
     sending.pin.release();
@@ -214,7 +214,7 @@ export class SnapshotSender {
 
   /** Ends all transfers. */
   closeAll(): void {
-    for (const sending of [...this.sendings.values()]) this.close(sending);
+    for (const sending of [...this.transfers.values()]) this.close(sending);
     this.preparing.clear();
   }
 
@@ -224,7 +224,7 @@ export class SnapshotSender {
   }
 
   credited(from: number, message: Credit): void {
-    const sending = this.sendings.get(from);
+    const sending = this.transfers.get(from);
     if (sending === undefined || !samePosition(sending.position, message.position)) return;
     if (!sending.wanted) return;
     sending.credits = Math.min(CREDITS, sending.credits + message.credits);
@@ -239,7 +239,7 @@ export class SnapshotSender {
       this.sendTo(from);
       return;
     }
-    const sending = this.sendings.get(from);
+    const sending = this.transfers.get(from);
     if (sending === undefined || !samePosition(sending.position, position) || !sending.wanted) {
       this.replication.send(from, { type: "snapshotGone", position });
       return;
@@ -256,7 +256,7 @@ export class SnapshotSender {
 
   /** Sends chunks while the receiver has credits. */
   private sendChunks(sending: OutgoingTransfer): void {
-    while (sending.credits > 0 && sending.cursor !== undefined && sending.flightBytes < FLIGHT_BYTES) {
+    while (sending.credits > 0 && sending.cursor !== undefined && sending.flightBytes < IN_FLIGHT_BYTES_MAX) {
       if (sending.awaitsReadAhead) return;
       sending.credits--;
       const beganMs = this.base.runtime.monotonicMs();
@@ -284,7 +284,7 @@ export class SnapshotSender {
     void Promise.resolve(sending.snapshot.readAhead?.())
       .then(() => {
         sending.awaitsReadAhead = false;
-        if (this.sendings.get(sending.to) === sending && !sending.finished) this.sendChunks(sending);
+        if (this.transfers.get(sending.to) === sending && !sending.finished) this.sendChunks(sending);
       })
       .catch((error: Error) => this.base.fail(error));
   }

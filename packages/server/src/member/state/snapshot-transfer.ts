@@ -5,7 +5,10 @@ import type { MemberContext } from "../base/context.ts";
 import type { Replication } from "./replication.ts";
 
 /** The transport of snapshots: {@link Replication}, or `lost-state.ts` while a member has no state to start from. */
-export type Carrier = Pick<Replication, "send" | "installing" | "install" | "snapshotFailed" | "snapshotSent"> & {
+export type SnapshotTransport = Pick<
+  Replication,
+  "send" | "installing" | "install" | "snapshotFailed" | "snapshotSent"
+> & {
   readonly role: Pick<RoleState, "epoch" | "leader">;
   readonly core: Pick<Replication["core"], "epochs">;
 };

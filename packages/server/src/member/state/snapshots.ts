@@ -7,14 +7,14 @@ import type { RoleState } from "@rookery/consensus";
 import type { PeerMessage } from "@rookery/protocol/peer";
 import { SnapshotReceiver } from "./snapshot-receiver.ts";
 import { SnapshotSender } from "./snapshot-sender.ts";
-import type { Carrier, Ports } from "./snapshot-transfer.ts";
+import type { Ports, SnapshotTransport } from "./snapshot-transfer.ts";
 
 export class Snapshots {
   private readonly sender: SnapshotSender;
   private readonly receiver: SnapshotReceiver;
 
   /** @param commitNow - Resolves when the store holds all that is applied now. */
-  constructor(base: Ports, replication: Carrier, commitNow: () => Promise<void>) {
+  constructor(base: Ports, replication: SnapshotTransport, commitNow: () => Promise<void>) {
     this.sender = new SnapshotSender(base, replication, commitNow);
     this.receiver = new SnapshotReceiver(base, replication);
   }

@@ -8,7 +8,7 @@ import type { MemberContext } from "../base/context.ts";
  * milliseconds.
  */
 const HEAVIEST_LOGGED = 5;
-const WEIGHING_PAUSE_MS = 5;
+const SCAN_PAUSE_MS = 5;
 
 export class SpaceReports {
   constructor(private readonly base: MemberContext) {}
@@ -42,7 +42,7 @@ export class SpaceReports {
       // A snapshot has replaced the state.
       if (engine.state !== state) return;
       const { done, value } = weighing.next();
-      if (done !== true) timer = runtime.after(WEIGHING_PAUSE_MS, step);
+      if (done !== true) timer = runtime.after(SCAN_PAUSE_MS, step);
       else if (value.length > 0)
         logger.warn(
           { code: "LARGEST_SUBTREES", heaviest: value },

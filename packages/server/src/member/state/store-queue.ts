@@ -91,7 +91,7 @@ export class StoreQueue {
   private execute(next: StoreOperation): Promise<void> {
     const { engine } = this.driver.ports;
     if (next.type === "append") return this.append(next.entries, next.commit);
-    if (next.type === "truncate") return this.whenSpace(() => engine.log.truncate(next.index));
+    if (next.type === "truncate") return this.retryWhileFull(() => engine.log.truncate(next.index));
     if (next.type === "install") {
       const { installation } = this.driver;
       if (installation === undefined) throw new Error("a snapshot is to be installed and none was received");
@@ -111,7 +111,7 @@ export class StoreQueue {
     const { log } = this.driver.ports.engine;
     if (!isFull(error) || this.driver.stopped) throw error;
     // mutation: append-in-halves
-    if (entries.length === 1) return this.whenSpace(() => log.append(entries, commit));
+    if (entries.length === 1) return this.retryWhileFull(() => log.append(entries, commit));
     for (const half of [entries.slice(0, entries.length >> 1), entries.slice(entries.length >> 1)]) {
       if (!this.driver.stopped) await this.append(half, commit).catch((again) => this.appendAfter(again, half, commit));
     }
@@ -130,13 +130,13 @@ export class StoreQueue {
 
   private async replace(installation: Installation): Promise<void> {
     await this.driver.events.beforeReplace();
-    await this.whenSpace(() => installation.finish());
+    await this.retryWhileFull(() => installation.finish());
   }
 
   /**
    * Tries again while the disk is full. The refused operation has written nothing, and it keeps its place in the order.
    */
-  private async whenSpace(act: () => Promise<void>): Promise<void> {
+  private async retryWhileFull(act: () => Promise<void>): Promise<void> {
     for (;;) {
       try {
         await act();

@@ -10,7 +10,7 @@ import { setDefaultHighWaterMark } from "node:stream";
 import { workerData } from "node:worker_threads";
 import { RUNTIME } from "../../runtime.ts";
 import { TlsAcceptor } from "../../secure/acceptor.ts";
-import { Examiner } from "../../secure/examiner.ts";
+import { CertificateValidator } from "../../secure/certificate-validator.ts";
 import { loadMaterial, type Material } from "../../secure/material.ts";
 import type { TlsCredentials } from "../../secure/tls-identity.ts";
 import { Connection } from "../../sockets/connection.ts";
@@ -102,7 +102,7 @@ class SocketServer implements Receiver<WorkerMessage> {
 
   private close(): void {
     this.acceptor?.close();
-    this.identity?.examiner.close();
+    this.identity?.validator.close();
   }
 }
 
@@ -110,7 +110,7 @@ async function credentialsOf({ options, files }: NonNullable<WorkerSetup["tls"]>
   const credentials: TlsCredentials = {
     options,
     material: await loadMaterial(options, files),
-    examiner: new Examiner(options, () => credentials.material, RUNTIME),
+    validator: new CertificateValidator(options, () => credentials.material, RUNTIME),
     onChange: () => {},
   };
   return credentials;

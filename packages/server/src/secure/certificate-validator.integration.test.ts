@@ -37,7 +37,7 @@ import {
 } from "../../test/forge.ts";
 import { SILENT } from "../logger.ts";
 import { RUNTIME } from "../runtime.ts";
-import { Responders } from "./responders.ts";
+import { OcspClient } from "./ocsp-client.ts";
 import { TlsIdentity } from "./tls-identity.ts";
 import type { TlsOptions } from "./tls-options.ts";
 
@@ -309,14 +309,17 @@ describe.each(DOORS)("$name", ({ open, side }) => {
 });
 
 describe.each(DOORS.filter(({ side }) => side === "client"))("a session that is resumed at $name", ({ open }) => {
-  it.each(["TLSv1.2", "TLSv1.3"] as const)("a resumed TLS session with %s is served until its CA expires", async (maxVersion) => {
-    const chain = below(forge("brief", root, CA, { days: [-1, 1] }));
-    const knock = await open(trusting([root]));
-    const { session } = await knock(chain, { maxVersion });
-    expect(await knock(chain, { maxVersion, session })).toMatchObject({ verdict: SERVED, resumed: true });
-    later(2 * 86_400_000);
-    expect((await knock(chain, { maxVersion, session })).verdict).toContain("(CN=brief) has expired");
-  });
+  it.each(["TLSv1.2", "TLSv1.3"] as const)(
+    "a resumed TLS session with %s is served until its CA expires",
+    async (maxVersion) => {
+      const chain = below(forge("brief", root, CA, { days: [-1, 1] }));
+      const knock = await open(trusting([root]));
+      const { session } = await knock(chain, { maxVersion });
+      expect(await knock(chain, { maxVersion, session })).toMatchObject({ verdict: SERVED, resumed: true });
+      later(2 * 86_400_000);
+      expect((await knock(chain, { maxVersion, session })).verdict).toContain("(CN=brief) has expired");
+    },
+  );
 
   it("a resumed TLS session is refused if it was refused before", async () => {
     const { named } = await responder((id) => ocspAnswer(id, root, "revoked"));
@@ -401,14 +404,14 @@ describe("OCSP", () => {
 
   it("OCSP requests are queued when very many certificates need the responder at once", async () => {
     const { url, asked } = await responder((id) => ocspAnswer(id, root, "good"));
-    const responders = new Responders(url, { ...RUNTIME, monotonicMs: () => 0, after: () => ({ stop() {} }) });
+    const responders = new OcspClient(url, { ...RUNTIME, monotonicMs: () => 0, after: () => ({ stop() {} }) });
     const [leaf, issuer] = [bob, root].map(({ certificate }) => new Certificate(new X509Certificate(certificate))) as [
       Certificate,
       Certificate,
     ];
     // The copies differ only in the id by which their answers are kept. The last two share one request.
     const copies = Array.from({ length: 262 }, (_, n) => Object.create(leaf, { id: { value: `${Math.min(n, 260)}` } }));
-    const standings = await Promise.all(copies.map((copy) => responders.standingOf(copy, issuer)));
+    const standings = await Promise.all(copies.map((copy) => responders.statusOf(copy, issuer)));
     expect([new Set(standings), asked.length]).toEqual([new Set(["good"]), 261]);
   });
 

@@ -25,7 +25,7 @@ const KEPT_MAX = 10_000;
 const REQUESTS_MAX = 256;
 const WAIT_MS_MAX = 6000;
 
-export class Responders {
+export class OcspClient {
   private readonly fixed: string | undefined;
   private readonly runtime: Runtime;
   private readonly kept = new Map<string, { readonly standing: OcspStatus; readonly untilMs: number }>();
@@ -40,7 +40,7 @@ export class Responders {
     this.runtime = runtime;
   }
 
-  async standingOf(
+  async statusOf(
     certificate: Certificate,
     issuer: Certificate,
     sinceMs = this.runtime.monotonicMs(),
@@ -74,7 +74,7 @@ export class Responders {
     await new Promise<void>((resolve) => this.waiting.push(resolve));
     const standing =
       this.runtime.monotonicMs() - sinceMs < WAIT_MS_MAX
-        ? this.standingOf(certificate, issuer, sinceMs)
+        ? this.statusOf(certificate, issuer, sinceMs)
         : { unknown: `${REQUESTS_MAX} OCSP requests are already pending` };
     // This one may have needed no request of its own.
     if (this.awaited.size < REQUESTS_MAX) this.waiting.shift()?.();

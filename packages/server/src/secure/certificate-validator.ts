@@ -8,20 +8,20 @@ import type { TLSSocket } from "node:tls";
 import { Certificate, type Path, type ValidationContext } from "@rookery/credentials/internal";
 import type { Runtime } from "../ports.ts";
 import type { Material } from "./material.ts";
+import { OcspClient } from "./ocsp-client.ts";
 import { type PeerChain, UnorderedChains } from "./peer-chain.ts";
-import { Responders } from "./responders.ts";
 import type { SettledTlsOptions } from "./tls-options.ts";
 
-export class Examiner {
+export class CertificateValidator {
   private readonly material: () => Material;
   private readonly runtime: Runtime;
-  private readonly responders: Responders | undefined;
+  private readonly responders: OcspClient | undefined;
   private readonly unordered = new UnorderedChains();
 
   constructor({ ocsp, ocspResponder }: SettledTlsOptions, material: () => Material, runtime: Runtime) {
     this.material = material;
     this.runtime = runtime;
-    this.responders = ocsp ? new Responders(ocspResponder, runtime) : undefined;
+    this.responders = ocsp ? new OcspClient(ocspResponder, runtime) : undefined;
   }
 
   /**
@@ -38,9 +38,7 @@ export class Examiner {
     try {
       const path = await this.pathOf(material, socket, shown, side);
       if (typeof path === "string") return path;
-      const asked = path
-        .slice(1)
-        .flatMap((issuer, at) => responders?.standingOf(path[at] as Certificate, issuer) ?? []);
+      const asked = path.slice(1).flatMap((issuer, at) => responders?.statusOf(path[at] as Certificate, issuer) ?? []);
       return revocation?.rejectionReason(path, await Promise.all(asked), runtime.wallMs());
     } catch (error) {
       return `its certificate cannot be read (${(error as Error).message})`;

@@ -8,7 +8,7 @@ import { BATCH_MAX, batchOf, prefetches, wantedByRecord } from "../base/prefetch
 import type { Scheduler } from "../base/scheduler.ts";
 import type { Work } from "./work.ts";
 
-export class ColdWork {
+export class WorkPrefetcher {
   private readonly prefetched = new WeakSet<Work>();
   private isPrefetching = false;
 
@@ -19,9 +19,9 @@ export class ColdWork {
     private readonly onPrefetched: () => void,
   ) {}
 
-  /** Whether the scheduler's next work must wait for the disk. */
+  /** Whether the scheduler's next item must wait for the disk. */
   delays(next: Work): boolean {
-    if (next.kind === "chore" || this.prefetched.has(next)) return false;
+    if (next.kind === "task" || this.prefetched.has(next)) return false;
     if (this.isPrefetching) return true;
     if (this.base.tree.holds(wantedBy(next))) return false;
     const others = this.scheduler.upcoming(BATCH_MAX).filter((work) => work !== next && !this.prefetched.has(work));
