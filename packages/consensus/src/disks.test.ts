@@ -149,22 +149,25 @@ describe("a server whose disk was lost (§13.4)", () => {
 describe("a server that a change of members has added", () => {
   const voters = (...sids: number[]): MemberSpec[] => ensembleOf(4).filter(({ sid }) => sids.includes(sid));
 
-  it.each([true, false])("a server that a reconfig has added can get another, vouched disk where disks are replaced: %s", (replacesDisks) => {
-    const given = Object.fromEntries([1, 2, 3].map((sid) => [sid, ensembleOf(3)]));
-    const cluster = ensemble(4, { given, guests: true, replacesDisks });
-    cluster.advanceUntil(() => cluster.reconfigure(cluster.leader, voters(1, 2, 3, 4)).accepted);
-    cluster.advanceUntil(() => votes(cluster, 4) && cluster.core(4).promises.belongs);
-    cluster.propose(cluster.leader, "a");
-    cluster.advance(100);
-    lose(cluster, 4);
-    cluster.propose(cluster.leader, "b");
-    cluster.vouch(4);
-    cluster.start(4);
-    cluster.advanceUntil(() => votes(cluster, 4) && cluster.core(4).role.canServe);
-    cluster.advance(500);
-    expect(cluster.core(4).role.role).toBe("following");
-    expect(cluster.values(4)).toEqual(["a", "b"]);
-  });
+  it.each([true, false])(
+    "a server that a reconfig has added can get another, vouched disk where disks are replaced: %s",
+    (replacesDisks) => {
+      const given = Object.fromEntries([1, 2, 3].map((sid) => [sid, ensembleOf(3)]));
+      const cluster = ensemble(4, { given, guests: true, replacesDisks });
+      cluster.advanceUntil(() => cluster.reconfigure(cluster.leader, voters(1, 2, 3, 4)).accepted);
+      cluster.advanceUntil(() => votes(cluster, 4) && cluster.core(4).promises.belongs);
+      cluster.propose(cluster.leader, "a");
+      cluster.advance(100);
+      lose(cluster, 4);
+      cluster.propose(cluster.leader, "b");
+      cluster.vouch(4);
+      cluster.start(4);
+      cluster.advanceUntil(() => votes(cluster, 4) && cluster.core(4).role.canServe);
+      cluster.advance(500);
+      expect(cluster.core(4).role.role).toBe("following");
+      expect(cluster.values(4)).toEqual(["a", "b"]);
+    },
+  );
 });
 
 describe("an ensemble that grew from one server", () => {
@@ -222,13 +225,16 @@ describe("a server with all the data, while the first of two empty ones hangs be
   }
 
   // kills mutation: first-disks
-  it.each([3, 4])("a server with all the data serves with the second of two empty servers while the first hangs, in format %i", (format) => {
-    const cluster = synchronising(format);
-    cluster.start(3);
-    cluster.advance(1000);
-    expect(cluster.leader).toBe(1);
-    expect(cluster.values(3)).toEqual(["a"]);
-  });
+  it.each([3, 4])(
+    "a server with all the data serves with the second of two empty servers while the first hangs, in format %i",
+    (format) => {
+      const cluster = synchronising(format);
+      cluster.start(3);
+      cluster.advance(1000);
+      expect(cluster.leader).toBe(1);
+      expect(cluster.values(3)).toEqual(["a"]);
+    },
+  );
 
   // kills mutation: first-disks-unnamed
   it("a server with all the data does not serve with a disk that replaces a hung empty server's", () => {

@@ -23,15 +23,18 @@ function ensemble(voters: number, guests = false) {
 }
 
 describe("an edit of the server lines (§13.7)", () => {
-  it.each([false, true])("an edit of the server lines lets no server lead with only its own line, with guests: %s", (guests) => {
-    const { cluster, edit, leaders } = ensemble(3, guests);
-    edit([3], linesOf(3));
-    cluster.advance(20_000);
-    expect(leaders()).toEqual([2]);
-    cluster.transfer(2, 3);
-    cluster.advance(20_000);
-    expect(leaders()).toEqual([2]);
-  });
+  it.each([false, true])(
+    "an edit of the server lines lets no server lead with only its own line, with guests: %s",
+    (guests) => {
+      const { cluster, edit, leaders } = ensemble(3, guests);
+      edit([3], linesOf(3));
+      cluster.advance(20_000);
+      expect(leaders()).toEqual([2]);
+      cluster.transfer(2, 3);
+      cluster.advance(20_000);
+      expect(leaders()).toEqual([2]);
+    },
+  );
 
   // kills mutation: unsafe-lines-wait
   it("a server whose edited lines leave out most voters is no candidate, so the others elect without a delay", () => {

@@ -346,20 +346,23 @@ describe("members that are unhealthy", () => {
     for (const sid of sids) cluster.core(sid).setHealthy(cluster.now, false);
   };
 
-  it.each(["takes promises", "hangs"])("unhealthy members leave the leadership to healthy ones: their disk %s", (disk) => {
-    const cluster = new Cluster({ members: ensembleOf(3) });
-    cluster.start();
-    expect(cluster.elect()).toBe(3);
-    cluster.advance(1000);
-    if (disk === "hangs") cluster.server(3).diskMs = Number.POSITIVE_INFINITY;
-    makeUnhealthy(cluster, 3);
-    cluster.advance(100);
-    expect([1, 2]).toContain(cluster.leader);
-    cluster.crash(cluster.leader);
-    cluster.start(...[1, 2].filter((sid) => !cluster.running.includes(sid)));
-    cluster.advance(1000);
-    expect([1, 2]).toContain(cluster.elect());
-  });
+  it.each(["takes promises", "hangs"])(
+    "unhealthy members leave the leadership to healthy ones: their disk %s",
+    (disk) => {
+      const cluster = new Cluster({ members: ensembleOf(3) });
+      cluster.start();
+      expect(cluster.elect()).toBe(3);
+      cluster.advance(1000);
+      if (disk === "hangs") cluster.server(3).diskMs = Number.POSITIVE_INFINITY;
+      makeUnhealthy(cluster, 3);
+      cluster.advance(100);
+      expect([1, 2]).toContain(cluster.leader);
+      cluster.crash(cluster.leader);
+      cluster.start(...[1, 2].filter((sid) => !cluster.running.includes(sid)));
+      cluster.advance(1000);
+      expect([1, 2]).toContain(cluster.elect());
+    },
+  );
 
   it("unhealthy members do not win with uncommitted entries that only they hold", () => {
     const cluster = new Cluster({ members: ensembleOf(3) });
@@ -462,14 +465,17 @@ describe("an observer", () => {
   });
 
   // kills mutation: early-join-of-observer
-  it.each(["a transfer", "a crash"])("an observer serves within a few round trips of the next leader after %s", (event) => {
-    const cluster = observed();
-    if (event === "a transfer") cluster.transfer(3, 1);
-    else cluster.crash(3);
-    cluster.advanceUntil(() => cluster.leader !== 0 && cluster.leader !== 3);
-    cluster.advance(20);
-    expect(cluster.core(4).role).toMatchObject({ leader: cluster.leader, canServe: true });
-  });
+  it.each(["a transfer", "a crash"])(
+    "an observer serves within a few round trips of the next leader after %s",
+    (event) => {
+      const cluster = observed();
+      if (event === "a transfer") cluster.transfer(3, 1);
+      else cluster.crash(3);
+      cluster.advanceUntil(() => cluster.leader !== 0 && cluster.leader !== 3);
+      cluster.advance(20);
+      expect(cluster.core(4).role).toMatchObject({ leader: cluster.leader, canServe: true });
+    },
+  );
 });
 
 describe("the outlook of a member that has lost its leader", () => {

@@ -169,14 +169,17 @@ describe("an entry that a follower has committed before its leader", () => {
   it.each([
     ["the leader", 3],
     ["that follower", 1],
-  ])("an entry that a follower commits before its leader survives the loss of the disk of %s, while all servers restart", (_, sid) => {
-    const cluster = ahead();
-    for (const each of cluster.sids) cluster.crash(each);
-    resume(cluster);
-    cluster.wipe(sid);
-    cluster.start();
-    cluster.advanceUntil(() => everywhere(cluster));
-  });
+  ])(
+    "an entry that a follower commits before its leader survives the loss of the disk of %s, while all servers restart",
+    (_, sid) => {
+      const cluster = ahead();
+      for (const each of cluster.sids) cluster.crash(each);
+      resume(cluster);
+      cluster.wipe(sid);
+      cluster.start();
+      cluster.advanceUntil(() => everywhere(cluster));
+    },
+  );
 
   it("an entry that a follower commits before its leader survives a transfer of the leadership to the server that lacks it", () => {
     const cluster = ahead();

@@ -23,17 +23,20 @@ describe("the memory budget", () => {
     expect([replyCacheBytesMax, excess]).toEqual([512 * MIB, undefined]);
   });
 
-  it.each([256, 384, 512, 1024, 4096, 65_536])("the memory budget keeps all bounds together within %i MiB", (mebibytes) => {
-    const { options, bounds, limits, replyCacheBytesMax, largeFrameBytesMax, excess } = budgetOf(
-      container(mebibytes),
-      {},
-    );
-    // `dirtyBytesCommit` is a threshold within `dirtyBytesMax`.
-    const all = { ...options, ...bounds, ...limits, dirtyBytesCommit: 0, replyCacheBytesMax };
-    const bytes = Object.values(all).reduce((sum, one) => sum + one, largeFrameBytesMax);
-    expect(bytes).toBeLessThanOrEqual((mebibytes - 160) * MIB);
-    expect(excess).toBeUndefined();
-  });
+  it.each([256, 384, 512, 1024, 4096, 65_536])(
+    "the memory budget keeps all bounds together within %i MiB",
+    (mebibytes) => {
+      const { options, bounds, limits, replyCacheBytesMax, largeFrameBytesMax, excess } = budgetOf(
+        container(mebibytes),
+        {},
+      );
+      // `dirtyBytesCommit` is a threshold within `dirtyBytesMax`.
+      const all = { ...options, ...bounds, ...limits, dirtyBytesCommit: 0, replyCacheBytesMax };
+      const bytes = Object.values(all).reduce((sum, one) => sum + one, largeFrameBytesMax);
+      expect(bytes).toBeLessThanOrEqual((mebibytes - 160) * MIB);
+      expect(excess).toBeUndefined();
+    },
+  );
 
   it("the memory budget gives containers what the manual says", () => {
     const manual = readFileSync(new URL("../../../apps/docs/pages/capacity.md", import.meta.url), "utf8");

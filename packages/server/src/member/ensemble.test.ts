@@ -961,20 +961,23 @@ describe("options of an ensemble", () => {
 });
 
 describe("contact that a follower has not reported yet", () => {
-  it.each(["its server dies", "its connection ends"])("a session that a follower has answered and not reported yet counts as heard when %s", async (what) => {
-    const cluster = await Cluster.start();
-    const [follower] = two(cluster.followers);
-    const client = await cluster.open(follower, { timeoutMs: 4000 });
-    const lives = () => cluster.member(cluster.leader).sessions.all.has(client.sessionId);
-    await cluster.advance(2600);
-    expect(await cluster.ask(client, requests.exists(1, "/a"))).toEqual(["1: error -101"]);
-    if (what === "its server dies") cluster.crash(follower);
-    else client.disconnect();
-    await cluster.advance(3000);
-    expect(lives()).toBe(true);
-    await cluster.advance(3000);
-    expect(lives()).toBe(false);
-  });
+  it.each(["its server dies", "its connection ends"])(
+    "a session that a follower has answered and not reported yet counts as heard when %s",
+    async (what) => {
+      const cluster = await Cluster.start();
+      const [follower] = two(cluster.followers);
+      const client = await cluster.open(follower, { timeoutMs: 4000 });
+      const lives = () => cluster.member(cluster.leader).sessions.all.has(client.sessionId);
+      await cluster.advance(2600);
+      expect(await cluster.ask(client, requests.exists(1, "/a"))).toEqual(["1: error -101"]);
+      if (what === "its server dies") cluster.crash(follower);
+      else client.disconnect();
+      await cluster.advance(3000);
+      expect(lives()).toBe(true);
+      await cluster.advance(3000);
+      expect(lives()).toBe(false);
+    },
+  );
 });
 
 describe("a session that is resumed (§2.3 of the specification)", () => {
@@ -1195,14 +1198,19 @@ async function aloneOf(settings: ClusterOptions) {
 }
 
 describe("two of three disks that are lost", () => {
-  it.each([false, true])("two lost disks of three are named by every server, whether or not they are vouched for: %s", async (vouched) => {
-    const cluster = await Cluster.start();
-    for (const sid of cluster.sids) cluster.crash(sid);
-    for (const sid of [2, 3]) cluster.replaceDisk(sid);
-    for (const sid of cluster.sids) await cluster.restart(sid, { vouched: vouched && sid > 1 });
-    await cluster.advance(30_000);
-    expect(cluster.leader).toBe(0);
-    for (const sid of cluster.sids)
-      expect(cluster.member(sid).leaderless.why).toMatch(/data of server 2, 3 is gone.*"rookery recover" on server 1,/);
-  });
+  it.each([false, true])(
+    "two lost disks of three are named by every server, whether or not they are vouched for: %s",
+    async (vouched) => {
+      const cluster = await Cluster.start();
+      for (const sid of cluster.sids) cluster.crash(sid);
+      for (const sid of [2, 3]) cluster.replaceDisk(sid);
+      for (const sid of cluster.sids) await cluster.restart(sid, { vouched: vouched && sid > 1 });
+      await cluster.advance(30_000);
+      expect(cluster.leader).toBe(0);
+      for (const sid of cluster.sids)
+        expect(cluster.member(sid).leaderless.why).toMatch(
+          /data of server 2, 3 is gone.*"rookery recover" on server 1,/,
+        );
+    },
+  );
 });

@@ -219,43 +219,52 @@ describe("a server without a leader", () => {
   });
 
   // kills mutation: hold-needs-election
-  it.each(["follower", "observer"])("a %s without a leader holds its connections only briefly if the others keep their leader", async (role) => {
-    const { cluster, old, follower } = await start({ observers: 1 });
-    const sid = role === "follower" ? follower : 4;
-    const client = await cluster.open(sid, { timeoutMs: 20_000 });
-    cluster.cut([old, sid]);
-    const { electionMs } = cluster.member(sid).replication.timeouts;
-    expect(await cluster.until(() => client.closed !== "")).toBeLessThan(electionMs);
-  });
+  it.each(["follower", "observer"])(
+    "a %s without a leader holds its connections only briefly if the others keep their leader",
+    async (role) => {
+      const { cluster, old, follower } = await start({ observers: 1 });
+      const sid = role === "follower" ? follower : 4;
+      const client = await cluster.open(sid, { timeoutMs: 20_000 });
+      cluster.cut([old, sid]);
+      const { electionMs } = cluster.member(sid).replication.timeouts;
+      expect(await cluster.until(() => client.closed !== "")).toBeLessThan(electionMs);
+    },
+  );
 
   it.each([
     { voters: 3, lost: "both" },
     { voters: 3, lost: "inbound" },
     { voters: 3, lost: "outbound" },
     { voters: 5, lost: "both" },
-  ])("a server holds its connections only briefly if its link to the leader of $voters voters loses $lost messages", async ({ voters, lost }) => {
-    const { cluster, old, follower } = await start({ voters });
-    const client = await cluster.open(follower, { timeoutMs: 20_000 });
-    if (lost !== "outbound") cluster.hold(old, follower);
-    if (lost !== "inbound") cluster.hold(follower, old);
-    await cluster.until(() => !cluster.serves(follower));
-    const { electionMs } = cluster.member(follower).replication.timeouts;
-    expect(await cluster.until(() => client.closed !== "")).toBeLessThan(electionMs);
-  });
+  ])(
+    "a server holds its connections only briefly if its link to the leader of $voters voters loses $lost messages",
+    async ({ voters, lost }) => {
+      const { cluster, old, follower } = await start({ voters });
+      const client = await cluster.open(follower, { timeoutMs: 20_000 });
+      if (lost !== "outbound") cluster.hold(old, follower);
+      if (lost !== "inbound") cluster.hold(follower, old);
+      await cluster.until(() => !cluster.serves(follower));
+      const { electionMs } = cluster.member(follower).replication.timeouts;
+      expect(await cluster.until(() => client.closed !== "")).toBeLessThan(electionMs);
+    },
+  );
 
-  it.each(["closed", "silent"])("a server holds its connections only briefly in a minority whose links to the others are %s", async (links) => {
-    const { cluster, follower, other } = await start({ voters: 5 });
-    const client = await cluster.open(follower, { timeoutMs: 20_000 });
-    for (const near of [follower, other]) {
-      for (const far of cluster.others(follower, other)) {
-        if (links === "closed") cluster.cut([near, far]);
-        else cluster.hold(far, near);
+  it.each(["closed", "silent"])(
+    "a server holds its connections only briefly in a minority whose links to the others are %s",
+    async (links) => {
+      const { cluster, follower, other } = await start({ voters: 5 });
+      const client = await cluster.open(follower, { timeoutMs: 20_000 });
+      for (const near of [follower, other]) {
+        for (const far of cluster.others(follower, other)) {
+          if (links === "closed") cluster.cut([near, far]);
+          else cluster.hold(far, near);
+        }
       }
-    }
-    await cluster.until(() => !cluster.serves(follower));
-    const { electionMs } = cluster.member(follower).replication.timeouts;
-    expect(await cluster.until(() => client.closed !== "")).toBeLessThan(1.25 * electionMs);
-  });
+      await cluster.until(() => !cluster.serves(follower));
+      const { electionMs } = cluster.member(follower).replication.timeouts;
+      expect(await cluster.until(() => client.closed !== "")).toBeLessThan(1.25 * electionMs);
+    },
+  );
 
   it("a server without a leader stops holding its connections when its last link ends", async () => {
     const { cluster, old, follower, other, client } = await start();
@@ -334,25 +343,31 @@ describe("a server without a leader", () => {
 describe("the write of a connection whose session has moved is never applied", () => {
   // kills mutation: log-moves
   // kills mutation: close-stale-connection
-  it.each([1, 2])("the write of a moved session's old connection is not applied after %i elections", async (elections) => {
-    const { cluster, old, follower, other, client } = await start({ voters: 5 });
-    for (const sid of cluster.others(follower)) cluster.hold(sid, follower);
-    cluster.hold(follower, old);
-    await cluster.ask(client, push());
-    const moved = await cluster.open(old, { session: client });
-    expect(await cluster.ask(moved, requests.children(2, "/q"))).toEqual(["2: "]);
-    moved.disconnect();
-    for (let left = elections; left > 0; left--) {
-      const [from, to] = left === elections ? [old, other] : [other, old];
-      void transferLeadership(cluster.member(from), to);
-      await cluster.until(() => cluster.leader === to);
-    }
-    for (const sid of cluster.others(follower)) cluster.release(sid, follower);
-    cluster.release(follower, old);
-    await cluster.untilAllServe();
-    await cluster.advance(100);
-    expect([client.closed, cluster.member(cluster.leader).base.tree.find("/q")?.numChildren]).toEqual(["destroyed", 0]);
-  });
+  it.each([1, 2])(
+    "the write of a moved session's old connection is not applied after %i elections",
+    async (elections) => {
+      const { cluster, old, follower, other, client } = await start({ voters: 5 });
+      for (const sid of cluster.others(follower)) cluster.hold(sid, follower);
+      cluster.hold(follower, old);
+      await cluster.ask(client, push());
+      const moved = await cluster.open(old, { session: client });
+      expect(await cluster.ask(moved, requests.children(2, "/q"))).toEqual(["2: "]);
+      moved.disconnect();
+      for (let left = elections; left > 0; left--) {
+        const [from, to] = left === elections ? [old, other] : [other, old];
+        void transferLeadership(cluster.member(from), to);
+        await cluster.until(() => cluster.leader === to);
+      }
+      for (const sid of cluster.others(follower)) cluster.release(sid, follower);
+      cluster.release(follower, old);
+      await cluster.untilAllServe();
+      await cluster.advance(100);
+      expect([client.closed, cluster.member(cluster.leader).base.tree.find("/q")?.numChildren]).toEqual([
+        "destroyed",
+        0,
+      ]);
+    },
+  );
 
   // kills mutation: reclaim-by-owner
   it("an old connection's write is not applied if its session moves under the new leader, before it is reclaimed", async () => {

@@ -76,20 +76,26 @@ describe.each(["leader", "follower"] as const)("a long multi of a client of the 
 
 describe("a long multiRead", () => {
   // kills mutation: writes-wait-for-read
-  it.each([false, true])("a long multiRead shows one point in time, whatever is written meanwhile (ClickHouse: %s)", async (isKeeper) => {
-    const { cluster, open, sids } = await start();
-    const [reader, writer] = [await open(sids.follower), await open(sids.leader)];
-    if (isKeeper) await reader.ask(op.get("/keeper/feature_flags"));
-    await writer.ask(op.create("/a", { data: "0" }));
-    const set = (data: number): Op => [OpCode.setData, (out) => out.raw(requests.set(0, "/a", `${data}`).subarray(8))];
-    reader.send(op.multiRead(...range(400).map(() => op.get("/a"))));
-    await passes(cluster.runtime, 100, (pass) => writer.send(set(pass + 1)));
-    const [answer = "", last] = await reader.ask(op.get("/a"));
-    const [first, ...others] = answer.split(" ");
-    // Writes went on until the answer was begun, and behind it.
-    expect(first).toMatch(/^4:[1-9]\d?$/);
-    expect([others, last]).toEqual([range(399).map(() => first), "100"]);
-  });
+  it.each([false, true])(
+    "a long multiRead shows one point in time, whatever is written meanwhile (ClickHouse: %s)",
+    async (isKeeper) => {
+      const { cluster, open, sids } = await start();
+      const [reader, writer] = [await open(sids.follower), await open(sids.leader)];
+      if (isKeeper) await reader.ask(op.get("/keeper/feature_flags"));
+      await writer.ask(op.create("/a", { data: "0" }));
+      const set = (data: number): Op => [
+        OpCode.setData,
+        (out) => out.raw(requests.set(0, "/a", `${data}`).subarray(8)),
+      ];
+      reader.send(op.multiRead(...range(400).map(() => op.get("/a"))));
+      await passes(cluster.runtime, 100, (pass) => writer.send(set(pass + 1)));
+      const [answer = "", last] = await reader.ask(op.get("/a"));
+      const [first, ...others] = answer.split(" ");
+      // Writes went on until the answer was begun, and behind it.
+      expect(first).toMatch(/^4:[1-9]\d?$/);
+      expect([others, last]).toEqual([range(399).map(() => first), "100"]);
+    },
+  );
 
   it("a long multiRead delays nothing once its client has disconnected", async () => {
     const { cluster, open, sids } = await start();

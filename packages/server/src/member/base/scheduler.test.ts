@@ -42,13 +42,16 @@ describe("the scheduler", () => {
     expect(Math.max(...costs) - Math.min(...costs)).toBeLessThanOrEqual(200 + QUANTUM);
   });
 
-  it.each([0, 1, 25, 50, 75])("the scheduler serves a quiet flow first, after %i items of fifty expensive flows", (before) => {
-    const scheduler = new Scheduler<Item>();
-    for (let key = 1; key <= 50; key++) fill(scheduler, key, 10, { name: "b", cost: 256, realCost: 2000 });
-    serve(scheduler, before);
-    scheduler.push(0, { name: "q", cost: 1 });
-    expect(names(serve(scheduler, 2))).toContain("q");
-  });
+  it.each([0, 1, 25, 50, 75])(
+    "the scheduler serves a quiet flow first, after %i items of fifty expensive flows",
+    (before) => {
+      const scheduler = new Scheduler<Item>();
+      for (let key = 1; key <= 50; key++) fill(scheduler, key, 10, { name: "b", cost: 256, realCost: 2000 });
+      serve(scheduler, before);
+      scheduler.push(0, { name: "q", cost: 1 });
+      expect(names(serve(scheduler, 2))).toContain("q");
+    },
+  );
 
   it("the scheduler serves an expensive item although cheap items of new flows never stop coming", () => {
     const scheduler = new Scheduler<Item>();

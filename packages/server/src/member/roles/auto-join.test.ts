@@ -59,17 +59,20 @@ describe("a server that is not in the configuration", () => {
     { clientPortAddress: "10.0.1.4", clientPort: 2181, named: ";10.0.1.4:2181" },
     { clientPortAddress: "127.0.0.1", clientPort: 2181, named: ";127.0.0.1:2181" },
     { clientPortAddress: "10.0.1.4", clientPort: -1, secureClientPort: 2281, named: ";;10.0.1.4:2281" },
-  ])("a server joins with no other client address than its own: $clientPortAddress, $clientPort", async ({ named, ...own }) => {
-    const cluster = await Cluster.start({ options: { ...SETTINGS.options, ...own } });
-    await cluster.add(4, [1, 2, 3]);
-    const lines = cluster.member(4).base.options.ensemble?.members ?? [];
-    cluster.crash(4);
-    const members = lines.map((line) => ({ ...line, clientHost: undefined, clientPort: undefined }));
-    await cluster.restart(4, { members });
-    await cluster.until(() => sidsOf(cluster)?.length === 4);
-    const joined = cluster.member(cluster.leader).membership.ensemble?.members.slice(-1) ?? [];
-    expect(linesOf(joined).trim()).toBe(`server.4=10.0.0.4:2888:3888:participant${named}`);
-  });
+  ])(
+    "a server joins with no other client address than its own: $clientPortAddress, $clientPort",
+    async ({ named, ...own }) => {
+      const cluster = await Cluster.start({ options: { ...SETTINGS.options, ...own } });
+      await cluster.add(4, [1, 2, 3]);
+      const lines = cluster.member(4).base.options.ensemble?.members ?? [];
+      cluster.crash(4);
+      const members = lines.map((line) => ({ ...line, clientHost: undefined, clientPort: undefined }));
+      await cluster.restart(4, { members });
+      await cluster.until(() => sidsOf(cluster)?.length === 4);
+      const joined = cluster.member(cluster.leader).membership.ensemble?.members.slice(-1) ?? [];
+      expect(linesOf(joined).trim()).toBe(`server.4=10.0.0.4:2888:3888:participant${named}`);
+    },
+  );
 
   it("a server that a client has removed does not join again", async () => {
     const cluster = await withFourth();

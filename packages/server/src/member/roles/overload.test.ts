@@ -55,16 +55,19 @@ const multisBefore = (noisy: ClusterClient, zxid: bigint | undefined) =>
 
 describe("beside a client that floods the leader", () => {
   // kills mutation: release-window
-  it.each(PAIRS)("beside a flood from the %s, a write at the %s waits only for what is in the log", async (noisyAt, quietAt) => {
-    const { cluster, sids, stall, release, flood } = await start();
-    const [noisy, quiet] = [await cluster.open(sids[noisyAt]), await cluster.open(sids[quietAt])];
-    stall();
-    await flood(noisy);
-    await cluster.ask(quiet, requests.create(1, "/quiet"));
-    await release();
-    expect(multisBefore(noisy, quiet.zxids.get(1))).toBe(2);
-    expect([...noisy.zxids.keys()]).toEqual(range(MULTIS).map((n) => n + 100));
-  });
+  it.each(PAIRS)(
+    "beside a flood from the %s, a write at the %s waits only for what is in the log",
+    async (noisyAt, quietAt) => {
+      const { cluster, sids, stall, release, flood } = await start();
+      const [noisy, quiet] = [await cluster.open(sids[noisyAt]), await cluster.open(sids[quietAt])];
+      stall();
+      await flood(noisy);
+      await cluster.ask(quiet, requests.create(1, "/quiet"));
+      await release();
+      expect(multisBefore(noisy, quiet.zxids.get(1))).toBe(2);
+      expect([...noisy.zxids.keys()]).toEqual(range(MULTIS).map((n) => n + 100));
+    },
+  );
 
   it.each([0, 2])("each server has its own share of globalOutstandingLimit, with %i observers", async (observers) => {
     const { cluster, sids, stall, release } = await start({ observers, options: { globalOutstandingLimit: 20 } });
@@ -147,19 +150,22 @@ describe("a session that reconnects", () => {
   const LIST = requests.children(1, "/");
 
   // kills mutation: void-on-reconnect
-  it.each(PAIRS)("a session that moves from the %s to the %s never has a write take effect that the leader had queued", async (from, to) => {
-    const { cluster, sids, stall, release } = await start();
-    const old = await cluster.open(sids[from]);
-    stall();
-    await cluster.ask(old, multi(1), multi(2), requests.create(3, "/queued"));
-    const resumed = await cluster.open(sids[to], { session: old });
-    resumed.send(LIST);
-    await release();
-    expect([resumed.take(), await cluster.ask(resumed, requests.sync(2), LIST)]).toEqual([
-      ["1: zookeeper"],
-      ["2: ok", "1: zookeeper"],
-    ]);
-  });
+  it.each(PAIRS)(
+    "a session that moves from the %s to the %s never has a write take effect that the leader had queued",
+    async (from, to) => {
+      const { cluster, sids, stall, release } = await start();
+      const old = await cluster.open(sids[from]);
+      stall();
+      await cluster.ask(old, multi(1), multi(2), requests.create(3, "/queued"));
+      const resumed = await cluster.open(sids[to], { session: old });
+      resumed.send(LIST);
+      await release();
+      expect([resumed.take(), await cluster.ask(resumed, requests.sync(2), LIST)]).toEqual([
+        ["1: zookeeper"],
+        ["2: ok", "1: zookeeper"],
+      ]);
+    },
+  );
 
   // kills mutation: void-in-order
   it("a session that reconnects at a follower of release 1.0 never has a queued write take effect", async () => {
@@ -185,16 +191,19 @@ describe("a session that reconnects", () => {
   });
 
   // kills mutation: resume-behind-writes
-  it.each(PAIRS)("a session that moves from the %s to the %s reads a write that was proposed, even without a sync", async (from, to) => {
-    const { cluster, sids } = await start();
-    const old = await cluster.open(sids[from]);
-    for (const sid of cluster.sids) cluster.engine(sid).hold();
-    await cluster.ask(old, requests.create(1, "/proposed"));
-    const resumed = await cluster.open(sids[to], { session: old });
-    expect(await cluster.ask(resumed, LIST)).toEqual([]);
-    for (const sid of cluster.sids) cluster.engine(sid).release();
-    expect(await cluster.ask(resumed)).toEqual(["1: proposed zookeeper"]);
-  });
+  it.each(PAIRS)(
+    "a session that moves from the %s to the %s reads a write that was proposed, even without a sync",
+    async (from, to) => {
+      const { cluster, sids } = await start();
+      const old = await cluster.open(sids[from]);
+      for (const sid of cluster.sids) cluster.engine(sid).hold();
+      await cluster.ask(old, requests.create(1, "/proposed"));
+      const resumed = await cluster.open(sids[to], { session: old });
+      expect(await cluster.ask(resumed, LIST)).toEqual([]);
+      for (const sid of cluster.sids) cluster.engine(sid).release();
+      expect(await cluster.ask(resumed)).toEqual(["1: proposed zookeeper"]);
+    },
+  );
 
   it("a moved session's write is refused if it was still in flight from the old server", async () => {
     const { cluster, sids } = await start();

@@ -30,19 +30,22 @@ describe("the session of a client that has stopped", () => {
   const TIMEOUT_MS = 10_000;
 
   // kills mutation: excuse-once
-  it.each(["crashes", "loses its link"])("a stopped client's session ends in time although its server %s every second", async (fault) => {
-    const { cluster, leader, follower, livesAt } = await start(TIMEOUT_MS);
-    const stoppedMs = cluster.runtime.ms;
-    while (livesAt(leader) && cluster.runtime.ms - stoppedMs < 2 * TIMEOUT_MS) {
-      if (fault === "crashes") cluster.crash(follower);
-      else cluster.cut([leader, follower]);
-      await cluster.advance(200);
-      if (fault === "crashes") await cluster.restart(follower);
-      else cluster.heal();
-      await cluster.advance(800);
-    }
-    expect(cluster.runtime.ms - stoppedMs).toBeLessThanOrEqual(TIMEOUT_MS + 3000);
-  });
+  it.each(["crashes", "loses its link"])(
+    "a stopped client's session ends in time although its server %s every second",
+    async (fault) => {
+      const { cluster, leader, follower, livesAt } = await start(TIMEOUT_MS);
+      const stoppedMs = cluster.runtime.ms;
+      while (livesAt(leader) && cluster.runtime.ms - stoppedMs < 2 * TIMEOUT_MS) {
+        if (fault === "crashes") cluster.crash(follower);
+        else cluster.cut([leader, follower]);
+        await cluster.advance(200);
+        if (fault === "crashes") await cluster.restart(follower);
+        else cluster.heal();
+        await cluster.advance(800);
+      }
+      expect(cluster.runtime.ms - stoppedMs).toBeLessThanOrEqual(TIMEOUT_MS + 3000);
+    },
+  );
 
   it("a stopped client's session ends in time although its server falls silent again and again", async () => {
     const { cluster, leader, follower, client, livesAt } = await start(TIMEOUT_MS);
@@ -161,26 +164,29 @@ describe("the session of a client that keeps pinging", () => {
     { all: 2000, own: 2000 },
     { all: 4500, own: 4500 },
     { all: 500, own: 4500 },
-  ])("a client does not trust its session when a new leader ends it (election timeouts $all and $own ms)", async ({ all, own }) => {
-    const settings = { observers: 1, ensemble: { electionTimeoutMs: all } };
-    const { cluster, leader, follower, other, client: first } = await start(2000, settings);
-    cluster.crash(4);
-    await cluster.restart(4, { electionTimeoutMs: own });
-    await cluster.untilAllServe();
-    const client = await cluster.open(4, { session: first, timeoutMs: 2000 });
-    // Only the two followers see their connections end. The leader's notice of its step-down is late.
-    cluster.network.pass = (message, from, to) =>
-      from === leader && to === 4 && message.type === "notify" ? undefined : message;
-    for (const far of [follower, other]) {
-      for (const near of [leader, 4]) {
-        cluster.hold(near, far);
-        cluster.hold(far, near);
-        cluster.member(far).base.peers?.handlers.onLinkDown(near);
+  ])(
+    "a client does not trust its session when a new leader ends it (election timeouts $all and $own ms)",
+    async ({ all, own }) => {
+      const settings = { observers: 1, ensemble: { electionTimeoutMs: all } };
+      const { cluster, leader, follower, other, client: first } = await start(2000, settings);
+      cluster.crash(4);
+      await cluster.restart(4, { electionTimeoutMs: own });
+      await cluster.untilAllServe();
+      const client = await cluster.open(4, { session: first, timeoutMs: 2000 });
+      // Only the two followers see their connections end. The leader's notice of its step-down is late.
+      cluster.network.pass = (message, from, to) =>
+        from === leader && to === 4 && message.type === "notify" ? undefined : message;
+      for (const far of [follower, other]) {
+        for (const near of [leader, 4]) {
+          cluster.hold(near, far);
+          cluster.hold(far, near);
+          cluster.member(far).base.peers?.handlers.onLinkDown(near);
+        }
       }
-    }
-    const lives = () => cluster.member(other).sessions.all.has(client.sessionId);
-    expect(await isTrustedAtEnd(cluster, client, 2000, lives)).toBe(false);
-  });
+      const lives = () => cluster.member(other).sessions.all.has(client.sessionId);
+      expect(await isTrustedAtEnd(cluster, client, 2000, lives)).toBe(false);
+    },
+  );
 
   it("a client does not trust its session when a new leader ends it that lost the earlier one long before its voter did", async () => {
     const cluster = await Cluster.start({ ensemble: { electionTimeoutMs: 4500 } });

@@ -28,14 +28,17 @@ describe("a connection's next state and effect", () => {
     giveUp: ["-", "-", "close", "close", "close"],
   };
 
-  it.each(Object.entries(TABLE))("a connection's next state and effect follow the table for the event %s", (event, row) => {
-    const cells = STATES.map((state) => {
-      const [next, effect] = step(state, event as Event);
-      if (effect === "close") return effect;
-      return next === state && effect === "none" ? "-" : `${next} ${effect}`;
-    });
-    expect(cells).toEqual(row);
-  });
+  it.each(Object.entries(TABLE))(
+    "a connection's next state and effect follow the table for the event %s",
+    (event, row) => {
+      const cells = STATES.map((state) => {
+        const [next, effect] = step(state, event as Event);
+        if (effect === "close") return effect;
+        return next === state && effect === "none" ? "-" : `${next} ${effect}`;
+      });
+      expect(cells).toEqual(row);
+    },
+  );
 });
 
 describe("K3: an entry at index 10 of a write's session", () => {
@@ -56,24 +59,30 @@ describe("K3: an entry at index 10 of a write's session", () => {
       change: CHANGES[change],
     });
 
-  describe.each(["open", "held", "reclaiming", "resuming"] as const)("K3: an entry is matched to the write of a connection that is %s", (continuity) => {
-    const client = { ...logged, continuity };
+  describe.each(["open", "held", "reclaiming", "resuming"] as const)(
+    "K3: an entry is matched to the write of a connection that is %s",
+    (continuity) => {
+      const client = { ...logged, continuity };
 
-    it.each([0, 9, 10, 11])("K3: an entry is judged by the log alone, although the leader has named index %i", (index) => {
-      const kinds = ["write", "failure", "move", "creation", "close"] as const;
-      const of = (opcode: number) => kinds.map((kind) => verdict({ client, index, opcode }, kind));
-      expect(of(OpCode.delete)).toEqual(["own", "own", "other", "other", "other"]);
-      expect(of(OpCode.closeSession)).toEqual(["missed", "missed", "other", "other", "own"]);
-    });
+      it.each([0, 9, 10, 11])(
+        "K3: an entry is judged by the log alone, although the leader has named index %i",
+        (index) => {
+          const kinds = ["write", "failure", "move", "creation", "close"] as const;
+          const of = (opcode: number) => kinds.map((kind) => verdict({ client, index, opcode }, kind));
+          expect(of(OpCode.delete)).toEqual(["own", "own", "other", "other", "other"]);
+          expect(of(OpCode.closeSession)).toEqual(["missed", "missed", "other", "other", "own"]);
+        },
+      );
 
-    it("K3: an entry with another xid closes the connection", () => {
-      expect(verdict({ client }, "write", 8)).toBe("missed");
-    });
+      it("K3: an entry with another xid closes the connection", () => {
+        expect(verdict({ client }, "write", 8)).toBe("missed");
+      });
 
-    it("K3: an entry belongs to an earlier connection if the session was granted behind it", () => {
-      expect(verdict({ client: { ...client, grantIndex: 10 } }, "write")).toBe("other");
-    });
-  });
+      it("K3: an entry belongs to an earlier connection if the session was granted behind it", () => {
+        expect(verdict({ client: { ...client, grantIndex: 10 } }, "write")).toBe("other");
+      });
+    },
+  );
 
   it.each([
     ["whose session may move unseen", { ...logged, continuity: "unlogged" }],
@@ -98,11 +107,14 @@ describe("the leader's answers to server 1", () => {
     { owner: 0, generation: 1, reclaim: false, write: false },
     { owner: 1, generation: 1, reclaim: true, write: true },
     { owner: 2, generation: 1, reclaim: false, write: false },
-  ])("K4: the leader's answers follow the table for owner $owner in generation $generation", ({ owner, generation, reclaim, write }) => {
-    const owned = { owner, generation, loggedOwner: owner };
-    const answers = [mayReclaim(owned, 1, true), mayReclaim(owned, 1, false), mayWrite(owned, 1)];
-    expect(answers).toEqual([reclaim, false, write]);
-  });
+  ])(
+    "K4: the leader's answers follow the table for owner $owner in generation $generation",
+    ({ owner, generation, reclaim, write }) => {
+      const owned = { owner, generation, loggedOwner: owner };
+      const answers = [mayReclaim(owned, 1, true), mayReclaim(owned, 1, false), mayWrite(owned, 1)];
+      expect(answers).toEqual([reclaim, false, write]);
+    },
+  );
 
   it("K1: the leader logs a resumption unless the log already shows that server", () => {
     const needs = [0, 1, 2].map((loggedOwner) => needsMoveEntry({ owner: 1, generation: 1, loggedOwner }, 1));

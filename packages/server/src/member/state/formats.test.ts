@@ -121,15 +121,18 @@ describe("the rollback window", () => {
     expectWindow(leader, 2 * DAY);
   });
 
-  it.each([30 * DAY, -30 * DAY])("the rollback window keeps its length when the clock jumps by %i ms, and reports the new date", (ms) => {
-    const leader = ensemble([FORMAT, FORMAT]);
-    leader.clock.wallMs = 100 * DAY;
-    leader.run(DAY);
-    leader.clock.wallMs += ms;
-    leader.look();
-    expect(leader.formats.report.next?.fromMs).toBe(107 * DAY + ms);
-    expectWindow(leader, 6 * DAY);
-  });
+  it.each([30 * DAY, -30 * DAY])(
+    "the rollback window keeps its length when the clock jumps by %i ms, and reports the new date",
+    (ms) => {
+      const leader = ensemble([FORMAT, FORMAT]);
+      leader.clock.wallMs = 100 * DAY;
+      leader.run(DAY);
+      leader.clock.wallMs += ms;
+      leader.look();
+      expect(leader.formats.report.next?.fromMs).toBe(107 * DAY + ms);
+      expectWindow(leader, 6 * DAY);
+    },
+  );
 
   // kills mutation: interrupt-window
   it("the rollback window starts over when another server has run the earlier release between two looks", () => {
