@@ -25,7 +25,7 @@ function start(peerPort: number, clientPort: number, namesHost = true): Promise<
   const member: EnsembleMember = {
     ...{ sid: 1, role: "participant", weight: 1, group: 0 },
     ...{ host: "127.0.0.1", peerPort, electionPort: peerPort, clientPort },
-    ...(namesHost && { clientHost: "127.0.0.1" }),
+    clientHost: namesHost ? "127.0.0.1" : undefined,
   };
   const ensemble = {
     ...ENSEMBLE_DEFAULTS,
