@@ -20,6 +20,8 @@ export class Isolation {
   private readonly silentMs = new Map<number, number>();
   private leftOutMs = 0;
   private checkedMs: number;
+  /** When this member's last pause ended. */
+  private resumedMs = Number.NEGATIVE_INFINITY;
 
   constructor(
     private readonly base: MemberContext,
@@ -35,7 +37,17 @@ export class Isolation {
   isElectionPlausible(share: number): boolean {
     // mutation: hold-needs-election
     if (this.leftOutMs >= LEFT_OUT_SHARE * this.replication.timeouts.electionMs) return false;
+    // mutation: reconnect-after-pause
+    if (this.isResuming(share)) return true;
     return this.outlook(share) !== "noQuorum";
+  }
+
+  /** The others close their connections to a paused member. That does not show that it cannot reach them again. */
+  private isResuming(share: number): boolean {
+    const { turn, checkMs } = this.base;
+    const { electionMs } = this.replication.timeouts;
+    const wasPaused = turn.nowMs - this.checkedMs > 2 * checkMs + PROBE_AFTER_SHARE * electionMs;
+    return wasPaused || turn.nowMs - this.resumedMs < share * electionMs;
   }
 
   /** Must be called every `checkMs`. */
@@ -43,6 +55,7 @@ export class Isolation {
     const { base, replication, silentMs, otherVoters } = this;
     const { heard, timeouts, core } = replication;
     const elapsedMs = Math.min(base.turn.nowMs - this.checkedMs, 2 * base.checkMs);
+    if (this.isResuming(0)) this.resumedMs = base.turn.nowMs;
     this.checkedMs = base.turn.nowMs;
     const isFine = state === "idle" || (state === "led" && otherVoters.some((sid) => heard.has(sid)));
     if (isFine) silentMs.clear();
