@@ -8,9 +8,9 @@ import type { LogPosition, StateChange, StateSnapshot, StateStore } from "@rooke
 import { type AclList, OPEN_ACL_BYTES } from "./acl.ts";
 import { Children } from "./children/children.ts";
 import { CreationOrders } from "./children/creation-order.ts";
-import { fetchingNames, type Listed, namesToRead } from "./children/listing.ts";
+import { type Listed, namesToRead } from "./children/listing.ts";
 import { Listings } from "./children/listings.ts";
-import { type PageStart, pageOf, pageRange } from "./children/page.ts";
+import { type PageStart, pageOf } from "./children/page.ts";
 import { Tallies } from "./reads/tallies.ts";
 import { measure, type Size, type Weight, weigh } from "./reads/weights.ts";
 import { endOf, Pace } from "./steps.ts";
@@ -241,10 +241,7 @@ export class Tree {
    * has waited.
    */
   *fetchingPage(node: Znode, start: PageStart, limit: number): Generator<undefined, void> {
-    if (namesToRead(node) === 0) return;
-    // The store may still have children that are deleted, and a page reads past them.
-    const range = pageRange(node, start, limit + namesToRead(node) - node.numChildren);
-    yield* fetchingNames(this.scanner(Number.POSITIVE_INFINITY), this.store, range);
+    yield* this.listings.fetchingPage(node, start, limit, false);
   }
 
   private scanner(rowsPerStep = this.step): Scanner {
@@ -346,7 +343,10 @@ export class Tree {
     return this.collector.mayCollect(node, nowMs);
   }
 
-  /** Whether `test` holds for every distinct ACL in the tree. It is false if there are more than `limit`. */
+  /**
+   * Whether `test` holds for every distinct ACL in the tree. It is false if there are more than `limit`, and may be
+   * false while the store still holds many times as many deleted ones.
+   */
   everyAcl(test: (list: AclList) => boolean, limit: number): boolean {
     return this.acls.every(test, limit);
   }

@@ -35,11 +35,20 @@ export function namesToRead({ numChildren, children, childChanges, childChangesC
   return numChildren + (childChanges?.size ?? 0) + (childChangesCommitting?.size ?? 0);
 }
 
-/** Brings the names in a range into the page cache. A long name is in its znode's record. */
-export function* fetchingNames(scanner: Scanner, store: StateStore, range: KeyRange): Generator<undefined, void> {
+/**
+ * Brings the names in a range into the page cache. A long name is in its znode's record.
+ * @param wantsMore - Called after each name.
+ */
+export function* fetchingNames(
+  scanner: Scanner,
+  store: StateStore,
+  range: KeyRange,
+  wantsMore = () => true,
+): Generator<undefined, void> {
   const hashed: Uint8Array[] = [];
   yield* scanner.keys(store, TABLE.node, range, (key) => {
     if (isHashed(key)) hashed.push(Uint8Array.from(key));
+    return wantsMore();
   });
   for (const key of hashed) yield* scanner.rows(store, TABLE.node, { from: key, to: keyAfter(key) }, () => {});
 }

@@ -14,11 +14,17 @@ import { keyOf } from "../text-keys.ts";
 import type { Znode } from "../znode.ts";
 import { type CachedList, ListCache } from "./list-cache.ts";
 import { fetchingNames, type Listed, Listing, namesToRead } from "./listing.ts";
+import { type PageStart, pageRange } from "./page.ts";
 
 /** Fewer bytes of names are encoded faster than a cache entry is made. */
 const CACHED_BYTES_MIN = 512;
 /** What a long list takes to remember a child that was created or deleted, besides the name. */
 const CHANGE_BYTES = 120;
+/**
+ * A page is written in one time slice, and the store skips up to 128 deleted rows again before each of its names. So a
+ * page that has met `skipped` such rows ends early, once it has `names`.
+ */
+const SHORT_PAGE = { skipped: 1024, names: 64 };
 
 interface Encoded extends CachedList {
   readonly listed: Listed;
@@ -133,6 +139,24 @@ export class Listings {
     const scanner = new Scanner(Number.POSITIVE_INFINITY, this.cache.clock);
     // mutation: slow-list
     return fetchingNames(scanner, this.store, childRange(node.id)).next().done !== true;
+  }
+
+  /**
+   * Brings the names of a page into the page cache. Returns how many it has covered: `limit`, or fewer if the page may
+   * be short and lies among many deleted rows.
+   */
+  *fetchingPage(node: Znode, start: PageStart, limit: number, mayBeShort: boolean): Generator<undefined, number> {
+    if (namesToRead(node) === 0) return limit;
+    // The store may still have children that are deleted, and a page reads past them.
+    const extra = namesToRead(node) - node.numChildren;
+    const scanner = new Scanner(Number.POSITIVE_INFINITY, this.cache.clock);
+    let names = -extra;
+    let isShort = false;
+    yield* fetchingNames(scanner, this.store, pageRange(node, start, limit + extra), () => {
+      isShort = ++names > SHORT_PAGE.names && scanner.skipped > SHORT_PAGE.skipped && mayBeShort;
+      return !isShort;
+    });
+    return isShort ? names : limit;
   }
 
   /** Reports each child that is created or deleted at `path`, until the function that is returned is called. */

@@ -10,6 +10,7 @@ import {
   decodeNamePage,
   ErrorCode,
   EventType,
+  encodeNamePage,
   type GetChildrenPaginatedRequest,
   getChildrenPaginatedRequest,
   JuteReader,
@@ -79,7 +80,7 @@ export function* answerInTurns(
   reader: Reader,
   config: AuthConfig,
 ): Generator<undefined, LongAnswer> {
-  for (let mayWait = true; ; ) {
+  for (let mayWait = true, record = frame; ; ) {
     const out = new JuteWriter();
     if (opcode === OpCode.multiRead) {
       const asked = yield* decoding(pathsIn(new JuteReader(frame), tree.step));
@@ -95,7 +96,7 @@ export function* answerInTurns(
       const code = yield* decoding(settingWatches(new JuteReader(frame), tree, reader, opcode === OpCode.setWatches2));
       return { code: code ?? ErrorCode.MARSHALLINGERROR, pieces: [] };
     }
-    const code = answerRead(opcode, new JuteReader(frame), out, tree, reader, config, mayWait);
+    const code = answerRead(opcode, new JuteReader(record), out, tree, reader, config, mayWait);
     if (code !== LATER) return { code, pieces: code === ErrorCode.OK ? [out.take()] : [] };
     if (opcode === OpCode.getEphemerals)
       return yield* tree.holding(listEphemerals(new JuteReader(frame), tree, reader));
@@ -110,7 +111,13 @@ export function* answerInTurns(
     const watch = input.bool();
     const page = opcode === OpCode.getChildren2 ? decodeNamePage(input) : undefined;
     if (page !== undefined) {
-      yield* fetchingPage(tree, tree.find(path) as Znode, page);
+      const limit = yield* fetchingPage(tree, tree.find(path) as Znode, page);
+      // Ask again, for the names that have been fetched.
+      out.reset();
+      out.string(path);
+      out.bool(watch);
+      encodeNamePage(out, { after: page.after, limit });
+      record = out.take();
       mayWait = false;
       continue;
     }
@@ -290,14 +297,14 @@ function getChildren(
   if (!permits(node.acl, Permission.READ, reader.identities, config, node.path)) return ErrorCode.NOAUTH;
   const page = withStat ? decodeNamePage(input) : undefined;
   if (page !== undefined && page.limit < 1) return ErrorCode.BADARGUMENTS;
-  if (mayWait && (page === undefined ? takesSteps(tree, node) : !fetchingPage(tree, node, page).next().done))
-    return LATER;
+  const fetched = mayWait && page !== undefined ? fetchingPage(tree, node, page).next() : undefined;
+  if (fetched === undefined ? mayWait && takesSteps(tree, node) : fetched.done !== true) return LATER;
   if (watch) {
     if (!tree.watches.hasCapacity(reader, 1, path.length)) return ErrorCode.THROTTLEDOP;
     tree.watches.addChild(node.path, reader);
   }
   if (page !== undefined) {
-    writePage(out, tree, node, page);
+    writePage(out, tree, node, { after: page.after, limit: fetched?.value ?? page.limit });
     return ErrorCode.OK;
   }
   writeList(out, tree, node, parts);
@@ -309,11 +316,13 @@ function takesSteps(tree: Tree, node: Znode): boolean {
   return node.children === undefined && tree.listings.cached(node) === undefined && tree.isLongList(node);
 }
 
-function* fetchingPage(tree: Tree, node: Znode, page: NamePage): Generator<undefined, void> {
-  if (node.children !== undefined) return;
+/** Returns how many names the page should have at most. */
+function* fetchingPage(tree: Tree, node: Znode, page: NamePage): Generator<undefined, number> {
+  if (node.children !== undefined) return page.limit;
   // The limit depends on the first name, which may lie behind many deleted ones.
   yield* tree.fetchingPage(node, page, 1);
-  yield* tree.fetchingPage(node, page, limitOf(tree, node, page) + 1);
+  // The name behind the page shows whether more follow.
+  return (yield* tree.listings.fetchingPage(node, page, limitOf(tree, node, page) + 1, true)) - 1;
 }
 
 function limitOf(tree: Tree, node: Znode, page: NamePage): number {

@@ -47,6 +47,19 @@ describe("the register of lists", () => {
     for (const dump of dumps) expect(dump).toEqual(dumps[0]);
   });
 
+  it.each([
+    [160, true, 160],
+    [1_000_000, false, 161],
+  ])("everyAcl with a limit of 10 and %i deleted lists returns %s after %i rows", async (deleted, result, rows) => {
+    const member = new Member();
+    await member.commit();
+    let skipped = 0;
+    member.engine.state.scan = (_table, { from, onSkipped }) => {
+      while (skipped < deleted && ++skipped > 0 && onSkipped?.(from) !== false);
+    };
+    expect([member.tree.everyAcl(() => true, 10), skipped]).toEqual([result, rows]);
+  });
+
   it("takes no id for a proposal that fails, nor for one that is not applied", () => {
     const member = new Member();
     member.do({

@@ -23,6 +23,8 @@ type Visit = (key: Uint8Array, value: Uint8Array) => boolean | void;
 
 /** Serves one task. Consecutive ranges share their steps. */
 export class Scanner {
+  /** How many deleted rows it has skipped in all its steps. */
+  skipped = 0;
   private rowsInStep = 0;
   private skippedInStep = 0;
   private spentMs = 0;
@@ -49,6 +51,7 @@ export class Scanner {
     for (let next: Uint8Array | undefined = from; next !== undefined; ) {
       const beganMs = this.clock() - this.spentMs;
       const onSkipped = (key: Uint8Array): boolean => {
+        this.skipped++;
         if (this.isStep(1, beganMs) || ++this.skippedInStep >= SKIPPED_PER_STEP) next = keyAfter(key);
         return next === undefined;
       };

@@ -191,6 +191,48 @@ describe("on a slow disk", () => {
     },
   );
 
+  it("pages of children that lie among deleted rows skip few rows in each step, and list every name", async () => {
+    const member = new Member();
+    const names = Array.from({ length: 600 }, (_, at) => `n${1000 + at}`);
+    for (const path of ["/dir", ...names.map((name) => `/dir/${name}`)]) member.do({ op: "create", path });
+    await member.commit();
+    await member.restart();
+    const { state } = member.engine;
+    const scanKeys = state.scanKeys.bind(state);
+    let skipped = 0;
+    // Stretches of 100 deleted rows are too short for the default engine to jump over.
+    state.scanKeys = (table, range, visit) =>
+      scanKeys(table, range, (key) => {
+        for (let at = 100; at < 200; at++) {
+          const before = `n${Number(nameInKey(key)?.slice(1)) - 1}`;
+          const gone = nodeKey(parentInKey(key), `${before}-${at}`).key;
+          if (Buffer.compare(gone, range.from) >= 0 && ++skipped > 0 && range.onSkipped?.(gone) === false) return false;
+        }
+        return visit(key);
+      });
+    const listed: string[] = [];
+    let skippedMax = 0;
+    for (let hasMore = true; hasMore; ) {
+      const record = recordOf((out) => {
+        out.bool(false);
+        encodeNamePage(out, { after: listed.at(-1) ?? "", limit: 1000 });
+      });
+      const steps = reading(OpCode.getChildren2, record)(member);
+      let step: IteratorResult<undefined, unknown>;
+      do {
+        skipped = 0;
+        step = steps.next();
+        skippedMax = Math.max(skippedMax, skipped);
+      } while (step.done !== true);
+      const { reply } = step.value as { reply: Buffer };
+      const input = new JuteReader(reply);
+      listed.push(...Array.from({ length: input.int() }, () => input.text()));
+      hasMore = reply.at(-1) === 1;
+    }
+    expect(listed).toEqual(names);
+    expect(skippedMax).toBeLessThan(12_000);
+  });
+
   it.each(["a list", "a list in a multiRead"])(
     "%s of names that are too long for a key gives way too",
     async (name) => {
