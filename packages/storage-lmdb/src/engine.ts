@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { getSystemErrorName } from "node:util";
 import { GENESIS, type Meta, type Recovery, type StorageEngine, StorageError } from "@rookery/storage";
 import { checkIdentity, EngineOn, invariant, memoryLimit, newMeta } from "@rookery/storage/internal";
-import { type Files, realFiles, withoutLogFlushes } from "./directory/files.ts";
+import { type Files, realFiles, unlessMissing, withoutLogFlushes } from "./directory/files.ts";
 import { type Lock, lockDirectory, lockForReading } from "./directory/lock.ts";
 import { filesToRead, placeLog } from "./directory/log-directory.ts";
-import { FORMAT_WITH_CHECKSUMS, MetaFile } from "./directory/meta.ts";
+import { FORMAT_WITH_CHECKSUMS, MetaFile, storedRecord } from "./directory/meta.ts";
 import { NO_STATE, stateDirectory, statesBeside } from "./directory/state-directories.ts";
 import { type Recovered, recoverLog } from "./log/recovery.ts";
 import type { Logger } from "./logger.ts";
@@ -19,7 +19,7 @@ import { NEW_DIRECTORY_BYTES_MIN } from "./space/disk-space.ts";
 import { disksOf } from "./space/disks.ts";
 import { checkDataFile } from "./state/data-file.ts";
 import { LmdbState, type StateOptions } from "./state/state.ts";
-import { type State, StateInMemory } from "./state/state-in-memory.ts";
+import { StateInMemory } from "./state/state-in-memory.ts";
 
 export interface LmdbOptions extends Omit<LmdbEngineOptions, "folder" | "logFolder"> {
   /** The data directory. The engine creates it if it does not exist. */
@@ -111,15 +111,13 @@ export async function openLmdbEngine(given: LmdbOptions | LmdbEngineOptions): Pr
   const { folder: directory, files = realFiles } = options;
   await usable(directory, () => files.makeFolder(directory));
   await usable(directory, () => mustBeDirectory(directory));
-  const metaPath = join(directory, "meta");
   // Read the record before anything is written, the lock included: the directory of a newer program must stay as it is.
-  await (await usable(directory, () => MetaFile.read(files, metaPath)))?.close();
+  await (await usable(directory, () => MetaFile.read(files, join(directory, "meta"))))?.close();
   const lock = await usable(directory, () => lockDirectory(directory));
   try {
-    const engine = await usable(directory, async () => {
-      const placed = await filesFor(options, files);
-      return openLocked(options, placed, metaPath, lock, began);
-    });
+    const engine = await usable(directory, async () =>
+      openLocked(options, await filesFor(options, files), lock, began),
+    );
     report(engine.recovery, options);
     return engine;
   } catch (error) {
@@ -143,16 +141,13 @@ export async function readLmdbEngine({
   tables,
 }: Pick<LmdbEngineOptions, "folder" | "tables">): Promise<StorageEngine> {
   const began = performance.now();
-  const metaPath = join(directory, "meta");
   return usable(directory, async () => {
     const files = await filesToRead(directory);
-    const found = await MetaFile.read(files, metaPath);
-    if (found === undefined) throw new StorageError("UNUSABLE", `${directory} is not the data directory of a server.`);
-    await found.close();
+    await storedRecord(files, directory);
     const lock = await lockForReading(directory);
     try {
       const options = { folder: directory, tables, segmentBytes: SEGMENT_BYTES_MIN, spaceIntervalMs: 0 };
-      return await openLocked(options, files, metaPath, lock, began, inMemory);
+      return await openLocked(options, files, lock, began, inMemory);
     } catch (error) {
       await lock.release();
       throw error;
@@ -160,7 +155,7 @@ export async function readLmdbEngine({
   });
 }
 
-type OpenState = (options: StateOptions, isNew: boolean) => State;
+type OpenState = (options: StateOptions, isNew: boolean) => LmdbState;
 const inDirectory: OpenState = (options) => new LmdbState(options);
 const inMemory: OpenState = (options, isNew) => new StateInMemory(options, isNew);
 
@@ -179,7 +174,6 @@ async function filesFor(
 async function openLocked(
   options: LmdbEngineOptions,
   files: Files,
-  metaPath: string,
   lock: Lock,
   began: number,
   openState = inDirectory,
@@ -193,9 +187,10 @@ async function openLocked(
   } = options;
   invariant(segmentBytes % 4096 === 0 && segmentBytes >= SEGMENT_BYTES_MIN, () => `segments of ${segmentBytes} bytes`);
   const logDirectory = join(directory, "log");
-  const found = await MetaFile.read(files, metaPath);
-  let metaFile = found;
-  let state: State | undefined;
+  const metaPath = join(directory, "meta");
+  let metaFile = await MetaFile.read(files, metaPath);
+  const found = metaFile?.record;
+  let state: LmdbState | undefined;
   let recovered: Recovered | undefined;
   let medium: LmdbMedium | undefined;
   try {
@@ -223,15 +218,13 @@ async function openLocked(
     await files.syncFolder(directory);
     for (const path of [directory, logDirectory, statePath]) await tryToWrite(files, path);
     // LMDB ends the process with a signal when it cannot open one of these files.
-    for (const name of ["lock.mdb", "data.mdb"]) await tryToOpen(files, join(statePath, name));
+    for (const name of ["lock.mdb", "data.mdb"])
+      await (await unlessMissing(files.open(join(statePath, name), "existing")))?.close();
     await files.removeFolder(join(directory, NO_STATE));
-    const broken = await checkDataFile(files, statePath, found?.clean === undefined).then(
-      () => undefined,
-      (error: Error) => {
-        if (found === undefined || !isCorrupt(error)) throw error;
-        return error.message;
-      },
-    );
+    const broken = await checkDataFile(files, statePath, found?.clean === undefined).catch((error: Error) => {
+      if (found === undefined || !isCorrupt(error)) throw error;
+      return error.message;
+    });
 
     const disks = await disksOf(files, directory, logDirectory);
     const stateOptions = {
@@ -244,7 +237,7 @@ async function openLocked(
       freeBytes: () => medium?.diskSpace.meter.freeForState() ?? files.freeBytes(directory),
       copiesOnWrite: disks.copiesOnWrite,
       hasChecksums: () => (metaFile?.format ?? FORMAT_WITH_CHECKSUMS) >= FORMAT_WITH_CHECKSUMS,
-      onCorruption: (error: StorageError) => medium?.damaged(error),
+      onCorruption: (error: StorageError) => medium?.onCorruption(error),
       onShortage: (lackOf: () => Promise<number>) => medium?.diskSpace.reclaimer.duringCommit(lackOf),
     };
     // Do not give LMDB a corrupt file: it would crash.
@@ -255,7 +248,7 @@ async function openLocked(
       found?.damage ??
       broken ??
       (await corruptionIn(() => opened?.recover())) ??
-      (await corruptionWithin((opened?.layout.rows ?? 0) > CHECK.rows ? CHECK.largeMs : CHECK.ms, check as Check));
+      (await corruptionWithin((opened?.rows ?? 0) > CHECK.rows ? CHECK.largeMs : CHECK.ms, check as Check));
     const applied = damage === undefined && opened !== undefined ? opened.applied : GENESIS;
     if (found === undefined && applied.index > 0) {
       throw new StorageError(
@@ -266,13 +259,13 @@ async function openLocked(
     }
     // Recovery removes everything that only the older slot of the record names. An installation may have ended before
     // both slots named its state, so make both name it now.
-    if (found?.start?.begun === false) await found.write({});
+    if (found?.start?.begun === false) await metaFile?.write({});
     const logInput = {
       files,
       directory: logDirectory,
       segmentBytes,
       meta: found?.meta,
-      identity: { ...identity, nonce: found?.logNonce ?? identity.nonce },
+      identity: { ...identity, nonce: metaFile?.logNonce ?? identity.nonce },
       clean: found?.clean,
       start: found?.start,
       applied,
@@ -352,11 +345,11 @@ async function openLocked(
 
 /** Updates the meta record to what recovery made of the directory. */
 async function renewRecord(file: MetaFile, identity: Meta, state: number, damage: string | undefined): Promise<void> {
-  const { meta, start, clean } = file;
-  const isSame = meta.nonce === identity.nonce && start?.begun !== false && file.state === state;
+  const { meta, start, clean } = file.record;
+  const isSame = meta.nonce === identity.nonce && start?.begun !== false && file.record.state === state;
   // The clean-shutdown marker must be removed before the log is written to. A new nonce must be stored, so that no
   // second one is drawn. The member acts on the record from now on, so one corrupt slot must not lose it.
-  if (!clean && isSame && file.damage === damage && file.wasInBothSlots) return;
+  if (!clean && isSame && file.record.damage === damage && file.wasInBothSlots) return;
   await file.write({ meta: identity, state, start: start && { ...start, begun: true }, damage });
 }
 
@@ -375,7 +368,7 @@ async function corruptionIn(check: () => unknown): Promise<string | undefined> {
   try {
     await check();
   } catch (error) {
-    if (error instanceof StorageError && error.code === "CORRUPT") return error.message;
+    if (isCorrupt(error as Error)) return (error as Error).message;
     throw error;
   }
   return undefined;
@@ -426,14 +419,6 @@ async function tryToWrite(files: Files, directory: string): Promise<void> {
   await files.remove(path);
   await (await files.open(path, "create")).close();
   await files.remove(path);
-}
-
-async function tryToOpen(files: Files, path: string): Promise<void> {
-  try {
-    await (await files.open(path, "existing")).close();
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
-  }
 }
 
 /** Turns a system error about an unusable directory into an error that says what to do. */

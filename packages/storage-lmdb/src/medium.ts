@@ -1,7 +1,8 @@
 /**
- * What `engineOn` stands on here: a log in segments, a state in LMDB and a meta record, in one directory.
+ * The medium of this engine: a log in segments, a state in LMDB and a meta record, in one directory.
  * `@rookery/storage` has the rules of order and of failures.
  */
+
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import {
@@ -11,8 +12,8 @@ import {
   type KeyRange,
   type LogEntry,
   type LogPosition,
-  type MediumReader,
   type MediumSnapshot,
+  type Meta,
   type PrefetchOptions,
   type Sizes,
   type StateChange,
@@ -34,18 +35,19 @@ import { isFull, type Recovered } from "./log/recovery.ts";
 import type { Logger } from "./logger.ts";
 import { warm, warmBytesMax } from "./prefetch/warm.ts";
 import type { RunLimits } from "./runs/pacing.ts";
-import { floorOf } from "./space/budget.ts";
+import { floorOf, spaceForRun } from "./space/budget.ts";
 import type { SpaceConsumers, SpaceOptions } from "./space/consumers.ts";
 import { DiskSpace } from "./space/disk-space.ts";
 import { Readers } from "./space/readers.ts";
+import type { Plan } from "./state/committer.ts";
 import { Compactor } from "./state/compactor.ts";
 import { LmdbState, type StateOptions } from "./state/state.ts";
 import { type CopyOptions, StateCopy } from "./state/state-copy.ts";
 import { StateDraft } from "./state/state-draft.ts";
-import type { State } from "./state/state-in-memory.ts";
+import type { Visit } from "./state/tables.ts";
 
-/** Pauses between two steps of the upkeep in the background, in milliseconds. */
-const SCRUB_PAUSE_MS = { summing: 20, checking: 5 };
+/** Pauses between two steps of the background check, in milliseconds. */
+const SCRUB_PAUSE_MS = { migrating: 20, checking: 5 };
 
 /** How long a compaction waits for the removal of the old file, in milliseconds. */
 const REMOVAL_MS = 5000;
@@ -68,7 +70,7 @@ export interface MediumParts extends SpaceOptions {
   readonly logBytesMax: number;
   readonly overlapMs: number;
   readonly runLimits: RunLimits;
-  readonly state: State;
+  readonly state: LmdbState;
   readonly stateOptions: Omit<StateOptions, "path">;
   readonly stateElsewhere: boolean;
   readonly recovery: EngineMedium["found"]["recovery"] & {};
@@ -87,9 +89,11 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
   readonly #parts: MediumParts;
   readonly #copying: CopyOptions & SpaceOptions;
   readonly #meta: MetaFile;
-  #state: State;
+  #state: LmdbState;
   /** True while the state is lost and no installation has replaced it. */
   #lacksState: boolean;
+  /** The commit that the disk budget has admitted, until its write comes. */
+  #plan: Plan | undefined;
   /** The state that an installation writes. */
   #draft: StateDraft | undefined;
   /** True from the first rows of an installation until its end. It uses the directory that a compaction would use. */
@@ -97,14 +101,14 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
   /** Where the log begins after the installation. */
   #start: LogStart | undefined;
   /** Replaced states that still have open snapshots, or whose directories are being removed. */
-  readonly #leaving = new Map<State, Promise<void>>();
+  readonly #leaving = new Map<LmdbState, Promise<void>>();
   #scrubTimer: NodeJS.Timeout | undefined;
   #isCorrupt = false;
   #failure: StorageError | undefined;
   #closed = false;
 
   constructor(parts: MediumParts) {
-    const { directory, files, meta, recovered, logBytesMax, segmentBytes, state, recovery } = parts;
+    const { directory, meta, recovered, state, recovery } = parts;
     this.name = directory;
     this.#parts = parts;
     this.#meta = meta;
@@ -112,14 +116,10 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     this.#lacksState = recovery.stateLost !== undefined;
     this.log = new LogFiles(
       {
-        ...{
-          files,
-          segmentBytes,
-          directory: join(directory, "log"),
-          bytesMax: logBytesMax,
-          overlapMs: parts.overlapMs,
-        },
-        identity: () => ({ ...meta.meta, nonce: meta.logNonce }),
+        ...parts,
+        directory: join(directory, "log"),
+        bytesMax: parts.logBytesMax,
+        identity: () => ({ ...meta.record.meta, nonce: meta.logNonce }),
         // Where overwriting takes new space, a reused file reserves none.
         reusesSegments: () => meta.durableFormat >= FORMAT_WITH_RUNS && !parts.logCopiesOnWrite,
         nextSegmentBytes: (isEssential) => this.diskSpace.nextSegmentBytes(isEssential),
@@ -139,7 +139,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     this.compactor = new Compactor(
       {
         state: () => this.#state,
-        nextPath: () => stateDirectory(directory, meta.state + 1),
+        nextPath: () => this.#stateDirectory(1),
         // A copy has checksums for all its records, which an early format does not allow.
         isAllowed: () =>
           !this.#isOver &&
@@ -147,21 +147,32 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
           !this.#isInstalling &&
           !this.#isCorrupt &&
           parts.stateOptions.hasChecksums(),
-        putInForce: () => this.#putCopyInForce(),
+        activateCopy: () => this.#activateCopy(),
         loggedIndex: () => this.log.last.index,
         isUrgent: () => this.diskSpace.space !== "ok",
       },
       this.#copying,
     );
-    this.found = { meta: meta.meta, base: this.log.base, last: recovered.last, applied: state.applied, recovery };
+    this.found = {
+      meta: meta.record.meta,
+      base: this.log.base,
+      last: recovered.last,
+      applied: state.applied,
+      recovery,
+    };
   }
 
-  get state(): State {
+  get state(): LmdbState {
     return this.#state;
   }
 
   get statePath(): string {
-    return join(stateDirectory(this.name, this.#meta.state), "data.mdb");
+    return join(this.#stateDirectory(0), "data.mdb");
+  }
+
+  /** The directory of the active state (0), or of a later one. */
+  #stateDirectory(later: number): string {
+    return stateDirectory(this.name, this.#meta.record.state + later);
   }
 
   // ── Writes ─────────────────────────────────────────────────────────────────────────────────────────────────
@@ -188,8 +199,18 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     }
   }
 
+  async planCommit(changes: readonly StateChange[]): Promise<number> {
+    const plan = await this.#state.plan(changes);
+    if (typeof plan === "number") return plan;
+    this.#plan = plan;
+    return 0;
+  }
+
   async #commit(changes: readonly StateChange[], applied: LogPosition): Promise<void> {
-    await this.#state.commit(changes, applied, this.log.offsetAfter(applied.index));
+    const plan = this.#plan;
+    this.#plan = undefined;
+    invariant(plan !== undefined, () => "a commit that was not planned");
+    await plan.commit(applied, this.log.offsetAfter(applied.index));
     await this.compactor.follow(changes);
     this.compactor.endCommit();
     this.diskSpace.committed();
@@ -215,8 +236,8 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
    * The directory with the next number holds the same state as the active one. Until the meta record names it, a start
    * removes it.
    */
-  async #putCopyInForce(): Promise<void> {
-    const number = this.#meta.state + 1;
+  async #activateCopy(): Promise<void> {
+    const number = this.#meta.record.state + 1;
     try {
       await this.#meta.write({ state: number });
       this.#switchTo(new LmdbState({ ...this.#parts.stateOptions, path: stateDirectory(this.name, number) }), number);
@@ -225,7 +246,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     }
   }
 
-  #switchTo(next: State, number: number): void {
+  #switchTo(next: LmdbState, number: number): void {
     const before = this.#state;
     this.#state = next;
     this.#allowRuns();
@@ -263,7 +284,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     this.#state.allowRuns({
       limits: this.#parts.runLimits,
       keptBytes: floorOf(this.#parts),
-      hasSpaceForRun: (bytes) => this.diskSpace.hasSpaceForRun(bytes),
+      runBytesMax: () => spaceForRun(this.diskSpace.meter.usage, this.#parts),
       isCompacting: () => this.compactor.isRunning,
       onStep: () => this.diskSpace.committed(),
       onFailure: (error) => this.engine?.fail(error),
@@ -280,7 +301,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     await this.log.append(entries, checksums, commitHint);
   }
 
-  assertMetaFits(meta: MetaFile["meta"]): void {
+  assertMetaFits(meta: Meta): void {
     this.#meta.assertFits(meta);
   }
 
@@ -308,7 +329,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     return this.#state.get(table, key);
   }
 
-  scan(table: number, range: KeyRange, values: boolean, visit: Parameters<MediumReader["scan"]>[3]): void {
+  scan(table: number, range: KeyRange, values: boolean, visit: Visit): void {
     this.#state.scan(table, range, values, visit);
   }
 
@@ -330,7 +351,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
    */
   async scrub(check: Generator<void, void>): Promise<void> {
     try {
-      while (!this.#isOver && (await this.#state.addChecksums())) await this.#pause(SCRUB_PAUSE_MS.summing);
+      while (!this.#isOver && (await this.#state.addChecksums())) await this.#pause(SCRUB_PAUSE_MS.migrating);
       if (check !== NO_CHECK) await warm(this.#parts.files, this.statePath, warmBytesMax(), () => !this.#isOver);
       for (let beganMs = performance.now(); !this.#isOver && check.next().done !== true; beganMs = performance.now()) {
         // Steps that wait for the disk leave most of its time to clients.
@@ -351,7 +372,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
    * Called when a record of the state is not what was written. Notes that in the meta record, since the next start
    * might not read the corrupt record and must know of it.
    */
-  damaged(error: StorageError): void {
+  onCorruption(error: StorageError): void {
     if (this.#isCorrupt || this.#isOver) return;
     this.#isCorrupt = true;
     const note = async (): Promise<void> => this.#meta.write({ damage: error.message });
@@ -371,7 +392,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
 
   /** A lost state stays for analysis until its space is needed. */
   async removeLostState(): Promise<void> {
-    if (this.#lacksState) await this.#removeState(stateDirectory(this.name, this.#meta.state));
+    if (this.#lacksState) await this.#removeState(this.#stateDirectory(0));
   }
 
   async planRestart(position: LogPosition): Promise<boolean> {
@@ -415,7 +436,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
    */
   async #repage(draft: StateDraft, pageBytes: number): Promise<void> {
     const { files, stateOptions } = this.#parts;
-    const [path, aside] = [1, 2].map((n) => stateDirectory(this.name, this.#meta.state + n)) as [string, string];
+    const [path, aside] = [this.#stateDirectory(1), this.#stateDirectory(2)];
     await draft.finish(files, GENESIS);
     await files.removeFolder(aside);
     let source: LmdbState | undefined;
@@ -439,15 +460,11 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     const { files, stateOptions } = this.#parts;
     this.#isInstalling = true;
     await this.compactor.stop();
-    const path = stateDirectory(this.name, this.#meta.state + 1);
+    const path = this.#stateDirectory(1);
     await files.removeFolder(path);
     await files.makeFolder(path);
-    return new StateDraft(
-      path,
-      stateOptions.tables,
-      stateOptions.hasChecksums(),
-      this.diskSpace.compactions.nextPageBytes(),
-    );
+    const pageBytes = this.diskSpace.compactions.nextPageBytes();
+    return new StateDraft(path, stateOptions.tables, stateOptions.hasChecksums(), pageBytes);
   }
 
   /**
@@ -458,7 +475,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
   async #replace(position: LogPosition, keepsLog: boolean): Promise<void> {
     const { files, stateOptions } = this.#parts;
     this.#draft ??= await this.#newDraft();
-    const number = this.#meta.state + 1;
+    const number = this.#meta.record.state + 1;
     await this.#draft.finish(files, position);
     this.#draft = undefined;
     await files.syncFolder(this.name);
@@ -483,10 +500,10 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
   }
 
   /** Waits until nothing reads from a replaced state any more. Then removes its directory. */
-  async #leave(state: State, number: number): Promise<void> {
-    const stoodIn = this.#lacksState;
+  async #leave(state: LmdbState, number: number): Promise<void> {
+    const wasPlaceholder = this.#lacksState;
     await state.retire();
-    if (stoodIn) await this.#removeState(join(this.name, NO_STATE));
+    if (wasPlaceholder) await this.#removeState(join(this.name, NO_STATE));
     await this.#removeState(stateDirectory(this.name, number));
     this.#leaving.delete(state);
     this.diskSpace.measureSoon();
@@ -496,7 +513,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     if (!this.#isInstalling) return;
     await this.#draft?.close().catch(() => {});
     this.#draft = undefined;
-    await this.#removeState(stateDirectory(this.name, this.#meta.state + 1));
+    await this.#removeState(this.#stateDirectory(1));
     this.#isInstalling = false;
   }
 
@@ -540,7 +557,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     this.log.stop(error);
     // It would wait for the end of a commit that has failed.
     void this.compactor.stop();
-    void this.#state.stopWriting();
+    void this.#state.committer.stop();
     this.#parts.logger?.warn({ code: "STORAGE_FAILED", errorCode: error.code }, error.message);
   }
 

@@ -11,11 +11,16 @@ export async function syncDirectory(path: string): Promise<void> {
   await sync(path, "r");
 }
 
+/** Makes the content of a file durable, whoever has written it. */
+export function syncFile(path: string): Promise<void> {
+  return sync(path, "r+");
+}
+
 /** Makes a directory durable, with everything below it. */
 export async function syncTree(path: string): Promise<void> {
   for (const entry of await readdir(path, { withFileTypes: true })) {
     if (entry.isDirectory()) await syncTree(join(path, entry.name));
-    else if (entry.isFile()) await sync(join(path, entry.name), "r+");
+    else if (entry.isFile()) await syncFile(join(path, entry.name));
   }
   await syncDirectory(path);
 }

@@ -4,7 +4,7 @@
  */
 export { chainWith, checksumOf, word } from "./chain.ts";
 export { DESCRIPTORS_LEFT_FREE, descriptorLimit, hasSpareDescriptors, nextDescriptor } from "./descriptors.ts";
-export { makeDirectory, replaceFile, syncDirectory, syncTree } from "./durable-files.ts";
+export { makeDirectory, replaceFile, syncDirectory, syncFile, syncTree } from "./durable-files.ts";
 export type { EngineHost, EngineMedium, EngineWrite } from "./engine-host.ts";
 export { EngineOn } from "./engine-on.ts";
 export type { SpaceBudget } from "./free-space.ts";

@@ -5,7 +5,7 @@ import * as fs from "node:fs";
 import { statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { makeDirectory, syncDirectory } from "@rookery/storage/internal";
+import { makeDirectory, syncDirectory, syncFile } from "@rookery/storage/internal";
 
 export interface File {
   /** Reads from `position` until `into` is full or the file ends. Resolves to the number of bytes read. */
@@ -49,6 +49,21 @@ export interface Files {
    * a file take up to about twice its size. Without this function, the answer is no.
    */
   retainsExtents?(path: string): Promise<boolean>;
+}
+
+/** Opens an existing file for the duration of `use`. */
+export async function withFile<T>(files: Files, path: string, use: (file: File) => Promise<T>): Promise<T> {
+  const file = await files.open(path, "existing");
+  try {
+    return await use(file);
+  } finally {
+    await file.close();
+  }
+}
+
+/** Resolves to undefined if the call fails because its file does not exist. */
+export function unlessMissing<T>(call: Promise<T>): Promise<T | undefined> {
+  return call.catch((error: NodeJS.ErrnoException) => (error.code === "ENOENT" ? undefined : Promise.reject(error)));
 }
 
 /**
@@ -115,13 +130,9 @@ async function speculativeBytesIn(directory: string): Promise<number> {
 
 /** The real file system. */
 export const realFiles: Files = {
-  open(path, mode) {
-    const { O_RDWR, O_CREAT, O_EXCL } = fs.constants;
+  async open(path, mode) {
     const durable = durableFlag(process.platform);
-    const flags = O_RDWR | durable | (mode === "create" ? O_CREAT | O_EXCL : 0);
-    return new Promise((resolve, reject) => {
-      fs.open(path, flags, 0o640, (error, fd) => (error ? reject(error) : resolve(new RealFile(fd, durable === 0))));
-    });
+    return new RealFile(await openDescriptor(path, mode, durable), durable === 0);
   },
   openSync: (path) => new RealFile(fs.openSync(path, "r"), false),
   size: async (path) => (await fs.promises.stat(path)).size,
@@ -130,14 +141,7 @@ export const realFiles: Files = {
   rename: (from, to) => fs.promises.rename(from, to),
   remove: (path) => fs.promises.rm(path, { force: true }),
   removeFolder: (path) => fs.promises.rm(path, { recursive: true, force: true }),
-  async syncFile(path) {
-    const file = await fs.promises.open(path, "r+");
-    try {
-      await file.sync();
-    } finally {
-      await file.close();
-    }
-  },
+  syncFile,
   syncFolder: syncDirectory,
   async freeBytes(path) {
     const status = await statfs(path);
@@ -163,13 +167,17 @@ export function withoutLogFlushes(files: Files, logDirectory: string): Files {
     ...files,
     async open(path, mode) {
       if (dirname(path) !== logDirectory) return files.open(path, mode);
-      const { O_RDWR, O_CREAT, O_EXCL } = fs.constants;
-      const fd = await promisify(fs.open)(path, O_RDWR | (mode === "create" ? O_CREAT | O_EXCL : 0), 0o640);
+      const fd = await openDescriptor(path, mode, 0);
       const file = new RealFile(fd, false);
       const close = file.close.bind(file);
       return Object.assign(file, { close: () => promisify(fs.fsync)(fd).finally(close) });
     },
   };
+}
+
+function openDescriptor(path: string, mode: "existing" | "create", flags: number): Promise<number> {
+  const { O_RDWR, O_CREAT, O_EXCL } = fs.constants;
+  return promisify(fs.open)(path, O_RDWR | flags | (mode === "create" ? O_CREAT | O_EXCL : 0), 0o640);
 }
 
 class RealFile implements File {
@@ -221,9 +229,7 @@ class RealFile implements File {
   }
 
   shorten(size: number): Promise<void> {
-    return new Promise((resolve, reject) => {
-      fs.ftruncate(this.#fd, size, (error) => (error ? reject(error) : resolve()));
-    });
+    return promisify(fs.ftruncate)(this.#fd, size);
   }
 
   async linkCount(): Promise<number> {
@@ -231,8 +237,6 @@ class RealFile implements File {
   }
 
   close(): Promise<void> {
-    return new Promise((resolve, reject) => {
-      fs.close(this.#fd, (error) => (error ? reject(error) : resolve()));
-    });
+    return promisify(fs.close)(this.#fd);
   }
 }

@@ -8,8 +8,7 @@
  *   the length of the address, and later versions do not. The kernel takes the two forms for different names, so a
  *   process holds both.
  * - Linux, in addition: a socket file `lock` in the directory. Containers that share the directory but not the network
- *   see each other by
- *   this file.
+ *   see each other by this file.
  * - Windows: a named pipe.
  * - Elsewhere: the socket file alone.
  *
@@ -33,72 +32,52 @@ export interface Lock {
 }
 
 /** @throws {@link StorageError} `LOCKED` while another process, or this one, has the directory open. */
-export async function lockDirectory(directory: string): Promise<Lock> {
-  const { dev, ino } = await fs.stat(directory, { bigint: true });
-  const name = `rookery-${dev}-${ino}`;
-  if (process.platform === "win32") return holding(await take(`\\\\.\\pipe\\${name}`, directory));
-  if (process.platform !== "linux") return lockFile(directory, `${directory}/`);
-  const servers = await takeAbstract(name, directory);
-  // A socket's path has space for 107 bytes. The directory's path may be longer, but the path of its open descriptor is
-  // always short.
-  const handle = await fs.open(directory, constants.O_RDONLY | constants.O_DIRECTORY);
-  try {
-    const file = await lockFile(directory, `/proc/self/fd/${handle.fd}/`);
-    return {
-      async release() {
-        await file.release();
-        for (const server of servers) await close(server);
-      },
-    };
-  } catch (error) {
-    for (const server of servers) await close(server);
-    throw error;
-  } finally {
-    await handle.close();
-  }
+export function lockDirectory(directory: string): Promise<Lock> {
+  return lockByName(directory, (prefix) => lockFile(directory, prefix));
 }
 
 /**
  * Like {@link lockDirectory}, without a file in the directory. Containers that share the directory but not the network
  * do not see this lock. A process that writes there is found in any case.
  */
-export async function lockForReading(directory: string): Promise<Lock> {
-  const { dev, ino } = await fs.stat(directory, { bigint: true });
-  const name = `rookery-${dev}-${ino}`;
-  if (process.platform === "win32") return holding(await take(`\\\\.\\pipe\\${name}`, directory));
-  const servers = process.platform === "linux" ? await takeAbstract(name, directory) : [];
-  const release = async (): Promise<void> => {
-    for (const server of servers) await close(server);
-  };
-  const handle = await fs.open(directory, constants.O_RDONLY | constants.O_DIRECTORY);
-  try {
-    const prefix = process.platform === "linux" ? `/proc/self/fd/${handle.fd}/` : `${directory}/`;
+export function lockForReading(directory: string): Promise<Lock> {
+  return lockByName(directory, async (prefix) => {
     const holder = await ask(`${prefix}lock`);
     if (holder !== undefined) throw lockedBy(holder, directory);
-    return { release };
+    return undefined;
+  });
+}
+
+/** @param useFile - Takes or checks the socket file, where there is one. Its path begins with `prefix`. */
+async function lockByName(directory: string, useFile: (prefix: string) => Promise<Lock | undefined>): Promise<Lock> {
+  const { dev, ino } = await fs.stat(directory, { bigint: true });
+  const name = `rookery-${dev}-${ino}`;
+  const servers: Server[] = [];
+  let file: Lock | undefined;
+  const release = async (): Promise<void> => {
+    await file?.release();
+    for (const server of servers) await close(server);
+  };
+  try {
+    if (process.platform === "win32") servers.push(await take(`\\\\.\\pipe\\${name}`, directory));
+    else if (process.platform !== "linux") file = await useFile(`${directory}/`);
+    else {
+      servers.push(await take(`\0${name}`, directory));
+      if (await hasSecondForm()) servers.push(await take(padded(name), directory));
+      // A socket's path has space for 107 bytes. The directory's path may be longer, but the path of its open
+      // descriptor is always short.
+      const handle = await fs.open(directory, constants.O_RDONLY | constants.O_DIRECTORY);
+      file = await useFile(`/proc/self/fd/${handle.fd}/`).finally(() => handle.close());
+    }
   } catch (error) {
     await release();
     throw error;
-  } finally {
-    await handle.close();
   }
+  return { release };
 }
 
 /** Length of a socket's name on Linux, in bytes: `sun_path` of unix(7). */
 const SOCKET_NAME_BYTES = 108;
-
-/** Takes an abstract name in each form that some version of Node gives it. */
-async function takeAbstract(name: string, directory: string): Promise<Server[]> {
-  const servers = [await take(`\0${name}`, directory)];
-  if (!(await hasSecondForm())) return servers;
-  try {
-    servers.push(await take(padded(name), directory));
-  } catch (error) {
-    for (const server of servers) await close(server);
-    throw error;
-  }
-  return servers;
-}
 
 /**
  * Whether the padded form is another address that can be taken. Node 20 pads every name, and Bun refuses a name of the
@@ -121,10 +100,6 @@ async function hasSecondForm(): Promise<boolean> {
 
 function padded(name: string): string {
   return `\0${name}`.padEnd(SOCKET_NAME_BYTES, "\0");
-}
-
-function holding(server: Server): Lock {
-  return { release: () => close(server) };
 }
 
 async function lockFile(directory: string, prefix: string): Promise<Lock> {
@@ -154,10 +129,10 @@ async function lockFile(directory: string, prefix: string): Promise<Lock> {
     if (!(await isOurs())) throw lockedBy("unknown", directory);
   } catch (error) {
     await close(server);
-    await fs.rm(join(directory, draft), { force: true });
     throw error;
+  } finally {
+    await fs.rm(join(directory, draft), { force: true });
   }
-  await fs.rm(join(directory, draft), { force: true });
   return {
     async release() {
       if (await isOurs()) await fs.rm(path, { force: true });

@@ -15,15 +15,10 @@ import { constants, promises as fs } from "node:fs";
 import { basename, dirname, join, resolve, sep } from "node:path";
 import { StorageError } from "@rookery/storage";
 import { replaceFile } from "@rookery/storage/internal";
-import { realFiles } from "./files.ts";
+import type { Logger } from "../logger.ts";
+import { realFiles, unlessMissing } from "./files.ts";
 import { OWNER, refuseOthersLog, relinkAdvice, writeOwner } from "./log-owner.ts";
 import { UnwrittenFiles } from "./unwritten-files.ts";
-
-/** The part of a logger (pino's shape) that this file uses. */
-interface Log {
-  info(fields: object, message: string): void;
-  warn(fields: object, message: string): void;
-}
 
 const ASIDE = "log.moved";
 const BACK = "log.back";
@@ -45,7 +40,7 @@ const SPARE_BYTES = 128 * 1024 * 1024;
  * @throws {@link StorageError} `UNUSABLE` when the log cannot be found, or when a new log cannot be made in the wanted
  * directory.
  */
-export async function placeLog(directory: string, wanted: string | undefined, logger?: Log): Promise<string> {
+export async function placeLog(directory: string, wanted: string | undefined, logger?: Logger): Promise<string> {
   const link = join(directory, "log");
   const aside = join(directory, ASIDE);
   if (!(await exists(link)) && (await exists(aside))) await fs.rename(aside, link);
@@ -184,21 +179,10 @@ async function realPathOf(path: string): Promise<string> {
 }
 
 async function namesIn(directory: string): Promise<string[]> {
-  try {
-    return await fs.readdir(directory);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
-    throw error;
-  }
+  return (await unlessMissing(fs.readdir(directory))) ?? [];
 }
 
 /** Whether the name exists. A link exists even if it leads nowhere. */
 async function exists(path: string): Promise<boolean> {
-  try {
-    await fs.lstat(path);
-    return true;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return false;
-    throw error;
-  }
+  return (await unlessMissing(fs.lstat(path))) !== undefined;
 }

@@ -47,7 +47,8 @@ export async function refuseOthersLog(directory: string, log: string, use: "read
   }
   if (original === undefined) return;
   // A start removes the clean-shutdown marker before it writes to the log.
-  if (use === "read" && own?.clean !== undefined && isDeepStrictEqual(own.clean, theirs?.clean)) return;
+  const clean = own?.record.clean;
+  if (use === "read" && clean !== undefined && isDeepStrictEqual(clean, theirs?.record.clean)) return;
   const link = join(directory, "log");
   throw new StorageError(
     "UNUSABLE",

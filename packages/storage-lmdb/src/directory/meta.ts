@@ -5,11 +5,12 @@
  * A slot has 4096 bytes: magic, format version u32, body length u32, sequence u64, checksum u32, body (JSON). The first
  * twelve bytes keep their meaning in all later versions, so that an older program can refuse a newer directory.
  */
+import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { type LogPosition, type Meta, StorageError } from "@rookery/storage";
 import { checksumOf, invariant } from "@rookery/storage/internal";
 import { isZero } from "../log/record.ts";
-import type { File, Files } from "./files.ts";
+import { type File, type Files, unlessMissing } from "./files.ts";
 
 /**
  * From this format on, acknowledged entries may be in side files alone. A program that does not read those would lose
@@ -52,7 +53,7 @@ export interface LogStart {
   readonly begun: boolean;
 }
 
-interface Body {
+export interface MetaRecord {
   /** `nonce` is 0 if the record was written before there were nonces. */
   readonly meta: Meta;
   readonly clean: CleanEnd | undefined;
@@ -75,7 +76,7 @@ export class MetaFile {
   /** Whether the record was found in both slots. After a crash, corruption or an earlier release, it may not be. */
   readonly wasInBothSlots: boolean;
   readonly #file: File;
-  #body: Body;
+  #body: MetaRecord;
   #sequence: number;
   #format: number;
   #durableFormat: number;
@@ -85,7 +86,7 @@ export class MetaFile {
    */
   #writes: Promise<void> = Promise.resolve();
 
-  private constructor(file: File, body: Body, sequence: number, format: number, wasInBothSlots: boolean) {
+  private constructor(file: File, body: MetaRecord, sequence: number, format: number, wasInBothSlots: boolean) {
     this.wasInBothSlots = wasInBothSlots;
     this.#file = file;
     this.#format = Math.max(format, FORMAT_WITHOUT_CHECKSUMS);
@@ -94,33 +95,14 @@ export class MetaFile {
     this.#sequence = sequence;
   }
 
-  get meta(): Meta {
-    return this.#body.meta;
+  /** As of the last {@link write}, which may still be in progress. */
+  get record(): MetaRecord {
+    return this.#body;
   }
 
   /** The nonce in the log's headers. Unlike that of `meta`, which a takeover replaces, it never changes. */
   get logNonce(): number {
     return this.#body.logNonce ?? this.#body.meta.nonce;
-  }
-
-  get clean(): CleanEnd | undefined {
-    return this.#body.clean;
-  }
-
-  get state(): number {
-    return this.#body.state;
-  }
-
-  get start(): LogStart | undefined {
-    return this.#body.start;
-  }
-
-  get damage(): string | undefined {
-    return this.#body.damage;
-  }
-
-  get keepsCopySpace(): boolean {
-    return this.#body.keepsCopySpace === true;
   }
 
   /** The format of the directory. */
@@ -147,13 +129,8 @@ export class MetaFile {
 
   /** Reads the record and changes nothing. Resolves to undefined when there is no record. */
   static async read(files: Files, path: string): Promise<MetaFile | undefined> {
-    let file: File;
-    try {
-      file = await files.open(path, "existing");
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-      throw error;
-    }
+    const file = await unlessMissing(files.open(path, "existing"));
+    if (file === undefined) return undefined;
     try {
       const bytes = Buffer.alloc(2 * SLOT_BYTES);
       const got = await file.read(bytes, 0);
@@ -179,7 +156,7 @@ export class MetaFile {
     const draft = `${path}.tmp`;
     await files.remove(draft);
     const file = await files.open(draft, "create");
-    const body: Body = { meta, clean: undefined, state: 0, start: undefined };
+    const body: MetaRecord = { meta, clean: undefined, state: 0, start: undefined };
     await file.write(Buffer.concat([encode(body, 1, FORMAT_WITH_CHECKSUMS), Buffer.alloc(SLOT_BYTES)]), 0);
     await files.rename(draft, path);
     await files.syncFolder(directory);
@@ -198,20 +175,20 @@ export class MetaFile {
    * Writes the record with these changes, and resolves when both slots have it. This removes the clean-shutdown marker,
    * unless `changes` has a new one.
    */
-  write(changes: Partial<Body>): Promise<void> {
+  write(changes: Partial<MetaRecord>): Promise<void> {
     const body = this.#bodyWith({ clean: undefined, ...changes });
     // mutation: renew-both-slots
     void this.#writeSlot(body);
     return this.#writeSlot(body);
   }
 
-  #bodyWith(changes: Partial<Body>): Body {
+  #bodyWith(changes: Partial<MetaRecord>): MetaRecord {
     const { logNonce } = this;
     const body = { ...this.#body, ...changes };
     return logNonce === 0 || logNonce === body.meta.nonce ? body : { ...body, logNonce };
   }
 
-  #writeSlot(body: Body): Promise<void> {
+  #writeSlot(body: MetaRecord): Promise<void> {
     const sequence = this.#sequence + 1;
     const slot = encode(body, sequence, this.#format);
     this.#body = body;
@@ -226,7 +203,15 @@ export class MetaFile {
   }
 }
 
-function encode({ logNonce, ...body }: Body, sequence: number, format: number): Buffer {
+/** @throws {@link StorageError} `UNUSABLE` when the directory has no record. */
+export async function storedRecord(files: Files, directory: string): Promise<MetaRecord> {
+  const file = await MetaFile.read(files, join(directory, "meta"));
+  if (file === undefined) throw new StorageError("UNUSABLE", `${directory} is not the data directory of a server.`);
+  await file.close();
+  return file.record;
+}
+
+function encode({ logNonce, ...body }: MetaRecord, sequence: number, format: number): Buffer {
   const text = Buffer.from(JSON.stringify({ ...body, meta: { ...body.meta, logNonce } }));
   invariant(
     text.length <= SLOT_BYTES - HEADER_BYTES,
@@ -242,7 +227,7 @@ function encode({ logNonce, ...body }: Body, sequence: number, format: number): 
   return slot;
 }
 
-function decode(slot: Buffer, path: string): { body: Body; sequence: number; version: number } | undefined {
+function decode(slot: Buffer, path: string): { body: MetaRecord; sequence: number; version: number } | undefined {
   if (!slot.subarray(0, 8).equals(MAGIC)) return undefined;
   const version = slot.readUInt32LE(8);
   if (version > FORMAT_VERSION) {
@@ -255,30 +240,12 @@ function decode(slot: Buffer, path: string): { body: Body; sequence: number; ver
   const length = slot.readUInt32LE(12);
   if (length > SLOT_BYTES - HEADER_BYTES || slot.readUInt32LE(24) !== checksum(slot, length)) return undefined;
   if (!isZero(slot, HEADER_BYTES + length, SLOT_BYTES)) return undefined;
-  const {
-    meta: stored,
-    clean,
-    state,
-    start,
-    damage,
-    keepsCopySpace,
-  } = JSON.parse(slot.toString("utf8", HEADER_BYTES, HEADER_BYTES + length)) as Partial<Body> & {
-    meta: Meta & Pick<Body, "logNonce">;
-  };
-  const { logNonce, ...meta } = stored;
-  return {
-    body: {
-      meta: { ...meta, nonce: meta.nonce ?? 0, founders: meta.founders ?? [], belongs: meta.belongs ?? false },
-      clean,
-      state: state ?? 0,
-      start,
-      damage,
-      keepsCopySpace,
-      logNonce,
-    },
-    sequence: Number(slot.readBigUInt64LE(16)),
-    version,
-  };
+  const stored = JSON.parse(slot.toString("utf8", HEADER_BYTES, HEADER_BYTES + length)) as Partial<MetaRecord>;
+  const { clean, state = 0, start, damage, keepsCopySpace } = stored;
+  const { logNonce, ...found } = stored.meta as Meta & Pick<MetaRecord, "logNonce">;
+  const meta = { ...found, nonce: found.nonce ?? 0, founders: found.founders ?? [], belongs: found.belongs ?? false };
+  const body = { meta, clean, state, start, damage, keepsCopySpace, logNonce };
+  return { body, sequence: Number(slot.readBigUInt64LE(16)), version };
 }
 
 function checksum(slot: Buffer, length: number): number {

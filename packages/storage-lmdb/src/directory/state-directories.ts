@@ -15,8 +15,8 @@ export function readerDirectory(directory: string, number: number): string {
 }
 
 /** Directories of states other than the active one. */
-export async function statesBeside(files: Files, directory: string, inForce: string): Promise<string[]> {
+export async function statesBeside(files: Files, directory: string, active: string): Promise<string[]> {
   return (await files.list(directory)).filter(
-    (name) => /^state(\.[1-9][0-9]*)?$/.test(name) && join(directory, name) !== inForce,
+    (name) => /^state(\.[1-9][0-9]*)?$/.test(name) && join(directory, name) !== active,
   );
 }

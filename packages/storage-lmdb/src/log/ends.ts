@@ -34,7 +34,7 @@ export interface Findings extends Omit<Behind, "records"> {
 
 export type End =
   | { readonly is: "closed" | "whole" | "torn" | "continued" }
-  | { readonly is: "damaged"; readonly why: string };
+  | { readonly is: "corrupt"; readonly why: string };
 
 /**
  * The first row that fits decides. A bad record is a torn write only if nothing proves that it was once intact.
@@ -54,10 +54,10 @@ export type End =
  */
 export function endOf({ bad, proven, last, applied, witness, bytes, hasTornHeader, isMarked }: Findings): End {
   if (proven >= bad || applied > last)
-    return { is: "damaged", why: `the log once held entries up to ${Math.max(proven, applied)} and ends here` };
+    return { is: "corrupt", why: `the log once held entries up to ${Math.max(proven, applied)} and ends here` };
   if (witness !== undefined) {
     const record = `a good record of entry ${witness.index} at offset ${witness.offset}`;
-    return { is: "damaged", why: `${record} was written when entry ${bad} was whole` };
+    return { is: "corrupt", why: `${record} was written when entry ${bad} was whole` };
   }
   if (last >= bad) return { is: "continued" };
   if (bytes > 0 || hasTornHeader) return { is: "torn" };

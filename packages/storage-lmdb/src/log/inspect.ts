@@ -3,22 +3,18 @@
  * because of corruption.
  */
 import { join } from "node:path";
-import { GENESIS, type LogEntry, type LogPosition, StorageError } from "@rookery/storage";
-import { type Files, realFiles } from "../directory/files.ts";
+import { type LogEntry } from "@rookery/storage";
+import { type Files, realFiles, withFile } from "../directory/files.ts";
 import { filesToRead } from "../directory/log-directory.ts";
 import { checkLogOwner } from "../directory/log-owner.ts";
-import { MetaFile } from "../directory/meta.ts";
+import { MetaFile, storedRecord } from "../directory/meta.ts";
 import { continuation } from "./ends.ts";
-import { SEGMENT_HEADER_BYTES } from "./record.ts";
 import { liveSegments } from "./recovery.ts";
-import { corrupt, type Segment, walk, writeSegmentHeader } from "./segment.ts";
+import { corrupt, markFor, type Segment, type Stop, walk, writeSegmentHeader } from "./segment.ts";
 import { cutSides, readSides } from "./side-files.ts";
 
-/** An entry and its offset. While a file is read, only the entries of one chunk are in memory. */
-interface Visited {
-  readonly entry: LogEntry;
-  readonly offset: number;
-}
+/** While a file is read, only so many entries are in memory. */
+const ENTRIES_AT_ONCE = 1024;
 
 /**
  * Yields every entry of the log in order, and checks each one. Changes nothing.
@@ -28,42 +24,40 @@ interface Visited {
 export async function* readStoredLog(directory: string): AsyncGenerator<LogEntry, void> {
   const files = await filesToRead(directory);
   const segments = await segmentsOf(files, directory);
-  let last: LogPosition = GENESIS;
-  for (const [at, segment] of segments.entries()) {
-    const file = await files.open(segment.path, "existing");
-    try {
-      let start = { offset: SEGMENT_HEADER_BYTES, previous: segment.header.previous };
-      for (;;) {
-        const visited: Visited[] = [];
-        const stop = await walk(file, segment, start, segment.endIndex, ({ entry }, offset) => {
-          visited.push({ entry, offset });
-          return visited.length < ENTRIES_AT_ONCE;
-        });
-        for (const { entry } of visited) yield entry;
-        last = stop.last;
-        if (visited.length === ENTRIES_AT_ONCE) {
-          start = { offset: stop.offset, previous: stop.last };
-          continue;
-        }
-        const isLast = at === segments.length - 1;
-        if (isLast) {
-          const sides = await readSides(files, join(directory, "log"), segment.header);
-          for (const { entry } of continuation(last, segment.header.generation, sides)) yield entry;
-        }
-        // In the last segment, a bad record may also be a write that a power loss cut short. Only an engine can tell
-        // that from corruption.
-        if (stop.why === "bad" || (!isLast && stop.why !== "reached")) {
-          throw corrupt(segment.path, stop.offset, last.index + 1, "the record is not what was written");
-        }
-        break;
-      }
-    } finally {
-      await file.close();
+  for (const segment of segments) {
+    const { why, offset, last } = yield* entriesOf(files, segment);
+    const isLast = segment === segments.at(-1);
+    if (isLast) {
+      const sides = await readSides(files, join(directory, "log"), segment.header);
+      for (const { entry } of continuation(last, segment.header.generation, sides)) yield entry;
     }
+    // In the last segment, a bad record may also be a write that a power loss cut short. Only an engine can tell that
+    // from corruption.
+    if (why === "bad" || (!isLast && why !== "reached"))
+      throw corrupt(segment.path, offset, last.index + 1, "the record is not what was written");
   }
 }
 
-const ENTRIES_AT_ONCE = 1024;
+async function* entriesOf(files: Files, segment: Segment): AsyncGenerator<LogEntry, Stop> {
+  const file = await files.open(segment.path, "existing");
+  try {
+    for (let start = markFor(segment, 0); ; ) {
+      const entries: LogEntry[] = [];
+      const stop = await walk(
+        file,
+        segment,
+        start,
+        segment.endIndex,
+        ({ entry }) => entries.push(entry) < ENTRIES_AT_ONCE,
+      );
+      yield* entries;
+      if (entries.length < ENTRIES_AT_ONCE) return stop;
+      start = { offset: stop.offset, previous: stop.last };
+    }
+  } finally {
+    await file.close();
+  }
+}
 
 /**
  * Removes every entry above `index`, intact or corrupt. This cannot be undone, so keep a copy of `log` and `meta`
@@ -77,10 +71,8 @@ export async function cutStoredLog(directory: string, index: number): Promise<vo
       await realFiles.remove(segment.path);
       continue;
     }
-    const file = await realFiles.open(segment.path, "existing");
-    try {
-      const start = { offset: SEGMENT_HEADER_BYTES, previous: segment.header.previous };
-      const stop = await walk(file, segment, start, Math.min(index, segment.endIndex), () => {});
+    await withFile(realFiles, segment.path, async (file) => {
+      const stop = await walk(file, segment, markFor(segment, 0), Math.min(index, segment.endIndex), () => {});
       // Recovery may have copied acknowledged entries into this segment. The header then names them, and must be
       // corrected, too.
       if (segment.header.ackedThrough > index)
@@ -90,9 +82,7 @@ export async function cutStoredLog(directory: string, index: number): Promise<vo
       for (let at = stop.offset; at < segment.size; at += ZEROS.length) {
         await file.write(ZEROS.subarray(0, Math.min(ZEROS.length, segment.size - at)), at);
       }
-    } finally {
-      await file.close();
-    }
+    });
     await cutSides(realFiles, join(directory, "log"), segment.header, index);
     break;
   }
@@ -106,9 +96,6 @@ export async function cutStoredLog(directory: string, index: number): Promise<vo
 const ZEROS = Buffer.alloc(1024 * 1024);
 
 async function segmentsOf(files: Files, directory: string): Promise<Segment[]> {
-  const found = await MetaFile.read(files, join(directory, "meta"));
-  if (found === undefined) throw new StorageError("UNUSABLE", `${directory} is not the data directory of a server.`);
-  const { meta, start } = found;
-  await found.close();
+  const { meta, start } = await storedRecord(files, directory);
   return liveSegments(files, join(directory, "log"), meta, start);
 }

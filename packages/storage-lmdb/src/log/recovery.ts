@@ -10,7 +10,7 @@ import { constants } from "node:os";
 import { join } from "node:path";
 import { GENESIS, type LogEntry, type LogPosition, type Meta, StorageError } from "@rookery/storage";
 import { checksumOf, name } from "@rookery/storage/internal";
-import type { File, Files } from "../directory/files.ts";
+import { type File, type Files, withFile } from "../directory/files.ts";
 import type { CleanEnd, LogStart } from "../directory/meta.ts";
 import { type Behind, continuation, endOf, lastByte, SCAN_BYTES, scanBehind } from "./ends.ts";
 import {
@@ -27,6 +27,7 @@ import {
   type Mark,
   mark,
   markFor,
+  positionOf,
   readSegmentHeader,
   type Segment,
   segmentOf,
@@ -123,7 +124,7 @@ export async function recoverLog(input: RecoveryInput): Promise<Recovered> {
     proven: Math.max(acked, clean?.last.index ?? 0, ...sides.map(({ ackedThrough }) => ackedThrough)),
     isMarked: clean?.sequence === tail.header.sequence && clean.last.index === last.index && clean.offset === offset,
   });
-  if (end.is === "damaged") throw corrupt(tail.path, offset, bad, end.why);
+  if (end.is === "corrupt") throw corrupt(tail.path, offset, bad, end.why);
   if (applied.index >= bad) checkApplied(tail.path, offset, entries[applied.index - bad] as LogEntry, applied);
   const torn = behind.bytes > 0 ? { path: tail.path, offset, bytes: behind.bytes } : found.tornHeader;
   const known = {
@@ -157,8 +158,7 @@ async function readAfter({ files, logOffset }: RecoveryInput, live: readonly Seg
     }
     if (read.last.index === applied.index) checkApplied(path, from.offset, read.last, applied);
     mark(segment, from.offset, from.previous);
-    const file = await files.open(path, "existing");
-    try {
+    await withFile(files, path, async (file) => {
       // A later truncation may have removed entries that this header calls acknowledged. Only those up to `endIndex`
       // still count.
       read.acked = Math.max(read.acked, Math.min(header.ackedThrough, segment.endIndex));
@@ -176,9 +176,7 @@ async function readAfter({ files, logOffset }: RecoveryInput, live: readonly Seg
       } else if (why !== "reached") {
         throw corrupt(path, offset, last.index + 1, "a later segment follows, and this record is not what was written");
       }
-    } finally {
-      await file.close();
-    }
+    });
   }
   return read;
 }
@@ -198,7 +196,7 @@ async function inventory(input: RecoveryInput): Promise<Inventory> {
   const { files, directory, segmentBytes, meta, start } = input;
   const segments: Segment[] = [];
   const leftovers: string[] = [];
-  const damaged: { path: string; records: boolean }[] = [];
+  const unreadable: { path: string; records: boolean }[] = [];
   let spare: Spare | undefined;
   let nextNumber = 1;
   const names = (await files.list(directory)).sort();
@@ -209,8 +207,7 @@ async function inventory(input: RecoveryInput): Promise<Inventory> {
     if (number === undefined) continue;
     nextNumber = Math.max(nextNumber, number + 1);
     const size = await files.size(path);
-    const handle = await files.open(path, "existing");
-    try {
+    await withFile(files, path, async (handle) => {
       const { block, header } = await readSegmentHeader(handle);
       if (header !== undefined) {
         if (meta && !isOf(header, meta)) {
@@ -226,18 +223,14 @@ async function inventory(input: RecoveryInput): Promise<Inventory> {
       } else {
         // mutation: torn-header-of-reused-segment
         const zerosEnd = isReused(path) ? Math.min(size, SCAN_BYTES) : size;
-        damaged.push({
-          path,
-          records: (await lastByte(handle, SEGMENT_HEADER_BYTES, zerosEnd)) > SEGMENT_HEADER_BYTES,
-        });
+        const end = await lastByte(handle, SEGMENT_HEADER_BYTES, zerosEnd);
+        unreadable.push({ path, records: end > SEGMENT_HEADER_BYTES });
       }
-    } finally {
-      await handle.close();
-    }
+    });
   }
   segments.sort((a, b) => a.header.sequence - b.header.sequence);
   let tornHeader: Inventory["tornHeader"];
-  for (const { path, records } of damaged) {
+  for (const { path, records } of unreadable) {
     // A header is durable before the first record is written. So only a segment without records can have a torn header.
     if (records || (segments.length === 0 && !isDue(input))) {
       const index = (segments.at(-1)?.header.previous.index ?? 0) + 1;
@@ -249,14 +242,8 @@ async function inventory(input: RecoveryInput): Promise<Inventory> {
   if (meta === undefined) {
     // An interrupted creation of the directory leaves at most an empty first segment.
     for (const { path, size } of segments) {
-      const handle = await files.open(path, "existing");
-      try {
-        if (await hasRecords(handle, size)) {
-          throw corrupt(path, SEGMENT_HEADER_BYTES, 1, "there are entries here and the directory has no meta record");
-        }
-      } finally {
-        await handle.close();
-      }
+      if (await withFile(files, path, (file) => hasRecords(file, size)))
+        throw corrupt(path, SEGMENT_HEADER_BYTES, 1, "there are entries here and the directory has no meta record");
       leftovers.push(path);
     }
     segments.length = 0;
@@ -365,18 +352,15 @@ async function renew(
   let previous: LogPosition = owner.header.previous;
   let cut = SEGMENT_HEADER_BYTES;
   const entries: LogEntry[] = [];
-  const old = await files.open(owner.path, "existing");
-  try {
-    await walk(old, owner, markFor(owner, acked), owner.endIndex, ({ entry, bytes }, offset) => {
+  await withFile(files, owner.path, (old) =>
+    walk(old, owner, markFor(owner, acked), owner.endIndex, ({ entry, bytes }, offset) => {
       if (entry.index === acked) {
         previous = positionOf(entry);
         cut = offset + bytes;
       }
       if (entry.index > acked) entries.push(entry);
-    });
-  } finally {
-    await old.close();
-  }
+    }),
+  );
   entries.push(...more);
 
   // mutation: new-generation
@@ -390,17 +374,8 @@ async function renew(
     if (!(error instanceof StorageError) || error.code !== "FULL") throw error;
     return takeDraft({ ...input, segmentBytes: await releaseZeros(files, owner, cut, bytes) }, found, bytes);
   });
-  const header: SegmentHeader = {
-    clusterId: identity.clusterId,
-    sid: identity.sid,
-    incarnation: identity.incarnation,
-    nonce: identity.nonce,
-    generation,
-    sequence: owner.header.sequence + 1,
-    salt,
-    previous: positionOf(previous),
-    ackedThrough: known.last.index,
-  };
+  const sequence = owner.header.sequence + 1;
+  const header: SegmentHeader = { ...identity, generation, sequence, salt, previous, ackedThrough: known.last.index };
   const segment = segmentOf(fresh.final, header, fresh.size);
   segment.endIndex = known.last.index;
   try {
@@ -446,10 +421,9 @@ async function renew(
  */
 async function releaseZeros(files: Files, segment: Segment, from: number, recordBytesMax: number): Promise<number> {
   const { path, size } = segment;
-  const file = await files.open(path, "existing");
   // Stale records are as dispensable as zeros.
   const searched = isReused(path) ? from : size;
-  const end = (await lastByte(file, from, searched).finally(() => file.close())) + recordBytesMax;
+  const end = (await withFile(files, path, (file) => lastByte(file, from, searched))) + recordBytesMax;
   const freedBytes = Math.floor((size - end) / SMALL_BYTES) * SMALL_BYTES;
   if (freedBytes <= 0) return SMALL_BYTES;
   await shorten(files, segment, size - freedBytes);
@@ -458,8 +432,7 @@ async function releaseZeros(files: Files, segment: Segment, from: number, record
 
 /** Frees the space behind the last record that counts. Otherwise each restart would cost a whole segment. */
 async function shorten(files: Files, segment: Segment, size: number): Promise<void> {
-  const file = await files.open(segment.path, "existing");
-  await file.shorten(size).finally(() => file.close());
+  await withFile(files, segment.path, (file) => file.shorten(size));
   segment.size = size;
 }
 
@@ -467,19 +440,9 @@ async function createLog(input: RecoveryInput, found: Inventory): Promise<Recove
   const { files, directory, identity, start } = input;
   await removeAll(files, directory, found.leftovers);
   const fresh = await takeDraft(input, found, SEGMENT_HEADER_BYTES);
-  const { clusterId, sid, incarnation, nonce } = identity;
+  const { generation = 1, sequence = 1 } = start ?? {};
   const previous = start?.position ?? GENESIS;
-  const header: SegmentHeader = {
-    clusterId,
-    sid,
-    incarnation,
-    nonce,
-    generation: start?.generation ?? 1,
-    sequence: start?.sequence ?? 1,
-    salt: newSalt(),
-    previous,
-    ackedThrough: previous.index,
-  };
+  const header = { ...identity, generation, sequence, salt: newSalt(), previous, ackedThrough: previous.index };
   await publish(input, fresh, header).catch(async (error: Error) => {
     await fresh.file.close();
     throw error;
@@ -590,8 +553,7 @@ const ZERO_CHUNK = Buffer.alloc(CHUNK_BYTES_MAX);
 
 /** Makes a trimmed segment look unused: recovery reads only its header and its first MiB to tell. */
 export async function zeroBeginning(files: Files, path: string, size: number): Promise<void> {
-  const file = await files.open(path, "existing");
-  await file.write(ZERO_CHUNK.subarray(0, Math.min(size, SCAN_BYTES)), 0).finally(() => file.close());
+  await withFile(files, path, (file) => file.write(ZERO_CHUNK.subarray(0, Math.min(size, SCAN_BYTES)), 0));
 }
 
 export function isFull(error: unknown): boolean {
@@ -604,8 +566,4 @@ async function removeAll(files: Files, directory: string, paths: readonly string
   if (paths.length === 0) return;
   for (const path of paths) await files.remove(path);
   await files.syncFolder(directory);
-}
-
-export function positionOf({ index, epoch, counter, chain }: LogPosition): LogPosition {
-  return { index, epoch, counter, chain };
 }

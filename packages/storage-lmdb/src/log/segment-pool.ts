@@ -2,7 +2,7 @@
  * The files of the log that hold no entries: the spare segment, files that are being preallocated, trimmed segments
  * that wait to be reused, and segments that are being removed. Every change of the log's disk usage goes through here.
  */
-import type { File, Files } from "../directory/files.ts";
+import { type File, type Files, withFile } from "../directory/files.ts";
 import { createZeroed, isFull, type Pace, type Recovered, type Spare, zeroBeginning } from "./recovery.ts";
 import type { Segment } from "./segment.ts";
 import { segmentPath } from "./segment-names.ts";
@@ -184,8 +184,7 @@ export class SegmentPool {
     const { path, size } = file;
     this.#removals = this.#removals
       .then(async () => {
-        const open = await files.open(path, "existing");
-        await open.shorten(size).finally(() => open.close());
+        await withFile(files, path, (open) => open.shorten(size));
         onSpaceChanged(bytes);
       })
       // The zeros stay then, which is harmless. A truncation of the log may also have removed the file meanwhile.

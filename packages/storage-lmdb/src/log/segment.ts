@@ -1,8 +1,10 @@
 /**
  * One file of the log: what is known about it, and how to read its records in order without holding them all in memory.
  */
+
 import { type LogPosition, StorageError } from "@rookery/storage";
 import type { File } from "../directory/files.ts";
+import { firstIndexWhere } from "../runs/order.ts";
 import {
   continues,
   decodeRecord,
@@ -51,21 +53,19 @@ export function segmentOf(path: string, header: SegmentHeader, size: number): Se
 export function mark(segment: Segment, offset: number, previous: LogPosition): void {
   const last = segment.marks.at(-1) as Mark;
   if (offset < last.offset + MARK_BYTES) return;
-  const { index, epoch, counter, chain } = previous;
-  segment.marks.push({ offset, previous: { index, epoch, counter, chain } });
+  segment.marks.push({ offset, previous: positionOf(previous) });
+}
+
+/** The position alone, so that it keeps no entry's payload in memory. */
+export function positionOf({ index, epoch, counter, chain }: LogPosition): LogPosition {
+  return { index, epoch, counter, chain };
 }
 
 /** The last mark at or before the record of `index`. */
 export function markFor(segment: Segment, index: number): Mark {
   const { marks } = segment;
-  let low = 0;
-  let high = marks.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((marks[middle] as Mark).previous.index < index) low = middle + 1;
-    else high = middle;
-  }
-  return marks[low > 0 ? low - 1 : 0] as Mark;
+  const after = firstIndexWhere(marks.length, (at) => (marks[at] as Mark).previous.index >= index);
+  return marks[Math.max(0, after - 1)] as Mark;
 }
 
 /**
@@ -83,102 +83,55 @@ export interface Stop {
  * Visits the records of `segment` from `start` on, up to that of `lastIndex` or until `visit` returns false. Checks
  * each record by checksum, index, generation and chain. Reads in chunks, and each payload is a view of its chunk.
  */
-export async function walk(
-  file: File,
-  segment: Segment,
-  start: Mark,
-  lastIndex: number,
-  visit: (record: Record, offset: number) => boolean | void,
-): Promise<Stop> {
-  const cursor = new Cursor(segment, start, lastIndex, visit);
-  let need = CHUNK_BYTES;
-  for (;;) {
-    const chunk = cursor.chunk(need);
-    const stop = cursor.advance(chunk, await file.read(chunk, cursor.offset));
-    if (typeof stop !== "number") return stop;
-    need = Math.max(CHUNK_BYTES, stop);
-  }
+export async function walk(file: File, ...walked: Parameters<typeof walking>): Promise<Stop> {
+  const steps = walking(...walked);
+  let step = steps.next();
+  while (step.done !== true) step = steps.next(await file.read(step.value.into, step.value.offset));
+  return step.value;
 }
 
 /** Like {@link walk}, but synchronous. */
-export function walkSync(
-  file: File,
+export function walkSync(file: File, ...walked: Parameters<typeof walking>): Stop {
+  const steps = walking(...walked);
+  let step = steps.next();
+  while (step.done !== true) step = steps.next(file.readSync(step.value.into, step.value.offset));
+  return step.value;
+}
+
+/** Yields each read that it needs, and expects the number of bytes that were read. */
+function* walking(
   segment: Segment,
   start: Mark,
   lastIndex: number,
   visit: (record: Record, offset: number) => boolean | void,
-): Stop {
-  const cursor = new Cursor(segment, start, lastIndex, visit);
-  let need = CHUNK_BYTES;
-  for (;;) {
-    const chunk = cursor.chunk(need);
-    const stop = cursor.advance(chunk, file.readSync(chunk, cursor.offset));
-    if (typeof stop !== "number") return stop;
-    need = Math.max(CHUNK_BYTES, stop);
-  }
-}
-
-class Cursor {
-  offset: number;
-  readonly #segment: Segment;
-  readonly #lastIndex: number;
-  readonly #visit: (record: Record, offset: number) => boolean | void;
-  #last: LogPosition;
-
-  constructor(
-    segment: Segment,
-    start: Mark,
-    lastIndex: number,
-    visit: (record: Record, offset: number) => boolean | void,
-  ) {
-    this.#segment = segment;
-    this.offset = start.offset;
-    this.#last = start.previous;
-    this.#lastIndex = lastIndex;
-    this.#visit = visit;
-  }
-
-  /**
-   * A new buffer for the next chunk, which ends with the file at the latest. Each chunk needs its own buffer, since
-   * payloads become views of it.
-   */
-  chunk(bytes: number): Buffer {
-    return Buffer.allocUnsafeSlow(Math.max(0, Math.min(bytes, this.#segment.size - this.offset)));
-  }
-
-  /**
-   * Visits the records that lie completely in the `got` bytes at `offset`. Returns a number to ask for a chunk of that
-   * size at the new offset.
-   */
-  advance(buffer: Buffer, got: number): Stop | number {
-    const chunk = buffer.subarray(0, got);
-    const { header } = this.#segment;
+): Generator<{ readonly into: Buffer; readonly offset: number }, Stop, number> {
+  const { salt, generation } = segment.header;
+  let { offset, previous: last } = start;
+  const stop = (why: Stop["why"]): Stop => ({ why, offset, last });
+  for (let wantedBytes = CHUNK_BYTES; ; ) {
+    // Each chunk needs its own buffer, since payloads become views of it.
+    const into = Buffer.allocUnsafeSlow(Math.max(0, Math.min(wantedBytes, segment.size - offset)));
+    const chunk = into.subarray(0, yield { into, offset });
     // A short read means that the file ends here. Use that as its size, or the walk would ask for the same bytes
     // forever.
-    const size = got < buffer.length ? this.offset + got : this.#segment.size;
-    let at = 0;
-    for (;;) {
-      if (this.#last.index >= this.#lastIndex) return this.#stop("reached");
-      const record = decodeRecord(chunk, at, header.salt, size);
-      if (record === "end" || record === "bad") return this.#stop(record);
+    const size = chunk.length < into.length ? offset + chunk.length : segment.size;
+    for (let at = 0; ; ) {
+      if (last.index >= lastIndex) return stop("reached");
+      const record = decodeRecord(chunk, at, salt, size);
+      if (record === "end" || record === "bad") return stop(record);
       if ("more" in record) {
         // A record that would reach beyond the end of the file was never complete.
-        if (this.offset + record.more > size) return this.#stop(isZero(chunk, at, chunk.length) ? "end" : "bad");
-        return record.more;
+        if (offset + record.more > size) return stop(isZero(chunk, at, chunk.length) ? "end" : "bad");
+        wantedBytes = Math.max(CHUNK_BYTES, record.more);
+        break;
       }
-      if (!continues(this.#last, header.generation, record)) return this.#stop("bad");
-      mark(this.#segment, this.offset, this.#last);
-      const { index, epoch, counter, chain } = record.entry;
-      this.#last = { index, epoch, counter, chain };
-      const offset = this.offset;
+      if (!continues(last, generation, record)) return stop("bad");
+      mark(segment, offset, last);
+      last = positionOf(record.entry);
       at += record.bytes;
-      this.offset += record.bytes;
-      if (this.#visit(record, offset) === false) return this.#stop("reached");
+      offset += record.bytes;
+      if (visit(record, offset - record.bytes) === false) return stop("reached");
     }
-  }
-
-  #stop(why: Stop["why"]): Stop {
-    return { why, offset: this.offset, last: this.#last };
   }
 }
 

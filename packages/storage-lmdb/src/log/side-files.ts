@@ -10,7 +10,7 @@
  * **Invariant**: the two newest side writes that have ended are not overwritten.
  */
 import { join } from "node:path";
-import type { File, Files } from "../directory/files.ts";
+import { type File, type Files, withFile } from "../directory/files.ts";
 import { ALIGNMENT, decodeRecord, type Record, type SegmentHeader } from "./record.ts";
 
 /** Size of each file. */
@@ -26,16 +26,16 @@ interface Side {
   readonly file: File;
   readonly buffer: Buffer;
   /** The number of the last write to this file. */
-  turn: number;
+  writeNumber: number;
 }
 
 export class SideFiles {
   /** The files that no write is using, in the order in which their last writes began. */
   readonly #idle: Side[];
-  #turn = 0;
+  #writeCount = 0;
 
   private constructor(files: readonly File[]) {
-    this.#idle = files.map((file) => ({ file, buffer: Buffer.allocUnsafeSlow(SIDE_BYTES), turn: 0 }));
+    this.#idle = files.map((file) => ({ file, buffer: Buffer.allocUnsafeSlow(SIDE_BYTES), writeNumber: 0 }));
   }
 
   /**
@@ -68,12 +68,12 @@ export class SideFiles {
   async write(encode: (into: Buffer) => number): Promise<void> {
     // mutation: oldest-side-file
     const side = this.#idle.shift() as Side;
-    side.turn = ++this.#turn;
+    side.writeNumber = ++this.#writeCount;
     try {
       await side.file.write(side.buffer.subarray(0, encode(side.buffer)), 0);
     } finally {
       this.#idle.push(side);
-      this.#idle.sort((a, b) => a.turn - b.turn);
+      this.#idle.sort((a, b) => a.writeNumber - b.writeNumber);
     }
   }
 
@@ -108,14 +108,11 @@ export function cutSides(files: Files, directory: string, newest: SegmentHeader,
 async function eachSide(files: Files, directory: string, visit: (file: File, bytes: Buffer) => unknown): Promise<void> {
   for (const name of await files.list(directory)) {
     if (!NAMES.includes(name)) continue;
-    const file = await files.open(join(directory, name), "existing");
-    try {
+    await withFile(files, join(directory, name), async (file) => {
       const bytes = Buffer.alloc(SIDE_BYTES);
       await file.read(bytes, 0);
       await visit(file, bytes);
-    } finally {
-      await file.close();
-    }
+    });
   }
 }
 

@@ -65,42 +65,44 @@ export class Prefetcher {
     this.#path = path;
   }
 
-  /** The tables have new roots. */
-  noteCommit(): void {
-    this.#forget();
+  /** Forgets the pages that it has read. Called when the tables have new roots. */
+  forget(): void {
+    this.#roots = undefined;
+    this.#recent.clear();
+    this.#recentMs = performance.now();
   }
 
   /** Reads the first pages of a range. Resolves to the key from which pages are unread, if any. Never rejects. */
-  async prefetch(table: string, range: KeyRange, options: PrefetchOptions): Promise<Uint8Array | undefined> {
-    if (this.#walks < WALKS_MAX) this.#walks++;
-    else await this.#slot(options.isUrgent === true);
-    try {
-      if (performance.now() - this.#yieldedMs > SLICE_MS) {
-        await setImmediate();
-        this.#yieldedMs = performance.now();
+  prefetch(table: string, range: KeyRange, options: PrefetchOptions): Promise<Uint8Array | undefined> {
+    return this.inSlot(options.isUrgent === true, async () => {
+      try {
+        if (performance.now() - this.#yieldedMs > SLICE_MS) {
+          await setImmediate();
+          this.#yieldedMs = performance.now();
+        }
+        if (performance.now() - this.#recentMs > RECENT.ms) this.forget();
+        this.#roots ??= this.#readRoots();
+        const root = (await this.#roots).get(table);
+        const next = root === undefined ? undefined : await this.#walk(root, range, options.withValues === true);
+        // The caller must make progress, whatever a rewritten page contains.
+        return next !== undefined && Buffer.compare(next, range.from) > 0 ? next : undefined;
+      } catch {
+        this.forget();
+        return undefined;
       }
-      if (performance.now() - this.#recentMs > RECENT.ms) this.#forget();
-      this.#roots ??= this.#readRoots();
-      const root = (await this.#roots).get(table);
-      const next = root === undefined ? undefined : await this.#walk(root, range, options.withValues === true);
-      // The caller must make progress, whatever a rewritten page contains.
-      return next !== undefined && Buffer.compare(next, range.from) > 0 ? next : undefined;
-    } catch {
-      this.#forget();
-      return undefined;
-    } finally {
-      this.#releaseSlot();
-    }
+    });
   }
 
   /** Queues a read with the prefetches, so that all together use no more threads. */
   async inSlot<T>(isUrgent: boolean, read: () => Promise<T>): Promise<T> {
     if (this.#walks < WALKS_MAX) this.#walks++;
-    else await this.#slot(isUrgent);
+    else await new Promise<void>((resolve) => this.#waiting[isUrgent ? "urgent" : "usual"].push(resolve));
     try {
       return await read();
     } finally {
-      this.#releaseSlot();
+      const next = this.#waiting.urgent.shift() ?? this.#waiting.usual.shift();
+      if (next === undefined) this.#walks--;
+      else next();
     }
   }
 
@@ -140,22 +142,6 @@ export class Prefetcher {
     if (this.#syncFile !== undefined) closeSync(this.#syncFile);
     this.#syncFile = undefined;
     await this.#file?.then((file) => file.close()).catch(() => {});
-  }
-
-  #slot(isUrgent: boolean): Promise<void> {
-    return new Promise((resolve) => this.#waiting[isUrgent ? "urgent" : "usual"].push(resolve));
-  }
-
-  #releaseSlot(): void {
-    const next = this.#waiting.urgent.shift() ?? this.#waiting.usual.shift();
-    if (next === undefined) this.#walks--;
-    else next();
-  }
-
-  #forget(): void {
-    this.#roots = undefined;
-    this.#recent.clear();
-    this.#recentMs = performance.now();
   }
 
   async #readRoots(): Promise<ReadonlyMap<string, number>> {

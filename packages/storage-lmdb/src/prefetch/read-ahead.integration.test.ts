@@ -7,8 +7,8 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { keyOf, MIB } from "../../test/small-disk.ts";
 import { Checksums, withChecksum } from "../state/checksums.ts";
 import { openEnvironment } from "../state/environment.ts";
-import { END, LEAST, Snapshot, Tables } from "../state/tables.ts";
-import { ReadAhead, type ScanSource } from "./read-ahead.ts";
+import { END, LEAST, type ScanSource, Snapshot, Tables } from "../state/tables.ts";
+import { ReadAhead } from "./read-ahead.ts";
 import { ScanWindow } from "./scan-window.ts";
 
 const ALL = { from: LEAST, to: END };
@@ -20,7 +20,11 @@ const ALL = { from: LEAST, to: END };
 function tableOf(numbers: readonly number[], bytesOf: (number: number) => number, hasFaults = true) {
   const path = testDirectory();
   const environment = openEnvironment(path, ["t"], false);
-  const tables = new Tables({ path, tables: ["t"], onCorruption: () => {} }, environment, Checksums.everywhere(["t"]));
+  const tables = new Tables(
+    { path, tables: ["t"], onCorruption: () => {} },
+    environment,
+    Checksums.uniform(["t"], true),
+  );
   const write = (some: readonly number[], fill: string) =>
     environment.root.transactionSync(() => {
       for (const number of some) {

@@ -6,8 +6,10 @@
  * major page faults, a window (`scan-window.ts`) of the next rows is read on the thread pool, and later slices are
  * served from it. So callers need not know of it, and a state in the page cache never has a window.
  */
-import type { KeyRange, MediumReader } from "@rookery/storage";
+
+import type { KeyRange } from "@rookery/storage";
 import { anonymousBytes, memoryLimit } from "@rookery/storage/internal";
+import { NO_VALUE, type ScanSource, type Visit } from "../state/tables.ts";
 import { type ReadPages, ScanWindow } from "./scan-window.ts";
 
 const MIB = 1024 * 1024;
@@ -28,18 +30,6 @@ const IDLE_MS = 10_000;
  * a minute, and a transfer that is silent for so long is cancelled.
  */
 const WAIT_MS_MAX = 1000;
-
-type Visit = Parameters<MediumReader["scan"]>[3];
-
-/** A snapshot, or the live state. */
-export interface ScanSource extends MediumReader {
-  /** Stays the same as long as the rows do. Undefined while they are changing. */
-  readonly version: number | undefined;
-  /** The root page of a table. */
-  rootOf(table: number): number;
-  /** The value of a stored record. Throws if that is corrupt. */
-  verified(table: number, key: Uint8Array, stored: Uint8Array): Uint8Array;
-}
 
 export interface ReadAheadOptions {
   readonly readPages: ReadPages;
@@ -203,8 +193,6 @@ export class ReadAhead {
       });
   }
 }
-
-const NO_VALUE = new Uint8Array();
 
 /** Visits the rows that the scan's window holds of a range. Returns the key from which it holds none. */
 function scanWindow(

@@ -6,7 +6,9 @@
  * **Invariant**: its rows are those of the tree only if no page of that tree was rewritten while it was filled. The
  * owner must know that.
  */
+
 import type { KeyRange } from "@rookery/storage";
+import { firstIndexWhere } from "../runs/order.ts";
 import { LEAF, PAGE_HEADER_BYTES } from "../state/data-file.ts";
 import {
   bigNodesOf,
@@ -83,11 +85,12 @@ export class ScanWindow {
   scan(range: KeyRange, visit: VisitStored): boolean {
     const to = Buffer.compare(range.to, this.to) < 0 ? range.to : this.to;
     const leaves = this.#leaves;
-    const start = Math.max(0, countBelow(leaves.length, (at) => nodeOf(leaves[at] as Buffer, 0).key, range.from) - 1);
+    const isInRange = (leaf: Buffer, at: number) => nodeOf(leaf, at).key.compare(range.from) >= 0;
+    const start = Math.max(0, firstIndexWhere(leaves.length, (at) => isInRange(leaves[at] as Buffer, 0)) - 1);
     for (let number = start; number < leaves.length; number++) {
       const leaf = leaves[number] as Buffer;
       const count = countOf(leaf, LEAF);
-      for (let at = number > start ? 0 : countBelow(count, (n) => nodeOf(leaf, n).key, range.from); at < count; at++) {
+      for (let at = number > start ? 0 : firstIndexWhere(count, (n) => isInRange(leaf, n)); at < count; at++) {
         const node = nodeOf(leaf, at);
         if (node.key.compare(to) >= 0) return true;
         const offset = node.isBig ? this.#values.get(overflowOf(node, this.#pageBytes).page) : undefined;
@@ -175,15 +178,4 @@ const NO_KEY = new Uint8Array();
 function leafIn(page: Buffer, number: number): Buffer {
   if (Number(page.readBigUInt64LE()) !== number || countOf(page, LEAF) === 0) throw new Error("the page was rewritten");
   return page;
-}
-
-/** How many of `count` ascending keys are less than `key`. */
-function countBelow(count: number, keyAt: (at: number) => Buffer, key: Uint8Array): number {
-  let low = 0;
-  for (let high = count; low < high; ) {
-    const middle = (low + high) >>> 1;
-    if (keyAt(middle).compare(key) < 0) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

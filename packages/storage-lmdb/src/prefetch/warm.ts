@@ -3,7 +3,7 @@
  * would block the loop for one disk access when it is first needed.
  */
 import { memoryLimit } from "@rookery/storage/internal";
-import type { Files } from "../directory/files.ts";
+import { type Files, withFile } from "../directory/files.ts";
 
 /** A page fault may have to wait behind one such read. */
 const CHUNK_BYTES = 512 * 1024;
@@ -22,11 +22,8 @@ export async function warm(files: Files, path: string, bytesMax: number, isWante
     const size = await files.size(path);
     if (size > bytesMax || size <= BYTES_MIN) return;
     const chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
-    const file = await files.open(path, "existing");
-    try {
+    await withFile(files, path, async (file) => {
       for (let at = 0; at < size && isWanted(); at += CHUNK_BYTES) await file.read(chunk, at);
-    } finally {
-      await file.close();
-    }
+    });
   } catch {}
 }

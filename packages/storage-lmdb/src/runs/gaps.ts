@@ -4,8 +4,10 @@
  *
  * **Invariant**: no gap holds a row of the state, or a row that the commit in progress adds.
  */
+
 import type { KeyRange, MediumReader, StateChange } from "@rookery/storage";
 import { LEAST, type Visit } from "../state/tables.ts";
+import { firstIndexWhere } from "./order.ts";
 
 /** A jump begins a new scan, which costs as much as walking about so many rows. */
 const GAP_ROWS_MIN = 128;
@@ -30,10 +32,6 @@ export class Gaps {
     const kept: Gap[] = [];
     for (const gap of this.#gaps) if (kept.length < GAPS_MAX) kept.push(...this.#partsOf(gap));
     this.#gaps = kept;
-  }
-
-  clear(): void {
-    this.#gaps = [];
   }
 
   /** Like `rows.scan`. A jump counts as one skipped row. */
@@ -84,7 +82,7 @@ export class Gaps {
     if (!isLong && touched.length === 0) return;
     const keys = [Buffer.from(from), to, ...touched.flatMap((gap) => [gap.from, gap.to])].sort(Buffer.compare);
     const parts = this.#partsOf({ table, from: keys[0] as Uint8Array, to: keys.at(-1) as Uint8Array });
-    if (gaps.length + parts.length > GAPS_MAX) this.clear();
+    if (gaps.length + parts.length > GAPS_MAX) this.#gaps = [];
     else gaps.splice(at, end - at, ...parts);
   }
 
@@ -110,13 +108,6 @@ export class Gaps {
   }
 }
 
-/** The first index at which `test` holds. It must hold for all later items. */
 function firstWhere<T>(items: readonly T[], test: (item: T) => boolean): number {
-  let low = 0;
-  for (let high = items.length; low < high; ) {
-    const middle = (low + high) >>> 1;
-    if (test(items[middle] as T)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+  return firstIndexWhere(items.length, (at) => test(items[at] as T));
 }

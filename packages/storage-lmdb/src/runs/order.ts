@@ -15,6 +15,17 @@ export function compareBytes(a: Uint8Array, at: number, end: number, b: Uint8Arr
   return end - at - (bEnd - bAt);
 }
 
+/** The first of `count` indexes at which `test` holds, or `count`. It must hold for all later indexes. */
+export function firstIndexWhere(count: number, test: (index: number) => boolean): number {
+  let low = 0;
+  for (let high = count; low < high; ) {
+    const middle = (low + high) >>> 1;
+    if (test(middle)) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}
+
 /**
  * The last change of each row, in order. Many are sorted over several time slices. It sorts copies of the keys that lie
  * side by side, since the changes are scattered over the heap, and each look at one would miss the processor's cache.

@@ -5,12 +5,14 @@
 import { setImmediate } from "node:timers/promises";
 import type { StateChange } from "@rookery/storage";
 import type { LeafCursor } from "../prefetch/leaf-cursor.ts";
-import { IN_BASE, LARGE_BYTES } from "./run.ts";
+import { IN_BASE, LARGE_BYTES, sizesOf } from "./run.ts";
 
 /** A leaf is rewritten at once for one change per KiB, and at least this many. */
 const DENSE = { bytesPerRow: 1024, rowsMin: 8 };
 /** How many changes are looked up in the runs in one time slice. */
 const ROWS_AT_ONCE = 2048;
+/** A run's offsets have 32 bits. */
+const RUN_BYTES_MAX = 2 ** 31 - 1;
 
 export interface Placement {
   readonly inPlace: readonly StateChange[];
@@ -30,8 +32,8 @@ export function allInPlace(changes: readonly StateChange[]): Placement {
   return { inPlace: changes, inRun: [], leaves: changes.length };
 }
 
-/** Splits sorted changes. If at most `inPlaceLeaves` are scattered, all stay in place. */
-export async function split(changes: readonly StateChange[], base: Placing, inPlaceLeaves: number): Promise<Placement> {
+/** Separates the scattered changes from the others. The changes must be sorted. */
+export async function split(changes: readonly StateChange[], base: Placing): Promise<Placement> {
   const dense = Math.max(DENSE.rowsMin, base.pageBytes / DENSE.bytesPerRow);
   const inPlace: StateChange[] = [];
   const inRun: StateChange[] = [];
@@ -52,8 +54,20 @@ export async function split(changes: readonly StateChange[], base: Placing, inPl
       if (isLarge && !isDense) leaves++;
     }
   }
-  if (inRun.length > inPlaceLeaves) return { inPlace, inRun, leaves };
-  return { inPlace: changes, inRun: [], leaves: leaves + inRun.length };
+  return { inPlace, inRun, leaves };
+}
+
+/** Keeps a {@link split} only if its run is worth writing, and not too large. */
+export function placementOf(
+  changes: readonly StateChange[],
+  both: Placement,
+  inPlaceLeaves: number,
+  runBytesMax: number,
+): Placement {
+  if (both.inRun.length <= inPlaceLeaves) return { ...allInPlace(changes), leaves: both.leaves + both.inRun.length };
+  // Markers may add all other keys to the run.
+  const runBytes = sizesOf(both.inRun).valueBytes + sizesOf(changes).indexBytes;
+  return runBytes <= Math.min(runBytesMax, RUN_BYTES_MAX) ? both : allInPlace(changes);
 }
 
 /** Adds the markers. `changes` are all changes of the placement, sorted. */

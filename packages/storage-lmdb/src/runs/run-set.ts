@@ -17,6 +17,8 @@ import { KIND } from "./run-index.ts";
 export const MANIFEST_KEY = Buffer.from("runs");
 /** How much one prefetch reads of the runs at most. */
 const PREFETCH = { rows: 1024, bytes: 256 * 1024 };
+/** How long a run that could not be written counts as a present fault. A quiet state may never try another. */
+const FAILING_MS = 60_000;
 
 /** A row's place in the order of all tables. */
 export interface Position {
@@ -55,13 +57,13 @@ export class RunSet {
   cursor = FIRST;
   /** Whether a manifest is stored. It precedes the first run, so that a lost manifest does not pass for none. */
   hasManifest = false;
-  /** Whether the last run could not be written. */
-  isFailing = false;
   readonly gaps = new Gaps();
   readonly #files: Files;
   readonly #directory: string;
   readonly #onFailing: ((cause: Error) => void) | undefined;
   #nextId = 1;
+  /** When the last run could not be written, by `performance.now()`. Undefined if it could. */
+  #failedMs: number | undefined;
   /** The run of the commit in progress, which a failure may keep out of {@link list}. */
   #written: Run | undefined;
 
@@ -97,6 +99,10 @@ export class RunSet {
     for (const id of ids) if (!runs.some((run) => run.id === id)) await this.#remove(runPath(this.#directory, id));
   }
 
+  get isFailing(): boolean {
+    return this.#failedMs !== undefined && performance.now() - this.#failedMs < FAILING_MS;
+  }
+
   get usage(): RunUsage {
     const usage = { ...NO_RUNS, count: this.list.length };
     for (const { head, fileBytes, unswept } of this.list) {
@@ -128,9 +134,9 @@ export class RunSet {
       ? await Run.write(this.#files, this.#directory, id, changes).catch((error: Error) => error)
       : new Error("too few file descriptors are free");
     const run = result instanceof Run ? result : undefined;
-    if (run === undefined && !this.isFailing) this.#onFailing?.(result as Error);
+    if (run === undefined && this.#failedMs === undefined) this.#onFailing?.(result as Error);
     this.#written = run;
-    this.isFailing = run === undefined;
+    this.#failedMs = run === undefined ? performance.now() : undefined;
     if (run === undefined) await this.#remove(runPath(this.#directory, id));
     else run.addToFilter(this.list.at(-1));
     return run;

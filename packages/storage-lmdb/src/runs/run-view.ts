@@ -2,12 +2,11 @@
 import type { KeyRange, MediumReader } from "@rookery/storage";
 import { CHECKSUM_BYTES } from "../space/commit-space.ts";
 import { withoutChecksum } from "../state/checksums.ts";
-import type { Visit } from "../state/tables.ts";
+import { NO_VALUE, type Visit } from "../state/tables.ts";
 import { type Cursor, Merge } from "./merge.ts";
 import { LARGE_BYTES, newestRowOf, type Run } from "./run.ts";
 import { KIND } from "./run-index.ts";
 
-const NO_VALUE = new Uint8Array();
 /** The result of `get` is valid until the next call. */
 const shared = Buffer.allocUnsafeSlow(LARGE_BYTES + CHECKSUM_BYTES);
 

@@ -45,14 +45,15 @@ export function runIdOf(name: string): number | undefined {
 }
 
 /** The sizes of the run that would hold these changes. */
-export function sizesOf(changes: readonly StateChange[]): Pick<RunHead, "valueBytes" | "indexBytes"> {
+export function sizesOf(changes: readonly StateChange[]): Record<"valueBytes" | "indexBytes" | "fileBytes", number> {
   let keyBytes = 0;
   let valueBytes = 0;
   for (const { key, value } of changes) {
     keyBytes += key.length;
     if (value !== undefined && value !== IN_BASE) valueBytes += value.length + CHECKSUM_BYTES;
   }
-  return { valueBytes, indexBytes: indexBytesFor(changes.length, keyBytes) };
+  const indexBytes = indexBytesFor(changes.length, keyBytes);
+  return { valueBytes, indexBytes, fileBytes: valueBytes + indexBytes };
 }
 
 export class Run {
@@ -80,8 +81,8 @@ export class Run {
   /** Writes sorted changes. Resolves when the file and its name are durable. */
   static async write(files: Files, directory: string, id: number, changes: readonly StateChange[]): Promise<Run> {
     const path = runPath(directory, id);
-    const sizes = sizesOf(changes);
-    const index = new RunIndex(changes.length, new ArrayBuffer(sizes.indexBytes));
+    const { valueBytes, indexBytes } = sizesOf(changes);
+    const index = new RunIndex(changes.length, new ArrayBuffer(indexBytes));
     const file = await files.open(path, "create");
     try {
       const chunk = idleChunk ?? Buffer.allocUnsafeSlow(CHUNK_BYTES);
@@ -94,7 +95,8 @@ export class Run {
       await file.close();
       throw error;
     }
-    return new Run(path, file, { id, count: changes.length, ...sizes, checksum: crc32(index.bytes) }, index);
+    const head = { id, count: changes.length, valueBytes, indexBytes, checksum: crc32(index.bytes) };
+    return new Run(path, file, head, index);
   }
 
   /** @throws {@link StorageError} `CORRUPT` */

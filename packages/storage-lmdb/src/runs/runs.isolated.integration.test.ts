@@ -137,6 +137,30 @@ describe("when a run cannot be written", () => {
     expect(rig.engine.sizes().runs).toMatchObject({ count: 1, unsweptRows: 80, debt: 1 / 64, isInUse: true });
   });
 
+  it("a commit sweeps only until the oldest run has freed its inode", async () => {
+    await using rig = await filled();
+    await rig.commit(rows(50, "older", 0, ROWS / 4));
+    await rig.commit(rows(50, "newer", ROWS / 2, ROWS / 2));
+    const [oldest, newer] = rig.runPaths;
+    vi.spyOn(rig, "hasInodes", "get").mockImplementation(() => !rig.runPaths.includes(oldest as string));
+    await rig.commit(rows(100, "again", 1));
+    expect(rig.runPaths).toEqual([newer, expect.any(String)]);
+    expect([textAt(rig, 0), textAt(rig, ROWS / 2), textAt(rig, 101)]).toEqual(["older", "newer", "again"]);
+  });
+
+  it("the state reports commits in place for one minute, although no further run is tried", async () => {
+    await using rig = await filled();
+    rig.hasInodes = false;
+    await rig.commit(rows(50, "later"));
+    const failedMs = performance.now();
+    using clock = vi.spyOn(performance, "now");
+    const isInUseAfter = (ms: number) => {
+      clock.mockReturnValue(failedMs + ms);
+      return rig.engine.sizes().runs?.isInUse;
+    };
+    expect([isInUseAfter(30_000), isInUseAfter(60_000)]).toEqual([false, true]);
+  });
+
   it("the engine warns once, and again only after a run has been written", async () => {
     const warnings: object[] = [];
     await using rig = await filled({ logger: { info: () => {}, warn: (fields) => void warnings.push(fields) } });
@@ -389,10 +413,10 @@ it("a large state gets large pages by a compaction, from format 5 on", async () 
   await rig.commit(all);
   expect(rig.medium.diskSpace.compactions.nextPageBytes()).toBeLessThan(LARGE_PAGE_BYTES);
   await rig.engine.useFormat?.(5);
-  await expect.poll(() => rig.medium.state.layout.pageBytes).toBe(LARGE_PAGE_BYTES);
+  await expect.poll(() => rig.medium.state.tables.pageBytes).toBe(LARGE_PAGE_BYTES);
   await rig.engine.close();
   await rig.open();
-  expect(rig.medium.state.layout.pageBytes).toBe(LARGE_PAGE_BYTES);
+  expect(rig.medium.state.tables.pageBytes).toBe(LARGE_PAGE_BYTES);
   expect(differences(rig.engine.state, new Map(all.map(({ key, value }) => [`${key}`, value as Buffer])))).toEqual([]);
 });
 
@@ -419,7 +443,7 @@ describe("an installation", () => {
     await install(rig, count);
     await rig.engine.close();
     await rig.open(format);
-    expect([rig.medium.state.layout.pageBytes, statesOf(rig)]).toEqual([pageBytes, ["state.1"]]);
+    expect([rig.medium.state.tables.pageBytes, statesOf(rig)]).toEqual([pageBytes, ["state.1"]]);
     const wanted = new Map(all.slice(0, count).map(({ key, value }) => [`${key}`, value as Buffer]));
     expect(differences(rig.engine.state, wanted)).toEqual([]);
   });

@@ -4,7 +4,7 @@
  */
 
 import type { LeafCursor } from "../prefetch/leaf-cursor.ts";
-import type { StoredChange } from "../state/parts.ts";
+import type { StoredChange } from "../state/environment.ts";
 import { type Cursor, Merge } from "./merge.ts";
 import type { Run } from "./run.ts";
 import { KIND } from "./run-index.ts";

@@ -7,12 +7,11 @@
  * one.
  */
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
-import type { StateChange } from "@rookery/storage";
+import { placingOf } from "../prefetch/leaves.ts";
+import type { CommitPlanner, WrittenState } from "../state/commit-planner.ts";
 import type { Exclusive } from "../state/exclusive.ts";
-import type { StoredChange } from "../state/parts.ts";
-import { type BaseSize, BEHIND, debtOf, pauseMsAfter, type RunLimits, rowsOwedPerRow } from "./pacing.ts";
-import type { Placing } from "./placement.ts";
-import type { RunSet } from "./run-set.ts";
+import { BEHIND, debtOf, pauseMsAfter, type RunLimits, rowsOwedPerRow } from "./pacing.ts";
+import { MANIFEST_KEY } from "./run-set.ts";
 import { type Step, StepReader } from "./sweep-step.ts";
 
 /** The smaller steps that are tried on a disk that is nearly full. */
@@ -20,35 +19,26 @@ const SMALL_STEPS = [
   { leaves: 8, rows: 256 },
   { leaves: 1, rows: 16 },
 ];
-
-/** What the sweep needs from the state. */
-export interface SweptBase {
-  readonly turns: Exclusive;
-  size(): BaseSize;
-  /** Valid until the next transaction. */
-  placing(): Placing;
-  prefetch(pages: readonly number[]): Promise<void>;
-  /** Resolves to whether the disk has space for the changes. If so, {@link write} must follow. */
-  claim(changes: readonly StateChange[], leaves: number): Promise<boolean>;
-  /** One transaction. */
-  write(changes: readonly StoredChange[], manifest: Buffer): Promise<void>;
-  hasSnapshots(): boolean;
-}
+/** While the sweep has no space, markers still add runs, up to this multiple of their usual limit. */
+const RUNS_MAX_WITHOUT_SWEEP = 4;
 
 /** What the sweep needs from the engine. */
 export interface SweepHost {
   readonly limits: RunLimits;
-  /** Whether the disk has ample space for the runs, and for a further one of `bytes`. If not, they are drained. */
-  hasSpaceForRun(bytes: number): boolean;
+  /** The disk space that the sweep leaves free, so that deletes can be logged and committed. */
+  readonly keptBytes: number;
+  /** The size of the largest run for which the disk has ample space. If it is negative, the runs are drained. */
+  runBytesMax(): number;
   isCompacting(): boolean;
   onStep(): void;
   onFailure(error: Error): void;
 }
 
 export class Sweep {
-  readonly #runs: RunSet;
-  readonly #base: SweptBase;
-  readonly #host: SweepHost;
+  readonly host: SweepHost;
+  readonly #state: WrittenState;
+  readonly #planner: CommitPlanner;
+  readonly #lock: Exclusive;
   readonly #reader = new StepReader();
   #running: Promise<void> | undefined;
   #stepping: Promise<unknown> | undefined;
@@ -56,17 +46,18 @@ export class Sweep {
   /** Whether the last step had to read from the disk. */
   #isCold = true;
 
-  constructor(runs: RunSet, base: SweptBase, host: SweepHost) {
-    this.#runs = runs;
-    this.#base = base;
-    this.#host = host;
+  constructor(state: WrittenState, planner: CommitPlanner, lock: Exclusive, host: SweepHost) {
+    this.host = host;
+    this.#state = state;
+    this.#planner = planner;
+    this.#lock = lock;
   }
 
   /** Sweeps in the background for as long as that is due. Resolves when it no longer is, or there is no space. */
   async wake(): Promise<void> {
     if (this.#running === undefined && this.#isDue()) {
       this.#running = this.#run()
-        .catch((error: Error) => this.#host.onFailure(error))
+        .catch((error: Error) => this.host.onFailure(error))
         .finally(() => {
           this.#running = undefined;
         });
@@ -74,7 +65,7 @@ export class Sweep {
     await this.#running;
   }
 
-  /** Sweeps what a commit owes before it adds `rows` to the runs. The caller must have the turn. */
+  /** Sweeps what a commit owes before it adds `rows` to the runs. The caller must hold the lock. */
   async catchUp(rows: number): Promise<void> {
     for (let swept = 0; swept < rows * rowsOwedPerRow(this.debt); ) {
       const passed = await this.#step();
@@ -83,9 +74,12 @@ export class Sweep {
     }
   }
 
-  /** Sweeps all runs, as far as there is space. The caller must have the turn. */
-  async drain(): Promise<void> {
-    while (this.#runs.list.length > 0 && (await this.#step()) !== undefined);
+  /** Sweeps until the oldest run is gone. Resolves to false without a run or space. The caller must hold the lock. */
+  async dropOldest(): Promise<boolean> {
+    const { runSet } = this.#state;
+    const [oldest] = runSet.list;
+    while (oldest !== undefined && (await this.#step()) !== undefined) if (runSet.list[0] !== oldest) return true;
+    return false;
   }
 
   /** Resolves when no step is under way, and none will begin. */
@@ -96,26 +90,31 @@ export class Sweep {
 
   /** See {@link debtOf}. */
   get debt(): number {
-    return debtOf(this.#runs.usage, this.#base.size(), this.#host.limits);
+    return debtOf(this.#state.runSet.usage, this.#state.tables, this.host.limits);
+  }
+
+  /** Whether a commit that needs a further run is refused. */
+  get isAtRunLimit(): boolean {
+    return this.#state.runSet.list.length >= RUNS_MAX_WITHOUT_SWEEP * this.host.limits.runsMax;
   }
 
   #isDue(): boolean {
-    const host = this.#host;
-    const oldest = this.#runs.list[0];
+    const { host } = this;
+    const oldest = this.#state.runSet.list[0];
     // A snapshot pins each page that a step rewrites, and a compaction's copy has no runs. Commits still catch up.
-    if (oldest === undefined || this.#isStopped || this.#base.hasSnapshots() || host.isCompacting()) return false;
+    if (oldest === undefined || this.#isStopped || this.#state.hasSnapshots || host.isCompacting()) return false;
     // mutation: drain-when-short
-    if (!host.hasSpaceForRun(0)) return true;
+    if (host.runBytesMax() < 0) return true;
     return oldest.unswept === 0 || performance.now() - oldest.sinceMs >= host.limits.ageMsMax || this.debt > 1;
   }
 
   async #run(): Promise<void> {
     for (;;) {
-      const release = await this.#base.turns.acquire();
+      const release = await this.#lock.acquire();
       const beganMs = performance.now();
       const passed = await (this.#isDue() ? this.#step() : Promise.resolve(undefined)).finally(release);
       if (passed === undefined || !this.#isDue()) return;
-      const isHurried = this.debt > BEHIND || !this.#host.hasSpaceForRun(0);
+      const isHurried = this.debt > BEHIND || this.host.runBytesMax() < 0;
       await (isHurried ? setImmediate() : sleep(pauseMsAfter(performance.now() - beganMs), undefined, { ref: false }));
     }
   }
@@ -128,13 +127,13 @@ export class Sweep {
   }
 
   async #makeStep(): Promise<number | undefined> {
-    const runs = this.#runs;
+    const { runSet: runs, tables, prefetcher } = this.#state;
     const readsBefore = diskReads();
     const step = await this.#stepThatFits();
     if (step === undefined) return undefined;
     // LMDB would fault each 4 KiB of a cold leaf by itself, one after the other.
     // mutation: sweep-reads-ahead
-    if (this.#isCold) await this.#base.prefetch(step.leaves);
+    if (this.#isCold) await prefetcher.prefetchPages(step.leaves);
     let rows = 0;
     for (const [run, passed] of step.passed) {
       run.unswept -= passed;
@@ -143,21 +142,31 @@ export class Sweep {
     // mutation: drop-oldest-first
     const kept = runs.list.filter((_, at) => runs.list.slice(0, at + 1).some(({ unswept }) => unswept > 0));
     const dropped = runs.list.filter((run) => !kept.includes(run));
-    await this.#base.write(step.changes, runs.manifestOf(kept, step.cursor));
+    await tables.write([...step.changes, tables.own(MANIFEST_KEY, runs.manifestOf(kept, step.cursor))]);
+    prefetcher.forget();
+    this.#planner.claimedBytes = 0;
     runs.list = kept;
     runs.cursor = step.cursor;
     this.#isCold = diskReads() > readsBefore;
     await runs.discard(dropped);
-    this.#host.onStep();
+    this.host.onStep();
     return rows;
   }
 
   async #stepThatFits(): Promise<Step | undefined> {
-    const { list, cursor } = this.#runs;
-    for (const { leaves, rows } of [{ leaves: this.#host.limits.stepLeaves, rows: undefined }, ...SMALL_STEPS]) {
-      const { leafOf } = this.#base.placing();
-      const step = await this.#reader.next(list, cursor, leafOf, leaves, rows);
-      if (await this.#base.claim(step.changes, step.leaves.length)) return step;
+    const { runSet, tables, prefetcher } = this.#state;
+    // The kept space is for deletes, but at the limit these wait for the sweep.
+    const keptBytes = this.isAtRunLimit ? 0 : this.host.keptBytes;
+    for (const { leaves, rows } of [{ leaves: this.host.limits.stepLeaves, rows: undefined }, ...SMALL_STEPS]) {
+      const step = await this.#reader.next(
+        runSet.list,
+        runSet.cursor,
+        placingOf(tables, prefetcher).leafOf,
+        leaves,
+        rows,
+      );
+      const need = await this.#planner.announce(step.changes, step.leaves.length);
+      if ((await this.#planner.claim(need, keptBytes)) === 0) return step;
     }
     return undefined;
   }

@@ -131,12 +131,12 @@ export function wantsNewExtents(retainedBytes: number, usage: Usage, limits: Lim
 }
 
 /**
- * Whether a run of `bytes` may be written. Runs cannot use the base's free pages, and their deletes free nothing until
- * they are swept. So they end, and are drained, a whole reserve before new data is refused.
+ * The size of the largest run that may be written. Runs cannot use the base's free pages, and their deletes free
+ * nothing until they are swept. So they end, and are drained, a whole reserve before new data is refused.
  */
-export function takesRun(bytes: number, usage: Usage, limits: Limits): boolean {
+export function spaceForRun(usage: Usage, limits: Limits): number {
   // mutation: runs-end-before-reserve
-  return headroomOf(usage, limits) >= limits.lowBytes + (1 + STATE_BYTES_PER_NEW_BYTE) * bytes;
+  return (headroomOf(usage, limits) - limits.lowBytes) / (1 + STATE_BYTES_PER_NEW_BYTE);
 }
 
 /**

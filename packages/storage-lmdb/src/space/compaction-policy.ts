@@ -46,7 +46,7 @@ export class CompactionPolicy {
   }
 
   /** The size of the pages for a state of this size. By default it is like the present one. */
-  nextPageBytes(usedBytes = this.#disk.meter.pages.usedBytes, rows = this.#medium.state.layout.rows): number {
+  nextPageBytes(usedBytes = this.#disk.meter.pages.usedBytes, rows = this.#medium.state.rows): number {
     const { usage } = this.#disk.meter;
     const isLarge =
       this.#medium.durableFormat >= FORMAT_WITH_RUNS && wantsLargePages(usedBytes, rows, usage, this.#options);
@@ -61,7 +61,7 @@ export class CompactionPolicy {
     const isWanted =
       wantsCompaction(pages.usedBytes, pages.freeBytes, usage, this.#options) ||
       wantsNewExtents(retainedBytes, usage, this.#options) ||
-      this.nextPageBytes() > this.#medium.state.layout.pageBytes;
+      this.nextPageBytes() > this.#medium.state.tables.pageBytes;
     if (!isWanted || !(await this.#hasSpaceToCompact())) return;
     if (engine?.onCompactionDue === undefined) void compactor.compact();
     else engine.onCompactionDue();

@@ -24,7 +24,7 @@ export interface CopySpace {
 }
 
 export async function keepsCopySpace(meta: MetaFile, space: CopySpace, logger: Logger | undefined): Promise<boolean> {
-  if (meta.keepsCopySpace) return true;
+  if (meta.record.keepsCopySpace === true) return true;
   const { directory, isNew, usedBytes, freeBytes, lowBytes } = space;
   const neededBytes = Math.ceil(COPIES_AT_FIRST * RETAINED_PER_STATE_BYTE * usedBytes) + lowBytes;
   // mutation: upgrade-keeps-writing

@@ -6,7 +6,6 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { openLmdbEngine } from "../index.ts";
 import type { LmdbMedium } from "../medium.ts";
-import type { LmdbState } from "../state/state.ts";
 import { needOf, PAGE_BYTES } from "./commit-space.ts";
 
 describe("the space that a commit asks for", () => {
@@ -39,7 +38,7 @@ describe("the space that a commit asks for", () => {
               key: key((from + n * 31) % 20_000),
               value: bytes === 0 ? undefined : Buffer.alloc(bytes, n),
             }));
-            const { scattered, together } = needOf(changes, (medium.state as LmdbState).shapes);
+            const { scattered, together } = needOf(changes, medium.state.tables.shapes);
             const before = (await stat(data)).size;
             await engine.state.commit(changes, GENESIS);
             const grown = ((await stat(data)).size - before) / PAGE_BYTES;

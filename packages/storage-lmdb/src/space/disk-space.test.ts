@@ -40,7 +40,8 @@ async function budgetOf(mebibytes: { state: number; log: number; uncommitted?: n
     state: {
       pages: { usedBytes: 1000 * MIB, freeBytes: 0 },
       runs: NO_RUNS,
-      layout: { pageBytes: 4096, rows: 0 },
+      tables: { pageBytes: 4096 },
+      rows: 0,
       applied: { index: 0 },
       claimedBytes: 0,
       sweep: async () => {},

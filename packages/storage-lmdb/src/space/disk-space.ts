@@ -16,16 +16,7 @@ import {
 import type { EngineWrite, SpaceBudget } from "@rookery/storage/internal";
 import type { LogUsage } from "../log/log.ts";
 import { recordBytes } from "../log/record.ts";
-import {
-  floorOf,
-  headroomOf,
-  segmentFor,
-  smallSegmentOf,
-  spaceForLog,
-  stepOf,
-  takesNewData,
-  takesRun,
-} from "./budget.ts";
+import { floorOf, headroomOf, segmentFor, smallSegmentOf, spaceForLog, stepOf, takesNewData } from "./budget.ts";
 import { PAGE_BYTES } from "./commit-space.ts";
 import { CompactionPolicy } from "./compaction-policy.ts";
 import type { SpaceConsumers, SpaceOptions } from "./consumers.ts";
@@ -90,11 +81,11 @@ export class DiskSpace implements SpaceBudget {
         `${name} is on a copy-on-write file system (btrfs, ZFS), which cannot preallocate the log; writes are rejected earlier, and other programs must not fill the disk`,
       );
     }
-    this.#pollSoon();
+    this.measureSoon();
     await this.settled();
     void log.prepare();
     if (intervalMs === 0) return;
-    this.#timer = setInterval(() => this.#pollSoon(true), intervalMs);
+    this.#timer = setInterval(() => this.measureSoon(true), intervalMs);
     this.#timer.unref();
   }
 
@@ -106,19 +97,14 @@ export class DiskSpace implements SpaceBudget {
   /** Called when the log has freed `bytes`, or begins to take them (negative). */
   logChanged(bytes: number): void {
     this.meter.logDisk.freeBytes += bytes;
-    if (bytes >= 0) this.#pollSoon();
-  }
-
-  /** Called when something else has freed space. */
-  measureSoon(): void {
-    this.#pollSoon();
+    if (bytes >= 0) this.measureSoon();
   }
 
   /** Called after each commit, and each step of the sweep. */
   committed(): void {
     this.meter.noteCommit();
     this.commitRowsMax = this.#rowsThatFit();
-    this.#pollSoon();
+    this.measureSoon();
   }
 
   get wantsCommit(): boolean {
@@ -135,14 +121,10 @@ export class DiskSpace implements SpaceBudget {
     const bytes = copiesOnWrite
       ? Math.max(this.meter.headroomBytes, floorOf(this.#options))
       : Math.max(this.freeBytes, lowBytes);
-    const pageBytes = inPlaceRowsMax === undefined ? PAGE_BYTES : this.#medium.state.layout.pageBytes;
+    const pageBytes = inPlaceRowsMax === undefined ? PAGE_BYTES : this.#medium.state.tables.pageBytes;
     const rows = Math.min(inPlaceRowsMax ?? Number.POSITIVE_INFINITY, bytes / (PAGES_PER_CHANGED_ROW * pageBytes));
     const isCopyLarge = this.#medium.compactor.copiedBytes >= WHILE_COMPACTING.copiedBytesMin;
     return isCopyLarge ? Math.min(rows, WHILE_COMPACTING.rowsMax) : rows;
-  }
-
-  hasSpaceForRun(bytes: number): boolean {
-    return takesRun(bytes, this.meter.usage, this.#options);
   }
 
   nextSegmentBytes(isEssential: boolean): number {
@@ -181,7 +163,7 @@ export class DiskSpace implements SpaceBudget {
     if ((bytes <= log.usage.preallocatedBytes || bytes <= this.#growthBytes) && this.#hasSpaceWithin(bytes)) {
       log.reserve(bytes);
       this.meter.uncommittedBytes += bytes;
-      if (this.meter.uncommittedBytes - this.meter.measuredBytes > stepOf(this.#options)) this.#pollSoon();
+      if (this.meter.uncommittedBytes - this.meter.measuredBytes > stepOf(this.#options)) this.measureSoon();
       return undefined;
     }
     log.short = true;
@@ -220,9 +202,8 @@ export class DiskSpace implements SpaceBudget {
   async #refusalOfCommit(changes: readonly StateChange[]): Promise<StorageError | undefined> {
     const { compactor } = this.#medium;
     await compactor.beginCommit();
-    const { state } = this.#medium;
     try {
-      if (await this.reclaimer.beforeCommit(() => state.plan(changes))) return undefined;
+      if (await this.reclaimer.beforeCommit(() => this.#medium.planCommit(changes))) return undefined;
     } catch (error) {
       // To free pages, the state may have written something, and that may have failed.
       this.#medium.engine?.fail(error as Error);
@@ -276,10 +257,11 @@ export class DiskSpace implements SpaceBudget {
   }
 
   /**
+   * Measures again, as when something has freed space.
    * @param isRegular - Whether the timer asks. Only then may a compaction begin, so that an engine without the timer
    * only does what it is asked.
    */
-  #pollSoon(isRegular = false): void {
+  measureSoon(isRegular = false): void {
     this.#mayCompact ||= isRegular;
     if (this.reclaimer.isStopped) return;
     if (this.#polling !== undefined) {
@@ -291,7 +273,7 @@ export class DiskSpace implements SpaceBudget {
       this.#polling = undefined;
       if (!this.#pollAgain) return;
       this.#pollAgain = false;
-      this.#pollSoon();
+      this.measureSoon();
     });
   }
 

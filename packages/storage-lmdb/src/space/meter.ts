@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import { NO_RUNS } from "../runs/run-set.ts";
-import type { State } from "../state/state-in-memory.ts";
+import type { LmdbState } from "../state/state.ts";
 import { NO_PAGES } from "../state/tables.ts";
 import { headroomOf, RETAINED_PER_STATE_BYTE, STATE_BYTES_PER_NEW_BYTE, smallSegmentOf, type Usage } from "./budget.ts";
 import type { SpaceConsumers, SpaceOptions } from "./consumers.ts";
@@ -23,7 +23,7 @@ export class Meter {
   readonly #medium: SpaceConsumers;
   readonly #options: SpaceOptions;
   /** The most that free space and the engine's files have added up to since this state's file was opened. */
-  #peak: { readonly state: State; bytes: number } | undefined;
+  #peak: { readonly state: LmdbState; bytes: number } | undefined;
   /** The preallocated space that the log could release for the commit of its records. */
   #coveredBytes = 0;
 

@@ -10,21 +10,20 @@ import { type Expiry, type KeyRange, type LogPosition, type MediumSnapshot, Stor
 import { readerDirectory } from "../directory/state-directories.ts";
 import { LmdbState } from "../state/state.ts";
 import { type CopyOptions, StateCopy } from "../state/state-copy.ts";
-import type { State } from "../state/state-in-memory.ts";
 import type { Pages } from "../state/tables.ts";
 import { type Limits, stepOf } from "./budget.ts";
 
 type Options = CopyOptions & Limits;
 
 export class Readers {
-  readonly #state: () => State;
+  readonly #state: () => LmdbState;
   readonly #options: Options;
   readonly #open = new Set<Reader>();
   /** Settles when a private copy has been removed again. */
   readonly #copies = new Set<Promise<void>>();
   #copyCount = 0;
 
-  constructor(state: () => State, options: Options) {
+  constructor(state: () => LmdbState, options: Options) {
     this.#state = state;
     this.#options = options;
   }
@@ -122,7 +121,7 @@ class Reader implements MediumSnapshot {
   readonly applied: LogPosition;
   readonly pagesAtStart: Pages;
   /** The state whose pages it holds. Undefined once it has a copy, or has ended. */
-  pinned: State | undefined;
+  pinned: LmdbState | undefined;
   /** How many bytes commits may still write into pages that were free before it began. */
   harmlessBytes = 0;
   isMoving = false;
@@ -132,7 +131,7 @@ class Reader implements MediumSnapshot {
   readonly #onEnd: () => void;
   #source: MediumSnapshot | undefined;
 
-  constructor(state: State, expiry: Expiry, onEnd: () => void) {
+  constructor(state: LmdbState, expiry: Expiry, onEnd: () => void) {
     this.#source = state.snapshot();
     this.applied = this.#source.applied;
     this.pagesAtStart = state.pages;

@@ -7,9 +7,10 @@
  * keys, and {@link Checksums} records the progress. `Checksums` is stored in the same transactions as the records, and
  * read in the same.
  */
+import type { StateChange } from "@rookery/storage";
 import { checksumOf, word } from "@rookery/storage/internal";
-
-const CHECKSUM_BYTES = 4;
+import { CHECKSUM_BYTES } from "../space/commit-space.ts";
+import { bufferOf, type StoredChange } from "./environment.ts";
 
 /**
  * The value as it is stored, followed by its checksum.
@@ -64,15 +65,10 @@ export class Checksums {
     this.all = upTo.every((end) => end === "all");
   }
 
-  static everywhere(names: readonly string[]): Checksums {
-    return new Checksums(
-      names,
-      names.map(() => "all"),
-    );
-  }
-
-  static nowhere(names: readonly string[]): Checksums {
-    return Checksums.decode(names, undefined);
+  /** For a new state, in which either all records have a checksum or none has. */
+  static uniform(names: readonly string[], hasChecksums: boolean): Checksums {
+    const upTo = names.map(() => (hasChecksums ? "all" : undefined));
+    return new Checksums(names, upTo);
   }
 
   /** Tables are stored by name, since a later version may have other tables, or another order. */
@@ -101,6 +97,11 @@ export class Checksums {
     if (this.all) return true;
     const end = this.#upTo[table];
     return end === "all" || (end !== undefined && Buffer.compare(key, end) <= 0);
+  }
+
+  stored({ table, key, value, spareBytes }: StateChange): StoredChange {
+    const stored = value && (this.has(table, key) ? withChecksum(key, value, spareBytes) : bufferOf(value));
+    return { table, key: bufferOf(key), value: stored };
   }
 
   /**

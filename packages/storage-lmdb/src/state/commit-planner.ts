@@ -1,21 +1,26 @@
 /**
- * Chooses a way to make a commit that fits on the disk. It must ask first, since a transaction that meets a full disk
- * ends the engine.
+ * Finds out whether a transaction fits on the disk, and into which parts a commit must be split. It must ask first,
+ * since a transaction that meets a full disk ends the engine.
  */
 import type { StateChange } from "@rookery/storage";
-import { LMDB_OVERHEAD_BYTES, type Need, needOf, type TreeShape } from "../space/commit-space.ts";
-import { bufferOf } from "./environment.ts";
-import { needInParts, needInSmallParts, SMALL_PARTS, WHOLE_ROWS_MAX } from "./parts.ts";
+import type { Prefetcher } from "../prefetch/prefetcher.ts";
+import type { Placement } from "../runs/placement.ts";
+import { sizesOf } from "../runs/run.ts";
+import type { RunSet } from "../runs/run-set.ts";
+import { LMDB_OVERHEAD_BYTES, type Need, needOf } from "../space/commit-space.ts";
+import { bufferOf, CHECKSUMS_KEY } from "./environment.ts";
+import { needInSmallParts, PART_PAGES, PART_ROWS, SMALL_PARTS, TRANSACTION_ROWS_MAX } from "./parts.ts";
 import { END, type Tables } from "./tables.ts";
 
 /** With large pages, LMDB's bookkeeping takes more than `LMDB_OVERHEAD_BYTES`. */
 const OVERHEAD_PAGES = 64;
 
-export type Plan =
-  | { readonly way: "at once" | "in parts" }
-  | { readonly way: "in small parts"; readonly rows: number }
-  /** `lackBytes` of disk space are missing for the cheapest way. */
-  | { readonly way: "none"; readonly lackBytes: number };
+export interface Fit {
+  /** How many changes one transaction takes. Undefined if it takes all of them. */
+  readonly partRows: number | undefined;
+  /** The disk space that is missing even for the smallest parts. */
+  readonly lackBytes: number;
+}
 
 export interface PlannerOptions {
   /** Free bytes of the state's disk now. */
@@ -26,47 +31,67 @@ export interface PlannerOptions {
    * Whether records may have checksums. A directory of an early format has none, so that early programs can read it.
    */
   readonly hasChecksums: () => boolean;
+  /** Called while snapshots are open, before at most `bytes` of pages are written. */
+  readonly beforeWrite?: (bytes: number) => Promise<void> | undefined;
 }
 
-/** What the planner needs from the state. */
-export interface Planned {
+/** What commits and the sweep write to. */
+export interface WrittenState {
   readonly tables: Tables;
-  hasSnapshots(): boolean;
-  /** Commits a transaction that changes no row. */
-  commitNothing(): Promise<void>;
+  readonly runSet: RunSet;
+  readonly prefetcher: Prefetcher;
+  readonly hasSnapshots: boolean;
 }
 
 export class CommitPlanner {
-  /** Disk space that the planned commit may still take. The log leaves it alone. */
+  /** Disk space that the planned transaction may still take. The log leaves it alone. */
   claimedBytes = 0;
   readonly #options: PlannerOptions;
-  readonly #state: Planned;
+  readonly #state: WrittenState;
 
-  constructor(options: PlannerOptions, state: Planned) {
+  constructor(options: PlannerOptions, state: WrittenState) {
     this.#options = options;
     this.#state = state;
   }
 
-  /** @param runBytes - The size of the run that the commit writes first. */
-  async plan(changes: readonly StateChange[], shapes: readonly TreeShape[], runBytes: number): Promise<Plan> {
-    const { pageBytes } = this.#state.tables;
-    const claim = ({ scattered, together }: Need) =>
-      this.claim({ scattered, together: together + Math.ceil(runBytes / pageBytes) });
+  /** Chooses the parts of a commit. If no space is missing, it stays claimed. */
+  async fit({ inPlace, inRun, leaves }: Placement): Promise<Fit> {
+    const { tables } = this.#state;
+    const { pageBytes } = tables;
+    const whole = await this.announce(inPlace, leaves);
+    const runPages = inRun.length === 0 ? 0 : Math.ceil(sizesOf(inRun).fileBytes / pageBytes);
+    const claim = ({ scattered, together }: Need) => this.claim({ scattered, together: together + runPages });
     // Programs that know no checksums know no commit in parts either.
     const knowsParts = this.#options.hasChecksums();
-    if (changes.length > WHOLE_ROWS_MAX && knowsParts && (await this.#claimForParts(changes, shapes, runBytes)))
-      return { way: "in parts" };
-    let lackBytes = await claim(needOf(changes, shapes, pageBytes));
-    let plan: Plan = { way: "at once" };
-    for (const parts of SMALL_PARTS) {
-      // mutation: commit-in-small-parts
-      if (lackBytes > 0 && changes.length > parts.rows && knowsParts && !this.#state.hasSnapshots()) {
-        const need = await needInSmallParts(changes, shapes, pageBytes, (change) => this.#gapOf(change), parts);
-        lackBytes = Math.min(lackBytes, await claim(need));
-        plan = { way: "in small parts", rows: parts.rows };
+    if (inPlace.length > TRANSACTION_ROWS_MAX && knowsParts) {
+      // No part can reuse the pages that another frees, since reads go to the state before the commit. The notes take
+      // less than a run of the same changes.
+      const pages = whole.scattered + whole.together + runPages + PART_PAGES * Math.ceil(inPlace.length / PART_ROWS);
+      const bytes = pages * pageBytes + sizesOf(inPlace).fileBytes;
+      // Twice that must be free, so that the log has space beside the commit.
+      if (2 * bytes <= (await this.#usableBytes())) {
+        this.claimedBytes = bytes;
+        return { partRows: PART_ROWS, lackBytes: 0 };
       }
     }
-    return lackBytes > 0 ? { way: "none", lackBytes } : plan;
+    let fit: Fit = { partRows: undefined, lackBytes: await claim(whole) };
+    for (const parts of SMALL_PARTS) {
+      // mutation: commit-in-small-parts
+      if (fit.lackBytes > 0 && inPlace.length > parts.rows && knowsParts && !this.#state.hasSnapshots) {
+        const shapes = tables.shapesWithin(leaves);
+        const need = await needInSmallParts(inPlace, shapes, pageBytes, (change) => this.#gapOf(change), parts);
+        fit = { partRows: parts.rows, lackBytes: Math.min(fit.lackBytes, await claim(need)) };
+      }
+    }
+    return fit;
+  }
+
+  /** Resolves to the pages that changes in at most so many leaves need. Slow readers may have to expire for them. */
+  async announce(changes: readonly StateChange[], leaves: number): Promise<Need> {
+    const { tables, hasSnapshots } = this.#state;
+    const need = needOf(changes, tables.shapesWithin(leaves), tables.pageBytes);
+    if (hasSnapshots) await this.#options.beforeWrite?.((need.scattered + need.together) * tables.pageBytes);
+    return need;
   }
 
   /**
@@ -74,13 +99,14 @@ export class CommitPlanner {
    * @param keptBytes - Free space into which the file must not grow.
    */
   async lackOf(need: Need, keptBytes = 0): Promise<number> {
+    const { tables } = this.#state;
     const usable = await this.#usableBytes();
     const free = Math.min(usable, Math.max(0, usable - keptBytes));
-    if ((need.scattered + need.together) * this.#state.tables.pageBytes <= free) return 0;
+    if ((need.scattered + need.together) * tables.pageBytes <= free) return 0;
     const lack = () => this.#newBytes(need) - free;
     if (lack() > 0) return lack();
-    // Pages that a commit frees can be used by the second commit after it. So make two small commits.
-    for (let pass = 0; pass < 2; pass++) await this.#state.commitNothing();
+    // Pages that a commit frees can be used by the second commit after it. So make two commits that change nothing.
+    for (let count = 0; count < 2; count++) await tables.write([tables.own(CHECKSUMS_KEY, tables.checksums.encode())]);
     // A snapshot may have been opened meanwhile.
     return Math.max(0, lack());
   }
@@ -98,24 +124,11 @@ export class CommitPlanner {
     return (await this.#options.freeBytes()) - overheadBytes;
   }
 
-  /** Asks for twice the space that the commit takes, so that the log has space beside it. */
-  async #claimForParts(
-    changes: readonly StateChange[],
-    shapes: readonly TreeShape[],
-    runBytes: number,
-  ): Promise<boolean> {
-    const need = runBytes + (await needInParts(changes, shapes, this.#state.tables.pageBytes));
-    if (2 * need > (await this.#usableBytes())) return false;
-    this.claimedBytes = need;
-    return true;
-  }
-
   /** What free pages do not cover. Snapshots hold on to free pages, and LMDB does not report how many. */
   #newBytes({ scattered, together }: Need): number {
-    const state = this.#state;
-    const { pageBytes } = state.tables;
-    const reusableBytes = state.hasSnapshots() || this.#options.copiesOnWrite ? 0 : state.tables.pages.freeBytes;
-    return together * pageBytes + Math.max(0, scattered * pageBytes - reusableBytes);
+    const { tables, hasSnapshots } = this.#state;
+    const reusableBytes = hasSnapshots || this.#options.copiesOnWrite ? 0 : tables.pages.freeBytes;
+    return together * tables.pageBytes + Math.max(0, scattered * tables.pageBytes - reusableBytes);
   }
 
   /** The table and the first stored key at or behind a change that adds bytes. Undefined for other changes. */

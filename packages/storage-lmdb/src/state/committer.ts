@@ -1,37 +1,35 @@
 /**
- * Everything that writes to a state: commits, the sweep, and the checksum migration. They take turns.
+ * Everything that writes to a state: commits, the sweep, and the checksum migration. One lock orders them.
  *
- * A commit puts its scattered changes into a sorted run, and makes the others in place (`runs/placement.ts`). The run
- * counts from the transaction that also stores the applied position, so a commit of any size is atomic. Before format
- * 5, on a disk that is nearly full, and when the run cannot be written, all changes are made in place.
+ * A commit has two halves, and either may be empty (`runs/placement.ts`). Its scattered changes go to a sorted run. The
+ * others are made in place: in one transaction, or in parts if they are too many for it (`parts.ts`). The run counts
+ * from the transaction that stores the applied position, so a commit of any size is atomic.
  */
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
-import { type LogPosition, type MediumReader, type StateChange, StorageError } from "@rookery/storage";
-import { invariant, Overlay } from "@rookery/storage/internal";
+import type { LogPosition, StateChange } from "@rookery/storage";
+import { Overlay } from "@rookery/storage/internal";
 import type { LogOffset } from "../log/recovery.ts";
 import { placingOf } from "../prefetch/leaves.ts";
-import type { Prefetcher } from "../prefetch/prefetcher.ts";
 import { sortedChanges } from "../runs/order.ts";
-import { allInPlace, type Placement, split, withMarkers } from "../runs/placement.ts";
-import { type Run, sizesOf } from "../runs/run.ts";
-import { MANIFEST_KEY, type RunSet } from "../runs/run-set.ts";
-import { Sweep, type SweepHost, type SweptBase } from "../runs/sweep.ts";
+import { allInPlace, type Placement, placementOf, split, withMarkers } from "../runs/placement.ts";
+import type { Run } from "../runs/run.ts";
+import { MANIFEST_KEY } from "../runs/run-set.ts";
+import { Sweep, type SweepHost } from "../runs/sweep.ts";
 import { needOf } from "../space/commit-space.ts";
 import { nextMigrationStep } from "./checksum-migration.ts";
-import { type Checksums, withChecksum } from "./checksums.ts";
-import { CommitPlanner, type Plan, type PlannerOptions } from "./commit-planner.ts";
+import type { Checksums } from "./checksums.ts";
+import { CommitPlanner, type PlannerOptions, type WrittenState } from "./commit-planner.ts";
 import {
   APPLIED_KEY,
-  bufferOf,
   CHECKSUMS_KEY,
-  committed,
   decodePosition,
   encodePosition,
   LOG_OFFSET_KEY,
+  type StoredChange,
 } from "./environment.ts";
 import { Exclusive } from "./exclusive.ts";
-import { Parts, type StoredChange, WHOLE_ROWS_MAX } from "./parts.ts";
-import { shapeOf, type Tables } from "./tables.ts";
+import { makeNoted, note, PART_ROWS } from "./parts.ts";
+import { NO_ROWS } from "./tables.ts";
 
 /**
  * How often a commit in small parts polls for space that another program has taken since it began, and the pause in
@@ -48,93 +46,60 @@ const OVERLAY_ROWS = 1000;
  * at the speed of the last one that had `measuredMin` rows.
  */
 const IN_PLACE = { ms: 2000, rowsMin: 1024, rowsMax: 16_384, measuredMin: 512 };
-/** While the sweep has no space, markers still add runs, up to this multiple of their usual limit. */
-const RUNS_MAX_WITHOUT_SWEEP = 4;
 /** A state is small below this many bytes for each of `inPlaceLeaves`. */
 const SMALL_BYTES_PER_LEAF = 16 * 1024;
-/** A run's offsets have 32 bits. */
-const RUN_BYTES_MAX = 2 ** 31;
 
 export interface CommitterOptions extends PlannerOptions {
-  readonly path: string;
   /**
    * Called when a commit that can no longer be refused lacks `lackOf()` bytes of disk space. Resolves to whether it has
    * freed them.
    */
   readonly onShortage?: (lackOf: () => Promise<number>) => Promise<boolean> | undefined;
-  /** Called while snapshots are open, before at most `bytes` of pages are written. */
-  readonly beforeWrite?: (bytes: number) => Promise<void> | undefined;
 }
 
-export interface RunHost extends SweepHost {
-  /** The disk space that the sweep leaves free, so that deletes can be logged and committed. */
-  readonly keptBytes: number;
+export interface CommittedState extends WrittenState {
+  applied: LogPosition;
+  /** Committed changes that the tables do not hold completely. Reads find them in front of the runs. */
+  overlay: { readonly rows: Overlay; readonly applied: LogPosition } | undefined;
 }
 
-export interface Committed {
-  readonly tables: Tables;
-  readonly runs: RunSet;
-  readonly prefetcher: Prefetcher;
-  /** The runs in front of the tables. */
-  readonly rows: MediumReader;
-  hasSnapshots(): boolean;
+/** A commit whose disk space is claimed. It holds the state's lock, so it must be made, or the engine must end. */
+export interface Plan {
+  /** @param logOffset - Where the log's records after `applied` begin. */
+  commit(applied: LogPosition, logOffset: LogOffset): Promise<void>;
 }
 
-interface Prepared {
-  readonly placement: Placement;
-  readonly plan: Plan;
+interface Prepared extends Placement {
+  readonly partRows: number | undefined;
   /** It is durable, and does not count yet. */
   readonly run: Run | undefined;
 }
 
 export class Committer {
-  readonly parts: Parts;
   readonly planner: CommitPlanner;
-  /**
-   * The changes of a commit that is being made in small parts. Reads find them in front of the rows, so they hold no
-   * old pages.
-   */
-  after: { readonly rows: Overlay; readonly applied: LogPosition } | undefined;
+  /** Undefined until runs are allowed. */
+  sweep: Sweep | undefined;
   readonly #options: CommitterOptions;
-  readonly #state: Committed;
-  readonly #turns = new Exclusive();
-  #sweep: Sweep | undefined;
-  #host: RunHost | undefined;
-  #planned: (Prepared & { readonly release: () => void }) | undefined;
+  readonly #state: CommittedState;
+  readonly #lock = new Exclusive();
   #migrating: Promise<void> | undefined;
-  #transactions = 0;
   #inPlaceRowsMax = IN_PLACE.rowsMax;
   #isStopped = false;
 
-  constructor(options: CommitterOptions, state: Committed) {
-    const { root, control, tables } = state.tables.environment;
+  constructor(options: CommitterOptions, state: CommittedState) {
     this.#options = options;
     this.#state = state;
-    this.parts = new Parts(root, control, [...tables, control]);
-    this.planner = new CommitPlanner(options, {
-      ...state,
-      commitNothing: () => this.#batch(() => void control.put(CHECKSUMS_KEY, state.tables.checksums.encode())),
-    });
+    this.planner = new CommitPlanner(options, state);
   }
 
   /** The directory must have a format that programs refuse which do not read runs. */
-  allowRuns(host: RunHost): void {
-    this.#host ??= host;
-    this.#sweep ??= new Sweep(this.#state.runs, this.#sweptBase(host), host);
-  }
-
-  /** Sweeps for as long as that is due. Never rejects. */
-  async sweep(): Promise<void> {
-    await this.#sweep?.wake();
-  }
-
-  get debt(): number {
-    return this.#sweep?.debt ?? 0;
+  allowRuns(host: SweepHost): void {
+    this.sweep ??= new Sweep(this.#state, this.planner, this.#lock, host);
   }
 
   /** Whether scattered changes go to runs. */
   get usesRuns(): boolean {
-    return !this.#state.runs.isFailing && this.#takesRun(0);
+    return !this.#state.runSet.isFailing && this.#runBytesMax() >= 0;
   }
 
   /** How many changes a commit without runs should have at most. A small state has too few leaves to take long. */
@@ -144,59 +109,36 @@ export class Committer {
     return leafBytes > this.#inPlaceRowsMax * pageBytes ? this.#inPlaceRowsMax : Number.POSITIVE_INFINITY;
   }
 
-  /**
-   * Chooses a way to commit these changes that fits on the disk, and writes their run. If it resolves to 0,
-   * {@link commit} must follow, or the end of the engine. Otherwise it resolves to the bytes of disk space that are
-   * missing.
-   */
-  async plan(changes: readonly StateChange[]): Promise<number> {
-    // Runs may be allowed while this waits for its turn. Changes that are not sorted must stay out of them.
-    const host = this.#isSmall() ? undefined : this.#host;
-    // Sorted parts do not rewrite each other's pages.
-    const isSorted = host !== undefined || this.#state.runs.list.length > 0 || changes.length > WHOLE_ROWS_MAX;
-    const ordered = isSorted ? await sortedChanges(changes) : changes;
-    const release = await this.#turns.acquire();
-    try {
-      await this.#sweep?.catchUp(ordered.length);
-      const placement = await this.#place(ordered, host);
-      const planned = (await this.#prepare(placement)) ?? (await this.#prepareWithoutRun(ordered));
-      if (typeof planned === "number") return planned;
-      this.#planned = { ...planned, release };
-      // Changes that are not sorted come only while there is no run.
-      if (isSorted) this.#state.runs.gaps.exclude(ordered);
-      else this.#state.runs.gaps.clear();
-      return 0;
-    } catch (error) {
-      throw this.#failureOf(error as Error);
-    } finally {
-      if (this.#planned === undefined) release();
-    }
-  }
-
-  /** Makes the planned commit. `logOffset` is where the log's records after `applied` begin. */
-  async commit(applied: LogPosition, logOffset: LogOffset): Promise<void> {
-    const planned = this.#planned;
-    invariant(planned !== undefined, () => "a commit that was not planned");
-    const { inPlace } = planned.placement;
-    const beganMs = performance.now();
-    await this.#commitInPlace(planned, applied, logOffset).catch((error: Error) => {
-      throw this.#failureOf(error);
+  /** Claims a commit's disk space and writes its run. Resolves to the plan, or to the bytes that are missing. */
+  async plan(changes: readonly StateChange[]): Promise<Plan | number> {
+    // Runs need this order, and sorted parts do not rewrite each other's pages.
+    const sorted = await sortedChanges(changes);
+    const release = await this.#lock.acquire();
+    const prepared = await this.#prepare(sorted).catch((error: Error) => {
+      release();
+      throw this.#state.tables.failureOf(error);
     });
-    if (inPlace.length >= IN_PLACE.measuredMin) {
-      const rows = Math.floor((inPlace.length * IN_PLACE.ms) / (performance.now() - beganMs));
-      this.#inPlaceRowsMax = Math.max(IN_PLACE.rowsMin, Math.min(IN_PLACE.rowsMax, rows));
+    if (typeof prepared === "number") {
+      this.planner.claimedBytes = 0;
+      release();
+      return prepared;
     }
-    this.#state.runs.gaps.exclude([]);
-    this.#state.prefetcher.noteCommit();
-    this.planner.claimedBytes = 0;
-    this.#planned = undefined;
-    planned.release();
-    void this.sweep();
+    this.#state.runSet.gaps.exclude(sorted);
+    return {
+      commit: async (applied, logOffset) => {
+        // After a failure the lock stays held: the tables may have a part of the commit, so nothing may be swept.
+        await this.#commit(prepared, applied, logOffset).catch((error: Error) => {
+          throw this.#state.tables.failureOf(error);
+        });
+        release();
+        void this.sweep?.wake();
+      },
+    };
   }
 
   /** Adds checksums to some of the records from before there were any, if there is space. */
   async migrate(): Promise<void> {
-    const release = await this.#turns.acquire();
+    const release = await this.#lock.acquire();
     this.#migrating = this.#isStopped ? undefined : this.#migrate();
     await Promise.resolve(this.#migrating).finally(release);
   }
@@ -204,197 +146,116 @@ export class Committer {
   /** Resolves when the background work has ended. */
   async stop(): Promise<void> {
     this.#isStopped = true;
-    await this.#sweep?.stop();
+    await this.sweep?.stop();
     await this.#migrating?.catch(() => {});
   }
 
-  /** Whether rewriting all leaves costs too little to look for the scattered changes. */
-  #isSmall(): boolean {
-    const { runs, tables } = this.#state;
-    const bytesMax = SMALL_BYTES_PER_LEAF * (this.#host?.limits.inPlaceLeaves ?? 0);
-    return runs.list.length === 0 && tables.leafBytes < bytesMax;
+  /** The size of the largest run that may be written now. Negative if the format or the disk space allows none. */
+  #runBytesMax(): number {
+    return this.sweep !== undefined && this.#state.tables.checksums.all ? this.sweep.host.runBytesMax() : -1;
   }
 
   /**
-   * Claims a commit's disk space and writes its run. Resolves to the bytes of disk space that are
-   * missing, or to undefined if the run cannot be written.
+   * One rule covers every run that cannot be written: the oldest run is swept, which frees its inode and descriptor,
+   * and the commit tries again. If no run is left, or the sweep has no space, all changes are made in place.
    */
-  async #prepare(placement: Placement, isLastTry = false): Promise<Prepared | number | undefined> {
-    const { runs, tables } = this.#state;
-    const { inPlace, inRun, leaves } = placement;
-    if (this.#host !== undefined && inRun.length > 0 && this.#hasMostRuns(this.#host)) return this.#host.keptBytes;
-    await this.#beforeWrite(inPlace, leaves);
-    const { valueBytes, indexBytes } = sizesOf(inRun);
-    const runBytes = inRun.length === 0 ? 0 : valueBytes + indexBytes;
-    const plan = await this.planner.plan(inPlace, tables.shapesWithin(leaves), runBytes);
-    if (plan.way === "none") return plan.lackBytes;
-    if (inRun.length === 0) return { placement, plan, run: undefined };
-    if (!runs.hasManifest)
-      await this.#batch(() => void tables.environment.control.put(MANIFEST_KEY, runs.manifestOf([])));
-    runs.hasManifest = true;
-    const run = await runs.write(inRun, isLastTry);
-    return run && { placement, plan, run };
-  }
-
-  /** Changes in place need no marker once the runs are drained. That also frees their inodes and descriptors. */
-  async #prepareWithoutRun(changes: readonly StateChange[]): Promise<Prepared | number> {
-    this.planner.claimedBytes = 0;
-    await this.#sweep?.drain();
-    const prepared = await this.#prepare(await this.#place(changes, undefined), true);
-    if (prepared !== undefined) return prepared;
-    // The sweep has no space, and the markers cannot be written either.
-    this.planner.claimedBytes = 0;
-    return Math.max(1, this.#host?.keptBytes ?? 0);
-  }
-
-  /** @param host - Without it, all changes are made in place. */
-  async #place(changes: readonly StateChange[], host: RunHost | undefined): Promise<Placement> {
-    const { runs, tables, prefetcher } = this.#state;
-    let placement = allInPlace(changes);
-    if (host !== undefined && changes.length > host.limits.inPlaceLeaves && this.#takesRun(0)) {
-      const both = await split(changes, placingOf(tables, prefetcher), host.limits.inPlaceLeaves);
-      // Markers may add all other keys to the run.
-      const bytes = sizesOf(both.inRun).valueBytes + sizesOf(changes).indexBytes;
-      if (both.inRun.length === 0 || this.#takesRun(bytes)) placement = both;
+  async #prepare(changes: readonly StateChange[]): Promise<Prepared | number> {
+    const { tables, runSet } = this.#state;
+    await this.sweep?.catchUp(changes.length);
+    const lackForRun = Math.max(1, this.sweep?.host.keptBytes ?? 0);
+    for (let isLastTry = false; ; isLastTry = (await this.sweep?.dropOldest()) !== true) {
+      const placement = await this.#place(changes, isLastTry ? -1 : this.#runBytesMax());
+      const hasRun = placement.inRun.length > 0;
+      if (hasRun && this.sweep?.isAtRunLimit === true) return lackForRun;
+      const { partRows, lackBytes } = await this.planner.fit(placement);
+      if (lackBytes > 0) return lackBytes;
+      if (!hasRun) return { ...placement, partRows, run: undefined };
+      if (!runSet.hasManifest) await tables.write([tables.own(MANIFEST_KEY, runSet.manifestOf([]))]);
+      runSet.hasManifest = true;
+      const run = await runSet.write(placement.inRun, isLastTry);
+      if (run !== undefined) return { ...placement, partRows, run };
+      // Changes in place need markers while older runs hide them.
+      if (isLastTry) return lackForRun;
+      this.planner.claimedBytes = 0;
     }
-    return runs.list.length === 0 ? placement : withMarkers(placement, changes, (change) => runs.hides(change));
   }
 
-  #takesRun(bytes: number): boolean {
-    return this.#state.tables.checksums.all && bytes < RUN_BYTES_MAX && this.#host?.hasSpaceForRun(bytes) === true;
+  async #place(changes: readonly StateChange[], runBytesMax: number): Promise<Placement> {
+    const { runSet, tables, prefetcher } = this.#state;
+    const inPlaceLeaves = this.sweep?.host.limits.inPlaceLeaves ?? 0;
+    // Rewriting all leaves of a small state costs too little to look for the scattered changes.
+    const isSmall = runSet.list.length === 0 && tables.leafBytes < SMALL_BYTES_PER_LEAF * inPlaceLeaves;
+    const placement =
+      runBytesMax < 0 || isSmall || changes.length <= inPlaceLeaves
+        ? allInPlace(changes)
+        : placementOf(changes, await split(changes, placingOf(tables, prefetcher)), inPlaceLeaves, runBytesMax);
+    return runSet.list.length === 0 ? placement : withMarkers(placement, changes, (change) => runSet.hides(change));
   }
 
-  #hasMostRuns({ limits }: RunHost): boolean {
-    return this.#state.runs.list.length >= RUNS_MAX_WITHOUT_SWEEP * limits.runsMax;
-  }
-
-  async #beforeWrite(changes: readonly StateChange[], leaves: number): Promise<void> {
-    if (!this.#state.hasSnapshots()) return;
-    const { tables } = this.#state;
-    const { scattered, together } = needOf(changes, tables.shapesWithin(leaves), tables.pageBytes);
-    await this.#options.beforeWrite?.((scattered + together) * tables.pageBytes);
-  }
-
-  /** Makes the changes in place, together with the applied position and the manifest that names `run`. */
-  async #commitInPlace({ placement, plan, run }: Prepared, applied: LogPosition, logOffset: LogOffset): Promise<void> {
-    const { tables, runs } = this.#state;
-    const { root, control } = tables.environment;
-    const stored = await storedChanges(placement.inPlace, tables.checksums);
-    const table = tables.environment.tables.length;
-    const list = run === undefined ? runs.list : [...runs.list, run];
-    if (run !== undefined) stored.push({ table, key: MANIFEST_KEY, value: runs.manifestOf(list) });
+  /** Makes the changes in place, together with the applied position and the manifest that names the run. */
+  async #commit(prepared: Prepared, applied: LogPosition, logOffset: LogOffset): Promise<void> {
+    const state = this.#state;
+    const { tables, runSet } = state;
+    const { inPlace, partRows, run } = prepared;
+    const beganMs = performance.now();
+    const stored = await storedChanges(inPlace, tables.checksums);
+    const runs = run === undefined ? runSet.list : [...runSet.list, run];
+    if (run !== undefined) stored.push(tables.own(MANIFEST_KEY, runSet.manifestOf(runs)));
     stored.push(
-      { table, key: APPLIED_KEY, value: encodePosition(applied) },
-      { table, key: CHECKSUMS_KEY, value: tables.checksums.encode() },
-      { table, key: LOG_OFFSET_KEY, value: Buffer.from(JSON.stringify(logOffset)) },
+      tables.own(APPLIED_KEY, encodePosition(applied)),
+      tables.own(CHECKSUMS_KEY, tables.checksums.encode()),
+      tables.own(LOG_OFFSET_KEY, Buffer.from(JSON.stringify(logOffset))),
     );
-    if (plan.way === "in small parts") {
-      await this.#commitInSmallParts(placement, stored, applied, plan.rows);
-      runs.list = list;
-      this.after = undefined;
-    } else {
-      if (plan.way === "in parts") await this.parts.note(stored, this.#batch);
-      // Until the commit is complete, reads see the state before it.
-      // mutation: pin-until-run-counts
-      const before = plan.way === "in parts" || run !== undefined ? root.useReadTransaction() : undefined;
-      tables.pinned = before;
-      try {
-        if (plan.way === "in parts") await this.parts.make(stored, this.#batch);
-        else await this.#batch(() => this.parts.put(stored));
-        runs.list = list;
-      } finally {
-        tables.pinned = undefined;
-        tables.version = ++this.#transactions;
-        before?.done();
-      }
+    // Small parts must reuse each other's pages, so reads cannot stay on the state before them, and need an overlay.
+    const overlay =
+      partRows !== undefined && partRows < PART_ROWS ? await overlayOf(prepared, tables.count) : undefined;
+    const write = async (part: readonly StoredChange[]): Promise<void> => {
+      if (overlay !== undefined) await this.#waitForSpace(part);
+      await tables.write(part);
+    };
+    if (partRows !== undefined) await note(tables, stored, partRows, write);
+    // After a failure the overlay stays in front of the tables, which hold only some of its changes.
+    if (overlay !== undefined) state.overlay = { rows: overlay, applied };
+    // mutation: pin-until-run-counts
+    const hasSteps = partRows !== undefined || run !== undefined;
+    const unpin = hasSteps && overlay === undefined ? tables.pin() : undefined;
+    try {
+      await (partRows === undefined ? write(stored) : makeNoted(tables, stored, partRows, write));
+      runSet.list = runs;
+      state.overlay = undefined;
+    } finally {
+      unpin?.();
     }
-    const { index } = decodePosition(control.get(APPLIED_KEY));
+    const { index } = decodePosition(tables.environment.control.get(APPLIED_KEY));
     if (index !== applied.index) throw new Error(`LMDB says it is done and holds entry ${index}`);
+    state.applied = applied;
+    runSet.gaps.exclude([]);
+    state.prefetcher.forget();
+    this.planner.claimedBytes = 0;
+    if (inPlace.length < IN_PLACE.measuredMin) return;
+    const rows = Math.floor((inPlace.length * IN_PLACE.ms) / (performance.now() - beganMs));
+    this.#inPlaceRowsMax = Math.max(IN_PLACE.rowsMin, Math.min(IN_PLACE.rowsMax, rows));
   }
 
-  /** For a disk without space for copies of all pages that the commit changes. */
-  async #commitInSmallParts(
-    { inPlace, inRun }: Placement,
-    stored: readonly StoredChange[],
-    applied: LogPosition,
-    partRows: number,
-  ): Promise<void> {
+  /** Since the plan, another program may have taken the space, or a new snapshot may hold the pages that parts free. */
+  async #waitForSpace(part: readonly StoredChange[]): Promise<void> {
     const { tables } = this.#state;
-    const rows = Overlay.over(this.#state.rows, tables.environment.tables.length);
-    // The changes in place come last, and so replace their markers.
-    for (const changes of [inRun, inPlace]) {
-      for (let from = 0; from < changes.length; from += OVERLAY_ROWS) {
-        rows.change(changes.slice(from, from + OVERLAY_ROWS));
-        await setImmediate();
-      }
+    // The engine's own table is covered by the space that every transaction leaves free.
+    const changes = part.filter(({ table }) => table < tables.count);
+    const lackOf = () => this.planner.lackOf(needOf(changes, tables.shapes, tables.pageBytes));
+    for (let polls = 0; (await lackOf()) > 0; polls++) {
+      if (polls === SPACE_POLLS) throw new Error("the disk space that it began with is gone");
+      if (await this.#options.onShortage?.(lackOf)) return;
+      await sleep(SPACE_PAUSE_MS);
     }
-    const batch = async (act: () => void, part: readonly StateChange[] = []): Promise<void> => {
-      // Since the plan, another program may have taken the space, or a new snapshot may hold the pages that the parts
-      // free.
-      const shapes = () => [...tables.shapes, shapeOf(tables.environment.control)];
-      const lackOf = () => this.planner.lackOf(needOf(part, shapes(), tables.pageBytes));
-      for (let polls = 0; (await lackOf()) > 0; polls++) {
-        if (polls === SPACE_POLLS) throw new Error("the disk space that it began with is gone");
-        if (await this.#options.onShortage?.(lackOf)) break;
-        await sleep(SPACE_PAUSE_MS);
-      }
-      await this.#batch(act);
-    };
-    await this.parts.note(stored, batch, partRows);
-    // After a failure the changes stay in front of the tables, which hold only some of them.
-    this.after = { rows, applied };
-    await this.parts.make(stored, batch, partRows);
-  }
-
-  #sweptBase(host: RunHost): SweptBase {
-    const { tables, prefetcher, hasSnapshots } = this.#state;
-    return {
-      turns: this.#turns,
-      hasSnapshots,
-      size: () => tables,
-      placing: () => placingOf(tables, prefetcher),
-      prefetch: (pages) => prefetcher.prefetchPages(pages),
-      claim: async (changes, leaves) => {
-        await this.#beforeWrite(changes, leaves);
-        const need = needOf(changes, tables.shapesWithin(leaves), tables.pageBytes);
-        // The kept space is for deletes, and now these wait for the sweep.
-        return (await this.planner.claim(need, this.#hasMostRuns(host) ? 0 : host.keptBytes)) === 0;
-      },
-      write: async (changes, manifest) => {
-        await this.#batch(() => {
-          this.parts.put(changes);
-          void tables.environment.control.put(MANIFEST_KEY, manifest);
-        });
-        prefetcher.noteCommit();
-        this.planner.claimedBytes = 0;
-      },
-    };
   }
 
   async #migrate(): Promise<void> {
     const { tables } = this.#state;
     const step = nextMigrationStep(tables);
     if (step === undefined || (await this.planner.lackOf(needOf(step.rows, tables.shapes))) > 0) return;
-    await this.#batch(step.write);
+    await tables.write([...step.rows, tables.own(CHECKSUMS_KEY, step.checksums.encode())]);
     tables.checksums = step.checksums;
-  }
-
-  /** One explicit batch over all tables is one transaction with one promise. */
-  readonly #batch = async (act: () => void): Promise<void> => {
-    const { tables } = this.#state;
-    tables.version = undefined;
-    try {
-      await committed(tables.environment.root.batch(act));
-    } catch (error) {
-      throw this.#failureOf(error as Error);
-    }
-    if (tables.pinned === undefined) tables.version = ++this.#transactions;
-  };
-
-  #failureOf(cause: Error): StorageError {
-    if (cause instanceof StorageError && (cause.code === "FAILED" || cause.code === "CORRUPT")) return cause;
-    const message = `a commit to ${this.#options.path} failed (${cause.message}). The process must be started again to recover.`;
-    return new StorageError("FAILED", message, { cause });
   }
 }
 
@@ -402,16 +263,24 @@ export class Committer {
 async function storedChanges(changes: readonly StateChange[], checksums: Checksums): Promise<StoredChange[]> {
   const stored: StoredChange[] = [];
   let bytes = 0;
-  for (const { table, key, value, spareBytes } of changes) {
-    stored.push({
-      table,
-      key: bufferOf(key),
-      value: value && (checksums.has(table, key) ? withChecksum(key, value, spareBytes) : bufferOf(value)),
-    });
-    bytes += value?.length ?? 0;
+  for (const change of changes) {
+    stored.push(checksums.stored(change));
+    bytes += change.value?.length ?? 0;
     if (stored.length % CHECKSUMS_AT_ONCE.rows !== 0 && bytes < CHECKSUMS_AT_ONCE.bytes) continue;
     bytes = 0;
     await setImmediate();
   }
   return stored;
+}
+
+async function overlayOf({ inRun, inPlace }: Placement, tables: number): Promise<Overlay> {
+  const overlay = Overlay.over(NO_ROWS, tables);
+  // The changes in place come last, and so replace their markers.
+  for (const changes of [inRun, inPlace]) {
+    for (let from = 0; from < changes.length; from += OVERLAY_ROWS) {
+      overlay.change(changes.slice(from, from + OVERLAY_ROWS));
+      await setImmediate();
+    }
+  }
+  return overlay;
 }

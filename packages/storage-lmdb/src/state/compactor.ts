@@ -9,16 +9,16 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { StateChange } from "@rookery/storage";
 import { pauseMsAfter } from "../runs/pacing.ts";
+import type { LmdbState } from "./state.ts";
 import { type CopyOptions, StateCopy } from "./state-copy.ts";
-import type { State } from "./state-in-memory.ts";
 
 export interface Compacted {
-  state(): State;
+  state(): LmdbState;
   /** The directory of the next state. */
   nextPath(): string;
   isAllowed(): boolean;
   /** Never rejects: a failure ends the engine. */
-  putInForce(): Promise<void>;
+  activateCopy(): Promise<void>;
   /** The last entry of the log. */
   loggedIndex(): number;
   /** Whether writes wait for the space that the compaction frees. */
@@ -121,7 +121,7 @@ export class Compactor {
   }
 
   /** While clients write, the copy leaves half of the time to them. Resolves to whether more rows are left. */
-  async #step(copy: StateCopy, state: State): Promise<boolean> {
+  async #step(copy: StateCopy, state: LmdbState): Promise<boolean> {
     const [index, beganMs] = [this.#medium.loggedIndex(), performance.now()];
     const hasMore = await copy.step(state);
     if (hasMore && this.#medium.loggedIndex() !== index && !this.#medium.isUrgent())
@@ -130,14 +130,14 @@ export class Compactor {
   }
 
   /** Resolves to false if the compaction was stopped before. */
-  async #switchTo(copy: StateCopy, state: State): Promise<boolean> {
+  async #switchTo(copy: StateCopy, state: LmdbState): Promise<boolean> {
     while (this.#isCommitting && !this.#isStopping) {
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
       });
     }
     if (this.#isStopping || !this.#medium.isAllowed()) return false;
-    const switching = copy.finish(state.applied).then(() => this.#medium.putInForce());
+    const switching = copy.finish(state.applied).then(() => this.#medium.activateCopy());
     this.#switching = switching
       .catch(() => {})
       .then(() => {

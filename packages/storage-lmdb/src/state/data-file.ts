@@ -12,7 +12,7 @@
  */
 import { join } from "node:path";
 import { StorageError } from "@rookery/storage";
-import type { File, Files } from "../directory/files.ts";
+import { type File, type Files, unlessMissing } from "../directory/files.ts";
 
 export const PAGE_HEADER_BYTES = 24;
 const META_BYTES = 160;
@@ -41,15 +41,9 @@ const BLOCK_BYTES = 1 << 20;
  * of the file.
  * @throws {@link StorageError} `CORRUPT`
  */
-export async function checkDataFile(files: Files, directory: string, walks = false): Promise<void> {
+export async function checkDataFile(files: Files, directory: string, walks = false): Promise<undefined> {
   const path = join(directory, "data.mdb");
-  let size: number;
-  try {
-    size = await files.size(path);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return;
-    throw error;
-  }
+  const size = (await unlessMissing(files.size(path))) ?? 0;
   if (size === 0) return;
   const file = files.openSync(path);
   try {
@@ -63,11 +57,11 @@ function check(file: File, path: string, size: number, walks: boolean): void {
   const first = metaPage(file, path, 0, 0);
   const pageBytes = first.readUInt32LE(FREE_TREE);
   if (pageBytes < 256 || pageBytes > 65_536 || (pageBytes & (pageBytes - 1)) !== 0) {
-    throw damaged(path, `its first page says that pages have ${pageBytes} bytes`);
+    throw corrupt(path, `its first page says that pages have ${pageBytes} bytes`);
   }
   const second = metaPage(file, path, pageBytes, 1);
   if (second.readUInt32LE(FREE_TREE) !== pageBytes)
-    throw damaged(path, "its two meta pages differ in the size of pages");
+    throw corrupt(path, "its two meta pages differ in the size of pages");
   const meta = second.readBigUInt64LE(152) > first.readBigUInt64LE(152) ? second : first;
   const pages = Number(meta.readBigUInt64LE(144)) + 1;
   const isComplete = pages * pageBytes <= size;
@@ -81,13 +75,13 @@ function check(file: File, path: string, size: number, walks: boolean): void {
 
 function metaPage(file: File, path: string, offset: number, number: number): Buffer {
   const bytes = Buffer.alloc(META_BYTES);
-  if (file.readSync(bytes, offset) < META_BYTES) throw damaged(path, `it ends within page ${number}`);
+  if (file.readSync(bytes, offset) < META_BYTES) throw corrupt(path, `it ends within page ${number}`);
   if (
     (bytes.readUInt16LE(18) & META) === 0 ||
     bytes.readUInt32LE(24) !== MAGIC ||
     (bytes.readUInt32LE(28) & 0xffff) !== DATA_VERSION
   ) {
-    throw damaged(path, `page ${number} is not a meta page of LMDB's data version ${DATA_VERSION}`);
+    throw corrupt(path, `page ${number} is not a meta page of LMDB's data version ${DATA_VERSION}`);
   }
   return bytes;
 }
@@ -165,14 +159,14 @@ function checkLeaf(walk: Walk, content: Buffer, page: number): Buffer[] {
     const flags = content.readUInt16LE(node + 4);
     const data = node + 8 + content.readUInt16LE(node + 6);
     const isBig = (flags & BIG_DATA) !== 0;
-    if (data + (isBig ? 24 : length) > content.length) throw damaged(walk.path, `page ${page} is not what was written`);
+    if (data + (isBig ? 24 : length) > content.length) throw corrupt(walk.path, `page ${page} is not what was written`);
     if (isBig) {
       const count = Number(content.readBigUInt64LE(data + 16));
       mustHold(walk, Number(content.readBigUInt64LE(data)), count);
       if (PAGE_HEADER_BYTES + length > count * walk.pageBytes)
-        throw damaged(walk.path, `page ${page} is not what was written`);
+        throw corrupt(walk.path, `page ${page} is not what was written`);
     } else if ((flags & SUB_TREE) !== 0) {
-      if (length !== 48) throw damaged(walk.path, `page ${page} is not what was written`);
+      if (length !== 48) throw corrupt(walk.path, `page ${page} is not what was written`);
       trees.push(Buffer.from(content.subarray(data, data + 48)));
     }
   }
@@ -181,12 +175,12 @@ function checkLeaf(walk: Walk, content: Buffer, page: number): Buffer[] {
 
 function mustBe({ path }: Walk, content: Buffer, page: number, kind: typeof BRANCH | typeof LEAF): void {
   if ((content.readUInt16LE(18) & kind) === 0 || content.readUInt32LE(0) + content.readUInt32LE(4) * 2 ** 32 !== page)
-    throw damaged(path, `page ${page} is not the one that belongs there`);
+    throw corrupt(path, `page ${page} is not the one that belongs there`);
 }
 
 function mustHold({ path, size, pageBytes, pages }: Walk, page: number, count: number): void {
   if ((page + count) * pageBytes <= size) return;
-  throw damaged(
+  throw corrupt(
     path,
     `it has ${size} bytes and page ${page + count - 1} of ${pages}, which is in use, lies at ${(page + count - 1) * pageBytes}: ` +
       "the file was cut",
@@ -195,7 +189,7 @@ function mustHold({ path, size, pageBytes, pages }: Walk, page: number, count: n
 
 /** Each page is referred to once. More visits than pages mean that references run in a circle. */
 function count(walk: Walk, page: number): void {
-  if (++walk.visited > walk.pages) throw damaged(walk.path, `page ${page} is referred to more than once`);
+  if (++walk.visited > walk.pages) throw corrupt(walk.path, `page ${page} is referred to more than once`);
 }
 
 function readPage(walk: Walk, page: number): Buffer {
@@ -211,12 +205,12 @@ function nodes(walk: Walk, content: Buffer, page: number): number[] {
   for (let at = 0; at < lower; at += 2) {
     const pointer = PAGE_HEADER_BYTES + at;
     const node = pointer + 2 <= content.length ? PAGE_HEADER_BYTES + content.readUInt16LE(pointer) : content.length;
-    if (node + 8 > content.length) throw damaged(walk.path, `page ${page} is not what was written`);
+    if (node + 8 > content.length) throw corrupt(walk.path, `page ${page} is not what was written`);
     found.push(node);
   }
   return found;
 }
 
-function damaged(path: string, what: string): StorageError {
+function corrupt(path: string, what: string): StorageError {
   return new StorageError("CORRUPT", `${path} is corrupt: ${what}`);
 }

@@ -28,6 +28,16 @@ export interface Environment {
   readonly tables: readonly Table[];
 }
 
+/** A change as it is stored: its value includes the checksum. */
+export interface StoredChange {
+  /** The engine's own table has the number behind those of the caller's tables. */
+  readonly table: number;
+  readonly key: Buffer;
+  readonly value: Buffer | undefined;
+}
+
+const BINARY = { encoding: "binary", keyEncoding: "binary" } as const;
+
 /**
  * If `durable` is false, commits are not flushed, and the caller must flush the file at the end. An existing file keeps
  * the size of its pages.
@@ -47,8 +57,7 @@ export function openEnvironment(
     open<Buffer, Buffer>({
       path,
       noSubdir: false,
-      encoding: "binary",
-      keyEncoding: "binary",
+      ...BINARY,
       overlappingSync: false,
       noSync: !durable,
       // A page fault blocks the event loop, and with read-ahead it reads up to megabytes for one row.
@@ -61,44 +70,47 @@ export function openEnvironment(
       maxDbs: names.length + 4,
     }),
   );
-  const table = (name: string): Table =>
-    root.openDB<Buffer, Buffer>({ name, encoding: "binary", keyEncoding: "binary" }) as Table;
-  return { root, control: table(CONTROL_TABLE), tables: names.map(table) };
+  return environmentOf(root, names);
 }
 
-/** A table that a stored state does not have yet. */
-const EMPTY = { get: () => undefined, getBinaryFast: () => undefined, getRange: () => [], getKeys: () => [] };
+export function hasDataFile(path: string): boolean {
+  return (statSync(join(path, "data.mdb"), { throwIfNoEntry: false })?.size ?? 0) > 0;
+}
 
 /**
  * Opens a state for reading, and writes nothing to its directory. LMDB needs a lock table even so, which lies in a
- * directory of its own for that moment. Undefined when there is no state yet.
+ * temporary directory while LMDB opens it. Without a path, the state is empty.
  */
-export function readEnvironment(path: string, names: readonly string[]): Environment | undefined {
-  const file = resolve(path, "data.mdb");
-  if ((statSync(file, { throwIfNoEntry: false })?.size ?? 0) === 0) return undefined;
+export function readEnvironment(path: string | undefined, names: readonly string[]): Environment {
   const scratch = mkdtempSync(join(tmpdir(), "rookery-"));
   // Windows removes no file that is open.
   if (process.platform === "win32") process.once("exit", () => rmSync(scratch, { recursive: true, force: true }));
   try {
-    lead(join(scratch, "data.mdb"), file);
-    const root = open<Buffer, Buffer>({
-      path: scratch,
-      noSubdir: false,
-      encoding: "binary",
-      keyEncoding: "binary",
-      readOnly: true,
-      maxDbs: names.length + 4,
-    });
-    const table = (name: string): Table =>
-      (root.openDB<Buffer, Buffer>({ name, encoding: "binary", keyEncoding: "binary" }) ?? EMPTY) as Table;
-    return { root, control: table(CONTROL_TABLE), tables: names.map(table) };
+    if (path === undefined) return openEnvironment(scratch, names, false);
+    linkOrCopy(join(scratch, "data.mdb"), resolve(path, "data.mdb"));
+    const options = { path: scratch, noSubdir: false, ...BINARY, readOnly: true, maxDbs: names.length + 4 };
+    return environmentOf(open<Buffer, Buffer>(options), names);
   } finally {
     if (process.platform !== "win32") rmSync(scratch, { recursive: true, force: true });
   }
 }
 
+/** Stands for a table that a stored state does not have yet, and that a reader cannot create. */
+const EMPTY = {
+  get: () => undefined,
+  getBinaryFast: () => undefined,
+  getRange: () => [],
+  getKeys: () => [],
+  getStats: () => ({ entryCount: 0, treeDepth: 0, treeBranchPageCount: 0, treeLeafPageCount: 0, overflowPages: 0 }),
+};
+
+function environmentOf(root: Environment["root"], names: readonly string[]): Environment {
+  const table = (name: string) => (root.openDB<Buffer, Buffer>({ name, ...BINARY }) ?? EMPTY) as Table;
+  return { root, control: table(CONTROL_TABLE), tables: names.map(table) };
+}
+
 /** Gives a file another name. Not everybody may make links on Windows, and not every file system has them. */
-function lead(name: string, file: string): void {
+function linkOrCopy(name: string, file: string): void {
   try {
     symlinkSync(file, name);
   } catch {
@@ -106,23 +118,28 @@ function lead(name: string, file: string): void {
   }
 }
 
-/** @throws The cause when the batch failed. */
-export async function committed(batch: Promise<boolean>): Promise<void> {
-  let done: boolean;
-  try {
-    done = await batch;
-  } catch (error) {
-    throw await causeOf(error as Error);
+/** Must be called within a batch or a transaction. */
+export function putChanges({ tables, control }: Environment, changes: Iterable<StoredChange>): void {
+  for (const { table, key, value } of changes) {
+    const target = tables[table] ?? control;
+    if (value === undefined) void target.remove(key);
+    else void target.put(key, value);
   }
-  if (!done) throw new Error("LMDB did not take all of a batch");
 }
 
-/** lmdb keeps the cause of a failed commit in a promise of its own. Its rejection would otherwise be unhandled. */
-async function causeOf(error: Error & { commitError?: Promise<never> }): Promise<Error> {
-  return Promise.resolve(error.commitError).then(
-    () => error,
-    (reason: unknown) => reason as Error,
-  );
+/** One explicit batch over all tables is one transaction with one promise. */
+export function writeChanges(environment: Environment, changes: Iterable<StoredChange>): Promise<void> {
+  return committed(environment.root.batch(() => putChanges(environment, changes)));
+}
+
+/** @throws The cause when the batch failed. */
+export async function committed(batch: Promise<boolean>): Promise<void> {
+  const isDone = await batch.catch(async (error: Error & { commitError?: Promise<never> }) => {
+    // lmdb keeps the cause of a failed commit in a promise of its own. Its rejection would otherwise be unhandled.
+    await error.commitError;
+    throw error;
+  });
+  if (!isDone) throw new Error("LMDB did not take all of a batch");
 }
 
 export function bufferOf(bytes: Uint8Array): Buffer {

@@ -8,14 +8,15 @@
  * second time alters nothing.
  */
 import { type StateChange, StorageError } from "@rookery/storage";
-import type { Database, RootDatabase } from "lmdb";
 import { CHECKSUM_BYTES, type Need, needOf, type TreeShape } from "../space/commit-space.ts";
 import { withChecksum, withoutChecksum } from "./checksums.ts";
+import { putChanges, type StoredChange } from "./environment.ts";
+import type { Tables } from "./tables.ts";
 
 /** A commit with more changes than this goes in parts. */
-export const WHOLE_ROWS_MAX = 16_384;
+export const TRANSACTION_ROWS_MAX = 16_384;
 /** Limits for one part: the number of its changes, and the bytes of their values. */
-const PART_ROWS = 4096;
+export const PART_ROWS = 4096;
 const PART_BYTES = 1024 * 1024;
 
 export interface SmallParts {
@@ -38,7 +39,7 @@ export const SMALL_PARTS: readonly SmallParts[] = [
 /** What a note takes besides its changes: a page header, a checksum, and its key in a leaf. */
 const NOTE_OVERHEAD_BYTES = 128;
 /** Pages that a part needs besides those of its changes: for the notes, and for LMDB's bookkeeping. */
-const PART_PAGES = 24;
+export const PART_PAGES = 24;
 /**
  * Size of a change's header in a note: the table, the length of the key, and the length of the value plus one. 0 stands
  * for no value.
@@ -49,95 +50,52 @@ const NOTE = "note";
 const NOTES = { start: Buffer.from(NOTE), end: Buffer.from("notf") };
 const MARK_KEY = Buffer.from(`${NOTE}~mark`);
 
-type Table = Database<Buffer, Buffer>;
+/** Makes the changes in a transaction of their own. */
+type Write = (part: readonly StoredChange[]) => Promise<void>;
 
-/** Runs `act` in a transaction of its own. `part` has the changes that it makes to the tables, if any. */
-export type Batch = (act: () => void, part?: readonly StoredChange[]) => Promise<void>;
-
-/** A change as it is stored: its value includes the checksum. */
-export interface StoredChange {
-  /** Index in the list of tables that {@link Parts} was given. */
-  readonly table: number;
-  readonly key: Buffer;
-  readonly value: Buffer | undefined;
+/**
+ * Writes all changes down as notes. Once this resolves, the changes will be made whatever happens, at the next start if
+ * need be.
+ */
+export async function note(tables: Tables, changes: StoredChange[], rows: number, write: Write): Promise<void> {
+  const put = (key: Buffer, value: Buffer) => write([tables.own(key, withChecksum(key, value))]);
+  let count = 0;
+  for (const part of partsOf(changes, rows)) await put(keyOf(count++), encode(part));
+  await put(MARK_KEY, keyOf(count));
 }
 
-export class Parts {
-  readonly #root: RootDatabase<Buffer, Buffer>;
-  /** The table that holds the notes. */
-  readonly #notes: Table;
-  readonly #tables: readonly Table[];
-
-  constructor(root: RootDatabase<Buffer, Buffer>, notes: Table, tables: readonly Table[]) {
-    this.#root = root;
-    this.#notes = notes;
-    this.#tables = tables;
+/** Makes the noted changes in their order. The last part also removes the notes. */
+export async function makeNoted(tables: Tables, changes: StoredChange[], rows: number, write: Write): Promise<void> {
+  let last: readonly StoredChange[] = [];
+  for (const part of partsOf(changes, rows)) {
+    if (last.length > 0) await write(last);
+    last = part;
   }
+  await write([...last, ...removalOfNotes(tables)]);
+}
 
-  /**
-   * Writes all changes down as notes. Once this resolves, the changes will be made whatever happens, at the next start
-   * if need be.
-   */
-  async note(changes: Iterable<StoredChange>, batch: Batch, rows = PART_ROWS): Promise<void> {
-    let count = 0;
-    for (const part of partsOf(changes, rows)) {
-      const key = keyOf(count++);
-      const value = withChecksum(key, encode(part));
-      await batch(() => void this.#notes.put(key, value));
-    }
-    await batch(() => void this.#notes.put(MARK_KEY, withChecksum(MARK_KEY, keyOf(count))));
-  }
+/**
+ * Completes a commit that an earlier process had noted and not finished. Blocks the event loop, so it is for starts
+ * only.
+ * @throws {@link StorageError} `CORRUPT` when the disk has changed the notes.
+ */
+export function finishNoted(tables: Tables): void {
+  const { environment } = tables;
+  const write = (part: Iterable<StoredChange>) => environment.root.transactionSync(() => putChanges(environment, part));
+  const removal = removalOfNotes(tables);
+  // Without the commit marker the notes are incomplete, and none of their changes has been made. Then they are only
+  // removed. Each part is a transaction, since the disk may have no space for copies of all pages at once.
+  for (const part of notedParts(tables)) write(part);
+  if (removal.length > 0) write(removal);
+}
 
-  /** Makes the noted changes in their order. The last part also removes the notes. */
-  async make(changes: Iterable<StoredChange>, batch: Batch, rows = PART_ROWS): Promise<void> {
-    let last: readonly StoredChange[] = [];
-    for (const part of partsOf(changes, rows)) {
-      if (last.length > 0) await batch(() => this.put(last), last);
-      last = part;
-    }
-    const notes = [...this.#notes.getKeys(NOTES)];
-    await batch(() => {
-      this.put(last);
-      for (const key of notes) void this.#notes.remove(key);
-    }, last);
-  }
-
-  /**
-   * Completes a commit that an earlier run had noted and not finished. Returns whether there was such a commit.
-   * Blocks the event loop, so it is for starts only.
-   * @throws {@link StorageError} `CORRUPT` when the disk has changed the notes.
-   */
-  finish(path: string): boolean {
-    const notes = [...this.#notes.getKeys(NOTES)];
-    if (notes.length === 0) return false;
-    const parts = this.noted(path);
-    // Without the commit marker the notes are incomplete, and none of their changes has been made. Then they are only
-    // removed. Each part is a transaction, since the disk may have no space for copies of all pages at once.
-    for (const part of parts ?? []) this.#root.transactionSync(() => this.put(part));
-    this.#root.transactionSync(() => {
-      for (const key of notes) void this.#notes.remove(key);
-    });
-    return parts !== undefined;
-  }
-
-  /**
-   * The changes of a commit that an earlier run had noted and not finished. Undefined if there are none.
-   * @throws {@link StorageError} `CORRUPT` when the disk has changed the notes.
-   */
-  noted(path: string): Iterable<Iterable<StoredChange>> | undefined {
-    const mark = this.#notes.get(MARK_KEY);
-    if (mark === undefined) return undefined;
-    const count = this.#noted(MARK_KEY, mark, path).readUInt32BE(NOTE.length);
-    const read = (part: number): Iterable<StoredChange> => {
-      const key = keyOf(part);
-      return decode(this.#noted(key, this.#notes.get(key), path));
-    };
-    return (function* () {
-      for (let part = 0; part < count; part++) yield read(part);
-    })();
-  }
-
-  #noted(key: Buffer, stored: Buffer | undefined, path: string): Buffer {
+/**
+ * The changes of a commit that an earlier process had noted and not finished, if there is one.
+ * @throws {@link StorageError} `CORRUPT` when the disk has changed the notes.
+ */
+export function* notedParts({ environment: { control }, path }: Tables): Generator<Iterable<StoredChange>, void> {
+  const read = (key: Buffer): Buffer => {
+    const stored = control.get(key);
     const value = stored && withoutChecksum(key, stored);
     if (value !== undefined) return value as Buffer;
     throw new StorageError(
@@ -145,36 +103,13 @@ export class Parts {
       `a commit to the state in ${path} was under way when the last run ended, and what was written down of it is not what was ` +
         "written: the disk has changed it",
     );
-  }
-
-  /** Must be called within a batch or a transaction. */
-  put(changes: Iterable<StoredChange>): void {
-    for (const { table, key, value } of changes) {
-      const target = this.#tables[table] as Table;
-      if (value === undefined) void target.remove(key);
-      else void target.put(key, value);
-    }
-  }
+  };
+  const count = control.get(MARK_KEY) === undefined ? 0 : read(MARK_KEY).readUInt32BE(NOTE.length);
+  for (let part = 0; part < count; part++) yield decode(read(keyOf(part)));
 }
 
-/** An upper bound for the bytes that a commit in parts takes. Computed over several event-loop iterations. */
-export async function needInParts(
-  changes: readonly StateChange[],
-  shapes: readonly TreeShape[],
-  pageBytes: number,
-): Promise<number> {
-  let pages = 0;
-  let bytes = 0;
-  for (let from = 0; from < changes.length; from += PART_ROWS) {
-    const part = changes.slice(from, from + PART_ROWS);
-    const { scattered, together } = needOf(part, shapes, pageBytes);
-    pages += scattered + together;
-    for (const { key, value } of part) bytes += HEADER_BYTES + key.length + (value?.length ?? 0);
-    await new Promise(setImmediate);
-  }
-  // Notes have pages of their own. Pages that one part frees cannot be used by the next, since reads go to the state
-  // before the commit.
-  return (pages + PART_PAGES * Math.ceil(changes.length / PART_ROWS)) * pageBytes + bytes;
+function removalOfNotes(tables: Tables): StoredChange[] {
+  return [...tables.environment.control.getKeys(NOTES)].map((key) => tables.own(key, undefined));
 }
 
 /**

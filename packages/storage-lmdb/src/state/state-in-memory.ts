@@ -1,131 +1,54 @@
-/**
- * A stored state whose changes stay in memory. It stands in for {@link LmdbState} where a directory may only be read.
- */
-import { GENESIS, type LogPosition, type MediumReader, type MediumSnapshot, type StateChange } from "@rookery/storage";
+/** A stored state whose changes stay in memory, for a directory that may only be read. */
+import type { LogPosition, StateChange } from "@rookery/storage";
 import { Overlay } from "@rookery/storage/internal";
-import type { LogOffset } from "../log/recovery.ts";
-import { NO_RUNS } from "../runs/run-set.ts";
-import { PAGE_BYTES } from "../space/commit-space.ts";
-import { readEnvironment } from "./environment.ts";
+import { MANIFEST_KEY } from "../runs/run-set.ts";
+import { withoutChecksum } from "./checksums.ts";
+import type { Plan } from "./committer.ts";
+import { APPLIED_KEY, decodePosition, hasDataFile, readEnvironment } from "./environment.ts";
+import { notedParts } from "./parts.ts";
 import { LmdbState, type StateOptions } from "./state.ts";
-import { NO_PAGES } from "./tables.ts";
+import { NO_ROWS } from "./tables.ts";
 
-/** What the engine needs of a state. */
-export type State = Pick<
-  LmdbState,
-  | "addChecksums"
-  | "applied"
-  | "allowRuns"
-  | "checking"
-  | "claimedBytes"
-  | "close"
-  | "closeSnapshots"
-  | "commit"
-  | "inPlaceRowsMax"
-  | "layout"
-  | "readAhead"
-  | "recover"
-  | "runs"
-  | "runStatus"
-  | "stopWriting"
-  | "sweep"
-  | "get"
-  | "isCold"
-  | "pages"
-  | "prefetch"
-  | "prefetchCheck"
-  | "logOffset"
-  | "plan"
-  | "retire"
-  | "scan"
-  | "snapshot"
->;
-
-const NOTHING: MediumReader = { get: () => undefined, scan: () => {} };
-
-export class StateInMemory implements State {
-  readonly pages = NO_PAGES;
-  readonly claimedBytes = 0;
-  readonly isCold = false;
-  readonly runs = NO_RUNS;
-  readonly runStatus = undefined;
-  readonly layout = { pageBytes: PAGE_BYTES, rows: 0 };
-  readonly inPlaceRowsMax = undefined;
-  readonly #stored: LmdbState | undefined;
-  readonly #rows: Overlay;
-  #applied: LogPosition;
+export class StateInMemory extends LmdbState {
+  readonly #isEmpty: boolean;
 
   /** @param isNew - The state begins empty, whatever the directory holds. */
   constructor(options: StateOptions, isNew: boolean) {
-    const environment = isNew ? undefined : readEnvironment(options.path, options.tables);
-    this.#stored = environment && new LmdbState(options, environment);
-    this.#rows = Overlay.over(this.#stored ?? NOTHING, options.tables.length);
-    this.#applied = this.#stored?.applied ?? GENESIS;
+    const isEmpty = isNew || !hasDataFile(options.path);
+    super(options, readEnvironment(isEmpty ? undefined : options.path, options.tables));
+    this.#isEmpty = isEmpty;
   }
 
-  async recover(): Promise<void> {
-    const begun = await this.#stored?.recoverInMemory();
-    if (begun === undefined) return;
-    this.#rows.change(begun.changes);
-    this.#applied = begun.applied;
+  override async recover(): Promise<void> {
+    if (this.#isEmpty) return;
+    const { tables } = this;
+    let manifest = tables.environment.control.get(MANIFEST_KEY);
+    for (const part of notedParts(tables)) {
+      for (const { table, key, value: stored } of part) {
+        if (table < tables.count) {
+          const value = stored && tables.checksums.has(table, key) ? withoutChecksum(key, stored) : stored;
+          this.#change([{ table, key, value }], this.applied);
+        } else if (key.equals(APPLIED_KEY)) this.#change([], decodePosition(stored));
+        else if (key.equals(MANIFEST_KEY)) manifest = stored;
+      }
+    }
+    await this.runSet.load(manifest);
   }
 
-  get applied(): LogPosition {
-    return this.#applied;
+  override async plan(changes: readonly StateChange[]): Promise<Plan> {
+    return { commit: async (applied) => this.#change(changes, applied) };
   }
 
-  get logOffset(): LogOffset | undefined {
-    return this.#stored?.logOffset;
-  }
+  override allowRuns(): void {}
 
-  get(table: number, key: Uint8Array): Uint8Array | undefined {
-    return this.#rows.get(table, key);
-  }
-
-  scan(...asked: Parameters<MediumReader["scan"]>): void {
-    this.#rows.scan(...asked);
-  }
-
-  snapshot(): MediumSnapshot {
-    return Object.assign(this.#rows.snapshot(), { applied: this.#applied, close: () => {} });
-  }
-
-  *checking(): Generator<void, void> {
-    if (this.#stored !== undefined) yield* this.#stored.checking();
-  }
-
-  async prefetch(): Promise<undefined> {}
-
-  async prefetchCheck(): Promise<void> {}
-
-  async plan(): Promise<number> {
-    return 0;
-  }
-
-  allowRuns(): void {}
-
-  async stopWriting(): Promise<void> {}
-
-  async sweep(): Promise<void> {}
-
-  async readAhead(): Promise<void> {}
-
-  async commit(changes: readonly StateChange[], applied: LogPosition): Promise<void> {
-    this.#rows.change(changes);
-    this.#applied = applied;
-  }
-
-  async addChecksums(): Promise<boolean> {
+  override async addChecksums(): Promise<boolean> {
     return false;
   }
 
-  closeSnapshots(): void {}
-
-  async retire(): Promise<void> {
-    await this.close();
-  }
-
-  async close(): Promise<void> {
-    await this.#stored?.close();
+  #change(changes: readonly StateChange[], applied: LogPosition): void {
+    const rows = this.overlay?.rows ?? Overlay.over(NO_ROWS, this.tables.count);
+    rows.change(changes);
+    this.overlay = { rows, applied };
+    this.applied = applied;
   }
 }

@@ -23,9 +23,10 @@ import { gaugesWith, ReadStalls } from "../prefetch/read-stalls.ts";
 import type { Run } from "../runs/run.ts";
 import { MANIFEST_KEY, type Reads, RunSet, type RunUsage } from "../runs/run-set.ts";
 import { type RunReads, RunView } from "../runs/run-view.ts";
-import { PAGE_BYTES, type TreeShape } from "../space/commit-space.ts";
-import { Checksums, withoutChecksum } from "./checksums.ts";
-import { Committer, type CommitterOptions, type RunHost } from "./committer.ts";
+import type { SweepHost } from "../runs/sweep.ts";
+import { PAGE_BYTES } from "../space/commit-space.ts";
+import { Checksums } from "./checksums.ts";
+import { type CommittedState, Committer, type CommitterOptions, type Plan } from "./committer.ts";
 import {
   APPLIED_KEY,
   CHECKSUMS_KEY,
@@ -34,8 +35,9 @@ import {
   LOG_OFFSET_KEY,
   openEnvironment,
 } from "./environment.ts";
+import { finishNoted } from "./parts.ts";
 import { Scrubber } from "./scrubber.ts";
-import { type Layout, NO_PAGES, type Pages, Snapshot, Tables, type TablesOptions, type Visit } from "./tables.ts";
+import { NO_PAGES, type Pages, Snapshot, Tables, type TablesOptions, type Visit } from "./tables.ts";
 
 /** lmdb's typings leave out `use`, which each further user of a transaction must call. */
 type SharedTransaction = Transaction & { use(): void };
@@ -48,40 +50,32 @@ export interface StateOptions extends TablesOptions, CommitterOptions {
   readonly onRunsFailing?: (cause: Error) => void;
 }
 
-/** A commit that the last run had begun in parts: its changes, and the position that they belong to. */
-export interface BegunCommit {
-  readonly changes: Iterable<StateChange>;
-  readonly applied: LogPosition;
-}
-
 export class LmdbState implements MediumReader {
   isClosed = false;
+  applied: LogPosition = GENESIS;
+  overlay: CommittedState["overlay"];
+  readonly tables: Tables;
+  readonly runSet: RunSet;
+  readonly prefetcher: Prefetcher;
+  readonly committer: Committer;
   readonly #options: StateOptions;
-  readonly #environment: Environment;
-  readonly #tables: Tables;
-  readonly #runs: RunSet;
-  readonly #committer: Committer;
   readonly #scrubber: Scrubber;
-  readonly #prefetcher: Prefetcher;
   readonly #readAhead: ReadAhead;
   readonly #stalls: ReadStalls;
   readonly #runReads: RunReads;
   /** The base as clients read it. */
   readonly #base: MediumReader;
-  #applied: LogPosition = GENESIS;
   readonly #snapshots = new Set<Snapshot>();
   #onLastSnapshot: (() => void) | undefined;
 
-  /** A state that an earlier run has used needs {@link recover} or {@link recoverInMemory} before anything else. */
+  /** A state that an earlier process has used needs {@link recover} before anything else. */
   constructor(options: StateOptions, environment: Environment = openEnvironment(options.path, options.tables, true)) {
-    const checksums = options.hasChecksums() ? Checksums.everywhere(options.tables) : Checksums.nowhere(options.tables);
-    const tables = new Tables(options, environment, checksums);
+    const tables = new Tables(options, environment, Checksums.uniform(options.tables, options.hasChecksums()));
     const prefetcher = new Prefetcher(join(options.path, "data.mdb"), tables.pageBytes);
     this.#options = options;
-    this.#environment = environment;
-    this.#tables = tables;
-    this.#prefetcher = prefetcher;
-    this.#runs = new RunSet(options.files, options.path, options.onRunsFailing);
+    this.tables = tables;
+    this.prefetcher = prefetcher;
+    this.runSet = new RunSet(options.files, options.path, options.onRunsFailing);
     this.#stalls = new ReadStalls(gaugesWith(() => prefetcher.syncMisses));
     this.#readAhead = new ReadAhead({
       pageBytes: tables.pageBytes,
@@ -101,63 +95,37 @@ export class LmdbState implements MediumReader {
         this.#readAhead.scan(tables, table, range, values, visit);
       },
     };
-    const rows: MediumReader = {
-      get: (table, key) => this.#before(tables).get(table, key),
-      scan: (...asked) => this.#before(tables).scan(...asked),
-    };
-    const hasSnapshots = () => this.#snapshots.size > 0;
-    this.#committer = new Committer(options, { tables, runs: this.#runs, prefetcher, rows, hasSnapshots });
+    this.committer = new Committer(options, this);
     // The scrubber has no read-ahead: it prefetches in small steps, and so leaves most of a slow disk to clients.
     this.#scrubber = new Scrubber(this, (...asked) => this.#scan(tables, ...asked), options.tables.length);
     this.#load();
   }
 
   /**
-   * Completes a commit that the last run had begun in parts, and opens the runs.
+   * Completes a commit that the last process had begun in parts, and opens the runs.
    * @throws {@link StorageError} `CORRUPT`
    */
   async recover(): Promise<void> {
-    if (this.#committer.parts.finish(this.#options.path)) this.#load();
-    await this.#runs.load(this.#environment.control.get(MANIFEST_KEY));
-  }
-
-  /** Like {@link recover}, but leaves the begun commit to the caller. Undefined if there is none. */
-  async recoverInMemory(): Promise<BegunCommit | undefined> {
-    const parts = this.#committer.parts.noted(this.#options.path);
-    const changes: StateChange[] = [];
-    let applied = this.#applied;
-    let manifest = this.#environment.control.get(MANIFEST_KEY);
-    for (const part of parts ?? []) {
-      for (const { table, key, value } of part) {
-        if (table < this.#options.tables.length)
-          changes.push({
-            table,
-            key,
-            value: value && this.#tables.checksums.has(table, key) ? withoutChecksum(key, value) : value,
-          });
-        else if (key.equals(APPLIED_KEY)) applied = decodePosition(value);
-        else if (key.equals(MANIFEST_KEY)) manifest = value;
-      }
-    }
-    await this.#runs.load(manifest);
-    return parts && { changes, applied };
+    finishNoted(this.tables);
+    this.#load();
+    await this.runSet.load(this.tables.environment.control.get(MANIFEST_KEY));
   }
 
   #load(): void {
-    const applied = this.#environment.control.get(APPLIED_KEY);
+    const applied = this.tables.environment.control.get(APPLIED_KEY);
     // Without a stored position, nothing was ever committed.
     if (applied === undefined) return;
-    this.#applied = decodePosition(applied);
-    this.#tables.checksums = Checksums.decode(this.#options.tables, this.#environment.control.get(CHECKSUMS_KEY));
+    this.applied = decodePosition(applied);
+    this.tables.checksums = Checksums.decode(this.#options.tables, this.tables.environment.control.get(CHECKSUMS_KEY));
   }
 
-  get applied(): LogPosition {
-    return this.#applied;
+  get hasSnapshots(): boolean {
+    return this.#snapshots.size > 0;
   }
 
   /** Where the log's records after `applied` began at the time of that commit. */
   get logOffset(): LogOffset | undefined {
-    const bytes = this.#environment.control.get(LOG_OFFSET_KEY);
+    const bytes = this.tables.environment.control.get(LOG_OFFSET_KEY);
     return bytes && (JSON.parse(bytes.toString()) as LogOffset);
   }
 
@@ -168,14 +136,14 @@ export class LmdbState implements MediumReader {
   async prefetch(table: number, range: KeyRange, options: PrefetchOptions): Promise<Uint8Array | undefined> {
     const { from, to } = range;
     const isOneKey = to.length === from.length + 1 && to.at(-1) === 0 && from.every((byte, at) => byte === to[at]);
-    const ofKey = isOneKey && options.withValues === true ? this.#runs.readsForKey(table, from) : undefined;
+    const ofKey = isOneKey && options.withValues === true ? this.runSet.readsForKey(table, from) : undefined;
     if (ofKey !== undefined) {
       await this.#prefetchRuns(ofKey, options);
       return undefined;
     }
-    const end = await this.#prefetcher.prefetch(this.#options.tables[table] as string, range, options);
+    const end = await this.prefetcher.prefetch(this.#options.tables[table] as string, range, options);
     if (isOneKey || options.withValues !== true) return end;
-    const { reads, next } = this.#runs.readsFor(table, { from, to: end ?? to });
+    const { reads, next } = this.runSet.readsFor(table, { from, to: end ?? to });
     await this.#prefetchRuns(reads, options);
     return next ?? end;
   }
@@ -184,7 +152,7 @@ export class LmdbState implements MediumReader {
     const reading = [...reads].map(([run, [from, to]]) => {
       run.use();
       const read = () => run.read(Buffer.allocUnsafe(to - from), from);
-      return this.#prefetcher.inSlot(options.isUrgent === true, read).finally(() => run.done());
+      return this.prefetcher.inSlot(options.isUrgent === true, read).finally(() => run.done());
     });
     await Promise.allSettled(reading);
   }
@@ -192,7 +160,7 @@ export class LmdbState implements MediumReader {
   get(table: number, key: Uint8Array): Uint8Array | undefined {
     this.#stalls.reads++;
     const beganMs = this.#stalls.isWatching ? this.#stalls.begin() : -1;
-    const value = (this.#committer.after?.rows ?? this.#before(this.#base)).get(table, key);
+    const value = this.#view(this.#base).get(table, key);
     if (beganMs >= 0) this.#stalls.end(beganMs);
     return value;
   }
@@ -203,19 +171,22 @@ export class LmdbState implements MediumReader {
 
   #scan(base: MediumReader, table: number, range: KeyRange, values: boolean, visit: Visit): void {
     const beganMs = this.#stalls.isWatching ? this.#stalls.begin() : -1;
-    const { after } = this.#committer;
-    if (after !== undefined || this.#runs.list.length === 0) (after?.rows ?? base).scan(table, range, values, visit);
-    else this.#runs.gaps.scan(this.#before(base), table, range, values, visit);
+    const rows = this.#view(base);
+    if (this.overlay !== undefined || rows === base) rows.scan(table, range, values, visit);
+    else this.runSet.gaps.scan(rows, table, range, values, visit);
     if (beganMs >= 0) this.#stalls.end(beganMs);
   }
 
   /** Resolves when the scans of the live state have read ahead. */
   readAhead(): Promise<void> {
-    return this.#readAhead.settled(this.#tables);
+    return this.#readAhead.settled(this.tables);
   }
 
-  #before(base: MediumReader, runs: readonly Run[] = this.#runs.list): MediumReader {
-    return runs.length === 0 ? base : new RunView(runs, base, this.#runReads);
+  /** The rows of the state: the overlay, then the runs, then the base. */
+  #view(base: MediumReader, overlay = this.overlay?.rows): MediumReader {
+    const runs = this.runSet.list;
+    const rows = runs.length === 0 ? base : new RunView(runs, base, this.#runReads);
+    return overlay?.before(rows) ?? rows;
   }
 
   /** A run is not mapped, so no page fault shows that it has left the page cache. */
@@ -229,36 +200,35 @@ export class LmdbState implements MediumReader {
       this.#options.onFailure?.(error);
       throw error;
     }
-    this.#prefetcher.noteSyncRead(beganMs);
+    this.prefetcher.noteSyncRead(beganMs);
   }
 
   #readLeaf(table: number, key: Uint8Array): void {
-    if (this.#tables.pageBytes > PAGE_BYTES && this.#stalls.mayMiss())
-      readLeafSync(this.#tables, this.#prefetcher, table, key);
+    if (this.tables.pageBytes > PAGE_BYTES && this.#stalls.mayMiss())
+      readLeafSync(this.tables, this.prefetcher, table, key);
   }
 
   snapshot(): MediumSnapshot {
-    const pinned = this.#tables.pinned as SharedTransaction | undefined;
+    const pinned = this.tables.pinned as SharedTransaction | undefined;
     // Each user of a shared transaction must call `use` first, and `done` when it has finished.
     pinned?.use();
-    const runs = this.#runs.list;
+    const runs = this.runSet.list;
     // mutation: snapshots-keep-runs
     for (const run of runs) run.use();
-    const snapshot = new Snapshot(this.#tables, pinned ?? this.#environment.root.useReadTransaction(), () => {
+    const snapshot = new Snapshot(this.tables, pinned ?? this.tables.environment.root.useReadTransaction(), () => {
       this.#snapshots.delete(snapshot);
       this.#readAhead.forget(snapshot);
       for (const run of runs) void run.done();
       if (this.#snapshots.size === 0) this.#onLastSnapshot?.();
     });
     this.#snapshots.add(snapshot);
-    const { after } = this.#committer;
     const base: MediumReader = {
       get: (table, key) => snapshot.get(table, key),
       scan: (...asked) => this.#readAhead.scan(snapshot, ...asked),
     };
-    const rows = after?.rows.before(this.#before(base, runs)) ?? this.#before(base, runs);
+    const rows = this.#view(base, this.overlay?.rows.snapshot());
     return {
-      applied: (after ?? snapshot).applied,
+      applied: (this.overlay ?? snapshot).applied,
       get: (table, key) => {
         snapshot.assertOpen();
         return rows.get(table, key);
@@ -272,65 +242,49 @@ export class LmdbState implements MediumReader {
     };
   }
 
-  /** Sizes of the tables' trees. */
-  get shapes(): TreeShape[] {
-    return this.#tables.shapes;
-  }
-
   get pages(): Pages {
-    return this.isClosed ? NO_PAGES : this.#tables.pages;
+    return this.isClosed ? NO_PAGES : this.tables.pages;
   }
 
   get runs(): RunUsage {
-    return this.#runs.usage;
+    return this.runSet.usage;
   }
 
   get runStatus(): Sizes["runs"] {
     if (this.isClosed) return undefined;
-    const { count, fileBytes, unsweptRows } = this.#runs.usage;
-    return { count, bytes: fileBytes, unsweptRows, debt: this.#committer.debt, isInUse: this.#committer.usesRuns };
+    const { sweep, usesRuns } = this.committer;
+    const { count, fileBytes, unsweptRows } = this.runSet.usage;
+    return { count, bytes: fileBytes, unsweptRows, debt: sweep?.debt ?? 0, isInUse: usesRuns };
   }
 
-  /** The size of the pages, and the number of rows in the base. */
-  get layout(): Layout {
-    const { pageBytes } = this.#tables;
-    return { pageBytes, rows: this.isClosed ? 0 : this.#tables.rows };
+  /** The number of rows in the base. */
+  get rows(): number {
+    return this.isClosed ? 0 : this.tables.rows;
   }
 
   /** Disk space that the transaction in progress may still take. */
   get claimedBytes(): number {
-    return this.#committer.planner.claimedBytes;
+    return this.committer.planner.claimedBytes;
   }
 
   /** How many changes a commit should have at most. Undefined while scattered changes go to runs. */
   get inPlaceRowsMax(): number | undefined {
-    return this.isClosed || this.#committer.usesRuns ? undefined : this.#committer.inPlaceRowsMax;
+    return this.isClosed || this.committer.usesRuns ? undefined : this.committer.inPlaceRowsMax;
   }
 
   /** See {@link Committer.allowRuns}. */
-  allowRuns(host: RunHost): void {
-    this.#committer.allowRuns(host);
+  allowRuns(host: SweepHost): void {
+    this.committer.allowRuns(host);
   }
 
-  /** See {@link Committer.sweep}. */
-  sweep(): Promise<void> {
-    return this.#committer.sweep();
-  }
-
-  /** Ends the background work that writes. */
-  stopWriting(): Promise<void> {
-    return this.#committer.stop();
+  /** Sweeps for as long as that is due. Never rejects. */
+  async sweep(): Promise<void> {
+    await this.committer.sweep?.wake();
   }
 
   /** See {@link Committer.plan}. */
-  plan(changes: readonly StateChange[]): Promise<number> {
-    return this.#committer.plan(changes);
-  }
-
-  /** Makes the changes that were planned. `logOffset` is where the log's records after `applied` begin. */
-  async commit(_planned: readonly StateChange[], applied: LogPosition, logOffset: LogOffset): Promise<void> {
-    await this.#committer.commit(applied, logOffset);
-    this.#applied = applied;
+  plan(changes: readonly StateChange[]): Promise<Plan | number> {
+    return this.committer.plan(changes);
   }
 
   /**
@@ -338,9 +292,9 @@ export class LmdbState implements MediumReader {
    * whether more such records are left.
    */
   async addChecksums(): Promise<boolean> {
-    if (this.#tables.checksums.all || this.isClosed || !this.#options.hasChecksums()) return false;
-    await this.#committer.migrate();
-    return !this.#tables.checksums.all;
+    if (this.tables.checksums.all || this.isClosed || !this.#options.hasChecksums()) return false;
+    await this.committer.migrate();
+    return !this.tables.checksums.all;
   }
 
   /** Checks every record, some at each step. Throws as a read does when a record is corrupt. */
@@ -364,13 +318,13 @@ export class LmdbState implements MediumReader {
   async retire(): Promise<void> {
     this.isClosed = true;
     this.#stalls.close();
-    await this.#committer.stop();
+    await this.committer.stop();
     if (this.#snapshots.size > 0) {
       await new Promise<void>((resolve) => {
         this.#onLastSnapshot = resolve;
       });
     }
-    await this.#closeFiles();
+    await this.close();
   }
 
   closeSnapshots(): void {
@@ -379,16 +333,12 @@ export class LmdbState implements MediumReader {
 
   async close(): Promise<void> {
     this.isClosed = true;
-    await this.#committer.stop();
+    await this.committer.stop();
     this.closeSnapshots();
     this.#stalls.close();
-    await this.#closeFiles();
-  }
-
-  async #closeFiles(): Promise<void> {
     this.#readAhead.close();
-    await this.#prefetcher.close();
-    await this.#runs.close();
-    await this.#environment.root.close();
+    await this.prefetcher.close();
+    await this.runSet.close();
+    await this.tables.environment.root.close();
   }
 }

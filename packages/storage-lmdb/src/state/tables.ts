@@ -1,5 +1,5 @@
 /**
- * Reads of the state's tables, in the newest transaction or an older one. Every value is verified against its checksum.
+ * The state's tables in LMDB. Reads see the newest transaction or an older one, and verify each value's checksum.
  */
 import {
   KEY_BYTES_MAX,
@@ -12,27 +12,41 @@ import {
 import { invariant } from "@rookery/storage/internal";
 import type { RangeOptions, Transaction } from "lmdb";
 import { rootIn } from "../prefetch/pages.ts";
-import type { ScanSource } from "../prefetch/read-ahead.ts";
 import type { TreeShape } from "../space/commit-space.ts";
 import { Checksums, withoutChecksum } from "./checksums.ts";
-import { APPLIED_KEY, bufferOf, CHECKSUMS_KEY, decodePosition, type Environment, type Table } from "./environment.ts";
+import {
+  APPLIED_KEY,
+  bufferOf,
+  CHECKSUMS_KEY,
+  decodePosition,
+  type Environment,
+  type StoredChange,
+  type Table,
+  writeChanges,
+} from "./environment.ts";
 
 /** The least key of LMDB, which has no empty one, and a key behind every key of the tables. */
 export const LEAST: Buffer = Buffer.alloc(1);
 export const END: Buffer = Buffer.alloc(KEY_BYTES_MAX + 1, 0xff);
-const NO_VALUE = new Uint8Array();
+export const NO_VALUE: Uint8Array = new Uint8Array();
+export const NO_ROWS: MediumReader = { get: () => undefined, scan: () => {} };
 
 export type Visit = Parameters<MediumReader["scan"]>[3];
+
+/** A snapshot, or the live state. */
+export interface ScanSource extends MediumReader {
+  /** Stays the same as long as the rows do. Undefined while they are changing. */
+  readonly version: number | undefined;
+  /** The root page of a table. */
+  rootOf(table: number): number;
+  /** The value of a stored record. Throws if that is corrupt. */
+  verified(table: number, key: Uint8Array, stored: Uint8Array): Uint8Array;
+}
 
 /** The pages of the state's file. Open snapshots may still read free ones. */
 export interface Pages {
   readonly usedBytes: number;
   readonly freeBytes: number;
-}
-
-export interface Layout {
-  readonly pageBytes: number;
-  readonly rows: number;
 }
 
 export const NO_PAGES: Pages = { usedBytes: 0, freeBytes: 0 };
@@ -63,7 +77,11 @@ export class Tables implements ScanSource {
   /** If set, reads see this transaction instead of the newest one. */
   pinned: Transaction | undefined;
   readonly pageBytes: number;
+  readonly path: string;
+  /** How many tables the caller has. */
+  readonly count: number;
   readonly #options: TablesOptions;
+  #transactions = 0;
   #counted: { readonly version: number | undefined; readonly stats: readonly Stats[] } | undefined;
 
   constructor(options: TablesOptions, environment: Environment, checksums: Checksums) {
@@ -71,6 +89,41 @@ export class Tables implements ScanSource {
     this.environment = environment;
     this.checksums = checksums;
     this.pageBytes = (environment.root.getStats() as Stats).pageSize;
+    this.path = options.path;
+    this.count = options.tables.length;
+  }
+
+  /** A change of the engine's own table. */
+  own(key: Buffer, value: Buffer | undefined): StoredChange {
+    return { table: this.count, key, value };
+  }
+
+  /** Makes the changes in one transaction. */
+  async write(changes: readonly StoredChange[]): Promise<void> {
+    this.version = undefined;
+    try {
+      await writeChanges(this.environment, changes);
+    } catch (error) {
+      throw this.failureOf(error as Error);
+    }
+    if (this.pinned === undefined) this.version = ++this.#transactions;
+  }
+
+  /** Keeps reads on the newest transaction, until the returned function is called. */
+  pin(): () => void {
+    const transaction = this.environment.root.useReadTransaction();
+    this.pinned = transaction;
+    return () => {
+      this.pinned = undefined;
+      this.version = ++this.#transactions;
+      transaction.done();
+    };
+  }
+
+  failureOf(cause: Error): StorageError {
+    if (cause instanceof StorageError && (cause.code === "FAILED" || cause.code === "CORRUPT")) return cause;
+    const message = `a commit to ${this.path} failed (${cause.message}). The process must be started again to recover.`;
+    return new StorageError("FAILED", message, { cause });
   }
 
   get(
@@ -145,11 +198,11 @@ export class Tables implements ScanSource {
   }
 
   get pages(): Pages {
-    const { control, tables } = this.environment;
-    const stats = control.getStats() as Stats & { root: Stats; free: Stats; lastPageNumber: number };
+    const { root, control, tables } = this.environment;
+    const stats = root.getStats() as { root: Stats; free: Stats; lastPageNumber: number };
     // Count the two meta pages, and all pages of the trees.
-    let used = 2 + pagesOf(stats.root) + pagesOf(stats.free) + pagesOf(stats);
-    for (const table of tables) used += pagesOf(table.getStats() as Stats);
+    let used = 2 + pagesOf(stats.root) + pagesOf(stats.free);
+    for (const table of [control, ...tables]) used += pagesOf(table.getStats() as Stats);
     const free = Math.max(0, stats.lastPageNumber + 1 - used);
     return { usedBytes: used * this.pageBytes, freeBytes: free * this.pageBytes };
   }
@@ -231,7 +284,7 @@ export class Snapshot implements MediumSnapshot, ScanSource {
   }
 }
 
-export function shapeOf(table: Table): TreeShape {
+function shapeOf(table: Table): TreeShape {
   const { treeDepth, treeBranchPageCount, treeLeafPageCount } = table.getStats() as Stats;
   return { depth: treeDepth, branches: treeBranchPageCount, leaves: treeLeafPageCount };
 }
