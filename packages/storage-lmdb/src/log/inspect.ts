@@ -3,7 +3,7 @@
  * because of corruption.
  */
 import { join } from "node:path";
-import { type LogEntry } from "@rookery/storage";
+import type { LogEntry } from "@rookery/storage";
 import { type Files, realFiles, withFile } from "../directory/files.ts";
 import { filesToRead } from "../directory/log-directory.ts";
 import { checkLogOwner } from "../directory/log-owner.ts";

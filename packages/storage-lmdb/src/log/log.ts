@@ -11,7 +11,7 @@ import type { SegmentFill } from "../space/budget.ts";
 import { LogReader } from "./log-reader.ts";
 import { LogWriter, type WriterOptions } from "./log-writer.ts";
 import { SEGMENT_HEADER_BYTES } from "./record.ts";
-import { type LogOffset, type Recovered } from "./recovery.ts";
+import type { LogOffset, Recovered } from "./recovery.ts";
 import { markFor, positionOf, type Segment } from "./segment.ts";
 import { type PoolOptions, type PoolOwner, type PoolUsage, SegmentPool } from "./segment-pool.ts";
 
