@@ -33,7 +33,9 @@ describe("kill -9 under load", () => {
   }, 120_000);
 
   // kills mutation: recover-side-files
-  it("loses no acknowledged entry and no commit, in eighteen rounds", { timeout: 180_000 }, async () => {
+  it("kill -9 under load loses no acknowledged entry and no commit, in eighteen rounds", {
+    timeout: 180_000,
+  }, async () => {
     const seed = 4711;
     const random = lcg(seed);
     let acked = 0;
@@ -92,7 +94,9 @@ describe("kill -9 during installations", () => {
     installer = await compile(new URL("../test/installer.ts", import.meta.url));
   }, 120_000);
 
-  it("leaves one state whole, with its log, in ten rounds", { timeout: 180_000 }, async () => {
+  it("kill -9 during installations leaves one state intact, with its log, in ten rounds", {
+    timeout: 180_000,
+  }, async () => {
     const seed = 815;
     const random = lcg(seed);
     let last = 0;
@@ -144,7 +148,7 @@ describe("a second process", () => {
     holder = await compile(new URL("../test/holder.ts", import.meta.url));
   }, 120_000);
 
-  it("is refused with the pid of the first, and let in when that one is killed or closes", {
+  it("a second process is refused with the pid of the first, and let in when that one is killed or closes", {
     timeout: 120_000,
   }, async () => {
     const first = run(holder, directory);
@@ -169,7 +173,7 @@ describe("a second process", () => {
     await (await openLmdbEngine({ directory, tables: ["t"] })).close();
   });
 
-  it("is refused through another path to the directory too, and one of many gets in", {
+  it("a second process is refused through another path to the directory too, and one of many gets in", {
     timeout: 120_000,
   }, async () => {
     const attempts = await Promise.allSettled(

@@ -1,4 +1,4 @@
-/** Opens a data directory: recovers the log and the state that the last run left, and builds the engine on them. */
+/** Opens a data directory: recovers the log and the state that the last process left, and builds the engine. */
 import { randomBytes } from "node:crypto";
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
@@ -92,13 +92,13 @@ export interface LmdbEngineOptions {
 
 /**
  * How long the engine checks records of the state before it is open, in milliseconds. It checks the rest in the
- * background. A state of more than `rows` cannot be checked whole in that time, so its start does not wait for long.
+ * background. A state of more than `rows` takes longer than that, so its start waits only `largeMs`.
  */
 const CHECK = { ms: 200, rows: 250_000, largeMs: 20 };
 
 /**
- * Opens, or creates, the storage of one member, and recovers what the last run left. The time depends on how much must
- * be replayed, and not on the size of tree or log.
+ * Opens, or creates, the storage of one member, and recovers what the last process left. The time depends on how much
+ * must be replayed, and not on the size of tree or log.
  *
  * @throws {@link StorageError} `LOCKED`, `CORRUPT`, `NEWER_FORMAT`, `UNUSABLE` or `FULL`. No data was changed then.
  */

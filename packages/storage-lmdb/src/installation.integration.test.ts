@@ -138,7 +138,9 @@ async function crashesOf(act: () => Promise<void>): Promise<Crash[]> {
 }
 
 describe("a crash during an installation", () => {
-  it("leaves the old or the new whole, at every step, and goes on from there", { timeout: 180_000 }, async () => {
+  it("a crash at any step of an installation leaves the old or the new state intact", {
+    timeout: 180_000,
+  }, async () => {
     const engine = await lagging();
     const crashes = await crashesOf(async () => {
       await install(engine);
@@ -184,7 +186,7 @@ describe("a crash during an installation", () => {
     expect(after.filter((line) => line.startsWith("remove log")).length).toBeGreaterThan(2);
   });
 
-  it("is survived again while the first one is being recovered from", { timeout: 180_000 }, async () => {
+  it("an installation survives a second crash during the recovery from the first", { timeout: 180_000 }, async () => {
     const engine = await lagging();
     const crashes = await crashesOf(() => install(engine));
     await engine.close();
@@ -220,7 +222,7 @@ describe("a crash during an installation", () => {
     }
   });
 
-  it("costs nothing when one slot of the record is corrupt, once what it replaced begins to go", async () => {
+  it("an installation survives a corrupt meta slot once the old files are being removed", async () => {
     const engine = await lagging();
     const crashes = await crashesOf(() => install(engine));
     await engine.close();
@@ -236,7 +238,7 @@ describe("a crash during an installation", () => {
     }
   });
 
-  it("is corruption when the segment that it begun the log with is gone later", async () => {
+  it("the loss of the first segment after an installation is reported as corruption", async () => {
     const engine = await lagging();
     await install(engine);
     await engine.close();
@@ -246,7 +248,7 @@ describe("a crash during an installation", () => {
 });
 
 describe("an installation", () => {
-  it("ends the engine when the record cannot be written, and what the medium has is left to the next opening", async () => {
+  it("an installation that cannot write the meta record stops the engine, and the next start recovers", async () => {
     for (const reached of [false, true]) {
       await rm(data, { recursive: true, force: true });
       const engine = await lagging();
@@ -274,7 +276,7 @@ describe("an installation", () => {
     }
   });
 
-  it("makes a directory of the next number each time, and leaves one", async () => {
+  it("each installation creates the next state directory, and removes the old one", async () => {
     const engine = await lagging();
     for (const index of [100, 200, 300]) await install(engine, { ...target, index });
     const aborted = await engine.install(target);
@@ -288,7 +290,7 @@ describe("an installation", () => {
     expect(await readdir(data)).toEqual(["log", "meta", "state.4"]);
   });
 
-  it("keeps a directory whose state has open snapshots until they are closed", async () => {
+  it("an installation keeps a directory whose state has open snapshots until they are closed", async () => {
     const engine = await lagging();
     const snapshot = engine.state.snapshot();
     await install(engine);
@@ -307,7 +309,7 @@ describe("an installation", () => {
     expect(await readdir(data)).toEqual(["log", "meta", "state.1"]);
   });
 
-  it("is not taken for a new member when the record is lost", async () => {
+  it("an installed state without its meta record is not mistaken for a new directory", async () => {
     const engine = await lagging();
     await install(engine);
     await engine.close();

@@ -253,7 +253,7 @@ describe.runIf(process.platform === "linux").each(SEEDS)("a fault at every I/O c
   // kills mutation: draft-awaits-appends
   // kills mutation: staging-fails-alone
   it.each(Object.entries(WORK))(
-    "of %s loses nothing and ends no more than it must",
+    "a fault at any I/O call of %s loses nothing, and stops no more than it must",
     { timeout: 600_000 },
     async (name, work) => {
       const unhandled: unknown[] = [];

@@ -295,7 +295,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     return this.log.overlaps(entries);
   }
 
-  /** Programs that know an early format alone must not open a log with entries that they do not know. */
+  /** Releases that know only an early format must not open a log with entries that they do not know. */
   async #appendToOld({ entries, checksums, commitHint }: Extract<EngineWrite, { type: "append" }>): Promise<void> {
     if (entries.some(({ kind }) => kind > EPOCH_START)) await this.useFormat(FORMAT_WITH_CHECKSUMS);
     await this.log.append(entries, checksums, commitHint);

@@ -19,7 +19,7 @@ describe.runIf(here)("sqlite", () => {
 });
 
 describe.runIf(here)("a directory of SQLite's", () => {
-  it("of a newer format is refused, and is read without a change", async () => {
+  it("a SQLite directory of a newer format is refused, and is read without a change", async () => {
     const directory = testDirectory();
     const options = { folder: directory, tables: ["t"] };
     const engine = await openEngine(options);
@@ -42,22 +42,25 @@ describe.runIf(here)("a directory of SQLite's", () => {
     await expect(openEngine(options)).rejects.toMatchObject({ code: "NEWER_FORMAT" });
   });
 
-  it.for(["meta", "applied"])("is corrupt when the name of the record %s has changed", async (name) => {
-    const options = { folder: testDirectory(), tables: ["t"] };
-    {
-      await using engine = await openEngine(options);
-      await engine.writeMeta({ ...engine.meta, acceptedEpoch: 7 });
-      await engine.log.append(entriesAfter(engine.log.last, 3), 0);
-      await engine.state.commit([], engine.log.last);
-    }
-    const { DatabaseSync } = findSqlite() as NonNullable<ReturnType<typeof findSqlite>>;
-    const database = new DatabaseSync(join(options.folder, "rookery.sqlite"));
-    database.prepare("UPDATE record SET name = upper(name) WHERE name = ?").run(name);
-    database.close();
-    await expect(openEngine(options)).rejects.toMatchObject({ code: "CORRUPT" });
-  });
+  it.for(["meta", "applied"])(
+    "a SQLite directory is corrupt when the name of the record %s has changed",
+    async (name) => {
+      const options = { folder: testDirectory(), tables: ["t"] };
+      {
+        await using engine = await openEngine(options);
+        await engine.writeMeta({ ...engine.meta, acceptedEpoch: 7 });
+        await engine.log.append(entriesAfter(engine.log.last, 3), 0);
+        await engine.state.commit([], engine.log.last);
+      }
+      const { DatabaseSync } = findSqlite() as NonNullable<ReturnType<typeof findSqlite>>;
+      const database = new DatabaseSync(join(options.folder, "rookery.sqlite"));
+      database.prepare("UPDATE record SET name = upper(name) WHERE name = ?").run(name);
+      database.close();
+      await expect(openEngine(options)).rejects.toMatchObject({ code: "CORRUPT" });
+    },
+  );
 
-  it("keeps a record that an earlier release wrote without a checksum, and refuses a changed epoch", async () => {
+  it("a SQLite directory keeps a record that an earlier release wrote without a checksum, and refuses a changed epoch", async () => {
     const options = { folder: testDirectory(), tables: ["t"] };
     const first = await openEngine(options);
     await first.log.append(entriesAfter(first.log.last, 3), 0);
@@ -75,7 +78,7 @@ describe.runIf(here)("a directory of SQLite's", () => {
 });
 
 describe.skipIf(here)("without SQLite in Node", () => {
-  it("says which Node has it", async () => {
+  it("without SQLite in Node, the error names the Node version that has it", async () => {
     await expect(openEngine({ folder: tmpdir(), tables: ["t"] })).rejects.toMatchObject({
       code: "UNUSABLE",
       message: expect.stringContaining("22.13"),

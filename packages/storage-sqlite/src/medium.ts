@@ -140,7 +140,7 @@ class SqliteMedium implements Medium {
   write(write: Write): void {
     this.#database.exec("BEGIN IMMEDIATE");
     try {
-      this.#carryOut(write);
+      this.#execute(write);
       this.#records.set("commits", this.#commits + 1);
       this.#database.exec("COMMIT");
     } catch (error) {
@@ -206,7 +206,7 @@ class SqliteMedium implements Medium {
     this.#lock.close();
   }
 
-  #carryOut(write: Write): void {
+  #execute(write: Write): void {
     const database = this.#database;
     switch (write.type) {
       case "append":

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { chainOf, checksumOf } from "./chain.ts";
 
 describe("checksumOf", () => {
-  it("is zlib's CRC-32, on both sides of the length at which it calls zlib", () => {
+  it("checksumOf is zlib's CRC-32, on both sides of the length at which it calls zlib", () => {
     for (let length = 0; length < 600; length++) {
       const bytes = Buffer.from(Array.from({ length }, (_, at) => (at * 37 + length) & 0xff));
       expect(checksumOf(bytes)).toBe(crc32(bytes));
@@ -14,7 +14,7 @@ describe("checksumOf", () => {
 describe("chainOf", () => {
   const entry = { index: 2 ** 40 + 5, epoch: 0xffff_fff0, counter: 7, kind: 1, payload: Buffer.from("payload") };
 
-  it("is the CRC-32 of eight words", () => {
+  it("chainOf is the CRC-32 of eight words", () => {
     const words = Buffer.alloc(32);
     const values = [0xdead_beef, 5, 2 ** 8, entry.epoch, entry.counter, entry.kind, 7, crc32(entry.payload)];
     values.forEach((value, at) => {
@@ -23,7 +23,7 @@ describe("chainOf", () => {
     expect(chainOf(0xdead_beef, entry)).toBe(crc32(words));
   });
 
-  it("changes with everything it covers", () => {
+  it("chainOf changes with everything it covers", () => {
     const others = [
       chainOf(1, entry),
       chainOf(0, { ...entry, index: 5 }),

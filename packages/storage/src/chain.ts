@@ -31,14 +31,14 @@ export function chainWith(previous: number, entry: Chained, payloadChecksum: num
 }
 
 /** The longest input that is summed here. The native call has a fixed cost, which short inputs do not repay. */
-const SUMMED_HERE_MAX = 512;
-const copy = new Uint8Array(SUMMED_HERE_MAX);
+const JS_CRC_BYTES_MAX = 512;
+const copy = new Uint8Array(JS_CRC_BYTES_MAX);
 const wordsOfCopy = new DataView(copy.buffer);
 
 /** CRC-32, as zlib computes it, as an unsigned number. */
 export function checksumOf(bytes: Uint8Array): number {
   const { length } = bytes;
-  if (length > SUMMED_HERE_MAX) return nativeCrc32(bytes);
+  if (length > JS_CRC_BYTES_MAX) return nativeCrc32(bytes);
   copy.set(bytes);
   let crc = -1;
   let at = 0;

@@ -15,7 +15,7 @@ export type EngineWrite =
   | (Extract<Write, { readonly type: "append" }> & { readonly checksums: readonly number[] })
   /** `last` is the position of entry `index`. */
   | (Extract<Write, { readonly type: "truncate" }> & { readonly last: LogPosition })
-  /** `keepsLog` is what {@link EngineMedium.keepsLog} has said. */
+  /** `keepsLog` is what {@link EngineMedium.keepsLog} has returned. */
   | (Extract<Write, { readonly type: "replace" }> & { readonly keepsLog: boolean });
 
 /** A medium that may also have its log in files. A file is read in chunks, and removed as a whole. */

@@ -130,7 +130,7 @@ mediumSuite({
   },
 });
 
-it("asks for what may go when it has no space for an append", async () => {
+it("an engine without space for an append asks its owner to trim the log", async () => {
   const disk = new Disk();
   class SmallMedium extends ArrayMedium {
     get logSurplus(): number {
@@ -159,7 +159,7 @@ it("asks for what may go when it has no space for an append", async () => {
   expect([log.firstIndex, log.last.index]).toEqual([2, 2]);
 });
 
-it("hands a medium only the declared fields of each write", async () => {
+it("an engine passes only the declared fields of each write to its medium", async () => {
   const fields: Record<string, string> = {};
   class RecordingMedium extends ArrayMedium {
     override write(write: Write): void {
@@ -183,7 +183,7 @@ it("hands a medium only the declared fields of each write", async () => {
   });
 });
 
-it.each([1, 2, 3])("reports CORRUPT when its medium has lost entry %i of the log", async (lost) => {
+it.each([1, 2, 3])("an engine reports CORRUPT when its medium has lost entry %i of the log", async (lost) => {
   const disk = new Disk();
   disk.entries = entriesAfter(GENESIS, 4).filter(({ index }) => index !== lost);
   await using engine = engineOn(new ArrayMedium(disk, 1), { tables: ["t"], drawNonce: () => 1 });

@@ -1,7 +1,7 @@
 import { expect, it, vi } from "vitest";
 import { StorageError } from "./engine.ts";
 
-it("knows the errors of another copy of this package as its own", async () => {
+it("StorageError recognises the errors of another copy of this package", async () => {
   vi.resetModules();
   const copy = await import("./engine.ts");
   expect(copy.StorageError).not.toBe(StorageError);

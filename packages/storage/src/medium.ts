@@ -71,7 +71,7 @@ export interface Medium extends MediumReader {
     readonly base: LogPosition;
     readonly last: LogPosition;
     readonly applied: LogPosition;
-    /** What else the medium can tell about its recovery, for reports. */
+    /** What else the medium knows about its recovery, for reports. */
     readonly recovery?: Partial<Omit<Recovery, "replayEntries">>;
   };
   /**

@@ -18,34 +18,37 @@ describe("the memory limit under cgroup v2", () => {
     ["a parent whose limit is lower", { "a.slice/b/c/memory.max": "200\n", "a.slice/b/memory.max": "100\n" }],
     ["the root of a namespace", { "memory.max": "100\n" }],
     ["a parent's memory.high", { "a.slice/b/memory.high": "100\n", "a.slice/b/memory.max": "200\n" }],
-  ])("is that of %s", (_, files) => {
+  ])("the cgroup v2 memory limit is that of %s", (_, files) => {
     expect(limitOf("0::/a.slice/b/c\n", v2(), { ...files, "a.slice/other/memory.max": "1\n" })).toBe(100);
   });
 
-  it("is found below a mount of a subtree, at a directory with a space", () => {
+  it("the cgroup v2 memory limit is found below a mount of a subtree, at a directory with a space", () => {
     const files = { "/my groups/c/memory.max": "100\n", "/my groups/pod/c/memory.max": "1\n" };
     expect(limitOf("0::/pod/c\n", v2("/pod", "/my\\040groups"), files)).toBe(100);
   });
 
-  it("is infinite if no group has one", () => {
+  it("the cgroup v2 memory limit is infinite if no group has one", () => {
     expect(limitOf("0::/a\n", v2(), { "a/memory.max": "max\n", "a/memory.high": "max\n" })).toBe(Infinity);
   });
 });
 
 describe("the memory limit under cgroup v1", () => {
-  it("is that of a parent, also beside an empty unified hierarchy and with joined controllers", () => {
+  it("the cgroup v1 memory limit is that of a parent, also beside an empty unified hierarchy and with joined controllers", () => {
     const files = { "memory/a/b/memory.limit_in_bytes": UNLIMITED_V1, "memory/a/memory.limit_in_bytes": "100\n" };
     const mounts = v1("/", "rw,cpu,memory") + v2("/", "/sys/fs/cgroup/unified");
     expect(limitOf("5:pids:/x\n4:cpu,memory:/a/b\n0::/\n", mounts, files)).toBe(100);
   });
 
-  it.each(["/ecs/task/container", "/"])("is that of a parent which the container cannot see, from %s", (group) => {
-    const files = {
-      "memory/memory.limit_in_bytes": UNLIMITED_V1,
-      "memory/memory.stat": "rss 5\nhierarchical_memory_limit 100\nhierarchical_memsw_limit 50\n",
-    };
-    expect(limitOf(`4:memory:${group}\n`, v1("/ecs/task/container"), files)).toBe(100);
-  });
+  it.each(["/ecs/task/container", "/"])(
+    "the cgroup v1 memory limit is that of a parent which the container cannot see, from %s",
+    (group) => {
+      const files = {
+        "memory/memory.limit_in_bytes": UNLIMITED_V1,
+        "memory/memory.stat": "rss 5\nhierarchical_memory_limit 100\nhierarchical_memsw_limit 50\n",
+      };
+      expect(limitOf(`4:memory:${group}\n`, v1("/ecs/task/container"), files)).toBe(100);
+    },
+  );
 });
 
 it("a system without control groups has no memory limit", () => {

@@ -37,7 +37,7 @@ function subjectWith(appendsMax: number): Subject {
 const UNBOUNDED = { entriesMax: Number.POSITIVE_INFINITY, bytesMax: Number.POSITIVE_INFINITY };
 
 describe("a crash of the engine in memory", () => {
-  it("keeps what was resolved and loses what was under way", async () => {
+  it("a crash of the memory engine keeps what was resolved and loses what was under way", async () => {
     const engine = openMemoryEngine({ tables: ["t"] });
     const entries = entriesAfter(GENESIS, 5);
     await engine.log.append(entries.slice(0, 3), 2);
@@ -53,7 +53,7 @@ describe("a crash of the engine in memory", () => {
     expect(next.recovery).toMatchObject({ created: false, replayEntries: 3, tornBytes: 0, commitHint: 2 });
   });
 
-  it("spares what it is told to: some of a batch, a commit, a record", async () => {
+  it("a crash of the memory engine keeps what the test chooses: part of a batch, a commit, a record", async () => {
     const engine = openMemoryEngine({ tables: ["t"] });
     engine.hold();
     void engine.log.append(entriesAfter(GENESIS, 5), 0);
@@ -69,7 +69,7 @@ describe("a crash of the engine in memory", () => {
     expect(next.recovery.tornAt).toContain("after entry 2");
   });
 
-  it("never settles what the engine before it had promised", async () => {
+  it("a crash of the memory engine never settles its pending promises", async () => {
     const engine = openMemoryEngine({ tables: ["t"] });
     let settled = false;
     engine.hold();
@@ -88,7 +88,7 @@ describe("a crash of the engine in memory", () => {
     expect(() => engine.log.append([], 0)).toThrow(/invariant/);
   });
 
-  it("keeps a truncation under way or loses it", async () => {
+  it("a crash of the memory engine keeps a truncation under way or loses it", async () => {
     for (const kept of [0, 1]) {
       const engine = openMemoryEngine({ tables: [] });
       await engine.log.append(entriesAfter(GENESIS, 4), 0);
@@ -99,7 +99,7 @@ describe("a crash of the engine in memory", () => {
     }
   });
 
-  it("after a failed flush may find any part of it, and of what else was under way", async () => {
+  it("a crash of the memory engine after a failed flush may find any part of it, and of what else was under way", async () => {
     for (const kept of [0, 2, 3]) {
       const engine = openMemoryEngine({ tables: ["t"] });
       engine.hold();
@@ -117,7 +117,7 @@ describe("a crash of the engine in memory", () => {
     }
   });
 
-  it("keeps an installation whole or not at all, wherever it was", async () => {
+  it("a crash of the memory engine at any step keeps all of an installation, or none", async () => {
     const position = { index: 50, epoch: 3, counter: 7, chain: 99 };
     const row = { table: 0, key: Buffer.from("a"), value: Buffer.from("new") };
     for (const when of ["put", "finish, lost", "finish, kept", "finished"]) {
@@ -151,7 +151,7 @@ describe("a crash of the engine in memory", () => {
 });
 
 describe("a disk in memory", () => {
-  it("has the identity it was given, permanently", async () => {
+  it("a disk in memory has the identity it was given, permanently", async () => {
     const disk = new MemoryDisk();
     await using engine = openMemoryEngine({ tables: [], disk, nonce: 77 });
     expect(engine.meta).toMatchObject({ nonce: 77, founders: [] });
@@ -160,7 +160,7 @@ describe("a disk in memory", () => {
 });
 
 describe("the scheduled disk", () => {
-  it("decides when and how each flush ends", async () => {
+  it("the scheduled disk decides when and how each flush ends", async () => {
     const flushes: Flush[] = [];
     const engine = openMemoryEngine({ tables: ["t"], schedule: (flush) => flushes.push(flush) });
     const entries = entriesAfter(GENESIS, 3);
@@ -180,7 +180,7 @@ describe("the scheduled disk", () => {
     expect(await engine.log.read(1, UNBOUNDED)).toHaveLength(3);
   });
 
-  it("carries one flush a lane, and the lanes do not wait for each other", async () => {
+  it("the scheduled disk carries one flush a lane, and the lanes do not wait for each other", async () => {
     const flushes: Flush[] = [];
     const engine = openMemoryEngine({ tables: ["t"], schedule: (flush) => flushes.push(flush) });
     const first = engine.log.append(entriesAfter(GENESIS, 2), 0);

@@ -34,7 +34,7 @@ function rowsInSteps(reader: MediumReader, from: Uint8Array = ALL.from): string[
   return next === undefined ? rows : [...rows, ...rowsInSteps(reader, next)];
 }
 
-it("shows changed rows among the stored ones, in order, and leaves the stored ones alone", () => {
+it("an overlay merges its changes with the stored rows in order, and does not change those", () => {
   for (let seed = 1; seed <= 10; seed++) {
     let state = seed;
     const draw = (below: number): number => {

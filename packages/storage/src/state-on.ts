@@ -75,7 +75,7 @@ export class StateOn extends Reader implements StateStore {
   commit(changes: readonly StateChange[], applied: LogPosition): Promise<void> {
     const engine = this.#engine;
     engine.assertWritable();
-    this.#assertInForce();
+    this.#assertActive();
     invariant(this.#committing === undefined, () => "two commits at once");
     checkCommit(changes, this.#tables, this.#applied, applied, engine.log.last);
     const committing = this.#commit(changes, applied).finally(() => {
@@ -87,7 +87,7 @@ export class StateOn extends Reader implements StateStore {
 
   snapshot(expiry?: Expiry): StateSnapshot {
     this.#engine.assertReadable();
-    this.#assertInForce();
+    this.#assertActive();
     invariant(this.#snapshots < SNAPSHOTS_MAX, () => `more than ${SNAPSHOTS_MAX} snapshots at once`);
     this.#snapshots++;
     const snapshot = this.#engine.medium.snapshot(expiry);
@@ -107,7 +107,7 @@ export class StateOn extends Reader implements StateStore {
     this.#life.retired = true;
   }
 
-  #assertInForce(): void {
+  #assertActive(): void {
     invariant(!this.#life.retired, () => "use of a state that an installation has replaced");
   }
 

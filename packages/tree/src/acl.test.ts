@@ -33,12 +33,12 @@ describe("what a list permits", () => {
     expect(permits(list(entry), 1, identities, CONFIG, "/a")).toBe(expected);
   });
 
-  it("is one of several permissions where several are asked for", () => {
+  it("an ACL needs to grant only one of several requested permissions", () => {
     const acl = list({ perms: 16, scheme: "world", id: "anyone" });
     expect([permits(acl, 1 | 16, [], CONFIG, "/a"), permits(acl, 1, [], CONFIG, "/a")]).toEqual([true, false]);
   });
 
-  it("is everything when lists are skipped, and a digest is nothing when digests are off", () => {
+  it("skipACL permits everything, and a digest permits nothing when digests are disabled", () => {
     const acl = list({ perms: 31, ...ALICE });
     expect(permits(acl, 1, [], { ...CONFIG, skipAcl: true }, "/a")).toBe(true);
     expect(permits(acl, 1, [ALICE], { ...CONFIG, digestEnabled: false }, "/a")).toBe(false);
@@ -58,7 +58,7 @@ describe("a scheme of its own", () => {
   const config = { ...CONFIG, schemes: new Map([["team", team]]) };
   const ann: Identity = { scheme: "team", id: "ann" };
 
-  it("decides with the path and what is wanted of what the entry allows", () => {
+  it("a custom scheme gets the path, and the requested permissions that the entry grants", () => {
     const acl = list({ perms: 5, scheme: "team", id: "team-a" });
     expect(permits(acl, 1 | 16, [HOME, ann], config, "/a/b")).toBe(true);
     expect(permits(acl, 2, [ann], config, "/a/b")).toBe(false);
@@ -70,7 +70,7 @@ describe("a scheme of its own", () => {
     expect(permits(acl, 1, [ann], CONFIG, "/a")).toBe(false);
   });
 
-  it("says which ids a list may hold, and takes the place of auth if it authenticates", () => {
+  it("a custom scheme validates ids, and replaces `auth` if it authenticates", () => {
     const ask = (scheme: string, id: string, known = config) => fixAcl([{ perms: 1, scheme, id }], [ann], known);
     expect(ask("team", "team-a")).toEqual([{ perms: 1, scheme: "team", id: "team-a" }]);
     expect([ask("team", "ann"), ask("team", "team-a", CONFIG as typeof config)]).toEqual([undefined, undefined]);
@@ -96,7 +96,7 @@ describe("a list that is asked for", () => {
     ["sasl", "x"],
     ["x509", "CN=x"],
     ["", "anyone"],
-  ])("A4: cannot hold %s:%s", (scheme, id) => {
+  ])("A4: a requested ACL cannot hold %s:%s", (scheme, id) => {
     expect(ask(scheme, id)).toBeUndefined();
   });
 
@@ -106,11 +106,11 @@ describe("a list that is asked for", () => {
     ["ip", "1.2.3.4/24"],
     ["ip", "::1/128"],
     ["world", "anyone"],
-  ])("A5: can hold %s:%s", (scheme, id) => {
+  ])("A5: a requested ACL can hold %s:%s", (scheme, id) => {
     expect(ask(scheme, id)).toEqual([{ perms: 31, scheme, id }]);
   });
 
-  it("A3, A5: has who asks in place of auth, whatever its id, and fails without anybody", () => {
+  it("A3, A5: an auth entry becomes the caller's identities, whatever its id, and fails without any", () => {
     expect(ask("auth", "zzz", [HOME, ALICE, SUPER, BOB])).toEqual([
       { perms: 31, ...ALICE },
       { perms: 31, ...BOB },
@@ -118,20 +118,20 @@ describe("a list that is asked for", () => {
     expect(ask("auth", "", [HOME, SUPER])).toBeUndefined();
   });
 
-  it("loses duplicates of what was asked, before auth is replaced", () => {
+  it("a requested ACL loses its duplicates before auth entries are replaced", () => {
     const entry = { perms: 31, ...ALICE };
     const auth = { perms: 31, scheme: "auth", id: "" };
     expect(fixAcl([auth, entry, auth, entry], [ALICE], CONFIG)).toEqual([entry, entry]);
     expect(fixAcl([{ ...entry, perms: 1 }, entry], [ALICE], CONFIG)).toHaveLength(2);
   });
 
-  it("keeps unknown permission bits", () => {
+  it("a requested ACL keeps unknown permission bits", () => {
     expect(fixAcl([{ perms: 255, scheme: "world", id: "anyone" }], [], CONFIG)).toEqual([
       { perms: 255, scheme: "world", id: "anyone" },
     ]);
   });
 
-  it("cannot be made larger than a frame by having many identities", () => {
+  it("a requested ACL cannot be made larger than a frame by having many identities", () => {
     const identities = Array.from({ length: 1000 }, (_, n) => ({ scheme: "digest", id: digestId(`user${n}:pw`) }));
     const asked = Array.from({ length: 40_000 }, (_, perms) => ({ perms, scheme: "auth", id: "" }));
     expect(fixAcl(asked, identities, CONFIG)).toBeUndefined();
@@ -145,12 +145,12 @@ describe("authentication", () => {
   const auth = (scheme: string | null, text: string | null, config = CONFIG) =>
     authenticate(scheme, text === null ? null : bytes(text), "10.1.2.3", config);
 
-  it("adds a digest whatever the password, without a colon too", () => {
+  it("authentication adds a digest whatever the password, without a colon too", () => {
     expect(auth("digest", "bob:pw")).toEqual([{ scheme: "digest", id: "bob:ikIaKsbtGweaHnb/jKn7OHqbunM=" }]);
     expect(auth("digest", "nocolon")?.[0]?.id).toMatch(/^nocolon:/);
   });
 
-  it("makes super of whoever knows its password", () => {
+  it("authentication with the super password adds the super identity", () => {
     expect(auth("digest", "super:secret")?.map(({ scheme }) => scheme)).toEqual(["super", "digest"]);
     expect(auth("digest", "super:wrong")?.map(({ scheme }) => scheme)).toEqual(["digest"]);
     expect(auth("digest", "super:secret", { ...CONFIG, superDigest: undefined })?.map(({ scheme }) => scheme)).toEqual([
@@ -158,24 +158,24 @@ describe("authentication", () => {
     ]);
   });
 
-  it("by ip adds the address", () => {
+  it("authentication by ip adds the address", () => {
     expect(auth("ip", "anything")).toEqual([HOME]);
   });
 
-  it("A1: fails for every other scheme, and without data", () => {
+  it("A1: authentication fails for every other scheme, and without data", () => {
     for (const scheme of ["world", "auth", "sasl", "super", "nope", null]) expect(auth(scheme, "a:b")).toBeUndefined();
     expect(auth("digest", null)).toBeUndefined();
     expect(auth("digest", "a:b", { ...CONFIG, digestEnabled: false })).toBeUndefined();
   });
 
-  it("adds to what is known, each identity once, and leaves the old list alone", () => {
+  it("authentication adds each identity once, and does not change the previous list", () => {
     const held = [HOME, ALICE];
     expect(addIdentities(held, [ALICE])).toBe(held);
     expect(addIdentities(held, [ALICE, BOB])).toEqual([HOME, ALICE, BOB]);
     expect(held).toEqual([HOME, ALICE]);
   });
 
-  it("shows of a digest the user alone", () => {
+  it("a digest identity is shown as its user name only", () => {
     expect([ALICE, HOME, SUPER].map(shownUser)).toEqual(["alice", "10.1.2.3", ""]);
   });
 });

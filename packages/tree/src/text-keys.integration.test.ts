@@ -5,13 +5,13 @@ import { keyOf, LargeMap, TextMap, TextSet } from "./text-keys.ts";
 const LONG = "a".repeat(20_000);
 
 describe("texts as keys", () => {
-  it("are short however long the text is, since V8 hashes long strings by their length alone", () => {
+  it("texts as keys are short however long the text is, since V8 hashes long strings by their length alone", () => {
     expect(keyOf("/a")).toBe("/a");
     expect(keyOf(`${LONG}1`).length).toBeLessThan(100);
     expect(keyOf(`${LONG}1`)).not.toBe(keyOf(`${LONG}2`));
   });
 
-  it("are found again as they were, in a set and in a map", () => {
+  it("texts as keys are found again as they were, in a set and in a map", () => {
     const texts = ["a", "b", `${LONG}1`, `${LONG}2`];
     const set = new TextSet();
     const map = new TextMap<number>();
@@ -44,26 +44,30 @@ describe("a map of tens of thousands of texts", () => {
     "names with equal ends and middles": (n: number) => `/${n}${"-".repeat(40)}`,
   };
 
-  it.each(Object.entries(NAMES))("finds, replaces and forgets them like a few: %s", { timeout: 180_000 }, (_, name) => {
-    const map = new LargeMap<number>();
-    const expected = new Map<string, number>();
-    const check = () => {
-      expect(map.size).toBe(expected.size);
-      expect([...map.values()].sort((a, b) => a - b)).toEqual([...expected.values()].sort((a, b) => a - b));
-      for (let n = 0; n < 50_000; n++) if (map.get(name(n)) !== expected.get(name(n))) expect.fail(name(n));
-    };
-    for (const some of [map, expected]) for (let n = 0; n < 50_000; n++) some.set(name(n), n);
-    check();
-    for (const some of [map, expected]) for (let n = 0; n < 50_000; n += 3) some.set(name(n), -n);
-    for (const some of [map, expected]) for (let n = 1; n < 60_000; n += 3) some.delete(name(n));
-    check();
-    for (const some of [map, expected]) for (let n = 0; n < 50_000; n++) some.delete(name(n));
-    check();
-    for (const some of [map, expected]) some.set(name(7), 7);
-    check();
-  });
+  it.each(Object.entries(NAMES))(
+    "a large TextMap finds, replaces and forgets them like a few: %s",
+    { timeout: 180_000 },
+    (_, name) => {
+      const map = new LargeMap<number>();
+      const expected = new Map<string, number>();
+      const check = () => {
+        expect(map.size).toBe(expected.size);
+        expect([...map.values()].sort((a, b) => a - b)).toEqual([...expected.values()].sort((a, b) => a - b));
+        for (let n = 0; n < 50_000; n++) if (map.get(name(n)) !== expected.get(name(n))) expect.fail(name(n));
+      };
+      for (const some of [map, expected]) for (let n = 0; n < 50_000; n++) some.set(name(n), n);
+      check();
+      for (const some of [map, expected]) for (let n = 0; n < 50_000; n += 3) some.set(name(n), -n);
+      for (const some of [map, expected]) for (let n = 1; n < 60_000; n += 3) some.delete(name(n));
+      check();
+      for (const some of [map, expected]) for (let n = 0; n < 50_000; n++) some.delete(name(n));
+      check();
+      for (const some of [map, expected]) some.set(name(7), 7);
+      check();
+    },
+  );
 
-  it("lets entries go while a loop goes over them", () => {
+  it("a large TextMap allows deletes during iteration", () => {
     const map = new LargeMap<number>();
     for (let n = 0; n < 50_000; n++) map.set(`/tasks/${n}`, n);
     let seen = 0;
@@ -74,7 +78,7 @@ describe("a map of tens of thousands of texts", () => {
     expect([seen, map.size]).toEqual([50_000, 0]);
   });
 
-  it("never grows all its parts in one turn", () => {
+  it("a large TextMap never grows all its parts in one time slice", () => {
     const map = new LargeMap<number>();
     for (let n = 0; n < 300_000; n++) map.set(`/tasks/${n}`, n);
     const sizes = (Reflect.get(map, "parts") as readonly Map<string, number>[]).map(({ size }) => size);
@@ -84,7 +88,7 @@ describe("a map of tens of thousands of texts", () => {
     expect(Math.max(...sizes)).toBeLessThan(300_000 / 12);
   });
 
-  it("divides a part again whose keys look alike", () => {
+  it("a large TextMap divides a part again whose keys look alike", () => {
     const map = new LargeMap<number>();
     const name = NAMES["names with equal ends and middles"];
     for (let n = 0; n < 70_000; n++) map.set(name(n), n);
@@ -96,7 +100,7 @@ describe("a map of tens of thousands of texts", () => {
   });
 });
 
-it("a set of very many texts keeps their order, also while they go", () => {
+it("a large TextSet keeps the order of insertion, also during deletes", () => {
   const texts = Array.from({ length: 270_000 }, (_, n) => `${n}`);
   const set = new TextSet();
   for (const text of texts) set.add(text);
@@ -111,7 +115,7 @@ it("a set of very many texts keeps their order, also while they go", () => {
 });
 
 describe("paths above a path", () => {
-  it("are found by their lengths", () => {
+  it("paths above a path are found by their lengths", () => {
     const prefixes = new Prefixes();
     for (const path of ["/a", "/b", "/a/b/c", "/"]) prefixes.add(path);
     expect(prefixes.lengths).toEqual([6, 2, 1]);

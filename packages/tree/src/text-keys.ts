@@ -7,7 +7,7 @@ import { createHash } from "node:crypto";
 
 const HASHED_CHARS_MAX = 16_383;
 /** How many entries a {@link LargeMap} holds in one Map: as a whole, in a part, and in a part of a part. */
-const TOGETHER_MAX = [1 << 14, 1 << 16, Number.POSITIVE_INFINITY] as const;
+const MAP_ENTRIES_MAX = [1 << 14, 1 << 16, Number.POSITIVE_INFINITY] as const;
 /** How many texts a {@link TextSet} holds in one Set. */
 const CHUNK_MAX = 1 << 17;
 const PARTS = 32;
@@ -34,7 +34,7 @@ function longKey(text: string): string {
 }
 
 /**
- * A Map from the keys of {@link keyOf} that has no long pause when it grows. Beyond {@link TOGETHER_MAX} entries, it is
+ * A Map from the keys of {@link keyOf} that has no long pause when it grows. Beyond {@link MAP_ENTRIES_MAX} entries, it is
  * held in parts. Entries may come and go while a loop goes over the values. The loop then has those that were there all
  * the time, and perhaps others.
  */
@@ -60,7 +60,7 @@ export class LargeMap<V> {
 
   set(key: string, value: V): void {
     if (this.parts === undefined) {
-      if (this.all.set(key, value).size > (TOGETHER_MAX[this.depth] as number)) this.divide();
+      if (this.all.set(key, value).size > (MAP_ENTRIES_MAX[this.depth] as number)) this.divide();
       return;
     }
     const part = this.partOf(key);
@@ -181,11 +181,11 @@ export class TextMap<V> {
 }
 
 /**
- * A Set that has no long pause when it grows. A loop gets the short texts in the order in which they came, and then the
+ * A Set that has no long pause when it grows. A loop gets the short texts in the order of their insertion, and then the
  * long ones.
  */
 export class TextSet extends Set<string> {
-  /** The short texts that came when this Set itself was full, in chunks. None of them is empty. */
+  /** The short texts that were added when this Set itself was full, in chunks. None of them is empty. */
   private more: Set<string>[] | undefined;
   private long: Map<string, string> | undefined;
 

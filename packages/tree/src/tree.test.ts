@@ -14,7 +14,7 @@ describe("names and sizes", () => {
     ["a name of 100 kB", "x".repeat(100_000)],
   ];
 
-  it("holds, lists, changes and deletes znodes with names of any length, from memory and from the store", async () => {
+  it("the tree holds, lists, changes and deletes znodes with names of any length, from memory and from the store", async () => {
     const member = new Member();
     member.createSession(1n);
     for (const [what, name] of names) member.do({ op: "create", path: `/${name}`, data: bytes(what), flags: 1 });
@@ -39,11 +39,11 @@ describe("names and sizes", () => {
     expect(member.dump().filter((line) => line.startsWith("ephemeral ") || line.startsWith("session "))).toEqual([]);
   });
 
-  it("makes no key that an engine could refuse", () => {
+  it("the tree makes no key that an engine could refuse", () => {
     for (const [, name] of names) expect(nodeKey(2 ** 48 - 1, name).key.length).toBeLessThanOrEqual(KEY_BYTES_MAX);
   });
 
-  it("does not take the key of a long name for a name", async () => {
+  it("the tree does not take the key of a long name for a name", async () => {
     const member = new Member();
     const name = "n".repeat(2000);
     member.do({ op: "create", path: `/${name}` });
@@ -61,7 +61,7 @@ describe("names and sizes", () => {
     expect(member.tree.find(alias)).toBeUndefined();
   });
 
-  it("holds a path of 4,000 bytes, level by level", async () => {
+  it("the tree holds a path of 4,000 bytes, level by level", async () => {
     const member = new Member();
     let path = "";
     for (let level = 0; level < 400; level++) {
@@ -77,7 +77,7 @@ describe("names and sizes", () => {
     expect(member.tree.countDescendants(member.tree.find("/level0000") as never)).toBe(398);
   });
 
-  it("holds 100,000 children under one znode, through commits and past what is held in memory", async () => {
+  it("the tree holds 100,000 children under one znode, through commits and past what is held in memory", async () => {
     const member = new Member({ tree: { cacheBytesMax: 1 << 20 } });
     member.do({ op: "create", path: "/many" });
     for (let n = 0; n < 100; n++) {
@@ -101,7 +101,7 @@ describe("names and sizes", () => {
 });
 
 describe("a path", () => {
-  it("has one spelling, also when only the store has the znode", async () => {
+  it("a path has one spelling, also when only the store has the znode", async () => {
     const member = new Member();
     for (const path of ["/a", "/a/b", "/a/b/c"]) member.do({ op: "create", path, data: bytes("1") });
     await member.commit();
@@ -126,7 +126,7 @@ describe("a path", () => {
 });
 
 describe("a restart", () => {
-  it("P3: keeps every field of Stat, lists, kinds, sessions and counters", async () => {
+  it("P3: a restart keeps every field of Stat, lists, kinds, sessions and counters", async () => {
     const member = new Member();
     member.createSession(-5n);
     const who = requester(-5n, ALICE);
@@ -155,7 +155,7 @@ describe("a restart", () => {
     expect(member.do({ op: "create", path: "/a/s", flags: 2 }, who).path).toBe("/a/s0000000003");
   });
 
-  it("refuses a state of a later format", async () => {
+  it("a restart refuses a state of a later format", async () => {
     const member = new Member();
     member.do({ op: "create", path: "/a" });
     await member.commit();
@@ -171,7 +171,7 @@ describe("a restart", () => {
 });
 
 describe("a session created again", () => {
-  it("keeps its ephemerals and takes the new timeout, as one that two servers made global", async () => {
+  it("a session created again keeps its ephemerals and takes the new timeout, as one that two servers made global", async () => {
     const member = new Member();
     member.createSession(5n);
     member.createSession(6n);
@@ -195,7 +195,7 @@ describe("a session created again", () => {
 });
 
 describe("what consensus keeps with the state", () => {
-  it("goes with the next commit, once", () => {
+  it("the consensus record goes with the next commit, once", () => {
     const member = new Member();
     expect(member.tree.consensus).toHaveLength(0);
     const writes = () => {
@@ -209,7 +209,7 @@ describe("what consensus keeps with the state", () => {
     expect([writes(), writes()]).toEqual([1, 0]);
   });
 
-  it("is read back after a restart, as the last commit had it", async () => {
+  it("the consensus record is read back after a restart, as the last commit had it", async () => {
     const member = new Member();
     member.tree.setConsensus(bytes("rows"));
     member.createSession(1n);
@@ -225,14 +225,14 @@ describe("the members of the ensemble", () => {
   const formatOf = (member: Member) =>
     Buffer.from(member.engine.state.get(0, Buffer.from("tree")) ?? []).readUInt32BE(0);
 
-  it("are not in a state whose ensemble was never changed, which earlier releases can open", async () => {
+  it("the members are not in a state whose ensemble was never changed, which earlier releases can open", async () => {
     const member = new Member();
     member.createSession(1n);
     await member.commit();
     expect([member.tree.members, formatOf(member)]).toEqual([undefined, 2]);
   });
 
-  it("go with the next commit, and keep earlier releases out until they are taken out", async () => {
+  it("the members are stored by the next commit, and lock out earlier releases until they are removed", async () => {
     const member = new Member();
     member.tree.setMembers(bytes("1 2 3"));
     member.createSession(1n);
@@ -248,7 +248,7 @@ describe("the members of the ensemble", () => {
 });
 
 describe("memory", () => {
-  it("is let go of what is cold, and no more than what an estimate allows stays", async () => {
+  it("the tree evicts cold znodes down to its memory limit", async () => {
     const member = new Member({ tree: { cacheBytesMax: 100_000 } });
     for (let n = 0; n < 1000; n++) member.do({ op: "create", path: `/n${n}`, data: Buffer.alloc(1000) });
     expect(cacheOf(member.tree).size).toBeGreaterThan(1000);
@@ -264,7 +264,7 @@ describe("memory", () => {
     expect(reader.events).toEqual([]);
   });
 
-  it("does not grow with children that come and go", async () => {
+  it("the tree's memory does not grow with children that are created and deleted", async () => {
     const member = new Member();
     member.do({ op: "create", path: "/queue" });
     const round = async () => {
@@ -279,7 +279,7 @@ describe("memory", () => {
     for (let rounds = 0; rounds < 5; rounds++) expect(await round()).toBe(before);
   });
 
-  it("is not held by what was proposed and failed, nor by what was deleted", async () => {
+  it("failed proposals and deleted znodes hold no memory", async () => {
     const member = new Member({ tree: { cacheBytesMax: 20_000 } });
     for (let n = 0; n < 500; n++) {
       member.do({
@@ -298,7 +298,7 @@ describe("memory", () => {
     expect(cacheOf(member.tree).size).toBeLessThan(60);
   });
 
-  it("is not emptied by a count of everything", async () => {
+  it("counting all znodes does not empty the cache", async () => {
     const member = new Member();
     for (let n = 0; n < 300; n++) member.do({ op: "create", path: `/p${n % 10}${n >= 10 ? `/c${n}` : ""}` });
     for (let n = 0; n < 5; n++) member.do({ op: "create", path: `/p1/c11/d${n}` });
@@ -313,7 +313,7 @@ describe("memory", () => {
     expect(member.tree.cacheBytes).toBe(sum);
   });
 
-  it("of a large znode just looked up is not let go before the operation that wants it is done", async () => {
+  it("a large znode is not evicted during the operation that looked it up", async () => {
     const member = new Member({ tree: { cacheBytesMax: 1 } });
     member.do({ op: "create", path: "/a" });
     member.do({ op: "create", path: "/a/b" });
@@ -328,7 +328,7 @@ describe("memory", () => {
 });
 
 describe("apply", () => {
-  it("stops at a transaction that the state contradicts", () => {
+  it("apply stops at a transaction that the state contradicts", () => {
     const member = new Member();
     const lost = member.propose({ op: "create", path: "/a" }, requester(1n));
     member.applyAll();
@@ -341,12 +341,12 @@ describe("apply", () => {
     );
   });
 
-  it("stops at a gap", () => {
+  it("apply stops at a gap", () => {
     const member = new Member();
     expect(() => member.tree.advance({ index: 2, epoch: 1, counter: 2, chain: 0 })).toThrow("entry 2 applied after 0");
   });
 
-  it("goes on over the start of an epoch, which changes nothing and is remembered by the next commit", async () => {
+  it("the start of an epoch changes no znode, and is stored by the next commit", async () => {
     const member = new Member();
     member.do({ op: "create", path: "/a" });
     const { digest } = member.tree;
@@ -360,7 +360,7 @@ describe("apply", () => {
     expect(member.stat("/b").czxid).toBe((2n << 32n) | 1n);
   });
 
-  it("stops at a zxid that is not above the last", () => {
+  it("apply stops at a zxid that is not above the last", () => {
     const member = new Member();
     member.do({ op: "create", path: "/a" });
     member.startEpoch();
@@ -374,7 +374,7 @@ describe("apply", () => {
     expect(() => member.tree.advance({ index: 4, epoch: 2, counter: 1, chain: 0 })).toThrow("applied after 2/1");
   });
 
-  it("stops at an ephemeral of a session that the state does not have", () => {
+  it("apply stops at an ephemeral of a session that the state does not have", () => {
     const member = new Member();
     member.createSession(5n);
     const { transaction } = member.propose({ op: "create", path: "/e", flags: 1 }, requester(5n));
@@ -383,7 +383,7 @@ describe("apply", () => {
     expect(() => member.applyEncoded(transaction)).toThrow("create of /e by session 5, which is absent");
   });
 
-  it("goes through a placeholder made before its parent was", async () => {
+  it("apply uses a placeholder that is older than its parent", async () => {
     const member = new Member();
     for (const path of ["/p", "/p/c"]) member.propose({ op: "create", path, data: bytes("1") }, requester(1n));
     for (const path of ["/p/c", "/p"]) member.propose({ op: "delete", path }, requester(1n));
@@ -397,7 +397,7 @@ describe("apply", () => {
     expect(member.tree.nodeCount).toBe(6);
   });
 
-  it("writes times beyond 32 bits whole", () => {
+  it("apply stores times beyond 32 bits", () => {
     const member = new Member();
     member.timeMs = 2 ** 41 + 5;
     member.do({ op: "create", path: "/a" });

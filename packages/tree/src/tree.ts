@@ -168,10 +168,10 @@ export class Tree {
       (path, snapshot) => this.commits.unstored(path, snapshot),
     );
     const meta = store.get(TABLE.meta, META_KEY);
-    if (meta === undefined) this.plant();
+    if (meta === undefined) this.bootstrap();
     else this.open(Buffer.from(meta));
     this.digests.mark();
-    this.digests.recallFrom(this.applied);
+    this.digests.keepRecentFrom(this.applied);
   }
 
   /** Estimated bytes of all znodes in memory. */
@@ -425,7 +425,7 @@ export class Tree {
     return true;
   }
 
-  // ── Changes: called by apply alone, for committed transactions ─────────────────────────────────────────────
+  // ── Changes: called only by apply, for committed transactions ──────────────────────────────────────────────
 
   /**
    * Goes on to the next entry of the log. For an entry that is no transaction, such as the start of an epoch, there is
@@ -524,7 +524,7 @@ export class Tree {
     this.cache.recost(slot);
 
     parent.storedCversion = parentCversion;
-    this.children.came(parent, slot.name);
+    this.children.onCreated(parent, slot.name);
     parent.writeZxid(STAT.pzxid, epoch, counter);
     this.quotas.onCreated(slot, parent);
     this.watches.onCreated(path, parent.path, acl, parent.acl, epoch, counter);
@@ -553,7 +553,7 @@ export class Tree {
     }
     this.acls.use(acl, -1);
     this.commits.mark(node);
-    this.children.went(parent, node.name);
+    this.children.onDeleted(parent, node.name);
     parent.writeZxid(STAT.pzxid, epoch, counter);
     this.watches.onDeleted(path, parent.path, acl, parent.acl, epoch, counter);
   }
@@ -663,7 +663,7 @@ export class Tree {
     this.membersDirty = true;
   }
 
-  /** Which formats the ensemble may use. Undefined until a leader has said so. */
+  /** Which formats the ensemble may use. Undefined until a leader has logged them. */
   get formats(): Formats | undefined {
     return this.formatsHeld;
   }
@@ -680,7 +680,7 @@ export class Tree {
   }
 
   /**
-   * Who belongs by the start of an epoch, in the form of the caller. Undefined if no epoch in the state has said it.
+   * The members that the start of an epoch has recorded, in the caller's encoding. Undefined if no epoch has.
    */
   get epochMembers(): Uint8Array | undefined {
     return this.epochMembersBytes;
@@ -737,7 +737,7 @@ export class Tree {
         `a snapshot at index ${snapshot.applied.index} is not that of the commit at ${this.commits.index}`,
       );
     yield* this.digests.recount(snapshot, this.scanner(rowsPerStep));
-    this.digests.recallFrom(this.applied);
+    this.digests.keepRecentFrom(this.applied);
   }
 
   /**
@@ -833,7 +833,7 @@ export class Tree {
    * Makes the four znodes with which every tree begins. All their times and zxids are 0. Source: ZooKeeper 3.9,
    * DataTree.
    */
-  private plant(): void {
+  private bootstrap(): void {
     const readOnly = this.aclOf(READ_ONLY_ACL_BYTES);
     this.seed(this.cache.root, undefined);
     const system = this.seed(new Znode("/zookeeper", "zookeeper", this.cache.root.id, this.openAcl), this.cache.root);
@@ -853,7 +853,7 @@ export class Tree {
     if (parent !== undefined) {
       this.cache.remember(node);
       this.commits.mark(node);
-      this.children.came(parent, node.name);
+      this.children.onCreated(parent, node.name);
     }
     this.commits.mark(node);
     this.cache.recost(node);

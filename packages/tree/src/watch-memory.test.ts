@@ -57,7 +57,7 @@ function randomOf(seed: number): (below: number) => number {
 }
 
 describe("the memory for watches", () => {
-  it("holds a shared path once, so that a further watch takes about 20 bytes at most", () => {
+  it("watch memory holds a shared path once, so that a further watch takes about 20 bytes at most", () => {
     const watches = new WatchManager();
     const clients = Array.from({ length: 210 }, () => new Client("", watches));
     for (const client of clients) for (let n = 0; n < 210; n++) client.watch(pathOf("shared", n));
@@ -65,7 +65,7 @@ describe("the memory for watches", () => {
     expect(watches.bytes / watches.count).toBeLessThan(25);
   });
 
-  it("keeps nothing of a watcher whose last watch has fired", () => {
+  it("watch memory keeps nothing of a watcher whose last watch has fired", () => {
     const { watches, client } = server();
     client("a").watch("/a");
     watches.onDataChanged("/a", ACL, 1, 1);
@@ -73,14 +73,14 @@ describe("the memory for watches", () => {
   });
 
   // kills mutation: watch-reserve
-  it("has a reserve that a leak cannot take, for small holders and for restored watches", () => {
+  it("watch memory has a reserve that a leak cannot take, for small holders and for restored watches", () => {
     const { client } = server();
     const [leak, small, moved] = [client("leak"), client("small"), client("moved")];
     expect(leak.grow(10_000)).toBeLessThan(10_000);
     expect([small.grow(20), moved.grow(60, true), leak.grow(1), leak.isEvicted]).toEqual([20, 60, 0, false]);
   });
 
-  it("lets the largest holder replace a watch that has fired, after a failover has taken the reserve", () => {
+  it("watch memory lets the largest holder replace a watch that has fired, after a failover has taken the reserve", () => {
     const { watches, client } = server();
     const large = client("large");
     large.grow(10_000);
@@ -90,7 +90,7 @@ describe("the memory for watches", () => {
   });
 
   // kills mutation: evict-larger-holder
-  it("is never taken from a smaller holder for a larger one", () => {
+  it("watch memory is never taken from a smaller holder for a larger one", () => {
     const { client } = server();
     const [small, large] = [client("small"), client("large")];
     small.grow(200);
@@ -98,7 +98,7 @@ describe("the memory for watches", () => {
     expect([small.isEvicted, large.isEvicted]).toEqual([false, false]);
   });
 
-  it("is taken from the holder of a few huge paths, and not from that of many short ones", () => {
+  it("watch memory is taken from the holder of a few huge paths, and not from that of many short ones", () => {
     const { client } = server();
     const [many, ...huge] = [client("many"), client("a"), client("b")] as const;
     many.grow(100);
@@ -108,7 +108,7 @@ describe("the memory for watches", () => {
   });
 
   it.each([1, 2, 3, 4, 5])(
-    "serves every modest client beside leaks and failovers, within its limit: seed %i",
+    "watch memory serves every modest client beside leaks and failovers, within its limit: seed %i",
     (seed) => {
       const random = randomOf(seed);
       const { watches, finish, client } = server();

@@ -61,7 +61,7 @@ class Stand {
 }
 
 describe("a one-shot watch", () => {
-  it("W1, W2: of an absent znode tells of its creation, once", () => {
+  it("W1, W2: a one-shot watch of an absent znode reports its creation, once", () => {
     const stand = new Stand();
     expect(stand.exists("/w")).toBe(-101);
     stand.create("/w");
@@ -70,7 +70,7 @@ describe("a one-shot watch", () => {
     expect(stand.a.heard()).toEqual([]);
   });
 
-  it("W3, W4: of data and children tells of a change once and of a child once", () => {
+  it("W3, W4: one-shot data and child watches each fire once", () => {
     const stand = new Stand();
     stand.create("/w");
     for (const watch of [stand.getData, stand.getChildren, stand.exists]) watch.call(stand, "/w");
@@ -82,7 +82,7 @@ describe("a one-shot watch", () => {
     expect(stand.a.heard()).toEqual([]);
   });
 
-  it("W5: of children does not tell of their data, but of their going", () => {
+  it("W5: a child watch fires for a child's deletion, and not for its data", () => {
     const stand = new Stand();
     stand.create("/w");
     stand.create("/w/c");
@@ -93,7 +93,7 @@ describe("a one-shot watch", () => {
     expect(stand.a.heard()).toEqual(["4 /w"]);
   });
 
-  it("W6, W7: of data and children tells of a deletion once, then the parent's", () => {
+  it("W6, W7: a deletion fires the znode's watches once, and then the parent's", () => {
     const stand = new Stand();
     stand.create("/w");
     stand.getData("/w");
@@ -104,7 +104,7 @@ describe("a one-shot watch", () => {
     expect(stand.member.tree.watches.count).toBe(0);
   });
 
-  it("of children alone tells of the znode's own deletion too", () => {
+  it("a one-shot watch of children alone reports the znode's own deletion too", () => {
     const stand = new Stand();
     stand.create("/w");
     stand.getChildren("/w");
@@ -112,7 +112,7 @@ describe("a one-shot watch", () => {
     expect(stand.a.heard()).toEqual(["2 /w"]);
   });
 
-  it("W8: stays armed through setACL and failures", () => {
+  it("W8: a one-shot watch stays armed through setACL and failures", () => {
     const stand = new Stand();
     stand.create("/w");
     stand.getData("/w");
@@ -130,7 +130,7 @@ describe("a one-shot watch", () => {
     expect(stand.a.heard()).toEqual(["3 /w"]);
   });
 
-  it("W9: is not set by a getData, getChildren or refused exists that fails", () => {
+  it("W9: a one-shot watch is not set by a getData, getChildren or refused exists that fails", () => {
     const stand = new Stand();
     stand.getData("/w");
     stand.getChildren("/w");
@@ -140,7 +140,7 @@ describe("a one-shot watch", () => {
     expect(stand.member.tree.watches.count).toBe(0);
   });
 
-  it("set twice tells once", () => {
+  it("a one-shot watch that is set twice fires once", () => {
     const stand = new Stand();
     stand.create("/w");
     stand.getData("/w");
@@ -153,7 +153,7 @@ describe("a one-shot watch", () => {
 });
 
 describe("a persistent watch", () => {
-  it("W11: tells of the znode and its children, again and again", () => {
+  it("W11: a persistent watch reports the znode and its children, again and again", () => {
     const stand = new Stand();
     stand.add("/p", MODE.persistent);
     for (const path of ["/p", "/p/a", "/p/a/b"]) stand.create(path);
@@ -163,7 +163,7 @@ describe("a persistent watch", () => {
     expect(stand.a.heard()).toEqual(["1 /p", "4 /p", "3 /p", "4 /p", "2 /p"]);
   });
 
-  it("W13: tells of each operation of a multi, with one zxid", () => {
+  it("W13: a persistent watch reports each operation of a multi, with one zxid", () => {
     const stand = new Stand();
     stand.create("/p");
     stand.add("/p", MODE.persistent);
@@ -180,7 +180,7 @@ describe("a persistent watch", () => {
     expect(new Set(stand.a.zxids)).toEqual(new Set([`1/${stand.member.tree.applied.counter}`]));
   });
 
-  it("takes any path, even none, and no mode but two", () => {
+  it("addWatch accepts any path, even null, and only two modes", () => {
     const stand = new Stand();
     expect([stand.add("/no/such", 0), stand.add(null, 0), stand.add("x", 1)]).toEqual([0, 0, 0]);
     expect([stand.add("/p", 2), stand.add("/p", -1)]).toEqual([-5, -5]);
@@ -188,7 +188,7 @@ describe("a persistent watch", () => {
 });
 
 describe("a recursive watch", () => {
-  it("W12: tells of all below, and never of children as such", () => {
+  it("W12: a recursive watch reports all descendants, and sends no child events", () => {
     const stand = new Stand();
     stand.add("/r", MODE.recursive);
     for (const path of ["/r", "/r/a", "/r/a/b", "/rx"]) stand.create(path);
@@ -207,7 +207,7 @@ describe("a recursive watch", () => {
     ]);
   });
 
-  it("on the root hears of everything, however deep, once", () => {
+  it("a recursive watch on the root reports everything, however deep, once", () => {
     const stand = new Stand();
     stand.add("/", MODE.recursive);
     let path = "";
@@ -224,7 +224,7 @@ describe("a recursive watch", () => {
 });
 
 describe("watches of several kinds", () => {
-  it("W-013: live side by side on one path, and each event comes once", () => {
+  it("W-013: watches of several kinds live side by side on one path, and each event comes once", () => {
     const stand = new Stand();
     stand.create("/w");
     stand.add("/", MODE.recursive);
@@ -244,7 +244,7 @@ describe("watches of several kinds", () => {
     expect([stand.has("/w", TYPE.persistent), stand.has("/w", TYPE.recursive)]).toEqual([0, 0]);
   });
 
-  it("tell each connection, those at the path before those above it", () => {
+  it("watches at a path fire before those above it, on each connection", () => {
     const stand = new Stand();
     const order: string[] = [];
     const told = (name: string): Watcher => ({ notify: (type, path) => order.push(`${name} ${type} ${path}`) });
@@ -263,7 +263,7 @@ describe("watches of several kinds", () => {
     ]);
   });
 
-  it("W21: hear of each ephemeral when its session closes, with one zxid", () => {
+  it("W21: watches of several kinds report each ephemeral when its session closes, with one zxid", () => {
     const stand = new Stand();
     stand.create("/s");
     stand.create("/s/e1", 1);
@@ -278,7 +278,7 @@ describe("watches of several kinds", () => {
 });
 
 describe("what a watcher may see", () => {
-  it("W-010: is judged by the znode's list at the event, for deletions by the last it had, and consumes the watch", () => {
+  it("W-010: an event is filtered by the znode's present or last ACL, and consumes the watch", () => {
     const stand = new Stand();
     const alice = new Listener(ALICE);
     const who = requester(1n, ALICE);
@@ -297,7 +297,7 @@ describe("what a watcher may see", () => {
     expect(stand.has("/w", TYPE.data)).toBe(-121);
   });
 
-  it("of children is judged by the parent's list", () => {
+  it("a child event is filtered by the parent's ACL", () => {
     const stand = new Stand();
     stand.create("/w");
     stand.add("/w", MODE.persistent);
@@ -341,14 +341,14 @@ describe("setWatches", () => {
     return { stand, zxid };
   };
 
-  it("W14: makes up what a data watch missed and sets the others", () => {
+  it("W14: setWatches sends the events that a data watch missed and sets the others", () => {
     const { stand, zxid } = prepared();
     expect(replay(stand, { zxid, data: ["/changed", "/deleted", "/same", "/never"] })).toBe(0);
     expect(stand.a.heard()).toEqual(["now 3 /changed", "now 2 /deleted", "now 2 /never"]);
     expect(["/changed", "/deleted", "/same"].map((path) => stand.has(path, TYPE.data))).toEqual([-121, -121, 0]);
   });
 
-  it("W15: tells of what an exist watch waits for if it is there", () => {
+  it("W15: setWatches fires an exist watch whose znode exists", () => {
     const { stand, zxid } = prepared();
     replay(stand, { zxid, exist: ["/same", "/never"] });
     expect(stand.a.heard()).toEqual(["now 1 /same"]);
@@ -356,14 +356,14 @@ describe("setWatches", () => {
     expect(stand.a.heard()).toEqual(["1 /never"]);
   });
 
-  it("W16: makes up what a child watch missed", () => {
+  it("W16: setWatches sends the events that a child watch missed", () => {
     const { stand, zxid } = prepared();
     replay(stand, { zxid, child: ["/added", "/lost", "/deleted", "/same", "/changed"] });
     expect(stand.a.heard()).toEqual(["now 4 /added", "now 4 /lost", "now 2 /deleted"]);
     expect(["/same", "/changed"].map((path) => stand.has(path, TYPE.children))).toEqual([0, 0]);
   });
 
-  it("W17: compares zxids as signed 64 bits", () => {
+  it("W17: setWatches compares zxids as signed 64 bits", () => {
     const { stand } = prepared();
     replay(stand, { zxid: 1n << 60n, data: ["/same", "/changed"], child: ["/added"] });
     expect(stand.a.heard()).toEqual([]);
@@ -373,7 +373,7 @@ describe("setWatches", () => {
     expect(stand.a.heard()).toEqual(["now 3 /same"]);
   });
 
-  it("W18: sets persistent watches without an event", () => {
+  it("W18: setWatches sets persistent watches without an event", () => {
     const { stand } = prepared();
     replay(stand, { zxid: 0n, persistent: ["/changed", "/deleted"], recursive: ["/added"] });
     expect(stand.a.heard()).toEqual([]);
@@ -383,7 +383,7 @@ describe("setWatches", () => {
     expect(stand.a.heard()).toEqual(["4 /changed", "3 /added/x", "1 /deleted"]);
   });
 
-  it("sets nothing unless all of it can be decoded", () => {
+  it("setWatches sets nothing unless all of it can be decoded", () => {
     const { stand } = prepared();
     const write = (lists: number, last: number) => (out: JuteWriter) => {
       out.long(0n);
@@ -419,27 +419,30 @@ describe("checkWatches and removeWatches", () => {
     [TYPE.any, []],
     [TYPE.persistent, ["children", "data", "any", "recursive"]],
     [TYPE.recursive, ["children", "data", "any", "persistent"]],
-  ])("W19: of type %i leaves the others, and finds nothing the second time", (type, left) => {
-    const stand = registered();
-    expect(stand.remove("/w", type)).toBe(0);
-    expect(held(stand)).toEqual(left);
-    expect(stand.remove("/w", type)).toBe(-121);
-    expect(stand.a.heard()).toEqual([]);
-  });
+  ])(
+    "W19: removeWatches of type %i leaves the others, and finds nothing the second time",
+    (type, left) => {
+      const stand = registered();
+      expect(stand.remove("/w", type)).toBe(0);
+      expect(held(stand)).toEqual(left);
+      expect(stand.remove("/w", type)).toBe(-121);
+      expect(stand.a.heard()).toEqual([]);
+    },
+  );
 
-  it("W20: know five types", () => {
+  it("W20: checkWatches and removeWatches know five types", () => {
     const stand = registered();
     for (const type of [0, 6, 99, -1]) expect([stand.has("/w", type), stand.remove("/w", type)]).toEqual([-5, -5]);
   });
 
-  it("match the path exactly and the connection that asks", () => {
+  it("checkWatches and removeWatches match the path exactly and the connection that asks", () => {
     const stand = registered();
     stand.create("/w/x");
     expect(stand.has("/w/x", TYPE.recursive)).toBe(-121);
     expect(stand.has("/w", TYPE.any, new Listener())).toBe(-121);
   });
 
-  it("of a persistent watch end both its halves", () => {
+  it("removing a persistent watch ends both its halves", () => {
     const stand = new Stand();
     stand.create("/w");
     stand.add("/w", MODE.persistent);
@@ -452,7 +455,7 @@ describe("checkWatches and removeWatches", () => {
 });
 
 describe("a watch manager", () => {
-  it("keeps nothing of a watcher it forgot", () => {
+  it("a watch manager keeps nothing of a watcher it forgot", () => {
     const manager = new WatchManager();
     const one: Watcher = { notify: () => {} };
     const other: Watcher = { notify: () => {} };
@@ -475,7 +478,7 @@ describe("a watch manager", () => {
     expect([manager.count, manager.bytes, Reflect.get(manager, "recursive").lengths]).toEqual([0, 0, []]);
   });
 
-  it("goes on telling the others when one leaves upon being told", () => {
+  it("a watch manager notifies the other watchers when one leaves during its notification", () => {
     const manager = new WatchManager();
     const told: string[] = [];
     for (const name of ["a", "b", "c"]) {
@@ -494,7 +497,7 @@ describe("a watch manager", () => {
     expect(manager.count).toBe(0);
   });
 
-  it("counts what it told", () => {
+  it("a watch manager counts its notifications", () => {
     const stand = new Stand();
     stand.exists("/w");
     stand.getChildren("/");
@@ -505,7 +508,7 @@ describe("a watch manager", () => {
 });
 
 describe("whoever would hear of a path", () => {
-  it("is named with the way it watches, one that watches from above included", () => {
+  it("each watcher of a path is listed with its mode, including recursive ones above it", () => {
     const watches = new WatchManager();
     const [a, b, c, d] = [1, 2, 3, 4].map((): Watcher => ({ notify() {} }));
     watches.addData("/x/y", a as Watcher);

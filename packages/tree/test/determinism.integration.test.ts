@@ -148,7 +148,7 @@ function takeNext(leader: Member): Transaction {
 }
 
 describe("members", () => {
-  it("I17: hold the same bytes and the same digest at the same index", async () => {
+  it("I17: members hold the same bytes and the same digest at the same index", async () => {
     const runs = process.env.MODEL_RUNS;
     const seed = process.env.MODEL_SEED;
     await fc.assert(fc.asyncProperty(fc.array(draw, { minLength: 1, maxLength: 150, size: "max" }), run), {

@@ -348,7 +348,7 @@ function codeOf({ transaction: { change } }: Proposal): number {
 }
 
 describe("the tree", () => {
-  it("agrees with a naive model through pipelining, commits, evictions and restarts, and so does a follower", async () => {
+  it("the tree agrees with a naive model through pipelining, commits, evictions and restarts, and so does a follower", async () => {
     const property = fc.asyncProperty(
       fc.array(draw, { minLength: 1, maxLength: 120, size: "max" }),
       fc.constantFrom(0, 1500, 6000, 1 << 20),

@@ -106,7 +106,7 @@ describe("a transaction that takes several turns", () => {
     return follower;
   };
 
-  it("leaves the same bytes and the same digest as at once", async () => {
+  it("a sliced transaction leaves the same bytes and the same digest as at once", async () => {
     const changes = (follower: Follower): Change[] => [
       { type: "closeSession", paths: [] },
       { type: "multi", operations: [1, 3, 5, 7].map((n) => ({ type: "delete", path: `/a/${n}` })) },
@@ -157,7 +157,7 @@ describe("while others write", () => {
     fc.array(change, { maxLength: 60 }),
   );
 
-  it("a commit that takes several turns holds the state of its first", async () => {
+  it("a commit that takes several time slices holds the state of its first", async () => {
     await fc.assert(
       fc.asyncProperty(runs, async ([before, between, later]) => {
         const [one, other] = [new Follower(), new Follower()];
@@ -247,7 +247,7 @@ describe("while others write", () => {
 });
 
 describe("a read that takes several turns", () => {
-  it("is refused to who has to be answered at once, and gives them the whole answer", () => {
+  it("a long read is deferred only for callers that can wait, and others get the complete answer at once", () => {
     const follower = new Follower({ step: 1, childrenHeldMax: 0 });
     follower.create("/p0");
     for (let child = 0; child < 40; child++) follower.create(`/p0/${child}`);
@@ -261,7 +261,7 @@ describe("a read that takes several turns", () => {
     expect(ask(false)).toEqual([0, true]);
   });
 
-  it("lists the few children that are left of many", async () => {
+  it("a sliced read lists the few children that are left of many", async () => {
     const follower = new Follower({ step: 1, childrenHeldMax: 0 });
     follower.create("/p0");
     for (let child = 0; child < 40; child++) follower.create(`/p0/${child}`);
@@ -275,13 +275,13 @@ describe("a read that takes several turns", () => {
       turns++;
     });
     expect(Array.from({ length: names.int() }, () => names.text()).sort()).toEqual(["38", "39"]);
-    // One for each name in the store, and for each that went: to hear of it, to find it and to leave it out.
+    // One for each name in the store, and for each deleted one: to note it, to find it and to remove it.
     expect(turns).toBeGreaterThan(40 + 3 * 38 - 1);
   });
 });
 
 describe("the largest znodes", () => {
-  it("are those with the most data of their own, at any depth", async () => {
+  it("the largest znodes are those with the most data of their own, at any depth", async () => {
     const follower = new Follower();
     const long = `/${"long".repeat(600)}`;
     for (const path of ["/a", "/a/b", "/a/b/c", long]) follower.create(path);
@@ -299,7 +299,7 @@ describe("the largest znodes", () => {
     ]);
   });
 
-  it("are none where no znode has data", async () => {
+  it("the largest znodes are none where no znode has data", async () => {
     const follower = new Follower();
     follower.create("/a");
     await follower.store(follower.tree.takeCommit());
@@ -308,7 +308,7 @@ describe("the largest znodes", () => {
 });
 
 describe("the heaviest subtrees", () => {
-  it("are those with the most data, one and two levels below the root", async () => {
+  it("the heaviest subtrees are those with the most data, one and two levels below the root", async () => {
     const follower = new Follower();
     for (const path of ["/a", "/b", "/a/x", "/a/y", "/a/x/1", "/leaf"]) follower.create(path);
     for (let n = 0; n < 20; n++) follower.create(`/a/x/1/${n}`, "12345");

@@ -31,7 +31,7 @@ async function contents(of: string): Promise<string[]> {
 }
 
 describe("a directory", () => {
-  it("of a newer format is refused and left as it is, byte for byte", async () => {
+  it("a directory of a newer format is refused and left as it is, byte for byte", async () => {
     await (await openLmdbEngine({ directory, tables, segmentBytes })).close();
     const meta = await readFile(join(directory, "meta"));
     meta.writeUInt32LE(6, 8);
@@ -43,7 +43,7 @@ describe("a directory", () => {
     expect(await contents(directory)).toEqual(before);
   });
 
-  it("that is a file, or below one, is unusable", async () => {
+  it("a directory that is a file, or below one, is unusable", async () => {
     await writeFile(join(directory, "file"), "");
     for (const path of [join(directory, "file"), join(directory, "file", "below")]) {
       const error = await openLmdbEngine({ directory: path, tables }).catch((reason: unknown) => reason);
@@ -53,7 +53,7 @@ describe("a directory", () => {
     }
   });
 
-  it("whose lock file of LMDB cannot be opened is unusable, before LMDB tries", async () => {
+  it("a directory whose lock file of LMDB cannot be opened is unusable, before LMDB tries", async () => {
     await (await openLmdbEngine({ directory, tables, segmentBytes })).close();
     const path = join(directory, "state", "lock.mdb");
     await rm(path, { force: true });
@@ -63,7 +63,7 @@ describe("a directory", () => {
     expect((error as Error).message).toContain(path);
   });
 
-  it("with a part that takes no new files is unusable at the start, not when the first file is needed", async () => {
+  it("a directory with a part that takes no new files is unusable at the start, not when the first file is needed", async () => {
     await (await openLmdbEngine({ directory, tables, segmentBytes })).close();
     for (const part of ["log", "state"]) {
       const files: Files = {
@@ -81,41 +81,44 @@ describe("a directory", () => {
     }
   });
 
-  it.runIf(process.platform === "linux")("is in use however a version of Node spells the lock's name", async () => {
-    const { dev, ino } = await stat(directory, { bigint: true });
-    const name = `\0rookery-${dev}-${ino}`;
-    for (const spelling of [name, name.padEnd(108, "\0")]) {
-      const holder = createServer((socket) => socket.end("4711"));
-      await new Promise<void>((resolve) => holder.listen(spelling, resolve));
-      const error = await openLmdbEngine({ directory, tables, segmentBytes }).catch((reason: unknown) => reason);
-      expect(error).toMatchObject({ code: "LOCKED" });
-      expect((error as Error).message).toContain("process 4711");
-      await new Promise((resolve) => holder.close(resolve));
-    }
-    await (await openLmdbEngine({ directory, tables, segmentBytes })).close();
-  });
+  it.runIf(process.platform === "linux")(
+    "a directory is in use however a version of Node spells the lock's name",
+    async () => {
+      const { dev, ino } = await stat(directory, { bigint: true });
+      const name = `\0rookery-${dev}-${ino}`;
+      for (const spelling of [name, name.padEnd(108, "\0")]) {
+        const holder = createServer((socket) => socket.end("4711"));
+        await new Promise<void>((resolve) => holder.listen(spelling, resolve));
+        const error = await openLmdbEngine({ directory, tables, segmentBytes }).catch((reason: unknown) => reason);
+        expect(error).toMatchObject({ code: "LOCKED" });
+        expect((error as Error).message).toContain("process 4711");
+        await new Promise((resolve) => holder.close(resolve));
+      }
+      await (await openLmdbEngine({ directory, tables, segmentBytes })).close();
+    },
+  );
 
-  it("is made with the directories above it", async () => {
+  it("a directory is made with the directories above it", async () => {
     const deep = join(directory, "a", "b");
     await (await openLmdbEngine({ directory: deep, tables, segmentBytes })).close();
     expect(await readdir(deep)).toEqual(["log", "meta", "state"]);
   });
 
-  it("may have a path longer than a socket's", async () => {
+  it("a directory may have a path longer than a socket's", async () => {
     const deep = join(directory, "x".repeat(120));
     await using engine = await openLmdbEngine({ directory: deep, tables, segmentBytes });
     expect(engine.recovery.created).toBe(true);
     await expect(openLmdbEngine({ directory: deep, tables })).rejects.toMatchObject({ code: "LOCKED" });
   });
 
-  it("survives an interrupted creation", async () => {
+  it("a directory survives an interrupted creation", async () => {
     await (await openLmdbEngine({ directory, tables, segmentBytes })).close();
     await rm(join(directory, "meta"));
     await using engine = await openLmdbEngine({ directory, tables, segmentBytes });
     expect(engine.recovery.created).toBe(true);
   });
 
-  it("that lost its meta record or its log is corrupt, not new", async () => {
+  it("a directory that lost its meta record or its log is corrupt, not new", async () => {
     {
       await using engine = await openLmdbEngine({ directory, tables, segmentBytes });
       await engine.log.append(entriesAfter(GENESIS, 3), 0);
@@ -130,7 +133,7 @@ describe("a directory", () => {
     await expect(openLmdbEngine({ directory: copy, tables, segmentBytes })).rejects.toMatchObject({ code: "CORRUPT" });
   });
 
-  it("that kept its state alone is refused each time, and nothing is made beside it", async () => {
+  it("a directory that kept its state alone is refused each time, and nothing is made beside it", async () => {
     const engine = await openLmdbEngine({ directory, tables, segmentBytes });
     const [entry] = entriesAfter(GENESIS, 1) as [LogEntry];
     await engine.log.append([entry], 0);
@@ -146,7 +149,7 @@ describe("a directory", () => {
     expect(await readdir(join(directory, "log"))).toEqual([]);
   });
 
-  it("keeps its meta record when either slot is torn, and is corrupt when both are", async () => {
+  it("a directory keeps its meta record when either slot is torn, and is corrupt when both are", async () => {
     {
       await using engine = await openLmdbEngine({ directory, tables, segmentBytes });
       for (let epoch = 1; epoch <= 3; epoch++) await engine.writeMeta({ ...engine.meta, acceptedEpoch: epoch });
@@ -167,7 +170,7 @@ describe("a directory", () => {
   });
 
   // kills mutation: renew-both-slots
-  it("does not go back to the end of an earlier close when a slot of its meta record is corrupt", async () => {
+  it("a directory does not go back to the end of an earlier close when a slot of its meta record is corrupt", async () => {
     await (await openLmdbEngine({ directory, tables, segmentBytes })).close();
     const path = join(directory, "meta");
     const engine = await openLmdbEngine({ directory, tables, segmentBytes });
@@ -182,7 +185,7 @@ describe("a directory", () => {
   });
 
   it.for(["acknowledged", "found in one slot alone"])(
-    "keeps an epoch that was %s when a slot is corrupt",
+    "a directory keeps an epoch that was %s when a slot is corrupt",
     async (how) => {
       const path = join(directory, "meta");
       let engine = await openLmdbEngine({ directory, tables, segmentBytes });
@@ -205,7 +208,7 @@ describe("a directory", () => {
     },
   );
 
-  it("writes no slot of its meta record after the write of the other has failed", async () => {
+  it("a directory writes no slot of its meta record after the write of the other has failed", async () => {
     const files = new SteppingFiles();
     await using engine = await openLmdbEngine({ directory, tables, segmentBytes, files });
     let writes = 0;
@@ -216,7 +219,7 @@ describe("a directory", () => {
     expect(writes).toBe(1);
   });
 
-  it("made before disks had an identity opens, and gets one at once and permanently", async () => {
+  it("a directory made before disks had an identity opens, and gets one at once and permanently", async () => {
     {
       await using engine = await openLmdbEngine({ directory, tables, segmentBytes });
       await engine.log.append(entriesAfter(GENESIS, 3), 0);
@@ -244,7 +247,7 @@ describe("a directory", () => {
     }
   });
 
-  it("is written in a format that programs without checksums refuse", async () => {
+  it("a directory is written in a format that programs without checksums refuse", async () => {
     const versions = async (): Promise<number[]> => {
       const bytes = await readFile(join(directory, "meta"));
       return [bytes.readUInt32LE(8), bytes.readUInt32LE(4096 + 8)];
@@ -258,7 +261,7 @@ describe("a directory", () => {
     await engine.close();
   });
 
-  it("has space for many initial members, and refuses more than its record holds before it writes", async () => {
+  it("a directory has space for many initial members, and refuses more than its record holds before it writes", async () => {
     const founders = (count: number) =>
       Array.from({ length: count }, (_, n) => ({ sid: n + 1, nonce: 2 ** 53 - 1 - n }));
     {
@@ -272,14 +275,14 @@ describe("a directory", () => {
     expect(engine.meta.founders).toEqual(founders(60));
   });
 
-  it("counts what it holds", async () => {
+  it("the engine reports the sizes of its log and state", async () => {
     await using engine = await openLmdbEngine({ directory, tables, segmentBytes, spaceIntervalMs: 0 });
     const { stateBytes, logBytes } = engine.sizes();
     expect(stateBytes).toBeGreaterThan(0);
     expect(logBytes).toBeGreaterThanOrEqual(segmentBytes);
   });
 
-  it("is not held open by its timers and sockets", async () => {
+  it("the engine's timers and sockets do not keep the process alive", async () => {
     const held = () => process.getActiveResourcesInfo().length;
     const before = held();
     const engine = await openLmdbEngine({ directory, tables, segmentBytes, spaceIntervalMs: 10 });
@@ -291,7 +294,7 @@ describe("a directory", () => {
 });
 
 describe("trimming", () => {
-  it("removes whole segments behind the applied position, and their files", async () => {
+  it("trimming removes whole segments behind the applied position, and their files", async () => {
     await using engine = await openLmdbEngine({ directory, tables, segmentBytes });
     const { log, state } = engine;
     for (let batch = 0; batch < 20; batch++) {
@@ -329,7 +332,7 @@ const canMount = ((): boolean => {
 
 describe(`a full disk${canMount ? "" : " (NOT RUN: mounting a tmpfs needs rights this process has not)"}`, () => {
   it.runIf(canMount)(
-    "refuses writes early, keeps reading, and goes on when there is space",
+    "a full disk refuses writes early, keeps reading, and continues when there is space",
     { timeout: 120_000 },
     async () => {
       execFileSync("mount", ["-t", "tmpfs", "-o", "size=24m", "tmpfs", directory]);
@@ -391,7 +394,7 @@ describe(`a full disk${canMount ? "" : " (NOT RUN: mounting a tmpfs needs rights
   );
 
   it.runIf(canMount)(
-    "takes deletes while other writes are refused, and then there is space again",
+    "a full disk takes deletes while other writes are refused, and then has space again",
     { timeout: 120_000 },
     async () => {
       execFileSync("mount", ["-t", "tmpfs", "-o", "size=20m", "tmpfs", directory]);
@@ -438,7 +441,7 @@ describe(`a full disk${canMount ? "" : " (NOT RUN: mounting a tmpfs needs rights
   );
 
   it.runIf(canMount)(
-    "is not filled by overwrites, since the log gives back what the state holds",
+    "a small disk is not filled by overwrites, since the log gives back what the state holds",
     { timeout: 120_000 },
     async () => {
       execFileSync("mount", ["-t", "tmpfs", "-o", "size=24m", "tmpfs", directory]);
@@ -471,7 +474,7 @@ describe(`a full disk${canMount ? "" : " (NOT RUN: mounting a tmpfs needs rights
   );
 
   it.runIf(canMount)(
-    "met in the middle of a commit stops the engine and loses nothing committed",
+    "a disk that fills in the middle of a commit stops the engine and loses nothing committed",
     { timeout: 120_000 },
     async () => {
       execFileSync("mount", ["-t", "tmpfs", "-o", "size=8m", "tmpfs", directory]);

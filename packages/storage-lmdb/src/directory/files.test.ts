@@ -9,30 +9,30 @@ const FUSE = 0x65735546;
 const EXT4 = 0xef53;
 
 describe("free space", () => {
-  it("is counted in fragments where the system tells their size", () => {
+  it("free space is counted in fragments where the system reports their size", () => {
     expect(freeBytesOf({ type: FUSE, bavail: 10, bsize: 1_048_576, frsize: 512 })).toBe(5120);
   });
 
-  it("is counted in usual blocks on a FUSE mount that tells only its best size of a transfer", () => {
+  it("free space is counted in usual blocks on a FUSE mount that reports only its best size of a transfer", () => {
     expect(freeBytesOf({ type: FUSE, bavail: 10, bsize: 1_048_576 })).toBe(40_960);
     expect(freeBytesOf({ type: FUSE, bavail: 10, bsize: 512 })).toBe(5120);
   });
 
-  it("is counted in the file system's blocks elsewhere", () => {
+  it("free space is counted in the file system's blocks elsewhere", () => {
     expect(freeBytesOf({ type: EXT4, bavail: 10, bsize: 65_536 })).toBe(655_360);
     expect(freeBytesOf({ type: EXT4, bavail: 10, bsize: 4096, frsize: 0 })).toBe(40_960);
   });
 });
 
 describe("a write", () => {
-  it("is flushed by itself where the flag for durable writes leaves it in the drive's cache", () => {
+  it("a write is flushed by itself where the flag for durable writes leaves it in the drive's cache", () => {
     expect(durableFlag("darwin")).toBe(0);
     expect(durableFlag("linux")).toBe(constants.O_DSYNC);
   });
 });
 
 describe("a directory", () => {
-  it("is made with those above it, and made again without harm", async () => {
+  it("makeFolder creates missing parents, and accepts an existing directory", async () => {
     const base = testDirectory();
     const path = join(base, "a", "b", "c");
     await realFiles.makeFolder(path);

@@ -64,7 +64,7 @@ async function age(): Promise<void> {
 }
 
 describe("a directory", () => {
-  it("of the first release stays readable for it, until a later format is allowed", async () => {
+  it("a directory of the first release stays readable for it, until a later format is allowed", async () => {
     await age();
     for (const value of ["one", "two"]) {
       const engine = await openHere();
@@ -86,7 +86,7 @@ describe("a directory", () => {
     expect(Buffer.from(again.state.get(0, Buffer.from("key 7")) ?? []).toString()).toBe("two");
   });
 
-  it("of the first release is closed to it by an entry that it does not know", async () => {
+  it("an entry that the first release does not know raises the format of its directory", async () => {
     await age();
     await using engine = await openHere();
     const [next] = entriesAfter(engine.log.last, 1) as [LogEntry];
@@ -95,7 +95,7 @@ describe("a directory", () => {
     expect(await formats()).toEqual([3, 3]);
   });
 
-  it("has one flush at a time until earlier releases refuse it, since they would overlook the side files", async () => {
+  it("a directory has one flush at a time until earlier releases refuse it, since they would overlook the side files", async () => {
     const overlaps = ({ log }: StorageEngine) => log.overlaps?.(entriesAfter(log.last, 1));
     const engine = await openHere();
     await commit(engine, "one");
@@ -107,7 +107,7 @@ describe("a directory", () => {
     expect([again.format, overlaps(again)]).toEqual([4, true]);
   });
 
-  it("whose format is raised during an installation adds checksums to the installed state", async () => {
+  it("a directory whose format is raised during an installation adds checksums to the installed state", async () => {
     await age();
     await using engine = await openHere();
     await commit(engine, "two");
@@ -123,7 +123,7 @@ describe("a directory", () => {
     expect(Buffer.from(engine.state.get(0, Buffer.from("a")) ?? []).toString()).toBe("installed");
   });
 
-  it("of an installed state is that of the directory", async () => {
+  it("an installed state has the format of its directory", async () => {
     await age();
     {
       await using engine = await openHere();

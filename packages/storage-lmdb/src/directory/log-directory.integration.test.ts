@@ -56,7 +56,7 @@ async function write(options?: Partial<LmdbEngineOptions>): Promise<number> {
 }
 
 describe("a log on a disk of its own", { timeout: 120_000 }, () => {
-  it("is what a server goes on with that had its log under the data directory", async () => {
+  it("a log in the data directory moves to a separate disk, and the server continues with it", async () => {
     expect(await write()).toBe(1);
     expect(await write({ logFolder: disk })).toBe(2);
     expect(await readlink(join(directory, "log"))).toBe(join(disk, "log"));
@@ -67,14 +67,14 @@ describe("a log on a disk of its own", { timeout: 120_000 }, () => {
     expect(await write({ logFolder: disk })).toBe(4);
   });
 
-  it("is begun there by a new directory, and moves on to a third disk", async () => {
+  it("a new data directory creates its log on the separate disk, and can move it to a third", async () => {
     expect(await write({ logFolder: disk })).toBe(1);
     const third = join(disk, "third");
     expect(await write({ logFolder: third })).toBe(2);
     expect(await readdir(disk)).toEqual(["third"]);
   });
 
-  it.each(["log", "log/deeper"])("is never moved into itself: %s", async (inner) => {
+  it.each(["log", "log/deeper"])("a separate log is never moved into itself: %s", async (inner) => {
     await symlink(directory, join(disk, "alias"));
     expect(await write({ logFolder: join(directory, inner) })).toBe(1);
     expect(await write({ logFolder: join(directory, inner) })).toBe(2);
@@ -85,7 +85,7 @@ describe("a log on a disk of its own", { timeout: 120_000 }, () => {
     expect(warnings).toEqual([]);
   });
 
-  it("stays in a directory that also holds the files of others", async () => {
+  it("a separate log stays in a directory that also holds the files of others", async () => {
     await write();
     await mkdir(join(directory, "log", "version-2"));
     expect(await write({ logFolder: disk })).toBe(2);
@@ -93,7 +93,7 @@ describe("a log on a disk of its own", { timeout: 120_000 }, () => {
     expect(warnings).toEqual([expect.stringContaining("version-2")]);
   });
 
-  it("comes back to the data directory, whichever step a crash ended", async () => {
+  it("a separate log comes back to the data directory, whichever step a crash ended", async () => {
     await write({ logFolder: disk });
     // A crash in the middle of the copy.
     await mkdir(join(directory, "log.back"));
@@ -109,7 +109,7 @@ describe("a log on a disk of its own", { timeout: 120_000 }, () => {
     expect(await readdir(disk)).toEqual([]);
   });
 
-  it("is not written to by a copy of the data directory, and goes on with a directory that was renamed", async () => {
+  it("a separate log is not written to by a copy of the data directory, and continues with a directory that was renamed", async () => {
     await write({ logFolder: disk });
     const copy = `${directory}-copy`;
     try {
@@ -127,7 +127,7 @@ describe("a log on a disk of its own", { timeout: 120_000 }, () => {
     }
   });
 
-  it("opens whatever a power cut has left of the file that names its data directory", async () => {
+  it("a separate log opens whatever a power cut has left of the file that names its data directory", async () => {
     await write({ logFolder: disk });
     const owner = join(disk, "log", "owner");
     // An empty path is the working directory, which is the data directory under the systemd unit.
@@ -144,7 +144,7 @@ describe("a log on a disk of its own", { timeout: 120_000 }, () => {
     }
   });
 
-  it("survives a move that ended at any step", async () => {
+  it("a separate log survives a move that ended at any step", async () => {
     await write();
     const copy = join(disk, "log");
     // A crash in the middle of the copy.
@@ -163,7 +163,7 @@ describe("a log on a disk of its own", { timeout: 120_000 }, () => {
     expect(await readdir(copy)).not.toContain("unfinished");
   });
 
-  it("stays where it is when it cannot be moved, with a warning", async () => {
+  it("a separate log stays where it is when it cannot be moved, with a warning", async () => {
     await write();
     const other = await mkdtemp(join(tmpdir(), "rookery-other-"));
     try {
@@ -179,7 +179,7 @@ describe("a log on a disk of its own", { timeout: 120_000 }, () => {
     expect(await write({ logFolder: join(disk, "file") })).toBe(3);
   });
 
-  it("is never passed over: a missing disk and somebody else's log are refused", async () => {
+  it("a missing log disk and another server's log are refused", async () => {
     await write({ logFolder: disk });
     await rename(join(disk, "log"), join(disk, "away"));
     await expect(open()).rejects.toThrow(/is in .*, which is not there. Mount that disk/);
@@ -229,7 +229,7 @@ describe("a data directory whose link leads to another log", { timeout: 120_000 
       await expect(open({ folder, ...options })).rejects.toThrow(FOREIGN);
   }
 
-  it("is refused by every reader and writer, until it links to its own log again", async () => {
+  it("a directory linked to a foreign log is refused by every reader and writer, until it links to its own log again", async () => {
     const old = await replaceServer();
     await expectRefusals(old);
     await rm(join(old, "log"));
@@ -240,14 +240,14 @@ describe("a data directory whose link leads to another log", { timeout: 120_000 
     expect(await write()).toBe(3);
   });
 
-  it("is refused when it is moved back to the path that the other log names", async () => {
+  it("a directory linked to a foreign log is refused when it is moved back to the path that the other log names", async () => {
     const old = await replaceServer();
     await rm(directory, { recursive: true });
     await rename(old, directory);
     await expectRefusals(directory);
   });
 
-  it("is refused if the other log was written without nonces, and that log still opens", async () => {
+  it("a directory linked to a foreign log is refused if the other log was written without nonces, and that log still opens", async () => {
     const old = await replaceServer();
     for (const name of await readdir(join(disk, "log"))) {
       const bytes = await readFile(join(disk, "log", name));
@@ -260,7 +260,7 @@ describe("a data directory whose link leads to another log", { timeout: 120_000 
     expect(await write()).toBe(3);
   });
 
-  it("is told from one whose nonce has changed since it wrote its log, as in a takeover", async () => {
+  it("a directory keeps its own log after its nonce has changed, as in a takeover", async () => {
     for (const nonce of [7, 8]) {
       await using engine = await open();
       await engine.log.append(entriesAfter(engine.log.last, 1), 0);
@@ -278,14 +278,14 @@ describe("a data directory whose link leads to another log", { timeout: 120_000 
     expect(await lastIndexIn(directory)).toBe(3);
   });
 
-  it("is removed without that log", async () => {
+  it("a directory linked to a foreign log is removed without that log", async () => {
     const old = await replaceServer();
     await removeLmdbData(old);
     expect(await readdir(old)).toEqual([]);
     expect(await write()).toBe(3);
   });
 
-  it("can be read as a copy only until the original goes on", async () => {
+  it("a directory linked to a foreign log can be read as a copy only until the original continues", async () => {
     await write({ logFolder: disk });
     const copy = join(testDirectory(), "copy");
     await cp(directory, copy, { recursive: true, verbatimSymlinks: true });

@@ -13,7 +13,7 @@ import { isZero } from "../log/record.ts";
 import { type File, type Files, unlessMissing } from "./files.ts";
 
 /**
- * From this format on, acknowledged entries may be in side files alone. A program that does not read those would lose
+ * From this format on, acknowledged entries may be only in side files. A program that does not read those would lose
  * them after a crash.
  */
 export const FORMAT_WITH_SIDES = 4;

@@ -5,7 +5,7 @@
 import { dirname, join, sep } from "node:path";
 import type { File, Files } from "./files.ts";
 
-/** What a name leads to: a stored file, with what was written to it since, or a file in memory alone. */
+/** What a name leads to: a stored file, with what was written to it since, or a file only in memory. */
 interface Content {
   readonly stored: string | undefined;
   /** How many of the stored bytes still count. */

@@ -33,7 +33,7 @@ export interface Findings extends Omit<Behind, "records"> {
 }
 
 export type End =
-  | { readonly is: "closed" | "whole" | "torn" | "continued" }
+  | { readonly is: "closed" | "intact" | "torn" | "continued" }
   | { readonly is: "corrupt"; readonly why: string };
 
 /**
@@ -45,9 +45,9 @@ export type End =
  * | corrupt   | the log ends before the state           | the same                                                |
  * | corrupt   | a witness lies behind the bad record    | the same                                                |
  * | continued | side files hold the next entries        | takes them, and goes on as for a torn end               |
- * | torn      | other bytes, or half a segment header   | cuts them, and goes on as for a whole end               |
+ * | torn      | other bytes, or half a segment header   | cuts them, and goes on as for an intact end             |
  * | closed    | zeros, and the clean-shutdown marker    | goes on in the same segment                             |
- * | whole     | zeros                                   | copies what is not proven into a new generation         |
+ * | intact    | zeros                                   | copies what is not proven into a new generation         |
  *
  * A new generation has a new salt. So no record that was left behind, in a segment or a side file, counts after a later
  * crash.
@@ -61,7 +61,7 @@ export function endOf({ bad, proven, last, applied, witness, bytes, hasTornHeade
   }
   if (last >= bad) return { is: "continued" };
   if (bytes > 0 || hasTornHeader) return { is: "torn" };
-  return { is: isMarked ? "closed" : "whole" };
+  return { is: isMarked ? "closed" : "intact" };
 }
 
 /** Those of the records that follow `last` without a gap, in order. Any copy of an entry will do. */

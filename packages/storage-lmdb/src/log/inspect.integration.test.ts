@@ -19,7 +19,7 @@ async function indexesIn(path: string): Promise<number[]> {
   return indexes;
 }
 
-it("a log that is corrupt is read up to there, and goes on from there when it is cut", async () => {
+it("a log that is corrupt is read up to there, and continues from there when it is cut", async () => {
   const engine = await openLmdbEngine({ folder: directory, ...options });
   for (let n = 0; n < 10; n++) await engine.log.append(entriesAfter(engine.log.last, 1), 0);
   await engine.close();

@@ -105,7 +105,7 @@ export class LogWriter {
 
   /**
    * Resolves when the segments hold every entry and no write is under way. A new generation and an orderly close both
-   * say that the side files count no more. After a failure it rejects, when the last write has ended.
+   * invalidate the side files. After a failure it rejects, when the last write has ended.
    */
   async settle(): Promise<void> {
     for (;;) {

@@ -40,7 +40,7 @@ describe("a torn tail", () => {
     crashed = await crashedLog([2, 3, 3]);
   });
 
-  it("cut at any byte of the last batch is reported and costs only what was cut", async () => {
+  it("a torn tail cut at any byte of the last batch is reported and costs only what was cut", async () => {
     const { path, entries, offsets, end } = crashed;
     for (let cut = offsets[5] as number; cut <= end; cut++) {
       const files = crashed.files.clone();
@@ -58,7 +58,7 @@ describe("a torn tail", () => {
     }
   });
 
-  it("may have later records of the same batch behind the bad one", async () => {
+  it("a torn tail may have later records of the same batch behind the bad one", async () => {
     const files = crashed.files.clone();
     files.bytesOf(crashed.path).fill(0, crashed.offsets[5], crashed.offsets[6]);
     const found = await recover(files);
@@ -67,7 +67,7 @@ describe("a torn tail", () => {
     expect(found.recovered.tornBytes).toBeGreaterThan(crashed.end - (crashed.offsets[5] as number) - 8);
   });
 
-  it("is gone after the recovery that found it", async () => {
+  it("a torn tail is gone after the recovery that found it", async () => {
     const files = crashed.files.clone();
     files.bytesOf(crashed.path).fill(0, (crashed.end as number) - 20, crashed.end);
     await recover(files);
@@ -76,14 +76,14 @@ describe("a torn tail", () => {
     expect(again.entries).toHaveLength(7);
   });
 
-  it("is corruption when the state has applied it", async () => {
+  it("a torn tail is corruption when the state has applied it", async () => {
     const files = crashed.files.clone();
     files.bytesOf(crashed.path).fill(0, crashed.offsets[7], crashed.end);
     await expect(recover(files, crashed.entries[7])).rejects.toMatchObject({ code: "CORRUPT" });
     await expect(recover(files, crashed.entries[6])).resolves.toBeDefined();
   });
 
-  it("is corruption when an earlier recovery had made it durable", async () => {
+  it("a torn tail is corruption when an earlier recovery had made it durable", async () => {
     const files = crashed.files.clone();
     await recover(files);
     const path = files.paths.find((name) => name > crashed.path && files.bytesOf(name)[0] !== 0) as string;
@@ -94,7 +94,9 @@ describe("a torn tail", () => {
 });
 
 describe("a flipped bit before the tail", () => {
-  it("is told at every byte, by file, offset and index, and changes nothing", { timeout: 180_000 }, async () => {
+  it("a flipped bit in the log is reported at every byte, by file, offset and index, and changes nothing", {
+    timeout: 180_000,
+  }, async () => {
     const { files: image, path, offsets } = await crashedLog([1, 2, 2], () => Buffer.from("payload"));
     for (const record of [0, 1, 2]) {
       const start = offsets[record] as number;
@@ -118,7 +120,7 @@ describe("a flipped bit before the tail", () => {
     }
   });
 
-  it("is told in the header of a segment that holds entries", async () => {
+  it("a flipped bit in the log is reported in the header of a segment that holds entries", async () => {
     const { files: image, path } = await crashedLog([1, 1]);
     for (let at = 0; at < 92; at++) {
       if (at >= 60 && at < 64) continue; // These bytes are unused.
@@ -129,7 +131,7 @@ describe("a flipped bit before the tail", () => {
     }
   });
 
-  it("is told when a segment in the middle is missing", async () => {
+  it("a missing segment in the middle of the log is reported", async () => {
     const { files } = await crashedLog([1, 1, 1, 1, 1, 1], () => Buffer.alloc(5000, 1));
     const used = files.paths.filter((name) => files.bytesOf(name)[0] !== 0);
     expect(used.length).toBeGreaterThan(2);
@@ -137,14 +139,14 @@ describe("a flipped bit before the tail", () => {
     await expect(recover(files)).rejects.toMatchObject({ code: "CORRUPT" });
   });
 
-  it("is told when the log begins after what the state holds, or contradicts it", async () => {
+  it("a log that begins after the state, or contradicts it, is reported", async () => {
     const { files, entries } = await crashedLog([3]);
     const contradicted = { ...(entries[1] as LogEntry), chain: 1 };
     await expect(recover(files.clone(), contradicted)).rejects.toMatchObject({ code: "CORRUPT" });
     await expect(recover(files.clone(), { ...contradicted, index: 7 })).rejects.toMatchObject({ code: "CORRUPT" });
   });
 
-  it("is found by a read of what recovery had no reason to look at", async () => {
+  it("a flipped bit in an entry that recovery skips is found by the read of that entry", async () => {
     const { files, path, offsets, entries } = await crashedLog([1, 1, 1, 1, 1, 1], () => Buffer.alloc(5000, 1));
     const applied = entries[5] as LogEntry;
     const bytes = files.bytesOf(path);
@@ -156,7 +158,7 @@ describe("a flipped bit before the tail", () => {
 });
 
 describe("a payload that looks like a record", () => {
-  it("does not turn a torn tail into corruption", async () => {
+  it("a payload that looks like a record does not turn a torn tail into corruption", async () => {
     // The client knows everything except the salt. Its payload repeats the record of a later batch, as the log would
     // write it.
     const { files: image, path, offsets, end } = await crashedLog([1, 1, 1]);
@@ -176,7 +178,7 @@ describe("a payload that looks like a record", () => {
 });
 
 describe("restarts", () => {
-  it("do not pile up files", async () => {
+  it("restarts do not pile up files", async () => {
     let { files } = await crashedLog([1, 2, 3]);
     for (let life = 0; life < 20; life++) {
       const { log, entries } = await recover(files);
@@ -188,7 +190,7 @@ describe("restarts", () => {
     }
   });
 
-  it("go on in the same segment after an orderly close, and refuse if it was then cut", async () => {
+  it("restarts continue in the same segment after a clean shutdown, and refuse if it was then cut", async () => {
     const files = new MemoryFiles();
     const first = await openLog({ files, created: true });
     await first.log.append(entriesAfter(GENESIS, 3), 0);
@@ -247,86 +249,90 @@ describe("any run of operations and power losses", () => {
   it.each([
     ["one flush at a time", false],
     ["several flushes that end in any order", true],
-  ])("loses no acknowledged entry, invents none, and always opens, with %s", { timeout: 180_000 }, async (_, sides) => {
-    await fc.assert(
-      fc.asyncProperty(fc.array(step, { minLength: 3, maxLength: 40 }), async (steps) => {
-        let files = new MemoryFiles();
-        let applied: LogPosition = GENESIS;
-        const delays = generator(steps.length);
-        const setup = () => {
-          if (sides)
-            files.onWrite = async () => {
-              for (let turns = delays() ** 2 * 8; turns >= 1; turns--) await turn();
-            };
-          return { files, sides, applied: () => applied };
-        };
-        let { log } = await openLog({ ...setup(), created: true });
-        /** What the log must hold. Entries up to `acked` must be there. Entries behind `acked` may have been lost. */
-        let model: LogEntry[] = [];
-        let acked = 0;
-        let variant = 0;
-        const seen = async (): Promise<void> => {
-          const last = log.last.index;
-          expect(last).toBeGreaterThanOrEqual(acked);
-          expect(last).toBeLessThanOrEqual(model.length);
-          model.length = last;
-          acked = last;
-          expect(log.durableIndex).toBe(last);
-          if (last < log.firstIndex) return;
-          const held = await log.read(log.firstIndex, UNBOUNDED);
-          expect(chains(held)).toEqual(chains(model.slice(log.firstIndex - 1)));
-        };
-        for (const now of steps) {
-          if (now.do === "append") {
-            for (const count of now.batches) {
-              variant++;
-              const entries = entriesAfter(log.last, count, () => Buffer.alloc(now.bytes, variant));
-              const upTo = (entries.at(-1) as LogEntry).index;
-              model.push(...entries);
-              const of = log;
-              void log.append(entries, acked).then(() => {
-                if (of === log) acked = Math.max(acked, Math.min(upTo, log.durableIndex));
-              });
-              if (sides || count % 3 === 0) await turn();
+  ])(
+    "the log under random power cuts loses no acknowledged entry, invents none, and always opens, with %s",
+    { timeout: 180_000 },
+    async (_, sides) => {
+      await fc.assert(
+        fc.asyncProperty(fc.array(step, { minLength: 3, maxLength: 40 }), async (steps) => {
+          let files = new MemoryFiles();
+          let applied: LogPosition = GENESIS;
+          const delays = generator(steps.length);
+          const setup = () => {
+            if (sides)
+              files.onWrite = async () => {
+                for (let turns = delays() ** 2 * 8; turns >= 1; turns--) await turn();
+              };
+            return { files, sides, applied: () => applied };
+          };
+          let { log } = await openLog({ ...setup(), created: true });
+          /** What the log must hold. Entries up to `acked` must be there. Entries behind `acked` may have been lost. */
+          let model: LogEntry[] = [];
+          let acked = 0;
+          let variant = 0;
+          const seen = async (): Promise<void> => {
+            const last = log.last.index;
+            expect(last).toBeGreaterThanOrEqual(acked);
+            expect(last).toBeLessThanOrEqual(model.length);
+            model.length = last;
+            acked = last;
+            expect(log.durableIndex).toBe(last);
+            if (last < log.firstIndex) return;
+            const held = await log.read(log.firstIndex, UNBOUNDED);
+            expect(chains(held)).toEqual(chains(model.slice(log.firstIndex - 1)));
+          };
+          for (const now of steps) {
+            if (now.do === "append") {
+              for (const count of now.batches) {
+                variant++;
+                const entries = entriesAfter(log.last, count, () => Buffer.alloc(now.bytes, variant));
+                const upTo = (entries.at(-1) as LogEntry).index;
+                model.push(...entries);
+                const of = log;
+                void log.append(entries, acked).then(() => {
+                  if (of === log) acked = Math.max(acked, Math.min(upTo, log.durableIndex));
+                });
+                if (sides || count % 3 === 0) await turn();
+              }
+            } else if (now.do === "truncate") {
+              const to = Math.max(applied.index, log.firstIndex - 1, log.last.index - now.back);
+              const was = model;
+              model = model.slice(0, to);
+              acked = Math.min(acked, to);
+              const truncated = log.truncate(to);
+              for (let waited = 0; waited < now.turns; waited++) await turn();
+              // A crash before the truncation is durable may bring the old entries back, so let it finish.
+              await truncated;
+              expect(was.length).toBeGreaterThanOrEqual(to);
+              acked = to;
+            } else if (now.do === "apply") {
+              const to = log.durableIndex - now.back;
+              if (to > applied.index && to <= acked) applied = model[to - 1] as LogEntry;
+            } else if (now.do === "trim") {
+              await log.trim(applied.index);
+            } else if (now.do === "wait") {
+              await log.append([], 0);
+              acked = log.last.index;
+            } else if (now.do === "close") {
+              const clean = await log.close();
+              acked = model.length;
+              ({ log } = await openLog({ ...setup(), ...(clean ? { clean } : {}) }));
+              await seen();
+            } else {
+              for (let turns = 0; turns < now.after; turns++) await turn();
+              const chance = generator(now.seed);
+              files = files.crash(chance);
+              ({ log } = await openLog(setup()));
+              await seen();
+              if (now.after % 2 === 0) void log.prepare();
             }
-          } else if (now.do === "truncate") {
-            const to = Math.max(applied.index, log.firstIndex - 1, log.last.index - now.back);
-            const was = model;
-            model = model.slice(0, to);
-            acked = Math.min(acked, to);
-            const truncated = log.truncate(to);
-            for (let waited = 0; waited < now.turns; waited++) await turn();
-            // A crash before the truncation is durable may bring the old entries back, so let it finish.
-            await truncated;
-            expect(was.length).toBeGreaterThanOrEqual(to);
-            acked = to;
-          } else if (now.do === "apply") {
-            const to = log.durableIndex - now.back;
-            if (to > applied.index && to <= acked) applied = model[to - 1] as LogEntry;
-          } else if (now.do === "trim") {
-            await log.trim(applied.index);
-          } else if (now.do === "wait") {
-            await log.append([], 0);
-            acked = log.last.index;
-          } else if (now.do === "close") {
-            const clean = await log.close();
-            acked = model.length;
-            ({ log } = await openLog({ ...setup(), ...(clean ? { clean } : {}) }));
-            await seen();
-          } else {
-            for (let turns = 0; turns < now.after; turns++) await turn();
-            const chance = generator(now.seed);
-            files = files.crash(chance);
-            ({ log } = await openLog(setup()));
-            await seen();
-            if (now.after % 2 === 0) void log.prepare();
           }
-        }
-        await log.close();
-      }),
-      { numRuns: 150, seed: 20_261_122 },
-    );
-  });
+          await log.close();
+        }),
+        { numRuns: 150, seed: 20_261_122 },
+      );
+    },
+  );
 });
 
 function chains(entries: readonly LogEntry[]): string[] {

@@ -57,7 +57,7 @@ async function reusedLog() {
 }
 
 describe("a reused segment", () => {
-  it("saves writing zeros", async () => {
+  it("a reused segment saves writing zeros", async () => {
     const { subject } = await reusedLog();
     const zeros: number[] = [];
     subject.files.onWrite = (_, bytes) => void (bytes[0] === 0 && zeros.push(bytes.length));
@@ -67,7 +67,7 @@ describe("a reused segment", () => {
 
   // kills mutation: mark-end-in-reused-segment
   // kills mutation: zero-reused-header
-  it("ends at its last new record, and reports no torn tail for the stale ones", async () => {
+  it("a reused segment ends at its last new record, and reports no torn tail for the stale ones", async () => {
     const { subject, last } = await reusedLog();
     subject.files = subject.files.clone();
     await subject.open();
@@ -76,7 +76,7 @@ describe("a reused segment", () => {
   });
 
   // kills mutation: stale-records-end-the-log
-  it("never replays a stale record, even if the zeros in front of it were not written", async () => {
+  it("a reused segment never replays a stale record, even if the zeros in front of it were not written", async () => {
     const { subject, active, end, last } = await reusedLog();
     const before = Buffer.from(subject.files.bytesOf(active));
     await subject.write(1);
@@ -88,7 +88,7 @@ describe("a reused segment", () => {
     expect(subject.tornBytes).toBeGreaterThan(0);
   });
 
-  it("reports corruption in front of its last write", async () => {
+  it("a reused segment reports corruption in front of its last write", async () => {
     const { subject, active, end } = await reusedLog();
     const { log } = subject;
     for (let count = 0; count < 2; count++) await log.append(entriesAfter(log.last, 1), 0);
@@ -98,7 +98,7 @@ describe("a reused segment", () => {
   });
 
   // kills mutation: torn-header-of-reused-segment
-  it("may have a torn header", async () => {
+  it("a reused segment may have a torn header", async () => {
     const { subject, spare, last } = await reusedLog();
     subject.files = subject.files.clone();
     subject.files.bytesOf(spare).write("ROOKSEG1");
@@ -106,7 +106,7 @@ describe("a reused segment", () => {
   });
 
   // kills mutation: hard-links-are-not-reused
-  it("is never a file with another name", async () => {
+  it("a reused segment is never a file with another name", async () => {
     const subject = new Subject();
     subject.files.links = 2;
     await subject.open(true);
@@ -115,7 +115,7 @@ describe("a reused segment", () => {
   });
 
   // kills mutation: reusable-segments-yield
-  it("is not kept waiting on a disk that is short of space", async () => {
+  it("a reused segment is not kept waiting on a disk that is short of space", async () => {
     const { subject } = await reusedLog();
     const waiting = () => subject.files.paths.filter((path) => path.endsWith(".tmp"));
     expect(waiting()).not.toEqual([]);
@@ -123,32 +123,35 @@ describe("a reused segment", () => {
     expect(waiting()).toEqual([]);
   });
 
-  it.each([1, 2, 3])("loses no acknowledged entry and invents none in power cuts, seed %i", async (seed) => {
-    const chance = Chance.stream(seed, "reuse");
-    const { subject } = await reusedLog();
-    for (let round = 0; round < 12; round++) {
-      const { log } = subject;
-      const written: LogEntry[] = [];
-      let acked = log.last.index;
-      let isCut = false;
-      void (async () => {
-        while (!isCut) {
-          const entries = entriesAfter(log.last, chance.between(1, 40), () => PAYLOAD);
-          written.push(...entries);
-          await log.append(entries, 0);
-          if (isCut) return;
-          acked = log.last.index;
-          subject.applied = log.last;
-          await log.trim(acked);
-        }
-      })();
-      for (let ticks = chance.below(150); ticks > 0; ticks--) await new Promise(setImmediate);
-      isCut = true;
-      subject.files = subject.files.crash(() => chance.fraction());
-      const { last } = (await subject.open()).log;
-      expect(last.index).toBeGreaterThanOrEqual(acked);
-      expect(last.index).toBeLessThanOrEqual(written.at(-1)?.index as number);
-      if (last.index > acked) expect(written.find(({ index }) => index === last.index)?.chain).toBe(last.chain);
-    }
-  });
+  it.each([1, 2, 3])(
+    "a reused segment loses no acknowledged entry and invents none in power cuts, seed %i",
+    async (seed) => {
+      const chance = Chance.stream(seed, "reuse");
+      const { subject } = await reusedLog();
+      for (let round = 0; round < 12; round++) {
+        const { log } = subject;
+        const written: LogEntry[] = [];
+        let acked = log.last.index;
+        let isCut = false;
+        void (async () => {
+          while (!isCut) {
+            const entries = entriesAfter(log.last, chance.between(1, 40), () => PAYLOAD);
+            written.push(...entries);
+            await log.append(entries, 0);
+            if (isCut) return;
+            acked = log.last.index;
+            subject.applied = log.last;
+            await log.trim(acked);
+          }
+        })();
+        for (let ticks = chance.below(150); ticks > 0; ticks--) await new Promise(setImmediate);
+        isCut = true;
+        subject.files = subject.files.crash(() => chance.fraction());
+        const { last } = (await subject.open()).log;
+        expect(last.index).toBeGreaterThanOrEqual(acked);
+        expect(last.index).toBeLessThanOrEqual(written.at(-1)?.index as number);
+        if (last.index > acked) expect(written.find(({ index }) => index === last.index)?.chain).toBe(last.chain);
+      }
+    },
+  );
 });

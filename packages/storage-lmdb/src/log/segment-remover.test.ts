@@ -27,17 +27,17 @@ async function removal({ isLinked = false, mayBeRead = false, urgentAfter = 99 }
 }
 
 describe("a large segment that is removed", () => {
-  it("is freed in steps, once its name is durably gone", async () => {
+  it("a large removed segment is freed in steps, once its name is durably gone", async () => {
     expect(await removal({})).toEqual(["flush", 9, 8, 7, 6, 5, 4, 3, 2, 1, 1]);
   });
 
-  it("takes no further steps when its space is needed", async () => {
+  it("a large removed segment takes no further steps when its space is needed", async () => {
     expect(await removal({ urgentAfter: 3 })).toEqual(["flush", 9, 8, 8]);
     expect(await removal({ urgentAfter: 0 })).toEqual([10]);
   });
 
   // kills mutation: hard-links-keep-content
-  it("keeps its content for a hard link, and for a read under way", async () => {
+  it("a large removed segment keeps its content for a hard link, and for a read under way", async () => {
     expect(await removal({ isLinked: true })).toEqual(["flush", 10]);
     expect(await removal({ mayBeRead: true })).toEqual([10]);
   });

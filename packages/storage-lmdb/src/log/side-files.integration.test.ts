@@ -47,7 +47,7 @@ async function recovered(files: MemoryFiles, applied: LogPosition = GENESIS): Pr
 }
 
 describe("an append during a flush", () => {
-  it("is durable when its own write ends, together with all before it", async () => {
+  it("an append during a flush is durable when its own write ends, together with all before it", async () => {
     const { files, log, entries, append, end } = await heldLog();
     for (let n = 0; n < 3; n++) await append();
     expect(log.durableIndex).toBe(0);
@@ -56,7 +56,7 @@ describe("an append during a flush", () => {
     expect(await recovered(files.crash(NOTHING))).toEqual(chains(entries));
   });
 
-  it("waits when three writes are under way, or when a side file would not take it", async () => {
+  it("an append during a flush waits when three writes are under way, or when a side file would not take it", async () => {
     const { log, held, append, end } = await heldLog(new MemoryFiles(), { segmentBytes: 1024 * 1024 });
     await append();
     expect(log.overlaps(entriesAfter(log.last, 1, () => Buffer.alloc(SIDE_BYTES)))).toBe(false);
@@ -72,7 +72,7 @@ describe("an append during a flush", () => {
   it.each([
     ["quick", 1, 1],
     ["large", 2, 33],
-  ])("waits for a while after a flush that was %s", async (_, firstMs, firstCount) => {
+  ])("an append during a flush waits for a while after a flush that was %s", async (_, firstMs, firstCount) => {
     vi.useFakeTimers({ toFake: ["performance"] });
     onTestFinished(() => void vi.useRealTimers());
     const { log, append, end } = await heldLog(new MemoryFiles(), { overlapMs: 2 });
@@ -89,7 +89,7 @@ describe("an append during a flush", () => {
     expect(overlapped).toEqual([...Array.from({ length: 16 }, () => false), true]);
   });
 
-  it("can be read and cut back to while only a side file holds it", async () => {
+  it("an entry that only a side file holds can be read, and truncated to", async () => {
     const { files, log, held, entries, append, end } = await heldLog();
     await append();
     await append(3);
@@ -104,7 +104,7 @@ describe("an append during a flush", () => {
     expect(await recovered(files.crash(NOTHING))).toEqual(chains(entries.slice(0, 3)));
   });
 
-  it("is in a segment after an orderly close", async () => {
+  it("an append during a flush is in a segment after a clean shutdown", async () => {
     const { files, log, entries, append, end } = await heldLog();
     await append();
     await append();
@@ -116,7 +116,7 @@ describe("an append during a flush", () => {
     expect(await recovered(files)).toEqual(chains(entries));
   });
 
-  it("may be in the state, and must be the entry that the state was made from", async () => {
+  it("an append during a flush may be in the state, and must be the entry that the state was made from", async () => {
     const { files, entries, append, end } = await heldLog();
     for (let n = 0; n < 3; n++) await append();
     await end(1);
@@ -130,7 +130,7 @@ describe("an append during a flush", () => {
 
 describe("records that were left in a side file", () => {
   // kills mutation: settle-before-truncation
-  it("do not come back after a truncation", async () => {
+  it("stale records of a side file do not come back after a truncation", async () => {
     const { files, log, entries, append, end } = await heldLog();
     await append();
     await append(2);
@@ -142,7 +142,7 @@ describe("records that were left in a side file", () => {
   });
 
   // kills mutation: new-generation
-  it("do not come back behind a hole that a later life fills with the same entry", async () => {
+  it("stale records of a side file do not return when a later process writes the entry before them again", async () => {
     const first = await heldLog();
     await first.append();
     await first.append();
@@ -159,7 +159,9 @@ describe("records that were left in a side file", () => {
 
 describe("a corrupt record", () => {
   // kills mutation: recover-behind-hole, side-files-prove
-  it("costs no entry unnoticed, but for those that the newest write alone holds", { timeout: 120_000 }, async () => {
+  it("a corrupt record loses no entry unnoticed, except those that only the newest write holds", {
+    timeout: 120_000,
+  }, async () => {
     const { files, log, held, entries, append, end } = await heldLog();
     let [refused, mended] = [0, 0];
     /** How far the writes reach that have ended, the furthest first. */

@@ -26,7 +26,7 @@ class PieceFiles extends MemoryFiles {
   }
 }
 
-it("makes the next segment in large pieces once an entry waits for it", async () => {
+it("the log preallocates its next segment in large writes once an entry waits for it", async () => {
   const files = new PieceFiles();
   const { log } = await openLog({ files, created: true, segmentBytes: 16 * MB });
   await log.prepare();
@@ -41,7 +41,7 @@ it("makes the next segment in large pieces once an entry waits for it", async ()
   await log.close();
 });
 
-it("keeps the next segment ahead of large entries, so that none has to wait for it", async () => {
+it("the log preallocates its next segment ahead of large entries, so that none waits", async () => {
   const files = new PieceFiles();
   const { log } = await openLog({ files, created: true, segmentBytes: 16 * MB });
   await log.prepare();

@@ -16,7 +16,7 @@ describe("a prefetch", () => {
     ["one small row", 5001, 5002, 0.01],
     ["one row with pages of its own", 5000, 5001, 0.01],
     ["a range over several branch pages", 2000, 9000, 0.9],
-  ])("reads the values of %s, and little else", async (_, first, end, shareMax) => {
+  ])("a prefetch reads the values of %s, and little else", async (_, first, end, shareMax) => {
     const directory = testDirectory();
     await using disk = await new SmallDisk(directory, 1000 * MIB).open();
     const valueOfRow = (row: number) => Buffer.from(markOf(row).padStart(row % 100 === 0 ? 9000 : 200));
@@ -36,7 +36,7 @@ describe("a prefetch", () => {
     expect(found.size).toBeLessThan(10_000 * shareMax);
   });
 
-  it("reads the pages once that neighbouring rows share", async () => {
+  it("a prefetch reads the pages once that neighbouring rows share", async () => {
     const directory = testDirectory();
     await using disk = await new SmallDisk(directory, 1000 * MIB).open();
     await disk.write(Array.from({ length: 1000 }, (_, row) => [keyOf(row), Buffer.alloc(100)]));
@@ -49,7 +49,7 @@ describe("a prefetch", () => {
     expect(reads.mock.calls.length).toBeLessThan(16);
   });
 
-  it("ends without an error when the file is gone", async () => {
+  it("a prefetch ends without an error when the file is gone", async () => {
     const range = { from: Buffer.from("a"), to: Buffer.from("b") };
     expect(await new Prefetcher(join(testDirectory(), "none")).prefetch("t", range, {})).toBeUndefined();
   });

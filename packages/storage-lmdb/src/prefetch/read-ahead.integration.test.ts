@@ -103,7 +103,7 @@ describe("a scan that has page faults", () => {
     ["small rows in random order", shuffled(20_000), () => 200],
     ["overflow pages in random order", shuffled(3000), () => 4100],
     ["rows of all sizes", shuffled(5000), (row: number) => (row % 1000 === 7 ? 700_000 : (row * 37) % 3000)],
-  ])("gets %s in few reads", async (_, numbers, bytesOf) => {
+  ])("a scan that has page faults gets %s in few reads", async (_, numbers, bytesOf) => {
     const table = tableOf(numbers, bytesOf);
     const rows = await sliced(table, table.tables, ALL);
     expect(table.counts.faults).toBeLessThan(numbers.length / 10);
@@ -118,7 +118,7 @@ describe("a scan that has page faults", () => {
     [1024, 8],
     [6, 2],
     [0, 0.5],
-  ])("with %i MiB of unused memory, gets a window of %d MiB", async (unused, window) => {
+  ])("a scan with page faults and %i MiB of unused memory gets a window of %d MiB", async (unused, window) => {
     const table = tableOf(shuffled(3000), () => 4100);
     table.counts.unusedBytes = unused * MIB;
     const fills = vi.spyOn(ScanWindow.prototype, "fill");
@@ -127,7 +127,7 @@ describe("a scan that has page faults", () => {
     expect(Math.max(...fills.mock.calls.map(([, , , bytes]) => bytes))).toBe(window * MIB);
   });
 
-  it("of a snapshot shows its rows, whatever is committed meanwhile", async () => {
+  it("a cold scan of a snapshot shows its rows, whatever is committed meanwhile", async () => {
     const table = tableOf(shuffled(5000), () => 200);
     const snapshot = new Snapshot(table.tables, table.tables.environment.root.useReadTransaction(), () => {});
     const expected = atOnce(snapshot, ALL);
@@ -139,13 +139,13 @@ describe("a scan that has page faults", () => {
   });
 
   // kills mutation: window-outdated
-  it("of the live state shows a commit that came after its window was read", async () => {
+  it("a cold scan of the live state shows a commit that came after its window was read", async () => {
     const table = tableOf(upTo(5000), () => 200);
     const rows = await sliced(table, table.tables, ALL, true, (count) => void (count === 60 && table.rewrite([70])));
     expect(rows).toEqual(atOnce(table.tables, ALL));
   });
 
-  it("verifies the checksums of the rows in its window", async () => {
+  it("a scan that has page faults verifies the checksums of the rows in its window", async () => {
     const table = tableOf(upTo(400), () => 200);
     table.file.bytes.write("x", table.file.bytes.indexOf("a70a70"));
     await expect(sliced(table, table.tables, ALL)).rejects.toMatchObject({ code: "CORRUPT" });
@@ -158,7 +158,7 @@ it("a scan without page faults reads nothing ahead", async () => {
   expect(table.counts.reads).toBe(0);
 });
 
-it("a scan goes on in slices while its window takes very long", async () => {
+it("a scan continues in slices while its window takes very long", async () => {
   const table = tableOf([...Array(50).keys()], () => 100);
   table.file.isHung = true;
   expect(await sliced(table, table.tables, ALL)).toHaveLength(50);

@@ -48,7 +48,7 @@ describe("a state turns cold", () => {
     expect(stalls.isCold).toBe(isCold);
   });
 
-  it("soon after its pages were evicted, however long it was warm", () => {
+  it("a state turns cold soon after its pages were evicted, however long it was warm", () => {
     const { stalls, read } = machine();
     read(1000, { ms: 0, pauseMs: 7 });
     read(13, { ms: 10, faults: 1 });
@@ -79,7 +79,7 @@ describe("while something keeps reading the disk", () => {
   }
 
   // kills mutation: probe-cold-disk
-  it("a disk that was slow for a moment keeps the state cold for ten seconds", () => {
+  it("a disk that was slow briefly keeps the state cold for ten seconds", () => {
     const host = machine();
     for (let round = 0; round < 3; round++) {
       host.read(3, { ms: 8, faults: 1 });

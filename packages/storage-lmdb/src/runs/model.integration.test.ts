@@ -237,7 +237,7 @@ const ACTIONS: readonly ((model: Model) => unknown)[] = [
 // kills mutation: pin-until-run-counts
 // kills mutation: sync-run-name
 describe("a state with sorted runs", () => {
-  it.each(SEEDS)("has the rows of a plain map, seed %i", async (seed) => {
+  it.each(SEEDS)("a state with sorted runs has the rows of a plain map, seed %i", async (seed) => {
     const chance = Chance.stream(seed, "runs");
     const directory = join(testDirectory(), "data");
     mkdirSync(join(directory, "state"), { recursive: true });

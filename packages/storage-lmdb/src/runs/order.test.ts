@@ -7,7 +7,7 @@ const order = (a: StateChange, b: StateChange) => a.table - b.table || Buffer.co
 const lastOfEach = (changes: readonly StateChange[]) =>
   [...new Map(changes.map((change) => [`${change.table} ${change.key.join()}`, change])).values()].sort(order);
 
-it("sorts by table and bytes, and keeps the last change of each row", async () => {
+it("sortedChanges sorts by table and bytes, and keeps the last change of each row", async () => {
   const key = fc.array(fc.constantFrom(0, 127, 255), { minLength: 1, maxLength: 9 }).map((bytes) => Buffer.from(bytes));
   const change = fc.record({ table: fc.nat(2), key, value: fc.uint8Array({ maxLength: 2 }) });
   await fc.assert(
@@ -17,7 +17,7 @@ it("sorts by table and bytes, and keeps the last change of each row", async () =
   );
 });
 
-it("lets other work run while it sorts many changes", async () => {
+it("sortedChanges yields to the event loop while it sorts many changes", async () => {
   const changes = Array.from({ length: 10_000 }, (_, at) => ({
     table: 0,
     key: Buffer.from(`${(at * 7919) % 9000}`),

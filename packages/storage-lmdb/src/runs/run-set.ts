@@ -55,7 +55,7 @@ export class RunSet {
   list: readonly Run[] = [];
   /** The first row that the sweep has not passed in this round. */
   cursor = FIRST;
-  /** Whether a manifest is stored. It precedes the first run, so that a lost manifest does not pass for none. */
+  /** Whether a manifest is stored. It precedes the first run, so that a start notices a lost manifest. */
   hasManifest = false;
   readonly gaps = new Gaps();
   readonly #files: Files;

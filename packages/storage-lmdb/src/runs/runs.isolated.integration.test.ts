@@ -43,7 +43,7 @@ const textAt = ({ engine }: RunRig, number: number) =>
     .slice(0, 5);
 
 describe("a commit", () => {
-  it("puts scattered changes into a run, and makes adjacent, few and large ones in place", async () => {
+  it("a commit puts scattered changes into a run, and makes adjacent, few and large ones in place", async () => {
     await using rig = await filled({ runLimits: { inPlaceLeaves: 10 } });
     await rig.commit(rows(1, undefined, 1, 40));
     await rig.commit(rows(400, "few"));
@@ -54,7 +54,7 @@ describe("a commit", () => {
     expect([textAt(rig, 1), textAt(rig, 50), textAt(rig, 1001)]).toEqual([undefined, "later", "first"]);
   });
 
-  it("of a small state makes no run", async () => {
+  it("a commit of a small state makes no run", async () => {
     await using rig = await filled({ runLimits: { inPlaceLeaves: 200 } });
     await rig.commit(rows(10, "later", 0, ROWS, 200));
     await rig.commit(rows(1, "first", ROWS, 2 * ROWS));
@@ -64,7 +64,7 @@ describe("a commit", () => {
   });
 
   // kills mutation: no-runs-before-format
-  it("writes no run that the release before could not read", async () => {
+  it("a commit writes no run that the release before could not read", async () => {
     await using rig = await filled({}, 4);
     await rig.commit(rows(50, "later"));
     expect(rig.runPaths).toEqual([]);
@@ -73,7 +73,7 @@ describe("a commit", () => {
     expect(rig.runPaths).toHaveLength(1);
   });
 
-  it("keeps its rows if runs are allowed while it waits for its turn", async () => {
+  it("a commit keeps its rows if runs are allowed while it waits for the lock", async () => {
     await using rig = await filled({}, 4);
     using acquire = vi.spyOn(Exclusive.prototype, "acquire");
     acquire.mockImplementationOnce(async function (this: Exclusive) {
@@ -87,7 +87,7 @@ describe("a commit", () => {
   });
 
   // kills mutation: in-place-commits-stay-short
-  it("without runs is limited to what a slow disk writes in two seconds", async () => {
+  it("a commit without runs is limited to what a slow disk writes in two seconds", async () => {
     await using rig = await filled({}, 4);
     const now = performance.now.bind(performance);
     let calls = 0;
@@ -97,7 +97,7 @@ describe("a commit", () => {
   });
 
   // kills mutation: commits-wait-for-sweep
-  it("does the sweep's work when the runs near their limit, even beside a snapshot", async () => {
+  it("a commit does the sweep's work when the runs near their limit, even beside a snapshot", async () => {
     await using rig = await filled({ runLimits: { runsMax: 4 } });
     const snapshot = rig.engine.state.snapshot();
     const counts: number[] = [];
@@ -125,7 +125,7 @@ it.runIf(process.platform === "linux")("a process that is short of file descript
 });
 
 describe("when a run cannot be written", () => {
-  it("the commit goes in place, past older runs, and later commits use runs again", async () => {
+  it("when a run cannot be written, the commit goes in place, past older runs, and later commits use runs again", async () => {
     await using rig = await filled();
     await rig.commit(rows(50, "later"));
     rig.hasInodes = false;
@@ -137,7 +137,7 @@ describe("when a run cannot be written", () => {
     expect(rig.engine.sizes().runs).toMatchObject({ count: 1, unsweptRows: 80, debt: 1 / 64, isInUse: true });
   });
 
-  it("a commit sweeps only until the oldest run has freed its inode", async () => {
+  it("when a run cannot be written, a commit sweeps only until the oldest run has freed its inode", async () => {
     await using rig = await filled();
     await rig.commit(rows(50, "older", 0, ROWS / 4));
     await rig.commit(rows(50, "newer", ROWS / 2, ROWS / 2));
@@ -148,7 +148,7 @@ describe("when a run cannot be written", () => {
     expect([textAt(rig, 0), textAt(rig, ROWS / 2), textAt(rig, 101)]).toEqual(["older", "newer", "again"]);
   });
 
-  it("the state reports commits in place for one minute, although no further run is tried", async () => {
+  it("when a run cannot be written, the state reports commits in place for one minute, although no further run is tried", async () => {
     await using rig = await filled();
     rig.hasInodes = false;
     await rig.commit(rows(50, "later"));
@@ -161,7 +161,7 @@ describe("when a run cannot be written", () => {
     expect([isInUseAfter(30_000), isInUseAfter(60_000)]).toEqual([false, true]);
   });
 
-  it("the engine warns once, and again only after a run has been written", async () => {
+  it("when a run cannot be written, the engine warns once, and again only after a run has been written", async () => {
     const warnings: object[] = [];
     await using rig = await filled({ logger: { info: () => {}, warn: (fields) => void warnings.push(fields) } });
     const warning = { code: "RUN_WRITE_FAILED", error: expect.objectContaining({ code: "ENOSPC" }) };
@@ -172,7 +172,7 @@ describe("when a run cannot be written", () => {
     expect(warnings).toEqual([warning, warning]);
   });
 
-  it("and the sweep has no space, a commit that older runs would hide is refused, and can be repeated", async () => {
+  it("without inodes or space for the sweep, a commit that older runs would hide is refused, and can be repeated", async () => {
     await using rig = await filled();
     await rig.commit(rows(20, "later", 0, ROWS, 9000));
     await rig.setFreeBytes(2.9 * MIB);
@@ -202,7 +202,7 @@ it("a state is cold when the reads of its runs wait for the disk", async () => {
 
 describe("the sweep", () => {
   // kills mutation: snapshots-keep-runs
-  it("empties old runs, whose files a snapshot can still read", async () => {
+  it("the sweep empties old runs, whose files a snapshot can still read", async () => {
     await using rig = await filled({ runLimits: { runsMax: 1 } });
     await rig.commit(rows(50, "later"));
     const snapshot = rig.engine.state.snapshot();
@@ -214,7 +214,7 @@ describe("the sweep", () => {
   });
 
   // kills mutation: drop-oldest-first
-  it("keeps a run that is swept until the older ones are gone", async () => {
+  it("the sweep keeps a run that is swept until the older ones are gone", async () => {
     await using rig = await filled({ runLimits: { runsMax: 2 } });
     const snapshot = rig.engine.state.snapshot();
     for (const first of [0, 1]) await rig.commit(rows(50, "older", first));
@@ -226,7 +226,7 @@ describe("the sweep", () => {
   });
 
   // kills mutation: windows-outlive-their-step
-  it("keeps the values of a step that reads a run several times", async () => {
+  it("the sweep keeps the values of a step that reads a run several times", async () => {
     await using rig = await filled({ runLimits: { ageMsMax: 0, stepLeaves: 1000 } });
     const changes = rows(20, "later").map((change, at) => ({ ...change, value: Buffer.alloc(3000, `${at} `) }));
     await rig.commit(changes);
@@ -236,7 +236,7 @@ describe("the sweep", () => {
   });
 
   // kills mutation: sweep-reads-ahead
-  it("reads whole leaves on the thread pool before it rewrites them, and sweeps runs that have grown old", async () => {
+  it("the sweep reads whole leaves on the thread pool before it rewrites them, and sweeps runs that have grown old", async () => {
     await using rig = await filled({ runLimits: { ageMsMax: 0 } });
     using prefetches = vi.spyOn(Prefetcher.prototype, "prefetchPages");
     await rig.commit(rows(50, "later"));
@@ -248,7 +248,7 @@ describe("the sweep", () => {
 
 describe("a read", () => {
   // kills mutation: each-filter-is-asked
-  it("finds the newest row among more runs than one filter takes, also after a start", async () => {
+  it("a read finds the newest row among more runs than one filter takes, also after a start", async () => {
     await using rig = await filled();
     for (let run = 1; run <= 40; run++) await rig.commit(rows(100, `run${run}.`, run % 35, run === 3 ? ROWS : 200));
     expect(rig.runPaths).toHaveLength(40);
@@ -259,7 +259,7 @@ describe("a read", () => {
     expect(texts()).toEqual(["run36", "run38", "run3.", "run6.", "run34", "first"]);
   });
 
-  it("jumps over deleted rows that an earlier scan has crossed, and finds rows that were added among them", async () => {
+  it("a read jumps over deleted rows that an earlier scan has crossed, and finds rows that were added among them", async () => {
     await using rig = await filled();
     for (let first = 0; first < 20; first++) await rig.commit(rows(20, undefined, first, ROWS - 20));
     const scan = (budget: number, from: Uint8Array = Buffer.from(keyOf(0))) => {
@@ -277,7 +277,7 @@ describe("a read", () => {
     expect(scan(3).keys).toEqual([keyOf(2000), keyOf(ROWS - 20)]);
   });
 
-  it("that is prefetched takes the run or the leaf, and not both", async () => {
+  it("a read that is prefetched takes the run or the leaf, and not both", async () => {
     await using rig = await filled();
     await rig.commit(rows(50, "later"));
     using leaves = vi.spyOn(Prefetcher.prototype, "prefetch");
@@ -297,7 +297,7 @@ describe("a read", () => {
 describe("on a disk that fills", () => {
   // kills mutation: drain-when-short
   // kills mutation: runs-end-before-reserve
-  it("the runs are drained, and no further one is written, while new data is still taken", async () => {
+  it("on a disk that fills, the runs are drained, and no further one is written, while new data is still taken", async () => {
     await using rig = await filled();
     await rig.commit(rows(50, "later"));
     await rig.setFreeBytes(15 * MIB);
@@ -308,7 +308,7 @@ describe("on a disk that fills", () => {
   });
 
   // kills mutation: runs-owe-space
-  it("rows that only runs hold count as used space", async () => {
+  it("on a disk that fills, rows that only runs hold count as used space", async () => {
     await using rig = await filled();
     const snapshot = rig.engine.state.snapshot();
     await rig.commit(rows(20, "later", 0, ROWS, 15_000));
@@ -317,7 +317,7 @@ describe("on a disk that fills", () => {
     snapshot.close();
   });
 
-  it("deletes are committed although the sweep has no space, and give it some", async () => {
+  it("on a disk that fills, deletes are committed although the sweep has no space, and give it some", async () => {
     await using rig = await filled();
     await rig.commit(rows(1, "first", ROWS, 4 * ROWS));
     await rig.commit(rows(20, "later", 0, ROWS, 9000));
@@ -329,7 +329,7 @@ describe("on a disk that fills", () => {
     expect(differences(rig.engine.state, new Map())).toEqual([]);
   });
 
-  it("new data is taken again after deletes, although another program took the space for the sweep", async () => {
+  it("on a disk that fills, new data is taken again after deletes, although another program took the space for the sweep", async () => {
     const options = { segmentBytes: 8 * MIB, spaceIntervalMs: 0, runLimits: IDLE_SWEEP };
     await using disk = await new SmallDisk(join(testDirectory(), "data"), 256 * MIB).open(options);
     const { medium } = disk.engine as unknown as Pick<RunRig, "medium">;
@@ -348,7 +348,7 @@ describe("on a disk that fills", () => {
     expect(differences(disk.engine.state, disk.rows)).toEqual([]);
   });
 
-  it("the sweep takes the reserve before deletes are refused for the number of runs", async () => {
+  it("on a disk that fills, the sweep takes the reserve before deletes are refused for the number of runs", async () => {
     await using rig = await filled({ runLimits: { runsMax: 1 } });
     await rig.commit(rows(20, "later", 0, ROWS, 9000));
     await rig.setFreeBytes(2.9 * MIB);
@@ -365,7 +365,7 @@ describe("corruption in a run", () => {
   };
 
   // kills mutation: check-run-values
-  it("fails the read and ends the engine, and the next start rebuilds the state from the log", async () => {
+  it("corruption in a run fails the read and ends the engine, and the next start rebuilds the state from the log", async () => {
     await using rig = await filled();
     await rig.commit(rows(50, "later"));
     flip(rig.runPaths[0] as string, 0);
@@ -375,7 +375,7 @@ describe("corruption in a run", () => {
     expect((await rig.open()).engine.state.applied).toEqual(GENESIS);
   });
 
-  it("is still found after the sweep has moved the row", async () => {
+  it("corruption in a run is still found after the sweep has moved the row", async () => {
     await using rig = await filled();
     await rig.commit(rows(50, "later"));
     flip(rig.runPaths[0] as string, 0);
@@ -394,7 +394,7 @@ describe("corruption in a run", () => {
       (_, { medium: { statePath } }) =>
         writeFileSync(statePath, readFileSync(statePath, "latin1").replaceAll('runs{"runs', 'runt{"runs'), "latin1"),
     ],
-  ])("is found by the start: %s", async (_, corrupt) => {
+  ])("corruption in a run is found by the start: %s", async (_, corrupt) => {
     const warn = vi.fn();
     await using rig = await filled({ logger: { info: () => {}, warn } });
     await rig.commit(rows(50, "later"));
@@ -438,7 +438,7 @@ describe("an installation", () => {
     [9000, 5, LARGE_PAGE_BYTES],
     [9000, 4, PAGE_BYTES],
     [1000, 5, PAGE_BYTES],
-  ])("of %i rows in format %i gets pages of %i bytes at once", async (count, format, pageBytes) => {
+  ])("an installation of %i rows in format %i gets pages of %i bytes at once", async (count, format, pageBytes) => {
     await using rig = await filled({ lowBytes: 32 * MIB }, format);
     await install(rig, count);
     await rig.engine.close();
@@ -448,7 +448,7 @@ describe("an installation", () => {
     expect(differences(rig.engine.state, wanted)).toEqual([]);
   });
 
-  it("whose rows cannot move to large pages fails alone, and leaves nothing behind", async () => {
+  it("an installation whose rows cannot move to large pages fails alone, and leaves nothing behind", async () => {
     await using rig = await filled({ lowBytes: 32 * MIB });
     const { step } = StateCopy.prototype;
     using steps = vi.spyOn(StateCopy.prototype, "step").mockRejectedValue(new Error("EIO"));

@@ -21,7 +21,7 @@ function scatter(disk: SmallDisk, chance: Chance, rows: number): Promise<void> {
 
 describe("a full disk", () => {
   // kills mutation: commit-in-small-parts
-  it("takes one commit that deletes rows from every page, shows it whole, and takes new data again", async () => {
+  it("a full disk accepts one atomic commit that deletes from every page, and then new data again", async () => {
     await using disk = await diskOf(24).open({ lowBytes: 8 * MIB });
     await disk.fill(400);
     const { state } = disk.engine;
@@ -39,7 +39,7 @@ describe("a full disk", () => {
   });
 
   // kills mutation: smallest-parts
-  it("takes the last creates together with the first deletes, in little more space than they add", async () => {
+  it("a full disk takes the last creates together with the first deletes, in little more space than they add", async () => {
     await using disk = await diskOf(200).open({ segmentBytes: MIB / 4, spaceIntervalMs: 0 });
     const rows = numbered(1000, Buffer.alloc(1350));
     await disk.write(rows.slice(0, 680));
@@ -53,7 +53,7 @@ describe("a full disk", () => {
   });
 
   // kills mutation: log-owes-space
-  it("refuses new data while there is still space to commit what is logged", async () => {
+  it("a full disk refuses new data while there is still space to commit what is logged", async () => {
     await using disk = await diskOf(24).open();
     const changes: StateChange[] = [];
     for (let at = 0; disk.engine.space === "ok"; at += 50)
@@ -64,7 +64,7 @@ describe("a full disk", () => {
   });
 
   // kills mutation: log-releases-space
-  it("commits with the log's preallocated space when another program has taken the rest", async () => {
+  it("a full disk commits with the log's preallocated space when another program has taken the rest", async () => {
     await using disk = await diskOf(24).open();
     await disk.write(numbered(100, Buffer.alloc(100)));
     await expect.poll(() => disk.engine.sizes().logBytes).toBe(4 * MIB);
@@ -78,7 +78,7 @@ describe("a full disk", () => {
   });
 
   // kills mutation: release-during-commit
-  it("finishes a commit whose space another program takes halfway", async () => {
+  it("a full disk finishes a commit whose space another program takes halfway", async () => {
     await using disk = await diskOf(100).open({ segmentBytes: 16 * MIB });
     await disk.write(numbered(12_000, Buffer.alloc(400)));
     await expect.poll(() => disk.engine.sizes().logBytes).toBe(32 * MIB);
@@ -92,7 +92,7 @@ describe("a full disk", () => {
   });
 
   // kills mutation: recover-in-own-zeros
-  it("opens after a crash without a spare segment or a free byte", async () => {
+  it("a full disk opens after a crash without a spare segment or a free byte", async () => {
     await using disk = await diskOf(24).open();
     await disk.append(numbered(1, Buffer.alloc(300_000)));
     await expect.poll(() => disk.engine.sizes().logBytes).toBe(4 * MIB);
@@ -116,7 +116,7 @@ describe("a full disk", () => {
   });
 
   // kills mutation: active-segment-ends-early
-  it("gets back the space of committed entries in the active segment", async () => {
+  it("a full disk gets back the space of committed entries in the active segment", async () => {
     await using disk = await diskOf(60).open({ segmentBytes: 8 * MIB });
     for (let round = 0; round < 30; round++) await disk.write(numbered(1, Buffer.alloc(200_000, round)));
     await expect.poll(() => disk.engine.sizes().logBytes).toBe(16 * MIB);
@@ -130,13 +130,13 @@ describe("a full disk", () => {
   });
 
   // kills mutation: segments-shrink
-  it("takes new data when a segment of the usual size would use up the reserve", async () => {
+  it("a full disk takes new data when a segment of the usual size would use up the reserve", async () => {
     await using disk = await diskOf(18).open({ segmentBytes: 8 * MIB });
     for (let round = 0; round < 60; round++) await disk.write(numbered(1, Buffer.alloc(200_000, round)));
     expect(disk.logged.filter((line) => line.startsWith("disk space in"))).toEqual([]);
   });
 
-  it("gives up its state for another member's only if that one fits alone, and keeps the log", async () => {
+  it("a full server discards its state only if the incoming one then fits, and keeps the log", async () => {
     await using disk = await diskOf(24).open({ stateElsewhere: true });
     await disk.fill(10_000);
     const { last } = disk.engine.log;
@@ -153,7 +153,7 @@ describe("a full disk", () => {
     expect(disk.engine.state.applied.index).toBe(last.index + 5);
   });
 
-  it("has space to install the largest state for which it gives up its own", async () => {
+  it("a full server can install the largest state for which it discards its own", async () => {
     await using disk = await diskOf(24).open({ stateElsewhere: true });
     await disk.fill(10_000);
     const { last } = disk.engine.log;
@@ -169,14 +169,14 @@ describe("a full disk", () => {
     expect(disk.engine.state.applied.index).toBe(last.index + 5);
   });
 
-  it("never gives up a state that no other member has", async () => {
+  it("a full server never discards a state that no other member has", async () => {
     await using disk = await diskOf(24).open();
     expect(await disk.engine.discardState?.(1)).toBe(false);
   });
 });
 
 describe("a stalled reader", () => {
-  it("moves to a copy of its own, so that the state's file stops growing", async () => {
+  it("a stalled reader moves to a copy of its own, so that the state's file stops growing", async () => {
     await using disk = await diskOf(200).open();
     const chance = new Chance(1);
     await disk.write(numbered(250, Buffer.alloc(3000)));
@@ -190,7 +190,7 @@ describe("a stalled reader", () => {
   });
 
   // kills mutation: readers-expire
-  it("expires where no copy fits, before new data is refused", async () => {
+  it("a stalled reader expires where no copy fits, before new data is refused", async () => {
     await using disk = await diskOf(24).open();
     const chance = new Chance(1);
     for (let at = 0; at < 2500; at += 100)
@@ -203,7 +203,7 @@ describe("a stalled reader", () => {
     expect(disk.logged.filter((line) => line.startsWith("disk space in"))).toEqual([]);
   });
 
-  it("expires when it is opened during a commit that needs the pages it holds", async () => {
+  it("a stalled reader expires when it is opened during a commit that needs the pages it holds", async () => {
     await using disk = await diskOf(24).open({ lowBytes: 8 * MIB });
     await disk.fill(400);
     const { state } = disk.engine;
@@ -219,7 +219,7 @@ describe("a stalled reader", () => {
   });
 
   // kills mutation: pins-expire
-  it("loses its pin of the log before new data is refused", async () => {
+  it("a stalled reader loses its pin of the log before new data is refused", async () => {
     await using disk = await diskOf(16).open();
     let hasExpired = false;
     disk.engine.log.pin(0, { onExpired: () => (hasExpired = true) });
@@ -239,7 +239,7 @@ describe("a compaction", () => {
   }
 
   // kills mutation: copy-follows-commits
-  it("shrinks a file that is mostly free, and loses none of the commits beside it", async () => {
+  it("a compaction shrinks a file that is mostly free, and loses none of the commits beside it", async () => {
     await using disk = diskOf(200);
     await emptied(disk);
     await disk.open();
@@ -264,7 +264,7 @@ describe("a compaction", () => {
   });
 
   // kills mutation: copy-takes-last-space
-  it("uses the last space of a full disk, where nothing else can bring writes back", async () => {
+  it("a compaction uses the last space of a full disk, where nothing else can bring writes back", async () => {
     await using disk = diskOf(200);
     await emptied(disk);
     const { engine } = await disk.open({ lowBytes: 64 * MIB, segmentBytes: MIB / 4 });
@@ -278,7 +278,7 @@ describe("a compaction", () => {
     expect(differences(engine.state, disk.rows)).toEqual([]);
   });
 
-  it("runs on request, unless its copy does not fit", async () => {
+  it("a compaction runs on request, unless its copy does not fit", async () => {
     await using disk = diskOf(200);
     await emptied(disk);
     const { engine } = await disk.open({ spaceIntervalMs: 0, segmentBytes: MIB / 4 });
@@ -291,7 +291,7 @@ describe("a compaction", () => {
     expect(differences(engine.state, disk.rows)).toEqual([]);
   });
 
-  it("waits for an owner that wants to choose the time, and can be cancelled", async () => {
+  it("a compaction waits for an owner that wants to choose the time, and can be cancelled", async () => {
     await using disk = diskOf(200);
     await emptied(disk);
     const { engine } = await disk.open();
@@ -308,7 +308,7 @@ describe("a compaction", () => {
     expect(differences(engine.state, disk.rows)).toEqual([]);
   });
 
-  it("leaves a directory that opens with every row, at whichever step the process is killed", async () => {
+  it("a compaction leaves a directory that opens with every row, at whichever step the process is killed", async () => {
     await using disk = diskOf(200);
     await emptied(disk);
     const remains: SmallDisk[] = [];

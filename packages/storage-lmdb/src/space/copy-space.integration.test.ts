@@ -22,14 +22,14 @@ async function diskWithState(retainsExtents: boolean) {
 }
 
 describe("on a file system that retains extents,", () => {
-  it("a new directory keeps space for a copy of its state, also after a restart", async () => {
+  it("where extents are retained, a new directory keeps space for a copy of its state, also after a restart", async () => {
     const start = await diskWithState(true);
     expect(await start(15)).toEqual(["low", false]);
     expect(await start(30)).toEqual(["ok", false]);
   });
 
   // kills mutation: upgrade-keeps-writing
-  it("a directory of an earlier release takes writes as before, until a start finds ample space", async () => {
+  it("where extents are retained, a directory of an earlier release takes writes as before, until a start finds ample space", async () => {
     const start = await diskWithState(false);
     expect(await start(15)).toEqual(["ok", true]);
     expect(await start(3)).toEqual(["low", true]);

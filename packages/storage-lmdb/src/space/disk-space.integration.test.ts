@@ -9,7 +9,7 @@ import type { LmdbMedium } from "../medium.ts";
 import { needOf, PAGE_BYTES } from "./commit-space.ts";
 
 describe("the space that a commit asks for", () => {
-  it("counts a page for each change in a place of its own, and pages above them", () => {
+  it("the space that a commit asks for counts a page for each change in a place of its own, and pages above them", () => {
     const scattered = Array.from({ length: 4096 }, (_, n) => ({
       table: 0,
       key: Buffer.from(`${n}`),
@@ -20,7 +20,7 @@ describe("the space that a commit asks for", () => {
     expect(together).toBe(0);
   });
 
-  it("is never less than what the file grows by", { timeout: 180_000 }, async () => {
+  it("the space that a commit asks for is never less than what the file grows by", { timeout: 180_000 }, async () => {
     const directory = await mkdtemp(join(tmpdir(), "rookery-room-"));
     const data = join(directory, "state", "data.mdb");
     const engine = await openLmdbEngine({ directory, tables: ["t"], segmentBytes: 64 * 1024, spaceIntervalMs: 0 });

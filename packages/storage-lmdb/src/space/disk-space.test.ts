@@ -86,18 +86,21 @@ describe("with the log on a disk of its own", () => {
   it.each([
     ["the log's", 5000, 60, true],
     ["the state's", 60, 5000, false],
-  ])("new data is refused when %s disk reaches its reserve", async (_, state, logFree, isTrimmed) => {
-    const { budget, log } = await budgetOf({ state, log: logFree });
-    expect([budget.space, log.short]).toEqual(["low", isTrimmed]);
-  });
+  ])(
+    "with a separate log disk, new data is refused when %s disk reaches its reserve",
+    async (_, state, logFree, isTrimmed) => {
+      const { budget, log } = await budgetOf({ state, log: logFree });
+      expect([budget.space, log.short]).toEqual(["low", isTrimmed]);
+    },
+  );
 
-  it("the log takes deletes for a state on a full disk, until it is a segment ahead", async () => {
+  it("with a separate log disk, the log takes deletes for a state on a full disk, until it is a segment ahead", async () => {
     const near = await budgetOf({ state: 10, log: 5000, uncommitted: 30 });
     const far = await budgetOf({ state: 10, log: 5000, uncommitted: 70 });
     expect([near.budget.nextSegmentBytes(false), far.budget.nextSegmentBytes(false)]).toEqual([64 * MIB, 0]);
   });
 
-  it("removing the state makes no space for a snapshot when it is the log's disk that is full", async () => {
+  it("with a separate log disk, removing the state makes no space for a snapshot when it is the log's disk that is full", async () => {
     expect(await (await budgetOf({ state: 500, log: 10 })).budget.fitsInPlaceOfState(800 * MIB)).toBe(false);
     expect(await (await budgetOf({ state: 500, log: 100 })).budget.fitsInPlaceOfState(800 * MIB)).toBe(true);
   });
@@ -110,12 +113,12 @@ describe("on a file system that retains extents", () => {
   it.each([
     [1400, "ok"],
     [1200, "low"],
-  ])("%i MiB of free space beside a state of 1,000 MiB are %s", async (state, space) => {
+  ])("where extents are retained, %i MiB of free space beside a state of 1,000 MiB are %s", async (state, space) => {
     expect((await budgetOf({ state, log: state }, BTRFS)).budget.space).toBe(space);
   });
 
   // kills mutation: compaction-frees-extents
-  it("a compaction is due shortly before new data is refused, if overwrites have taken the space", () => {
+  it("where extents are retained, a compaction is due shortly before new data is refused, if overwrites have taken the space", () => {
     const limits = { segmentBytes: 64 * MIB, lowBytes: 64 * MIB };
     const isDue = (retained: number, free: number) =>
       wantsNewExtents(

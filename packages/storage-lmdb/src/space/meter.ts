@@ -99,7 +99,7 @@ export class Meter {
     }
     this.#count();
     const { state } = this.#medium;
-    // An earlier run may have left as many retained extents as the state has data.
+    // An earlier process may have left as many retained extents as the state has data.
     this.#peak ??= { state, bytes: this.#accountedBytes + this.pages.usedBytes };
     if (this.#peak.state !== state) this.#peak = { state, bytes: 0 };
     this.#peak.bytes = Math.max(this.#peak.bytes, this.#accountedBytes);

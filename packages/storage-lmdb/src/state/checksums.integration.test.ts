@@ -71,7 +71,7 @@ async function age(): Promise<void> {
 }
 
 describe("a bit that flips on the disk", { timeout: 120_000 }, () => {
-  it("is found at the start, and the state is rebuilt from the log", async () => {
+  it("a flipped bit in the state is found at the start, and the state is rebuilt from the log", async () => {
     {
       await using engine = await openHere();
       await commit(engine, [put(0, "one", "limit=00000001"), put(1, "two", "limit=00000002")]);
@@ -93,7 +93,7 @@ describe("a bit that flips on the disk", { timeout: 120_000 }, () => {
     expect((await readdir(directory)).filter((name) => name.startsWith("state"))).toEqual(["state.1"]);
   });
 
-  it("is never given to a reader, ends the engine, and is remembered", async () => {
+  it("a flipped bit in the state is never given to a reader, ends the engine, and is remembered", async () => {
     const engine = await openHere();
     await commit(engine, [put(0, "one", "limit=00000001"), put(0, "two", "limit=00000002")]);
     const snapshot = engine.state.snapshot();
@@ -117,7 +117,7 @@ describe("a bit that flips on the disk", { timeout: 120_000 }, () => {
     expect(again.recovery.replayEntries).toBe(1);
   });
 
-  it("of a member whose log does not hold everything is refused, with what to do, and nothing is changed", async () => {
+  it("a flipped bit in the state of a member whose log does not hold everything is refused, with what to do, and nothing is changed", async () => {
     {
       await using engine = await openHere();
       for (let n = 0; n < 80; n++) await commit(engine, [put(0, `key ${n}`, `limit=${1000 + n}`)]);
@@ -135,7 +135,7 @@ describe("a bit that flips on the disk", { timeout: 120_000 }, () => {
 });
 
 describe("a directory from before there were checksums", { timeout: 120_000 }, () => {
-  it("opens as it is, is right at any moment while records get theirs, and has them all in the end", async () => {
+  it("a directory without checksums opens, and stays correct while its records get them", async () => {
     const model = new Map<string, string>();
     const key = (n: number): string => `key ${String(n).padStart(5, "0")}`;
     {

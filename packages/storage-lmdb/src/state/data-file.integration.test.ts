@@ -68,7 +68,7 @@ async function holdsAll(): Promise<void> {
 }
 
 describe("LMDB's file", { timeout: 120_000 }, () => {
-  it("passes as LMDB left it, missing, or empty", async () => {
+  it("LMDB's file passes as LMDB left it, missing, or empty", async () => {
     await checkDataFile(realFiles, join(directory, "nowhere"));
     await mkdir(join(directory, "empty"));
     await writeFile(join(directory, "empty", "data.mdb"), "");
@@ -80,13 +80,13 @@ describe("LMDB's file", { timeout: 120_000 }, () => {
     await holdsAll();
   });
 
-  it("passes when it ends before pages that were freed before they were written", async () => {
+  it("LMDB's file passes when it ends before pages that were freed before they were written", async () => {
     await fill();
     await shorten();
     await holdsAll();
   });
 
-  it("is refused from the first page on that is in use and cut off, and whole until then", async () => {
+  it("a truncated LMDB file is refused exactly when a page in use is missing", async () => {
     await fill();
     await shorten();
     const whole = join(directory, "whole");
@@ -113,7 +113,7 @@ describe("LMDB's file", { timeout: 120_000 }, () => {
     await holdsAll();
   });
 
-  it("is refused when the end of a large value is cut off and every tree is whole", async () => {
+  it("LMDB's file is refused when the end of a large value is cut off and every tree is intact", async () => {
     await fill();
     const engine = await openData();
     const value = Buffer.alloc(1_000_000, 1);
@@ -140,7 +140,7 @@ describe("LMDB's file", { timeout: 120_000 }, () => {
     await holdsAll();
   });
 
-  it("is refused when it ends within its first two pages or they are not what LMDB writes", async () => {
+  it("LMDB's file is refused when it ends within its first two pages or they are not what LMDB writes", async () => {
     await fill();
     const whole = await readFile(path);
     for (const size of [1, 100, PAGE - 1, PAGE, PAGE + 100]) {
@@ -161,7 +161,7 @@ describe("LMDB's file", { timeout: 120_000 }, () => {
     }
   });
 
-  it("is refused when the pages of a file that ends early are not those that belong there", async () => {
+  it("LMDB's file is refused when the pages of a file that ends early are not those that belong there", async () => {
     await fill();
     await shorten();
     const whole = await readFile(path);
@@ -180,7 +180,7 @@ describe("LMDB's file", { timeout: 120_000 }, () => {
     }
   });
 
-  it("that is cut is not given to LMDB: the state is rebuilt from the log, which holds everything", async () => {
+  it("an LMDB file that is cut is not given to LMDB: the state is rebuilt from the log, which holds everything", async () => {
     await fill();
     await truncate(path, 30 * PAGE);
     await using engine = await openData();
@@ -190,7 +190,7 @@ describe("LMDB's file", { timeout: 120_000 }, () => {
     expect(engine.state.get(0, (ROWS[0] as StateChange).key)).toHaveLength(60);
   });
 
-  it("whose inner pages were corrupt is found when the last run did not end in order", async () => {
+  it("an LMDB file whose inner pages were corrupt is found when the last shutdown was not clean", async () => {
     await fill();
     const whole = await readFile(path);
     const newest = whole.readBigUInt64LE(PAGE + 152) > whole.readBigUInt64LE(152) ? PAGE : 0;
@@ -200,7 +200,7 @@ describe("LMDB's file", { timeout: 120_000 }, () => {
     await expect(checkDataFile(realFiles, join(data, "state"), true)).rejects.toMatchObject({ code: "CORRUPT" });
   });
 
-  it("whose leaves were corrupt is not given to LMDB, also when the last run ended in order", async () => {
+  it("an LMDB file whose leaves were corrupt is not given to LMDB, also when the last shutdown was clean", async () => {
     await fill();
     const whole = await readFile(path);
     const damages: ((page: Buffer) => void)[] = [

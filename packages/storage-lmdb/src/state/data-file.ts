@@ -37,7 +37,7 @@ const BLOCK_BYTES = 1 << 20;
  * In a file of more than 128 MiB, leaves that refer to no other pages are skipped, and the trees are walked only when
  * there is a reason. One is that the file is shorter than its number of pages says: LMDB never writes a last page that
  * was freed early.
- * @param walks - The other reason: the last run did not end in order. Without the leaves, this reads a few thousandths
+ * @param walks - The other reason: the last shutdown was not clean. Without the leaves, this reads a few thousandths
  * of the file.
  * @throws {@link StorageError} `CORRUPT`
  */

@@ -1,8 +1,8 @@
-/** A lock for asynchronous work. Turns are granted in the order in which they were requested. */
+/** A lock for asynchronous work. It is granted in the order of the requests. */
 export class Exclusive {
   #last: Promise<void> = Promise.resolve();
 
-  /** Resolves to the function that ends the turn. */
+  /** Resolves to the function that releases the lock. */
   async acquire(): Promise<() => void> {
     const before = this.#last;
     let release = (): void => {};

@@ -64,7 +64,7 @@ const rowsOf = (value: string | undefined, table: number, from: number, to: numb
   }));
 
 describe("a commit of so many changes that it goes in parts", () => {
-  it("is there whole or not at all wherever it is cut off, and nobody sees half of it", {
+  it("a commit in parts is atomic for readers, and after a crash at any transaction", {
     timeout: 180_000,
   }, async () => {
     const data = join(directory, "data");

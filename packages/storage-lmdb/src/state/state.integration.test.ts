@@ -52,7 +52,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 );
 
 describe("any run of commits, snapshots and reopens", () => {
-  it("shows the same tables as the engine in memory", { timeout: 300_000 }, async () => {
+  it("the state under random commits shows the same tables as the engine in memory", { timeout: 300_000 }, async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { minLength: 5, maxLength: 30 }), async (steps) => {
         const directory = await mkdtemp(join(tmpdir(), "rookery-state-"));

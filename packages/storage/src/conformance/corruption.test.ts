@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { corruptFiles } from "./corruption.ts";
 
-it("corrupts every copy of a value, and fails where files hide it", async () => {
+it("flipInFiles corrupts every copy of a value, and fails if the files hide it", async () => {
   const directory = await mkdtemp(join(tmpdir(), "rookery-corruption-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   expect(await corruptFiles(directory, "limit")).toBe(false);

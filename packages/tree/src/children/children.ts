@@ -44,8 +44,8 @@ export class Children {
     }
     for (const changes of [node.childChangesCommitting, node.childChanges]) {
       if (changes === undefined) continue;
-      for (const [name, came] of changes) {
-        if (came) names.add(name);
+      for (const [name, exists] of changes) {
+        if (exists) names.add(name);
         else names.delete(name);
       }
     }
@@ -62,7 +62,7 @@ export class Children {
   }
 
   /** A child has been created below `parent`. */
-  came(parent: Znode, name: string): void {
+  onCreated(parent: Znode, name: string): void {
     this.listings.note(parent, name, true);
     const count = parent.numChildren;
     if (parent.children !== undefined) {
@@ -81,7 +81,7 @@ export class Children {
   }
 
   /** A child of `parent` has been deleted. */
-  went(parent: Znode, name: string): void {
+  onDeleted(parent: Znode, name: string): void {
     this.listings.note(parent, name, false);
     if (parent.children !== undefined) {
       parent.children.delete(name);
@@ -97,7 +97,7 @@ export class Children {
   /** Stops holding all names of the children, and holds the changes that the store lacks instead. */
   private release(parent: Znode): void {
     parent.children = undefined;
-    this.commits.recallChildren(parent);
+    this.commits.rebuildChildChanges(parent);
     this.cache.recost(parent);
   }
 }

@@ -213,8 +213,8 @@ class CreationOrder {
       if (changes.size === 0 || !changes.has(keyOf(child.name))) yield child;
     }
     if (this.isCut) return;
-    const came = [...changes.values()].filter((child) => child !== undefined && child.czxid >= minCzxid) as Child[];
-    yield* came.sort(compare);
+    const created = [...changes.values()].filter((child) => child !== undefined && child.czxid >= minCzxid) as Child[];
+    yield* created.sort(compare);
   }
 
   private *cutting(offset: number, count: number, bytesMax: number): Generator<undefined, void> {

@@ -27,7 +27,7 @@ async function withChildren(childrenHeldMax: number): Promise<Member> {
 
 describe.each([0, 100])("getChildrenPaginated, with %i names held in memory,", (childrenHeldMax) => {
   it.each([1, 2, 5, 16, 2 ** 31 - 1])(
-    "lists by czxid, then by name, and watches at the end: pages of %i",
+    "getChildrenPaginated lists by czxid, then by name, and watches at the end: pages of %i",
     async (maxReturned) => {
       const member = await withChildren(childrenHeldMax);
       const reader = new Listener();
@@ -46,7 +46,7 @@ describe.each([0, 100])("getChildrenPaginated, with %i names held in memory,", (
   it.each([
     [100, "qcbanew"],
     [2, "qc"],
-  ])("shows the children as of its last step: a page of %i", async (limit, expected) => {
+  ])("getChildrenPaginated shows the children as of its last step: a page of %i", async (limit, expected) => {
     for (let before = 0; before < 5; before++) {
       const member = await withChildren(childrenHeldMax);
       const steps = pageByCreation(member.tree, "/p", { minCzxid: 0n, offset: 0 }, limit, 1000);
@@ -93,7 +93,7 @@ describe("getChildrenPaginated over many children", () => {
   it.each([
     ["once if their order fits into memory", 8 << 20, 1],
     ["once for each part of their order that fits", 300_000, 4],
-  ])("reads them %s", async (_, cacheBytesMax, passes) => {
+  ])("getChildrenPaginated reads many children %s", async (_, cacheBytesMax, passes) => {
     const { member, names } = await withMany(cacheBytesMax);
     const visits = vi.spyOn(member.tree, "visitChild");
     const pages = [...pagesOf(member, 10)];
@@ -102,7 +102,7 @@ describe("getChildrenPaginated over many children", () => {
     expect(member.tree.creationOrders.bytes).toBeLessThanOrEqual(cacheBytesMax / 8);
   });
 
-  it("counts their order, and the changes that it follows, as memory of the cache", async () => {
+  it("getChildrenPaginated counts the order of many children, and the changes that it follows, as memory of the cache", async () => {
     const { member } = await withMany(8 << 20);
     const { tree } = member;
     const before = tree.cacheBytes;
@@ -118,7 +118,7 @@ describe("getChildrenPaginated over many children", () => {
 
   // kills mutation: order-follows-changes
   it.each([8 << 20, 300_000, 0])(
-    "shows what changed between its pages, with a cache of %i bytes",
+    "getChildrenPaginated shows what changed between its pages, with a cache of %i bytes",
     async (cacheBytesMax) => {
       const { member, names } = await withMany(cacheBytesMax);
       const chance = new Chance(2);

@@ -66,7 +66,7 @@ export class Listing {
    */
   private readonly changes = new TextMap<boolean>();
   /** Those of them that were created. {@link finish} can skip the others, which may be very many. */
-  private readonly came = new TextSet();
+  private readonly created = new TextSet();
   /** The changed names that the chunks may still hold. */
   private fresh: string[] = [];
   /** What had changed before this list was begun, the newest first. */
@@ -84,16 +84,16 @@ export class Listing {
   }
 
   /** Must be called for every child that is created or deleted from now on. */
-  note(name: string, came: boolean): void {
+  note(name: string, exists: boolean): void {
     this.listed = undefined;
     if (this.changes.get(name) === undefined) this.fresh.push(name);
-    this.changes.set(name, came);
-    if (came) this.came.add(name);
-    else this.came.delete(name);
+    this.changes.set(name, exists);
+    if (exists) this.created.add(name);
+    else this.created.delete(name);
   }
 
   /** Whether a new list would be cheaper than all that this one must put right. */
-  get isWorn(): boolean {
+  get hasTooManyChanges(): boolean {
     return this.changes.size > KEPT_CHANGES_MAX;
   }
 
@@ -110,7 +110,7 @@ export class Listing {
 
   /** Whether {@link finish} has little to do. */
   get isNearlyCurrent(): boolean {
-    return this.listed !== undefined || (this.fresh.length <= FRESH_AT_ONCE && !this.isWorn);
+    return this.listed !== undefined || (this.fresh.length <= FRESH_AT_ONCE && !this.hasTooManyChanges);
   }
 
   /**
@@ -122,15 +122,15 @@ export class Listing {
     const { from, to } = childRange(this.id);
     for (let next: Uint8Array | undefined = from; next !== undefined; ) next = yield* this.readChunk(scanner, next, to);
     yield;
-    if (this.fresh.length > this.namesPerStep) yield* this.leavingOut();
+    if (this.fresh.length > this.namesPerStep) yield* this.removingChanged();
   }
 
   /** What changes meanwhile is noted already, and newer. */
   private *notingEarlier(): Generator<undefined, void> {
     let left = this.namesPerStep;
     for (const changes of this.earlier) {
-      for (const [name, came] of changes ?? []) {
-        if (this.changes.get(name) === undefined) this.note(name, came);
+      for (const [name, exists] of changes ?? []) {
+        if (this.changes.get(name) === undefined) this.note(name, exists);
         if (--left > 0) continue;
         left = this.namesPerStep;
         yield;
@@ -140,7 +140,7 @@ export class Listing {
   }
 
   /** Does most of what {@link finish} would otherwise do in one time slice. */
-  private *leavingOut(): Generator<undefined, void> {
+  private *removingChanged(): Generator<undefined, void> {
     const names = this.fresh;
     this.fresh = [];
     const concerned = new Set<Chunk>();
@@ -150,7 +150,7 @@ export class Listing {
       if (at % this.namesPerStep === this.namesPerStep - 1) yield;
     }
     for (const chunk of concerned) {
-      this.leaveOut(chunk);
+      this.removeChanged(chunk);
       yield;
     }
   }
@@ -180,22 +180,22 @@ export class Listing {
   /** The current names. May be called again later. */
   finish(): Listed {
     if (this.listed !== undefined) return this.listed;
-    const came = new JuteWriter();
+    const added = new JuteWriter();
     const concerned = new Set<Chunk>();
-    let count = this.came.size;
+    let count = this.created.size;
     for (const name of this.fresh) {
       const chunk = this.chunkOf(nodeKey(this.id, name).key);
       if (chunk !== undefined) concerned.add(chunk);
     }
     this.fresh = [];
-    for (const chunk of concerned) this.leaveOut(chunk);
-    for (const name of this.came) came.string(name);
+    for (const chunk of concerned) this.removeChanged(chunk);
+    for (const name of this.created) added.string(name);
     const names: Buffer[] = [];
     for (const chunk of this.chunks) {
       names.push(chunk.names);
       count += chunk.count;
     }
-    names.push(came.take());
+    names.push(added.take());
     this.listed = { count, names };
     return this.listed;
   }
@@ -213,7 +213,7 @@ export class Listing {
   }
 
   /** Removes all changed names from a chunk. Created ones are listed behind the chunks. */
-  private leaveOut(chunk: Chunk): void {
+  private removeChanged(chunk: Chunk): void {
     const input = new JuteReader(chunk.names);
     const out = new JuteWriter(chunk.names.length);
     chunk.count = 0;

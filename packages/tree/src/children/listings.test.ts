@@ -31,7 +31,7 @@ function namesOf(listed: Listed | undefined): string[] {
 }
 
 describe("long lists", () => {
-  it("are read from the store once, also when clients ask for several in turn, and stay up to date", async () => {
+  it("long child lists are read from the store once, also when clients ask for several in turn, and stay up to date", async () => {
     const member = await memberWith(2);
     for (const path of ["/0", "/1"]) expect(finish(listing(member, path)).steps).toBeGreaterThan(10);
     member.do({ op: "create", path: "/0/z" });
@@ -45,7 +45,7 @@ describe("long lists", () => {
     expect([steps, namesOf(value.get("/1"))]).toEqual([2, NAMES.slice(1)]);
   });
 
-  it("begin at the same length for children that were just created as after a restart", async () => {
+  it("long child lists begin at the same length for children that were just created as after a restart", async () => {
     const member = new Member();
     const isLong = () => member.tree.isLongList(member.tree.find("/p") as Znode);
     const names = Array.from({ length: 16_000 }, (_, n) => `n${n}`).sort();
@@ -59,7 +59,7 @@ describe("long lists", () => {
     expect(isLong()).toBe(true);
   });
 
-  it("are shared by their readers, also when the one that began leaves", async () => {
+  it("long child lists are shared by their readers, also when the one that began leaves", async () => {
     const member = await memberWith(2);
     const alone = finish(listing(member, "/1")).steps;
     const [first, second] = [listing(member, "/0"), listing(member, "/0")];
@@ -70,7 +70,7 @@ describe("long lists", () => {
     expect([steps, namesOf(value)]).toEqual([alone - 10, [...NAMES, "z"]]);
   });
 
-  it("are not kept if their last reader leaves early", async () => {
+  it("long child lists are not kept if their last reader leaves early", async () => {
     const member = await memberWith(1);
     const reader = listing(member, "/0");
     for (let left = 5; left > 0; left--) reader.next();
@@ -78,7 +78,7 @@ describe("long lists", () => {
     expect(namesOf(finish(listing(member, "/0")).value)).toEqual(NAMES);
   });
 
-  it("are forgotten when the cache is full, the least recently read first", async () => {
+  it("long child lists are forgotten when the cache is full, the least recently read first", async () => {
     // Each of these lists takes 530 bytes.
     const member = await memberWith(41, 40 * 530);
     const isKept = (n: number) => finish(listing(member, `/${n}`)).steps === 0;
@@ -86,7 +86,7 @@ describe("long lists", () => {
     expect([0, 40, 0, 2, 1].map(isKept)).toEqual([true, false, true, true, false]);
   });
 
-  it("count the changes that they remember", async () => {
+  it("long child lists count the changes that they remember", async () => {
     const member = await memberWith(1, 2000);
     finish(listing(member, "/0"));
     for (let n = 0; n < 20; n++) {

@@ -170,7 +170,7 @@ export class Listings {
   }
 
   /** Must be called for every child that is created or deleted. */
-  note(parent: Znode, name: string, came: boolean): void {
+  note(parent: Znode, name: string, exists: boolean): void {
     if (this.followers.size > 0) for (const changed of this.followers.get(keyOf(parent.path)) ?? []) changed(name);
     const encoded = this.encoded.size === 0 ? undefined : this.encoded.get(parent.id);
     // mutation: stale-list
@@ -181,8 +181,8 @@ export class Listings {
     const lists = this.open.size === 0 ? undefined : this.open.get(parent.id);
     if (lists === undefined) return;
     for (const shared of lists) {
-      shared.listing.note(name, came);
-      if (shared.readers === 0 && shared.listing.isWorn) this.close(shared);
+      shared.listing.note(name, exists);
+      if (shared.readers === 0 && shared.listing.hasTooManyChanges) this.close(shared);
       else this.kept.grow(shared, CHANGE_BYTES + 2 * name.length);
     }
   }
@@ -200,7 +200,7 @@ export class Listings {
     const lists = this.open.get(node.id) ?? [];
     let shared = lists.at(-1);
     // Readers that overlap must not keep a list open for ever, since its changes only grow.
-    if (shared === undefined || (shared.steps === undefined && shared.listing.isWorn)) {
+    if (shared === undefined || (shared.steps === undefined && shared.listing.hasTooManyChanges)) {
       const listing = new Listing(this.store, node, this.step);
       const steps = listing.reading(new Scanner(this.step, this.cache.clock));
       const made: Shared = { listing, steps, readers: 0, evict: () => this.close(made) };
@@ -215,7 +215,7 @@ export class Listings {
   private release(shared: Shared): void {
     if (--shared.readers > 0) return;
     const { listing, steps } = shared;
-    if (steps !== undefined || listing.isWorn) this.close(shared);
+    if (steps !== undefined || listing.hasTooManyChanges) this.close(shared);
     else this.kept.add(shared, listing.bytes + CHANGE_BYTES * listing.changeCount);
   }
 

@@ -18,23 +18,26 @@ function pagesOf(member: Member, path: string, limit: number): string[][] {
 describe("pages of children", () => {
   const names = ["a", "b", "b0", "ß", "中文", "z".repeat(1801), "y".repeat(3000), "Z", "~", "\uac00"];
 
-  it.each([0, 100])("have each child once and in one order, with %i names held in memory", async (childrenHeldMax) => {
-    const member = new Member({ tree: { childrenHeldMax } });
-    member.do({ op: "create", path: "/p" });
-    member.do({ op: "create", path: "/q" });
-    member.do({ op: "create", path: "/q/not-of-p" });
-    for (const name of [...names, "old", "older"]) member.do({ op: "create", path: `/p/${name}` });
-    await member.commit();
-    await member.restart();
-    member.do({ op: "delete", path: "/p/old" });
-    member.do({ op: "create", path: "/p/new" });
-    const expected = [...names, "older", "new"].sort();
-    const whole = pagesOf(member, "/p", 100).flat();
-    expect([...whole].sort()).toEqual(expected);
-    for (const limit of [1, 2, 5]) expect(pagesOf(member, "/p", limit).flat()).toEqual(whole);
-  });
+  it.each([0, 100])(
+    "pages of children have each child once and in one order, with %i names held in memory",
+    async (childrenHeldMax) => {
+      const member = new Member({ tree: { childrenHeldMax } });
+      member.do({ op: "create", path: "/p" });
+      member.do({ op: "create", path: "/q" });
+      member.do({ op: "create", path: "/q/not-of-p" });
+      for (const name of [...names, "old", "older"]) member.do({ op: "create", path: `/p/${name}` });
+      await member.commit();
+      await member.restart();
+      member.do({ op: "delete", path: "/p/old" });
+      member.do({ op: "create", path: "/p/new" });
+      const expected = [...names, "older", "new"].sort();
+      const whole = pagesOf(member, "/p", 100).flat();
+      expect([...whole].sort()).toEqual(expected);
+      for (const limit of [1, 2, 5]) expect(pagesOf(member, "/p", limit).flat()).toEqual(whole);
+    },
+  );
 
-  it("begin at a name that need not exist", () => {
+  it("pages of children begin at a name that need not exist", () => {
     const member = new Member();
     for (const name of ["job-1", "job-2", "kite"]) member.do({ op: "create", path: `/${name}` });
     const root = member.tree.find("/");

@@ -13,19 +13,19 @@ export type PageStart = { readonly after: string } | { readonly from: string };
 /** At most `limit` names from `start` on, in the order of their bytes. Names whose key is a hash come first. */
 export function pageOf(store: StateStore, node: Znode, start: PageStart, limit: number): string[] {
   if (node.children !== undefined) return firstOf(node.children, start, limit);
-  const came: string[] = [];
-  const gone = new Set<string>();
+  const created: string[] = [];
+  const deleted = new Set<string>();
   for (const changes of [node.childChangesCommitting, node.childChanges]) {
     if (changes === undefined) continue;
-    for (const [name, is] of changes) {
-      if (is) gone.delete(name);
-      else gone.add(name);
-      if (is) came.push(name);
+    for (const [name, exists] of changes) {
+      if (exists) deleted.delete(name);
+      else deleted.add(name);
+      if (exists) created.push(name);
     }
   }
   const names = new Set<string>();
   const hashed: Uint8Array[] = [];
-  store.scanKeys(TABLE.node, pageRange(node, start, limit + gone.size), (key) => {
+  store.scanKeys(TABLE.node, pageRange(node, start, limit + deleted.size), (key) => {
     if (isHashed(key)) hashed.push(Uint8Array.from(key));
     else names.add(nameInKey(key) as string);
   });
@@ -33,8 +33,8 @@ export function pageOf(store: StateStore, node: Znode, start: PageStart, limit: 
     const value = store.get(TABLE.node, key);
     if (value !== undefined) names.add(longNameOf(value));
   }
-  for (const name of came) names.add(name);
-  for (const name of gone) names.delete(name);
+  for (const name of created) names.add(name);
+  for (const name of deleted) names.delete(name);
   return firstOf(names, start, limit);
 }
 

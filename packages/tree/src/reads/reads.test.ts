@@ -24,7 +24,7 @@ describe("reads", () => {
     ["half a million levels", "/t".repeat(500_000), -101],
     ["half a million slashes", "/".repeat(500_000), -101],
     ["no path", null, -5],
-  ])("R1: of %s fail", (_, path, code) => {
+  ])("R1: reads of %s fail", (_, path, code) => {
     const made = member();
     const begun = process.cpuUsage();
     for (const opcode of [
@@ -41,7 +41,7 @@ describe("reads", () => {
     expect(process.cpuUsage(begun).user).toBeLessThan(1_000_000);
   });
 
-  it("R2, R5: need READ, getACL READ or ADMIN, and check it after existence", () => {
+  it("R2, R5: reads need READ, getACL READ or ADMIN, and check it after existence", () => {
     const made = member();
     const who = requester(1n, SUPER);
     const perms = (bits: number) =>
@@ -70,7 +70,7 @@ describe("reads", () => {
     expect(ofPath(OpCode.getData, "/t\0").code).toBe(-101);
   });
 
-  it("R4: take the empty path for the root", () => {
+  it("R4: reads take the empty path for the root", () => {
     const made = member();
     expect(strings(ofPath(OpCode.getChildren, "", made).body).sort()).toEqual(["t", "zookeeper"]);
   });
@@ -127,7 +127,7 @@ describe("reads", () => {
     ]);
   });
 
-  it("R11: a fresh tree's own znodes have all zxids 0 and children nobody counted", () => {
+  it("R11: the system znodes of a new tree have zxids of 0, and uncounted children", () => {
     const made = new Member();
     const blank = {
       czxid: 0n,
@@ -146,7 +146,7 @@ describe("reads", () => {
     expect(made.stat("/zookeeper/config")).toEqual({ ...blank, cversion: 0, numChildren: 0, aversion: -1 });
   });
 
-  it("answer data, children and Stat together", () => {
+  it("reads answer data, children and Stat together", () => {
     const made = member();
     const data = ofPath(OpCode.getData, "/t", made).body;
     expect([data.buffer(), statCodec.decode(data), data.remaining]).toEqual([bytes("data"), made.stat("/t"), 0]);
@@ -155,7 +155,7 @@ describe("reads", () => {
     expect([strings(children), statCodec.decode(children), children.remaining]).toEqual([["x"], made.stat("/t"), 0]);
   });
 
-  it("with an opcode that is none answer UNIMPLEMENTED", () => {
+  it("a read with an unknown opcode answers UNIMPLEMENTED", () => {
     expect(ofPath(999, "/t").code).toBe(-6);
   });
 });
@@ -197,7 +197,7 @@ describe("a multiRead", () => {
     }
   };
 
-  it("M16, M17: answers each read by itself and sets no watch", () => {
+  it("M16, M17: a multiRead answers each read by itself and sets no watch", () => {
     const made = member();
     made.do({ op: "create", path: "/p", acl: [{ perms: 31, ...ALICE }] });
     const { code, body } = ask(made, [
@@ -212,12 +212,12 @@ describe("a multiRead", () => {
     expect(made.tree.watches.count).toBe(0);
   });
 
-  it("M18: refuses writes", () => {
+  it("M18: a multiRead refuses writes", () => {
     const { code, body } = ask(member(), [[OpCode.create, "/a"]]);
     expect([code, slots(body)]).toEqual([-5, []]);
   });
 
-  it("throws what a reader throws when it is cut", () => {
+  it("a truncated multiRead throws a protocol error", () => {
     const made = member();
     expect(() => read(made, OpCode.multiRead, (out) => out.int(4))).toThrow("before the end");
   });
@@ -226,7 +226,7 @@ describe("a multiRead", () => {
 describe("watches above a member's bounds", () => {
   const asks = [OpCode.exists, OpCode.getData, OpCode.getChildren, OpCode.getChildren2];
 
-  it("are refused with THROTTLEDOP, and nothing is answered or registered", () => {
+  it("watches above the limits are refused with THROTTLEDOP, and nothing is answered or registered", () => {
     const made = new Member({ tree: { watches: { bytesMax: 2000, perWatcherMax: 100 } } });
     const path = `/${"n".repeat(1900)}`;
     made.do({ op: "create", path });
@@ -240,7 +240,7 @@ describe("watches above a member's bounds", () => {
     expect(readPath(made, OpCode.getData, "/", reader, true).code).toBe(0);
   });
 
-  it("count over all watchers by their bytes, and for each by their number", () => {
+  it("watches are limited by bytes in total, and by number for each watcher", () => {
     const made = new Member({ tree: { watches: { bytesMax: 1000, perWatcherMax: 2 } } });
     const [one, other] = [new Listener(), new Listener()];
     const watch = (reader: Listener, path: string) => readPath(made, OpCode.exists, path, reader, true).code;

@@ -535,7 +535,7 @@ function* settingWatches(
   tree: Tree,
   reader: Reader,
   withPersistent: boolean,
-  mayPutOff = false,
+  mayWait = false,
 ): Generator<undefined, number> {
   const high = input.int();
   const low = input.uint();
@@ -561,7 +561,7 @@ function* settingWatches(
   if (!tree.watches.hasCapacity(reader, paths, characters, true)) return ErrorCode.THROTTLEDOP;
   const [data = [], exist = [], child = [], persistent = [], recursive = []] = lists;
   // Nothing has been done yet, so the request can still begin again.
-  if (mayPutOff && !tree.fetchesAtOnce([...data, ...exist, ...child])) return LATER;
+  if (mayWait && !tree.fetchesAtOnce([...data, ...exist, ...child])) return LATER;
   for (const path of data) {
     const node = tree.find(path);
     if (node === undefined) reader.notifyNow(EventType.NodeDeleted, path);

@@ -6,14 +6,14 @@ describe("the register of lists", () => {
   const idOf = (member: Member, path: string) => member.tree.find(path)?.acl.id;
   const inStore = (member: Member) => member.dump().filter((line) => line.startsWith("acl "));
 
-  it("gives one id to one list, however many use it, and none to the open one", () => {
+  it("the ACL register gives equal ACLs one id, and no new id to the open ACL", () => {
     const member = new Member();
     for (const path of ["/a", "/b"]) member.do({ op: "create", path, acl: mine });
     member.do({ op: "create", path: "/c" });
     expect([idOf(member, "/a"), idOf(member, "/b"), idOf(member, "/c")]).toEqual([3, 3, 1]);
   });
 
-  it("forgets a list with its last user, here and in the store", async () => {
+  it("the ACL register forgets a list with its last user, here and in the store", async () => {
     const member = new Member();
     const before = [...(await committed(member))];
     member.do({ op: "create", path: "/a", acl: mine });
@@ -26,7 +26,7 @@ describe("the register of lists", () => {
     for (const name of ["byId", "byBytes"]) expect((Reflect.get(register, name) as Map<unknown, unknown>).size).toBe(2);
   });
 
-  it("gives a list that comes back another id, whether or not its old one is still in memory", async () => {
+  it("the ACL register gives a list that comes back another id, whether or not its old one is still in memory", async () => {
     const ids: (number | undefined)[] = [];
     const dumps: string[][] = [];
     for (const steps of ["", "commit", "restart", "take"]) {
@@ -60,7 +60,7 @@ describe("the register of lists", () => {
     expect([member.tree.everyAcl(() => true, 10), skipped]).toEqual([result, rows]);
   });
 
-  it("takes no id for a proposal that fails, nor for one that is not applied", () => {
+  it("the ACL register takes no id for a proposal that fails, nor for one that is not applied", () => {
     const member = new Member();
     member.do({
       op: "multi",
@@ -80,7 +80,7 @@ describe("the register of lists", () => {
     expect(idOf(member, "/b")).toBe(3);
   });
 
-  it("has space for more ids than 32 bits count", async () => {
+  it("the ACL register has space for more ids than 32 bits count", async () => {
     const member = new Member();
     Reflect.set(Reflect.get(member.tree, "acls"), "nextId", 2 ** 33);
     member.do({ op: "create", path: "/a", acl: mine });

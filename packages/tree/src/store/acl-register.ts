@@ -126,8 +126,8 @@ export class AclRegister {
   }
 
   /**
-   * A znode in memory takes up the list, or lets it go. When the last one has let it
-   * go, the list leaves memory, unless a commit needs it.
+   * Counts the znodes in memory that refer to the list. After the last one, the list leaves memory, unless a commit
+   * needs it.
    */
   hold(list: AclList, by: 1 | -1): void {
     if (list === this.open) return;

@@ -35,14 +35,14 @@ describe.each([
   { name: "setWatches", opcode: OpCode.setWatches2, watches: PATHS.length },
   { name: "multiRead", opcode: OpCode.multiRead, watches: 0 },
 ])("a short $name of znodes that are not in memory", ({ opcode, watches }) => {
-  it("is answered at once from the page cache", async () => {
+  it("a short read of uncached znodes is answered at once from the page cache", async () => {
     const { tree } = await restarted(0.005);
     expect(
       answerRead(opcode, new JuteReader(frameOf(opcode)), new JuteWriter(), tree, new Listener(), CONFIG, true),
     ).toBe(0);
   });
 
-  it("waits for a slow disk only a few times in each turn", async () => {
+  it("a short read of uncached znodes waits for a slow disk only a few times in each time slice", async () => {
     const { tree, time } = await restarted(3);
     const reader = new Listener();
     expect(answerRead(opcode, new JuteReader(frameOf(opcode)), new JuteWriter(), tree, reader, CONFIG, true)).toBe(

@@ -90,7 +90,7 @@ export class Commits {
    * Finds the children of `parent` that were created or deleted since the store's last commit, for a znode that stops
    * holding all names.
    */
-  recallChildren(parent: Znode): void {
+  rebuildChildChanges(parent: Znode): void {
     parent.childChanges = new TextMap();
     parent.childChangesCommitting = new TextMap();
     for (const node of this.committingNodes) {

@@ -15,11 +15,11 @@ function inhabited(): Member {
 }
 
 describe("the digest", () => {
-  it("is this number for this state, in every version: members of two versions compare theirs", () => {
+  it("the digest is this number for this state, in every version: members of two versions compare theirs", () => {
     expect([new Member().tree.digest, inhabited().tree.digest]).toEqual([8_235_781_999_214_760, 3_039_198_617_489_484]);
   });
 
-  it("is that of the state alone, whatever the state was before", async () => {
+  it("the digest depends only on the state, and not on its history", async () => {
     const member = inhabited();
     const before = member.tree.digest;
     member.createSession(6n);
@@ -36,7 +36,7 @@ describe("the digest", () => {
     expect(member.tree.digest).not.toBe(before);
   });
 
-  it("differs when any byte of a row that it covers differs", async () => {
+  it("the digest differs when any byte of a row that it covers differs", async () => {
     const member = inhabited();
     await member.commit();
     const whole = member.tree.digest;
@@ -76,7 +76,7 @@ describe("the digest", () => {
     expect(member.recounted()).toBe(whole);
   });
 
-  it("goes on after a restart and in who begins with the tables alone", async () => {
+  it("the digest continues after a restart, and on a member that starts from the tables", async () => {
     const member = inhabited();
     const { digest } = member.tree;
     await member.commit();
@@ -86,7 +86,7 @@ describe("the digest", () => {
     expect(member.tree.digest).toBe(digest);
   });
 
-  it("does not look at data that did not change", () => {
+  it("the digest does not look at data that did not change", () => {
     const member = inhabited();
     const [node] = [member.tree.find("/a")];
     expect(node?.dataHash).toBeTypeOf("number");
@@ -100,7 +100,7 @@ describe("the digest", () => {
     expect([member.tree.digest !== undefined, node?.dataHash]).toEqual([true, dataHash]);
   });
 
-  it("is known of the last 1,024 entries, and of none from before the start", async () => {
+  it("the digest is kept for the last 1,024 entries since the start", async () => {
     const member = new Member();
     const digests = [member.tree.digest];
     for (let index = 1; index <= 1100; index++) {
@@ -118,7 +118,7 @@ describe("the digest", () => {
     expect([member.tree.digestOf(1100), member.tree.digestOf(1101)]).toEqual([digests[1100], member.tree.digest]);
   });
 
-  it("is in the log with every 128th zxid, the last 1,024 of them", () => {
+  it("the digest is in the log with every 128th zxid, the last 1,024 of them", () => {
     const member = new Member();
     expect(member.tree.digestLog).toEqual([]);
     member.createSession(1n);
@@ -137,7 +137,7 @@ describe("the digest", () => {
 });
 
 describe("a state that was written without a digest", () => {
-  it("gets one from a recount while it changes and commits, and keeps it", async () => {
+  it("a state without a digest gets one from a recount while it changes and commits, and keeps it", async () => {
     const member = await withoutDigest(inhabited());
     const { tree } = member;
     expect([tree.digest, tree.digestOf(tree.applied.index), tree.digestLog]).toEqual([undefined, undefined, []]);
@@ -163,7 +163,7 @@ describe("a state that was written without a digest", () => {
     expect(member.tree.digest).toBe(digest);
   });
 
-  it("is not recounted from a snapshot of another moment", async () => {
+  it("a state without a digest is not recounted from a snapshot of another index", async () => {
     const member = await withoutDigest(inhabited());
     member.do({ op: "create", path: "/b" });
     const snapshot = member.engine.state.snapshot();

@@ -53,8 +53,8 @@ export class Digest {
   }
 
   private count(a: number, b: number, sign: 1 | -1): void {
-    const high = stir(a, b);
-    this.move(high & HIGH_MASK, stir(b, high), sign);
+    const high = finalize(a, b);
+    this.move(high & HIGH_MASK, finalize(b, high), sign);
   }
 
   private move(high: number, low: number, sign: 1 | -1): void {
@@ -79,9 +79,9 @@ export function hashNode(node: Znode, aclId: number): void {
     a = absorb(a, wordsOfCopy.getInt32(at));
     b = absorb(b, wordsOfCopy.getInt32(at + 4));
   }
-  a = stir(absorb(a, wordsOfCopy.getInt32(end)), b);
+  a = finalize(absorb(a, wordsOfCopy.getInt32(end)), b);
   node.hashHigh = a & HIGH_MASK;
-  node.hashLow = stir(b, a);
+  node.hashLow = finalize(b, a);
 }
 
 const HIGH_MASK = 0x1f_ffff;
@@ -95,12 +95,12 @@ const PRIME = 0x0100_0193;
  * The longest data that is hashed here. A native call costs 0.2 µs before its first byte, including the view of the
  * data that it needs.
  */
-const DATA_HASHED_HERE = 512;
+const SHORT_DATA_BYTES_MAX = 512;
 /**
  * The znode that is being hashed, or its Stat alone if it is long. A view reads a word at once, and a view of each
  * znode would cost more.
  */
-const copy = new Uint8Array(4 + DATA_HASHED_HERE + STAT.bytes);
+const copy = new Uint8Array(4 + SHORT_DATA_BYTES_MAX + STAT.bytes);
 const wordsOfCopy = new DataView(copy.buffer);
 
 /**
@@ -114,7 +114,7 @@ function absorb(hash: number, word: number): number {
 }
 
 /** The last step of a hash. Each word went into one half alone, so this makes one half depend on the other. */
-function stir(hash: number, other: number): number {
+function finalize(hash: number, other: number): number {
   const mixed = Math.imul(hash ^ (other << 16) ^ (other >>> 16), 0xc2b2_ae35);
   return mixed ^ (mixed >>> 13);
 }
@@ -132,7 +132,7 @@ function hashShortData(end: number): number {
     b = absorb(b, wordsOfCopy.getInt32(at + 4));
   }
   for (; at < end; at++) a = absorb(a, copy[at] as number);
-  return stir(a, b);
+  return finalize(a, b);
 }
 
 function hashLongData(wire: Buffer): number {

@@ -1,6 +1,6 @@
 /**
  * Remembers which znodes were used lately, without holding them, as the doorkeeper of TinyLFU does. A use stays known
- * until another one takes its slot. So uniform reads of a million znodes pass for repeated 1.6 % of the time.
+ * until another one takes its slot. So uniform reads of a million znodes count as repeated 1.6 % of the time.
  */
 const SLOTS = 1 << 14;
 

@@ -34,7 +34,7 @@ async function storing(paths: readonly string[]): Promise<Member> {
   return member;
 }
 
-it("frees deleted znodes while the cache is below its bound", async () => {
+it("the tree frees deleted znodes while the cache is below its bound", async () => {
   const member = memberWithSession();
   const deleted: WeakRef<Znode>[] = [];
   for (let n = 1; n <= 2000; n++) {
@@ -49,7 +49,7 @@ it("frees deleted znodes while the cache is below its bound", async () => {
   expect(member.tree.find("/lock-1")).toBeUndefined();
 });
 
-it("frees a deleted znode after the cache's Map has been divided", async () => {
+it("the tree frees a deleted znode after the cache's Map has been divided", async () => {
   const member = memberWithSession();
   for (let n = 0; n < 17_000; n++) member.do({ op: "create", path: `/${n}` });
   const deleted = new WeakRef(member.tree.find("/9000") as Znode);
@@ -62,7 +62,7 @@ it("frees a deleted znode after the cache's Map has been divided", async () => {
 it.each([
   ["a lookup below it", (tree: Tree, path: string) => tree.find(path)],
   ["a lookup as a parent", (tree: Tree, path: string) => tree.find(path.slice(0, path.lastIndexOf("/")))],
-])("keeps no long path with a znode that was cached by %s", async (_, look) => {
+])("the tree keeps no long path with a znode that was cached by %s", async (_, look) => {
   const paths = Array.from({ length: 50 }, (_, n) => `/some-directory-${n}`);
   const { tree } = await storing(paths);
   const before = await retainedBytes();
@@ -71,7 +71,7 @@ it.each([
   expect(paths.map((path) => tree.find(path)?.path)).toEqual(paths);
 });
 
-it("shares the text of a deep path among its levels", async () => {
+it("the tree shares the text of a deep path among its levels", async () => {
   const level = `/${"é".repeat(199)}`;
   const paths = Array.from({ length: 300 }, (_, n) => level.repeat(n + 1));
   const { tree } = await storing(paths);
@@ -81,7 +81,7 @@ it("shares the text of a deep path among its levels", async () => {
   expect([deepest?.name, tree.find(level)?.path]).toEqual([level.slice(1), level]);
 });
 
-it("keeps only the bytes of a proposed ACL", () => {
+it("the tree keeps only the bytes of a proposed ACL", () => {
   const member = memberWithSession();
   member.do({ op: "create", path: "/a", acl: [...OPEN, { perms: 1, scheme: "digest", id: "user:hash" }] });
   expect(member.tree.find("/a")?.speculation?.acl.bytes.buffer.byteLength).toBeLessThan(100);

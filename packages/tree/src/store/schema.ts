@@ -42,7 +42,7 @@ export const LINEAGE_KEY: Uint8Array = Buffer.from("lineage");
  */
 const UNCONFIRMED_ROOT_KEY: Uint8Array = Buffer.from("unconfirmedRoot");
 
-/** The row that says that no operator has set the root's ACL of this aversion. */
+/** The row that records that no operator has set the root's ACL of this aversion. */
 export function rowOfUnconfirmedRoot(aversion: number): StateChange {
   return { table: TABLE.meta, key: UNCONFIRMED_ROOT_KEY, value: Buffer.from(`${aversion}`) };
 }

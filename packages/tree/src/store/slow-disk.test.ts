@@ -171,7 +171,7 @@ const WORK: Record<string, Work> = {
 
 describe("on a slow disk", () => {
   // kills mutation: scan-by-time, slow-list, slow-fetch
-  it("work that reads many rows gives way after a few accesses, and has the same result", async () => {
+  it("work that reads many rows yields after a few accesses, and has the same result", async () => {
     for (const [name, work] of Object.entries(WORK)) {
       const [slow, fast] = [await run(work, ACCESS_MS), await run(work, 0)];
       expect.soft(slow.totalMs, name).toBeGreaterThan(40 * ACCESS_MS);
@@ -233,15 +233,12 @@ describe("on a slow disk", () => {
     expect(skippedMax).toBeLessThan(12_000);
   });
 
-  it.each(["a list", "a list in a multiRead"])(
-    "%s of names that are too long for a key gives way too",
-    async (name) => {
-      const work = WORK[name] as Work;
-      const [slow, fast] = [await run(work, ACCESS_MS, "x".repeat(2000)), await run(work, 0, "x".repeat(2000))];
-      expect(slow.longestMs).toBeLessThanOrEqual(ACCESSES_MAX * ACCESS_MS);
-      expect(slow.result).toEqual(fast.result);
-    },
-  );
+  it.each(["a list", "a list in a multiRead"])("%s of names that are too long for a key yields too", async (name) => {
+    const work = WORK[name] as Work;
+    const [slow, fast] = [await run(work, ACCESS_MS, "x".repeat(2000)), await run(work, 0, "x".repeat(2000))];
+    expect(slow.longestMs).toBeLessThanOrEqual(ACCESSES_MAX * ACCESS_MS);
+    expect(slow.result).toEqual(fast.result);
+  });
 
   // kills mutation: expired-count-fails
   it("a count fails when commits need the disk space of its snapshot, and the next one is right", async () => {

@@ -86,7 +86,7 @@ export class StateDigest {
   }
 
   /** Digests are known from here on, and this is the first. */
-  recallFrom(applied: LogPosition): void {
+  keepRecentFrom(applied: LogPosition): void {
     const { index } = applied;
     this.recentFrom = index;
     this.recentTo = index;

@@ -32,7 +32,7 @@ function codeOf(ask: Ask, made = member(), ...identities: Parameters<typeof requ
 }
 
 describe("create", () => {
-  it("C1, C2: makes a znode whose zxids are its own, and moves the parent's cversion and pzxid", () => {
+  it("C1, C2: create makes a znode whose zxids are its own, and moves the parent's cversion and pzxid", () => {
     const made = member();
     const before = made.stat("/t/n");
     const { zxid, path } = made.do({ op: "create", opcode: OpCode.create2, path: "/t/n/new", data: bytes("x") });
@@ -100,51 +100,51 @@ describe("create", () => {
     ["C29: invalid UTF-8, which decodes to U+FFFD", { op: "create", path: "/t/\ufffd" }, -8],
     ["the limits of the root, which end ZooKeeper", { op: "create", path: "/zookeeper/quota/zookeeper_limits" }, -8],
   ];
-  it.each(bad)("refuses %s", (_, ask, code) => {
+  it.each(bad)("create refuses %s", (_, ask, code) => {
     expect(codeOf(ask)).toBe(code);
   });
 
-  it("C12: takes the container flag of a plain create for nothing", () => {
+  it("C12: a plain create ignores the container flag", () => {
     const made = member();
     made.do({ op: "create", path: "/t/a", flags: 4 });
     expect(made.tree.find("/t/a")?.kind).toBe(0);
   });
 
-  it.each([0, 1, 4])("C13: makes a container whatever the flags (%i)", (flags) => {
+  it.each([0, 1, 4])("C13: create makes a container whatever the flags (%i)", (flags) => {
     const made = member();
     made.do({ op: "create", opcode: 19, path: "/t/a", flags });
     expect(made.tree.find("/t/a")?.kind).toBe(2);
     expect(made.stat("/t/a").ephemeralOwner).toBe(0n);
   });
 
-  it.each([5000n, 1n, 0xff_ffff_ffffn])("C14: makes a TTL node of %i ms, without an owner", (ttl) => {
+  it.each([5000n, 1n, 0xff_ffff_ffffn])("C14: create makes a TTL node of %i ms, without an owner", (ttl) => {
     const made = member();
     expect(made.do({ op: "create", opcode: 21, path: "/t/a", flags: 5, ttl }).code).toBe(0);
     expect(made.stat("/t/a").ephemeralOwner).toBe(0n);
     expect(made.tree.find("/t/a")?.ttlMs).toBe(Number(ttl));
   });
 
-  it("answers UNIMPLEMENTED to TTL flags when extended types are off", () => {
+  it("create answers UNIMPLEMENTED to TTL flags when extended types are off", () => {
     const made = new Member({ config: { extendedTypes: false } });
     expect(codeOf({ op: "create", opcode: 21, path: "/a", flags: 5, ttl: 0n }, made)).toBe(-6);
     expect(codeOf({ op: "create", path: "x", flags: 6 }, made)).toBe(-6);
   });
 
-  it("C18, C19: puts nothing below an ephemeral, and looks at the list first", () => {
+  it("C18, C19: create puts nothing below an ephemeral, and looks at the ACL first", () => {
     const made = member();
     made.do({ op: "create", path: "/t/e", flags: 1 });
     expect(codeOf({ op: "create", path: "/t/e/x" }, made)).toBe(-108);
     expect(codeOf({ op: "create", path: "/t/e/x", acl: [] }, made)).toBe(-114);
   });
 
-  it("C20: drops exact duplicates and keeps the order", () => {
+  it("C20: create drops exact duplicates and keeps the order", () => {
     const made = member();
     const acl = [...ALICE_ONLY, ...READ_ONLY, ...ALICE_ONLY];
     made.do({ op: "create", path: "/t/a", acl });
     expect(made.tree.find("/t/a")?.acl.entries).toEqual([...ALICE_ONLY, ...READ_ONLY]);
   });
 
-  it("C24: keeps null data apart from empty data", () => {
+  it("C24: create keeps null data apart from empty data", () => {
     const made = member();
     made.do({ op: "create", path: "/t/null", data: null });
     made.do({ op: "create", path: "/t/empty", data: bytes("") });
@@ -152,7 +152,7 @@ describe("create", () => {
     expect([made.stat("/t/null").dataLength, made.stat("/t/empty").dataLength]).toEqual([0, 0]);
   });
 
-  it("C26: puts ephemerals below containers and TTL nodes", () => {
+  it("C26: create puts ephemerals below containers and TTL nodes", () => {
     const made = member();
     made.do({ op: "create", opcode: 19, path: "/t/c", flags: 4 });
     made.do({ op: "create", opcode: 21, path: "/t/d", flags: 5, ttl: 9n });
@@ -160,14 +160,14 @@ describe("create", () => {
     expect(codeOf({ op: "create", path: "/t/d/e", flags: 1 }, made)).toBe(0);
   });
 
-  it("C27: looks at the parent's list before the child", () => {
+  it("C27: create looks at the parent's ACL before the child", () => {
     const made = member();
     made.do({ op: "setAcl", path: "/t/n", acl: READ_ONLY });
     expect(codeOf({ op: "create", path: "/t/n/c" }, made)).toBe(-102);
     expect(codeOf({ op: "create", path: "/t/n/c" }, made, SUPER)).toBe(-110);
   });
 
-  it("refuses sequential children once the numbers are used up, and still takes others", () => {
+  it("create refuses sequential children once the numbers are used up, and still takes others", () => {
     const made = member();
     const parent = made.tree.find("/t/n");
     if (parent === undefined) throw new Error("no parent");
@@ -202,19 +202,19 @@ describe("delete", () => {
       -8,
     ]),
   ];
-  it.each(cases)("refuses %s", (_, ask, code) => {
+  it.each(cases)("delete refuses %s", (_, ask, code) => {
     expect(codeOf(ask)).toBe(code);
     expect(codeOf(ask, member(), SUPER)).toBe(code);
   });
 
-  it("D5: asks the parent's list first, whether the child exists or not", () => {
+  it("D5: delete asks the parent's ACL first, whether the child exists or not", () => {
     const made = member();
     made.do({ op: "setAcl", path: "/t/n", acl: READ_ONLY });
     expect(codeOf({ op: "delete", path: "/t/n/c" }, made)).toBe(-102);
     expect(codeOf({ op: "delete", path: "/t/n/x" }, made)).toBe(-102);
   });
 
-  it("D6: does not ask the znode's own list", () => {
+  it("D6: delete does not ask the znode's own ACL", () => {
     const made = member();
     made.do({ op: "create", path: "/t/a", acl: ALICE_ONLY });
     expect(codeOf({ op: "delete", path: "/t/a" }, made)).toBe(0);
@@ -222,14 +222,14 @@ describe("delete", () => {
 });
 
 describe("setData", () => {
-  it("S1: checks the version and moves it", () => {
+  it("S1: setData checks the version and moves it", () => {
     const made = member();
     const ask: Ask = { op: "setData", path: "/t", data: bytes("1"), version: 0 };
     expect([codeOf(ask, made), codeOf(ask, made)]).toEqual([0, -103]);
     expect(made.stat("/t").version).toBe(1);
   });
 
-  it("S2: sets null", () => {
+  it("S2: setData sets null", () => {
     const made = member();
     made.do({ op: "setData", path: "/t", data: bytes("1") });
     made.do({ op: "setData", path: "/t", data: null });
@@ -243,25 +243,25 @@ describe("setData", () => {
     ["//t", -8],
     ["", -8],
     [null, -8],
-  ])("S3: refuses the path %s", (path, code) => {
+  ])("S3: setData refuses the path %s", (path, code) => {
     const made = member();
     expect(codeOf({ op: "setData", path }, made)).toBe(code);
     expect(made.data("/t")).toBe(null);
   });
 
-  it("S4: asks the list before the version", () => {
+  it("S4: setData asks the ACL before the version", () => {
     const made = member();
     made.do({ op: "setAcl", path: "/t", acl: READ_ONLY });
     expect(codeOf({ op: "setData", path: "/t", version: 9 }, made)).toBe(-102);
   });
 
-  it("S5: changes the root", () => {
+  it("S5: setData changes the root", () => {
     const made = member();
     const { zxid } = made.do({ op: "setData", path: "/", data: bytes("r") });
     expect(made.stat("/")).toMatchObject({ mzxid: zxid, version: 1, dataLength: 1 });
   });
 
-  it("S6: lets only the super user write the configuration", () => {
+  it("S6: setData lets only the super user write the configuration", () => {
     expect(codeOf({ op: "setData", path: "/zookeeper/config" })).toBe(-102);
     expect(codeOf({ op: "setData", path: "/zookeeper/config" }, member(), SUPER)).toBe(0);
   });
@@ -281,7 +281,7 @@ describe("setData", () => {
 });
 
 describe("setACL", () => {
-  it("S7: moves aversion alone, and checks it", () => {
+  it("S7: setACL moves aversion alone, and checks it", () => {
     const made = member();
     const before = made.stat("/t");
     const ask: Ask = { op: "setAcl", path: "/t", acl: [{ perms: 31, scheme: "world", id: "anyone" }], version: 0 };
@@ -289,7 +289,7 @@ describe("setACL", () => {
     expect(made.stat("/t")).toEqual({ ...before, aversion: 1 });
   });
 
-  it("S8, S9: looks at the path, then the list, then the znode, then the permission, then the version", () => {
+  it("S8, S9: setACL looks at the path, then the ACL, then the znode, then the permission, then the version", () => {
     const made = member();
     made.do({ op: "setAcl", path: "/t", acl: READ_ONLY });
     expect(codeOf({ op: "setAcl", path: "x", acl: [] }, made)).toBe(-8);
@@ -299,7 +299,7 @@ describe("setACL", () => {
     expect(codeOf({ op: "setAcl", path: "/t", acl: READ_ONLY, version: 9 }, made, SUPER)).toBe(-103);
   });
 
-  it("takes kazoo's null for an empty id of auth, and for no other", () => {
+  it("setACL takes kazoo's null for an empty id of auth, and for no other", () => {
     const made = member();
     expect(codeOf({ op: "setAcl", path: "/t", acl: [{ perms: 31, scheme: "auth", id: null }] }, made, ALICE)).toBe(0);
     expect(made.tree.find("/t")?.acl.entries).toEqual(ALICE_ONLY);
@@ -424,7 +424,7 @@ describe("a multi", () => {
     if (expected.some((code) => code < 0)) expect(made.tree.nodeCount).toBe(before);
   });
 
-  it("M3, M7: numbers one after another, and a failed one uses no number", () => {
+  it("M3, M7: a multi numbers one after another, and a failed one uses no number", () => {
     const made = member();
     const create: Ask = { op: "create", path: "/t/n/s", flags: 2 };
     multi(made, [create, create, { op: "check", path: "/nope" }]);
@@ -432,7 +432,7 @@ describe("a multi", () => {
     expect(results.map(({ path }) => path)).toEqual(["/t/n/s0000000003", "/t/n/s0000000004", "/t/n/s0000000005"]);
   });
 
-  it("M7: a failed one leaves nothing of itself to what is pending behind it", () => {
+  it("M7: a failed multi does not affect the proposals behind it", () => {
     const made = member();
     const line: Ask[] = [
       {
@@ -468,7 +468,7 @@ describe("a multi", () => {
     ["a setACL", OpCode.setACL],
     ["a multi", OpCode.multi],
     ["an unknown opcode", 999],
-  ])("M14: cannot hold %s", (_, opcode) => {
+  ])("M14: a multi cannot hold %s", (_, opcode) => {
     const made = member();
     const out = new JuteWriter();
     out.raw(encodeAsk({ op: "multi", asks: [{ op: "create", path: "/t/a" }] }).subarray(0, -9));
@@ -483,7 +483,7 @@ describe("a multi", () => {
     expect(made.tree.find("/t/a")).toBeUndefined();
   });
 
-  it("M15: must be whole: cut anywhere it fails and leaves nothing", () => {
+  it("M15: a multi that is truncated anywhere fails, and changes nothing", () => {
     const made = member();
     const asks: Ask[] = [
       { op: "create", path: "/t/a", data: bytes("x") },
@@ -497,18 +497,18 @@ describe("a multi", () => {
     expect(made.propose({ op: "create", path: "/t/a" }, requester(1n)).transaction.change.type).toBe("create");
   });
 
-  it("M19: checks need READ", () => {
+  it("M19: a check in a multi needs READ", () => {
     const made = member();
     made.do({ op: "create", path: "/t/a", acl: ALICE_ONLY });
     expect(multi(made, [{ op: "check", path: "/t/a" }], BOB)).toEqual([-102]);
     expect(multi(made, [{ op: "check", path: "/t/a" }], ALICE)).toEqual([13]);
   });
 
-  it("M20: cannot hold flags that do not exist", () => {
+  it("M20: a multi cannot hold flags that do not exist", () => {
     expect(codeOf({ op: "multi", asks: [{ op: "create", path: "/t/a", flags: 9 }] })).toBe(-5);
   });
 
-  it("gives each Stat as it is right after its operation, with one zxid for all", () => {
+  it("a multi gives each Stat as it is right after its operation, with one zxid for all", () => {
     const made = member();
     const set: Ask = { op: "setData", path: "/t", data: bytes("abc") };
     const { results, zxid } = made.do({
@@ -530,7 +530,7 @@ describe("what is pending", () => {
     expect(made.tree.applied.index).toBe(applied.index + 1);
   });
 
-  it("leaves what another session put in an ephemeral's place when the first one closes", () => {
+  it("closing a session keeps a znode that another session created at its ephemeral's path", () => {
     const made = member();
     made.createSession(2n);
     made.do({ op: "create", path: "/t/e", flags: 1 }, requester(1n));
@@ -544,7 +544,7 @@ describe("what is pending", () => {
     expect(made.stat("/t/e").ephemeralOwner).toBe(2n);
   });
 
-  it("takes ephemerals that a closing session has only proposed", () => {
+  it("closing a session deletes the ephemerals that it has only proposed", () => {
     const made = member();
     made.propose({ op: "create", path: "/t/e", flags: 1 }, requester(1n));
     made.propose({ op: "multi", asks: [{ op: "create", path: "/t/f", flags: 3 }] }, requester(1n));
@@ -556,7 +556,7 @@ describe("what is pending", () => {
     expect(made.tree.sessions.has(1n)).toBe(false);
   });
 
-  it("has ephemerals of sessions alone that exist by then: others' would stay for ever", () => {
+  it("only a session that exists by then can create an ephemeral", () => {
     const made = member();
     const code = (session: bigint, flags = 1) => {
       const { change } = made.propose(
@@ -579,7 +579,7 @@ describe("what is pending", () => {
     expect(code(9n)).toBe(-112);
   });
 
-  it("is void for a preparer that was not the one to propose it", () => {
+  it("a new preparer ignores another preparer's proposals", () => {
     const made = member();
     made.propose({ op: "create", path: "/t/lost" }, requester(1n));
     made.propose({ op: "setData", path: "/t", version: 0 }, requester(1n));
@@ -593,7 +593,7 @@ describe("what is pending", () => {
 });
 
 describe("the collector", () => {
-  it("lets containers go once used and empty, and TTL nodes once old and empty", () => {
+  it("the collector removes containers that are used and empty, and TTL nodes that are old and empty", () => {
     const made = member();
     made.do({ op: "create", opcode: 19, path: "/t/used", flags: 4 });
     made.do({ op: "create", opcode: 19, path: "/t/unused", flags: 4 });
@@ -616,7 +616,7 @@ describe("the collector", () => {
     expect(found(0).sort()).toEqual(["/t/ttl", "/t/used"]);
   });
 
-  it("finds the same in the store as in memory, at most as many as asked", async () => {
+  it("the collector finds the same in the store as in memory, at most as many as asked", async () => {
     const made = member();
     for (let n = 0; n < 20; n++) made.do({ op: "create", opcode: 19, path: `/t/c${n}`, flags: 4 });
     for (let n = 0; n < 3; n++) made.do({ op: "create", opcode: 21, path: `/t/d${n}`, flags: 5, ttl: 5000n });
@@ -630,7 +630,7 @@ describe("the collector", () => {
     expect(made.tree.collectable(made.timeMs, 5001, 100)).toHaveLength(3);
   });
 
-  it("does not take what was used, refreshed, removed or replaced since it was found", () => {
+  it("the collector does not take what was used, refreshed, removed or replaced since it was found", () => {
     const made = member();
     for (const name of ["a", "b", "c", "d", "e"])
       made.do({ op: "create", opcode: 21, path: `/t/${name}`, flags: 5, ttl: 100n });
@@ -650,7 +650,7 @@ describe("the collector", () => {
 });
 
 describe("hostile bytes", () => {
-  it("make a failure of every cut request, and never more", () => {
+  it("every truncated request becomes a failure, and nothing else", () => {
     const made = member();
     const asks: Ask[] = [
       { op: "create", path: "/t/a", data: bytes("data"), acl: ALICE_ONLY },
@@ -668,7 +668,7 @@ describe("hostile bytes", () => {
     }
   });
 
-  it("with every length and byte made to lie never throw, nor leave the state one that cannot be read", () => {
+  it("a request with any corrupt length or byte never throws, and leaves the state readable", () => {
     const made = member();
     const asks: Ask[] = [
       { op: "create", path: "/t/a", data: bytes("d"), acl: ALICE_ONLY },
@@ -737,7 +737,7 @@ describe("the root's ACL", () => {
   const claim: Ask = { op: "setAcl", path: "/", acl: ALICE_ONLY };
   const [alice, superUser] = [requester(1n, ALICE), requester(1n, SUPER)];
 
-  it("is unconfirmed from a client's claim until a super user sets it, also across restarts", async () => {
+  it("the root's ACL is unconfirmed from a client's claim until a super user sets it, also across restarts", async () => {
     const made = member();
     made.do(claim, alice);
     await made.commit();
@@ -755,15 +755,18 @@ describe("the root's ACL", () => {
   it.each([
     ["a client", alice, true],
     ["a super user", superUser, false],
-  ])("passes its standing to the next one while that of %s is only proposed", (_, first, isUnconfirmed) => {
-    const made = member();
-    made.propose(claim, first);
-    made.propose(claim, alice);
-    expect(made.applyAll().code).toBe(ErrorCode.OK);
-    expect(made.tree.isRootUnconfirmed).toBe(isUnconfirmed);
-  });
+  ])(
+    "the root's ACL passes its confirmation to the next one while that of %s is only proposed",
+    (_, first, isUnconfirmed) => {
+      const made = member();
+      made.propose(claim, first);
+      made.propose(claim, alice);
+      expect(made.applyAll().code).toBe(ErrorCode.OK);
+      expect(made.tree.isRootUnconfirmed).toBe(isUnconfirmed);
+    },
+  );
 
-  it("that an earlier release has set names operators, who can pass that on", () => {
+  it("a root ACL that an earlier release has set names operators, who can pass that on", () => {
     const made = member();
     const change = { type: "setAcl", path: "/", acl: encodeAcl(ALICE_ONLY), aversion: 1 } as const;
     made.enqueue({ sessionHigh: 0, sessionLow: 1, xid: 1, timeMs: 0, change });
@@ -772,7 +775,7 @@ describe("the root's ACL", () => {
     expect(made.tree.isRootUnconfirmed).toBe(false);
   });
 
-  it("is unconfirmed again when a client claims a root that a super user has reopened", () => {
+  it("the root's ACL is unconfirmed again when a client claims a root that a super user has reopened", () => {
     const made = member();
     made.do({ op: "setAcl", path: "/", acl: [...ALICE_ONLY, { perms: 16, scheme: "ip", id: "0.0.0.0/0" }] }, superUser);
     made.do(claim, alice);

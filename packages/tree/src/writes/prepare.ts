@@ -142,7 +142,7 @@ export class Preparer {
     this.begin(index);
     let change: Change | number;
     try {
-      if (isSeveral(opcode)) change = endOf(this.several(opcode, input, who));
+      if (isCompound(opcode)) change = endOf(this.compound(opcode, input, who));
       else if (opcode === OpCode.reconfig) change = this.reconfig();
       else change = this.single(opcode as Single, input, who, false) as Change | number;
     } catch (error) {
@@ -166,11 +166,11 @@ export class Preparer {
     index: number,
     timeMs: number,
   ): Transaction | undefined {
-    if (!isSeveral(opcode)) return this.prepare(opcode, input, who, xid, index, timeMs);
+    if (!isCompound(opcode)) return this.prepare(opcode, input, who, xid, index, timeMs);
     let { unfinished } = this;
     if (unfinished?.key !== key || index !== this.index) {
       this.begin(index);
-      unfinished = { key, steps: this.several(opcode, new JuteReader(input.source, input.position, input.end), who) };
+      unfinished = { key, steps: this.compound(opcode, new JuteReader(input.source, input.position, input.end), who) };
     }
     this.unfinished = undefined;
     try {
@@ -189,12 +189,12 @@ export class Preparer {
   }
 
   private begin(index: number): void {
-    this.giveUp();
+    this.abortUnfinished();
     this.tree.shed();
     this.index = index;
   }
 
-  private giveUp(): void {
+  private abortUnfinished(): void {
     // mutation: undo-abandoned-multi
     this.unfinished?.steps.return(undefined as never);
     this.unfinished = undefined;
@@ -209,7 +209,7 @@ export class Preparer {
     index: number,
     timeMs: number,
   ): Transaction {
-    this.giveUp();
+    this.abortUnfinished();
     this.speculateSession(id, index, true);
     return transactionOf(who, xid, timeMs, { type: "createSession", timeoutMs });
   }
@@ -270,18 +270,18 @@ export class Preparer {
 
   /** Whether the client may change the ensemble's members. That takes the right to write the znode that shows them. */
   mayReconfigure(who: Requester): boolean {
-    this.giveUp();
+    this.abortUnfinished();
     const node = this.tree.peek(CONFIG);
     return node !== undefined && permits(this.seen(node).acl, Permission.WRITE, who.identities, this.config, CONFIG);
   }
 
   /** The version that a znode will have when everything proposed has been applied. */
   versionOf(node: Znode): number {
-    this.giveUp();
+    this.abortUnfinished();
     return this.seen(node).version;
   }
 
-  /** The answer of a server that stands alone. In an ensemble the server decides this request by itself. */
+  /** The answer of a standalone server. In an ensemble the server decides this request by itself. */
   private reconfig(): number {
     return this.config.reconfigEnabled ? ErrorCode.UNIMPLEMENTED : ErrorCode.RECONFIGDISABLED;
   }
@@ -473,7 +473,7 @@ export class Preparer {
    * A write of ClickHouse Keeper's becomes a multi also when it comes alone (`keeper/results.ts`). Source: ClickHouse,
    * KeeperStorage.
    */
-  private *several(opcode: number, input: JuteReader, who: Requester): Generator<undefined, Change> {
+  private *compound(opcode: number, input: JuteReader, who: Requester): Generator<undefined, Change> {
     const asked = opcode === OpCode.multi ? operationsOf(input) : keeperWritesOf(opcode, input);
     if (asked.length > this.tree.step) yield;
     const change = yield* this.multi(asked, input, who);
@@ -482,7 +482,7 @@ export class Preparer {
   }
 
   /**
-   * A multi succeeds or fails as a whole. If it fails or is given up, everything that its earlier operations changed in
+   * A multi succeeds or fails as a whole. If it fails or is aborted, everything that its earlier operations changed in
    * the speculations is taken back. What is applied between two steps changes nothing for it: speculations have all
    * that in them already.
    */
@@ -653,7 +653,7 @@ export class Preparer {
   }
 }
 
-function isSeveral(opcode: number): boolean {
+function isCompound(opcode: number): boolean {
   return opcode === OpCode.multi || isKeeperWrite(opcode);
 }
 

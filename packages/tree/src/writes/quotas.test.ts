@@ -18,7 +18,7 @@ function limited(limits: string | null, config = { enforceQuota: true }): Member
 const code = (member: Member, ask: Ask) => member.do(ask).code;
 
 describe("a quota", () => {
-  it("Q1: refuses what would pass a hard limit of znodes", () => {
+  it("Q1: a quota refuses what would pass a hard limit of znodes", () => {
     const member = limited("count=-1,bytes=-1=;countHardLimit=3");
     expect(["/app/a", "/app/b", "/app/c"].map((path) => code(member, { op: "create", path }))).toEqual([0, 0, -125]);
     expect(member.quotaNotices).toEqual(["hard count 3 on /app"]);
@@ -27,7 +27,7 @@ describe("a quota", () => {
     expect(code(member, { op: "create", path: "/app/c" })).toBe(0);
   });
 
-  it("Q2: refuses what would pass a hard limit of bytes, also what shrinks to above it, but nothing of the same size", () => {
+  it("Q2: a quota refuses what would pass a hard limit of bytes, also what shrinks to above it, but nothing of the same size", () => {
     const member = limited("byteHardLimit=12");
     const set = (length: number) => code(member, { op: "setData", path: "/app", data: bytes("x".repeat(length)) });
     expect([set(12), set(13), set(12)]).toEqual([0, -125, 0]);
@@ -37,25 +37,25 @@ describe("a quota", () => {
     expect([set(11), set(12), set(3)]).toEqual([-125, 0, 0]);
   });
 
-  it("Q3: is asked before the version and after whether a znode exists", () => {
+  it("Q3: a quota is asked before the version and after whether a znode exists", () => {
     const member = limited("count=-1;bytes=-1;countHardLimit=1;byteHardLimit=1");
     expect(code(member, { op: "setData", path: "/app", data: bytes("123456"), version: 9 })).toBe(-125);
     expect(code(member, { op: "create", path: "/app" })).toBe(-110);
   });
 
-  it("Q4: with soft limits alone only tells", () => {
+  it("Q4: a quota with only soft limits reports, and does not refuse", () => {
     const member = limited("count=1,bytes=6");
     expect(code(member, { op: "create", path: "/app/a", data: bytes("123") })).toBe(0);
     expect(member.quotaNotices).toEqual(["soft count 1 on /app", "soft bytes 6 on /app"]);
   });
 
-  it("judges by the hard limit where there is one, even if the soft one is lower", () => {
+  it("a quota judges by the hard limit where there is one, even if the soft one is lower", () => {
     const member = limited("count=1,bytes=-1=;countHardLimit=2");
     expect(code(member, { op: "create", path: "/app/a" })).toBe(0);
     expect(member.quotaNotices).toEqual([]);
   });
 
-  it("Q5: counts again when its stats are made, and goes on from what is written to them", () => {
+  it("Q5: a quota counts again when its stats are made, and continues from what is written to them", () => {
     const member = limited("");
     expect(member.data(STATS)).toBe("count=1,bytes=5");
     member.do({ op: "create", path: "/app/a", data: bytes("123") });
@@ -65,7 +65,7 @@ describe("a quota", () => {
     expect(member.data(STATS)).toBe("count=1001,bytes=2");
   });
 
-  it("Q6: shows usage without a version or an event", () => {
+  it("Q6: a quota shows usage without a version or an event", () => {
     const member = limited("");
     const before = member.stat(STATS);
     const told: string[] = [];
@@ -80,7 +80,7 @@ describe("a quota", () => {
     expect(told).toEqual([]);
   });
 
-  it("Q7: ends with its limits, and holds nothing without stats", () => {
+  it("Q7: a quota ends with its limits, and holds nothing without stats", () => {
     const member = limited("countHardLimit=1");
     member.do({ op: "delete", path: STATS });
     expect(code(member, { op: "create", path: "/app/a" })).toBe(0);
@@ -92,7 +92,7 @@ describe("a quota", () => {
   });
 
   it.each(["garbage", "count", "count=x", "count=1.5", "count=99999999999999999999", ",count=1", "count=1,bytes"])(
-    "Q8: fails checked writes when its limits are %j",
+    "Q8: a quota fails checked writes when its limits are %j",
     (limits) => {
       const member = limited(limits);
       expect(code(member, { op: "create", path: "/app/a" })).toBe(-5);
@@ -103,13 +103,13 @@ describe("a quota", () => {
   );
 
   it.each(["", "count=", "count==1", "bytes=-1=;;,countHardLimit=2,", "countHardLimit=+2", "other=1"])(
-    "takes %j for limits that allow two znodes",
+    "a quota takes %j for limits that allow two znodes",
     (limits) => {
       expect(code(limited(limits), { op: "create", path: "/app/a" })).toBe(0);
     },
   );
 
-  it("limits the longest path that has one, and counts there alone", () => {
+  it("a quota limits the longest path that has one, and counts there alone", () => {
     const member = limited("countHardLimit=2");
     for (const path of ["/app/in", "/zookeeper/quota/app/in"]) member.do({ op: "create", path });
     member.do({ op: "create", path: "/zookeeper/quota/app/in/zookeeper_limits", data: bytes("countHardLimit=3") });
@@ -122,7 +122,7 @@ describe("a quota", () => {
     expect(code(member, { op: "create", path: "/appendix" })).toBe(0);
   });
 
-  it("M21: is judged by what is committed, so a multi may pass it", () => {
+  it("M21: a quota is judged by what is committed, so a multi may pass it", () => {
     const member = limited("countHardLimit=2");
     const asks: Ask[] = ["a", "b", "c"].map((name) => ({ op: "create", path: `/app/${name}` }));
     expect(member.do({ op: "multi", asks }).results.map((slot) => slot.code)).toEqual([0, 0, 0]);
@@ -136,13 +136,13 @@ describe("a quota", () => {
     expect(next.results.map((slot) => slot.code)).toEqual([-125, -2]);
   });
 
-  it("is counted and not enforced unless asked for", () => {
+  it("a quota is counted and not enforced unless asked for", () => {
     const member = limited("countHardLimit=1", { enforceQuota: false });
     expect(code(member, { op: "create", path: "/app/a" })).toBe(0);
     expect(member.data(STATS)).toBe("count=2,bytes=5");
   });
 
-  it("is the same after a restart, whether its usage was committed or not", async () => {
+  it("a quota is the same after a restart, whether its usage was committed or not", async () => {
     const member = limited("countHardLimit=3");
     await member.commit();
     member.do({ op: "create", path: "/app/a", data: bytes("1") });
@@ -153,7 +153,7 @@ describe("a quota", () => {
     expect(code(member, { op: "create", path: "/app/c" })).toBe(-125);
   });
 
-  it("counts a subtree that is not in memory", async () => {
+  it("a quota counts a subtree that is not in memory", async () => {
     const member = new Member({ tree: { cacheBytesMax: 0, childrenHeldMax: 2 } });
     for (let n = 0; n < 30; n++)
       member.do({ op: "create", path: `/d${n % 3}${"/x".repeat(Math.floor(n / 3))}`, data: bytes("abc") });

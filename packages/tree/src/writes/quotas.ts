@@ -34,7 +34,7 @@ export interface QuotaReport {
   readonly bytes: number;
 }
 
-/** Called when a write passes a soft limit, and when a hard limit refuses one. */
+/** Called when a write exceeds a soft limit, and when a hard limit refuses one. */
 export type OnQuota = (path: string, what: "count" | "bytes", limit: number, hard: boolean) => void;
 
 /** What quotas need from the tree. */

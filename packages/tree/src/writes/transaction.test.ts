@@ -47,19 +47,19 @@ const changes: readonly Change[] = [
 
 describe("a transaction", () => {
   it.each(changes.map((change) => [change.type, change] as const))(
-    "of type %s is decoded as it was encoded",
+    "a transaction of type %s is decoded as it was encoded",
     (_, change) => {
       const transaction: Transaction = { ...header, change };
       expect(plain(decodeTransaction(encodeTransaction(transaction)))).toEqual(plain(transaction));
     },
   );
 
-  it("names its session in signed 64 bits", () => {
+  it("a transaction names its session in signed 64 bits", () => {
     expect(sessionIdOf(header)).toBe(-0x1_7fff_ffffn);
     expect(sessionIdOf({ sessionHigh: 0, sessionLow: 1 })).toBe(1n);
   });
 
-  it("of a kind that is not known, or of none, is refused", () => {
+  it("a transaction of an unknown or missing kind is refused", () => {
     expect(() => decodeTransaction(Buffer.alloc(0))).toThrow("does not know");
     expect(() => decodeTransaction(Buffer.from("ffffff", "hex"))).toThrow("not a transaction");
   });
