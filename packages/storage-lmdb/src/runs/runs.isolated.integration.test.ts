@@ -469,3 +469,19 @@ it("a compaction pauses between its steps only while clients write", async () =>
   });
   expect([await rig.engine.compact?.(), pauses.mock.calls.length]).toEqual([undefined, steps.mock.calls.length - 1]);
 });
+
+it("a commit that makes a small state grow waits for the copy of a compaction to catch up", async () => {
+  await using rig = await filled();
+  const { state, compactor } = rig.medium;
+  const { index } = state.applied;
+  const { step } = StateCopy.prototype;
+  let hasMore = true;
+  using _steps = vi.spyOn(StateCopy.prototype, "step").mockImplementation(async function (this: StateCopy, source) {
+    await vi.waitFor(() => expect(state.applied.index).toBeGreaterThan(index));
+    hasMore = await step.call(this, source);
+    return hasMore;
+  });
+  const compacting = compactor.compact();
+  await rig.commit(rows(1, "added", ROWS, 2 * ROWS));
+  expect([hasMore, await compacting, textAt(rig, 2 * ROWS)]).toEqual([false, undefined, "added"]);
+});

@@ -12,6 +12,12 @@ import { pauseMsAfter } from "../runs/pacing.ts";
 import type { LmdbState } from "./state.ts";
 import { type CopyOptions, StateCopy } from "./state-copy.ts";
 
+/**
+ * A state that grows quickly would outrun its copy, and every new row would be written twice. So commits wait until the
+ * copy has `copiedPerNewByte` for what they have added. Above `stateBytesMax` that wait could be long.
+ */
+const CATCH_UP = { copiedPerNewByte: 2, stateBytesMax: 64 << 20 };
+
 export interface Compacted {
   state(): LmdbState;
   /** The directory of the next state. */
@@ -32,6 +38,9 @@ export class Compactor {
   readonly #options: CopyOptions;
   #copy: StateCopy | undefined;
   #running: Promise<string | undefined> | undefined;
+  /** The step in progress, with its pause, and the size of the state before the first step. */
+  #stepping: Promise<boolean> | undefined;
+  #bytesAtStart = 0;
   #isStopping = false;
   #isCommitting = false;
   /** Wakes a compaction that waits for the end of a commit. */
@@ -86,6 +95,7 @@ export class Compactor {
   async follow(changes: readonly StateChange[]): Promise<void> {
     // mutation: copy-follows-commits
     await this.#copy?.change(changes).catch(() => {});
+    while (this.#stepping !== undefined && this.#isBehind()) await this.#stepping.catch(() => {});
   }
 
   endCommit(): void {
@@ -100,9 +110,10 @@ export class Compactor {
     const beganMs = performance.now();
     const copy = new StateCopy(this.#medium.nextPath(), this.#options);
     this.#copy = copy;
+    this.#bytesAtStart = pages.usedBytes;
     let reason = "the compaction was cancelled, or writes needed its disk space";
     try {
-      while (!this.#isStopping && (await this.#step(copy, state)));
+      await this.#copyRows(copy, state);
       if (await this.#switchTo(copy, state)) {
         logger?.info(
           { code: "COMPACTION_DONE", ...pages, ms: Math.round(performance.now() - beganMs) },
@@ -120,11 +131,26 @@ export class Compactor {
     return reason;
   }
 
+  async #copyRows(copy: StateCopy, state: LmdbState): Promise<void> {
+    try {
+      for (let hasMore = true; hasMore && !this.#isStopping; hasMore = await this.#stepping)
+        this.#stepping = this.#step(copy, state);
+    } finally {
+      this.#stepping = undefined;
+    }
+  }
+
+  #isBehind(): boolean {
+    if (this.#bytesAtStart > CATCH_UP.stateBytesMax) return false;
+    const newBytes = this.#medium.state().pages.usedBytes - this.#bytesAtStart;
+    return this.copiedBytes < CATCH_UP.copiedPerNewByte * newBytes;
+  }
+
   /** While clients write, the copy leaves half of the time to them. Resolves to whether more rows are left. */
   async #step(copy: StateCopy, state: LmdbState): Promise<boolean> {
     const [index, beganMs] = [this.#medium.loggedIndex(), performance.now()];
     const hasMore = await copy.step(state);
-    if (hasMore && this.#medium.loggedIndex() !== index && !this.#medium.isUrgent())
+    if (hasMore && this.#medium.loggedIndex() !== index && !this.#medium.isUrgent() && !this.#isBehind())
       await sleep(pauseMsAfter(performance.now() - beganMs));
     return hasMore;
   }
