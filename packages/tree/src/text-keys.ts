@@ -34,9 +34,9 @@ function longKey(text: string): string {
 }
 
 /**
- * A Map from the keys of {@link keyOf} that has no long pause when it grows. Beyond {@link MAP_ENTRIES_MAX} entries, it is
- * held in parts. Entries may come and go while a loop goes over the values. The loop then has those that were there all
- * the time, and perhaps others.
+ * A Map from the keys of {@link keyOf} that has no long pause when it grows. Beyond {@link MAP_ENTRIES_MAX} entries, it
+ * is held in parts. Entries may come and go while a loop goes over the values. The loop then has those that were there
+ * all the time, and perhaps others.
  */
 export class LargeMap<V> {
   private all = new Map<string, V>();

@@ -419,16 +419,13 @@ describe("checkWatches and removeWatches", () => {
     [TYPE.any, []],
     [TYPE.persistent, ["children", "data", "any", "recursive"]],
     [TYPE.recursive, ["children", "data", "any", "persistent"]],
-  ])(
-    "W19: removeWatches of type %i leaves the others, and finds nothing the second time",
-    (type, left) => {
-      const stand = registered();
-      expect(stand.remove("/w", type)).toBe(0);
-      expect(held(stand)).toEqual(left);
-      expect(stand.remove("/w", type)).toBe(-121);
-      expect(stand.a.heard()).toEqual([]);
-    },
-  );
+  ])("W19: removeWatches of type %i leaves the others, and finds nothing the second time", (type, left) => {
+    const stand = registered();
+    expect(stand.remove("/w", type)).toBe(0);
+    expect(held(stand)).toEqual(left);
+    expect(stand.remove("/w", type)).toBe(-121);
+    expect(stand.a.heard()).toEqual([]);
+  });
 
   it("W20: checkWatches and removeWatches know five types", () => {
     const stand = registered();

@@ -5,6 +5,7 @@ import { testDirectory } from "@rookery/testkit/vitest";
 import { beforeEach, describe, expect, it } from "vitest";
 import { realFiles } from "../directory/files.ts";
 import { openLmdbEngine } from "../index.ts";
+import type { LmdbMedium } from "../medium.ts";
 import { checkDataFile } from "./data-file.ts";
 
 const PAGE = 4096;
@@ -40,12 +41,17 @@ async function fill(): Promise<void> {
   await close();
 }
 
-/** Frees pages in the same commit that took them, until the file ends before the last page that LMDB counts. */
+/**
+ * Frees pages in the same transaction that took them, until the file ends before the last page that LMDB counts. It
+ * writes to the tables, since a commit keeps only the last change of each row.
+ */
 async function shorten(): Promise<void> {
   const engine = await openData();
+  const base = (engine as unknown as { readonly medium: LmdbMedium }).medium.state.tables;
   for (let n = 0; n < 50; n++) {
     const passing = put(1, 999, 200_000 + n * 50_000);
-    await engine.state.commit([passing, { ...passing, value: undefined }, put(0, 3000 + n, 60)], GENESIS);
+    const changes = [passing, { ...passing, value: undefined }, put(0, 3000 + n, 60)];
+    await base.write(changes.map((change) => base.checksums.stored(change)));
     if (await isShort()) break;
   }
   await engine.close();
