@@ -13,7 +13,7 @@ export type Introduction = Pick<
   "clusterId" | "members" | "missing" | "serving" | "lineage" | "awaited" | "ids" | "writes"
 >;
 /** The introduction of another server, which may belong to a different ensemble. */
-export type Rival = Introduction &
+export type PeerIdentity = Introduction &
   Pick<Hello, "fromSid"> & {
     /** It has answered this server's call, at the address that this server has for its id. */
     readonly isDialled?: boolean;
@@ -30,9 +30,9 @@ export interface EnsembleGuard {
    * Why this server may not join the other one's ensemble. @param dialled - Whether this server has opened the
    * connection.
    */
-  rejectionReason(other: Rival, dialled: boolean): string | undefined;
+  rejectionReason(other: PeerIdentity, dialled: boolean): string | undefined;
   /** Handles a call from a server of another ensemble. Returns the consequence, as a message for operators. */
-  meet(rival: Rival): string;
+  meet(other: PeerIdentity): string;
   /** Server `from` reports that it stops for an older ensemble. */
   onStopping(from: number, older: Older): void;
   /** Another server has refused this one, because a second process has its id. */

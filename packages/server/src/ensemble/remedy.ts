@@ -36,12 +36,14 @@ export type Remedy =
   /**
    * Like `empty` for this server, which then joins the ensemble with this cluster id, and so keeps its writes.
    * `needsSetting`: another ensemble also calls this server, so it must start with `clusterId`.
+   * `along`: the server that has the data of `loss`. It is emptied at the same time, or this one would join it again.
    */
   | {
       readonly action: "rejoin";
       readonly clusterId: string;
       readonly loss: Loss | undefined;
       readonly needsSetting?: true;
+      readonly along?: number;
     }
   /**
    * Like `rejoin` for a server that has stopped, if that ensemble's lines lead to it.
@@ -117,7 +119,11 @@ function instructionOf(remedy: Remedy): string {
       return `To keep this ensemble, stop all servers of ensemble ${remedy.loss.clusterId}, ${EMPTY_ALL}, and start them again.${lossText(remedy.loss)}`;
     case "rejoin": {
       const how = remedy.needsSetting ? `with clusterId=${remedy.clusterId}` : "again";
-      return `To keep the writes of ensemble ${remedy.clusterId}, stop this server, ${EMPTY}, and start it ${how}.${lossText(remedy.loss)}`;
+      const steps =
+        remedy.along === undefined
+          ? `stop this server, ${EMPTY}, and start it ${how}`
+          : `stop this server and server ${remedy.along}, ${EMPTY_ALL}, and start them ${how}`;
+      return `To keep the writes of ensemble ${remedy.clusterId}, ${steps}.${lossText(remedy.loss)}`;
     }
     case "join":
       return `${joining(remedy)}${lossText(remedy.loss)}`;

@@ -21,30 +21,30 @@ function started(lines: readonly EnsembleMember[], logged: readonly EnsembleMemb
 describe("a server whose lines differ from its log", () => {
   const logged = on("a", "b", "c");
 
-  it("calls and publishes the lines, with their client addresses, if all have changed", () => {
+  it("a server calls and publishes its lines, with their client addresses, if all have changed", () => {
     const locations = started(on("x", "y", "z"), logged);
     expect(locations.locate(logged)).toEqual(on("x", "y", "z"));
     expect(locations.publish(logged)).toEqual(on("x", "y", "z"));
   });
 
-  it("calls a single other line, and does not publish it: the line may have missed a reconfig", () => {
+  it("a server calls a single line that differs from its log, and does not publish it: the line may have missed a reconfig", () => {
     const locations = started(on("a", "b", "z"), logged);
     expect([locations.locate(logged), locations.publish(logged)].map(hostsOf)).toEqual(["a b z", "a b c"]);
   });
 
   // kills mutation: outdated-hints
-  it("calls a member without a line at its logged address, unless most lines have changed", () => {
+  it("a server calls a member without a line at its logged address, unless most lines have changed", () => {
     expect(hostsOf(started(on("x", "b"), logged).locate(logged))).toBe("x b c");
     expect(hostsOf(started(on("x", "y"), logged).locate(logged))).toBe("x y server-3.invalid");
   });
 
-  it("does not trust such a hint again when the log has got the new lines", () => {
+  it("an outdated logged address stays unused after the log has got the new lines", () => {
     const locations = started(on("x", "y"), logged);
     locations.follow(on("x", "y", "c"), "live");
     expect(hostsOf(locations.locate(on("x", "y", "c")))).toBe("x y server-3.invalid");
   });
 
-  it("takes no wildcard from the line of another server, and publishes none of its own", () => {
+  it("a server takes no wildcard from the line of another server, and publishes none of its own", () => {
     const theirs = on("a", "0.0.0.0", "c");
     const locations = started(on("0.0.0.0", "b", "c"), theirs);
     expect(hostsOf(locations.locate(theirs))).toBe("0.0.0.0 b c");
@@ -81,34 +81,34 @@ describe("a restart after reconfigs have moved the members from a, b, c to x, y,
   }
 
   // kills mutation: vacated-lines-yield
-  it("prefers the log to unchanged lines", () => {
+  it("a restarted server prefers the addresses of a reconfig to its unchanged lines", () => {
     expect(restarted("x b c", record)).toEqual(["x y|b z|c", "x y z"]);
   });
 
-  it("also listens at its own former address, since its line may have moved it back", () => {
+  it("a server that a reconfig has moved also listens at its own former address, since its line may have moved it back", () => {
     expect(restarted("a b c", record)).toEqual(["x|a y|b z|c", "x y z"]);
   });
 
-  it("leaves its former address to the member that has it now", () => {
+  it("a moved server leaves its former address to the member that has it now", () => {
     const locations = new Locations(1, on("a", "b", "c"));
     locations.noteVacated(record);
     expect(allHostsOf(locations.locate(on("x", "b", "a")).slice(0, 1))).toEqual(["x"]);
   });
 
-  it("does so with a wildcard in its own line, and obeys a line that was changed since", () => {
+  it("a server with a wildcard in its own line prefers the log too, but obeys a line that was changed since", () => {
     expect(restarted("0.0.0.0 b q", record)).toEqual(["0.0.0.0 y|b q", "x y z"]);
   });
 
-  it("has no record of a move that was made by editing the lines", () => {
+  it("the log has no record of a move that was made by editing the lines", () => {
     expect(new Locations(1, logged).vacatedBy(on("a", "b", "c"), logged, logged)).toEqual([]);
   });
 
   // kills mutation: unrecorded-moves
-  it("tries the logged addresses after its lines, if an earlier release has made the moves", () => {
+  it("a server tries the logged addresses after its lines, if an earlier release has made the moves", () => {
     expect(restarted("x b c", undefined)[0]).toBe("x b|y c|z");
   });
 
-  it("still tries them after this release has made further reconfigs", () => {
+  it("addresses from an earlier release's moves are still tried after further reconfigs", () => {
     const leader = new Locations(1, on("x", "b", "c"));
     leader.noteVacated(undefined);
     for (let move = 0; move < 40; move++)
@@ -116,7 +116,7 @@ describe("a restart after reconfigs have moved the members from a, b, c to x, y,
     expect(restarted("x b c", leader.vacatedBy(logged, logged, logged))[0]).toBe("x b|y c|z");
   });
 
-  it.each([record, undefined])("never calls the logged addresses from a copy on another host", (vacated) => {
+  it.each([record, undefined])("a copy on another host never calls the logged addresses", (vacated) => {
     expect(restarted("p b c", vacated)[0]).toBe("p b c");
   });
 });

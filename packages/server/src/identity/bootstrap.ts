@@ -1,8 +1,8 @@
 /** Whether an empty server may bootstrap an ensemble, and which one it may join. */
-import type { Rival } from "../ensemble/peers.ts";
+import type { PeerIdentity } from "../ensemble/peers.ts";
 import type { State } from "./state.ts";
 import { coversMost } from "./succession.ts";
-import { ownSeat, seatOf, type View } from "./view.ts";
+import { ownAddressHash, addressHash, type View } from "./view.ts";
 
 export function mayBootstrap({ isPermitted, witness }: State, { settings, hasListened }: View): boolean {
   const isAutomatic = settings.autocreate !== false || settings.vouched;
@@ -26,11 +26,11 @@ export function exists({ witness }: State, { isNew, own, settings }: View): bool
 export function mayJoin(
   { reached }: State,
   { settings }: View,
-  { clusterId, members }: Rival,
+  { clusterId, members }: PeerIdentity,
   dialled: boolean,
 ): boolean {
   // Earlier releases do not send their members.
-  const isListed = members === undefined || coversMost(members, settings.members.map(seatOf));
+  const isListed = members === undefined || coversMost(members, settings.members.map(addressHash));
   return dialled || isListed || reached.has(clusterId) || clusterId === settings.clusterId;
 }
 
@@ -38,7 +38,7 @@ export function mayJoin(
  * Whether this machine was a member of a replaced ensemble, and its successor has that id at another address. With an
  * empty disk, it would take the other machine's vote whenever that one restarts.
  */
-export function isAbandoned({ settings }: View, { lineage, ids = [], members = [] }: Rival): boolean {
-  const seat = ownSeat(settings);
-  return lineage?.seats?.includes(seat) === true && ids.includes(settings.sid) && !members.includes(seat);
+export function isAbandoned({ settings }: View, { lineage, ids = [], members = [] }: PeerIdentity): boolean {
+  const address = ownAddressHash(settings);
+  return lineage?.seats?.includes(address) === true && ids.includes(settings.sid) && !members.includes(address);
 }

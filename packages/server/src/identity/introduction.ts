@@ -2,8 +2,8 @@
 import { quorumSystemOf } from "@rookery/consensus";
 import { type Introduction, NO_CLUSTER } from "../ensemble/peers.ts";
 import type { EnsembleMember } from "../options.ts";
-import { isUnled, lineageOf, type State, writesOf } from "./state.ts";
-import { seatOf, type View } from "./view.ts";
+import { awaitsFirstLeader, lineageOf, type State, writesOf } from "./state.ts";
+import { addressHash, type View } from "./view.ts";
 
 export function introductionOf(state: State, view: View): Introduction {
   const lineage = lineageOf(state, view);
@@ -11,11 +11,11 @@ export function introductionOf(state: State, view: View): Introduction {
   const members = loggedMembers(state, view);
   const missing = members.filter(({ sid }) => view.missing.includes(sid));
   // No disk can have voted under these ids yet.
-  const awaited = isUnled(view) && view.isFirstDisk ? quorumSystemOf(view.settings.members).voters : [];
+  const awaited = awaitsFirstLeader(view) && view.isFirstDisk ? quorumSystemOf(view.settings.members).voters : [];
   return {
     clusterId: view.own ?? view.settings.clusterId ?? NO_CLUSTER,
-    ...(members.length > 0 && { members: members.map(seatOf) }),
-    ...(missing.length > 0 && { missing: missing.map(seatOf) }),
+    ...(members.length > 0 && { members: members.map(addressHash) }),
+    ...(missing.length > 0 && { missing: missing.map(addressHash) }),
     ...(view.serving && { serving: true }),
     ...(lineage && { lineage, ids: members.map(({ sid }) => sid) }),
     ...(writes && { writes }),
@@ -26,7 +26,7 @@ export function introductionOf(state: State, view: View): Introduction {
 /** The members as a leader has recorded them. The settings prove nothing: anybody may have copied them. */
 function loggedMembers(state: State, view: View): readonly EnsembleMember[] {
   const { reconfigured } = view;
-  if (reconfigured !== undefined) return reconfigured;
+  if (reconfigured !== undefined) return reconfigured();
   // Until restored data has had a leader, its /zookeeper/config is that of the original ensemble.
   // mutation: restored-copy-names-lines
   if (lineageOf(state, view) !== undefined) return view.members;

@@ -4,14 +4,14 @@ import { STATE_TABLES } from "@rookery/tree";
 import { describe, expect, it } from "vitest";
 import { membersIn } from "../ensemble/ensemble-text.ts";
 import { sidOf } from "../ensemble/members.ts";
-import type { Rival } from "../ensemble/peers.ts";
+import type { PeerIdentity } from "../ensemble/peers.ts";
 import { type Diagnosis, textOf } from "../ensemble/remedy.ts";
 import { type Intent, lineageIn, rowOfLineage } from "../member/state/lineage.ts";
 import { introductionOf } from "./introduction.ts";
 import { type Effect, step } from "./machine.ts";
 import { SupersededError, whyMissing, whyNoBootstrap, whyRefused } from "./messages.ts";
 import { initialState } from "./state.ts";
-import { idIn, seatOf, type View } from "./view.ts";
+import { idIn, addressHash, type View } from "./view.ts";
 
 /** The lineage after these restores, each from the ensemble that it names, one second apart. */
 async function lineageAfter(firstEpoch: number, ...restores: readonly (readonly [string, Intent])[]) {
@@ -71,17 +71,17 @@ function viewOf(kind: Kind | undefined, sid: number, members = HOME, more: Parti
   };
 }
 
-const helloOf = (view: View): Rival => ({ ...introductionOf(initialState(), view), fromSid: view.settings.sid });
+const helloOf = (view: View): PeerIdentity => ({ ...introductionOf(initialState(), view), fromSid: view.settings.sid });
 const stops = (effects: readonly Effect[]) => effects.some(({ type }) => type === "stop");
 
 /** For each ensemble, those for which its server 1 stops, when they call again and again. */
 function meetings(own: Partial<View>, other: (kind: Kind) => View): Partial<Record<Kind, string>> {
   const rows = KINDS.map((kind) => {
-    const winners = KINDS.filter((rival) => {
+    const winners = KINDS.filter((peer) => {
       const state = initialState();
       const meet = (nowMs: number) =>
-        step(state, viewOf(kind, 1, HOME, { ...own, nowMs }), { type: "meet", rival: helloOf(other(rival)) });
-      return rival !== kind && [0, 2000, 4000].map(meet).some(stops);
+        step(state, viewOf(kind, 1, HOME, { ...own, nowMs }), { type: "meet", peer: helloOf(other(peer)) });
+      return peer !== kind && [0, 2000, 4000].map(meet).some(stops);
     });
     return [kind, winners.join(", ")];
   });
@@ -102,11 +102,11 @@ describe("an ensemble that meets another", () => {
     ["there, while a voter is down", { missing: [3] }, (kind) => viewOf(kind, 4, on("", "", "", "d"))],
     ["under its names, in another namespace", { missing: [3] }, (kind) => viewOf(kind, 3)],
     ["that has no leader", { missing: [3] }, (kind) => viewOf(kind, 3, HOME, { missing: [1, 2], serving: false })],
-  ])("stops only for a recorded replacement, if that one runs %s", (_, own, other) => {
+  ])("an ensemble stops only for a recorded replacement, if that one runs %s", (_, own, other) => {
     expect(meetings(own, other)).toEqual(RECORDED);
   });
 
-  it("also stops for a later restore that is no clone, if that serves in the seat of a missing voter", () => {
+  it("an ensemble stops for a later restore that is no clone, if that serves at the address of a missing voter", () => {
     expect(meetings({ missing: [3] }, (kind) => viewOf(kind, 3, on("x", "y", "c")))).toEqual({
       source: "restored, recovered, recovered again",
       restored: "recovered, recovered again",
@@ -115,7 +115,7 @@ describe("an ensemble that meets another", () => {
     });
   });
 
-  it("also stops for one that it has overlooked, if it was bootstrapped and that one is no copy of it", () => {
+  it("a bootstrapped ensemble stops for an older one on its addresses, unless that is a copy of it", () => {
     const grown = (kind: Kind) => viewOf(kind, 5, on("a", "b", "c", "", "e", "f", "g", "h"), { missing: [1, 2, 3] });
     expect(meetings({}, grown)).toEqual({
       ...RECORDED,
@@ -124,7 +124,7 @@ describe("an ensemble that meets another", () => {
     });
   });
 
-  it("stops for none with a clusterId in its settings", () => {
+  it("a server with a clusterId in its settings never stops for another ensemble", () => {
     const settings = { sid: 1, members: HOME, vouched: false, clusterId: "kept" };
     expect(meetings({ settings, missing: [3] }, (kind) => viewOf(kind, 3, on("x", "y", "c")))).toEqual({});
   });
@@ -134,7 +134,7 @@ describe("an ensemble that meets another", () => {
     { isRecorded: false, missing: [], isStopped: false },
     { isRecorded: false, missing: [3], isStopped: true },
     { isRecorded: true, missing: [], isStopped: true },
-  ])("follows a member that stops, unless it has all voters and the intent is inferred: %j", (row) => {
+  ])("a server stops when another member does, unless it has all voters and the intent is inferred: %j", (row) => {
     const other = { fromSid: 3, clusterId: "restored", isSuccessor: true, isRecorded: row.isRecorded };
     const view = viewOf("source", 1, HOME, { missing: row.missing });
     expect(stops(step(initialState(), view, { type: "stopNotice", from: 2, other }))).toBe(row.isStopped);
@@ -143,31 +143,36 @@ describe("an ensemble that meets another", () => {
 
 describe("an empty server", () => {
   const empty = viewOf(undefined, 2);
-  const meet = (rival: Rival, dialled: boolean, state = initialState()) =>
-    step(state, empty, { type: "hello", rival, dialled });
+  const meet = (peer: PeerIdentity, dialled: boolean, state = initialState()) =>
+    step(state, empty, { type: "hello", peer, dialled });
   const JOINS = [{ type: "allowBootstrap", isAllowed: false }];
 
-  it("may still bootstrap after it has met another empty one", () => {
+  it("an empty server may still bootstrap after it has met another empty one", () => {
     const state = initialState();
     expect(meet(helloOf(viewOf(undefined, 1)), false, state)).toEqual([]);
     expect(step(state, empty, { type: "tick" })).toEqual([{ type: "allowBootstrap", isAllowed: true }]);
   });
 
-  it.each(KINDS)("joins the ensemble %s only if its lines lead there, and then bootstraps nothing", (kind) => {
-    const elsewhere = helloOf(viewOf(kind, 1, on("x", "y", "z")));
-    expect(meet(helloOf(viewOf(kind, 1)), false)).toEqual(JOINS);
-    expect(meet(elsewhere, true)).toEqual(JOINS);
-    expect(meet(elsewhere, false)).toEqual([{ type: "refuse", reason: "notListed" }]);
-  });
+  it.each(KINDS)(
+    "an empty server joins the ensemble %s only if its lines lead there, and then bootstraps nothing",
+    (kind) => {
+      const elsewhere = helloOf(viewOf(kind, 1, on("x", "y", "z")));
+      expect(meet(helloOf(viewOf(kind, 1)), false)).toEqual(JOINS);
+      expect(meet(elsewhere, true)).toEqual(JOINS);
+      expect(meet(elsewhere, false)).toEqual([{ type: "refuse", reason: "notListed" }]);
+    },
+  );
 
   // kills mutation: abandoned-stays-out
-  it("stays out of an ensemble that has given its id to another machine at a failover, until that calls it", () => {
-    const lineage = { ...(LINEAGES.recovered as Lineage), seats: HOME.map(seatOf) };
+  it("an empty server stays out of an ensemble that has given its id to another machine at a failover, until that calls it", () => {
+    const lineage = { ...(LINEAGES.recovered as Lineage), seats: HOME.map(addressHash) };
     const survivor = (...hosts: string[]) => helloOf(viewOf("recovered", 1, on(...hosts), { lineage }));
     const state = initialState();
     expect(meet(survivor("a", "y", "z"), true, state)).toEqual([...JOINS, { type: "refuse", reason: "abandoned" }]);
     expect(whyRefused(state, empty)?.remedies).toEqual([{ action: "stopTwin", sid: 2 }]);
     expect(meet(survivor("a", "another-name-for-b", "z"), false, state)).toEqual(JOINS);
+    step(state, empty, { type: "hail", from: 1, clusterId: "recovered" });
+    expect(meet(survivor("a", "another-name-for-b", "z"), true, state)).toEqual(JOINS);
     expect(meet(survivor("a", "b", "z"), true)).toEqual(JOINS);
     expect(meet(survivor("a"), true)).toEqual(JOINS);
   });
@@ -176,7 +181,7 @@ describe("an empty server", () => {
 describe("the advice after a meeting", () => {
   function adviceOf(own: View, ...others: View[]) {
     const state = initialState();
-    for (const other of others) step(state, own, { type: "meet", rival: helloOf(other) });
+    for (const other of others) step(state, own, { type: "meet", peer: helloOf(other) });
     return whyMissing(state, own);
   }
   const pairs = KINDS.flatMap((own) => KINDS.filter((other) => other !== own).map((other) => [own, other] as const));
@@ -186,12 +191,12 @@ describe("the advice after a meeting", () => {
   const actionsOf = (advice: Diagnosis | undefined) => advice?.remedies.map(({ action }) => action) ?? [];
 
   // kills mutation: serving-server-stays
-  it("never asks a server that serves to erase itself", () => {
+  it("the advice never asks a server that serves to erase itself", () => {
     const actions = pairs.flatMap(([own, other]) => actionsOf(adviceOf(viewOf(own, 1), viewOf(other, 3))));
     expect(new Set(actions)).toEqual(new Set(["discard", "askOthers", "checkLines"]));
   });
 
-  it("offers a server without a leader both ensembles, and names the writes that each choice discards", () => {
+  it("the advice offers a server without a leader both ensembles, and names the writes that each choice discards", () => {
     const texts = pairs.flatMap(([own, other]) => adviceOf(stuck(own, 1), stuck(other, 3)) ?? []).map(textOf);
     expect(texts).toHaveLength(pairs.length);
     for (const text of texts) {
@@ -201,7 +206,7 @@ describe("the advice after a meeting", () => {
     }
   });
 
-  it("keeps one of three ensembles, if the first remedy of every server is followed at once", () => {
+  it("the advice keeps one of three ensembles, if the first remedy of every server is followed at once", () => {
     const states = [false, true].flatMap((serving) => [5, 100].map((epoch) => ({ serving, epoch })));
     const sides = (["source", "stranger", "restored", "recovered", "recovered again"] as const).flatMap((kind) =>
       states.map((state) => ({ kind, ...state })),
@@ -220,26 +225,53 @@ describe("the advice after a meeting", () => {
     }
   });
 
-  it("keeps the restore with the newest data, if none has had a leader", () => {
+  it("the advice keeps the restore with the newest data, if none has had a leader", () => {
     const at = (counter: number) => ({ last: { index: 9, epoch: 5, counter } });
     const [newer, older] = [stuck("restored", 1, at(9)), stuck("recovered", 3, at(8))];
     expect(actionsOf(adviceOf(newer, older))).toEqual(["empty", "rejoin"]);
     expect(actionsOf(adviceOf(older, newer))).toEqual(["rejoin", "empty"]);
   });
 
-  it("tells a server without data to name the ensemble, since its own would call it again", () => {
+  it("the advice tells a server without data to name the ensemble, since its own would call it again", () => {
     const last = { index: 0, epoch: 0, counter: 0 };
     const advice = adviceOf(viewOf("source", 1, HOME, { serving: false, last }), viewOf("recovered", 3));
     expect(advice && textOf(advice)).toMatch(/dataLogDir \(if set\), and start it with clusterId=recovered\.$/);
   });
 
-  it("tells an empty server what to do if the ensemble in its settings is gone", () => {
+  it("the advice tells a server without data to leave together with the restore that has invited it", () => {
+    const unled = (counter: number) => ({ last: { index: 9, epoch: 5, counter }, isFirstDisk: true });
+    const own = stuck("restored", 1, { last: { index: 0, epoch: 0, counter: 0 } });
+    const adviceWith = (counter: number) => {
+      const state = initialState();
+      step(state, own, { type: "hello", peer: helloOf(stuck("restored", 4, unled(counter))), dialled: false });
+      step(state, own, { type: "hail", from: 4, clusterId: "restored" });
+      // The other restore is on a server that the lines lack, and has invited server 2.
+      step(state, own, { type: "meet", peer: helloOf(stuck("recovered", 2, { last: own.last })) });
+      const elsewhere = viewOf("recovered", 5, on("a", "b", "c", "", "e"), { serving: false, ...unled(8) });
+      step(state, own, { type: "meet", peer: helloOf(elsewhere) });
+      return whyMissing(state, own) as Diagnosis;
+    };
+    expect(actionsOf(adviceWith(9))).toEqual(["empty", "rejoin"]);
+    expect(actionsOf(adviceWith(7))).toEqual(["rejoin", "empty"]);
+    expect(textOf(adviceWith(7))).toMatch(
+      /stop this server and server 4, .* dataLogDir.* restored up to zxid 0x500000007/,
+    );
+  });
+
+  it("the advice asks for a vote for restored data on an observer only if that data is to be kept", () => {
+    const at = (counter: number) => ({ last: { index: 9, epoch: 5, counter } });
+    const firstWith = (counter: number) =>
+      actionsOf(adviceOf(stuck("restored", 4, at(counter)), stuck("recovered", 3, at(8))))[0];
+    expect([9, 7].map(firstWith)).toEqual(["promote", "rejoin"]);
+  });
+
+  it("the advice tells an empty server what to do if the ensemble in its settings is gone", () => {
     const empty = viewOf(undefined, 1);
     const advice = whyNoBootstrap(initialState(), { ...empty, settings: { ...empty.settings, clusterId: "source" } });
     expect(advice && textOf(advice)).toMatch(/ensemble source \(clusterId\).*remove or correct the setting/);
   });
 
-  it("reports a stranger or a clone that a wrong line leads to, and touches neither", () => {
+  it("the advice reports a stranger or a clone that a wrong line leads to, and touches neither", () => {
     for (const other of ["stranger", "cloned", "recovered clone"] as const)
       expect(adviceOf(viewOf("source", 1), viewOf(other, 3))).toEqual({
         problem: expect.stringContaining(`Server 3 belongs to ensemble ${other}`),
@@ -247,22 +279,22 @@ describe("the advice after a meeting", () => {
       });
   });
 
-  it("reports every ensemble at the members' addresses, and offers no recovery over them", () => {
+  it("the advice reports every ensemble at the members' addresses, and offers no recovery over them", () => {
     const advice = adviceOf(stuck("source", 1, { missing: [2, 3] }), viewOf("stranger", 2), viewOf("cloned", 3));
     expect(advice?.problem).toMatch(/Server 2 .* stranger.* serving clients\. Server 3 .* cloned.* serving clients/);
     expect(actionsOf(advice)).toEqual(["checkLines", "rejoin", "discard", "rejoin", "discard"]);
   });
 
-  it("reports a server with another id that answers at a member's address, and never stops for an answer", () => {
+  it("the advice reports a server with another id that answers at a member's address, and never stops for an answer", () => {
     const state = initialState();
     const grown = viewOf("stranger", 5, on("a", "b", "c", "", "e", "f", "g", "h"), { missing: [1, 2, 3] });
-    const rival = { ...helloOf(grown), dialledSid: 3, isDialled: false };
+    const peer = { ...helloOf(grown), dialledSid: 3, isDialled: false };
     const at = (nowMs: number) => viewOf("source", 1, HOME, { nowMs });
-    expect([0, 2000, 4000].some((ms) => stops(step(state, at(ms), { type: "meet", rival })))).toBe(false);
+    expect([0, 2000, 4000].some((ms) => stops(step(state, at(ms), { type: "meet", peer })))).toBe(false);
     expect(whyMissing(state, at(4000))?.problem).toMatch(/^The address of server 3 leads .* ensemble stranger/);
   });
 
-  it("names servers by the ids in their myid files", () => {
+  it("the advice names servers by the ids in their myid files", () => {
     const lines = membersIn([0, 1, 300].map((id) => `server.${id}=host${id}:2888:3888`).join("\n"));
     const [zero, one, large] = lines.map(({ sid }) => sid) as [number, number, number];
     const own = viewOf("source", one, lines, { serving: false, missing: [zero, large] });
@@ -273,14 +305,14 @@ describe("the advice after a meeting", () => {
     { own: 1, other: 0 },
     { own: 1001, other: 1003 },
     { own: 200, other: 5 },
-  ])("names a server whose line is gone by the id that fits its own: %j", ({ own, other }) => {
+  ])("the advice names a server whose line is gone by the id that fits its own: %j", ({ own, other }) => {
     const view = viewOf("source", sidOf(own), membersIn(`server.${own}=a:2888:3888`));
     expect(idIn(view, sidOf(other))).toBe(other);
   });
 
-  it("tells an empty server to start over, once the server that had data is empty too", () => {
+  it("the advice tells an empty server to start over, once the server that had data is empty too", () => {
     const [state, empty] = [initialState(), viewOf(undefined, 1)];
-    step(state, empty, { type: "hello", rival: helloOf(viewOf("source", 3)), dialled: true });
+    step(state, empty, { type: "hello", peer: helloOf(viewOf("source", 3)), dialled: true });
     step(state, empty, { type: "hail", from: 3, clusterId: "source" });
     expect(whyNoBootstrap(state, empty)?.problem).toContain("server 3 has the data");
     step(state, empty, { type: "hail", from: 3, clusterId: undefined });
@@ -288,11 +320,11 @@ describe("the advice after a meeting", () => {
     expect(step(state, empty, { type: "tick" })).toEqual([{ type: "allowBootstrap", isAllowed: false }]);
   });
 
-  it("asks a replaced server to rejoin only if the successor waits for it", () => {
+  it("the advice asks a replaced server to rejoin only if the successor waits for it", () => {
     const messageOf = (missing: number[]) =>
       new SupersededError("source", { fromSid: 1, clusterId: "new", isSuccessor: true, missing }, viewOf("source", 2))
         .message;
-    expect(messageOf(HOME.map(seatOf))).toMatch(/To rejoin.*clusterId=new\..*zxid 0x6400000002.*clusterId=source/);
-    expect(messageOf(on("x", "y", "z").map(seatOf))).not.toContain("To rejoin");
+    expect(messageOf(HOME.map(addressHash))).toMatch(/To rejoin.*clusterId=new\..*zxid 0x6400000002.*clusterId=source/);
+    expect(messageOf(on("x", "y", "z").map(addressHash))).not.toContain("To rejoin");
   });
 });

@@ -3,17 +3,18 @@
  * it stops for another (DESIGN.md of the consensus, §13.5). `member/state/cluster-identity.ts` performs the effects.
  */
 import { WILDCARDS } from "../ensemble/addresses.ts";
-import { NO_CLUSTER, type Older, type Rival } from "../ensemble/peers.ts";
+import { NO_CLUSTER, type Older, type PeerIdentity } from "../ensemble/peers.ts";
 import { exists, isAbandoned, mayBootstrap, mayJoin } from "./bootstrap.ts";
+import { hasHadNoLeader } from "./precedence.ts";
 import { type Contact, lineageOf, type State } from "./state.ts";
-import { areKin, isSuccessor, relationTo } from "./succession.ts";
-import { seatOf, type View } from "./view.ts";
+import { shareAncestor, isSuccessor, relationTo } from "./succession.ts";
+import { addressHash, type View } from "./view.ts";
 
 export type Event =
   /** The hello of a server that is not known to belong to another ensemble. */
-  | { readonly type: "hello"; readonly rival: Rival; readonly dialled: boolean }
+  | { readonly type: "hello"; readonly peer: PeerIdentity; readonly dialled: boolean }
   /** The hello of a server of another ensemble. */
-  | { readonly type: "meet"; readonly rival: Contact }
+  | { readonly type: "meet"; readonly peer: Contact }
   /** A connected server names its ensemble. Either end may have joined one since the handshake. */
   | { readonly type: "hail"; readonly from: number; readonly clusterId: string | undefined }
   | { readonly type: "linkDown"; readonly sid: number }
@@ -27,7 +28,7 @@ export type Event =
   | { readonly type: "permit" }
   | { readonly type: "tick" };
 
-/** Why a hello is refused. */
+/** Why a hello is refused. `refusalText` in `messages.ts` explains each reason. */
 export type Reason =
   | "notListed"
   | "abandoned"
@@ -47,7 +48,7 @@ export type Effect =
   | { readonly type: "join" }
   | { readonly type: "stop"; readonly own: string; readonly other: Older };
 
-/** How many ensembles an empty server remembers. */
+/** How many ensembles, or servers of other ensembles, a server remembers. */
 const KNOWN_MAX = 16;
 /**
  * How long an older ensemble's first call can be confirmed by a second one: in election timeouts, with a minimum in
@@ -60,14 +61,15 @@ const CONFIRMED_WITHIN_MS = 10_000;
 export function step(state: State, view: View, event: Event): readonly Effect[] {
   switch (event.type) {
     case "hello":
-      return onHello(state, view, event.rival, event.dialled);
+      return onHello(state, view, event.peer, event.dialled);
     case "meet":
-      return onMeet(state, view, withDialledSeat(view, event.rival));
+      return onMeet(state, view, withDialledAddress(view, event.peer));
     case "hail":
       return onHail(state, view, event.from, event.clusterId);
     case "linkDown":
       state.linked.delete(event.sid);
       state.inviters.delete(event.sid);
+      state.restored.delete(event.sid);
       return [];
     case "stopNotice":
       return onStopNotice(state, view, event.from, event.other);
@@ -85,20 +87,26 @@ export function step(state: State, view: View, event: Event): readonly Effect[] 
   }
 }
 
-function onHello(state: State, view: View, rival: Rival, dialled: boolean): readonly Effect[] {
-  const { fromSid, clusterId, members, lineage, awaited } = rival;
-  const hasData = rival.writes !== undefined;
+function onHello(state: State, view: View, peer: PeerIdentity, dialled: boolean): readonly Effect[] {
+  const { fromSid, clusterId, members, lineage, awaited } = peer;
+  const hasData = peer.writes !== undefined;
+  if (view.last.index === 0 && hasHadNoLeader(peer) && state.restored.size < KNOWN_MAX)
+    state.restored.set(fromSid, peer);
+  else state.restored.delete(fromSid);
   if (!view.isNew || (clusterId === NO_CLUSTER && members === undefined)) return [];
   if (dialled && state.reached.size < KNOWN_MAX) state.reached.add(clusterId);
-  // A call shows that the caller's lines lead to this machine, whatever name they have for it.
+  // A call shows that the caller's lines lead to this machine, whatever name they have for it. This server may then
+  // open a second connection to the caller, for a snapshot.
+  // mutation: called-server-gets-snapshot
+  const isCalled = !dialled || state.linked.get(fromSid) === clusterId;
   // mutation: abandoned-stays-out
-  if (dialled && isAbandoned(view, rival)) {
-    state.abandonedBy = { ...rival, atMs: view.nowMs };
+  if (!isCalled && isAbandoned(view, peer)) {
+    state.abandonedBy = { ...peer, atMs: view.nowMs };
     return [noteData(state, view, fromSid, hasData), refuse("abandoned")];
   }
   if (view.own !== undefined) return [];
   // mutation: join-own-ensemble
-  if (!mayJoin(state, view, rival, dialled)) return [refuse("notListed")];
+  if (!mayJoin(state, view, peer, dialled)) return [refuse("notListed")];
   if (lineage !== undefined && state.lineages.size < KNOWN_MAX) state.lineages.set(clusterId, lineage);
   if (awaited?.includes(view.settings.sid) === true) state.inviters.set(fromSid, clusterId);
   else state.inviters.delete(fromSid);
@@ -108,46 +116,56 @@ function onHello(state: State, view: View, rival: Rival, dialled: boolean): read
 }
 
 /** Two bootstrapped ensembles are not compared by their ages, since a wrong clock would then stop the wrong one. */
-function onMeet(state: State, view: View, rival: Contact): readonly Effect[] {
+function onMeet(state: State, view: View, peer: Contact): readonly Effect[] {
   const { own, members, voters, settings } = view;
   if (own === undefined) return [refuse("foreign")];
   const side = { clusterId: own, lineage: lineageOf(state, view) };
-  const isKin = areKin(side, rival);
-  noteOccupant(state, view, rival, isKin);
-  if (isSuccessor(side, rival)) return [refuse("successor")];
-  const seatsOf = (isWanted: (sid: number) => boolean) => members.filter(({ sid }) => isWanted(sid)).map(seatOf);
-  const relation = relationTo(rival, {
+  const hasSameAncestor = shareAncestor(side, peer);
+  noteOccupant(state, view, peer, hasSameAncestor);
+  if (isSuccessor(side, peer)) return [refuse("successor")];
+  const addressesOf = (isWanted: (sid: number) => boolean) =>
+    members.filter(({ sid }) => isWanted(sid)).map(addressHash);
+  const relation = relationTo(peer, {
     ...side,
-    seats: members.map(seatOf),
-    voterSeats: seatsOf((sid) => voters.includes(sid)),
-    presentSeats: seatsOf((sid) => isPresent(state, view, sid)),
+    addresses: members.map(addressHash),
+    voterAddresses: addressesOf((sid) => voters.includes(sid)),
+    presentAddresses: addressesOf((sid) => isPresent(state, view, sid)),
   });
-  if (relation === "foreign" || settings.clusterId !== undefined) return [refuse(isKin ? "related" : "foreign")];
-  const other = { fromSid: rival.fromSid, clusterId: rival.clusterId, missing: rival.missing };
+  if (relation === "foreign" || settings.clusterId !== undefined)
+    return [refuse(hasSameAncestor ? "related" : "foreign")];
+  const other = { fromSid: peer.fromSid, clusterId: peer.clusterId, missing: peer.missing };
   // mutation: leftover-stops
   if (relation !== "overlooked")
     return [
       ...stop(state, own, { ...other, isSuccessor: true, isRecorded: relation === "replaced" }),
       refuse("replaced"),
     ];
-  // Only a call shows that the other ensemble looks for its members on this machine. An answer may be that of a
-  // namesake.
-  if (rival.dialledSid !== undefined) return [refuse("foreign")];
+  // Only a call shows that the other ensemble looks for its members on this machine. An answer may come from
+  // a server with the same host name in another namespace.
+  if (peer.dialledSid !== undefined) return [refuse("foreign")];
   // mutation: leftovers-stop-nobody
-  if (rival.serving !== true || !confirm(state, view, rival)) return [refuse("overlaps")];
+  if (peer.serving !== true || !confirm(state, view, peer)) return [refuse("overlaps")];
   return [...stop(state, own, other), refuse("overlooked")];
 }
 
-function noteOccupant(state: State, { members, last, nowMs }: View, rival: Contact, isKin: boolean): void {
-  const { fromSid, dialledSid, isDialled = false } = rival;
-  const met = { ...rival, atMs: nowMs };
-  const isInSeat = members.some((member) => member.sid === fromSid && rival.members?.includes(seatOf(member)));
+function noteOccupant(state: State, { members, last, nowMs }: View, peer: Contact, hasSameAncestor: boolean): void {
+  const { fromSid, dialledSid, isDialled = false } = peer;
+  const met = { ...peer, atMs: nowMs };
+  const isAtMemberAddress = members.some(
+    (member) => member.sid === fromSid && peer.members?.includes(addressHash(member)),
+  );
   // A disk without a log may have joined an ensemble that was replaced before it learned of its lineage.
-  const isRelated = isKin || (isInSeat && last.index === 0);
+  const isRelated = hasSameAncestor || (isAtMemberAddress && last.index === 0);
   if (dialledSid !== undefined && !isDialled) state.occupants.set(dialledSid, { ...met, isRelated: false });
   // A caller from another address is not the member with its id, whose data must stay.
-  if (isInSeat || isDialled) state.occupants.set(fromSid, { ...met, isRelated });
-  if (isKin && rival.serving === true) state.servingKin = met;
+  if (isAtMemberAddress || isDialled) state.occupants.set(fromSid, { ...met, isRelated });
+  if (!hasSameAncestor && last.index > 0) return;
+  const { relatives } = state;
+  const key = `${peer.clusterId} ${fromSid}`;
+  // The map is ordered by the time of the last contact.
+  relatives.delete(key);
+  relatives.set(key, met);
+  if (relatives.size > KNOWN_MAX) relatives.delete(relatives.keys().next().value as string);
 }
 
 function onStopNotice(state: State, view: View, from: number, other: Older): readonly Effect[] {
@@ -193,20 +211,24 @@ function isPresent({ linked }: State, { settings, voters, missing }: View, sid: 
 }
 
 /**
- * A server with a wildcard in its own line does not know its seat. It is the one at which this server has reached it.
+ * A server with a wildcard in its own line does not know its address. The one at which this server has reached it
+ * counts.
  */
-function withDialledSeat({ members }: View, rival: Contact): Contact {
-  const line = members.find(({ sid }) => sid === rival.fromSid);
-  if (rival.isDialled !== true || line === undefined) return rival;
-  const wildcards = WILDCARDS.map((host) => seatOf({ ...line, host }));
-  return { ...rival, members: rival.members?.map((seat) => (wildcards.includes(seat) ? seatOf(line) : seat)) };
+function withDialledAddress({ members }: View, peer: Contact): Contact {
+  const line = members.find(({ sid }) => sid === peer.fromSid);
+  if (peer.isDialled !== true || line === undefined) return peer;
+  const wildcards = WILDCARDS.map((host) => addressHash({ ...line, host }));
+  return {
+    ...peer,
+    members: peer.members?.map((address) => (wildcards.includes(address) ? addressHash(line) : address)),
+  };
 }
 
 /**
  * One call proves no quorum: a server that is cut off goes on serving for an election timeout. So another server of
  * that ensemble must report the same, or this one again after that time.
  */
-function confirm(state: State, { electionMs, nowMs }: View, { fromSid, clusterId }: Rival): boolean {
+function confirm(state: State, { electionMs, nowMs }: View, { fromSid, clusterId }: PeerIdentity): boolean {
   const first = state.unconfirmed;
   const ageMs = nowMs - (first?.atMs ?? 0);
   if (first?.clusterId === clusterId && ageMs <= Math.max(CONFIRMED_WITHIN * electionMs, CONFIRMED_WITHIN_MS))

@@ -1,12 +1,12 @@
 /** The decisions of `machine.ts` for operators: facts as text, and remedies as data. */
 import { quorumSystemOf } from "@rookery/consensus";
-import { FOREIGN, NO_CLUSTER, type Older, type Rival } from "../ensemble/peers.ts";
+import { FOREIGN, NO_CLUSTER, type Older, type PeerIdentity } from "../ensemble/peers.ts";
 import { type Diagnosis, type Loss, type Remedy, textOf } from "../ensemble/remedy.ts";
 import type { Reason } from "./machine.ts";
-import { type Candidate, isIdle, preferred } from "./precedence.ts";
-import { isUnled, lineageOf, type Met, type Occupant, type State, writesOf } from "./state.ts";
-import { areKin, isSuccessor, replaces } from "./succession.ts";
-import { idIn, ownSeat, type View } from "./view.ts";
+import { type Candidate, hasHadNoLeader, preferred } from "./precedence.ts";
+import { awaitsFirstLeader, lineageOf, type RecentContact, type Occupant, type State, writesOf } from "./state.ts";
+import { shareAncestor, isSuccessor, replaces } from "./succession.ts";
+import { idIn, ownAddressHash, type View } from "./view.ts";
 
 /**
  * How long a refused server of another ensemble counts as running, in milliseconds. It calls at least every two
@@ -34,7 +34,12 @@ export class SupersededError extends Error {
       : `which was bootstrapped on the addresses of the older ensemble ${other}; server ${from} of that one has called`;
     const problem = `Two ensembles have met. This server belongs to ensemble ${clusterId}, ${what}. This server has stopped, and its data is unchanged.`;
     const remedies: readonly Remedy[] = [
-      { action: "join", clusterId: other, isMissed: missing.includes(ownSeat(view.settings)), loss: ownLoss(view) },
+      {
+        action: "join",
+        clusterId: other,
+        isMissed: missing.includes(ownAddressHash(view.settings)),
+        loss: ownLoss(view),
+      },
       { action: "keep", clusterId, instead: other },
     ];
     super(textOf({ problem, remedies }));
@@ -43,7 +48,7 @@ export class SupersededError extends Error {
 }
 
 /** Both ends log this text, so it states facts, and leaves the advice to `rookery status`. */
-export function refusalText(reason: Reason, { own, settings }: Refuser, { fromSid, clusterId }: Rival): string {
+export function refusalText(reason: Reason, { own, settings }: Refuser, { fromSid, clusterId }: PeerIdentity): string {
   const overlap = `ensemble ${own} runs on the addresses of the other one`;
   switch (reason) {
     case "notListed":
@@ -103,7 +108,7 @@ export function whyNoBootstrap(state: State, view: View): Diagnosis | undefined 
   const { settings, hasBegun } = view;
   if (hasBegun) return undefined;
   const wait: Remedy = { action: "wait" };
-  if (witness !== undefined) return whyWitnessed(state, view, witness);
+  if (witness !== undefined) return whyEnsembleExists(state, view, witness);
   if (settings.clusterId !== undefined) {
     const problem = `This server is empty and waits for a leader of ensemble ${settings.clusterId} (clusterId). It bootstraps no other.`;
     return { problem, remedies: [wait, { action: "unsetClusterId" }] };
@@ -113,8 +118,8 @@ export function whyNoBootstrap(state: State, view: View): Diagnosis | undefined 
   return { problem, remedies: [wait, { action: "bootstrap" }, { action: "alignLines" }] };
 }
 
-/** The other members of the witness's ensemble may still have its data, so only an operator can start over. */
-function whyWitnessed({ witnesses }: State, view: View, witness: number): Diagnosis {
+/** Other members of the ensemble of server `witness` may still have its data, so only an operator can start over. */
+function whyEnsembleExists({ witnesses }: State, view: View, witness: number): Diagnosis {
   const [sid, hasData] = [...witnesses].find(([, hasData]) => hasData) ?? [...witnesses][0] ?? [];
   const usual: readonly Remedy[] = [{ action: "wait" }, { action: "alignLines" }, { action: "recover", servers: [] }];
   const startOver: Remedy = { action: "startOver" };
@@ -131,7 +136,7 @@ function whyWitnessed({ witnesses }: State, view: View, witness: number): Diagno
 }
 
 /** Another ensemble, with the members at whose addresses its servers answer. */
-interface Neighbour extends Candidate {
+interface OtherEnsemble extends Candidate {
   readonly sids: readonly number[];
   readonly isRelated: boolean;
   readonly problem: string;
@@ -139,33 +144,39 @@ interface Neighbour extends Candidate {
 
 /** Why members are missing, if a restore or another ensemble is the cause. Which one stays is the operator's choice. */
 export function whyMissing(state: State, view: View): Diagnosis | undefined {
-  const { settings } = view;
-  if (isUnled(view) && !quorumSystemOf(settings.members).voters.includes(settings.sid))
-    return {
-      problem: "This server has the restored data, and its own line gives it no vote.",
-      remedies: [{ action: "promote" }],
-    };
-  const own: Candidate = {
+  const own: Candidate = restoredPeerOf(state, view) ?? {
     clusterId: view.own ?? NO_CLUSTER,
     lineage: lineageOf(state, view),
     serving: view.serving,
     writes: writesOf(view),
   };
-  const neighbours = neighboursOf(state, view, own);
-  if (neighbours.length === 0) return undefined;
-  const problem = neighbours.map((one) => one.problem).join(" ");
-  const related = neighbours.filter(({ isRelated }) => isRelated);
+  const others = otherEnsemblesOf(state, view, own);
+  const related = others.filter(({ isRelated }) => isRelated);
   const best = preferred(related);
-  if (best !== undefined) return { problem, remedies: choiceAmongRelated(view, own, best, related) };
+  const remedies = best && choiceAmongRelated(state, view, own, best, related);
+  const { settings } = view;
+  // Data that is to be discarded needs no vote.
+  if (
+    awaitsFirstLeader(view) &&
+    !quorumSystemOf(settings.members).voters.includes(settings.sid) &&
+    remedies?.[0]?.action !== "rejoin"
+  )
+    return {
+      problem: "This server has the restored data, and its own line gives it no vote.",
+      remedies: [{ action: "promote" }],
+    };
+  if (others.length === 0) return undefined;
+  const problem = others.map((one) => one.problem).join(" ");
+  if (remedies !== undefined) return { problem, remedies };
   // No server can tell which of two unrelated trees is the right one, so the first remedy discards nothing.
-  const taken = neighbours.flatMap(({ sids }) => sids);
+  const taken = others.flatMap(({ sids }) => sids);
   const check: Remedy = { action: "checkLines", servers: idsIn(view, taken) };
   if (view.serving) return { problem, remedies: [check] };
   const absent = idsIn(
     view,
     view.missing.filter((sid) => !taken.includes(sid)),
   );
-  const choices = neighbours.flatMap((one) => [rejoinOf(view, one), stayOf(view, one)]);
+  const choices = others.flatMap((one) => [rejoinOf(view, one), remedyAgainst(view, one)]);
   if (absent.length === 0) return { problem, remedies: [check, ...choices] };
   return {
     problem: `${problem} There is no connection to server ${absent.join(", ")}.`,
@@ -174,18 +185,33 @@ export function whyMissing(state: State, view: View): Diagnosis | undefined {
 }
 
 /** @param best - The one of `related` that is kept, unless this server's own ensemble is. */
-function choiceAmongRelated(view: View, own: Candidate, best: Neighbour, related: readonly Neighbour[]): Remedy[] {
-  const rejoin = rejoinOf(view, best);
+function choiceAmongRelated(
+  state: State,
+  view: View,
+  own: Candidate,
+  best: OtherEnsemble,
+  related: readonly OtherEnsemble[],
+): Remedy[] {
+  let rejoin = rejoinOf(view, best);
   if (view.last.index === 0) {
     // It was empty, and took the id of the ensemble that called first. Without the setting, it would do so again. An
     // ensemble that does not serve may yet be discarded, and the setting would then keep this server out.
     // mutation: rejoin-names-ensemble
     if (best.serving === true) return [{ ...rejoin, needsSetting: true }];
-    return [rejoin];
+    const peer = restoredPeerOf(state, view);
+    // mutation: rejoin-with-restored
+    if (peer === undefined) return [rejoin];
+    // The server that has invited this one would do so again, so it must be emptied too.
+    const { clusterId, writes, fromSid } = peer;
+    rejoin = { ...rejoin, loss: { clusterId, writes }, along: idIn(view, fromSid) };
   }
-  const stay = related.map((one) => stayOf(view, one));
+  // Emptying servers without data settles nothing while another ensemble with data can still call them.
+  const stay = related
+    .toSorted((one, other) => Number(other.writes !== undefined) - Number(one.writes !== undefined))
+    .map((one) => remedyAgainst(view, one));
   // An earlier release does not report its writes. If it serves, it has all that a restore of its data can have.
-  const isUncompared = best.serving === true && best.writes === undefined && isIdle(own) && !replaces(own, best);
+  const isUncompared =
+    best.serving === true && best.writes === undefined && hasHadNoLeader(own) && !replaces(own, best);
   // mutation: keep-serving-ensemble
   const yields = isUncompared || preferred([own, ...related]) !== own;
   if (!yields) return view.serving ? stay : [...stay, rejoin];
@@ -195,13 +221,23 @@ function choiceAmongRelated(view: View, own: Candidate, best: Neighbour, related
   return [rejoin, ...stay];
 }
 
-function neighboursOf({ occupants, servingKin, linked }: State, view: View, own: Candidate): readonly Neighbour[] {
-  const isRecent = (met: Met | undefined): met is Met => met !== undefined && view.nowMs - met.atMs < MET_WITHIN_MS;
+/** The connected server that has the restored data of this server's ensemble, while this server has no data. */
+function restoredPeerOf({ restored, linked }: State, { own, last }: View): PeerIdentity | undefined {
+  if (last.index > 0) return undefined;
+  return [...restored.values()].find(({ clusterId, fromSid }) => clusterId === own && linked.get(fromSid) === own);
+}
+
+function otherEnsemblesOf(
+  { occupants, relatives, linked }: State,
+  view: View,
+  own: Candidate,
+): readonly OtherEnsemble[] {
+  const isRecent = (met: RecentContact) => view.nowMs - met.atMs < MET_WITHIN_MS;
   const groups = new Map<string, (Occupant & { readonly sid: number })[]>();
   for (const { sid } of view.members) {
     const occupant = occupants.get(sid);
     if (occupant === undefined || !isRecent(occupant)) continue;
-    // While the member itself is there, this is a namesake, as in another Kubernetes namespace.
+    // While the member itself is there, this server only shares its name, as in another Kubernetes namespace.
     if (!occupant.isRelated && (linked.has(sid) || sid === view.settings.sid)) continue;
     const key = `${occupant.clusterId} ${occupant.isRelated} ${occupant.fromSid === sid || sid}`;
     groups.set(key, [...(groups.get(key) ?? []), { ...occupant, sid }]);
@@ -209,22 +245,22 @@ function neighboursOf({ occupants, servingKin, linked }: State, view: View, own:
   return [...groups.values()].map((theirs) => {
     const [first] = theirs as [(typeof theirs)[number]];
     const { clusterId, lineage, isRelated, fromSid } = first;
-    const all = isRecent(servingKin) && servingKin.clusterId === clusterId ? [...theirs, servingKin] : theirs;
+    const all = [...theirs, ...[...relatives.values()].filter((met) => met.clusterId === clusterId && isRecent(met))];
     const serving = all.some((one) => one.serving === true);
     const sids = theirs.map(({ sid }) => sid);
     const ids = idsIn(view, sids).join(", ");
     const who =
       fromSid === first.sid ? `Server ${ids}` : `The address of server ${ids} leads to a server with another id, which`;
-    const problem = `${who} belongs to ensemble ${clusterId}${kinshipText(own, first)}.${serving ? " That ensemble is serving clients." : ""}`;
+    const problem = `${who} belongs to ensemble ${clusterId}${ancestryText(own, first)}.${serving ? " That ensemble is serving clients." : ""}`;
     return { clusterId, lineage, serving, writes: newestOf(all), sids, isRelated, problem };
   });
 }
 
-function rejoinOf(view: View, { clusterId }: Neighbour): Extract<Remedy, { action: "rejoin" }> {
+function rejoinOf(view: View, { clusterId }: OtherEnsemble): Extract<Remedy, { action: "rejoin" }> {
   return { action: "rejoin", clusterId, loss: ownLoss(view) };
 }
 
-function stayOf(view: View, { clusterId, writes, serving, sids }: Neighbour): Remedy {
+function remedyAgainst(view: View, { clusterId, writes, serving, sids }: OtherEnsemble): Remedy {
   const loss = { clusterId, writes };
   return serving === true ? { action: "discard", loss } : { action: "empty", servers: idsIn(view, sids), loss };
 }
@@ -233,14 +269,14 @@ function idsIn(view: View, sids: readonly number[]): readonly number[] {
   return sids.map((sid) => idIn(view, sid)).sort((a, b) => a - b);
 }
 
-function kinshipText(own: Candidate, other: Rival): string {
+function ancestryText(own: Candidate, other: PeerIdentity): string {
   if (isSuccessor(own, other)) return ", and this one is a later restore of that data";
   if (isSuccessor(other, own)) return ", which is a later restore of this one's data";
-  if (areKin(own, other)) return ", which was restored from the same data as this one";
+  if (shareAncestor(own, other)) return ", which was restored from the same data as this one";
   return `, and this server to ensemble ${own.clusterId}`;
 }
 
-function newestOf(servers: readonly Met[]): Rival["writes"] {
+function newestOf(servers: readonly RecentContact[]): PeerIdentity["writes"] {
   const all = servers.flatMap(({ writes }) => writes ?? []);
   return all.sort((a, b) => a.epoch - b.epoch || a.counter - b.counter).at(-1);
 }

@@ -2,11 +2,11 @@
  * Which of several related ensembles the advice keeps. All servers rank them in the same order, so that the data of one
  * survives even if every server's advice is followed at the same time.
  */
-import type { Rival } from "../ensemble/peers.ts";
+import type { PeerIdentity } from "../ensemble/peers.ts";
 import { replaces } from "./succession.ts";
 
 /** What is known of an ensemble. `writes` is the newest end of a log among its servers. */
-export type Candidate = Pick<Rival, "clusterId" | "lineage" | "serving" | "writes">;
+export type Candidate = Pick<PeerIdentity, "clusterId" | "lineage" | "serving" | "writes">;
 
 /** The ensemble with the newest data, among those that no command has replaced by another of them. */
 export function preferred<One extends Candidate>(candidates: readonly One[]): One | undefined {
@@ -15,7 +15,7 @@ export function preferred<One extends Candidate>(candidates: readonly One[]): On
 }
 
 /** Whether the data was restored, and has had no leader since. */
-export function isIdle({ lineage, writes }: Candidate): boolean {
+export function hasHadNoLeader({ lineage, writes }: Candidate): boolean {
   return writes !== undefined && writes.epoch < (lineage?.epoch ?? 0);
 }
 
@@ -30,5 +30,5 @@ function rankOf(candidate: Candidate): readonly number[] {
   const firstEpoch = lineage?.epoch ?? 0;
   // The log of a serving ensemble grows between two questions, and that must not change the order.
   if (serving === true) return [writes?.epoch ?? firstEpoch, Number.MAX_SAFE_INTEGER, 1, firstEpoch];
-  return [writes?.epoch ?? 0, writes?.counter ?? 0, isIdle(candidate) ? 0 : 1, firstEpoch];
+  return [writes?.epoch ?? 0, writes?.counter ?? 0, hasHadNoLeader(candidate) ? 0 : 1, firstEpoch];
 }

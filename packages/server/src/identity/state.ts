@@ -1,16 +1,16 @@
 /** What a process remembers of other servers and ensembles. Only `step` in `machine.ts` changes it. */
 import type { Lineage } from "@rookery/protocol/peer";
-import { NO_CLUSTER, type Older, type Rival } from "../ensemble/peers.ts";
+import { NO_CLUSTER, type Older, type PeerIdentity } from "../ensemble/peers.ts";
 import type { View } from "./view.ts";
 
 /** A server of another ensemble, and when it was met. */
-export type Met = Rival & { readonly atMs: number };
+export type RecentContact = PeerIdentity & { readonly atMs: number };
 
 /** A server of another ensemble. `dialledSid` is the member that this server has called, if the other one answered. */
-export type Contact = Rival & { readonly dialledSid?: number };
+export type Contact = PeerIdentity & { readonly dialledSid?: number };
 
 /** A server of another ensemble at a member's address. `isRelated`: it has that id, and continues the same history. */
-export type Occupant = Met & { readonly isRelated: boolean };
+export type Occupant = RecentContact & { readonly isRelated: boolean };
 
 export interface State {
   /** Ensembles that answered at an address in this server's lines. */
@@ -32,10 +32,15 @@ export interface State {
   readonly inviters: Map<number, string>;
   /** The servers of other ensembles that were last met at the members' addresses, by the member's id. */
   readonly occupants: Map<number, Occupant>;
-  /** The server of a related ensemble that was last met while it served, in any seat. */
-  servingKin: Met | undefined;
+  /**
+   * The servers of related ensembles that were last met, at any address, by cluster id and server id. The server that
+   * has an ensemble's data may be in nobody's lines but its own.
+   */
+  readonly relatives: Map<string, RecentContact>;
+  /** While this server has no data: the connected servers with restored data that has had no leader, by their ids. */
+  readonly restored: Map<number, PeerIdentity>;
   /** The ensemble that has given this empty server's id to another machine. */
-  abandonedBy: Met | undefined;
+  abandonedBy: RecentContact | undefined;
   /** When this server was last refused, because a second process has its id. */
   duplicateMs: number;
   isPermitted: boolean;
@@ -52,7 +57,8 @@ export function initialState(): State {
     lineages: new Map(),
     inviters: new Map(),
     occupants: new Map(),
-    servingKin: undefined,
+    relatives: new Map(),
+    restored: new Map(),
     abandonedBy: undefined,
     duplicateMs: Number.NEGATIVE_INFINITY,
     isPermitted: false,
@@ -66,11 +72,11 @@ export function lineageOf({ lineages }: State, { lineage, own }: View): Lineage 
 }
 
 /** Whether the data was restored, and has had no leader since. */
-export function isUnled({ last, lineage }: View): boolean {
+export function awaitsFirstLeader({ last, lineage }: View): boolean {
   return last.epoch < (lineage?.epoch ?? 0);
 }
 
 /** The end of this server's data. Undefined if it has none. */
-export function writesOf({ last: { index, epoch, counter }, untilMs }: View): Rival["writes"] {
+export function writesOf({ last: { index, epoch, counter }, untilMs }: View): PeerIdentity["writes"] {
   return index === 0 ? undefined : { epoch, counter, untilMs };
 }

@@ -1,27 +1,32 @@
 import { describe, expect, it } from "vitest";
-import { type OwnSide, relationTo } from "./succession.ts";
+import { type OwnEnsemble, relationTo } from "./succession.ts";
 
 const restored = (epoch: number, ...sources: string[]) => ({ sources, epoch, isClone: false });
 
 /** Three of five servers, back from a lost site. */
-const OLD: OwnSide = { clusterId: "old", seats: [1, 2, 3, 4, 5], voterSeats: [1, 2, 3, 4, 5], presentSeats: [3, 4, 5] };
+const OLD: OwnEnsemble = {
+  clusterId: "old",
+  addresses: [1, 2, 3, 4, 5],
+  voterAddresses: [1, 2, 3, 4, 5],
+  presentAddresses: [3, 4, 5],
+};
 const RECOVERED = { clusterId: "new", lineage: restored(10, "old"), members: [1, 2, 6], serving: true };
 
 describe("an ensemble that meets one that was restored from its data", () => {
-  it("is replaced if that one serves in the seat of a missing member", () => {
+  it("an ensemble is displaced by a restore of it that serves at the address of a missing member", () => {
     expect(relationTo(RECOVERED, OLD)).toBe("displaced");
     expect(relationTo({ ...RECOVERED, serving: false }, OLD)).toBe("foreign");
   });
 
   // kills mutation: copy-stops-nobody
-  it("goes on beside a copy, even if its lines name these servers or the same hosts", () => {
+  it("an ensemble goes on beside a copy, even if its lines name these servers or the same hosts", () => {
     expect(relationTo({ ...RECOVERED, members: [6, 7, 8] }, OLD)).toBe("foreign");
     expect(relationTo({ ...RECOVERED, members: [1, 7, 8], missing: [1] }, OLD)).toBe("foreign");
-    expect(relationTo({ ...RECOVERED, members: OLD.seats }, OLD)).toBe("foreign");
+    expect(relationTo({ ...RECOVERED, members: OLD.addresses }, OLD)).toBe("foreign");
   });
 
   // kills mutation: clone-replaces-nobody
-  it("goes on beside a clone, wherever that runs", () => {
+  it("an ensemble goes on beside a clone, wherever that runs", () => {
     const clone = { ...RECOVERED, lineage: { ...RECOVERED.lineage, isClone: true } };
     expect(relationTo(clone, OLD)).toBe("foreign");
     expect(relationTo({ ...clone, members: [1, 2, 3, 6, 7, 8, 9], missing: [1, 2, 3] }, OLD)).toBe("foreign");
@@ -29,22 +34,22 @@ describe("an ensemble that meets one that was restored from its data", () => {
 });
 
 describe("a restored ensemble", () => {
-  const own: OwnSide = {
+  const own: OwnEnsemble = {
     clusterId: "new",
     lineage: restored(10, "old"),
-    seats: [1, 2, 6],
-    voterSeats: [1, 2, 6],
-    presentSeats: [1, 6],
+    addresses: [1, 2, 6],
+    voterAddresses: [1, 2, 6],
+    presentAddresses: [1, 6],
   };
   const missesIt = { members: [1, 2, 3, 4, 5], missing: [1, 2], serving: true };
 
   // kills mutation: restore-never-yields
-  it("does not yield to its source, as a bootstrapped one would", () => {
+  it("a restored ensemble does not yield to its source, as a bootstrapped one would", () => {
     expect(relationTo({ clusterId: "old", ...missesIt }, own)).toBe("foreign");
     expect(relationTo({ clusterId: "old", ...missesIt }, { ...own, lineage: undefined })).toBe("overlooked");
   });
 
-  it("yields to a later restore from the same source, and not to an earlier one", () => {
+  it("a restored ensemble yields to a later restore from the same source, and not to an earlier one", () => {
     const sibling = (epoch: number) => ({
       clusterId: "s",
       lineage: restored(epoch, "old"),

@@ -1,34 +1,34 @@
 /**
- * Which of two ensembles stops when they meet (DESIGN.md of the consensus, §13.5). They are compared by their seats: a
- * checksum of id, host and port for each member.
+ * Which of two ensembles stops when they meet (DESIGN.md of the consensus, §13.5). They are compared by their members'
+ * addresses. Each address is given as its `addressHash`, which includes the server's id.
  */
 import type { Hello } from "@rookery/protocol/peer";
 
 /** What a server reports of its ensemble. */
-type Side = Pick<Hello, "clusterId" | "lineage" | "members" | "missing" | "serving">;
+type PeerEnsemble = Pick<Hello, "clusterId" | "lineage" | "members" | "missing" | "serving">;
 type Ancestry = Pick<Hello, "clusterId" | "lineage">;
 
 /** This server's view of its own ensemble. */
-export interface OwnSide extends Ancestry {
-  readonly seats: readonly number[];
-  readonly voterSeats: readonly number[];
-  /** The seats of this server, and of the members that are connected to it. */
-  readonly presentSeats: readonly number[];
+export interface OwnEnsemble extends Ancestry {
+  readonly addresses: readonly number[];
+  readonly voterAddresses: readonly number[];
+  /** The addresses of this server, and of the members that are connected to it. */
+  readonly presentAddresses: readonly number[];
 }
 
 /**
  * - `replaced`: the other ensemble's record says that it replaces this one.
- * - `displaced`: it was restored from this one's data without such a record, and serves in the seat of a voter that
+ * - `displaced`: it was restored from this one's data without such a record, and serves at the address of a voter that
  *   this one has lost.
- * - `overlooked`: this ensemble was bootstrapped in the seats of members that the other one has lost.
+ * - `overlooked`: this ensemble was bootstrapped at the addresses of members that the other one has lost.
  * - `foreign`: none of these.
  */
 export type Relation = "replaced" | "displaced" | "overlooked" | "foreign";
 
-export function relationTo(other: Side, own: OwnSide): Relation {
+export function relationTo(other: PeerEnsemble, own: OwnEnsemble): Relation {
   // mutation: recorded-replacement
   if (replaces(other, own)) return "replaced";
-  if (isSuccessor(other, own)) return hasTakenSeats(other, own) ? "displaced" : "foreign";
+  if (isSuccessor(other, own)) return hasTakenAddresses(other, own) ? "displaced" : "foreign";
   // A restored ensemble exists by its operator's decision, so it never stops for an older one. Nor does an ensemble
   // stop for a copy of itself.
   // mutation: restore-never-yields
@@ -36,7 +36,7 @@ export function relationTo(other: Side, own: OwnSide): Relation {
   // If the other ensemble is connected to its members under these host names, it runs on other machines, as in another
   // Kubernetes namespace.
   // mutation: other-addresses-stop-nobody
-  if (!coversMost(other.missing ?? [], own.seats)) return "foreign";
+  if (!coversMost(other.missing ?? [], own.addresses)) return "foreign";
   return "overlooked";
 }
 
@@ -55,7 +55,7 @@ export function isSuccessor(one: Ancestry, other: Ancestry): boolean {
 }
 
 /** Whether two ensembles continue one history, of which an operator keeps only one. A clone begins its own. */
-export function areKin(one: Ancestry, other: Ancestry): boolean {
+export function shareAncestor(one: Ancestry, other: Ancestry): boolean {
   const theirs = ancestorsOf(other);
   return isSuccessor(one, other) || isSuccessor(other, one) || ancestorsOf(one).some((id) => theirs.includes(id));
 }
@@ -67,19 +67,19 @@ export function ancestorsOf({ lineage }: Pick<Ancestry, "lineage">): readonly st
   return lineage.sources.filter((id) => lineage.originals?.includes(id) !== true);
 }
 
-/** Whether more than half of the seats are among the members. */
-export function coversMost(members: readonly number[], seats: readonly number[]): boolean {
-  return 2 * seats.filter((seat) => members.includes(seat)).length > seats.length;
+/** Whether more than half of the addresses are among the members. */
+export function coversMost(members: readonly number[], addresses: readonly number[]): boolean {
+  return 2 * addresses.filter((address) => members.includes(address)).length > addresses.length;
 }
 
 /**
- * If both ensembles have a running server in one seat, the same names lead to different hosts, and nothing was
- * replaced. Only a voter's seat counts, so an ensemble that has all its voters is never displaced.
+ * If both ensembles have a running server at one address, the same names lead to different hosts, and nothing was
+ * replaced. Only a voter's address counts, so an ensemble that has all its voters is never displaced.
  */
-function hasTakenSeats({ members = [], missing = [], serving }: Side, own: OwnSide): boolean {
-  const taken = members.filter((seat) => own.seats.includes(seat) && !missing.includes(seat));
+function hasTakenAddresses({ members = [], missing = [], serving }: PeerEnsemble, own: OwnEnsemble): boolean {
+  const taken = members.filter((address) => own.addresses.includes(address) && !missing.includes(address));
   // mutation: drill-stops-nobody
-  const hasVoter = taken.some((seat) => own.voterSeats.includes(seat));
+  const hasVoter = taken.some((address) => own.voterAddresses.includes(address));
   // mutation: copy-stops-nobody
-  return serving === true && hasVoter && !taken.some((seat) => own.presentSeats.includes(seat));
+  return serving === true && hasVoter && !taken.some((address) => own.presentAddresses.includes(address));
 }

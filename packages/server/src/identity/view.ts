@@ -24,12 +24,12 @@ export interface View {
   readonly lineage: Lineage | undefined;
   /** The current members. */
   readonly members: readonly EnsembleMember[];
-  /** The members of the newest reconfig in the log. Undefined without one. */
-  readonly reconfigured: readonly EnsembleMember[] | undefined;
+  /** Parses the members of the newest reconfig in the log. Undefined without one. */
+  readonly reconfigured: (() => readonly EnsembleMember[]) | undefined;
   /** The members in /zookeeper/config. Empty while that may still be the znode of imported data. */
   readonly published: readonly EnsembleMember[];
-  /** All lines that the data has. They name servers that the settings may lack. */
-  readonly otherLines?: readonly EnsembleMember[];
+  /** Parses all lines that the data has. They name servers that the settings may lack. */
+  readonly otherLines?: () => readonly EnsembleMember[];
   /** The members of all configurations that count. */
   readonly known: readonly number[];
   /** The voters of the newest configuration. */
@@ -48,7 +48,7 @@ export interface View {
 export function idIn(view: View, sid: number): number {
   const { settings, members } = view;
   const isWanted = (member: EnsembleMember) => member.sid === sid;
-  const line = settings.members.find(isWanted) ?? members.find(isWanted) ?? view.otherLines?.find(isWanted);
+  const line = settings.members.find(isWanted) ?? members.find(isWanted) ?? view.otherLines?.().find(isWanted);
   if (line !== undefined) return line.id ?? sid;
   // An epoch's first entry has only internal ids, and an edit may have removed the line. Servers are usually numbered
   // consecutively, so an id near this server's own is taken.
@@ -59,12 +59,12 @@ export function idIn(view: View, sid: number): number {
 
 const NEARBY_IDS = 16;
 
-/** A member's seat: the checksum of its id, host and port, by which ensembles compare their addresses. */
-export function seatOf({ sid, host, peerPort }: Pick<EnsembleMember, "sid" | "host" | "peerPort">): number {
+/** The checksum of a member's id, host and port, by which ensembles compare their addresses. */
+export function addressHash({ sid, host, peerPort }: Pick<EnsembleMember, "sid" | "host" | "peerPort">): number {
   return checksumOf(Buffer.from(`${sid} ${host.toLowerCase()} ${peerPort}`, "utf8"));
 }
 
-/** The seat in this server's own line. */
-export function ownSeat({ sid, members }: View["settings"]): number {
-  return seatOf(members.find((line) => line.sid === sid) as EnsembleMember);
+/** The {@link addressHash} of this server's own line. */
+export function ownAddressHash({ sid, members }: View["settings"]): number {
+  return addressHash(members.find((line) => line.sid === sid) as EnsembleMember);
 }

@@ -5,7 +5,7 @@
 import type { Hello } from "@rookery/protocol/peer";
 import { type EnsembleGuard, FOREIGN, type Introduction, NO_CLUSTER } from "../ensemble/peers.ts";
 import type { Contact } from "../identity/state.ts";
-import { areKin, replaces } from "../identity/succession.ts";
+import { shareAncestor, replaces } from "../identity/succession.ts";
 import type { Runtime } from "../ports.ts";
 import { type Refusal, type Rejection, rejection } from "./rejection.ts";
 
@@ -86,7 +86,7 @@ export class Admission {
   owesIntroduction(caller: Caller, isMismatched = false): boolean {
     const { clusterId } = caller;
     const ours = this.introduction.clusterId;
-    if (isMismatched && !areKin(this.introduction, caller)) return false;
+    if (isMismatched && !shareAncestor(this.introduction, caller)) return false;
     return clusterId !== ours && clusterId !== NO_CLUSTER && ours !== NO_CLUSTER;
   }
 

@@ -4,7 +4,7 @@ import { type Credential, createAuthority } from "@rookery/credentials";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { TestCertificates, validity } from "../../test/certificates.ts";
 import { freePorts, HASTY, member, PATIENCE_MS, runtimeOf, type Station, station } from "../../test/stations.ts";
-import type { Rival } from "../ensemble/peers.ts";
+import type { PeerIdentity } from "../ensemble/peers.ts";
 import { SILENT } from "../logger.ts";
 import type { EnsembleMember } from "../options.ts";
 import { TlsIdentity } from "../secure/tls-identity.ts";
@@ -73,8 +73,8 @@ describe("TLS between members", () => {
     const lineage = { sources: [source], epoch: 9, isClone: false, replaces: [source] };
     const guard = { isNew: false, rejectionReason: () => undefined, meet: () => "", onStopping: () => {} };
     recovered.mesh.guardWith({ ...guard, introduction: { clusterId: successor, lineage } });
-    const met = new Promise<Rival>((resolve) => {
-      const meet = (rival: Rival) => `${rival.isDialled === undefined || resolve(rival)}`;
+    const met = new Promise<PeerIdentity>((resolve) => {
+      const meet = (rival: PeerIdentity) => `${rival.isDialled === undefined || resolve(rival)}`;
       old.mesh.guardWith({ ...guard, introduction: { clusterId: source }, meet });
     });
     for (const { mesh } of [recovered, old]) await mesh.start();
@@ -86,7 +86,7 @@ describe("TLS between members", () => {
     const caller = station(1, [member(1, a), member(2, b)], await security("TLS"));
     const called = station(2, [{ ...member(1, a), host: "localhost" }, member(2, b)], await security("TLS"));
     const guard = { isNew: false, rejectionReason: () => undefined, meet: () => "", onStopping: () => {} };
-    const meet = vi.fn((_: Rival) => "");
+    const meet = vi.fn((_: PeerIdentity) => "");
     called.mesh.guardWith({ ...guard, introduction: { clusterId: "f".repeat(16) } });
     caller.mesh.guardWith({ ...guard, introduction: { clusterId: "e".repeat(16) }, meet });
     for (const { mesh } of [called, caller]) await mesh.start();

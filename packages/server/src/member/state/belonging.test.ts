@@ -16,31 +16,31 @@ const startOf = (epoch: number, sids: number[], disks: Record<number, number> = 
 };
 
 describe("the data of a server", () => {
-  it("belongs to the members that the last start of an epoch names, whoever bootstrapped the ensemble", () => {
+  it("data belongs to the members that the last start of an epoch names, whoever bootstrapped the ensemble", () => {
     const epochs = [GENESIS_ROW, startOf(1, [1]), startOf(2, [1, 2, 3], { 1: 11 })];
     expect(othersOf({ meta: ALONE, epochs, configurations: [] })).toEqual([2, 3]);
     expect(() => refuseOthersData({ meta: ALONE, epochs, configurations: [] })).toThrow("with the servers 2, 3");
     expect(othersOf({ meta: ALONE, epochs: epochs.slice(0, 2), configurations: [] })).toEqual([]);
   });
 
-  it("belongs to nobody when it was restored: its log names other disks", () => {
+  it("restored data belongs to no other server, since its log names other disks", () => {
     const epochs = [startOf(1, [1, 2, 3], { 1: 99, 2: 98, 3: 97 })];
     const fresh = { ...ALONE, founders: [], belongs: false };
     for (const meta of [ALONE, fresh]) expect(othersOf({ meta, epochs, configurations: [] })).toEqual([]);
   });
 
-  it("belongs to the initial members, if an earlier release has written it and says no more", () => {
+  it("data of an earlier release belongs to the initial members, if it records no others", () => {
     const founders = [1, 2, 3].map((sid) => ({ sid, nonce: 10 + sid }));
     expect(othersOf({ meta: { ...ALONE, founders }, epochs: [GENESIS_ROW], configurations: [] })).toEqual([2, 3]);
   });
 
-  it("belongs to the members that a leader of an earlier release has told to clients since it was restored", () => {
+  it("restored data of an earlier release belongs to the members that a leader has published since", () => {
     expect(othersAfter([1, 5, 6])).toEqual([2, 3]);
     expect(othersAfter([1, 5, 1006])).toEqual([]);
   });
 
   // kills mutation: restored-names-nobody
-  it("does not belong to the members of its source, while it is restored or imported and has had no leader", () => {
+  it("restored or imported data that has had no leader does not belong to its source's members", () => {
     expect(othersAfter([1, 5], 5, { sources: ["0123456789abcdef"], epoch: 7, isClone: false })).toEqual([]);
     expect(othersAfter([1, 5], 1005)).toEqual([]);
   });

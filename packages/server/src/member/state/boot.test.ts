@@ -11,7 +11,7 @@ import { bootOf, configHash, configurationOf, foundersId, readEpochs, writeEpoch
 const LIFE = { bootId: 1, jitterSeed: 1, vouched: false };
 
 describe("bootstrapping an ensemble", () => {
-  it("waits for every voter, however long, and for no observer", async () => {
+  it("a bootstrap waits for every voter, however long, and for no observer", async () => {
     const cluster = new Cluster({ voters: 3, observers: 1 });
     for (const sid of [1, 2]) await cluster.restart(sid);
     await cluster.advance(60_000);
@@ -20,7 +20,7 @@ describe("bootstrapping an ensemble", () => {
     await cluster.untilAllServe();
   });
 
-  it("gives all members one identity, which they keep", async () => {
+  it("a bootstrap gives all members one cluster id, which they keep", async () => {
     const cluster = await Cluster.start();
     await cluster.settle();
     const ids = cluster.sids.map((sid) => cluster.engine(sid).meta.clusterId);
@@ -32,7 +32,7 @@ describe("bootstrapping an ensemble", () => {
     expect(cluster.engine(1).meta.clusterId).toBe(ids[0]);
   });
 
-  it("does not happen among voters that disagree on who votes", async () => {
+  it("voters that disagree on who votes do not bootstrap", async () => {
     const cluster = new Cluster();
     const members = [1, 2, 3].map((sid) => ({
       sid,
@@ -52,7 +52,7 @@ describe("bootstrapping an ensemble", () => {
     expect(cluster.sids.map((sid) => cluster.engine(sid).log.last.index)).toEqual([0, 0, 0]);
   });
 
-  it("survives a crash of everybody in the middle of it", async () => {
+  it("a bootstrap survives a crash of all servers", async () => {
     for (const survives of [false, true]) {
       const cluster = new Cluster();
       for (const sid of cluster.sids) {
@@ -68,7 +68,7 @@ describe("bootstrapping an ensemble", () => {
 });
 
 describe("a voter whose disk was emptied", () => {
-  it("comes back without help, also twice, and the server lines go on to count", async () => {
+  it("an emptied voter rejoins by itself, also twice, and the server lines still define the members", async () => {
     const told: string[] = [];
     const info = (_: unknown, text?: string) => void told.push(text ?? "");
     const cluster = await Cluster.start({ logger: { ...SILENT, info } });
@@ -93,7 +93,7 @@ describe("a voter whose disk was emptied", () => {
     await cluster.untilAllServe();
   });
 
-  it("is refused where that is switched off, says why, and nothing is lost by it", async () => {
+  it("an emptied voter is refused with a reason if disk replacement is off, and no data is lost", async () => {
     const cluster = await Cluster.start({ options: { replaceDisks: false } });
     const [emptied, other] = cluster.followers as [number, number];
     const client = await cluster.open(other);
@@ -106,7 +106,7 @@ describe("a voter whose disk was emptied", () => {
     expect(await cluster.ask(client, requests.create(2, "/b"))).toEqual(["2: /b"]);
   });
 
-  it("does not make a quorum with one that had missed what was acknowledged", async () => {
+  it("an emptied voter forms no quorum with a server that lacks acknowledged writes", async () => {
     const cluster = await Cluster.start();
     const [behind, other] = cluster.followers as [number, number];
     const { leader } = cluster;
@@ -125,7 +125,7 @@ describe("a voter whose disk was emptied", () => {
     expect(await cluster.ask(reader, requests.exists(1, "/a"))).toEqual(["1: ok"]);
   });
 
-  it("is let in when its operator vouches for it, and belongs from then on", async () => {
+  it("an emptied voter is admitted for good when its operator vouches for it", async () => {
     const cluster = await Cluster.start();
     const [emptied, other] = cluster.followers as [number, number];
     const client = await cluster.open(other);
@@ -144,7 +144,7 @@ describe("a voter whose disk was emptied", () => {
 });
 
 describe("an observer whose disk was emptied", () => {
-  it("gets everything again without being vouched for: it has acknowledged nothing", async () => {
+  it("an emptied observer resynchronises without an operator, since it has acknowledged nothing", async () => {
     const cluster = await Cluster.start({ voters: 3, observers: 1 });
     const client = await cluster.open(cluster.leader);
     await cluster.ask(client, requests.create(1, "/a", "kept"));
@@ -158,7 +158,7 @@ describe("an observer whose disk was emptied", () => {
 });
 
 describe("a voter whose disk was restored from an old copy", () => {
-  it("is refused, and says why", async () => {
+  it("a voter with an old copy of its disk is refused with a reason", async () => {
     const cluster = await Cluster.start();
     const [restored, other] = cluster.followers as [number, number];
     const client = await cluster.open(other);
@@ -174,7 +174,7 @@ describe("a voter whose disk was restored from an old copy", () => {
     expect(await cluster.ask(client, requests.create(4, "/d"))).toEqual(["4: /d"]);
   });
 
-  it("is refused when it has forgotten a promise", async () => {
+  it("a voter whose disk has lost its accepted epoch is refused", async () => {
     const cluster = await Cluster.start();
     const [restored] = cluster.followers as [number];
     const backup = cluster.backup(restored);
@@ -190,7 +190,7 @@ describe("a voter whose disk was restored from an old copy", () => {
     expect(cluster.failure(restored)).toMatchObject({ code: "rolledBack" });
   });
 
-  it("is welcome when nothing happened since", async () => {
+  it("a voter with an old copy of its disk is accepted if nothing has changed since", async () => {
     const cluster = await Cluster.start();
     const [restored] = cluster.followers as [number];
     await cluster.advance(10_000);
@@ -202,8 +202,8 @@ describe("a voter whose disk was restored from an old copy", () => {
   });
 });
 
-describe("a server that stands alone", () => {
-  it("goes on in a new epoch with all data, sessions and ephemerals", async () => {
+describe("a standalone server", () => {
+  it("a restarted standalone server begins a new epoch with all data, sessions and ephemerals", async () => {
     const first = await rig();
     const client = await first.connect();
     first.send(client, ask.create(1, "/a", "kept"), ask.create(2, "/e", "", 1));
@@ -219,7 +219,7 @@ describe("a server that stands alone", () => {
     expect(again.take()).toEqual(["1: zxid 1 err 0 +68", "2: zxid 2 err 0 +6"]);
   });
 
-  it("is an initial member of its own, so that its data is known to belong to nobody else", async () => {
+  it("a standalone server records itself as the only initial member", async () => {
     const { engine, member } = await rig();
     expect(engine.meta).toMatchObject({ belongs: true, acceptedEpoch: 1, acceptedLeader: 1 });
     expect(engine.meta.founders).toEqual([{ sid: 1, nonce: engine.meta.nonce }]);
@@ -227,8 +227,8 @@ describe("a server that stands alone", () => {
   });
 });
 
-describe("what recovery tells consensus", () => {
-  it("has the epochs of the state and those that begin in the log behind it", async () => {
+describe("the boot state of the consensus", () => {
+  it("the boot state has the epochs of the state, and those that begin later in the log", async () => {
     const engine = openMemoryEngine({ tables: STATE_TABLES });
     let last = GENESIS;
     for (const [epoch, counter] of [
@@ -260,15 +260,15 @@ describe("what recovery tells consensus", () => {
     });
   });
 
-  it("of an empty disk has the first row only", async () => {
+  it("the boot state of an empty disk has only the genesis epoch", async () => {
     const boot = await bootOf(openMemoryEngine({ tables: STATE_TABLES }), { consensus: new Uint8Array() }, LIFE);
     expect(boot.epochs).toEqual([GENESIS_ROW]);
     expect(boot.promises).toMatchObject({ acceptedEpoch: 0, founders: [], belongs: false });
   });
 });
 
-describe("rows of epochs as bytes", () => {
-  it("are read as they were written, up to the largest of each", () => {
+describe("the encoding of epoch rows", () => {
+  it("epoch rows survive encoding, up to the largest value of each field", () => {
     const rows = [
       { epoch: 0, leader: 0, startIndex: 0 },
       { epoch: 7, leader: 3, startIndex: 2 ** 48 + 5 },
@@ -281,7 +281,7 @@ describe("rows of epochs as bytes", () => {
 describe("a configuration", () => {
   const member = { role: "participant" as const, weight: 1, group: 0 };
 
-  it("is the same in whatever order its servers are named", () => {
+  it("a configuration does not depend on the order of its servers", () => {
     const [a, b] = [
       configurationOf([
         { sid: 2, ...member },
@@ -296,7 +296,7 @@ describe("a configuration", () => {
     expect(configHash(a)).toBe(configHash(b));
   });
 
-  it("is another with every role, weight, group or server that differs", () => {
+  it("a configuration's hash changes with any role, weight, group or server", () => {
     const hashes = [
       [{ sid: 1, ...member }],
       [{ sid: 2, ...member }],
@@ -313,7 +313,7 @@ describe("a configuration", () => {
 });
 
 describe("the identity of an ensemble", () => {
-  it("is that of its initial members' disks", () => {
+  it("the cluster id follows from the initial members' disks", () => {
     const ids = [
       [{ sid: 1, nonce: 1 }],
       [{ sid: 1, nonce: 2 }],

@@ -30,7 +30,7 @@ const READ = { entriesMax: 4096, bytesMax: 16 << 20 };
  * How many applied entries stay in memory. An entry that soon becomes garbage costs the collector nothing. A follower
  * that lags by more gets its entries from the disk. A standalone server has no followers.
  */
-const TAIL_ENTRIES = { alone: 1024, ensemble: 4096 };
+const TAIL_ENTRIES = { standalone: 1024, ensemble: 4096 };
 
 export function coreConfigOf(options: ServerOptions, sid: number, logger: Logger): CoreConfig {
   const { ensemble, tickTimeMs, frameBytesMax } = options;
@@ -46,7 +46,7 @@ export function coreConfigOf(options: ServerOptions, sid: number, logger: Logger
       uncommittedEntries: 16_384,
       // The largest request that clients may send must always fit.
       uncommittedBytes: Math.max(128 << 20, 2 * frameBytesMax),
-      tailEntries: ensemble === undefined ? TAIL_ENTRIES.alone : TAIL_ENTRIES.ensemble,
+      tailEntries: ensemble === undefined ? TAIL_ENTRIES.standalone : TAIL_ENTRIES.ensemble,
     },
     priority: 0,
     configHash: configHash(configuration),

@@ -6,7 +6,7 @@ import { srvr } from "../../report/srvr.ts";
 
 describe("the cluster id", () => {
   // kills mutation: observer-founders
-  it("is stored by an observer of the lines, and by a guest", async () => {
+  it("the cluster id is stored by an observer of the lines, and by a guest", async () => {
     const cluster = await Cluster.start({ observers: 1, options: { reconfigEnabled: true } });
     await cluster.add(5);
     await cluster.untilAllServe();
@@ -19,17 +19,20 @@ describe("an ensemble with autoJoin", () => {
   it.each([
     [true, 1],
     [false, 0],
-  ])("with db.autocreate=%s has %i warnings in its log and in srvr", async (autocreate, count) => {
-    const codes: unknown[] = [];
-    const logger: Logger = { debug() {}, info() {}, warn: (fields) => codes.push(fields), error() {} };
-    const cluster = new Cluster({ voters: 1, options: { autoJoin: true }, ensemble: { autocreate }, logger });
-    await cluster.restart(1);
-    expect(codes).toEqual(Array(count).fill({ code: "BOOTSTRAP_UNGUARDED" }));
-    const lines = srvr(new Report(cluster.member(1), cluster.runtime)).split("\n");
-    expect(lines.filter((line) => /^Warning: .*db\.autocreate=false or clusterId/.test(line))).toHaveLength(count);
-  });
+  ])(
+    "an ensemble with autoJoin and db.autocreate=%s has %i warnings in its log and in srvr",
+    async (autocreate, count) => {
+      const codes: unknown[] = [];
+      const logger: Logger = { debug() {}, info() {}, warn: (fields) => codes.push(fields), error() {} };
+      const cluster = new Cluster({ voters: 1, options: { autoJoin: true }, ensemble: { autocreate }, logger });
+      await cluster.restart(1);
+      expect(codes).toEqual(Array(count).fill({ code: "BOOTSTRAP_UNGUARDED" }));
+      const lines = srvr(new Report(cluster.member(1), cluster.runtime)).split("\n");
+      expect(lines.filter((line) => /^Warning: .*db\.autocreate=false or clusterId/.test(line))).toHaveLength(count);
+    },
+  );
 
-  it("is bootstrapped by a file initialize only after the server has listened for an existing one", async () => {
+  it("an ensemble with autoJoin is bootstrapped by a file initialize only after the server has listened for an existing one", async () => {
     const cluster = new Cluster({ voters: 1, options: { autoJoin: true }, ensemble: { autocreate: false } });
     await cluster.restart(1, { vouched: true });
     expect(await cluster.untilAllServe()).toBeGreaterThan(cluster.member(1).replication.timeouts.electionMs);

@@ -9,7 +9,7 @@ import {
   type Introduction,
   NO_CLUSTER,
   type Older,
-  type Rival,
+  type PeerIdentity,
 } from "../../ensemble/peers.ts";
 import { type Diagnosis, textOf } from "../../ensemble/remedy.ts";
 import { exists } from "../../identity/bootstrap.ts";
@@ -136,13 +136,13 @@ export class ClusterIdentity implements EnsembleGuard {
     this.run({ type: "tick" });
   }
 
-  rejectionReason(rival: Rival, dialled: boolean): string | undefined {
-    return this.refusalIn(this.run({ type: "hello", rival, dialled }), rival);
+  rejectionReason(peer: PeerIdentity, dialled: boolean): string | undefined {
+    return this.refusalIn(this.run({ type: "hello", peer, dialled }), peer);
   }
 
-  meet(rival: Contact): string {
+  meet(peer: Contact): string {
     void this.lastWrite.lookUp();
-    return this.refusalIn(this.run({ type: "meet", rival }), rival) ?? FOREIGN;
+    return this.refusalIn(this.run({ type: "meet", peer }), peer) ?? FOREIGN;
   }
 
   onStopping(from: number, other: Older): void {
@@ -185,9 +185,9 @@ export class ClusterIdentity implements EnsembleGuard {
     return effects;
   }
 
-  private refusalIn(effects: readonly Effect[], rival: Rival): string | undefined {
+  private refusalIn(effects: readonly Effect[], peer: PeerIdentity): string | undefined {
     const refusal = effects.find((effect) => effect.type === "refuse");
-    return refusal && refusalText(refusal.reason, this.view(), rival);
+    return refusal && refusalText(refusal.reason, this.view(), peer);
   }
 
   private stop(own: string, other: Older): void {
@@ -225,14 +225,9 @@ export class ClusterIdentity implements EnsembleGuard {
       untilMs: role.canServe ? base.runtime.wallMs() : this.lastWrite.untilMs,
       lineage: this.stored?.lineage,
       members: membership.ensemble?.members ?? [],
-      // This parses the lines, and only a handshake needs it.
-      get reconfigured() {
-        return newest !== undefined && newest.version.epoch > 0 ? membership.published(newest) : undefined;
-      },
+      reconfigured: newest !== undefined && newest.version.epoch > 0 ? () => membership.published(newest) : undefined,
       published: mayBeImported ? [] : recorded,
-      get otherLines() {
-        return [...configurations.filter(({ version }) => version.epoch > 0).flatMap(membersOf), ...recorded];
-      },
+      otherLines: () => [...configurations.filter(({ version }) => version.epoch > 0).flatMap(membersOf), ...recorded],
       known: configurations.flatMap(({ members }) => members.map(({ sid }) => sid)),
       voters: quorumSystemOf(newest?.members ?? []).voters,
       missing: core.missing,

@@ -7,7 +7,7 @@ import type { StateChange, StateStore } from "@rookery/storage";
 import { LINEAGE_KEY, TABLE, Tree } from "@rookery/tree";
 import { isWildcard } from "../../ensemble/addresses.ts";
 import { NO_CLUSTER } from "../../ensemble/peers.ts";
-import { seatOf } from "../../identity/view.ts";
+import { addressHash } from "../../identity/view.ts";
 import { recordedMembers } from "./belonging.ts";
 
 /** How many successive restores are recorded. */
@@ -44,7 +44,7 @@ export function rowOfLineage(state: StateStore, source: string, epoch: number, i
     isClone,
     replaces: intent === "replace" ? withSource(before?.replaces) : undefined,
     originals,
-    seats: members.filter(({ host }) => !isWildcard(host)).map(seatOf),
+    seats: members.filter(({ host }) => !isWildcard(host)).map(addressHash),
   };
   return { table: TABLE.meta, key: LINEAGE_KEY, value: Buffer.from(JSON.stringify(lineage), "utf8") };
 }
