@@ -13,16 +13,16 @@ export function parseRanges(text: string): Range[] {
   });
 }
 
-/** The fixed seeds of a tier. */
+/** The fixed seeds of a tier, or of a swarm. */
 export function fixedRanges(
-  tier: string,
+  group: string,
   text = readFileSync(new URL("../seeds.txt", import.meta.url), "utf8"),
 ): Range[] {
   return text.split("\n").flatMap((line, at) => {
     if (/^(#|$)/.test(line)) return [];
-    const [, own, seeds] = /^([123]) +(\S+) +[^\s\d]/.exec(line) ?? [];
+    const [, own, seeds] = /^([123]|[a-z]+) +(\S+) +[^\s\d]/.exec(line) ?? [];
     if (seeds === undefined) throw new RangeError(`seeds.txt:${at + 1}: expected a tier, seeds and a reason`);
-    return own === tier ? parseRanges(seeds) : [];
+    return own === group ? parseRanges(seeds) : [];
   });
 }
 

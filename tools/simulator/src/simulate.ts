@@ -17,7 +17,7 @@ import type { Result } from "./world.ts";
 const HELP = `Runs whole ensembles under faults, on a clock, network and disk of its own, while checkers watch.
 
   --seeds A..B     these seeds, 1..1000 by default; commas separate several ranges
-  --fixed          the tier's seeds in seeds.txt: a broad sample, and every seed that once failed
+  --fixed          the seeds of the tier or swarm in seeds.txt: a broad sample, and every seed that once failed
   --quick          only the first fifth of each range, and at least six seeds
   --seed N         this one; its transcript is printed when it fails
   --script FILE    a plan from a file, as a failure prints it
@@ -123,7 +123,10 @@ function chosenSeeds(): Iterable<number> {
   if (values.seed !== undefined && !/^\d+$/.test(values.seed)) throw new RangeError("--seed takes one whole number");
   if (values.fixed && (values.seed ?? values.seeds ?? values.minutes ?? values.script) !== undefined)
     throw new RangeError("--fixed cannot be combined with --seed, --seeds, --minutes or --script");
-  const ranges = values.fixed ? fixedRanges(values.tier) : parseRanges(values.seed ?? values.seeds ?? "1..1000");
+  const ranges = values.fixed
+    ? fixedRanges(values.swarm ?? values.tier)
+    : parseRanges(values.seed ?? values.seeds ?? "1..1000");
+  if (ranges.length === 0) throw new RangeError(`seeds.txt has no seeds of the swarm ${values.swarm}`);
   const minutes = Number(values.minutes ?? 0);
   if (minutes > 0 && values.quick) throw new RangeError("--quick and --minutes both limit the seeds; use only one");
   if (minutes > 0) return seedsFor(minutes, ranges[0]?.[0] ?? 1);

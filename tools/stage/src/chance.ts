@@ -85,10 +85,6 @@ export function stream(seed: number, purpose: string, a = 0, b = 0): Stream {
 /** Where a part of the stage gets its streams. */
 export type Dice = (purpose: string, a: number, b: number) => Stream;
 
-export function diceOf(seed: number): Dice {
-  return (purpose, a, b) => stream(seed, purpose, a, b);
-}
-
 const LEAST = Object.assign(new Stream(0, 0, 0), { next: () => 0 });
 
 /** For a stage that a test drives by hand: every draw returns its minimum. */

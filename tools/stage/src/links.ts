@@ -167,11 +167,6 @@ export abstract class Links<L extends Lane, R extends Rates = Rates> {
     return lanes.some(({ cuts, cloggedUntil }) => cuts > 0 || cloggedUntil > this.time.now());
   }
 
-  /** Undefined if the handshake succeeds. Otherwise the time until the next attempt, in microseconds. */
-  protected redialUs(_link: Link<L>): number | undefined {
-    return undefined;
-  }
-
   protected hasLost(lane: L): boolean {
     return lane.broken;
   }
@@ -217,7 +212,6 @@ export abstract class Links<L extends Lane, R extends Rates = Rates> {
       if (link.attempt !== attempt) return;
       link.attempt = 0;
       if (!this.isReachable(link)) return;
-      if (link.downUntil <= time.now()) link.downUntil = time.now() + (this.redialUs(link) ?? 0);
       if (link.downUntil > time.now()) {
         this.connect(link);
         return;

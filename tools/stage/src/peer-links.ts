@@ -17,13 +17,6 @@ interface Surroundings extends Time {
   isOpen(sid: number): boolean;
   /** Runs `call` in the member's process, or never if the process is gone by then. */
   inProcess(sid: number, at: number, call: () => void): void;
-  /**
-   * The handshake of two members: undefined if it succeeds, or else the time until the next attempt. By default all
-   * succeed.
-   */
-  redialUs?(one: number, other: number): number | undefined;
-  /** Changes a message before it leaves, for example to what an earlier release would send. */
-  rewrite?(from: number, message: PeerMessage): PeerMessage;
 }
 
 /**
@@ -110,7 +103,7 @@ export class PeerLinks extends Links<Control> {
     const network = {
       handlers,
       send: (to: number, message: PeerMessage): void => {
-        if (this.listening.get(sid) === network) this.send(sid, to, this.around.rewrite?.(sid, message) ?? message);
+        if (this.listening.get(sid) === network) this.send(sid, to, message);
       },
       congested: (to: number): boolean => this.lane(sid, to).congested,
       start: async (): Promise<void> => {
@@ -174,10 +167,6 @@ export class PeerLinks extends Links<Control> {
 
   protected onBroken({ lanes }: Link<Control>): void {
     for (const lane of lanes) this.end(lane);
-  }
-
-  protected override redialUs({ lanes: [{ from, to }] }: Link<Control>): number | undefined {
-    return this.around.redialUs?.(from, to);
   }
 
   protected override hasLost(lane: Control): boolean {

@@ -31,7 +31,7 @@ const ANSWER_MS = 5000;
 
 export class Connection {
   state: "connecting" | "open" | "expired" | "closed" = "connecting";
-  session = 0n;
+  session: bigint;
   /** The server has announced read-only mode. */
   isReadOnly = false;
   /** When the last frame was sent, in microseconds. */
@@ -46,6 +46,7 @@ export class Connection {
     readonly host: number,
     { session = 0n, timeoutMs = 4000, acceptsReadOnly = false }: Hello = {},
   ) {
+    this.session = session;
     this.wire = world.dial(host, {
       onFrame: (frame) => this.onFrame(frame),
       onClosed: () => {
@@ -100,6 +101,7 @@ export class Connection {
     const out = new JuteWriter();
     encode(out);
     this.sentUs = this.world.now;
+    this.world.deadlines.heardUs.set(this.session, this.sentUs);
     this.wire.send(Buffer.from(out.take()));
   }
 

@@ -44,7 +44,7 @@ function disturbFetch(world: World, host: number): void {
   const faults = [
     () => world.start(host),
     () => world.start(chance.one(others)),
-    () => links.breakBulk(host, chance.one(others)),
+    () => links.reset(host, chance.one(others), "bulk"),
     () => links.flap(host, chance.one(others), chance.below(100_000)),
   ];
   for (let left = chance.below(4); left > 0; left--) world.after(chance.around(20_000), chance.one(faults));

@@ -141,6 +141,7 @@ function restartLimited(world: World, host: number): void {
 function limitLog(world: World, host: number, bytesMax: number): { bytesMax: number } {
   const log = world.process(host).engine?.log;
   if (log === undefined) throw new Error(`host ${host} has no log`);
+  world.process(host).hasSmallLog = true;
   const limit = { bytesMax };
   const sizes = new Map<number, number>();
   const sizeOf = ({ payload }: LogEntry) => payload.length + OVERHEAD_BYTES;

@@ -19,6 +19,8 @@ describe("an ensemble that is upgraded, rolled back and upgraded again, while di
             opensUs = isOldRelease ? Number.POSITIVE_INFINITY : world.now;
             world.start(host, { isOldRelease });
             yield* world.until("L1", `host ${host} votes with another release`, SETTLE_MS, areVoters);
+            // A server looks at its peers' releases once per check. No real process is replaced sooner than that.
+            yield* world.wait(world.member(host)?.base.checkMs ?? 0);
           }
         }
         function* replaceDisk(): Story {

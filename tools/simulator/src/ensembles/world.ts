@@ -4,7 +4,6 @@
  */
 import type { Entry } from "@rookery/consensus";
 import { createRequest, OpCode } from "@rookery/protocol/client";
-import { FORMAT } from "@rookery/protocol/peer";
 import {
   DEFAULT_OPTIONS,
   type EnsembleOptions,
@@ -13,16 +12,18 @@ import {
   type ServerOptions,
   SupersededError,
 } from "@rookery/server/internal";
-import { Clock, diceOf, PeerLinks, type Stream, stream } from "@rookery/stage";
+import { Clock, type Stream, stream } from "@rookery/stage";
 import { Hash } from "../hash.ts";
 import { OPEN } from "../members/model.ts";
 import { askOnce } from "../members/operator.ts";
-import { type Host, Process, type ProcessPlan } from "../members/process.ts";
+import { type Host, Process, type ProcessPlan, type ProcessPorts } from "../members/process.ts";
 import { Wire, type WireEnd } from "../members/wire.ts";
 import { asSentBy, localCommitsOf } from "../releases.ts";
 import { drain, settle } from "../settle.ts";
+import { type MeshPlan, SimulatedMesh } from "../sockets/mesh.ts";
+import { Network } from "../sockets/network.ts";
 import { asViolation, Violation } from "../violation.ts";
-import { Endpoint, type Hosts, hostName, numberIn } from "./network.ts";
+import { Deadlines } from "./deadlines.ts";
 
 /** Each `yield` lets {@link STEP_MS} pass. */
 export type Story<Result = void> = Generator<void, Result, void>;
@@ -49,16 +50,19 @@ export const AUTO_LEAVE_MS = 4000;
 export const ROLLBACK_WINDOW_MS = 8000;
 export const FORMAT_BEFORE = 3;
 const ELECTION_MS = 1000;
+const TICK_MS = 1000;
 const STEP_MS = 25;
-/**
- * The longest delay between two connection attempts. It is scaled down from a real server's, like the election timeout.
- */
-const REDIAL_US = 800_000;
+/** How many steps pass between two checks of the time bounds. */
+const DEADLINE_STEPS = 20;
+/** The mesh's times are scaled down, like the election timeout. A refused server calls again within 800 ms. */
+const MESH: MeshPlan = { secondMs: 400, congestedBytes: 1 << 20, kernelBytes: 200_000 };
 
-export class World implements Host, Hosts {
+export class World implements Host {
   readonly plan: ProcessPlan;
-  readonly links: PeerLinks;
-  readonly endpoints = new Map<number, Endpoint>();
+  readonly links: Network;
+  /** The peer mesh of each running server, by host. */
+  readonly meshes = new Map<number, SimulatedMesh>();
+  readonly deadlines: Deadlines;
   readonly chance: Stream;
   readonly counts = {
     refusals: 0,
@@ -105,23 +109,14 @@ export class World implements Host, Hosts {
     const disk = { leastUs: 50, meanUs: chance.one([50, 5000]) };
     this.plan = { seed, disk, logEntriesKept: chance.one([0, 100_000]), limits: {}, bounds: {}, ...plan };
     const rates = { leastUs: 100, meanUs: chance.one([50, 3000]), breaking: 0 };
-    const localCommits = localCommitsOf(seed);
-    this.links = new PeerLinks(diceOf(seed), HOSTS, rates, false, {
-      now: () => this.now,
-      isOpen: (host) => (this.processes.get(host)?.state ?? "down") !== "down",
-      after: (us, call) => this.after(us, call),
-      inProcess: (host, at, call) => this.inProcess(host, at, call),
-      rewrite: (host, message) => asSentBy(host, message, localCommits),
-      redialUs: (a, b) => {
-        this.dirty = true;
-        const [one, other] = [a, b].map((host) => this.endpoints.get(host)) as [Endpoint, Endpoint];
-        return Endpoint.shakeHands(one, other) ? undefined : chance.between(REDIAL_US / 4, REDIAL_US);
-      },
-    });
+    this.links = new Network(this, seed, rates);
+    this.deadlines = new Deadlines(this, { electionMs: ELECTION_MS, tickMs: TICK_MS });
   }
 
   async run(story: Story): Promise<void> {
+    let steps = 0;
     const step = (): void => {
+      if (++steps % DEADLINE_STEPS === 0) this.deadlines.check([...this.processes.values()]);
       for (const [rule, broken] of this.invariants) this.check(rule, broken());
       this.isOver = story.next().done === true;
       this.after(STEP_MS * 1000, step);
@@ -141,9 +136,10 @@ export class World implements Host, Hosts {
         this.fail(asViolation(error));
       }
       if (this.work !== undefined) await this.work;
-      if (!this.dirty) continue;
-      this.dirty = false;
-      await settle();
+      while (this.dirty) {
+        this.dirty = false;
+        await settle();
+      }
     }
     await drain();
     process.off("unhandledRejection", onRejection);
@@ -254,7 +250,7 @@ export class World implements Host, Hosts {
     this.counts.writes++;
   }
 
-  // ── What processes and endpoints need ──────────────────────────────────────────────────────────────────────
+  // ── What processes and meshes need ─────────────────────────────────────────────────────────────────────────
 
   get now(): number {
     return this.clock.now;
@@ -279,10 +275,6 @@ export class World implements Host, Hosts {
     });
   }
 
-  soon(host: number, call: () => void): void {
-    this.inProcess(host, this.now + this.links.rates.leastUs, call);
-  }
-
   say(host: number, text: () => string): void {
     this.trace?.(`${(this.now / 1000).toFixed(3).padStart(10)} ${host === 0 ? "-" : host} ${text()}`);
   }
@@ -300,10 +292,10 @@ export class World implements Host, Hosts {
       options,
       ...settings
     } = this.settings.get(host) as Settings;
-    const members = [...lines].sort(([a], [b]) => a - b).map(([sid, at]) => ({ ...LINE, sid, host: hostName(at) }));
+    const members = [...lines].sort(([a], [b]) => a - b).map(([sid, at]) => ({ ...LINE, sid, host: `host${at}` }));
     return {
       ...DEFAULT_OPTIONS,
-      tickTimeMs: 1000,
+      tickTimeMs: TICK_MS,
       autoJoin,
       autoLeaveMs: AUTO_LEAVE_MS,
       wayBackMs: ROLLBACK_WINDOW_MS,
@@ -312,33 +304,46 @@ export class World implements Host, Hosts {
     };
   }
 
-  networkOf(process: Process, bootId: number, isAlive: () => boolean): PeerNetwork {
-    const host = process.sid;
-    const { ensemble, autoJoin, reconfigEnabled } = this.peerOptionsOf(host);
-    const { sid, members } = ensemble as EnsembleOptions;
-    return new Endpoint(this, { host, sid, bootId }, members, autoJoin === true || reconfigEnabled, process, isAlive);
+  networkOf({ sid: host }: Process, bootId: number, isAlive: () => boolean, ports: ProcessPorts): PeerNetwork {
+    const localCommits = localCommitsOf(this.plan.seed);
+    const mesh = new SimulatedMesh(this.links, MESH, {
+      ...ports,
+      host,
+      bootId,
+      options: this.peerOptionsOf(host),
+      isAlive,
+      resolve: (name) => this.resolve(host, name),
+      isFor: this.hasTls ? (other, name) => this.isFor(other, name) : undefined,
+      rewrite: (message) => asSentBy(host, message, localCommits),
+      formatOf: (peer, agreed) => this.formatOf(host, peer, agreed),
+      onRefused: (reason) => {
+        this.counts.refusals++;
+        this.refusals.set(host, reason);
+      },
+    });
+    this.meshes.set(host, mesh);
+    return mesh;
   }
 
   protected peerOptionsOf(host: number): ServerOptions {
     return this.optionsOf(host);
   }
 
+  /** The host to which a name leads, for the server on host `from`. */
   resolve(from: number, name: string): number {
-    const host = numberIn(name) + (this.settings.get(from)?.namespace ?? 0);
+    const host = Number(name.slice("host".length)) + (this.settings.get(from)?.namespace ?? 0);
     return this.reusedAddresses.get(host) ?? host;
   }
 
+  /** Whether the certificate of a host is for this name. */
   isFor(_host: number, _name: string): boolean {
     return true;
   }
 
-  formatOf(host: number, peer: number): number | undefined {
-    const isOld = (one: number) => this.settings.get(one)?.isOldRelease;
-    // Only tests of upgrades set `isOldRelease`, and their servers run on the hosts with their ids.
-    if (isOld(host) === undefined) return FORMAT;
-    if (isOld(host)) return FORMAT_BEFORE;
-    if (this.endpoints.get(host)?.isConnectedTo(peer) !== true) return undefined;
-    return isOld(peer) ? FORMAT_BEFORE : FORMAT;
+  /** Only tests of upgrades set `isOldRelease`, and their servers run on the hosts with their ids. */
+  private formatOf(host: number, peer: number, agreed: number | undefined): number | undefined {
+    const isOld = (one: number) => this.settings.get(one)?.isOldRelease === true;
+    return isOld(host) || (agreed !== undefined && isOld(peer)) ? FORMAT_BEFORE : agreed;
   }
 
   onOpened({ sid: host }: Process, { formats, base, role, applier }: Member): void {
@@ -356,12 +361,8 @@ export class World implements Host, Hosts {
     else base.runtime.every(ELECTION_MS, () => role.leading?.announcements.announceFormat());
   }
 
-  onGone(): void {}
-
-  onRefused(host: number, reason: string): void {
-    this.counts.refusals++;
-    if (this.refusals.get(host) !== reason) this.say(host, () => `refusal: ${reason}`);
-    this.refusals.set(host, reason);
+  onGone({ sid: host }: Process): void {
+    this.meshes.delete(host);
   }
 
   onFailed(process: Process, error: Error): void {

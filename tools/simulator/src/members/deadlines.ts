@@ -11,9 +11,9 @@ import type { MembersPlan } from "./plan.ts";
 import { ballotOf, type Process } from "./process.ts";
 import { SYNC_LIMIT } from "./settings.ts";
 import { Wire } from "./wire.ts";
+import { NEVER, type WorkingQuorum, WorkingQuorums } from "./working-quorum.ts";
 import type { WorldView } from "./world-view.ts";
 
-const NEVER = Number.POSITIVE_INFINITY;
 const CHECKS_PER_ELECTION = 8;
 
 /** How long a working quorum may commit nothing. A leader with a slow disk gives way after `syncLimit`. */
@@ -32,8 +32,7 @@ function holdBoundMs({ electionMs }: MembersPlan): number {
 }
 
 export class Deadlines {
-  /** Since when each server has been sound, in which life. */
-  private readonly sound = new Map<Process, { readonly life: number; readonly sinceUs: number }>();
+  private readonly quorums: WorkingQuorums;
   /** The newest configurations that any server has had, and the end of that server's log. */
   private newest: { epoch: number; index: number; lists: readonly List[] } = { epoch: 0, index: 0, lists: [] };
   private reign: { readonly role: object | undefined; readonly sinceUs: number } = { role: undefined, sinceUs: 0 };
@@ -43,16 +42,18 @@ export class Deadlines {
   /** Since when each connection of a client has been open at a server that is refused by the leader. */
   private held = new Map<Wire, number>();
 
-  constructor(private readonly world: WorldView) {}
+  constructor(private readonly world: WorldView) {
+    this.quorums = new WorkingQuorums(world.links, (servers) => this.isQuorum(servers));
+  }
 
   start(): void {
     this.world.after((1000 * this.world.plan.electionMs) / CHECKS_PER_ELECTION, () => {
       this.observe();
-      const quorum = this.longestWorking();
+      const quorum = this.quorums.longest();
       const leader = this.world.leader();
       // The quiet phase has tighter bounds of its own.
       if (quorum !== undefined && !this.world.quiet) this.checkCommits(quorum);
-      const led = leader && this.longestWorking(leader);
+      const led = leader && this.quorums.longest(leader);
       const ledSinceUs = Math.max(led?.sinceUs ?? NEVER, this.reign.sinceUs);
       this.checkExpiry(ledSinceUs);
       this.checkHolds(leader, ledSinceUs);
@@ -63,10 +64,8 @@ export class Deadlines {
   private observe(): void {
     const { world } = this;
     const { now } = world;
-    for (const process of world.processes) {
-      const { life, serving } = process;
-      if (!process.isSound) this.sound.delete(process);
-      else if (this.sound.get(process)?.life !== life) this.sound.set(process, { life, sinceUs: now });
+    this.quorums.update(world.processes);
+    for (const { serving } of world.processes) {
       if (serving === undefined) continue;
       const { last, configurations } = serving.replication.core;
       if ((last.epoch - this.newest.epoch || last.index - this.newest.index) > 0)
@@ -78,43 +77,16 @@ export class Deadlines {
     if (count !== this.committed.count) this.committed = { count, atUs: now };
   }
 
-  /** The quorum that has worked for the longest time, among those with this server. */
-  private longestWorking(required?: Process): Quorum | undefined {
-    // The bootstrap needs every voter.
-    const candidates = [...this.sound.keys()].filter(({ belongs }) => belongs);
-    let best: Quorum | undefined;
-    const extend = (servers: readonly Process[], sinceUs: number, from: number): void => {
-      if (sinceUs > this.world.now || sinceUs >= (best?.sinceUs ?? NEVER)) return;
-      if ((required === undefined || servers.includes(required)) && this.isQuorum(servers)) best = { servers, sinceUs };
-      for (let at = from; at < candidates.length; at++) {
-        const next = candidates[at] as Process;
-        const linksUs = servers.map((other) => this.reachesSinceUs(next.sid, other.sid));
-        extend([...servers, next], Math.max(sinceUs, this.soundSinceUs(next), ...linksUs), at + 1);
-      }
-    };
-    if (this.world.checker.lastIndex > 0) extend([], 0, 0);
-    return best;
-  }
-
   private isQuorum(servers: readonly Process[]): boolean {
     const ballots = servers.map(ballotOf);
     return (
-      servers.length > 0 &&
+      this.world.checker.lastIndex > 0 &&
       isQuorumOfAll(this.newest.lists, ballots) &&
       servers.every(({ serving }) => isQuorumOfAll(serving?.replication.core.configurations ?? [], ballots))
     );
   }
 
-  private soundSinceUs(process: Process): number {
-    return Math.max(this.sound.get(process)?.sinceUs ?? NEVER, process.pausedUntil, process.slowUntil);
-  }
-
-  private reachesSinceUs(one: number, other: number): number {
-    const routes = [this.world.links.route(one, other), this.world.links.route(other, one)];
-    return Math.max(...routes.map(({ cuts, troubledUntil }) => (cuts > 0 ? NEVER : troubledUntil)));
-  }
-
-  private checkCommits({ servers, sinceUs }: Quorum): void {
+  private checkCommits({ servers, sinceUs }: WorkingQuorum): void {
     const { world } = this;
     const { now, plan } = world;
     const connectedUs = world.links.recoveredUs(sinceUs, plan.peers.secondMs);
@@ -174,9 +146,4 @@ export class Deadlines {
         );
     }
   }
-}
-
-interface Quorum {
-  readonly servers: readonly Process[];
-  readonly sinceUs: number;
 }

@@ -38,8 +38,6 @@ export interface Host {
   readonly plan: ProcessPlan;
   readonly links: { stopped(sid: number): void };
   readonly now: number;
-  /** Replaces the network's report of the newest format that a member's peer knows. */
-  formatOf?(sid: number, peer: number): number | undefined;
   after(delayUs: number, call: () => void): void;
   /** Runs `call` in this life of the member, and when the member is not paused. */
   inProcess(sid: number, at: number, call: () => void): void;
@@ -89,6 +87,8 @@ export class Process {
   lacking = false;
   /** The disk in memory has space for one state, and not for a snapshot beside it. */
   holdsOneState = false;
+  /** The log has little space, until the process ends. */
+  hasSmallLog = false;
   /** Why the member stopped by itself. It is not started again. */
   refused: string | undefined;
   /** The next write in this lane fails. */
@@ -136,7 +136,8 @@ export class Process {
   /** Whether the process runs, is not about to stop, and has a disk that works at its usual speed. */
   get isSound(): boolean {
     const { now } = this.host;
-    const isDiskSound = this.slowUntil <= now && this.slowFlushes.size === 0 && this.space === "ok";
+    const isDiskSound =
+      this.slowUntil <= now && this.slowFlushes.size === 0 && this.space === "ok" && !this.hasSmallLog;
     const isEnding = this.stopping === this.life || this.failing;
     return this.serving !== undefined && this.pausedUntil <= now && this.damaged === "" && isDiskSound && !isEnding;
   }
@@ -223,7 +224,6 @@ export class Process {
     if (plan.prefetchUs !== undefined) this.makeCold(engine, plan.prefetchUs);
     const bootId = 1 + this.chance.below(0xffff_ffff);
     const peers = this.network(engine, life, bootId);
-    if (peers !== undefined && host.formatOf !== undefined) peers.formatOf = (peer) => host.formatOf?.(sid, peer);
     const options = host.optionsOf(sid);
     const ensemble = options.ensemble && { ...options.ensemble, vouched: this.vouched };
     const ports = {
@@ -315,6 +315,7 @@ export class Process {
     this.state = "down";
     this.pausedUntil = 0;
     this.busyUntil = 0;
+    this.hasSmallLog = false;
     this.member = undefined;
     host.links.stopped(sid);
     host.onGone(this);

@@ -227,7 +227,8 @@ export class World implements Host, WorldView {
       isAlive,
       resolve: (name) => Number(name.slice("sim".length)),
       rewrite: (message) => asSentBy(sid, message, localCommits),
-      oldFormat: () => (this.now < 1000 * upgradeAtMs ? FORMAT_BY_ID : undefined),
+      // This stands in for the format in use, which is always the newest here. So it counts without a connection too.
+      formatOf: (_, agreed) => (this.now < 1000 * upgradeAtMs ? FORMAT_BY_ID : agreed),
       onMessage: (from, message) => this.say(sid, () => `<- ${from} ${briefly(message)}`),
     });
   }

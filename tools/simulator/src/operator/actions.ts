@@ -156,10 +156,9 @@ function reconfigure(world: Machines): void {
 
 function wipe(world: Machines): void {
   for (const machine of world.chance.some(world.production, world.chance.one([1, 1, 1, 2]))) {
-    world.hasLostDisks = true;
     const wasUp = world.isUp(machine);
-    if (world.habits.hasLogDirectory && world.chance.happens(0.5)) world.emptyOneDirectory(machine);
-    else world.replaceDisk(machine);
+    const losesOne = world.habits.hasLogDirectory && world.chance.happens(0.5);
+    world.empty(machine, losesOne ? [world.chance.one(world.directories)] : world.directories);
     if (wasUp) world.restart(machine);
   }
 }

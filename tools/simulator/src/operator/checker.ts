@@ -146,7 +146,10 @@ export class Checker {
       if (id !== undefined && this.mayBootstrap && use === "production") this.made.add(id);
       world.check("I20", id !== undefined && !this.made.has(id) && `host ${host} has bootstrapped a second ensemble`);
       const isStaging = (other: number) => world.all[other - 1]?.use === "staging";
-      const across = world.endpoints.get(host)?.connectedHosts.find((other) => use === "staging" && !isStaging(other));
+      const across =
+        use === "staging"
+          ? [...(world.meshes.get(host)?.connected.keys() ?? [])].find((other) => !isStaging(other))
+          : undefined;
       world.check("I27", across !== undefined && `the copy on host ${host} is connected to host ${across}`);
       this.checkLeader(machine, member);
     }

@@ -4,7 +4,16 @@ import { type EnsembleMember, membership } from "@rookery/server/internal";
 export const WILDCARD = "0.0.0.0";
 
 export class ConfigFile {
-  constructor(readonly text: string) {}
+  private readonly lines: readonly { readonly key: string; readonly value: string; readonly place: string }[];
+  private parsed: readonly EnsembleMember[] | string | undefined;
+
+  constructor(readonly text: string) {
+    const texts = text.split("\n").filter((line) => line !== "");
+    this.lines = texts.map((line) => {
+      const [key = "", value = ""] = line.split("=");
+      return { key, value, place: "zoo.cfg" };
+    });
+  }
 
   get(key: string): string | undefined {
     return this.lines.find((line) => line.key === key)?.value;
@@ -44,18 +53,15 @@ export class ConfigFile {
 
   /** The members, or why the server refuses these lines. */
   get members(): readonly EnsembleMember[] | string {
+    this.parsed ??= this.parse();
+    return this.parsed;
+  }
+
+  private parse(): readonly EnsembleMember[] | string {
     const of = (family: string) => this.lines.filter(({ key }) => key.startsWith(`${family}.`));
     const { members, problems } = membership({ server: of("server"), weight: of("weight"), group: [] });
     const [problem] = problems;
     return problem === undefined ? members.map(({ member }) => member) : `${problem.key} ${problem.message}`;
-  }
-
-  private get lines(): { readonly key: string; readonly value: string; readonly place: string }[] {
-    const texts = this.text.split("\n").filter((text) => text !== "");
-    return texts.map((text) => {
-      const [key = "", value = ""] = text.split("=");
-      return { key, value, place: "zoo.cfg" };
-    });
   }
 }
 

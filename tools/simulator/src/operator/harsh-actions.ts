@@ -202,12 +202,14 @@ function* loseAllDisks(world: Machines): Story {
   yield* world.wait(1500);
   for (const machine of voters) yield* cron(world, machine, true);
   checker.mayBootstrap = false;
-  yield* rebuild(world, undefined, voters, (sid, nonce, how) => {
-    const attempt = (parts: readonly Part[]) => restored(parts, sid, nonce, how);
-    return restoreFromDirectory(world.backups, attempt).catch((error: unknown) => {
-      if (!(error instanceof BackupError && error.message.includes("--ensemble"))) throw error;
-      return restoreFromDirectory(world.backups, attempt, {}, lost);
-    });
+  yield* rebuild(world, undefined, voters, {
+    backup: (sid, nonce, how) => {
+      const attempt = (parts: readonly Part[]) => restored(parts, sid, nonce, how);
+      return restoreFromDirectory(world.backups, attempt).catch((error: unknown) => {
+        if (!(error instanceof BackupError && error.message.includes("--ensemble"))) throw error;
+        return restoreFromDirectory(world.backups, attempt, {}, lost);
+      });
+    },
   });
   const missing = saved.find((path) => !checker.expected.includes(path));
   world.check("I28", missing !== undefined && `the restore lacks ${missing}, which was backed up`);

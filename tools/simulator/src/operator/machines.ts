@@ -9,10 +9,12 @@ import {
   type EnsembleOptions,
   lineageIn,
   type Member,
+  type Remedy,
   type ServerOptions,
   SupersededError,
   sidOf,
   standaloneGuard,
+  textOf,
 } from "@rookery/server/internal";
 import type { MemoryDisk } from "@rookery/storage";
 import { World } from "../ensembles/world.ts";
@@ -22,6 +24,9 @@ import { ConfigFile, WILDCARD } from "./file.ts";
 import type { Machine } from "./machine.ts";
 
 export const SITE_SIZE = 5;
+
+/** Where a server keeps its data, as the remedies name it. */
+type Directory = "data directory" | "dataLogDir";
 
 /** How the operator has set the machines up, and how they follow remedies. */
 export interface Habits {
@@ -70,6 +75,10 @@ export class Machines extends World {
 
   inUse(use: Machine["use"]): Machine[] {
     return this.all.filter((machine) => machine.use === use);
+  }
+
+  get directories(): readonly Directory[] {
+    return this.habits.hasLogDirectory ? ["data directory", "dataLogDir"] : ["data directory"];
   }
 
   get production(): Machine[] {
@@ -148,12 +157,26 @@ export class Machines extends World {
   }
 
   /**
-   * Empties only the data directory or only `dataLogDir`. The two no longer fit together, so the server refuses to
-   * start, with the remedy for corrupt data.
+   * Empties these directories of a server. A log without its data directory, or the reverse, makes
+   * the server refuse to start, with the remedy for corrupt data. Returns whether it can start.
    */
-  emptyOneDirectory(machine: Machine): void {
+  empty(machine: Machine, directories: readonly Directory[]): boolean {
+    this.hasLostDisks = true;
     this.replaceDisk(machine);
+    if (this.directories.every((one) => directories.includes(one))) return true;
     machine.exitRemedies = [{ action: "replaceDisk" }];
+    return false;
+  }
+
+  /** Empties the directories that a remedy's text names, and no other. That must leave a server that can start. */
+  emptyAsAdvised(machine: Machine, remedy: Remedy): void {
+    const text = textOf({ problem: "", remedies: [remedy] });
+    const named = this.directories.filter((directory) => text.includes(directory));
+    const canStart = this.empty(machine, named);
+    this.check(
+      "L10",
+      !canStart && `host ${machine.host} cannot start: the remedy ${remedy.action} empties only [${named}]`,
+    );
   }
 
   override optionsOf(host: number): ServerOptions {
@@ -203,7 +226,7 @@ export class Machines extends World {
     this.checker.watch(this.all[process.sid - 1] as Machine, member);
     const { engine } = member.base;
     const guard = member.identity ? undefined : standaloneGuard(() => engine.meta.clusterId, lineageIn(engine.state));
-    if (guard !== undefined) this.endpoints.get(process.sid)?.guardWith(guard);
+    if (guard !== undefined) this.meshes.get(process.sid)?.guardWith(guard);
     // The binary removes the file `initialize` at this point.
     void member.roleChanges.firstServing.then(() => {
       if (process.life === life) process.vouched = false;

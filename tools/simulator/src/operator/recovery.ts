@@ -1,6 +1,6 @@
 /** `rookery recover` and `rookery restore`, as the runbooks use them. */
 import type { RestoreOptions } from "@rookery/backup";
-import { foundersId } from "@rookery/server/internal";
+import { foundersId, type Remedy } from "@rookery/server/internal";
 import type { MemoryDisk } from "@rookery/storage";
 import { restoredCopy, writesIn } from "../ensembles/backups.ts";
 import type { Story } from "../ensembles/world.ts";
@@ -71,12 +71,18 @@ export function* restoreOn(
   return kept;
 }
 
-/** The runbook for a lost quorum. Without a survivor, it restores a backup, with or without `--replace`. */
+/**
+ * The runbook for a lost quorum, or the `remedy` that has asked for it. Without a survivor, it restores a backup, with
+ * or without `--replace`.
+ */
 export function* rebuild(
   world: Machines,
   survivor: Machine | undefined,
   members: readonly Machine[],
-  backup: Source = world.backup as MemoryDisk,
+  {
+    backup = world.backup as MemoryDisk,
+    remedy,
+  }: { readonly backup?: Source; readonly remedy?: Remedy | undefined } = {},
 ): Story {
   for (const { host } of members) world.process(host).crash("is stopped");
   const first = survivor ?? world.first;
@@ -84,7 +90,8 @@ export function* rebuild(
   yield* restoreOn(world, first, source, { replaces: survivor !== undefined || world.plan.seed % 2 === 1 });
   world.restart(first);
   for (const machine of members.filter((other) => other !== first)) {
-    world.replaceDisk(machine);
+    if (remedy === undefined) world.replaceDisk(machine);
+    else world.emptyAsAdvised(machine, remedy);
     world.restart(machine);
   }
 }

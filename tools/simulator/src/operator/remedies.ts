@@ -2,7 +2,7 @@
  * After the faults, the operator does only what the servers ask for. That must lead to an ensemble that serves the data
  * (L10).
  */
-import { type Loss, type Member, type Remedy, textOf } from "@rookery/server/internal";
+import type { Loss, Member, Remedy } from "@rookery/server/internal";
 import { restoredCopy, writesIn } from "../ensembles/backups.ts";
 import type { Story } from "../ensembles/world.ts";
 import { withAddress } from "./actions.ts";
@@ -220,30 +220,34 @@ function discard(world: Machines, machines: readonly Machine[], remedy: Remedy &
 
 function rejoin(world: Machines, machine: Machine, remedy: Extract<Remedy, { action: "rejoin" | "join" }>): boolean {
   const { clusterId, loss } = remedy;
-  const disk = world.process(machine.host).copyDisk();
-  const last = disk.entries.at(-1) ?? disk.base;
+  const machines = leavers(world, machine, remedy);
   const { epoch = 0, counter = 0 } = loss?.writes ?? {};
-  const isNamed = (epoch - last.epoch || counter - last.counter) >= 0;
-  world.check("I26", !isNamed && `host ${machine.host} advises to discard writes that it does not name`);
-  if (survivorsAmong(world, [machine]).length > 0) {
+  for (const { host } of machines) {
+    const disk = world.process(host).copyDisk();
+    const last = disk.entries.at(-1) ?? disk.base;
+    const isNamed = (epoch - last.epoch || counter - last.counter) >= 0;
+    world.check("I26", !isNamed && `host ${machine.host} advises to discard writes that it does not name`);
+  }
+  if (survivorsAmong(world, machines).length > 0) {
     if (clusterId === world.checker.clusterId) return false;
     world.checker.onRejoined(clusterId);
   }
-  empty(world, machine, remedy);
+  for (const { host } of machines) world.process(host).crash("is stopped");
+  for (const one of machines) empty(world, one, remedy);
   return true;
 }
 
-/** Empties the directories that the remedy's text names, and no other. */
-function empty(world: Machines, machine: Machine, remedy: Remedy): void {
-  world.hasLostDisks = true;
-  if (leavesLog(world, remedy)) world.emptyOneDirectory(machine);
-  else world.replaceDisk(machine);
-  if ("needsSetting" in remedy) machine.clusterId = remedy.clusterId;
-  start(world, machine);
+/** The machines that a server's remedy tells to leave their ensemble. */
+function leavers(world: Machines, machine: Machine, remedy: Remedy): Machine[] {
+  if (remedy.action !== "rejoin" || remedy.along === undefined) return [machine];
+  const isNamed = ({ id, host }: Machine) => id === remedy.along && world.clusterId(host) === remedy.loss?.clusterId;
+  return [machine, ...world.all.filter(isNamed)];
 }
 
-function leavesLog({ habits }: Machines, remedy: Remedy): boolean {
-  return habits.hasLogDirectory && !textOf({ problem: "", remedies: [remedy] }).includes("dataLogDir");
+function empty(world: Machines, machine: Machine, remedy: Remedy): void {
+  world.emptyAsAdvised(machine, remedy);
+  if ("needsSetting" in remedy) machine.clusterId = remedy.clusterId;
+  start(world, machine);
 }
 
 /** A remedy that discards the data of these machines, in favour of the ensemble `kept`. */
@@ -300,7 +304,7 @@ function erasureOf(world: Machines, machine: Machine): Erasure | undefined {
   const [remedy] = adviceOf(world, machine);
   if (remedy === undefined || !("loss" in remedy)) return undefined;
   if (remedy.action === "rejoin" || remedy.action === "join")
-    return { remedy, machines: [machine], kept: remedy.clusterId };
+    return { remedy, machines: leavers(world, machine, remedy), kept: remedy.clusterId };
   const named = remedy.action === "empty" ? remedy.servers.map((id) => world.withId(id)) : world.production;
   const machines = named.filter(({ host }) => world.clusterId(host) === remedy.loss.clusterId);
   return machines.length === 0 ? undefined : { remedy, machines, kept: world.clusterId(machine.host) };
@@ -338,10 +342,7 @@ function* recover(world: Machines, remedies: readonly Extract<Remedy, { action: 
   const named = recoverable(world).filter(({ id }) => advised.some((ids) => ids.length === 0 || ids.includes(id)));
   world.check("L10", named.length === 0 && survivors.length > 0 && "the recovery names no server with data");
   world.counts.remedies++;
-  const [remedy] = remedies;
-  const isVague = remedy !== undefined && leavesLog(world, remedy);
-  world.check("L10", isVague && "the recovery leaves the old logs in dataLogDir");
-  yield* rebuild(world, named[0], production);
+  yield* rebuild(world, named[0], production, { remedy: remedies[0] });
 }
 
 /** Writes a file and restarts its server, unless that runs with the same text. */

@@ -1,12 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { runStory } from "../ensembles/run.ts";
+import { fixedRanges, seedsIn } from "../seeds.ts";
 import type { Machine } from "./machine.ts";
 import { Machines, PLAIN } from "./machines.ts";
 import { rebuild, restoreOn } from "./recovery.ts";
 import { followRemedies } from "./remedies.ts";
 import { bootstrap, runOperator } from "./run.ts";
 
-/** A run takes a fifth of a second, and far longer on a busy machine. */
+/** A run takes about a second, and far longer on a busy machine. */
 const RUN_MS = 300_000;
 
 describe("a random operator", { timeout: RUN_MS }, () => {
@@ -37,12 +38,9 @@ describe("a random operator", { timeout: RUN_MS }, () => {
     expect(counts.writes).toBeGreaterThan(0);
   });
 
-  it.each([260, 713, 853304724, 853304889, 930000187])(
-    "breaks no rule in the harsh world with seed %i",
-    async (seed) => {
-      expect((await runOperator(seed)).violation).toBeUndefined();
-    },
-  );
+  it.each([...seedsIn(fixedRanges("operator"))])("breaks no rule in the harsh world with seed %i", async (seed) => {
+    expect((await runOperator(seed)).violation).toBeUndefined();
+  });
 
   it("recovers the remaining server of the source, if the only disk of a recovery is lost", async () => {
     const world = new Machines(1, undefined);
@@ -93,11 +91,63 @@ describe("a random operator", { timeout: RUN_MS }, () => {
     expect([1, 2, 3].filter((host) => world.has(host, ["/first", "/newest"]))).toEqual([1, 2, 3]);
   });
 
+  // kills mutation: rejoin-with-restored
+  it.each([
+    { seed: 1, isObserver: false },
+    { seed: 2, isObserver: true },
+  ])("keeps one of two restores that only the empty servers can both see: %j", async ({ seed, isObserver }) => {
+    const world = new Machines(seed, undefined, { ...PLAIN, isObedient: true });
+    const { violation } = await runStory(world, function* () {
+      yield* bootstrap(world, 3);
+      const voters = world.production.slice(0, 3);
+      const [loser, winner] = world.production.slice(3) as [Machine, Machine];
+      for (const { host } of world.production) world.process(host).crash("is stopped");
+      for (const machine of world.production) machine.file = machine.file.with("reconfigEnabled", "true");
+      for (const machine of [loser, winner]) {
+        const own = [machine.id];
+        const ids = voters.map(({ id }) => id);
+        machine.file = isObserver
+          ? world.withLines(machine.file, ids, own)
+          : world.withLines(machine.file, [...ids, ...own]);
+        yield* restoreOn(world, machine, world.process(1).copyDisk());
+      }
+      for (const machine of voters) world.empty(machine, world.directories);
+      // Each restore invites one empty server, which is too few for a quorum.
+      for (const [at, machine] of [loser, winner].entries()) {
+        const invited = voters[at] as Machine;
+        for (const { host } of world.production) world.process(host).crash("is stopped");
+        for (const one of [machine, invited]) world.restart(one);
+        yield* world.until("L2", "the empty server joins", 5000, () => world.clusterId(invited.host) !== undefined);
+        yield* world.wait(200);
+      }
+      for (const one of [loser, world.first]) world.restart(one);
+      yield* world.wait(2000);
+      const [remedy] = world.member(world.first.host)?.leaderless.diagnosis.remedies ?? [];
+      expect(remedy).toMatchObject({ action: "rejoin", clusterId: world.clusterId(winner.host), along: loser.id });
+      yield* followRemedies(world);
+    });
+    expect(violation).toBeUndefined();
+    expect([1, 2, 3].filter((host) => world.has(host, ["/first"]))).toEqual([1, 2, 3]);
+  });
+
+  it("fails a run in which a remedy leaves the old log in dataLogDir", async () => {
+    const world = new Machines(1, undefined, { ...PLAIN, hasLogDirectory: true });
+    const { violation } = await runStory(world, function* () {
+      yield* bootstrap(world, 1);
+      world.emptyAsAdvised(world.first, { action: "replaceDisk" });
+      // The text of this remedy names only the data directory.
+      world.emptyAsAdvised(world.first, { action: "vouch" });
+    });
+    expect(violation?.message).toContain("the remedy vouch empties only [data directory]");
+  });
+
+  // kills mutation: called-server-gets-snapshot
   it("corrects a misspelt line that keeps the only machine with an id out, after a recovery", async () => {
     const world = new Machines(1, undefined, { ...PLAIN, firstId: 0 });
     const { violation } = await runStory(world, function* () {
       yield* bootstrap(world, 3);
       const [first, second, third] = world.production as [Machine, Machine, Machine];
+      for (const { host } of world.production) world.process(host).crash("is stopped");
       for (const machine of [first, second]) machine.file = machine.file.withServer(third.id, world.newAddress(0));
       yield* rebuild(world, first, [first, second, third]);
       yield* world.wait(3000);

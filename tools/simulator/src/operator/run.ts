@@ -109,10 +109,10 @@ function* leftoversStop(world: Machines): Story {
       const member = world.member(other.host);
       if (member?.role.serving !== true || !callsInVain(world, machine, other)) return false;
       if (lineageIn(member.base.engine.state)?.replaces?.includes(id) === true) return true;
-      const seatsOf = ({ membership }: Member) =>
+      const addressesOf = ({ membership }: Member) =>
         membership.ensemble?.members.map(({ sid, host }) => `${sid} ${host}`) ?? [];
-      const shared = seatsOf(old).filter((seat) => seatsOf(member).includes(seat));
-      const isMissed = (seat: string) => old.replication.core.missing.includes(Number.parseInt(seat, 10));
+      const shared = addressesOf(old).filter((address) => addressesOf(member).includes(address));
+      const isMissed = (address: string) => old.replication.core.missing.includes(Number.parseInt(address, 10));
       return shared.includes(`${other.sid} ${other.address}`) && shared.every(isMissed);
     });
   };

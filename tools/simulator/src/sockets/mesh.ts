@@ -1,6 +1,6 @@
 /**
- * The server's own peer mesh on simulated sockets: handshakes, planes, silence timers, send queues and discovery. TLS,
- * SASL and the binding of ports stay outside.
+ * The server's own peer mesh on simulated sockets: handshakes, planes, silence timers, send queues and discovery.
+ * Encryption, SASL and the binding of ports stay outside.
  */
 import { isIP, type LookupFunction, type Socket } from "node:net";
 import type { PeerMessage } from "@rookery/protocol/peer";
@@ -15,6 +15,7 @@ import {
   type ServerOptions,
 } from "@rookery/server/internal";
 import { stream } from "@rookery/stage";
+import { securityOf } from "./certificates.ts";
 import { addressOf, hostAt, type Network } from "./network.ts";
 import type { SimulatedSocket } from "./socket.ts";
 
@@ -32,25 +33,33 @@ interface Owner extends Pick<MemberPorts, "engine" | "runtime" | "logger"> {
   readonly bootId: number;
   readonly options: ServerOptions;
   isAlive(): boolean;
-  /** The host to which a name leads. */
+  /** The host to which a name or an IP address in a server line leads. 0 if there is none. */
   resolve(name: string): number;
+  /** Whether the certificate of a host is for this name. Undefined without TLS. */
+  readonly isFor?: ((host: number, name: string) => boolean) | undefined;
   /** Changes a message before it leaves, for example to what an earlier release would send. */
   rewrite(message: PeerMessage): PeerMessage;
   /**
-   * The format of all peers before an upgrade. Undefined: the handshake decides. It also counts for a disconnected
-   * peer, since it stands in for the format in use, which is always the newest here.
+   * The newest format that a peer knows, if one of the two acts as an earlier release.
+   * @param agreed - The format by the handshake. Undefined while the peer is not connected.
    */
-  oldFormat(): number | undefined;
-  onMessage(from: number, message: PeerMessage): void;
+  formatOf(sid: number, agreed: number | undefined): number | undefined;
+  onMessage?(from: number, message: PeerMessage): void;
+  /** Called for each refusal that the mesh logs. */
+  onRefused?(reason: string): void;
 }
+
+/** The established control connections, by the host at the other end. */
+type Connected = Map<number, { readonly sid: number; readonly sinceUs: number }>;
 
 export class SimulatedMesh extends PeerMesh {
   constructor(
     private readonly network: Network,
     plan: MeshPlan,
     private readonly process: Owner,
+    readonly connected: Connected = new Map(),
   ) {
-    super(optionsOf(network, plan, process));
+    super(optionsOf(network, plan, process, connected));
   }
 
   override get handlers(): PeerHandlers {
@@ -60,12 +69,18 @@ export class SimulatedMesh extends PeerMesh {
   override set handlers(handlers: PeerHandlers) {
     super.handlers = {
       onLinkUp: (sid) => handlers.onLinkUp(sid),
-      onLinkDown: (sid) => handlers.onLinkDown(sid),
+      onLinkDown: (sid) => {
+        for (const [host, peer] of this.connected) if (peer.sid === sid) this.connected.delete(host);
+        handlers.onLinkDown(sid);
+      },
       onTurnEnd: () => handlers.onTurnEnd(),
       onBulkDown: (sid) => handlers.onBulkDown(sid),
-      onRefused: (sid, reason) => handlers.onRefused(sid, reason),
+      onRefused: (sid, reason) => {
+        this.process.onRefused?.(reason);
+        handlers.onRefused(sid, reason);
+      },
       onMessage: (sid, message) => {
-        this.process.onMessage(sid, message);
+        this.process.onMessage?.(sid, message);
         handlers.onMessage(sid, message);
       },
       // The mesh calls this from a tick, which may be after the promises have settled.
@@ -81,12 +96,12 @@ export class SimulatedMesh extends PeerMesh {
   }
 
   override formatOf(sid: number): number | undefined {
-    return this.process.oldFormat() ?? super.formatOf(sid);
+    return this.process.formatOf(sid, super.formatOf(sid));
   }
 }
 
-function optionsOf(network: Network, plan: MeshPlan, owner: Owner): PeerMeshOptions {
-  const { host, bootId, options, engine, logger } = owner;
+function optionsOf(network: Network, plan: MeshPlan, owner: Owner, connected: Connected): PeerMeshOptions {
+  const { host, bootId, options, engine, logger, isFor } = owner;
   const settings = meshSettingsOf(options, options.ensemble as EnsembleOptions, engine);
   const chance = stream(network.seed, "mesh", host, bootId);
   const asSocket = (socket: SimulatedSocket) => socket as unknown as Socket;
@@ -94,7 +109,15 @@ function optionsOf(network: Network, plan: MeshPlan, owner: Owner): PeerMeshOpti
     ...settings,
     bounds: { ...settings.bounds, congestedBytes: plan.congestedBytes },
     bootId,
-    logger,
+    logger: {
+      ...logger,
+      info: (fields, message) => {
+        const { code, sid, address } = fields as { code?: string; sid: number; address: string };
+        if (code === "PEER_CONNECTED") connected.set(hostAt(address), { sid, sinceUs: network.now });
+        logger.info(fields, message);
+      },
+    },
+    ...(isFor && { security: securityOf(isFor) }),
     runtime: scaled(owner.runtime, plan.secondMs / 1000),
     random: () => chance.unit(),
     findAddresses: (name, found) =>
@@ -118,7 +141,7 @@ function optionsOf(network: Network, plan: MeshPlan, owner: Owner): PeerMeshOpti
 function connect(network: Network, owner: Owner, name: string, lookup: LookupFunction): SimulatedSocket {
   const socket = network.socket(owner.host);
   if (!owner.isAlive()) socket.release();
-  else if (isIP(name) !== 0) network.connect(socket, hostAt(name));
+  else if (isIP(name) !== 0) network.connect(socket, owner.resolve(name));
   else
     lookup(name, {}, (_error, address) => {
       socket.emit("lookup");
