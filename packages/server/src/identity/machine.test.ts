@@ -232,6 +232,7 @@ describe("the advice after a meeting", () => {
     expect(actionsOf(adviceOf(older, newer))).toEqual(["rejoin", "empty"]);
   });
 
+  // kills mutation: rejoin-names-ensemble
   it("the advice tells a server without data to name the ensemble, since its own would call it again", () => {
     const last = { index: 0, epoch: 0, counter: 0 };
     const advice = adviceOf(viewOf("source", 1, HOME, { serving: false, last }), viewOf("recovered", 3));
