@@ -148,7 +148,6 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
           !this.#isCorrupt &&
           parts.stateOptions.hasChecksums(),
         activateCopy: () => this.#activateCopy(),
-        loggedIndex: () => this.log.last.index,
         isUrgent: () => this.diskSpace.space !== "ok",
       },
       this.#copying,

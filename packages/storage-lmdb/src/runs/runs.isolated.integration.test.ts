@@ -3,7 +3,6 @@ import { closeSync, openSync, readdirSync, readFileSync, rmSync, truncateSync, w
 import { devNull } from "node:os";
 import { basename, join } from "node:path";
 import { GENESIS, type StateChange } from "@rookery/storage";
-import { entriesAfter } from "@rookery/storage/conformance";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it, vi } from "vitest";
 import { AMPLE_BYTES, IDLE_SWEEP, RunRig } from "../../test/run-rig.ts";
@@ -458,15 +457,10 @@ describe("an installation", () => {
   });
 });
 
-it("a compaction pauses between its steps only while clients write", async () => {
+it("a compaction pauses between its steps, also while clients only read", async () => {
   await using rig = await filled();
   using pauses = vi.spyOn(pacing, "pauseMsAfter");
-  expect([await rig.engine.compact?.(), pauses.mock.calls.length]).toEqual([undefined, 0]);
-  const { step } = StateCopy.prototype;
-  using steps = vi.spyOn(StateCopy.prototype, "step").mockImplementation(async function (this: StateCopy, source) {
-    await rig.engine.log.append(entriesAfter(rig.engine.log.last, 1), 0);
-    return step.call(this, source);
-  });
+  using steps = vi.spyOn(StateCopy.prototype, "step");
   expect([await rig.engine.compact?.(), pauses.mock.calls.length]).toEqual([undefined, steps.mock.calls.length - 1]);
 });
 

@@ -25,8 +25,6 @@ export interface Compacted {
   isAllowed(): boolean;
   /** Never rejects: a failure ends the engine. */
   activateCopy(): Promise<void>;
-  /** The last entry of the log. */
-  loggedIndex(): number;
   /** Whether writes wait for the space that the compaction frees. */
   isUrgent(): boolean;
 }
@@ -146,11 +144,11 @@ export class Compactor {
     return this.copiedBytes < CATCH_UP.copiedPerNewByte * newBytes;
   }
 
-  /** While clients write, the copy leaves half of the time to them. Resolves to whether more rows are left. */
+  /** The copy leaves half of the time to clients. Resolves to whether more rows are left. */
   async #step(copy: StateCopy, state: LmdbState): Promise<boolean> {
-    const [index, beganMs] = [this.#medium.loggedIndex(), performance.now()];
+    const beganMs = performance.now();
     const hasMore = await copy.step(state);
-    if (hasMore && this.#medium.loggedIndex() !== index && !this.#medium.isUrgent() && !this.#isBehind())
+    if (hasMore && !this.#medium.isUrgent() && !this.#isBehind())
       await sleep(pauseMsAfter(performance.now() - beganMs));
     return hasMore;
   }
