@@ -2,7 +2,7 @@
 import type { PeerIdentity } from "../ensemble/peers.ts";
 import type { State } from "./state.ts";
 import { coversMost } from "./succession.ts";
-import { ownAddressHash, addressHash, type View } from "./view.ts";
+import { addressHash, ownAddressHash, type View } from "./view.ts";
 
 export function mayBootstrap({ isPermitted, witness }: State, { settings, hasListened }: View): boolean {
   const isAutomatic = settings.autocreate !== false || settings.vouched;

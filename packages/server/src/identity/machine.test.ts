@@ -11,7 +11,7 @@ import { introductionOf } from "./introduction.ts";
 import { type Effect, step } from "./machine.ts";
 import { SupersededError, whyMissing, whyNoBootstrap, whyRefused } from "./messages.ts";
 import { initialState } from "./state.ts";
-import { idIn, addressHash, type View } from "./view.ts";
+import { addressHash, idIn, type View } from "./view.ts";
 
 /** The lineage after these restores, each from the ensemble that it names, one second apart. */
 async function lineageAfter(firstEpoch: number, ...restores: readonly (readonly [string, Intent])[]) {

@@ -7,7 +7,7 @@ import { NO_CLUSTER, type Older, type PeerIdentity } from "../ensemble/peers.ts"
 import { exists, isAbandoned, mayBootstrap, mayJoin } from "./bootstrap.ts";
 import { hasHadNoLeader } from "./precedence.ts";
 import { type Contact, lineageOf, type State } from "./state.ts";
-import { shareAncestor, isSuccessor, relationTo } from "./succession.ts";
+import { isSuccessor, relationTo, shareAncestor } from "./succession.ts";
 import { addressHash, type View } from "./view.ts";
 
 export type Event =

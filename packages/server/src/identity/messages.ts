@@ -4,8 +4,8 @@ import { FOREIGN, NO_CLUSTER, type Older, type PeerIdentity } from "../ensemble/
 import { type Diagnosis, type Loss, type Remedy, textOf } from "../ensemble/remedy.ts";
 import type { Reason } from "./machine.ts";
 import { type Candidate, hasHadNoLeader, preferred } from "./precedence.ts";
-import { awaitsFirstLeader, lineageOf, type RecentContact, type Occupant, type State, writesOf } from "./state.ts";
-import { shareAncestor, isSuccessor, replaces } from "./succession.ts";
+import { awaitsFirstLeader, lineageOf, type Occupant, type RecentContact, type State, writesOf } from "./state.ts";
+import { isSuccessor, replaces, shareAncestor } from "./succession.ts";
 import { idIn, ownAddressHash, type View } from "./view.ts";
 
 /**

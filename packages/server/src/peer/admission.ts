@@ -5,7 +5,7 @@
 import type { Hello } from "@rookery/protocol/peer";
 import { type EnsembleGuard, FOREIGN, type Introduction, NO_CLUSTER } from "../ensemble/peers.ts";
 import type { Contact } from "../identity/state.ts";
-import { shareAncestor, replaces } from "../identity/succession.ts";
+import { replaces, shareAncestor } from "../identity/succession.ts";
 import type { Runtime } from "../ports.ts";
 import { type Refusal, type Rejection, rejection } from "./rejection.ts";
 

@@ -1,6 +1,7 @@
 /** The premise of the time bounds in tier 2: a quorum works while its servers are sound, and reach each other. */
-import type { Process } from "./process.ts";
+
 import type { Network } from "../sockets/network.ts";
+import type { Process } from "./process.ts";
 
 export const NEVER = Number.POSITIVE_INFINITY;
 
