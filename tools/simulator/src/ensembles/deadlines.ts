@@ -4,7 +4,7 @@
  */
 import { createRequest, OpCode } from "@rookery/protocol/client";
 import type { Member } from "@rookery/server/internal";
-import { isQuorumOfAll } from "../configurations.ts";
+import { isQuorumOfAll, isVoter } from "../configurations.ts";
 import { commitBoundMs, expiryBoundMs } from "../members/deadlines.ts";
 import { hex, OPEN } from "../members/model.ts";
 import { askOnce } from "../members/operator.ts";
@@ -122,7 +122,9 @@ function isQuorum(servers: readonly Process[]): boolean {
   const ballots = servers
     .map((process) => ({ ...ballotOf(process), sid: (process.serving as Member).base.sid, first: true }))
     .filter(({ sid }) => !isLost(sid));
-  return cores.every(
-    ({ last, outgoing, configurations }) => last.index > 0 && isQuorumOfAll([...outgoing, ...configurations], ballots),
-  );
+  return cores.every(({ last, outgoing, configurations }) => {
+    // If its lines take away a vote that the logged quorum needs, a server asks for the old lines (DESIGN.md, §13.7).
+    const counted = ballots.filter(({ sid }) => isVoter(configurations, sid));
+    return last.index > 0 && isQuorumOfAll([...outgoing, ...configurations], counted);
+  });
 }
