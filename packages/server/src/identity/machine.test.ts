@@ -101,6 +101,11 @@ describe("an ensemble that meets another", () => {
     ["at an observer's address", {}, (kind) => viewOf(kind, 4, on("", "", "", "d"))],
     ["there, while a voter is down", { missing: [3] }, (kind) => viewOf(kind, 4, on("", "", "", "d"))],
     ["under its names, in another namespace", { missing: [3] }, (kind) => viewOf(kind, 3)],
+    [
+      "under its names, while this server's own line has a wildcard",
+      { missing: [2, 3], serving: false, members: on("0.0.0.0", "b", "c", "d"), otherLines: () => HOME },
+      (kind) => viewOf(kind, 3),
+    ],
     ["that has no leader", { missing: [3] }, (kind) => viewOf(kind, 3, HOME, { missing: [1, 2], serving: false })],
   ])("an ensemble stops only for a recorded replacement, if that one runs %s", (_, own, other) => {
     expect(meetings(own, other)).toEqual(RECORDED);

@@ -117,7 +117,8 @@ function onHello(state: State, view: View, peer: PeerIdentity, dialled: boolean)
 
 /** Two bootstrapped ensembles are not compared by their ages, since a wrong clock would then stop the wrong one. */
 function onMeet(state: State, view: View, peer: Contact): readonly Effect[] {
-  const { own, members, voters, settings } = view;
+  const { own, voters, settings } = view;
+  const members = withOwnAddress(view);
   if (own === undefined) return [refuse("foreign")];
   const side = { clusterId: own, lineage: lineageOf(state, view) };
   const hasSameAncestor = shareAncestor(side, peer);
@@ -222,6 +223,13 @@ function withDialledAddress({ members }: View, peer: Contact): Contact {
     ...peer,
     members: peer.members?.map((address) => (wildcards.includes(address) ? addressHash(line) : address)),
   };
+}
+
+/** The members, with the address that the data has for this server in place of a wildcard in its own line. */
+function withOwnAddress({ members, otherLines, settings }: View): View["members"] {
+  const isOwn = ({ sid }: { readonly sid: number }) => sid === settings.sid;
+  const recorded = () => otherLines?.().findLast((line) => isOwn(line) && !WILDCARDS.includes(line.host));
+  return members.map((member) => (isOwn(member) && WILDCARDS.includes(member.host) ? (recorded() ?? member) : member));
 }
 
 /**
