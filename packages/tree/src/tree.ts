@@ -343,10 +343,7 @@ export class Tree {
     return this.collector.mayCollect(node, nowMs);
   }
 
-  /**
-   * Whether `test` holds for every distinct ACL in the tree. It is false if there are more than `limit`, and may be
-   * false while the store still holds many times as many deleted ones.
-   */
+  /** Whether `test` holds for every distinct ACL in the tree. It is false if there are more than `limit`. */
   everyAcl(test: (list: AclList) => boolean, limit: number): boolean {
     return this.acls.every(test, limit);
   }

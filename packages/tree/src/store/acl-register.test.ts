@@ -47,17 +47,19 @@ describe("the register of lists", () => {
     for (const dump of dumps) expect(dump).toEqual(dumps[0]);
   });
 
-  it.each([
-    [160, true, 160],
-    [1_000_000, false, 161],
-  ])("everyAcl with a limit of 10 and %i deleted lists returns %s after %i rows", async (deleted, result, rows) => {
+  it("everyAcl judges the lists in use, however many deleted ones the store skips before them", async () => {
     const member = new Member();
+    member.do({ op: "create", path: "/a", acl: mine });
     await member.commit();
-    let skipped = 0;
-    member.engine.state.scan = (_table, { from, onSkipped }) => {
-      while (skipped < deleted && ++skipped > 0 && onSkipped?.(from) !== false);
+    await member.restart();
+    const { state } = member.engine;
+    const scan = state.scan.bind(state);
+    state.scan = (table, range, visit) => {
+      for (let count = 0; count < 100_000; count++) if (range.onSkipped?.(range.from) === false) return;
+      scan(table, range, visit);
     };
-    expect([member.tree.everyAcl(() => true, 10), skipped]).toEqual([result, rows]);
+    expect(member.tree.everyAcl(() => true, 10)).toBe(true);
+    expect(member.tree.everyAcl(({ entries }) => entries[0]?.id !== ALICE.id, 10)).toBe(false);
   });
 
   it("the ACL register takes no id for a proposal that fails, nor for one that is not applied", () => {

@@ -9,8 +9,6 @@ import { aclBytesKey, aclIdKey, TABLE } from "./schema.ts";
 
 /** A list with more bytes than this is known by its hash. Otherwise the key would take as much memory as the list. */
 const KEY_BYTES_MAX = 256;
-/** How many deleted lists {@link AclRegister.every} skips for each one that it may check. It takes one time slice. */
-const SKIPPED_PER_LIST = 16;
 
 export class AclRegister {
   readonly open = new AclList(1, OPEN_ACL_BYTES);
@@ -94,18 +92,16 @@ export class AclRegister {
     return list;
   }
 
-  /** Whether `test` holds for every list that a znode uses. It is false if that takes too many rows to find out. */
+  /**
+   * Whether `test` holds for every list that a znode uses. It is false if there are more than `limit`. Deleted lists do
+   * not count: a permission must not depend on how far this server has swept.
+   */
   every(test: (list: AclList) => boolean, limit: number): boolean {
     let left = limit;
     const passes = (list: AclList) => --left >= 0 && test(list);
     for (const list of this.byId.values()) if ((list === this.open || list.uses > 0) && !passes(list)) return false;
     let result = true;
-    let skipped = 0;
-    const onSkipped = (): boolean => {
-      result = ++skipped <= SKIPPED_PER_LIST * limit;
-      return result;
-    };
-    this.store.scan(TABLE.acl, { from: aclIdKey(0), to: aclIdKey(this.nextId), onSkipped }, (key, value) => {
+    this.store.scan(TABLE.acl, { from: aclIdKey(0), to: aclIdKey(this.nextId) }, (key, value) => {
       const id = Buffer.from(key).readUIntBE(1, 6);
       result = this.byId.has(id) || passes(new AclList(id, Uint8Array.from(value.subarray(4))));
       return result;
