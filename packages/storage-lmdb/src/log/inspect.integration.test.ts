@@ -1,5 +1,6 @@
-import { open, readdir } from "node:fs/promises";
+import { open, readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { GENESIS } from "@rookery/storage";
 import { entriesAfter } from "@rookery/storage/conformance";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { beforeEach, expect, it } from "vitest";
@@ -74,4 +75,28 @@ it("entries that only a side file holds are read, moved with the log, and cut", 
   await using moved = await openLmdbEngine({ directory, logDirectory: join(directory, "other"), ...options });
   expect(moved.log.last.index).toBe(2);
   expect(await readdir(join(directory, "other", "log"))).toContain("side-0.log");
+});
+
+it("a read-only engine keeps commits in memory, also to a new table, and writes no compacted copy", async () => {
+  const row = (table: number, text: string) => ({ table, key: Buffer.from("key"), value: Buffer.from(text) });
+  const stored = await openLmdbEngine({ folder: directory, ...options });
+  await stored.state.commit([row(0, "stored")], GENESIS);
+  await stored.close();
+  const contents = async () => [
+    (await readdir(directory, { recursive: true })).sort(),
+    (await readFile(join(directory, "state", "data.mdb"))).toString("hex"),
+  ];
+  const before = await contents();
+
+  const engine = await readLmdbEngine({ folder: directory, tables: ["t", "new"] });
+  await engine.state.commit([row(1, "first")], GENESIS);
+  const snapshot = engine.state.snapshot();
+  await engine.state.commit([row(0, "second"), row(1, "second")], GENESIS);
+  const texts = [snapshot, engine.state].flatMap((rows) => [0, 1].map((at) => `${rows.get(at, Buffer.from("key"))}`));
+  snapshot.close();
+  const rejection = await engine.compact?.();
+  await engine.close();
+  expect(texts).toEqual(["stored", "first", "second", "second"]);
+  expect(await contents()).toEqual(before);
+  expect(rejection).toBeTypeOf("string");
 });
