@@ -195,10 +195,11 @@ export class SessionExpiry {
 
   /** Whether a server may have answered the session's client so recently that the client still trusts the session. */
   private mayBeTrusted(session: ServerSession): boolean {
+    const { nowMs } = this.base.turn;
     const { owner } = this.leader.owners.of(session);
-    if (owner === this.base.sid) return false;
-    const untilMs = owner === 0 ? this.trustedUnderEarlierLeader(session) : this.trustedAt(owner, session);
-    return this.base.turn.nowMs < untilMs;
+    // mutation: owner-excludes-no-earlier-leader
+    if (nowMs < this.trustedUnderEarlierLeader(session)) return true;
+    return owner !== 0 && owner !== this.base.sid && nowMs < this.trustedAt(owner, session);
   }
 
   /**
@@ -209,7 +210,10 @@ export class SessionExpiry {
     return 2 * this.reports.electionMsMax + this.replication.timeouts.heartbeatMs;
   }
 
-  /** No server has claimed the session. Any server that has not yet reported to this leader may have it. */
+  /**
+   * Any server that has not yet reported to this leader may have the session. That holds even if another has claimed
+   * it, because the client may have moved to the earlier leader before that missed its quorum.
+   */
   private trustedUnderEarlierLeader({ timeoutMs }: ServerSession): number {
     const { configurations } = this.replication.core;
     const isKnown = ({ sid }: { sid: number }) => this.earlierContactMs.has(sid);
