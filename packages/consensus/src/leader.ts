@@ -538,9 +538,11 @@ export class Leader {
     for (const sid of context.peers) {
       if (this.learners.get(sid)?.active === true) continue;
       this.offerEpochIfJoined(sid);
-      // An observer would otherwise find this leader only when it asks again.
+      // An observer would otherwise find a new leader only when it asks again. After an epoch opened in place, the
+      // notice would keep one that still acknowledges the earlier epoch from timing out, and from joining again.
       const isAsking = !context.membership.isVoter(sid) && context.views.get(sid)?.notify.state === "looking";
-      if (isAsking && context.admits(sid)) context.send(sid, this.notify());
+      // mutation: notice-only-of-new-leader
+      if (!this.serving && isAsking && context.admits(sid)) context.send(sid, this.notify());
     }
   }
 
