@@ -6,7 +6,7 @@ import { stream } from "@rookery/stage";
 import { type EnsemblesResult, runStory } from "../ensembles/run.ts";
 import type { Story } from "../ensembles/world.ts";
 import { ACTIONS, MORE_ACTIONS, SETTLE_MS } from "./actions.ts";
-import { ConfigFile } from "./file.ts";
+import { ConfigFile, WILDCARD } from "./file.ts";
 import { callsInVain, cron, HARSH_ACTIONS } from "./harsh-actions.ts";
 import type { Machine } from "./machine.ts";
 import { type Habits, Machines, PLAIN } from "./machines.ts";
@@ -93,7 +93,7 @@ export function* bootstrap(world: Machines, size?: number): Story {
 
 /**
  * A retired server stops once it calls a server of production: any, if that has the record of its replacement, and
- * otherwise a voter that it misses (I21).
+ * otherwise a voter that it misses, unless an address has a running server in both ensembles (I21).
  */
 function* leftoversStop(world: Machines): Story {
   const retired = world.inUse("retired");
@@ -111,7 +111,10 @@ function* leftoversStop(world: Machines): Story {
       if (lineageIn(member.base.engine.state)?.replaces?.includes(id) === true) return true;
       const addressesOf = ({ membership }: Member) =>
         membership.ensemble?.members.map(({ sid, host }) => `${sid} ${host}`) ?? [];
-      const shared = addressesOf(old).filter((address) => addressesOf(member).includes(address));
+      // A wildcard in the old server's own line stands for the address of its machine.
+      const shared = addressesOf(old)
+        .map((address) => (address === `${machine.sid} ${WILDCARD}` ? `${machine.sid} ${machine.address}` : address))
+        .filter((address) => addressesOf(member).includes(address));
       const isMissed = (address: string) => old.replication.core.missing.includes(Number.parseInt(address, 10));
       return shared.includes(`${other.sid} ${other.address}`) && shared.every(isMissed);
     });
