@@ -277,6 +277,24 @@ describe("the advice after a meeting", () => {
     expect(advice && textOf(advice)).toMatch(/ensemble source \(clusterId\).*remove or correct the setting/);
   });
 
+  it("the advice tells an empty observer that the ensemble in its settings may be gone", () => {
+    const settings = { sid: 4, members: HOME, vouched: false, clusterId: "source" };
+    const actionsAs = (kind: Kind | undefined, missing: number[]) =>
+      actionsOf(whyNoBootstrap(initialState(), viewOf(kind, 4, HOME, { settings, hasBegun: true, missing })));
+    expect(actionsAs(undefined, [1])).toEqual(["wait", "unsetClusterId", "connect"]);
+    expect(actionsAs(undefined, [])).toEqual(["wait", "unsetClusterId", "alignLines"]);
+    expect(actionsAs("source", [1])).toEqual([]);
+  });
+
+  it("the advice tells a server without data to stop a second machine with a member's id, which would call it again", () => {
+    const [state, own] = [initialState(), stuck("restored", 1, { last: { index: 0, epoch: 0, counter: 0 } })];
+    step(state, own, { type: "hail", from: 3, clusterId: "restored" });
+    step(state, own, { type: "meet", peer: helloOf(stuck("recovered", 3)) });
+    expect(whyMissing(state, own)?.remedies).toMatchObject([{ action: "stopTwin", sid: 3 }, { action: "rejoin" }]);
+    step(state, own, { type: "linkDown", sid: 3 });
+    expect(actionsOf(whyMissing(state, own))).toEqual(["rejoin"]);
+  });
+
   it("the advice reports a stranger or a clone that a wrong line leads to, and touches neither", () => {
     for (const other of ["stranger", "cloned", "recovered clone"] as const)
       expect(adviceOf(viewOf("source", 1), viewOf(other, 3))).toEqual({

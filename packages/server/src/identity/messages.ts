@@ -106,13 +106,18 @@ export function whyRefused({ abandonedBy, duplicateMs }: State, view: View): Dia
 export function whyNoBootstrap(state: State, view: View): Diagnosis | undefined {
   const { witness, isPermitted } = state;
   const { settings, hasBegun } = view;
-  if (hasBegun) return undefined;
   const wait: Remedy = { action: "wait" };
-  if (witness !== undefined) return whyEnsembleExists(state, view, witness);
-  if (settings.clusterId !== undefined) {
+  if (!hasBegun && witness !== undefined) return whyEnsembleExists(state, view, witness);
+  // An observer needs no bootstrap, so it has begun even with an empty disk. The setting can still keep it out.
+  if (settings.clusterId !== undefined && view.own === undefined && view.last.index === 0) {
     const problem = `This server is empty and waits for a leader of ensemble ${settings.clusterId} (clusterId). It bootstraps no other.`;
-    return { problem, remedies: [wait, { action: "unsetClusterId" }] };
+    const remedies: Remedy[] = [wait, { action: "unsetClusterId" }];
+    // The voters do not report a missing observer, so it must ask for the connection itself.
+    const servers = idsIn(view, view.missing);
+    if (hasBegun) remedies.push(servers.length > 0 ? { action: "connect", servers } : { action: "alignLines" });
+    return { problem, remedies };
   }
+  if (hasBegun) return undefined;
   if (settings.autocreate !== false || settings.vouched || isPermitted) return undefined;
   const problem = "This server is empty and waits for a leader of an existing ensemble (db.autocreate is false).";
   return { problem, remedies: [wait, { action: "bootstrap" }, { action: "alignLines" }] };
@@ -167,7 +172,7 @@ export function whyMissing(state: State, view: View): Diagnosis | undefined {
     };
   if (others.length === 0) return undefined;
   const problem = others.map((one) => one.problem).join(" ");
-  if (remedies !== undefined) return { problem, remedies };
+  if (remedies !== undefined) return withTwin(state, view, related, { problem, remedies });
   // No server can tell which of two unrelated trees is the right one, so the first remedy discards nothing.
   const taken = others.flatMap(({ sids }) => sids);
   const check: Remedy = { action: "checkLines", servers: idsIn(view, taken) };
@@ -181,6 +186,20 @@ export function whyMissing(state: State, view: View): Diagnosis | undefined {
   return {
     problem: `${problem} There is no connection to server ${absent.join(", ")}.`,
     remedies: [{ action: "connect", servers: absent }, check, ...choices],
+  };
+}
+
+/**
+ * A server without data may be connected to one machine, and meet another with the same id. Those two never meet each
+ * other, so neither reports it. Emptying this server alone would not help: the connected one would call it again.
+ */
+function withTwin({ linked }: State, view: View, related: readonly OtherEnsemble[], advice: Diagnosis): Diagnosis {
+  const twin = related.flatMap(({ sids }) => sids).find((sid) => linked.has(sid));
+  if (twin === undefined || view.last.index > 0) return advice;
+  const sid = idIn(view, twin);
+  return {
+    problem: `${advice.problem} Another machine with id ${sid} is connected to this server.`,
+    remedies: [{ action: "stopTwin", sid }, ...advice.remedies],
   };
 }
 
