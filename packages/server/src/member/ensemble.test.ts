@@ -460,16 +460,20 @@ describe("sessions in an ensemble (specification §2)", () => {
     expect(moved.closed).toBe("destroyed");
   });
 
-  it("every session gets its full timeout again under a new leader", async () => {
+  // The missing leader may answer a client for two election timeouts, who trusts that for two thirds of its timeout.
+  it.each([
+    { timeoutMs: 15_000, endMs: 15_000 },
+    { timeoutMs: 6000, endMs: 8000 },
+  ])("under a new leader, a session of $timeoutMs ms ends after $endMs ms", async ({ timeoutMs, endMs }) => {
     const cluster = await Cluster.start();
     const [follower] = two(cluster.followers);
-    const client = await cluster.open(follower, { timeoutMs: 6000 });
+    const client = await cluster.open(follower, { timeoutMs });
     await cluster.ask(client, requests.create(1, "/e", "", EPHEMERAL));
-    await cluster.advance(5000);
+    await cluster.advance(timeoutMs - 1000);
     cluster.crash(cluster.leader);
     await cluster.untilAllServe();
     const there = () => cluster.member(cluster.leader).base.tree.find("/e") !== undefined;
-    await cluster.advance(5500);
+    await cluster.advance(endMs - 500);
     expect(there()).toBe(true);
     await cluster.advance(2000);
     expect(there()).toBe(false);

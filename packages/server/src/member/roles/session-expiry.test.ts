@@ -155,8 +155,23 @@ describe("the session of a client that keeps pinging", () => {
     client.disconnect();
     await cluster.advance(1900);
     const moved = await cluster.connect(leader, { session: client, timeoutMs: 2000 });
-    await cluster.until(() => !livesAt(other));
+    await cluster.advance(1000);
     expect([cluster.serves(leader), moved.take()]).toEqual([true, []]);
+    await cluster.until(() => !livesAt(other));
+    expect(moved.take()).toEqual([]);
+  });
+
+  it("a session that has moved to a deposed leader does not end while that answers its client", async () => {
+    const { cluster, leader, follower, other, client, livesAt } = await start(2000, {
+      ensemble: { electionTimeoutMs: 4500 },
+    });
+    for (const sid of [follower, other]) {
+      cluster.hold(leader, sid);
+      cluster.hold(sid, leader);
+    }
+    const moved = await cluster.open(leader, { session: client, timeoutMs: 2000 });
+    for (const sid of [follower, other]) cluster.member(sid).base.peers?.handlers.onLinkDown(leader);
+    expect(await isTrustedAtEnd(cluster, moved, 2000, () => livesAt(other))).toBe(false);
   });
 
   // kills mutation: expiry-waits-for-earlier-leader
