@@ -28,7 +28,7 @@ import {
   type StoredChange,
 } from "./environment.ts";
 import { Exclusive } from "./exclusive.ts";
-import { makeNoted, note, PART_ROWS } from "./parts.ts";
+import { makeNoted, noteChanges, PART_ROWS } from "./parts.ts";
 import { NO_ROWS } from "./tables.ts";
 
 /**
@@ -213,7 +213,7 @@ export class Committer {
       if (overlay !== undefined) await this.#waitForSpace(part);
       await tables.write(part);
     };
-    if (partRows !== undefined) await note(tables, stored, partRows, write);
+    if (partRows !== undefined) await noteChanges(tables, stored, partRows, write);
     // After a failure the overlay stays in front of the tables, which hold only some of its changes.
     if (overlay !== undefined) state.overlay = { rows: overlay, applied };
     // mutation: pin-until-run-counts

@@ -57,7 +57,7 @@ type Write = (part: readonly StoredChange[]) => Promise<void>;
  * Writes all changes down as notes. Once this resolves, the changes will be made whatever happens, at the next start if
  * need be.
  */
-export async function note(tables: Tables, changes: StoredChange[], rows: number, write: Write): Promise<void> {
+export async function noteChanges(tables: Tables, changes: StoredChange[], rows: number, write: Write): Promise<void> {
   const put = (key: Buffer, value: Buffer) => write([tables.own(key, withChecksum(key, value))]);
   let count = 0;
   for (const part of partsOf(changes, rows)) await put(keyOf(count++), encode(part));
