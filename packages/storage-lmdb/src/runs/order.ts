@@ -15,6 +15,18 @@ export function compareBytes(a: Uint8Array, at: number, end: number, b: Uint8Arr
   return end - at - (bEnd - bAt);
 }
 
+/** Like {@link compareBytes}, four bytes at a time. Neighbouring keys share a long prefix. */
+export function compareWords(a: DataView, at: number, end: number, b: DataView, bAt: number, bEnd: number): number {
+  const shared = Math.min(end - at, bEnd - bAt);
+  let n = 0;
+  while (n + 4 <= shared && a.getInt32(at + n) === b.getInt32(bAt + n)) n += 4;
+  for (; n < shared; n++) {
+    const difference = a.getUint8(at + n) - b.getUint8(bAt + n);
+    if (difference !== 0) return difference;
+  }
+  return end - at - (bEnd - bAt);
+}
+
 /** The first of `count` indexes at which `test` holds, or `count`. It must hold for all later indexes. */
 export function firstIndexWhere(count: number, test: (index: number) => boolean): number {
   let low = 0;
@@ -95,11 +107,14 @@ class Keys {
 
   compare(row: number, other: number): number {
     const words = this.#words;
-    let a = this.#at[row] as number;
-    let b = this.#at[other] as number;
-    const aEnd = this.#at[row + 1] as number;
-    const bEnd = this.#at[other + 1] as number;
-    for (; a + 4 <= aEnd && b + 4 <= bEnd && words.getInt32(a) === words.getInt32(b); a += 4) b += 4;
-    return compareBytes(this.#bytes, a, aEnd, this.#bytes, b, bEnd);
+    const at = this.#at;
+    return compareWords(
+      words,
+      at[row] as number,
+      at[row + 1] as number,
+      words,
+      at[other] as number,
+      at[other + 1] as number,
+    );
   }
 }

@@ -12,16 +12,14 @@ const WORDS_MAX = 1 << 19;
 /** Both words of a key lie in a block of this many. */
 const BLOCK_WORDS = 16;
 
-/** A run's share of a filter. */
+/** A run's share of a filter. Runs that follow each other have bits that follow each other, from bit 0 on. */
 export interface FilterBit {
   readonly filter: RunFilter;
-  readonly bit: number;
+  readonly number: number;
 }
 
 export class RunFilter {
   readonly #words: Int32Array;
-  /** 0 once all are taken. */
-  #nextBit = 1;
 
   private constructor(rows: number) {
     const words = 2 ** Math.ceil(Math.log2(WORDS_PER_ROW.first * rows));
@@ -29,18 +27,20 @@ export class RunFilter {
   }
 
   /** Adds a run's keys to the filter of the run before it, or to a new one. */
-  static add(index: RunIndex, before: RunFilter | undefined): FilterBit {
-    const filter = before instanceof RunFilter && before.#takes(index.count) ? before : new RunFilter(index.count);
+  static add(index: RunIndex, before: FilterBit | undefined): FilterBit {
+    const { filter, number } =
+      before !== undefined && before.number < 31 && before.filter.#takes(index.count)
+        ? { filter: before.filter, number: before.number + 1 }
+        : { filter: new RunFilter(index.count), number: 0 };
     const words = filter.#words;
-    const bit = filter.#nextBit;
-    filter.#nextBit <<= 1;
+    const bit = 1 << number;
     for (let row = 0; row < index.count; row++) {
       const hash = index.hashAt(row);
       const at = hash & (words.length - 1);
       (words[at] as number) |= bit;
       (words[secondOf(at, hash)] as number) |= bit;
     }
-    return { filter, bit };
+    return { filter, number };
   }
 
   /** The bits of the runs that may have a key with this hash. */
@@ -51,7 +51,7 @@ export class RunFilter {
   }
 
   #takes(rows: number): boolean {
-    return this.#nextBit !== 0 && this.#words.length >= Math.min(WORDS_MAX, WORDS_PER_ROW.least * rows);
+    return this.#words.length >= Math.min(WORDS_MAX, WORDS_PER_ROW.least * rows);
   }
 }
 

@@ -31,6 +31,7 @@ function slotsFor(count: number): number {
 export class RunIndex {
   readonly count: number;
   readonly bytes: Buffer;
+  readonly keyWords: DataView;
   readonly #keyAt: Uint32Array;
   readonly #valueAt: Uint32Array;
   readonly #slots: Int32Array;
@@ -48,6 +49,7 @@ export class RunIndex {
     this.#slots = new Int32Array(bytes, 8 * (count + 1), slots);
     this.#kinds = new Uint8Array(bytes, kindsAt, count);
     this.#keys = this.bytes.subarray(kindsAt + count);
+    this.keyWords = new DataView(bytes, kindsAt + count);
   }
 
   /** Rows must be added in order. */
@@ -97,17 +99,9 @@ export class RunIndex {
     );
   }
 
-  compareRows(row: number, other: RunIndex, otherRow: number): number {
-    const mine = this.#keyAt;
-    const theirs = other.#keyAt;
-    return compareBytes(
-      this.#keys,
-      mine[row] as number,
-      mine[row + 1] as number,
-      other.#keys,
-      theirs[otherRow] as number,
-      theirs[otherRow + 1] as number,
-    );
+  /** Where the row's table and key begin in {@link keyWords}. They end where those of the next row begin. */
+  keyAt(row: number): number {
+    return this.#keyAt[row] as number;
   }
 
   hashAt(row: number): number {

@@ -9,7 +9,7 @@ import { type StateChange, StorageError } from "@rookery/storage";
 import type { File, Files } from "../directory/files.ts";
 import { CHECKSUM_BYTES } from "../space/commit-space.ts";
 import { putWithChecksum } from "../state/checksums.ts";
-import { RunFilter } from "./run-filter.ts";
+import { type FilterBit, RunFilter } from "./run-filter.ts";
 import { hashOf, indexBytesFor, KIND, RunIndex } from "./run-index.ts";
 
 /** Values from this size on go to the base at once. They fill pages of their own, so a run would save no write. */
@@ -65,8 +65,7 @@ export class Run {
   /** When it was written or opened, by `performance.now()`. */
   readonly sinceMs = performance.now();
   /** Undefined until {@link addToFilter}. */
-  filter: RunFilter | undefined;
-  filterBit = 0;
+  filterBit: FilterBit | undefined;
   readonly #file: File;
   #users = 1;
 
@@ -120,9 +119,7 @@ export class Run {
 
   /** Shares the filter of the run before it, if that has space. */
   addToFilter(before: Run | undefined): void {
-    const { filter, bit } = RunFilter.add(this.index, before?.filter);
-    this.filter = filter;
-    this.filterBit = bit;
+    this.filterBit = RunFilter.add(this.index, before?.filterBit);
   }
 
   get fileBytes(): number {
@@ -162,15 +159,20 @@ export function newestRowOf(
   key: Uint8Array,
 ): { run: Run; row: number } | undefined {
   const hash = hashOf(table, key);
-  let filter: RunFilter | undefined;
-  let candidates = 0;
-  for (let at = runs.length - 1; at >= 0; at--) {
-    const run = runs[at] as Run;
+  for (let last = runs.length - 1; last >= 0; ) {
+    const { filter, number } = (runs[last] as Run).filterBit as FilterBit;
+    // The filter may also know runs that are newer than the list, or that the list has dropped.
+    const first = last - number;
+    let bits = filter.candidates(hash) & ((2 << number) - 1) & (-1 << Math.max(0, -first));
+    while (bits !== 0) {
+      const newest = 31 - Math.clz32(bits);
+      const run = runs[first + newest] as Run;
+      const row = run.index.find(hash, table, key);
+      if (row >= 0) return { run, row };
+      bits ^= 1 << newest;
+    }
     // mutation: each-filter-is-asked
-    if (run.filter !== filter) candidates = (run.filter as RunFilter).candidates(hash);
-    filter = run.filter;
-    const row = (candidates & run.filterBit) === 0 ? -1 : run.index.find(hash, table, key);
-    if (row >= 0) return { run, row };
+    last = first - 1;
   }
   return undefined;
 }

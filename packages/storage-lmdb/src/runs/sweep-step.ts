@@ -5,7 +5,7 @@
 
 import type { LeafCursor } from "../prefetch/leaf-cursor.ts";
 import type { StoredChange } from "../state/environment.ts";
-import { type Cursor, Merge } from "./merge.ts";
+import { Cursor, Merge } from "./merge.ts";
 import type { Run } from "./run.ts";
 import { KIND } from "./run-index.ts";
 import { FIRST, type Position } from "./run-set.ts";
@@ -50,9 +50,9 @@ export class StepReader {
   ): Promise<Step> {
     this.#free = [...this.#free, ...this.#replaced.splice(0)].slice(-FREE_WINDOWS_MAX);
     const firsts = runs.map((run) => run.index.seek(from.table, from.key));
-    const cursors = runs.map((run, at): Cursor => {
+    const cursors = runs.map((run, at) => {
       const row = firsts[at] as number;
-      return { run, row, end: Math.min(run.head.count, row + run.unswept) };
+      return new Cursor(run, row, Math.min(run.head.count, row + run.unswept));
     });
     // Under load, each wait for a read takes a whole event-loop iteration.
     await Promise.all(cursors.filter((cursor) => this.#isShort(cursor)).map(({ run, row }) => this.#read(run, row)));
