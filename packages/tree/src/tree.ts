@@ -204,9 +204,10 @@ export class Tree {
   /**
    * Like {@link find}, but may return a placeholder. It carries what has been proposed for a path at which nothing
    * exists.
+   * @param isDecoded - The path is no slice of a longer string, so the tree may keep it without a copy.
    */
-  peek(path: string): Znode | undefined {
-    return this.cache.peek(path);
+  peek(path: string, isDecoded = false): Znode | undefined {
+    return this.cache.peek(path, isDecoded);
   }
 
   /** Makes a placeholder for a path that {@link peek} does not know. */
@@ -557,7 +558,7 @@ export class Tree {
 
   setData(path: string, data: Uint8Array | null | undefined, version: number, timeMs: number): Znode {
     const { epoch, counter } = this.at;
-    const node = this.existing(path);
+    const node = this.existing(path, true);
     const before = node.dataLength;
     this.touch(node);
     node.replaceData(data);
@@ -689,8 +690,8 @@ export class Tree {
     this.epochMembersDirty = true;
   }
 
-  private existing(path: string): Znode {
-    const node = this.cache.find(path);
+  private existing(path: string, isDecoded = false): Znode {
+    const node = this.cache.find(path, isDecoded);
     if (node === undefined)
       throw new Error(`a committed transaction names ${path}, which is absent at index ${this.at.index}`);
     return node;

@@ -29,6 +29,7 @@ export class Children {
   /** The names of the children, in no order. The set is the tree's own, so it must not be changed. */
   of(node: Znode): ReadonlySet<string> {
     node.isAdmitted = true;
+    node.isListed = true;
     if (node.children !== undefined) return node.children;
     const names = new TextSet();
     if (node.numChildren === 0) return names;

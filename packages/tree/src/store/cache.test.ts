@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { Member } from "../../test/member.ts";
-import { CHANGED_EVEN } from "../znode.ts";
+import { CHANGED_EVEN, type Znode } from "../znode.ts";
 import type { ZnodeCache } from "./cache.ts";
 
 it("keeps a changed znode when its hand, in a Map that has been divided, meets an earlier znode of that path", () => {
@@ -47,6 +47,18 @@ describe("a cache that is past its open size", () => {
     member.do({ op: "setData", path: changed, data: Buffer.from("new") });
     await member.commit();
     expect(fresh.held(changed)?.data()?.toString()).toBe("new");
+  });
+
+  it("holds the names of new children only until their commit, unless they were listed", async () => {
+    const { member, cache } = await written();
+    for (const path of ["/listed", "/unlisted", "/listed/a", "/unlisted/a"]) member.do({ op: "create", path });
+    const [listed, unlisted] = [cache.read("/listed"), cache.read("/unlisted")] as [Znode, Znode];
+    member.tree.childrenOf(listed);
+    for (const path of PATHS) member.do({ op: "create", path: `${path}.more` });
+    await member.commit();
+    expect([listed.children?.size, unlisted.children]).toEqual([1, undefined]);
+    member.do({ op: "create", path: "/unlisted/b" });
+    expect([...member.tree.childrenOf(unlisted)].sort()).toEqual(["a", "b"]);
   });
 
   it("fills its limit if its objects have no bound", async () => {

@@ -91,10 +91,13 @@ export class ZnodeCache {
     return this.nodeBytes + this.acls.heldBytes + this.orderBytes;
   }
 
-  /** The znode at exactly this path, or undefined. The empty string is the root, as in ZooKeeper. */
-  find(path: string): Znode | undefined {
+  /**
+   * The znode at exactly this path, or undefined. The empty string is the root, as in ZooKeeper.
+   * @param isDecoded - The path is no slice of a longer string, so the cache may keep it without a copy.
+   */
+  find(path: string, isDecoded = false): Znode | undefined {
     const node = this.nodes.get(keyOf(path));
-    if (node === undefined) return this.fetch(path);
+    if (node === undefined) return this.fetch(path, false, isDecoded);
     node.hot = true;
     return node.exists ? node : undefined;
   }
@@ -102,16 +105,16 @@ export class ZnodeCache {
   /** Like {@link find}, for a caller that neither changes nor keeps the znode. It may be read past the cache. */
   read(path: string): Znode | undefined {
     const node = this.nodes.get(keyOf(path));
-    if (node === undefined) return this.fetch(path, true);
+    if (node === undefined) return this.fetch(path, true, false);
     node.hot = true;
     node.isAdmitted = true;
     return node.exists ? node : undefined;
   }
 
   /** Like {@link find}, but may return a placeholder. */
-  peek(path: string): Znode | undefined {
+  peek(path: string, isDecoded = false): Znode | undefined {
     const node = this.nodes.get(keyOf(path));
-    if (node === undefined) return this.fetch(path);
+    if (node === undefined) return this.fetch(path, false, isDecoded);
     node.hot = true;
     return node;
   }
@@ -156,7 +159,7 @@ export class ZnodeCache {
     return this.nodes.get(keyOf(path)) ?? this.load(path, name, parent);
   }
 
-  private fetch(path: string, mayBypass = false): Znode | undefined {
+  private fetch(path: string, mayBypass: boolean, isDecoded: boolean): Znode | undefined {
     if (path === "") return this.root;
     const slash = path.lastIndexOf("/");
     // The parent of "//name" is written "/". Still, "//name" is not another name for "/name".
@@ -167,7 +170,7 @@ export class ZnodeCache {
     parent.hot = true;
     const name = path.slice(slash + 1);
     if (mayBypass && !this.admits(parent.id, name)) return this.load(path, name, parent);
-    const node = this.load(path, name, parent, copyOf);
+    const node = this.load(path, name, parent, isDecoded ? String : copyOf);
     if (node === undefined) return undefined;
     node.isAdmitted = mayBypass;
     this.remember(node);
@@ -175,10 +178,14 @@ export class ZnodeCache {
   }
 
   private admits(parentId: number, name: string): boolean {
+    return this.isOpen || this.recent.repeats(parentId, name);
+  }
+
+  private get isOpen(): boolean {
     const openBytes = Number.isFinite(this.heapBytesMax)
       ? Math.min(OPEN.bytes, OPEN.share * this.bytesMax)
       : OPEN_SHARE_UNBOUNDED * this.bytesMax;
-    return this.bytes < openBytes || this.recent.repeats(parentId, name);
+    return this.bytes < openBytes;
   }
 
   /**
@@ -291,6 +298,11 @@ export class ZnodeCache {
     node.speculation = undefined;
     if (node.exists) node.isAdmitted ||= node === this.root || this.admits(node.parentId, node.name);
     if (!node.exists || !node.isAdmitted) this.forget(node);
+    else if (node.children !== undefined && !node.isListed && !this.isOpen) {
+      // The names are left from their creates. A million of them would be most of the heap.
+      node.children = undefined;
+      this.recost(node);
+    }
   }
 
   private forget(node: Znode): void {

@@ -83,13 +83,30 @@ export interface NodeKey {
   readonly longName: Buffer | undefined;
 }
 
+/** Up to this length, a loop copies a name faster than the two native calls that measure and write it. */
+const LOOPED_CHARS_MAX = 64;
+
+/** Undefined unless the name is ASCII. */
+function asciiKey(parentId: number, name: string): Buffer | undefined {
+  const key = Buffer.allocUnsafe(ID_BYTES + name.length);
+  let bits = 0;
+  for (let at = 0; at < name.length; at++) {
+    const char = name.charCodeAt(at);
+    key[ID_BYTES + at] = char;
+    bits |= char;
+  }
+  key.writeUIntBE(parentId, 0, ID_BYTES);
+  return bits < 0x80 ? key : undefined;
+}
+
 export function nodeKey(parentId: number, name: string): NodeKey {
+  const ascii = name.length <= LOOPED_CHARS_MAX ? asciiKey(parentId, name) : undefined;
+  if (ascii !== undefined) return { key: ascii, longName: undefined };
   const bytes = Buffer.byteLength(name);
   if (bytes <= NAME_KEY_BYTES_MAX) {
     const key = Buffer.allocUnsafe(ID_BYTES + bytes);
     key.writeUIntBE(parentId, 0, ID_BYTES);
-    if (bytes === name.length) key.write(name, ID_BYTES, bytes, "latin1");
-    else key.write(name, ID_BYTES, bytes, "utf8");
+    key.write(name, ID_BYTES, bytes, "utf8");
     return { key, longName: undefined };
   }
   const longName = Buffer.from(name);
