@@ -18,7 +18,7 @@ const RETRY_MS = 1000;
 const PACE_MS = 10;
 /**
  * How many steps' worth of changes, and how many bytes, are taken at once. A larger commit is taken over several time
- * slices.
+ * slices, and so is one that uses up its time slice.
  */
 const LONG = 8;
 const LONG_BYTES = 16 << 20;
@@ -221,19 +221,22 @@ export class StateCommits {
 
   /** Takes what has changed, at once or over several time slices, and commits it. */
   private take(): Promise<void> {
-    const { tree, longWork, runtime, isOverfull } = this.base;
+    const { tree, longWork, runtime, turn, isOverfull } = this.base;
     // mutation: resume-after-take
     if (isOverfull) runtime.defer(() => this.replication.resume());
     this.replayMicros = 0;
     this.setLimits(0);
     // When a member stops, its last commit need not leave time to anything else.
+    if (!this.mayCommit) return this.commit(tree.takeCommit());
     const isLong = tree.dirtyCount > LONG * tree.step || tree.dirtyBytes > LONG_BYTES;
-    if (!isLong || !this.mayCommit) return this.commit(tree.takeCommit());
     const steps = tree.takingCommit();
+    const takingMs = turn.readClock();
     // The first step is taken now. The commit shows the state of this moment, and the tree may be busy in the next time
     // slice.
-    const first = steps.next();
-    if (first.done === true) return this.commit(first.value);
+    do {
+      const step = steps.next();
+      if (step.done === true) return this.commit(step.value);
+    } while (!isLong && !turn.isSpent(BUDGET.longWork, takingMs));
     return longWork.run("keep", steps).then((commit) => this.commit(commit));
   }
 
