@@ -43,7 +43,7 @@ export class DiskSpace implements SpaceBudget {
   #timer: NodeJS.Timeout | undefined;
   #polling: Promise<void> | undefined;
   #pollAgain = false;
-  #mayCompact = false;
+  #isRegularPoll = false;
 
   constructor(medium: SpaceConsumers, options: SpaceOptions) {
     this.#medium = medium;
@@ -258,11 +258,11 @@ export class DiskSpace implements SpaceBudget {
 
   /**
    * Measures again, as when something has freed space.
-   * @param isRegular - Whether the timer asks. Only then may a compaction begin, so that an engine without the timer
-   * only does what it is asked.
+   * @param isRegular - Whether the timer asks. Only then may the sweep or a compaction begin. So they do not slow the
+   * replay in a start's first second, and an engine without the timer only does what it is asked.
    */
   measureSoon(isRegular = false): void {
-    this.#mayCompact ||= isRegular;
+    this.#isRegularPoll ||= isRegular;
     if (this.reclaimer.isStopped) return;
     if (this.#polling !== undefined) {
       // The measurement under way may have missed the latest change, so measure again afterwards.
@@ -295,9 +295,9 @@ export class DiskSpace implements SpaceBudget {
       );
       this.#onChange();
     }
-    if (!this.reclaimer.isStopped) void this.#medium.state.sweep();
-    if (!this.#mayCompact || this.reclaimer.isStopped) return;
-    this.#mayCompact = false;
+    if (!this.#isRegularPoll || this.reclaimer.isStopped) return;
+    this.#isRegularPoll = false;
+    void this.#medium.state.sweep();
     await this.compactions.compactIfDue();
   }
 
