@@ -3,7 +3,7 @@
  * buffers against that. A server that takes large writes would then collect ten times a second.
  */
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from "node:v8";
-import { memoryOfProcess } from "@rookery/server/internal";
+import { memoryOfProcess } from "@rookery/storage/internal";
 import { isHeapTooLarge } from "./heap-limit.ts";
 
 const MIB = 2 ** 20;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { heapFlags } from "./heap-limit.ts";
+import { heapFlags, poolFlags } from "./heap-limit.ts";
 
 const flagsFor = (processMib: number, heapMib: number, given = "") =>
   heapFlags({ processBytes: processMib * 2 ** 20, heapBytes: heapMib * 2 ** 20 }, given);
@@ -25,3 +25,14 @@ it.each(["--max-old-space-size=100", "--max_old_space_size=100", "--max-old-spac
   "leaves the heap limit of %s, so it never starts a third time",
   (flag) => expect(flagsFor(32_768, 148, `--inspect ${flag}`)).toEqual([]),
 );
+
+it.each([
+  [1, "", ["--v8-pool-size=1"]],
+  [2, "", ["--v8-pool-size=1"]],
+  [4, "", ["--v8-pool-size=3"]],
+  [5, "", []],
+  [2, "--v8-pool-size=1", []],
+  [2, "--max-old-space-size=100", []],
+])("V8's threads leave a core to the event loop, with %i cores and the flags %j", (cores, given, flags) => {
+  expect(poolFlags(cores, given)).toEqual(flags);
+});

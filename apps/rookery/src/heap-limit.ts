@@ -1,11 +1,12 @@
 /**
- * Fits V8's heap limit to the process's memory. Node gives its heap half of the memory, but at most 4 GiB, and it
- * misses the limit of a parent control group. V8 reads its limit only at the start, so the process replaces itself with
- * one that has the right flags. It keeps its process id. Node can do that from 22.15 on.
+ * Fits V8's heap limit to the process's memory, and its threads to the cores. Node gives its heap half of the memory,
+ * but at most 4 GiB, and it misses the limit of a parent control group. V8 reads its limit only at the start, so the
+ * process replaces itself with one that has the right flags. It keeps its process id. Node can do that from 22.15 on.
  */
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { availableParallelism } from "node:os";
 import { setImmediate as nextIteration } from "node:timers/promises";
-import { type Memory, memoryOfProcess } from "@rookery/server/internal";
+import { type Memory, memoryOfProcess } from "@rookery/storage/internal";
 
 const MIB = 2 ** 20;
 /** Node's own limit is never lower, either. */
@@ -15,6 +16,9 @@ const TOLERANCE = 1.5;
 /** V8's own ratio of the old generation to a semi-space, and its largest semi-space on Node 20, in MiB. */
 const SEMI_SPACE = { ratio: 128, mebibytesMax: 16 };
 const HEAP_FLAG = /--max[-_](old[-_]space|heap)[-_]size/;
+const POOL_FLAG = /--v8[-_]pool[-_]size/;
+/** Node gives V8 this many threads on any machine. */
+const POOL_THREADS = 4;
 const O_CLOEXEC = 0o2000000;
 
 type Execve = (file: string, args: readonly string[], env: NodeJS.ProcessEnv) => never;
@@ -38,11 +42,21 @@ export function heapFlags(memory: Memory, given: string): readonly string[] {
   return [old, `--max-semi-space-size=${semiSpace}`];
 }
 
+/**
+ * The flag that leaves one core to the event loop. On two cores, four threads that mark the heap starve it for 150 ms.
+ * An operator who sets the heap limit keeps all of Node's flags as they are.
+ */
+export function poolFlags(cores: number, given: string): readonly string[] {
+  if (cores > POOL_THREADS || POOL_FLAG.test(given) || HEAP_FLAG.test(given)) return [];
+  return [`--v8-pool-size=${Math.max(1, cores - 1)}`];
+}
+
 /** Does not return if it replaces the process. Nothing may have been opened or written before. */
 export async function fitHeapLimit(): Promise<void> {
   const execve = Reflect.get(process, "execve") as Execve | undefined;
   if (execve === undefined) return;
-  const flags = heapFlags(memoryOfProcess(), [...process.execArgv, process.env.NODE_OPTIONS].join(" "));
+  const given = [...process.execArgv, process.env.NODE_OPTIONS].join(" ");
+  const flags = [...heapFlags(memoryOfProcess(), given), ...poolFlags(availableParallelism(), given)];
   if (flags.length === 0 || hasInheritedFiles()) return;
   // A signal that came while the modules were loading would be lost. The loop polls for signals between these two.
   await nextIteration();

@@ -2,7 +2,7 @@
  * An HTTP server that shares the event loop with the clients of the member. So its share of the time and its
  * connections are bounded.
  */
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
 import { getRequestListener } from "@hono/node-server";
 import type { SecurePort } from "@rookery/server";
@@ -10,6 +10,9 @@ import { DescriptorBudget, listenOnce } from "@rookery/server/internal";
 import type { Hono } from "hono";
 import type { AdminEnv } from "./env.ts";
 import { Share } from "./share.ts";
+
+// An import would read all exports of the module, and so load the WebSocket client at each start.
+const { createServer } = process.getBuiltinModule("node:http");
 
 /** How many connections may be open at a time. */
 const CONNECTIONS_MAX = 256;

@@ -45,7 +45,6 @@ export { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type Server
 export { meshSettingsOf } from "./peer/mesh-options.ts";
 export { PeerMesh, type PeerMeshOptions } from "./peer/peer-mesh.ts";
 export type { Runtime, Timer, Transport } from "./ports.ts";
-export { type Memory, memoryOfProcess } from "./process-memory.ts";
 export { runProgram, startProgram } from "./programs.ts";
 export { RUNTIME } from "./runtime.ts";
 export { kerberosOf, PeerLogin, serviceAt } from "./sasl/peer-login.ts";

@@ -4,9 +4,9 @@
  * what it has.
  */
 import { DEFAULT_LIMITS, type Limits } from "@rookery/consensus";
+import type { Memory } from "@rookery/storage/internal";
 import { type Bounds, DEFAULT_BOUNDS } from "./member/base/bounds.ts";
 import type { ServerOptions } from "./options.ts";
-import type { Memory } from "./process-memory.ts";
 
 const MIB = 2 ** 20;
 /**

@@ -1,44 +1,9 @@
-/** How much memory the process may use. */
-import { getHeapStatistics } from "node:v8";
-import { memoryLimit } from "@rookery/storage/internal";
+/** Notices when the process's memory limit changes. */
+import { type Memory, memoryOfProcess } from "@rookery/storage/internal";
 import type { Runtime, Timer } from "./ports.ts";
 
 /** A container can be resized while it runs. Its limit is read at this interval, in milliseconds. */
 const WATCH_MS = 2000;
-const MIB = 2 ** 20;
-/** What V8 chooses at most. Its semi-spaces grew from 16 to 64 MiB with version 13. */
-const YOUNG = { bytesMax: (Number.parseInt(process.versions.v8, 10) >= 13 ? 192 : 48) * MIB, share: 1 / 6 };
-
-/** What the process may use, in bytes. */
-export interface Memory {
-  /** The lowest limit of its control group and that group's ancestors, or the machine's memory. */
-  readonly processBytes: number;
-  /** V8's limit for the JavaScript heap. */
-  readonly heapBytes: number;
-  /** The part of `heapBytes` that only short-lived objects can use. */
-  readonly youngBytes?: number;
-}
-
-export function memoryOfProcess(): Memory {
-  const processBytes = memoryLimit();
-  const heapBytes = getHeapStatistics().heap_size_limit;
-  // The command line overrides the environment variable.
-  const flags = [process.env.NODE_OPTIONS, ...process.execArgv].join(" ");
-  return { processBytes, heapBytes, youngBytes: youngBytesOf({ processBytes, heapBytes }, flags) };
-}
-
-/**
- * V8 reports one limit for both generations. It sizes the young one by the machine, whatever limit the old one has: on
- * Node 24, `--max-old-space-size=96` makes a heap of 288 MiB. Without a flag, this is an upper estimate.
- */
-export function youngBytesOf({ processBytes, heapBytes }: Memory, flags: string): number {
-  const last = (name: string) =>
-    Number([...flags.replaceAll("_", "-").matchAll(new RegExp(`--${name}=([\\d.]+)`, "g"))].at(-1)?.[1]);
-  const oldBytes = (last("max-old-space-size-percentage") / 100) * processBytes || last("max-old-space-size") * MIB;
-  if (oldBytes > 0 && oldBytes < heapBytes) return heapBytes - oldBytes;
-  // The young generation has two semi-spaces, and as much as one of them for large objects.
-  return 3 * last("max-semi-space-size") * MIB || Math.min(YOUNG.bytesMax, YOUNG.share * heapBytes);
-}
 
 /** Calls back whenever the process's limit differs from the last one known. */
 export function watchMemory(

@@ -15,4 +15,5 @@ export { anonymousBytes, memoryLimit } from "./memory-limit.ts";
 export { FREE_BYTES, MemoryMedium } from "./memory-medium.ts";
 export { mountOf, mountsIn } from "./mounts.ts";
 export { Overlay } from "./overlay.ts";
+export { type Memory, memoryOfProcess } from "./process-memory.ts";
 export { StagingError, WriteQueue } from "./write-queue.ts";

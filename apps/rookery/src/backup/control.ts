@@ -4,7 +4,7 @@
  * errors a standard form.
  */
 import { constants, promises as fs } from "node:fs";
-import { createServer, type IncomingMessage, request, type ServerResponse } from "node:http";
+import type { IncomingMessage, ServerResponse } from "node:http";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { Readable } from "node:stream";
@@ -13,6 +13,9 @@ import { BackupError, type BackupErrorCode, takeFull, takeIncremental, writeSnap
 import { DescriptorBudget } from "@rookery/server/internal";
 import { type LogPosition, type StorageEngine, StorageError } from "@rookery/storage";
 import { Refusal } from "./refusal.ts";
+
+// An import would read all exports of the module, and so load the WebSocket client at each start.
+const { createServer, request } = process.getBuiltinModule("node:http");
 
 /** A state in ZooKeeper's format, with the facts that must be stored beside it. */
 export interface ZooKeeperSnapshot {

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { formatConfiguration } from "@rookery/config";
 import { DEFAULT_DATA_DIR } from "@rookery/config/internal";
-import { memoryOfProcess } from "@rookery/server/internal";
+import { memoryOfProcess } from "@rookery/storage/internal";
 import { prepareDirectory, TAKEOVER } from "../data-directory.ts";
 import { printError } from "../errors.ts";
 import { INVALID_INVOCATION, OK, UNABLE_TO_ACCESS_DATADIR } from "../exit-codes.ts";

@@ -4,7 +4,7 @@
  */
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { request as httpRequest, type IncomingMessage } from "node:http";
+import type { IncomingMessage } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ConnectionOptions, rootCertificates } from "node:tls";
@@ -12,6 +12,9 @@ import { ask, connectOptionsOf, whyNotServing } from "@rookery/shell/internal";
 import { InvalidArgumentError, Option } from "commander";
 import { codeOf } from "../errors.ts";
 import type { AdminAddress } from "./admin-address.ts";
+
+// An import would read all exports of the module, and so load the WebSocket client at each start.
+const { request: httpRequest } = process.getBuiltinModule("node:http");
 
 /** How long a server may take to answer a probe, such as `ruok` or `srvr`. */
 const ANSWER_MS = 5000;

@@ -1,6 +1,7 @@
 /** The memory limits that a server would have here, for `--show-config`. Their defaults depend on the machine. */
 import { type Configuration, toOptions } from "@rookery/config";
-import { budgetOf, type Memory } from "@rookery/server/internal";
+import { budgetOf } from "@rookery/server/internal";
+import type { Memory } from "@rookery/storage/internal";
 
 const MIB = 2 ** 20;
 

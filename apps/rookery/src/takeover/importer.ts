@@ -4,8 +4,9 @@
  */
 
 import { once } from "node:events";
-import { memoryOfProcess, startProgram } from "@rookery/server/internal";
+import { startProgram } from "@rookery/server/internal";
 import type { EngineOptions } from "@rookery/storage";
+import { memoryOfProcess } from "@rookery/storage/internal";
 import { type Base, type Cutover, importBase, type Settings, TakeoverError } from "@rookery/takeover";
 import { SEGMENT_BYTES } from "../backup/new-directory.ts";
 import { openEngine } from "../engine.ts";

@@ -3,8 +3,9 @@
 import { toOptions } from "@rookery/config";
 import { isAllowList } from "@rookery/credentials/internal";
 import { type AdminPort, DEFAULT_OPTIONS, SILENT, STATE_TABLES, startServer } from "@rookery/server";
-import { budgetOf, DescriptorBudget, memoryOfProcess } from "@rookery/server/internal";
+import { budgetOf, DescriptorBudget } from "@rookery/server/internal";
 import { openMemoryEngine } from "@rookery/storage";
+import { memoryOfProcess } from "@rookery/storage/internal";
 import { type ConnectionFacts, type MemberLimits, TakeoverError, type TestClient } from "@rookery/takeover";
 import type { ReadSettings } from "../read-settings.ts";
 import { loadProviders } from "../serve/providers.ts";

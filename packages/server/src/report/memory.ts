@@ -1,9 +1,8 @@
 /** The memory of each consumer beside its limit, as gauges. `memory-budget.ts` sets the limits. */
 import { getHeapStatistics } from "node:v8";
-import { anonymousBytes } from "@rookery/storage/internal";
+import { anonymousBytes, memoryOfProcess } from "@rookery/storage/internal";
 import type { Member } from "../member/member.ts";
 import { DEFAULT_OPTIONS } from "../options.ts";
-import { memoryOfProcess } from "../process-memory.ts";
 
 export function memoryGauges({ base, connections, replication }: Member): Record<string, number> {
   const { tree } = base;
