@@ -39,6 +39,7 @@ export const FLEET_FLAGS = {
   percent: wholeNumber("percent of each scenario's clients and unread znodes", 100, 1, 10_000),
   memory: override("memory limit of each server in MiB", 256, 1_000_000),
   warm: override("seconds of warm-up", 0, 3600),
+  steady: wholeNumber("longest rehearsal of the steps, in seconds; it ends when the JVM is warm", 0, 0, 3600),
   patience: wholeNumber("seconds in which a step must converge", 60, 1, 3600),
   data: text("directory for the servers' data (the system's temporary directory)", "directory"),
   logs: text("directory in which the servers' logs are kept", "directory"),
@@ -72,12 +73,13 @@ export async function fleet(words: readonly string[]): Promise<number> {
   return exitCodeOf(comparisons.map(({ verdict }) => verdict));
 }
 
-function chosenScenarios({ scenarios, seeds, list, percent, memory, warm }: Options): readonly Scenario[] {
+function chosenScenarios({ scenarios, seeds, list, percent, memory, warm, steady }: Options): readonly Scenario[] {
   const names = scenarios.length + seeds.length > 0 ? scenarios : [list ? "all" : "applications"];
   return [...namedScenarios(names), ...seeds.map(drawScenario)].map((scenario) => ({
     ...scaled(scenario, percent),
     memoryMib: memory ?? scenario.memoryMib,
     warmSeconds: warm ?? scenario.warmSeconds,
+    steadySeconds: steady,
   }));
 }
 

@@ -26,6 +26,8 @@ const PROGRESS_POLL_MS = 500;
 const WARM_ROUND_MS = 100;
 /** A cost is measured again while the JVM is still compiling, for at most this share of the patience. */
 const COST_PATIENCE = 0.5;
+/** A round of the rehearsal lasts at least this long. There are at least two, so that Rookery warms up too. */
+const REHEARSAL = { roundMs: 5000, roundsMin: 2 };
 
 export async function run(job: Job): Promise<Result> {
   const network = await createNetwork(job.cgroups.length, job.scenario.link, job.delayProgram);
@@ -45,6 +47,8 @@ class Run {
   readonly #usage: Usage;
   readonly #stalls: string[] = [];
   readonly #readerCosts: ReaderCost[] = [];
+  /** In the last round of the rehearsal. */
+  #compilerShare = 1;
 
   constructor(job: Job, ensemble: Ensemble) {
     this.#job = job;
@@ -66,6 +70,8 @@ class Run {
     const setUpSeconds = (now() - startedAt) / 1000;
     fleet.runLoads(true);
     await this.#attempt("the warm-up", scenario.warmSeconds * 1000 + patienceMs, () => this.#warmUp());
+    const rehearsalMs = (scenario.steadySeconds ?? 0) * 1000;
+    await this.#attempt("the rehearsal", rehearsalMs + patienceMs, () => this.#rehearse(rehearsalMs));
 
     quiet.postMessage("measure");
     const before = { at: now(), threads: this.#usage.sample(), answered: fleet.answered };
@@ -92,7 +98,8 @@ class Run {
       loadPerSecond,
       quietReadP99Ms: readP99Ms,
       quietWriteP99Ms: writeP99Ms,
-      cpu,
+      // Any JVM that takes over as leader or starts again must compile, so the rehearsal shows whether it was warm.
+      cpu: { ...cpu, compilerShare: Math.min(cpu.compilerShare, this.#compilerShare) },
       readerCosts: this.#readerCosts,
       anonymousMib: this.#usage.anonymousMib,
       residentMib: this.#usage.residentMib,
@@ -119,6 +126,20 @@ class Run {
     for (let turn = 0; now() < endAt; turn++) {
       const feed = fleet.feeds[turn % fleet.feeds.length];
       await Promise.all([feed && this.#changeOnce(feed), sleep(WARM_ROUND_MS)]);
+    }
+  }
+
+  /** Repeats the steps that leave the servers running. */
+  async #rehearse(msMax: number): Promise<void> {
+    const steps = this.#job.scenario.steps.filter(({ type }) => type !== "kill" && type !== "cost");
+    const endAt = now() + msMax;
+    for (let round = 0; now() < endAt && (round < REHEARSAL.roundsMin || this.#compilerShare > COLD_SHARE); round++) {
+      const before = { at: now(), threads: this.#usage.sample() };
+      while (now() < before.at + REHEARSAL.roundMs) {
+        for (const step of steps) await this.#take(step);
+        await sleep(WARM_ROUND_MS);
+      }
+      this.#compilerShare = cpuBetween(before.threads, this.#usage.sample()).compilerShare;
     }
   }
 

@@ -26,6 +26,8 @@ export interface Scenario {
    * start.
    */
   readonly warmSeconds: number;
+  /** After that, the steps are rehearsed until the JVM has little to compile, for at most this long. */
+  readonly steadySeconds?: number;
   readonly steps: readonly Step[];
 }
 

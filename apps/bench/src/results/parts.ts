@@ -17,19 +17,19 @@ export interface Part {
   figuresOf(output: unknown): readonly Recorded[];
 }
 
-const GOALS = "goals --loads requests --seconds 2 --steady 60 --without-floor";
+const GOALS = "goals --loads requests --seconds 2 --steady 120 --without-floor";
 
 export const PARTS: Readonly<Record<PartName, Part>> = {
   throughput: { command: GOALS, minutes: 8, figuresOf: ofGoals },
   disk: { command: "disk --rates 5000,0 --pin", minutes: 4, figuresOf: ofDisk },
   failover: { command: "failover --rounds 3", minutes: 1, figuresOf: ofFailover },
   fleet: {
-    command: "fleet --scenarios solr,clickhouse,tls-storm,busy-storm,flood-large --warm 20",
-    minutes: 7,
+    command: "fleet --scenarios solr,clickhouse,tls-storm,busy-storm,flood-large --warm 10 --steady 150",
+    minutes: 12,
     figuresOf: ofFleet,
   },
   memory: { command: "memory", minutes: 2, figuresOf: ofMemory },
-  locks: { command: "locks --seconds 2 --steady 40", minutes: 4, figuresOf: ofLocks },
+  locks: { command: "locks --seconds 2 --steady 120", minutes: 5, figuresOf: ofLocks },
   zones: { command: `${GOALS} --delay 1`, minutes: 2, figuresOf: ofGoals },
   tls: { command: `${GOALS} --tls --servers 1 --cases writes,single`, minutes: 2, figuresOf: ofGoals },
 };
