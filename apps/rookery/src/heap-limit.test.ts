@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { heapFlags, poolFlags } from "./heap-limit.ts";
+import { heapFlags, isRepeatable, poolFlags } from "./heap-limit.ts";
 
 const flagsFor = (processMib: number, heapMib: number, given = "") =>
   heapFlags({ processBytes: processMib * 2 ** 20, heapBytes: heapMib * 2 ** 20 }, given);
@@ -32,7 +32,18 @@ it.each([
   [4, "", ["--v8-pool-size=3"]],
   [5, "", []],
   [2, "--v8-pool-size=1", []],
+  [2, "--require=./agent.cjs", []],
+  [2, "--inspect -r agent", []],
   [2, "--max-old-space-size=100", []],
 ])("V8's threads leave a core to the event loop, with %i cores and the flags %j", (cores, given, flags) => {
   expect(poolFlags(cores, given)).toEqual(flags);
+});
+
+it.each([
+  ["/usr/bin/node", "node main.js serve --config a", true],
+  ["/usr/bin/node", "node wrapper.js", false],
+  ["/opt/glibc/ld-linux-x86-64.so.2", "ld.so node main.js serve --config a", false],
+])("a server repeats only its own command: %s, started as %j", (execPath, command, repeats) => {
+  const argv = [execPath, "/opt/main.js", "serve", "--config", "a"];
+  expect(isRepeatable({ execPath, argv }, `${command.replaceAll(" ", "\0")}\0`)).toBe(repeats);
 });

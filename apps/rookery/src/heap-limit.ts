@@ -16,7 +16,8 @@ const TOLERANCE = 1.5;
 /** V8's own ratio of the old generation to a semi-space, and its largest semi-space on Node 20, in MiB. */
 const SEMI_SPACE = { ratio: 128, mebibytesMax: 16 };
 const HEAP_FLAG = /--max[-_](old[-_]space|heap)[-_]size/;
-const POOL_FLAG = /--v8[-_]pool[-_]size/;
+/** The operator has chosen the threads, or preloads a module that a second start would run again. */
+const POOL_OR_PRELOAD_FLAG = /--v8[-_]pool[-_]size|(^| )(-r|--require|--import)\b/;
 /** Node gives V8 this many threads on any machine. */
 const POOL_THREADS = 4;
 const O_CLOEXEC = 0o2000000;
@@ -47,7 +48,7 @@ export function heapFlags(memory: Memory, given: string): readonly string[] {
  * An operator who sets the heap limit keeps all of Node's flags as they are.
  */
 export function poolFlags(cores: number, given: string): readonly string[] {
-  if (cores > POOL_THREADS || POOL_FLAG.test(given) || HEAP_FLAG.test(given)) return [];
+  if (cores > POOL_THREADS || POOL_OR_PRELOAD_FLAG.test(given) || HEAP_FLAG.test(given)) return [];
   return [`--v8-pool-size=${Math.max(1, cores - 1)}`];
 }
 
@@ -57,7 +58,7 @@ export async function fitHeapLimit(): Promise<void> {
   if (execve === undefined) return;
   const given = [...process.execArgv, process.env.NODE_OPTIONS].join(" ");
   const flags = [...heapFlags(memoryOfProcess(), given), ...poolFlags(availableParallelism(), given)];
-  if (flags.length === 0 || hasInheritedFiles()) return;
+  if (flags.length === 0 || hasInheritedFiles() || !isRepeatable(process, commandLine())) return;
   // A signal that came while the modules were loading would be lost. The loop polls for signals between these two.
   await nextIteration();
   await nextIteration();
@@ -65,6 +66,23 @@ export async function fitHeapLimit(): Promise<void> {
     execve(process.execPath, [process.argv0, ...flags, ...process.execArgv, ...process.argv.slice(1)], process.env);
   } catch {
     // Node's permission model can forbid it. The memory budget then keeps within the limit as it is.
+  }
+}
+
+/**
+ * Whether Node's view of its command starts the same program again. It does not if a wrapper script has changed the
+ * arguments, or if Node was started through the dynamic loader.
+ */
+export function isRepeatable({ execPath, argv }: Pick<NodeJS.Process, "execPath" | "argv">, command: string): boolean {
+  return !/\/ld-[^/]*\.so[^/]*$/.test(execPath) && command.endsWith(`\0${argv.slice(2).join("\0")}\0`);
+}
+
+/** The process's arguments, each followed by NUL. */
+function commandLine(): string {
+  try {
+    return readFileSync("/proc/self/cmdline", "utf8");
+  } catch {
+    return "";
   }
 }
 

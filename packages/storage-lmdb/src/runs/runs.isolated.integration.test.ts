@@ -306,6 +306,13 @@ describe("on a disk that fills", () => {
     expect([rig.runPaths, rig.engine.space, textAt(rig, 50)]).toEqual([[], "ok", "again"]);
   });
 
+  it("on a disk that fills, the runs are drained without a commit or the timer once space is short", async () => {
+    await using rig = await filled();
+    await rig.commit(rows(20, "later", 0, ROWS, 15_000));
+    await rig.setFreeBytes(12 * MIB);
+    await expect.poll(() => rig.runPaths).toEqual([]);
+  });
+
   // kills mutation: runs-owe-space
   it("on a disk that fills, rows that only runs hold count as used space", async () => {
     await using rig = await filled();

@@ -258,8 +258,8 @@ export class DiskSpace implements SpaceBudget {
 
   /**
    * Measures again, as when something has freed space.
-   * @param isRegular - Whether the timer asks. Only then may the sweep or a compaction begin. So they do not slow the
-   * replay in a start's first second, and an engine without the timer only does what it is asked.
+   * @param isRegular - Whether the timer asks. Only then may a compaction begin, so that an engine without the timer
+   * only does what it is asked. Unless space is short, the sweep waits too, and so leaves a start's replay alone.
    */
   measureSoon(isRegular = false): void {
     this.#isRegularPoll ||= isRegular;
@@ -295,9 +295,9 @@ export class DiskSpace implements SpaceBudget {
       );
       this.#onChange();
     }
+    if (!this.reclaimer.isStopped && (this.#isRegularPoll || space !== "ok")) void this.#medium.state.sweep();
     if (!this.#isRegularPoll || this.reclaimer.isStopped) return;
     this.#isRegularPoll = false;
-    void this.#medium.state.sweep();
     await this.compactions.compactIfDue();
   }
 
