@@ -204,10 +204,17 @@ export class Tree {
   /**
    * Like {@link find}, but may return a placeholder. It carries what has been proposed for a path at which nothing
    * exists.
-   * @param isDecoded - The path is no slice of a longer string, so the tree may keep it without a copy.
    */
-  peek(path: string, isDecoded = false): Znode | undefined {
-    return this.cache.peek(path, isDecoded);
+  peek(path: string): Znode | undefined {
+    return this.cache.peek(path);
+  }
+
+  /**
+   * Like {@link peek}, for a path that is no slice of a longer string. The tree keeps it without a copy.
+   * @internal
+   */
+  peekDecoded(path: string): Znode | undefined {
+    return this.cache.peek(path, true);
   }
 
   /** Makes a placeholder for a path that {@link peek} does not know. */

@@ -127,7 +127,7 @@ export class Znode {
   hot = true;
   /** The znode stays in the cache after a commit has written it. */
   isAdmitted = false;
-  /** A client has asked for the names in `children`, so they stay too. */
+  /** @internal A client has asked for the names in `children`, so they stay too. */
   isListed = false;
   /** The id under which the store holds a record at this key, or 0. A deleted and re-created path changes its id. */
   storedId = 0;

@@ -409,7 +409,7 @@ export class Preparer {
     const data = input.buffer();
     const version = input.int();
     if (path === null) return ErrorCode.BADARGUMENTS;
-    const node = this.tree.peek(path, true);
+    const node = this.tree.peekDecoded(path);
     const seen = node === undefined ? undefined : this.seen(node);
     if (node === undefined || seen === undefined || !seen.exists || path === "") {
       return pathProblem(path) === undefined ? ErrorCode.NONODE : ErrorCode.BADARGUMENTS;
