@@ -1,6 +1,7 @@
 """A pytest plugin: kazoo's tests wait five times as long for what must happen, as a busy machine may need it.
 
 A test that waits for nothing to happen waits longer, too. kazoo itself keeps its own times.
+The plugin also decides a race between two of kazoo's threads that its tests of failed SASL logins depend on.
 """
 
 import functools
@@ -9,6 +10,8 @@ import threading
 
 import gevent.event
 from eventlet.green import threading as green_threading
+from kazoo.client import KazooClient
+from kazoo.protocol.connection import ConnectionHandler
 from kazoo.recipe.queue import LockingQueue
 from kazoo.recipe.watchers import PatientChildrenWatch
 from kazoo.tests.util import Wait
@@ -40,6 +43,31 @@ class GeventEvent(gevent.event.Event):
         return super().wait(timeout)
 
 
+def log_in_after_first_request():
+    """kazoo wakes the caller of `start` before it logs in. If the login fails before that thread runs, `start` raises a
+    timeout instead of the AuthFailedError of its first request, the check of the chroot. No server has a part in that.
+    """
+    call, authenticate = KazooClient._call, ConnectionHandler._authenticate_with_sasl
+
+    def requested(client):
+        return vars(client).setdefault("_has_requested", threading.Event())
+
+    def noted_call(client, *arguments):
+        try:
+            return call(client, *arguments)
+        finally:
+            requested(client).set()
+
+    def later_login(connection, *arguments):
+        if connection.client.chroot:
+            requested(connection.client).wait(5)
+        return authenticate(connection, *arguments)
+
+    KazooClient._call = noted_call
+    ConnectionHandler._authenticate_with_sasl = later_login
+
+
+log_in_after_first_request()
 gevent.event.Event = GeventEvent
 for event in (threading.Event, green_threading.Event, GeventEvent):
     be_patient(event, "wait", "timeout", 1)
