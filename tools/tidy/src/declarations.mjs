@@ -1,15 +1,18 @@
 /**
  * Compiles the published declarations as the strictest users do: with the library of an older target, and without
- * `skipLibCheck`. So no declaration may name a type that only a newer library has.
+ * `skipLibCheck`. So no declaration may name a type that only a newer library has, or import declarations of a
+ * dependency that do not compile.
  */
 import ts from "typescript";
 
 /** The oldest target that users can have. */
 const TARGET = ts.ScriptTarget.ES2020;
+/** Declarations that a user's project brings itself. */
+const OF_THE_USER = /\/node_modules\/(typescript|@types\/node|undici-types)\//;
 
 /**
  * @param {readonly string[]} files declarations, each an entry point of a package
- * @returns {readonly string[]} what does not compile, in declarations of ours
+ * @returns {readonly string[]} what does not compile
  */
 export function declarationProblems(files) {
   const program = ts.createProgram([...files], {
@@ -21,8 +24,9 @@ export function declarationProblems(files) {
     noEmit: true,
     skipLibCheck: false,
   });
-  const ours = program.getSourceFiles().filter(({ fileName }) => !fileName.includes("/node_modules/"));
-  return ours
+  return program
+    .getSourceFiles()
+    .filter(({ fileName }) => !OF_THE_USER.test(fileName))
     .flatMap((file) => [...program.getSyntacticDiagnostics(file), ...program.getSemanticDiagnostics(file)])
     .map(({ file, start = 0, messageText }) => {
       const line = file === undefined ? 0 : file.getLineAndCharacterOfPosition(start).line + 1;

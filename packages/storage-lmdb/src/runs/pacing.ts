@@ -1,5 +1,13 @@
 /** When the sweep works, and how much commits wait for it, as pure functions. */
-import type { RunUsage } from "./run-set.ts";
+
+export interface RunUsage {
+  readonly count: number;
+  readonly fileBytes: number;
+  readonly indexBytes: number;
+  /** What the sweep has yet to move into the base, estimated. */
+  readonly unsweptBytes: number;
+  readonly unsweptRows: number;
+}
 
 export interface RunLimits {
   /** A round of the sweep may rewrite the whole base, so the runs first collect this share of it. */

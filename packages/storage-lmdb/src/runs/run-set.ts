@@ -11,6 +11,7 @@ import type { Files } from "../directory/files.ts";
 import { withChecksum, withoutChecksum } from "../state/checksums.ts";
 import { Gaps } from "./gaps.ts";
 import { Merge } from "./merge.ts";
+import type { RunUsage } from "./pacing.ts";
 import { newestRowOf, Run, type RunHead, runIdOf, runPath } from "./run.ts";
 import { KIND } from "./run-index.ts";
 
@@ -34,15 +35,6 @@ interface Manifest {
   /** Where the sweep continues. The key is in hex. */
   readonly table: number;
   readonly key: string;
-}
-
-export interface RunUsage {
-  readonly count: number;
-  readonly fileBytes: number;
-  readonly indexBytes: number;
-  /** What the sweep has yet to move into the base, estimated. */
-  readonly unsweptBytes: number;
-  readonly unsweptRows: number;
 }
 
 /** For each run, where a read begins and ends. */
