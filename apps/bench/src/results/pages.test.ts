@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { pagesOf, RESULTS_FILE, withResults } from "./pages.ts";
 import { PARTS } from "./parts.ts";
-import { type Measurement, type Recorded, type Results, serialize } from "./results.ts";
+import { INCIDENTS, type Measurement, type Recorded, type Results, serialize } from "./results.ts";
 
 const read = (path: string) => readFileSync(new URL(`../../../../${path}`, import.meta.url), "utf8");
 const recorded: Results = JSON.parse(read(RESULTS_FILE));
@@ -64,6 +64,14 @@ describe("the summary", () => {
   it("names a kind of loss that no headline covers, once", () => {
     const tls = measured(figure("a", "p99, ms", 200, 900), figure("b", "p99, ms", 200, 800));
     expect(section("summary", { tls })).toContain('**Worse:**\n  - "p99, ms" in "a" (900 instead of 200 ms)\n- ');
+  });
+
+  it("quotes ZooKeeper's incidents unless they are more than Rookery's", () => {
+    const others = recorded.fleet?.figures.filter(({ unit }) => unit !== INCIDENTS) ?? [];
+    const text = (reference: number, ours: number) =>
+      section("summary", { fleet: measured(...others, figure("a", INCIDENTS, reference, ours)) });
+    expect(text(1, 2)).toContain("scenarios; ZooKeeper had 1.");
+    expect(text(3, 2)).not.toContain("ZooKeeper had");
   });
 
   it("refuses to leave out a headline that a part lacks", () => {
