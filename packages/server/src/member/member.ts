@@ -45,7 +45,7 @@ import { SessionReports } from "./roles/session-reports.ts";
 import { Syncs } from "./roles/syncs.ts";
 import { Voteless } from "./roles/voteless.ts";
 import { SessionTable } from "./sessions/table.ts";
-import { refuseOthersData, withRecordedMembers } from "./state/belonging.ts";
+import { hasOnlyJoined, refuseOthersData, withRecordedMembers } from "./state/belonging.ts";
 import { bootOf, coreConfigOf } from "./state/boot.ts";
 import { ClusterIdentity } from "./state/cluster-identity.ts";
 import { recountDigest } from "./state/digest-recount.ts";
@@ -140,8 +140,11 @@ export class Member {
     const mayBootstrap = options.ensemble === undefined;
     forgetLaterRelease(base);
     const found = await bootOf(engine, base.tree, { bootId, jitterSeed, vouched, mayBootstrap });
-    const recorded = withRecordedMembers(found.epochs, base.tree, engine.meta, lineageIn(engine.state));
-    const boot = { ...found, epochs: await withVotingFound(recorded, engine) };
+    const lineage = lineageIn(engine.state);
+    const recorded = withRecordedMembers(found.epochs, base.tree, engine.meta, lineage);
+    // mutation: joined-restore-stays-new
+    const isNewcomer = vouched || hasOnlyJoined(found.epochs, engine.meta, lineage);
+    const boot = { ...found, vouched: isNewcomer, epochs: await withVotingFound(recorded, engine) };
     const { epochs, configurations = [] } = boot;
     if (options.ensemble === undefined) refuseOthersData({ meta: engine.meta, epochs, configurations });
     base.turn.begin();

@@ -65,21 +65,38 @@ export function refuseOthersData(belonging: DiskMembership): void {
 }
 
 /**
+ * Whether the disk has joined restored or imported data, and has received nothing but that data. It names no members,
+ * so the server lines alone would let this disk lead. The disk therefore stays a newcomer, as with an empty log.
+ */
+export function hasOnlyJoined(epochs: readonly EpochRow[], meta: Meta, lineage?: Lineage): boolean {
+  const isFounder = meta.founders.some(({ nonce }) => nonce === meta.nonce);
+  return meta.belongs && meta.founders.length > 0 && !isFounder && hasHadNoLeader(epochs, meta, lineage);
+}
+
+/** Whether these are the epochs of restored or imported data, without one that began since. */
+function hasHadNoLeader(epochs: readonly EpochRow[], { acceptedEpoch }: Meta, lineage: Lineage | undefined): boolean {
+  const last = epochs.at(-1);
+  if (last === undefined || epochs.some(({ members }) => members !== undefined)) return false;
+  return last.epoch < (lineage?.epoch ?? 0) || acceptedEpoch - last.epoch >= EPOCHS_SKIPPED - 1;
+}
+
+/**
  * Adds to the epochs of an earlier release the members that it has published to clients. Nothing else shows that an
  * ensemble bootstrapped by one server has grown.
  */
 export function withRecordedMembers(
   epochs: readonly EpochRow[],
   tree: Tree,
-  { sid, founders, acceptedEpoch }: Meta,
+  meta: Meta,
   lineage?: Lineage,
 ): readonly EpochRow[] {
+  const { sid, founders } = meta;
   const last = epochs.at(-1);
   if (last === undefined || epochs.some(({ members }) => members !== undefined)) return epochs;
   if (founders.length !== 1 || founders[0]?.sid !== sid) return epochs;
   // Restored or imported data that has had no leader yet has only the members of its source.
   // mutation: restored-names-nobody
-  if (last.epoch < (lineage?.epoch ?? 0) || acceptedEpoch - last.epoch >= EPOCHS_SKIPPED - 1) return epochs;
+  if (hasHadNoLeader(epochs, meta, lineage)) return epochs;
   const recorded = recordedConfiguration(tree);
   // A configuration that was published before the restore belongs to the source ensemble.
   const begun = epochs.findLast(({ epoch }, at) => epoch - (epochs[at - 1]?.epoch ?? 0) >= EPOCHS_SKIPPED);
