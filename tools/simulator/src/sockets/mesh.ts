@@ -2,6 +2,7 @@
  * The server's own peer mesh on simulated sockets: handshakes, planes, silence timers, send queues and discovery.
  * Encryption, SASL and the binding of ports stay outside.
  */
+import type { LookupAddress } from "node:dns";
 import { isIP, type LookupFunction, type Socket } from "node:net";
 import type { PeerMessage } from "@rookery/protocol/peer";
 import {
@@ -152,9 +153,11 @@ function connect(network: Network, owner: Owner, name: string, lookup: LookupFun
   if (!owner.isAlive()) socket.release();
   else if (isIP(name) !== 0) network.connect(socket, owner.resolve(name));
   else
-    lookup(name, {}, (_error, address) => {
+    lookup(name, { all: true }, (_error, addresses) => {
       socket.emit("lookup");
-      network.connect(socket, hostAt(address as string));
+      // Like Node, it goes on to the next address when one refuses.
+      const hosts = (addresses as LookupAddress[]).map(({ address }) => hostAt(address));
+      network.connect(socket, hosts.find((host) => !network.isClosed(host)) ?? (hosts[0] as number));
     });
   return socket;
 }

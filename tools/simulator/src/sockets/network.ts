@@ -105,6 +105,11 @@ export class Network implements Medium {
     this.listeners.delete(host);
   }
 
+  /** Whether the host refuses connections, because nothing listens there. */
+  isClosed(host: number): boolean {
+    return !this.listeners.has(host) && !this.dark.has(host);
+  }
+
   /** A socket of this host that is not connected yet. */
   socket(host: number): SimulatedSocket {
     const socket = new SimulatedSocket(this, host, this.kernelBytes.get(host) ?? 0);
