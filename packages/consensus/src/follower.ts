@@ -418,7 +418,7 @@ export class Follower {
       sentAt: this.ackSentAt,
       readSeq: this.ackReadSeq,
       reject,
-      // mutation: slow-follower-is-unfit
+      // mutation: slow-follower-is-unhealthy
       unfit: !context.isHealthy || this.isDiskSlow,
       full: context.full,
       guest: context.guestDisk,

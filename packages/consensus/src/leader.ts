@@ -686,8 +686,8 @@ export class Leader {
     const waits = (sid: number) => (this.joins.has(sid) || this.learners.get(sid)?.active) && !this.withdrawn.has(sid);
     if (!context.membership.isQuorum((sid) => sid === context.sid || waits(sid) === true)) return;
     // A disk that may hang must not keep healthy voters waiting, if they can do without it.
-    const isFit = (sid: number) => sid !== context.sid && context.views.get(sid)?.notify.unfit !== true;
-    if (!claim.durable && context.membership.isQuorum((sid) => waits(sid) === true && isFit(sid))) return;
+    const isHealthy = (sid: number) => sid !== context.sid && context.views.get(sid)?.notify.unfit !== true;
+    if (!claim.durable && context.membership.isQuorum((sid) => waits(sid) === true && isHealthy(sid))) return;
     // Only a disk that has been seen to be slow gets more time for this member's own promise. Any other may hang.
     if (!claim.durable && 2 * context.claimWriteMs < context.config.timeouts.electionMs) {
       context.lateClaims++;

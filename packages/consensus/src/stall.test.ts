@@ -72,7 +72,7 @@ describe("a leader whose heartbeats arrive", () => {
     expect([cluster.leader, cluster.core(3).role.epoch, cluster.values(3)]).toEqual([3, epoch, ["a"]]);
   });
 
-  // kills mutation: slow-follower-is-unfit
+  // kills mutation: slow-follower-is-unhealthy
   it.each([[[1, 2]], [[1, 2, 3]]])("§6.3 stays if the disks of %j are slow, and no driver reports that", (sids) => {
     const cluster = started();
     const { epoch } = cluster.core(3).role;

@@ -101,6 +101,10 @@ export interface ClientPlan {
   readonly pipeline: number;
   readonly thinkUs: number;
   readonly timeoutMs: number;
+  /** The timeout that it asks for in a new session, and not when it resumes one. */
+  readonly firstTimeoutMs: number;
+  /** New sessions are local. The client makes each global with an ephemeral, or gives it up. */
+  readonly upgrades: boolean;
   /** The client never writes, so that only reads and pings keep its session alive. */
   readonly reads: boolean;
   /** All requests of a connection have the same xid. */
@@ -155,6 +159,10 @@ export class SimulatedClient {
   private readonly versions = new Map<string, number>();
   /** The client has asked to close its session, and will come back with another one. */
   closing = false;
+  /** It closes its session as soon as it has resumed it. */
+  private isLeaving = false;
+  /** The session is still local, and the observer has not been told of it. */
+  private isLocal = false;
 
   constructor(plan: ClientPlan, observer: Observer) {
     this.plan = plan;
@@ -189,8 +197,9 @@ export class SimulatedClient {
   }
 
   /** Leaves its connection without a word, and reconnects. */
-  move(): void {
+  move(closes = false): void {
     if (this.state !== "connected") return;
+    this.isLeaving = closes;
     this.connection?.abandon();
     this.disconnected();
   }
@@ -230,7 +239,7 @@ export class SimulatedClient {
     connectRequest.encode(out, {
       protocolVersion: 0,
       lastZxidSeen: zxidBig(this.lastZxid),
-      timeoutMs: this.plan.timeoutMs,
+      timeoutMs: this.session === 0n ? this.plan.firstTimeoutMs : this.plan.timeoutMs,
       sessionId: this.session,
       password: this.password,
       readOnly: this.chance.happens(0.5) ? false : undefined,
@@ -282,6 +291,7 @@ export class SimulatedClient {
     this.pings.length = 0;
     this.versions.clear();
     this.closing = false;
+    if (this.isLocal) this.forgetSession();
     this.observer.onDisconnected(this);
     this.observer.after(1000 + this.chance.around(20_000), () => this.connect());
   }
@@ -299,11 +309,7 @@ export class SimulatedClient {
     if (timeoutMs <= 0) {
       observer.onExpired(this);
       this.connection?.close();
-      this.session = 0n;
-      this.password = new Uint8Array(16);
-      // A new session has seen nothing yet.
-      this.lastZxid = 0;
-      this.xid = 0;
+      this.forgetSession();
       this.disconnected();
       return;
     }
@@ -314,8 +320,31 @@ export class SimulatedClient {
     this.password = Uint8Array.from(password ?? []);
     this.timeoutMs = timeoutMs;
     this.state = "connected";
-    observer.onSession(this, sessionId, timeoutMs, isNew, this.connectSentUs);
+    this.isLocal = isNew && this.plan.upgrades;
+    if (this.isLocal) this.send({ type: "create", path: "/global", data: this.someData(), flags: 3 });
+    else this.begin(isNew);
+  }
+
+  private begin(isNew: boolean): void {
+    this.isLocal = false;
+    this.observer.onSession(this, this.session, this.timeoutMs, isNew, this.connectSentUs);
+    if (this.isLeaving) this.closeSession();
     this.think(this.connections);
+  }
+
+  private closeSession(): void {
+    this.send({ type: "closeSession" });
+    this.closing = true;
+    this.isLeaving = false;
+  }
+
+  private forgetSession(): void {
+    this.session = 0n;
+    this.password = new Uint8Array(16);
+    // A new session has seen nothing yet.
+    this.lastZxid = 0;
+    this.xid = 0;
+    this.isLocal = false;
   }
 
   // ── Requests ───────────────────────────────────────────────────────────────────────────────────────────────
@@ -349,10 +378,7 @@ export class SimulatedClient {
     } else if (roll < 0.995) {
       this.send({ type: "sync", path: "/" });
       this.send({ type: "getData", path: this.somePath(), watch: false });
-    } else if (chance.happens(0.3)) {
-      this.send({ type: "closeSession" });
-      this.closing = true;
-    }
+    } else if (chance.happens(0.3)) this.closeSession();
   }
 
   /**
@@ -479,12 +505,8 @@ export class SimulatedClient {
       // The disk has no space, so the session lives on.
       this.connection?.close();
       this.disconnected();
-    } else if (operation.ask.type === "closeSession") {
-      this.session = 0n;
-      this.password = new Uint8Array(16);
-      this.lastZxid = 0;
-      this.xid = 0;
-    }
+    } else if (operation.ask.type === "closeSession") this.forgetSession();
+    else if (this.isLocal) this.begin(true);
   }
 
   private remember({ ask, answer }: Operation): void {

@@ -12,6 +12,8 @@ type Story = (plan: MembersPlan, chance: Stream) => Partial<MembersPlan>;
 const STORIES: readonly Story[] = [refusedLink, fullWindows, flappingServer, strandedObservers, hungIdleDisk];
 /** From this seed on, the stories include those of `half-broken.ts`. The lower ones keep their plans. */
 const HALF_BROKEN_FROM = 20_000;
+/** And from this one on, also those in which clients resume their sessions. */
+const RESUMING_FROM = 30_000;
 /** By then the ensemble serves, and the clients have their sessions. */
 const START_MS = 1500;
 
@@ -40,7 +42,11 @@ export function connectionsPlanOf(seed: number): MembersPlan {
     faultsMs: 0,
     faults: [],
   };
-  const stories = seed < HALF_BROKEN_FROM ? STORIES : [...HALF_BROKEN_STORIES, ...STORIES];
+  const stories = [
+    ...(seed < RESUMING_FROM ? [] : [growingTimeouts, lateWrites]),
+    ...(seed < HALF_BROKEN_FROM ? [] : HALF_BROKEN_STORIES),
+    ...STORIES,
+  ];
   const plan = { ...calm, ...(stories[seed % stories.length] as Story)(calm, chance) };
   const further = connectionFaultsOf(chance, plan.faultsMs, plan.voters + plan.observers, 0.3);
   return { ...plan, faults: [...plan.faults, ...further] };
@@ -138,6 +144,30 @@ function refusedLink(plan: MembersPlan, chance: Stream): Partial<MembersPlan> {
   const ms = 4 * plan.electionMs;
   const member = someFollower(plan, chance);
   return { faultsMs: START_MS + ms, faults: [{ atMs: START_MS, kind: "flap", member, peer: 0, ms }] };
+}
+
+/** Clients resume their sessions with a longer timeout. Then the leader freezes, with some of them. */
+function growingTimeouts({ voters, electionMs }: MembersPlan, chance: Stream): Partial<MembersPlan> {
+  const moves = Array.from({ length: voters }, (_, at): MemberFault => {
+    return { atMs: START_MS + chance.below(200), kind: "clientsMove", member: at + 1 };
+  });
+  const atMs = START_MS + chance.between(200, 1500);
+  const ms = 12 * electionMs;
+  const faults = [...moves, { atMs, kind: "pause", member: 0, ms } as const];
+  return { firstSessionTicks: chance.between(2, 4), faultsMs: atMs + ms, faults };
+}
+
+/** Writes stall on their way to the leader, while their clients resume their sessions elsewhere, and close them. */
+function lateWrites(plan: MembersPlan, chance: Stream): Partial<MembersPlan> {
+  const faultsMs = 4000;
+  const faults: MemberFault[] = [];
+  for (let atMs = START_MS; atMs < faultsMs; atMs += chance.between(400, 700)) {
+    const member = someFollower(plan, chance);
+    const ms = chance.between(200, 350);
+    faults.push({ atMs, kind: "connection", member, peer: 0, action: "stall", plane: "control", afterMessages: 0, ms });
+    faults.push({ atMs: atMs + 100, kind: "clientsMove", member, closes: chance.happens(0.8) });
+  }
+  return { hasLocalSessions: chance.happens(0.8), thinkUs: 60_000, faultsMs, faults };
 }
 
 /** The voter with the highest id is most often the first leader. */

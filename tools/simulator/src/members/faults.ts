@@ -199,7 +199,8 @@ export class Faults {
         world.inProcess(sid, world.now, () => victim.serving?.replication.transfer());
         return;
       case "clientsMove":
-        for (const client of world.clients) if (world.wires.get(client.number)?.process === victim) client.move();
+        for (const client of world.clients)
+          if (world.wires.get(client.number)?.process === victim) client.move(fault.closes);
         return;
       case "clientsCrash":
         for (const client of world.clients)

@@ -147,6 +147,8 @@ export class Model {
   }
 
   private createSession(id: bigint, timeoutMs: number): void {
+    // This is also how a resumed session's new timeout is logged.
+    if ((this.sessions.get(id)?.timeoutMs ?? timeoutMs) !== timeoutMs) return;
     if (this.known.has(id)) throw new Violation("sessions", `session ${hex(id)} is created a second time`);
     this.known.add(id);
     this.sessions.set(id, { timeoutMs });

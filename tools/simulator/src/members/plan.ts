@@ -64,8 +64,9 @@ export type MemberFault = { readonly atMs: number } & (
   | { readonly kind: "transfer"; readonly member: number }
   /**
    * The member's clients resume their sessions elsewhere. Their old connections stay open, and deliver what was sent.
+   * `closes`: they then close their sessions.
    */
-  | { readonly kind: "clientsMove"; readonly member: number }
+  | { readonly kind: "clientsMove"; readonly member: number; readonly closes?: boolean }
   | { readonly kind: "clientsCrash"; readonly member: number; readonly silent: boolean }
   | { readonly kind: "clientCrash"; readonly client: number; readonly silent: boolean }
   | { readonly kind: "clientSever"; readonly client: number; readonly silent: boolean }
@@ -164,6 +165,10 @@ export interface MembersPlan {
   readonly thinkUs: number;
   /** Timeout of the sessions, in ticks. */
   readonly sessionTicks: number;
+  /** That of a session which has not been resumed yet. Undefined: the same. */
+  readonly firstSessionTicks?: number;
+  /** Sessions begin as local ones, and the clients upgrade them. */
+  readonly hasLocalSessions?: boolean;
   readonly faultsMs: number;
   readonly faults: readonly MemberFault[];
 }

@@ -34,7 +34,7 @@ export class Settings {
   /** The options of a server whose lines name these servers. */
   private optionsWith(sid: number, sids: readonly number[]): ServerOptions {
     const { world } = this;
-    const { voters, observers, joiners, tickMs, electionMs, replaces } = world.plan;
+    const { voters, observers, joiners, tickMs, electionMs, replaces, hasLocalSessions = false } = world.plan;
     const members = sids.map((each) => ({
       sid: each,
       role: each > voters && each <= voters + observers ? ("observer" as const) : ("participant" as const),
@@ -66,8 +66,8 @@ export class Settings {
         electionTimeoutMs: electionMs,
         listenOnAllIps: false,
         readOnly: false,
-        localSessions: false,
-        localSessionsUpgrading: false,
+        localSessions: hasLocalSessions,
+        localSessionsUpgrading: hasLocalSessions,
         leaderServes: true,
         vouched: false,
         // As the manual asks of an ensemble that may outgrow its lines.

@@ -26,9 +26,10 @@ export class Workload {
     reads = this.world.plan.isIdle === true || number % 4 === 2,
   ): SimulatedClient {
     const { seed, sessionTicks, tickMs, valueBytes = 0, repeatsXids } = this.world.plan;
-    const timeoutMs = sessionTicks * tickMs;
+    const { firstSessionTicks = sessionTicks, hasLocalSessions: upgrades = false } = this.world.plan;
+    const timeouts = { timeoutMs: sessionTicks * tickMs, firstTimeoutMs: firstSessionTicks * tickMs };
     const repeatsXid = repeatsXids === true && number % 2 === 1;
-    const plan = { seed, number, pipeline, thinkUs, timeoutMs, reads, repeatsXid, valueBytes };
+    const plan = { seed, number, pipeline, thinkUs, ...timeouts, upgrades, reads, repeatsXid, valueBytes };
     const client = new SimulatedClient(plan, this.observer);
     this.world.clients.push(client);
     client.start();

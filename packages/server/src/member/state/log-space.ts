@@ -125,7 +125,7 @@ export class LogSpace {
 
   /** A follower that turns entries away says that it is unhealthy, so that its leader does not blame itself (§6.3). */
   mark(message: Message): Message {
-    // mutation: short-follower-is-unfit
+    // mutation: short-follower-is-unhealthy
     return message.type === "appendAck" && this.isShort ? { ...message, unfit: true } : message;
   }
 
