@@ -17,7 +17,10 @@ export interface NamedFlag {
   readonly value: string | undefined;
   /** The file and line. */
   readonly place: string;
-  /** Its line passes on a missing file whose presence the script tests, so bash would not reach it. */
+  /**
+   * Bash would not reach it: its line passes on a missing file whose presence the script tests, or it names a missing
+   * JAAS file, with which ZooKeeper does not start.
+   */
   readonly isUnreached?: boolean;
 }
 

@@ -11,6 +11,7 @@ const LINKS_MAX = 40;
 const FILES_MAX = 64;
 const FILE_BYTES_MAX = 1 << 20;
 const WRITABLE_BY_ALL = 0o002;
+const JAAS = "java.security.auth.login.config";
 
 export interface Surroundings {
   readonly read: ConfigurationInput["read"];
@@ -71,11 +72,13 @@ function namedIn(
   // The loop also visits the files that it adds.
   for (const [path, content] of texts) {
     const { flags, files, tested } = scan(content, dirname(path), constantsOf(constants, [...texts.values()]));
-    const absent = flags.filter(
-      ({ value = "" }) => tested.includes(value) && readScript(resolve(value), read) === undefined,
-    );
-    for (const { name, value, line } of flags)
-      named.push({ name, value, place: `${path}:${line}`, isUnreached: absent.some((flag) => flag.line === line) });
+    const isMissing = (file = "") => file !== "" && readScript(resolve(file), read) === undefined;
+    const absent = flags.filter(({ value = "" }) => tested.includes(value) && isMissing(value));
+    for (const { name, value, line } of flags) {
+      const isUnreached =
+        absent.some((flag) => flag.line === line) || (name === JAAS && isMissing(value?.replace(/^=?(file:)?/, "")));
+      named.push({ name, value, place: `${path}:${line}`, isUnreached });
+    }
     for (const file of files) follow(resolve(file.path), file.isScript);
   }
   return { named, unreadableInclude };
