@@ -58,17 +58,47 @@ zoo_run_as() {
   return $status
 }
 
+# Root's DEBUG trap. From the first command of another user's file on, it skips the rest of the scripts. That file may
+# have replaced any command by a function, but in POSIX mode not the builtins here.
+declare -F zoo_guard >/dev/null || zoo_guard() {
+  if [[ ${BASH_SOURCE[1]} != "${BASH_SOURCE[0]}" && ($zoo_included || -f ${BASH_SOURCE[1]} && ! -O ${BASH_SOURCE[1]}) ]]; then
+    POSIXLY_CORRECT=1
+    [[ $zoo_included ]] || zoo_included=${BASH_SOURCE[1]}
+    [[ $zoo_included == /* ]] || zoo_included=$PWD/$zoo_included
+    set +eu
+    unset -f builtin
+    [[ $BASH_SUBSHELL = "$zoo_subshell" ]] || { builtin echo "Root does not run $zoo_included in a subshell: it belongs to another user." >&2; exit 1; }
+    return 2
+  fi
+}
+
+# Ends the guard, and removes the functions that another user's file has defined.
+declare -F zoo_end_guard >/dev/null || zoo_end_guard() {
+  local name file
+  unset -f builtin
+  builtin shopt -s extdebug
+  while builtin read -r name _ file; do
+    [[ ! -f $file || -O $file || $file == "${BASH_SOURCE[0]}" ]] || unset -f "$name"
+  done < <(for name in $(builtin compgen -A function); do builtin declare -F "$name"; done)
+  trap - DEBUG
+  unset POSIXLY_CORRECT
+  shopt -u extdebug inherit_errexit 2>/dev/null
+}
+
 # This tells the server not to run these scripts again.
 export ZOOENVDIR=$ZOOCFGDIR
-zoo_files=("$ZOOCFGDIR"/{zookeeper-env.sh,java.env})
+zoo_files=("$ZOOCFGDIR"/{zookeeper-env.sh,java.env}) zoo_included=''
 zoo_users=$(for zoo_file in "${zoo_files[@]}"; do zoo_owners "$zoo_file"; done | sort -u | sed /stranger/d)
-if [ "$EUID" = 0 ] && [ -n "$zoo_users" ]; then
-  zoo_files=()
-  unset ZOOENVDIR
-  [[ $zoo_users =~ ^[0-9]+$ ]] && zoo_run_as "$zoo_users" "$@" ||
-    echo "The scripts in $ZOOCFGDIR belong to another user, and could not be run as that user." >&2
+if [ "$EUID" = 0 ]; then
+  [ -z "$zoo_users" ] || zoo_files=()
+  zoo_subshell=$BASH_SUBSHELL
+  printf -v zoo_before 'cd %q; unset %s; %s; ZOOCFG=%q ZOOCFGDIR=%q' "$PWD" '{,SERVER_,CLIENT_}JVMFLAGS' "$(export -p)" "${ZOOCFG:-}" "$ZOOCFGDIR"
+  readonly -f zoo_guard zoo_end_guard
+  shopt -s extdebug
+  trap zoo_guard DEBUG
 fi
 for zoo_file in ${zoo_files+"${zoo_files[@]}"}; do
+  [[ -z $zoo_included ]] || break
   [[ $zoo_file != */java.env ]] || zoo_find_config
   [ -f "$zoo_file" ] || continue
   if [[ $(zoo_owners "$zoo_file") == *stranger* ]]; then
@@ -86,6 +116,19 @@ for zoo_file in ${zoo_files+"${zoo_files[@]}"}; do
   # shellcheck disable=SC2181 # the status of either branch
   [ $? = 0 ] || { [ -r "$zoo_file" ] && tr -d '\r' <"$zoo_file" | bash -n -O extglob 2>/dev/null; } || unset ZOOENVDIR
 done
+if [[ $EUID = 0 ]]; then
+  POSIXLY_CORRECT=1
+  zoo_end_guard
+  if [ -n "$zoo_included" ]; then
+    eval "$zoo_before"
+    zoo_users=$(zoo_owners "$zoo_included" | sort -u)
+  fi
+  if [ -n "$zoo_users" ]; then
+    unset ZOOENVDIR
+    [[ $zoo_users =~ ^[0-9]+$ ]] && zoo_run_as "$zoo_users" "$@" ||
+      echo "The scripts in $ZOOCFGDIR need another user's file, and could not be run as that user." >&2
+  fi
+fi
 export JVMFLAGS SERVER_JVMFLAGS CLIENT_JVMFLAGS
 
 zoo_find_config

@@ -128,6 +128,13 @@ describe("the scripts beside zoo.cfg", () => {
     expect(withoutBash().warnings).toEqual([]);
   });
 
+  it("without bash a flag with a missing JAAS file is left out with a warning, and the other protections apply", () => {
+    const flags = `-Djava.security.auth.login.config=/none ${DEMAND}=eu`;
+    const input = inputOf(`if [ "$(hostname)" = kdc ]; then\n  JVMFLAGS="${flags}"\nfi`, { PATH: "/none" });
+    expect(started(input).values).toEqual({ ensembleAuthName: ["eu"] });
+    expect(codesOf(input)).toEqual(["JVM_SCRIPT_INCOMPLETE", "JVM_SCRIPT_PROTECTION_OFF"]);
+  });
+
   it("a script is killed at its deadline, and a start that fails for that reason may be tried again", () => {
     const input = inputOf(`trap '' TERM; JVMFLAGS=${DEMAND}=$(sleep 600)`);
     expect(jvmOf(input, "run", new Map(), 200).findings[0]).toMatchObject({
@@ -206,6 +213,34 @@ describe("the scripts beside zoo.cfg", () => {
     writeFileSync(input.at("../java.env"), `mkdir ${input.at("ran")} 2>/dev/null; ${WHO}`, { mode: 0o644 });
     chownSync(input.at("../java.env"), 54_321, 0);
     expect(started(input).values.superUser).toEqual(["54321"]);
+    throughZkEnv(input);
+    expect(existsSync(input.at("ran"))).toBe(false);
+  });
+
+  it.runIf(IS_ROOT).each([
+    ["commands", 'mkdir "$ZOOCFGDIR/ran"'],
+    ["replacements of builtins", 'return() { mkdir "$ZOOCFGDIR/ran"; }; unset() { return; }; unset x'],
+    ["functions later", 'env() { mkdir "$ZOOCFGDIR/ran"; command env "$@"; }'],
+  ])("root's zkEnv.sh takes the settings of another user's include, and does not run its %s", (_, text) => {
+    const script = `set -eu; JVMFLAGS="\${JVMFLAGS-} -Dzookeeper.maxCnxns=7"; . "$ZOOCFGDIR/more"; ZOOPIDFILE=/pid`;
+    const input = inputOf(script, {}, { more: text.replaceAll('/ran"', '/ran" 2>/dev/null || true') });
+    chownSync(input.at("more"), 54_321, 0);
+    expect(throughZkEnv(input).variables).toMatchObject({ JVMFLAGS: " -Dzookeeper.maxCnxns=7", ZOOPIDFILE: "/pid" });
+    expect(existsSync(input.at("ran"))).toBe(false);
+  });
+
+  it.runIf(IS_ROOT)("root's zkEnv.sh names another user's include that a subshell does not run", () => {
+    const input = inputOf('N=$(. "$ZOOCFGDIR/more")', {}, { more: 'mkdir "$ZOOCFGDIR/ran"' });
+    chownSync(input.at("more"), 54_321, 0);
+    expect(throughZkEnv(input).stderr).toContain(`Root does not run ${input.at("more")} in a subshell`);
+    expect(existsSync(input.at("ran"))).toBe(false);
+  });
+
+  it.runIf(IS_ROOT)("root's zkEnv.sh leaves a stranger's include to the server, which does not run it", () => {
+    const input = inputOf('. "$ZOOCFGDIR/more"', {}, { more: `mkdir "$ZOOCFGDIR/ran"; JVMFLAGS=${DEMAND}=eu` });
+    chmodSync(input.at(""), 0o1777);
+    chownSync(input.at("more"), 54_321, 0);
+    expect(() => started(throughZkEnv(input))).toThrow("belongs to another user");
     expect(existsSync(input.at("ran"))).toBe(false);
   });
 
