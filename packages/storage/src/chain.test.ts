@@ -1,6 +1,6 @@
 import { crc32 } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import { chainOf, checksumOf } from "./chain.ts";
+import { chainOf, chainOfFinal, checksumOf, checksumOfPayload } from "./chain.ts";
 
 describe("checksumOf", () => {
   it("checksumOf is zlib's CRC-32, on both sides of the length at which it calls zlib", () => {
@@ -35,4 +35,15 @@ describe("chainOf", () => {
     ];
     expect(new Set([chainOf(0, entry), ...others]).size).toBe(others.length + 1);
   });
+});
+
+it("only the final payload itself keeps its checksum, and no copy or other view of it", () => {
+  const entry = { index: 1, epoch: 1, counter: 1, kind: 0, payload: Buffer.alloc(20_000, "a") };
+  const { payload } = entry;
+  const before = crc32(payload);
+  expect([chainOfFinal(7, entry), chainOfFinal(7, entry)]).toEqual([chainOf(7, entry), chainOf(7, entry)]);
+  payload.fill("b");
+  expect(checksumOfPayload(payload)).toBe(before);
+  for (const other of [Buffer.from(payload), payload.subarray(), structuredClone(payload)])
+    expect(checksumOfPayload(other)).toBe(crc32(payload));
 });

@@ -17,6 +17,27 @@ export function chainOf(previous: number, entry: Chained): number {
   return chainWith(previous, entry, checksumOf(entry.payload));
 }
 
+/**
+ * Where a long payload that never changes keeps its CRC-32. `@rookery/protocol` knows the same key, and derives the
+ * checksums of frames from it. A copy, or another view of the same bytes, does not have it.
+ */
+const KNOWN = Symbol.for("rookery.crc32");
+const KNOWN_BYTES_MIN = 16 << 10;
+
+/** Like {@link chainOf}, for a payload that never changes afterwards. A long one is not summed again. */
+export function chainOfFinal(previous: number, entry: Chained): number {
+  const { payload } = entry;
+  const value = checksumOfPayload(payload);
+  if (payload.length >= KNOWN_BYTES_MIN) Object.defineProperty(payload, KNOWN, { value });
+  return chainWith(previous, entry, value);
+}
+
+/** The CRC-32 that a payload had when it was proposed or received, or else its present one. */
+export function checksumOfPayload(payload: Uint8Array): number {
+  const known = payload.length < KNOWN_BYTES_MIN ? undefined : (Reflect.get(payload, KNOWN) as number | undefined);
+  return known ?? checksumOf(payload);
+}
+
 /** Like {@link chainOf}, for a caller that already has the payload's checksum. */
 export function chainWith(previous: number, entry: Chained, payloadChecksum: number): number {
   let crc = word(-1, previous);

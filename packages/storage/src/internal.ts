@@ -2,7 +2,7 @@
  * Helpers that the engines in this workspace share. They are not part of the public interface and may change at any
  * time.
  */
-export { chainWith, checksumOf, word } from "./chain.ts";
+export { chainOfFinal, chainWith, checksumOf, word } from "./chain.ts";
 export { DESCRIPTORS_LEFT_FREE, descriptorLimit, hasSpareDescriptors, nextDescriptor } from "./descriptors.ts";
 export { makeDirectory, replaceFile, syncDirectory, syncFile, syncTree } from "./durable-files.ts";
 export type { EngineHost, EngineMedium, EngineWrite } from "./engine-host.ts";

@@ -2,7 +2,7 @@
  * The checks that every engine makes of its caller. Only a bug can fail them, so they throw plain errors, in production
  * as well.
  */
-import { chainWith, checksumOf } from "./chain.ts";
+import { chainWith, checksumOfPayload } from "./chain.ts";
 import { INSTALL_BYTES_MAX } from "./engine.ts";
 import { type Expiry, type LogEntry, type LogPosition, PINS_MAX, type Pin } from "./log.ts";
 import { KEY_BYTES_MAX, type StateChange } from "./state.ts";
@@ -19,7 +19,7 @@ export function checkAppend(last: LogPosition, entries: readonly LogEntry[]): re
   const checksums: number[] = [];
   let previous = last;
   for (const entry of entries) {
-    const checksum = checksumOf(entry.payload);
+    const checksum = checksumOfPayload(entry.payload);
     checkFollows(previous, entry, chainWith(previous.chain, entry, checksum));
     checksums.push(checksum);
     previous = entry;

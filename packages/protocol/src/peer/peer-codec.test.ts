@@ -179,6 +179,41 @@ describe("the entries of an append", () => {
   });
 });
 
+describe("an append with long payloads", () => {
+  const prev = { index: 4, epoch: 9, counter: 1, chain: 0 };
+  const entriesOf = (lengths: readonly number[]): Entry[] =>
+    lengths.map((length, at) => {
+      const payload = Buffer.alloc(length, `${length}.${at}`);
+      return { index: 5 + at, epoch: 9, counter: 2 + at, chain: at, kind: 1, payload };
+    });
+  const lengths = fc.array(fc.oneof(fc.nat(10), fc.integer({ min: 16_380, max: 100_000 })), { maxLength: 4 });
+
+  it("has the same frame when it is passed on with the checksums that its payloads have kept", () => {
+    fc.assert(
+      fc.property(lengths, (drawn) => {
+        const frame = encodePeerMessage(append(prev, entriesOf(drawn)));
+        expect(frame.readUInt32LE(4)).toBe(crc32(frame.subarray(8)));
+        expect(encodePeerMessage(decodePeerMessage(frame)).equals(frame)).toBe(true);
+      }),
+    );
+  });
+
+  it("is refused if any bit has flipped, also one that makes it malformed", () => {
+    const frame = encodePeerMessage(append(prev, entriesOf([20_000, 3, 30_000])));
+    const edges = [8, 20_000, frame.length - 80].flatMap((from) => Array.from({ length: 80 }, (_, at) => from + at));
+    for (const at of edges) {
+      const corrupt = Buffer.from(frame).fill(frame.readUInt8(at) ^ 4, at, at + 1);
+      expect(() => decodePeerMessage(corrupt)).toThrow("wrong checksum");
+    }
+  });
+
+  it("is refused by the next server if a payload has changed in memory", () => {
+    const received = decodePeerMessage(encodePeerMessage(append(prev, entriesOf([20_000]))));
+    (received as ReturnType<typeof append>).entries[0]?.payload.fill(1, 7, 8);
+    expect(() => decodePeerMessage(encodePeerMessage(received))).toThrow("wrong checksum");
+  });
+});
+
 describe("a malformed message is refused", () => {
   const position = { index: longOfNumber(10), epoch: 3, counter: 4, chain: 5 };
   const many = (length: number, make: (i: number) => object) => Array.from({ length }, (_, i) => make(i));

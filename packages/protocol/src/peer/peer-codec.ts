@@ -6,6 +6,7 @@
 import { crc32 } from "node:zlib";
 import { ProtocolError } from "../client/protocol-error.ts";
 import type { EpochRow, Position } from "./consensus-messages.ts";
+import { checksumAround, continued, KNOWN_BYTES_MIN } from "./frame-checksum.ts";
 import { peer } from "./gen/message.js";
 import {
   type Hello,
@@ -99,13 +100,14 @@ export function encodePeerParts(message: WireMessage): readonly Uint8Array[] {
   const parts = takeParts();
   const head = parts[0] as Buffer;
   let checksum = crc32(head.subarray(PEER_HEAD_BYTES));
-  for (let i = 1; i < parts.length; i++) checksum = crc32(parts[i] as Uint8Array, checksum);
+  for (let i = 1; i < parts.length; i++) checksum = continued(checksum, parts[i] as Uint8Array);
   head.writeUInt32LE(checksum, 4);
   return parts;
 }
 
 /**
- * Reads one whole frame, as {@link encodePeerMessage} writes it. Byte fields of the result are **views** of `frame`.
+ * Reads one whole frame, as {@link encodePeerMessage} writes it. Byte fields of the result are **views** of `frame`. Do
+ * not change an entry's payload in place, since a long one keeps its checksum.
  *
  * @throws {@link ProtocolError} `BAD_FRAME_LENGTH` if the frame's length is not the one in its head, `BAD_CHECKSUM`, or
  *   `BAD_MESSAGE` if the content is malformed, out of range or unknown to this version.
@@ -122,9 +124,28 @@ export function decodePeerMessage(frame: Uint8Array): WireMessage {
 /** Reads the frame that lies in `bytes` from `start` to `end`. The caller has checked its length. */
 export function decodePeerFrame(bytes: Buffer, start: number, end: number): WireMessage {
   const body = bytes.subarray(start + PEER_HEAD_BYTES, end);
-  if (crc32(body) !== bytes.readUInt32LE(start + 4)) {
-    throw new ProtocolError("BAD_CHECKSUM", `a frame of ${body.length} bytes with a wrong checksum`);
+  const expected = bytes.readUInt32LE(start + 4);
+  if (body.length < KNOWN_BYTES_MIN) {
+    verify(body, crc32(body), expected);
+    return decodeBody(body);
   }
+  // Only the decoder finds the payloads. It takes any bytes, and nothing leaves here before they are verified.
+  let payloads: readonly Uint8Array[] = [];
+  try {
+    const message = decodeBody(body);
+    if (message.type === "append") payloads = message.entries.map(({ payload }) => payload);
+    return message;
+  } finally {
+    verify(body, checksumAround(body, payloads), expected);
+  }
+}
+
+function verify({ length }: Buffer, checksum: number, expected: number): void {
+  if (checksum !== expected)
+    throw new ProtocolError("BAD_CHECKSUM", `a frame of ${length} bytes with a wrong checksum`);
+}
+
+function decodeBody(body: Buffer): WireMessage {
   try {
     return decodeEnvelope(body);
   } catch (cause) {

@@ -17,8 +17,8 @@ import {
   rowOf,
   timeoutsOf,
 } from "@rookery/consensus";
-import { chainOf, type StorageEngine } from "@rookery/storage";
-import { checksumOf } from "@rookery/storage/internal";
+import type { StorageEngine } from "@rookery/storage";
+import { chainOfFinal, checksumOf } from "@rookery/storage/internal";
 import { dataOf } from "../../ensemble/configuration-data.ts";
 import type { Logger } from "../../logger.ts";
 import type { ServerOptions } from "../../options.ts";
@@ -50,7 +50,7 @@ export function coreConfigOf(options: ServerOptions, sid: number, logger: Logger
     },
     priority: 0,
     configHash: configHash(configuration),
-    chainOf,
+    chainOf: chainOfFinal,
     trace: traceTo(logger),
   };
 }
