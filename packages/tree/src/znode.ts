@@ -129,6 +129,8 @@ export class Znode {
   isAdmitted = false;
   /** @internal A client has asked for the names in `children`, so they stay too. */
   isListed = false;
+  /** @internal How often the cache's window of the last written znodes has this one. */
+  timesInWindow = 0;
   /** The id under which the store holds a record at this key, or 0. A deleted and re-created path changes its id. */
   storedId = 0;
   /** The due time that the store holds for `storedId`, or 0. */

@@ -148,9 +148,11 @@ export class Applier implements StateMachine {
     if (this.parts.base.tree.isCold && this.prefetches(index, committedAt)) return false;
     if (kind === ENTRY.transaction && index !== this.preparedIndex) {
       const first = this.parts.inFlight.proposed.peek();
-      this.prepared = (first?.index === index ? first.transaction : undefined) ?? decodeTransaction(payload);
+      const proposed = first?.index === index ? first.transaction : undefined;
+      this.prepared = proposed ?? decodeTransaction(payload);
       this.preparedIndex = index;
-      const rest = fetchInTurns(this.parts.base.tree, this.prepared);
+      // The znodes of a multi stay in memory from its preparation on.
+      const rest = proposed?.change.type === "multi" ? undefined : fetchInTurns(this.parts.base.tree, this.prepared);
       // mutation: fetch-before-apply
       if (rest !== undefined) {
         this.fetchRest(rest);

@@ -78,7 +78,8 @@ export async function withMarkers(
 ): Promise<Placement> {
   const marked: StateChange[] = [];
   let next = 0;
-  for (const [at, change] of changes.entries()) {
+  for (let at = 0; at < changes.length; at++) {
+    const change = changes[at] as StateChange;
     if (at % ROWS_AT_ONCE === ROWS_AT_ONCE - 1) await setImmediate();
     const isInRun = change === inRun[next];
     if (isInRun) marked.push(inRun[next++] as StateChange);

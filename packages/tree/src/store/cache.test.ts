@@ -28,10 +28,15 @@ describe("a cache that is past its open size", () => {
     return { member, cache: cacheOf(member) };
   }
 
-  it("drops znodes that were written once, and forgets what was proposed for the others", async () => {
-    const { cache } = await written();
-    expect(cache.bytes).toBeLessThanOrEqual(1 << 18);
-    const held = PATHS.flatMap((path) => cache.held(path) ?? []);
+  it("drops znodes that were written once, except the last, and forgets what was proposed for the others", async () => {
+    const { member, cache } = await written();
+    for (let round = 0; round < 5; round++) {
+      for (const path of PATHS) member.do({ op: "create", path: `${path}.${round}` });
+      await member.commit();
+      expect(cache.bytes).toBeLessThanOrEqual(1 << 19);
+      expect([cache.held(`/n0.${round}`), cache.held(`/n999.${round}`)?.exists]).toEqual([undefined, true]);
+    }
+    const held = PATHS.flatMap((path) => cache.held(`${path}.4`) ?? []);
     expect(new Set(held.map(({ speculation }) => speculation))).toEqual(new Set([undefined]));
   });
 
@@ -49,7 +54,19 @@ describe("a cache that is past its open size", () => {
     expect(fresh.held(changed)?.data()?.toString()).toBe("new");
   });
 
-  it("holds the names of new children only until their commit, unless they were listed", async () => {
+  it("a queue whose znodes outlive a commit reads nothing back", async () => {
+    const { member, cache } = await written();
+    member.do({ op: "create", path: "/queue" });
+    const before = cache.fetchedBytes;
+    for (let at = 0; at < 1000; at++) {
+      member.do({ op: "create", path: `/queue/${at}` });
+      if (at >= 50) member.do({ op: "delete", path: `/queue/${at - 50}` });
+      if (at % 20 === 0) await member.commit();
+    }
+    expect(cache.fetchedBytes).toBe(before);
+  });
+
+  it("holds the names of new children only while they are recent, unless they were listed", async () => {
     const { member, cache } = await written();
     for (const path of ["/listed", "/unlisted", "/listed/a", "/unlisted/a"]) member.do({ op: "create", path });
     const [listed, unlisted] = [cache.read("/listed"), cache.read("/unlisted")] as [Znode, Znode];

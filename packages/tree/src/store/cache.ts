@@ -3,7 +3,8 @@
  * read for a while leave again.
  *
  * The page cache holds the rows anyway, and each full garbage collection must mark every znode that is held here. So
- * the objects may have a bound of their own. With it, a znode stays beyond a small size only if it is used repeatedly.
+ * the objects may have a bound of their own. With it, a znode stays beyond a small size only if it is used repeatedly,
+ * or while it is in the window of the last written ones. Queues and logs delete what they have just created.
  *
  * - **Invariant**: a znode that changed since the last commit, or is in the commit in flight, is never evicted. So a
  *   lookup never sees an older state than the applied one.
@@ -13,6 +14,7 @@
  *   changes it.
  */
 
+import { Fifo } from "@rookery/protocol/internal";
 import type { LogPosition, StateStore } from "@rookery/storage";
 import type { AclList } from "../acl.ts";
 import { FETCH_BYTES, STALL_BYTES, STALL_MS } from "../steps.ts";
@@ -29,6 +31,10 @@ const CHILD_COST = 80;
 const OPEN = { bytes: 32 << 20, share: 1 / 4 };
 /** Any other cache does so until it is nearly full. */
 const OPEN_SHARE_UNBOUNDED = 15 / 16;
+/** The window of the last written znodes has at most this size, and this share of the limit. */
+const WINDOW = { bytes: 16 << 20, share: 1 / 4 };
+/** A znode in the window keeps so many names of its children, which answer for the store whether a name is new. */
+const WINDOW_NAMES_MAX = 128;
 /**
  * How many entries the CLOCK hand visits for each insertion, and how many at most at a
  * time. So no operation stalls for what others brought in.
@@ -70,6 +76,8 @@ export class ZnodeCache {
   private heapBytes = 0;
   private pinnedBytes = 0;
   private readonly recent = new RecentUses();
+  /** The paths in the window, oldest first, and the cost with which each came. A znode could grow, or be evicted. */
+  private readonly window = { paths: new Fifo<string>(), costs: new Fifo<number>(), bytes: 0 };
   private hand: IterableIterator<Znode> = this.nodes.values();
   /** How many steps the CLOCK hand has earned by insertions since it last moved. */
   private sweepSteps = 0;
@@ -291,18 +299,47 @@ export class ZnodeCache {
     this.pinnedBytes += objectCostOf(node);
   }
 
-  /** The store has the znode as it is. It stays only if it is admitted, or something is proposed for its path. */
+  /** The store has the znode as it is. It stays if it is admitted or recent, or something is proposed for its path. */
   unpin(node: Znode): void {
     this.pinnedBytes -= objectCostOf(node);
-    if (node.speculation !== undefined && node.speculation.index > this.progress.applied.index) return;
+    if (this.isProposed(node)) return;
     node.speculation = undefined;
-    if (node.exists) node.isAdmitted ||= node === this.root || this.admits(node.parentId, node.name);
-    if (!node.exists || !node.isAdmitted) this.forget(node);
-    else if (node.children !== undefined && !node.isListed && !this.isOpen) {
-      // The names are left from their creates. A million of them would be most of the heap.
-      node.children = undefined;
-      this.recost(node);
+    if (!node.exists) {
+      this.forget(node);
+      return;
     }
+    node.isAdmitted ||= node === this.root || this.admits(node.parentId, node.name);
+    if (this.isOpen) return;
+    if ((node.children?.size ?? 0) > WINDOW_NAMES_MAX) this.dropNames(node);
+    if (!node.isAdmitted || (node.children !== undefined && !node.isListed)) this.enterWindow(node);
+  }
+
+  private enterWindow(node: Znode): void {
+    const { window } = this;
+    node.timesInWindow++;
+    window.paths.push(node.path);
+    window.costs.push(node.cost);
+    window.bytes += node.cost;
+    while (window.bytes > Math.min(WINDOW.bytes, WINDOW.share * this.bytesMax)) {
+      window.bytes -= window.costs.shift() as number;
+      const oldest = this.held(window.paths.shift() as string);
+      // One that is being changed comes back with its commit.
+      if (oldest === undefined || oldest.timesInWindow === 0 || --oldest.timesInWindow > 0) continue;
+      if (oldest.flags !== 0 || this.isProposed(oldest)) continue;
+      if (oldest.isAdmitted) this.dropNames(oldest);
+      else this.forget(oldest);
+    }
+  }
+
+  /** Unless they were listed, the names are left from their creates. A million of them would be most of the heap. */
+  private dropNames(node: Znode): void {
+    if (node.children === undefined || node.isListed) return;
+    node.children = undefined;
+    this.recost(node);
+  }
+
+  private isProposed({ speculation }: Znode): boolean {
+    return speculation !== undefined && speculation.index > this.progress.applied.index;
   }
 
   private forget(node: Znode): void {
@@ -356,8 +393,7 @@ export class ZnodeCache {
         node.hot = false;
         continue;
       }
-      if (node.flags !== 0 || node === this.root) continue;
-      if (node.speculation !== undefined && node.speculation.index > this.progress.applied.index) continue;
+      if (node.flags !== 0 || node === this.root || this.isProposed(node)) continue;
       this.nodes.delete(keyOf(node.path));
       this.uncache(node);
       this.sweptInVain = 0;

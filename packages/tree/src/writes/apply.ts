@@ -128,8 +128,7 @@ function* applying(
   for (const operation of operations) {
     const counted = operation.type === "create" ? countedBy(operation.path) : undefined;
     if (counted !== undefined) yield* tree.tallies.counting(counted, true);
-    const result = applyOperation(tree, operation, transaction);
-    if (results !== undefined) results.push(result);
+    applyOperation(tree, operation, transaction, results);
     if (!isStep()) continue;
     tree.rest();
     yield;
@@ -153,10 +152,7 @@ function applyChange(tree: Tree, transaction: Transaction, results: OperationRes
       tree.setAcl(change.path, tree.aclOf(change.acl), change.aversion, change.unconfirmed);
       return;
     case "multi":
-      for (const operation of change.operations) {
-        const result = applyOperation(tree, operation, transaction);
-        if (results !== undefined) results.push(result);
-      }
+      for (const operation of change.operations) applyOperation(tree, operation, transaction, results);
       return;
     case "createSession":
       tree.createSession(sessionIdOf(transaction), change.timeoutMs);
@@ -188,29 +184,47 @@ function create(tree: Tree, change: CreateChange, transaction: Transaction): Zno
   );
 }
 
-function applyOperation(tree: Tree, operation: Operation, transaction: Transaction): OperationResult {
+const DELETED: OperationResult = { type: OpCode.delete, code: 0, path: undefined, stat: undefined };
+const CHECKED: OperationResult = { type: OpCode.check, code: 0, path: undefined, stat: undefined };
+
+/** A member on which no client waits makes no results. */
+function applyOperation(
+  tree: Tree,
+  operation: Operation,
+  transaction: Transaction,
+  results: OperationResult[] | undefined,
+): void {
   switch (operation.type) {
     case "create": {
       const node = create(tree, operation, transaction);
-      return operation.withStat
-        ? { type: OpCode.create2, code: 0, path: operation.path, stat: copyStat(node) }
-        : { type: OpCode.create, code: 0, path: operation.path, stat: undefined };
+      const { withStat, path } = operation;
+      results?.push({
+        type: withStat ? OpCode.create2 : OpCode.create,
+        code: 0,
+        path,
+        stat: withStat ? copyStat(node) : undefined,
+      });
+      return;
     }
     case "delete":
       tree.deleteNode(operation.path);
-      return { type: OpCode.delete, code: 0, path: undefined, stat: undefined };
+      results?.push(DELETED);
+      return;
     case "setData": {
       const node = tree.setData(operation.path, operation.data, operation.version, transaction.timeMs);
-      return { type: OpCode.setData, code: 0, path: undefined, stat: copyStat(node) };
+      results?.push({ type: OpCode.setData, code: 0, path: undefined, stat: copyStat(node) });
+      return;
     }
     case "setAcl": {
       const node = tree.setAcl(operation.path, tree.aclOf(operation.acl), operation.aversion, operation.unconfirmed);
-      return { type: OpCode.setACL, code: 0, path: undefined, stat: copyStat(node) };
+      results?.push({ type: OpCode.setACL, code: 0, path: undefined, stat: copyStat(node) });
+      return;
     }
     case "check":
-      return { type: OpCode.check, code: 0, path: undefined, stat: undefined };
+      results?.push(CHECKED);
+      return;
     case "failure":
-      return { type: -1, code: operation.code, path: undefined, stat: undefined };
+      results?.push({ type: -1, code: operation.code, path: undefined, stat: undefined });
   }
 }
 

@@ -115,8 +115,8 @@ export class Preparer {
    * Those that have been applied are forgotten in time.
    */
   private readonly sessions = new Map<bigint, { readonly index: number; readonly exists: boolean }>();
-  /** The speculations that the present multi has changed, as they were before. */
-  private undo: { readonly speculation: Speculation; readonly before: Speculation }[] | undefined;
+  /** Each speculation that the present multi has changed, and then a copy from before, unless it was outdated. */
+  private undo: (Speculation | undefined)[] | undefined;
   /**
    * The request of which {@link prepareStep} has decided a part. Whatever else is decided takes that part back first.
    */
@@ -513,7 +513,11 @@ export class Preparer {
       undo.length = 0;
       return { type: "multi", operations };
     } finally {
-      for (const { speculation, before } of undo) speculation.copy(before);
+      for (let at = 0; at < undo.length; at += 2) {
+        const [speculation, before] = [undo[at] as Speculation, undo[at + 1]];
+        if (before === undefined) speculation.index = 0;
+        else speculation.copy(before);
+      }
       this.undo = undefined;
     }
   }
@@ -596,7 +600,7 @@ export class Preparer {
   private touch(node: Znode): Speculation {
     const seen = this.seen(node);
     if (this.undo !== undefined && seen.index !== this.index)
-      this.undo.push({ speculation: seen, before: new Speculation(seen.acl).copy(seen) });
+      this.undo.push(seen, seen.index === 0 ? undefined : new Speculation(seen.acl).copy(seen));
     seen.index = this.index;
     return seen;
   }
