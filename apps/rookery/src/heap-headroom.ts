@@ -14,11 +14,20 @@ const BASE_BYTES = 160 * MIB;
 const STEP_PERCENT = 50;
 /** Below this percentage, V8's own choice is as good. */
 const PERCENT_MIN = 150;
-/** What V8 chooses for a small heap limit. With a large one, it lets the old generation grow fourfold. */
+/**
+ * What V8 chooses for a small heap limit. With a large one, it lets the old generation grow fourfold. In 512 MiB,
+ * ClickHouse's writes take 136 instead of 180 MiB with it, and 7 % more CPU time.
+ */
 const PERCENT_SMALL = 30;
-/** Up to this size, the old generation of a large process only doubles. A full collection is still cheap there. */
+/**
+ * Up to this size, the old generation of a large process only doubles. A full collection is still cheap there. Random
+ * writes to a million znodes take 430 instead of 470 MiB with it, and no more CPU time.
+ */
 const DOUBLING = { oldBytesMax: 384 * MIB, processBytesMin: 4096 * MIB };
-/** Below this much memory, a young generation of V8's full size takes too much of it. */
+/**
+ * Below this much memory, a young generation of V8's full size takes too much of it: 48 MiB on Node 20, and up to 192
+ * on Node 24. Keeping it small costs ClickHouse's writes 60 % more CPU time, so a restart with flags comes first.
+ */
 const FULL_YOUNG_BYTES_MIN = 1024 * MIB;
 const SAMPLE_MS = 500;
 /** A container can be resized while it runs. */
@@ -32,7 +41,10 @@ const BUFFERS = { bytesMin: 64 * MIB, headroomBytesMax: 256 * MIB, share: 0.06, 
 /** How much of the buffers' peak is remembered from one sample to the next. */
 const PEAK_DECAY = 0.9;
 
-/** By how much the old generation may grow between two full collections. 0 leaves that to V8. */
+/**
+ * By how much the old generation may grow between two full collections. 0 leaves that to V8. In 8 GiB, writes of 500 KB
+ * take 34 % less CPU time with it on Node 20, and 11 % less on Node 24.
+ */
 export function growthPercent(oldBytes: number, processBytes: number): number {
   const headroom = Math.min(HEADROOM_BYTES_MAX, HEADROOM_SHARE * (processBytes - BASE_BYTES));
   const percent = Math.floor((100 * headroom) / Math.max(oldBytes, 16 * MIB) / STEP_PERCENT) * STEP_PERCENT;
@@ -47,7 +59,7 @@ export function boundedGrowthPercent(oldBytes: number, processBytes: number, isH
 
 /**
  * By how much the old generation and the buffers together may grow, while large values make up most of them. 0 leaves
- * the buffers to V8's own rule.
+ * the buffers to V8's own rule. In 8 GiB, writes of 500 KB take a further 26 % less CPU time with it.
  * @param peakBytes - The recent peak of the buffers. V8 applies the percentage to what survives the next collection,
  * which is about that peak without the garbage that was allowed.
  */

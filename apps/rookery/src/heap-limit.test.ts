@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { heapFlags, isRepeatable, poolFlags } from "./heap-limit.ts";
+import { heapFlags, isRepeatable } from "./heap-limit.ts";
 
 const flagsFor = (processMib: number, heapMib: number, given = "") =>
   heapFlags({ processBytes: processMib * 2 ** 20, heapBytes: heapMib * 2 ** 20 }, given);
@@ -9,7 +9,7 @@ it("raises the heap limit on a large machine", () => {
 });
 
 it("lowers the limits of both generations under a memory limit that Node has missed", () => {
-  expect(flagsFor(256, 4288)).toEqual(["--max-old-space-size=256", "--max-semi-space-size=2"]);
+  expect(flagsFor(256, 4288)).toEqual(["--max-old-space-size=256", "--max-semi-space-size=1"]);
   expect(flagsFor(1024, 4288, "--max-semi-space-size=8")).toEqual(["--max-old-space-size=512"]);
 });
 
@@ -27,16 +27,16 @@ it.each(["--max-old-space-size=100", "--max_old_space_size=100", "--max-old-spac
 );
 
 it.each([
-  [1, "", ["--v8-pool-size=1"]],
-  [2, "", ["--v8-pool-size=1"]],
-  [4, "", ["--v8-pool-size=3"]],
-  [5, "", []],
-  [2, "--v8-pool-size=1", []],
-  [2, "--require=./agent.cjs", []],
-  [2, "--inspect -r agent", []],
-  [2, "--max-old-space-size=100", []],
-])("V8's threads leave a core to the event loop, with %i cores and the flags %j", (cores, given, flags) => {
-  expect(poolFlags(cores, given)).toEqual(flags);
+  [300, 259, "", []],
+  [384, 259, "", ["--max-semi-space-size=4"]],
+  [512, 259, "", ["--max-semi-space-size=8"]],
+  [512, 4288, "", ["--max-old-space-size=256", "--max-semi-space-size=8"]],
+  [2048, 4288, "", ["--max-old-space-size=1024", "--max-semi-space-size=16"]],
+  [512, 280, "--max-semi-space-size=8", []],
+  [512, 259, "--require=./agent.cjs", []],
+  [512, 259, "--inspect -r agent", []],
+])("sizes the young generation for %i MiB, with a heap of %i MiB and the flags %j", (mib, heapMib, given, flags) => {
+  expect(flagsFor(mib, heapMib, given)).toEqual(flags);
 });
 
 it.each([

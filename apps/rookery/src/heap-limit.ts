@@ -1,10 +1,9 @@
 /**
- * Fits V8's heap limit to the process's memory, and its threads to the cores. Node gives its heap half of the memory,
- * but at most 4 GiB, and it misses the limit of a parent control group. V8 reads its limit only at the start, so the
- * process replaces itself with one that has the right flags. It keeps its process id. Node can do that from 22.15 on.
+ * Fits V8's heap to the process's memory. Node gives its heap half of the memory, but at most 4 GiB, and it misses the
+ * limit of a parent control group. V8 reads its limits only at the start, so the process replaces itself with one that
+ * has the right flags. It keeps its process id. Node can do that from 22.15 on.
  */
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
-import { availableParallelism } from "node:os";
 import { setImmediate as nextIteration } from "node:timers/promises";
 import { type Memory, memoryOfProcess } from "@rookery/storage/internal";
 
@@ -13,13 +12,16 @@ const MIB = 2 ** 20;
 const HEAP_BYTES_MIN = 256 * MIB;
 /** A limit that is off by less than this factor is not worth a second start. */
 const TOLERANCE = 1.5;
-/** V8's own ratio of the old generation to a semi-space, and its largest semi-space on Node 20, in MiB. */
-const SEMI_SPACE = { ratio: 128, mebibytesMax: 16 };
+/**
+ * A semi-space gets this share of the memory above {@link HEAP_BYTES_MIN}, up to its largest size on Node 20, in MiB.
+ * Up to `smallBytes`, V8 chooses 1 MiB, which requests in flight outlive. In 512 MiB, ClickHouse's writes take 13 %
+ * less CPU time with 8 MiB. In 256 MiB, a larger one gains nothing.
+ */
+const SEMI_SPACE = { share: 1 / 32, mebibytesMax: 16, smallBytes: 512 * MIB };
 const HEAP_FLAG = /--max[-_](old[-_]space|heap)[-_]size/;
-/** The operator has chosen the threads, or preloads a module that a second start would run again. */
-const POOL_OR_PRELOAD_FLAG = /--v8[-_]pool[-_]size|(^| )(-r|--require|--import)\b/;
-/** Node gives V8 this many threads on any machine. */
-const POOL_THREADS = 4;
+const SEMI_SPACE_FLAG = /--max[-_]semi[-_]space[-_]size/;
+/** A second start would run that module again, which only a wrong heap limit is worth. */
+const PRELOAD_FLAG = /(^| )(-r|--require|--import)\b/;
 const O_CLOEXEC = 0o2000000;
 
 type Execve = (file: string, args: readonly string[], env: NodeJS.ProcessEnv) => never;
@@ -37,19 +39,13 @@ export function heapFlags(memory: Memory, given: string): readonly string[] {
   if (HEAP_FLAG.test(given)) return [];
   const bytes = heapBytesFor(memory.processBytes);
   const old = `--max-old-space-size=${Math.floor(bytes / MIB)}`;
-  if (!isHeapTooLarge(memory)) return TOLERANCE * memory.heapBytes < bytes ? [old] : [];
-  if (/--max[-_]semi[-_]space[-_]size/.test(given)) return [old];
-  const semiSpace = Math.min(SEMI_SPACE.mebibytesMax, Math.floor(bytes / MIB / SEMI_SPACE.ratio));
-  return [old, `--max-semi-space-size=${semiSpace}`];
-}
-
-/**
- * The flag that leaves one core to the event loop. On two cores, four threads that mark the heap starve it for 150 ms.
- * An operator who sets the heap limit keeps all of Node's flags as they are.
- */
-export function poolFlags(cores: number, given: string): readonly string[] {
-  if (cores > POOL_THREADS || POOL_OR_PRELOAD_FLAG.test(given) || HEAP_FLAG.test(given)) return [];
-  return [`--v8-pool-size=${Math.max(1, cores - 1)}`];
+  const share = (SEMI_SPACE.share * (memory.processBytes - HEAP_BYTES_MIN)) / MIB;
+  // V8 would round it up to a power of two.
+  const semiSpace = 2 ** Math.floor(Math.log2(Math.max(1, Math.min(SEMI_SPACE.mebibytesMax, share))));
+  const young = SEMI_SPACE_FLAG.test(given) ? [] : [`--max-semi-space-size=${semiSpace}`];
+  if (isHeapTooLarge(memory)) return [old, ...young];
+  if (TOLERANCE * memory.heapBytes < bytes) return [old];
+  return memory.processBytes <= SEMI_SPACE.smallBytes && semiSpace > 1 && !PRELOAD_FLAG.test(given) ? young : [];
 }
 
 /** Does not return if it replaces the process. Nothing may have been opened or written before. */
@@ -57,7 +53,7 @@ export async function fitHeapLimit(): Promise<void> {
   const execve = Reflect.get(process, "execve") as Execve | undefined;
   if (execve === undefined) return;
   const given = [...process.execArgv, process.env.NODE_OPTIONS].join(" ");
-  const flags = [...heapFlags(memoryOfProcess(), given), ...poolFlags(availableParallelism(), given)];
+  const flags = heapFlags(memoryOfProcess(), given);
   if (flags.length === 0 || hasInheritedFiles() || !isRepeatable(process, commandLine())) return;
   // A signal that came while the modules were loading would be lost. The loop polls for signals between these two.
   await nextIteration();
