@@ -74,6 +74,10 @@ export function countIn(counts: Record<string, number>, key: string, amount = 1)
   counts[key] = (counts[key] ?? 0) + amount;
 }
 
+export function totalOf(incidents: Incidents): number {
+  return Object.values(incidents).reduce((sum, count) => sum + count);
+}
+
 export function assess({ journals, kills, crashes, stalls }: Observed): Assessment {
   const epochStarts = startsOfEpochs(journals);
   const isExpected = (disconnect: Disconnect) =>

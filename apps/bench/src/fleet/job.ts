@@ -35,11 +35,22 @@ export interface ReaderCost {
   readonly compilerShare: number;
 }
 
+export interface Steady {
+  readonly perSecond: number;
+  /** The CPU time for one request, of all servers and of their busiest thread. */
+  readonly processUs: number;
+  readonly busiestThreadUs: number;
+}
+
 export interface Result extends Assessment {
   /** From the start of each step until the fleet had converged, or null if it did not. */
   readonly steps: readonly { readonly step: string; readonly seconds: number | null }[];
   /** From the start of the servers until the tree was filled and every client had its session and watches. */
   readonly setUpSeconds: number;
+  /** How many of the incidents came before the steps. A longer warm-up gives more occasions for them. */
+  readonly warmUpIncidents: number;
+  /** Of the step `hold`, whose length is the same for both systems. Undefined without it. */
+  readonly steady: Steady | undefined;
   /** The rest covers the steps only. */
   readonly loadPerSecond: number;
   readonly quietReadP99Ms: number;

@@ -46,7 +46,7 @@ const APPLICATIONS: readonly Scenario[] = [
       { requests: "keeper-bench", clients: 10, depth: 8 },
     ],
     warmSeconds: 12,
-    steps: [{ type: "hold", seconds: 4 }, { type: "kill", role: "leader", restarts: true }, CHANGE],
+    steps: [{ type: "hold", seconds: 10 }, { type: "kill", role: "leader", restarts: true }, CHANGE],
   },
   {
     ...DEFAULTS,
@@ -89,7 +89,7 @@ const APPLICATIONS: readonly Scenario[] = [
     watchers: [{ clients: 1500, topics: [data(1, 200)], registers: true }],
     loads: [{ requests: "lists", clients: 1200, depth: 1, size: 1000 }],
     warmSeconds: 5,
-    steps: [RECONNECT, CHANGE],
+    steps: [{ type: "hold", seconds: 4 }, RECONNECT, CHANGE],
   },
 ];
 

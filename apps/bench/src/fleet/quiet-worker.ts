@@ -21,6 +21,8 @@ export interface QuietJob {
 
 export interface QuietReport {
   readonly journal: Journal;
+  /** As it was when the measurement began. */
+  readonly warmUpJournal: Journal;
   readonly readP99Ms: number;
   readonly writeP99Ms: number;
 }
@@ -31,6 +33,7 @@ const reads = new Histogram();
 const writes = new Histogram();
 let inFlight = 0;
 let isSending = true;
+let warmUpJournal = crowd.journal;
 
 for (const order of hosts) {
   // Reads and writes have their own sessions, since a read waits for its session's write.
@@ -39,7 +42,10 @@ for (const order of hosts) {
 }
 parentPort?.on("message", (command: "measure" | "report") => {
   if (command === "report") void report();
-  else for (const latencies of [reads, writes]) latencies.reset();
+  else {
+    warmUpJournal = structuredClone(crowd.journal);
+    for (const latencies of [reads, writes]) latencies.reset();
+  }
 });
 await until(() => crowd.clients.every(({ isConnected }) => isConnected));
 parentPort?.postMessage("connected");
@@ -65,6 +71,11 @@ async function report(): Promise<void> {
   isSending = false;
   await until(() => inFlight === 0);
   const p99Ms = (latencies: Histogram) => latencies.percentileUs(0.99) / 1000;
-  const result: QuietReport = { journal: crowd.journal, readP99Ms: p99Ms(reads), writeP99Ms: p99Ms(writes) };
+  const result: QuietReport = {
+    journal: crowd.journal,
+    warmUpJournal,
+    readP99Ms: p99Ms(reads),
+    writeP99Ms: p99Ms(writes),
+  };
   parentPort?.postMessage(result);
 }

@@ -9,8 +9,8 @@ import { now } from "./crowd.ts";
 import { Ensemble } from "./ensemble.ts";
 import type { Feed } from "./feed.ts";
 import { Fleet, QUIET_PATH } from "./fleet.ts";
-import { assess } from "./incidents.ts";
-import type { Job, ReaderCost, Result } from "./job.ts";
+import { assess, totalOf } from "./incidents.ts";
+import type { Job, ReaderCost, Result, Steady } from "./job.ts";
 import { createNetwork } from "./network.ts";
 import type { QuietJob, QuietReport } from "./quiet-worker.ts";
 import { describeStep, describeTopic, type Step } from "./scenario.ts";
@@ -49,6 +49,7 @@ class Run {
   readonly #readerCosts: ReaderCost[] = [];
   /** In the last round of the rehearsal. */
   #compilerShare = 1;
+  #steady: Steady | undefined;
 
   constructor(job: Job, ensemble: Ensemble) {
     this.#job = job;
@@ -74,6 +75,8 @@ class Run {
     await this.#attempt("the rehearsal", rehearsalMs + patienceMs, () => this.#rehearse(rehearsalMs));
 
     quiet.postMessage("measure");
+    const journals = [fleet.crowd.journal, ...(fleet.caches ? [fleet.caches.journal] : [])];
+    const warmUpJournals = structuredClone(journals);
     const before = { at: now(), threads: this.#usage.sample(), answered: fleet.answered };
     const steps = [];
     for (const step of scenario.steps) {
@@ -88,11 +91,13 @@ class Run {
     fleet.runLoads(false);
     const report = requestReport(quiet);
     await this.#attempt("the final roll call", patienceMs, () => fleet.rollCall());
-    const { journal, readP99Ms, writeP99Ms } = await report;
-    const journals = [fleet.crowd.journal, journal, ...(fleet.caches ? [fleet.caches.journal] : [])];
+    const { journal, warmUpJournal, readP99Ms, writeP99Ms } = await report;
     const { kills, crashes } = this.#ensemble;
+    const warmUp = assess({ journals: [...warmUpJournals, warmUpJournal], kills: [], crashes: [], stalls: [] });
     return {
-      ...assess({ journals, kills, crashes, stalls: this.#stalls }),
+      ...assess({ journals: [...journals, journal], kills, crashes, stalls: this.#stalls }),
+      warmUpIncidents: totalOf(warmUp.incidents),
+      steady: this.#steady,
       steps,
       setUpSeconds,
       loadPerSecond,
@@ -150,7 +155,7 @@ class Run {
         await fleet.change();
         break;
       case "hold":
-        await sleep(step.seconds * 1000);
+        this.#steady = await this.#hold(step.seconds);
         break;
       case "reconnect":
         fleet.reconnect();
@@ -168,6 +173,19 @@ class Run {
         break;
     }
     await fleet.converge();
+  }
+
+  async #hold(seconds: number): Promise<Steady | undefined> {
+    const before = { at: now(), threads: this.#usage.sample(), answered: this.#fleet.answered };
+    await sleep(seconds * 1000);
+    const { processMs, busiestThreadMs } = cpuBetween(before.threads, this.#usage.sample());
+    const requests = this.#fleet.answered - before.answered;
+    if (requests === 0) return undefined;
+    return {
+      perSecond: (1000 * requests) / (now() - before.at),
+      processUs: (1000 * processMs) / requests,
+      busiestThreadUs: (1000 * busiestThreadMs) / requests,
+    };
   }
 
   async #changeOnce(feed: Feed): Promise<void> {

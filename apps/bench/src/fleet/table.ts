@@ -50,7 +50,7 @@ export function summary(comparisons: readonly Comparison[]): string {
 }
 
 function cellsOf(result: Result): ReadonlyMap<string, Cell> {
-  const { cpu, generator } = result;
+  const { cpu, generator, steady } = result;
   const plain = (value: number): Cell => ({ text: amount(value), value });
   const cost = (value: number, compilerShare: number): Cell =>
     compilerShare > COLD_SHARE ? { text: `${amount(value)} (cold)` } : plain(value);
@@ -59,19 +59,28 @@ function cellsOf(result: Result): ReadonlyMap<string, Cell> {
   for (const [kind, label] of Object.entries(INCIDENTS)) {
     cells.set(label, { text: count(result.incidents[kind as keyof Incidents]) });
   }
+  cells.set("incidents before the steps", { text: count(result.warmUpIncidents) });
   cells.set("disconnects by the scenario", { text: count(result.expectedDisconnects) });
   cells.set("failed connection attempts", { text: count(result.failedAttempts) });
   cells.set("set-up, s", plain(result.setUpSeconds));
   for (const [index, { step, seconds }] of result.steps.entries()) {
     cells.set(`time to converge ${index + 1}: ${step}, s`, seconds === null ? { text: "–" } : plain(seconds));
   }
-  if (result.loadPerSecond > 0) cells.set("load, requests/s", plain(result.loadPerSecond));
+  if (result.loadPerSecond > 0) cells.set("load through all steps, requests/s", plain(result.loadPerSecond));
+  if (steady !== undefined) {
+    cells.set("steady load, requests/s", plain(steady.perSecond));
+    cells.set("  CPU time per request, µs", cost(steady.processUs, cpu.compilerShare));
+    cells.set("  of the busiest thread, µs", cost(steady.busiestThreadUs, cpu.compilerShare));
+  }
   cells.set("quiet reads, p99, ms", plain(result.quietReadP99Ms));
   cells.set("quiet writes, p99, ms", plain(result.quietWriteP99Ms));
   cells.set("peak anonymous memory, MiB", plain(result.anonymousMib));
   cells.set("peak resident memory, MiB", plain(result.residentMib));
-  cells.set("CPU time of all servers, s", cost(cpu.processMs / 1000, cpu.compilerShare));
-  cells.set("CPU time of the busiest thread, s", cost(cpu.busiestThreadMs / 1000, cpu.compilerShare));
+  // Under a load, the steps are no fixed amount of work.
+  const total = (ms: number) =>
+    result.loadPerSecond > 0 ? { text: amount(ms / 1000) } : cost(ms / 1000, cpu.compilerShare);
+  cells.set("CPU time of all servers, s", total(cpu.processMs));
+  cells.set("CPU time of the busiest thread, s", total(cpu.busiestThreadMs));
   cells.set("  its wait for a core, s", { text: amount(cpu.busiestThreadWaitMs / 1000) });
   for (const { shape, processUs, busiestThreadUs, compilerShare } of result.readerCosts) {
     cells.set(`CPU per reader of ${shape}, µs`, cost(processUs, compilerShare));

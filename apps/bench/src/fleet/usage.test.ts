@@ -3,7 +3,7 @@ import { cpuBetween, type Thread } from "./usage.ts";
 
 const thread = (name: string, runMs: number): Thread => ({ name, runMs, waitMs: 2 * runMs });
 
-it("counts the CPU time between two samples, with new threads and without the JVM's compilers", () => {
+it("counts the CPU time between two samples, with new threads and the JVM's compilers", () => {
   const before = new Map([["1", thread("main", 1000)]]);
   const after = new Map([
     ["1", thread("main", 1010)],
@@ -11,7 +11,7 @@ it("counts the CPU time between two samples, with new threads and without the JV
     ["3", thread("C2 CompilerThre", 120)],
   ]);
   expect(cpuBetween(before, after)).toEqual({
-    processMs: 40,
+    processMs: 160,
     busiestThreadMs: 30,
     busiestThread: "worker",
     busiestThreadWaitMs: 60,

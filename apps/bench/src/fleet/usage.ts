@@ -16,7 +16,7 @@ export interface Thread extends Scheduled {
 export type Threads = ReadonlyMap<string, Thread>;
 
 export interface Cpu {
-  /** Without the JVM's compiler threads. */
+  /** Of all threads. V8's compiler shares its threads with the collector, so the JVM's counts too. */
   readonly processMs: number;
   readonly busiestThreadMs: number;
   readonly busiestThread: string;
@@ -40,7 +40,7 @@ export function cpuBetween(before: Threads, after: Threads): Cpu {
   const working = used.filter(({ name }) => !COMPILER.test(name)).sort((a, b) => b.runMs - a.runMs);
   const [busiest = { name: "", runMs: 0, waitMs: 0 }] = working;
   return {
-    processMs: sum(working),
+    processMs: sum(used),
     busiestThreadMs: busiest.runMs,
     busiestThread: busiest.name,
     busiestThreadWaitMs: busiest.waitMs,

@@ -8,6 +8,7 @@ const BEFORE: Counts = {
   promises: 11,
   heapBytes: 20_000,
   externalBytes: 0,
+  multiBytes: 10_000,
 };
 
 const pair = (change: Partial<Counts>): CountPair => ({
@@ -23,6 +24,7 @@ describe("a count has risen", () => {
     ["peer messages sent", { messages: 6 }],
     ["promises", { promises: 12 }],
     ["heap bytes", { heapBytes: 24_000 }],
+    ["heap bytes of a multi", { multiBytes: 11_500 }],
     ["external bytes", { externalBytes: 512 }],
   ])("when each write takes more %s on one server", (name, change) => {
     expect(risenCounts([pair(change), pair(change)])).toEqual([`leader: ${name}`]);

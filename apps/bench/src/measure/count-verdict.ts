@@ -10,6 +10,8 @@ export interface Counts {
   readonly promises: number;
   readonly heapBytes: number;
   readonly externalBytes: number;
+  /** The heap bytes for one of ClickHouse's inserts, a multi of six operations. */
+  readonly multiBytes: number;
 }
 
 /** By the server's role. */
@@ -38,6 +40,7 @@ export const METRICS: readonly Metric[] = [
   { name: "promises", of: (counts) => counts.promises, share: 0.05, slack: 0.3 },
   { name: "heap bytes", of: (counts) => counts.heapBytes, share: 0.15, slack: 200 },
   { name: "external bytes", of: (counts) => counts.externalBytes, share: 0.1, slack: 400 },
+  { name: "heap bytes of a multi", of: (counts) => counts.multiBytes, share: 0.1, slack: 200 },
 ];
 
 /** Without the calls in which threads wait, the sum is steady enough to show one more call per write. */

@@ -1,5 +1,7 @@
 /** Starts servers, sends them one write at a time, and counts what each server does for a write. */
 import { removeDirectory } from "@rookery/testkit/cleanup";
+import { trafficOf } from "../fleet/loads.ts";
+import { single } from "../fleet/requests.ts";
 import { Connection, nameOfError, settle } from "../load/connection.ts";
 import { prepare, xorshift } from "../load/generator.ts";
 import { setTape } from "../load/requests.ts";
@@ -35,6 +37,7 @@ export const COUNTING = { warm: 5000, writes: 1000 };
 
 const SHAPE = { prefix: "/rookery-bench", size: 128, keys: 1000, depth: 1, reads: 0 };
 const ENSEMBLE_ROLES = ["client's follower", "other follower", "leader"];
+const INSERTS_AT_ONCE = 20;
 const OPEN_TIMEOUT_MS = 60_000;
 
 export const COUNTABLE_FLOOR: Countable = {
@@ -86,9 +89,15 @@ export async function countWrites(
       connections.push(connection);
       await prepare(await connection.open({ waitMs: OPEN_TIMEOUT_MS }), { ...SHAPE, mode: "set" });
     }
-    const write = writerOn(connections);
+    const tape = setTape(SHAPE, xorshift()).play(0);
+    const write = async (count: number) => {
+      for (let i = 0; i < count; i++) await sendToAll(connections, [tape.take(1)]);
+    };
     await write(warm);
-    const counts = await countPhases(members, () => write(writes), logs);
+    const insert = await inserterOn(connections);
+    await insert(warm);
+    await write(writes);
+    const counts = await countPhases(members, { write: () => write(writes), insert: () => insert(writes) }, logs);
     const entries = members.map(({ role }, i) => [role, perWrite(counts[i] as Counts, writes)] as const);
     return sides.map((side) => Object.fromEntries(entries.filter((_, i) => members[i]?.side === side)));
   } finally {
@@ -104,38 +113,61 @@ export async function countWrites(
  */
 async function countPhases(
   members: readonly Member[],
-  load: () => Promise<void>,
+  loads: Readonly<Record<"write" | "insert", () => Promise<void>>>,
   logs: string,
 ): Promise<readonly Counts[]> {
-  const phase = async <Totals>(begin: (member: Member) => Promise<Stop<Totals>>) => {
+  const phase = async <Totals>(begin: (member: Member) => Promise<Stop<Totals>>, load = loads.write) => {
     const stops = await Promise.all(members.map(begin));
     await load();
     return Promise.all(stops.map((stop) => stop()));
   };
   const wakeUps = await phase(({ server }) => countWakeUps(server));
   const allocations = await phase(({ server }) => countAllocations(server));
+  const multis = await phase(({ server }) => countAllocations(server), loads.insert);
   const traces = await phase(({ server, side }) => traceCalls(server, side.framing, logs));
   const promises = await phase(({ server }) => countPromises(server));
-  return members.map((_, i) => ({ ...wakeUps[i], ...allocations[i], ...traces[i], ...promises[i] }) as Counts);
+  return members.map((_, i) => {
+    return {
+      ...wakeUps[i],
+      ...allocations[i],
+      ...traces[i],
+      ...promises[i],
+      multiBytes: multis[i]?.heapBytes,
+    } as Counts;
+  });
 }
 
-/** @returns A function that sends this many writes, each when all connections have had the reply to the last. */
-function writerOn(connections: readonly Connection[]): (count: number) => Promise<void> {
-  const requests = setTape(SHAPE, xorshift()).play(0);
-  const send = (connection: Connection, request: Buffer) => {
-    const { promise, resolve, reject } = settle<void>();
-    connection.onLost = reject;
-    connection.onReply = (_xid, err) =>
-      err === 0 ? resolve() : reject(new Error(`a write failed: ${nameOfError(err)}`));
-    connection.write(request);
-    return promise;
-  };
+/** @returns A function that sends this many of ClickHouse's inserts, several at a time. */
+async function inserterOn(connections: readonly Connection[]): Promise<(count: number) => Promise<void>> {
+  const traffic = trafficOf({ requests: "inserts", clients: 1, depth: INSERTS_AT_ONCE }, SHAPE.prefix);
+  for (const level of traffic.levels) await sendToAll(connections, level.map(single));
   return async (count) => {
-    for (let i = 0; i < count; i++) {
-      const request = requests.take(1);
-      await Promise.all(connections.map((connection) => send(connection, request)));
+    for (let left = count; left > 0; left -= INSERTS_AT_ONCE) {
+      const inserts = Array.from({ length: Math.min(left, INSERTS_AT_ONCE) }, () => traffic.next());
+      await sendToAll(
+        connections,
+        inserts.map(({ request }) => request),
+      );
+      for (const { onApplied } of inserts) onApplied?.();
     }
   };
+}
+
+/** Resolves when each connection has all replies. */
+async function sendToAll(connections: readonly Connection[], requests: readonly Uint8Array[]): Promise<void> {
+  const bytes = Buffer.concat(requests);
+  const send = (connection: Connection) => {
+    const { promise, resolve, reject } = settle<void>();
+    let left = requests.length;
+    connection.onLost = reject;
+    connection.onReply = (_xid, err) => {
+      if (err !== 0) reject(new Error(`a write failed: ${nameOfError(err)}`));
+      else if (--left === 0) resolve();
+    };
+    connection.write(bytes);
+    return promise;
+  };
+  await Promise.all(connections.map(send));
 }
 
 function perWrite({ calls, ...totals }: Counts, writes: number): Counts {

@@ -71,7 +71,7 @@ describe("the summary", () => {
     const text = (reference: number, ours: number) =>
       section("summary", { fleet: measured(...others, figure("a", INCIDENTS, reference, ours)) });
     expect(text(1, 2)).toContain("scenarios; ZooKeeper had 1.");
-    expect(text(3, 2)).not.toContain("ZooKeeper had");
+    expect(text(3, 2)).toContain("scenarios; ZooKeeper had 3.");
   });
 
   it("refuses to leave out a headline that a part lacks", () => {

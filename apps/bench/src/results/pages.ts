@@ -2,6 +2,7 @@
 import { amount, median, type Samples, spread, timesBetter } from "../report/comparison.ts";
 import { chartOf, ratioText } from "./chart.ts";
 import {
+  CPU_PER_REQUEST,
   CPU_SECONDS,
   INCIDENTS,
   type Measurement,
@@ -87,19 +88,21 @@ const HEADLINES: readonly Headline[] = [
   ["one writer between availability zones", "zones", "three servers, one writer", OPERATIONS],
   ["a million znodes on a slow disk", "disk", "writes, full speed", OPERATIONS],
   ["a flood of large values", "fleet", "flood-large", "Load, requests/s"],
-  ["ClickHouse's multis through a change of leader", "fleet", "clickhouse", "Load, requests/s"],
+  ["ClickHouse's writes", "fleet", "clickhouse", "Load, requests/s"],
+  ["a failover under ClickHouse's writes", "fleet", "clickhouse", "Failover, s"],
   ["a contended lock", "locks", "16 contenders", "handovers/s"],
   ["failover", "failover", "leader killed", "first write acknowledged after, ms"],
   ["a restart with a million znodes", "memory", "restart", "first reply after, s"],
   ["the latency of a watch event", "locks", "write to watch event", "p50, ms"],
   ["CPU time for 1,000 Solr clients", "fleet", "solr", CPU_SECONDS],
-  ["CPU time for a reconnect storm on busy servers", "fleet", "busy-storm", CPU_SECONDS],
+  ["CPU time for ClickHouse's writes", "fleet", "clickhouse", CPU_PER_REQUEST],
+  ["CPU time for listing 1,000 children", "fleet", "busy-storm", CPU_PER_REQUEST],
   ["the p99 latency of other clients' writes in a reconnect storm", "fleet", "busy-storm", "Quiet writes, p99, ms"],
   ["the p99 latency of writes beside 1,000 Solr clients", "fleet", "solr", "Quiet writes, p99, ms"],
   ["the p99 latency of other clients' writes in a storm of TLS clients", "fleet", "tls-storm", "Quiet writes, p99, ms"],
   ["the p99 latency of 5,000 writes a second on a slow disk", "disk", "writes, 5000 a second", "p99, ms"],
   ["CPU time of the busiest thread with 1,000 Solr clients", "fleet", "solr", "Busiest thread, s"],
-  ["CPU time in a flood of large values", "fleet", "flood-large", CPU_SECONDS],
+  ["CPU time in a flood of large values", "fleet", "flood-large", CPU_PER_REQUEST],
   ["resident memory while a million znodes are created", "memory", "filling from a cold start", "resident memory, MiB"],
 ];
 
@@ -146,9 +149,7 @@ function incidentsText(fleet: Measurement | undefined): string {
   if (fleet === undefined) return "not measured yet";
   const counts = fleet.figures.filter(({ unit }) => unit === INCIDENTS);
   const sum = (side: "reference" | "ours") => counts.reduce((total, figure) => total + median(figure[side]), 0);
-  // ZooKeeper's longer warm-up gives it more occasions, so a higher count of its own proves nothing.
-  const theirs = sum("reference") <= sum("ours") ? `; ZooKeeper had ${sum("reference")}` : "";
-  return `${sum("ours")} unexpected elections, lost sessions, disconnects or errors in ${counts.length} scenarios${theirs}`;
+  return `${sum("ours")} unexpected elections, lost sessions, disconnects or errors in ${counts.length} scenarios; ZooKeeper had ${sum("reference")}`;
 }
 
 /** One line for each combination of build and machine, so results of different runs never pass for one set. */

@@ -3,12 +3,13 @@ import type { Measured as Goal } from "../commands/goals.ts";
 import type { CaseResults } from "../commands/locks.ts";
 import type { Measured as Memory } from "../commands/memory.ts";
 import type { PeerResult, Step } from "../disk/results.ts";
+import { totalOf } from "../fleet/incidents.ts";
 import type { Result } from "../fleet/job.ts";
 import type { Comparison } from "../fleet/table.ts";
 import { COLD_SHARE } from "../fleet/usage.ts";
 import type { LockRun } from "../load/lock-client.ts";
 import type { Figure } from "../report/comparison.ts";
-import { CPU_SECONDS, INCIDENTS, OPERATIONS, type PartName, type Recorded } from "./results.ts";
+import { CPU_PER_REQUEST, CPU_SECONDS, INCIDENTS, OPERATIONS, type PartName, type Recorded } from "./results.ts";
 
 export interface Part {
   readonly command: string;
@@ -88,14 +89,17 @@ function ofFailover({ figures }: { readonly figures: readonly Figure[] }): reado
 }
 
 const FLEET_COLUMNS: readonly Column<Result>[] = [
-  [CPU_SECONDS, "less", ({ cpu }) => cpu.processMs / 1000],
-  ["Busiest thread, s", "less", ({ cpu }) => cpu.busiestThreadMs / 1000],
-  ["Load, requests/s", "more", ({ loadPerSecond }) => loadPerSecond || undefined],
+  ["Load, requests/s", "more", ({ steady }) => steady?.perSecond],
+  [CPU_PER_REQUEST, "less", ({ steady }) => steady?.processUs],
+  // Only without a load are the steps the same work for both systems.
+  [CPU_SECONDS, "less", ({ cpu, steady }) => (steady ? undefined : cpu.processMs / 1000)],
+  ["Busiest thread, s", "less", ({ cpu, steady }) => (steady ? undefined : cpu.busiestThreadMs / 1000)],
+  ["Failover, s", "less", ({ steps }) => steps.find(({ step }) => step.endsWith(" leader"))?.seconds ?? undefined],
   ["Quiet writes, p99, ms", "less", ({ quietWriteP99Ms }) => quietWriteP99Ms],
 ];
 
 function ofFleet({ comparisons }: { readonly comparisons: readonly Comparison[] }): readonly Recorded[] {
-  const incidents = (result: Result) => Object.values(result.incidents).reduce((sum, count) => sum + count);
+  const incidents = (result: Result) => totalOf(result.incidents) - result.warmUpIncidents;
   return comparisons.flatMap(({ scenario: { name }, zookeeper, rookery }) => {
     const sides = [zookeeper, rookery].filter((side) => typeof side === "object");
     const isCold = (sides[0]?.cpu.compilerShare ?? 0) > COLD_SHARE;

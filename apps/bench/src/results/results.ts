@@ -24,6 +24,7 @@ export type Results = Readonly<Partial<Record<PartName, Measurement>>>;
 /** The units by which the README and the chart find their figures. */
 export const OPERATIONS = "Operations/s";
 export const CPU_SECONDS = "CPU time, s";
+export const CPU_PER_REQUEST = "CPU per request, µs";
 export const INCIDENTS = "Incidents";
 
 /** Two runs of the same load have differed by this factor, so a smaller one shows no difference. */
