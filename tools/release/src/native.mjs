@@ -4,7 +4,7 @@
  */
 import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { delimiter, dirname, join, resolve } from "node:path";
 import { packageIn } from "./packages.mjs";
 
 export const OLDEST_GLIBC = "2.28";
@@ -32,7 +32,6 @@ export function rebuildLmdb(release, work) {
   });
   const compiler = fetchToolchain();
   const prefix = dirname(dirname(process.execPath));
-  const nodeGyp = join(prefix, "lib/node_modules/npm/node_modules/node-gyp/bin/node-gyp.js");
   console.log(`building lmdb's native module for glibc ${OLDEST_GLIBC}`);
   const env = {
     ...process.env,
@@ -43,7 +42,7 @@ export function rebuildLmdb(release, work) {
     // As in lmdb's own builds, which use only Node-API after Node 22.
     ENABLE_V8_FUNCTIONS: `${Number.parseInt(process.versions.node, 10) <= 22}`,
   };
-  const args = [nodeGyp, "rebuild", `--nodedir=${prefix}`, "--jobs=max", "--loglevel=error"];
+  const args = [findNodeGyp(), "rebuild", `--nodedir=${prefix}`, "--jobs=max", "--loglevel=error"];
   execFileSync(process.execPath, args, { cwd: sources, env, stdio: "pipe", maxBuffer: 1 << 26 });
   const modules = join(release, "lib/node_modules");
   cpSync(join(sources, "build/Release/lmdb.node"), join(modules, "lmdb/build/Release/lmdb.node"));
@@ -62,6 +61,15 @@ export function glibcNeededBy(release) {
     [...bytes.matchAll(/\0GLIBC_2\.(\d+)(?=[.\0])/g)].map(([, minor]) => Number(minor)),
   );
   return `2.${Math.max(0, ...minors)}`;
+}
+
+/** That of Node's own npm, or else of one on PATH: a Node that was installed from the registry has no npm. */
+function findNodeGyp() {
+  const found = [dirname(process.execPath), ...(process.env.PATH ?? "").split(delimiter)]
+    .map((bin) => join(bin, "../lib/node_modules/npm/node_modules/node-gyp/bin/node-gyp.js"))
+    .find((path) => existsSync(path));
+  if (found === undefined) throw new Error("lmdb's native module needs npm's node-gyp. Use a Node from nodejs.org");
+  return found;
 }
 
 /** Returns the path prefix of the compilers. */

@@ -1,6 +1,6 @@
 /** Runs steps as processes, as many at a time as fit. */
 import { execFileSync, spawn, spawnSync } from "node:child_process";
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
+import { closeSync, existsSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { IMAGE_NODE, nextStep } from "./steps.mjs";
@@ -139,9 +139,21 @@ function pathsOf(root, steps) {
   return new Map(
     [...versions].map((node) => [
       node,
-      node === "machine" ? machine : `${directoryOf(`node@${node}`, "node")}${delimiter}${machine}`,
+      node === "machine" ? machine : `${distributedBin(directoryOf(`node@${node}`, "node"))}${delimiter}${machine}`,
     ]),
   );
+}
+
+/**
+ * The package `node` has only a hard link to the program. `pnpm release` needs the licence and the headers too, which
+ * are in the package of the platform.
+ *
+ * @param {string} links The `node_modules/.bin` that has `node`.
+ */
+function distributedBin(links) {
+  const packages = join(links, "../node/node_modules");
+  const bins = existsSync(packages) ? readdirSync(packages).map((name) => join(packages, name, "bin")) : [];
+  return bins.find((bin) => existsSync(join(bin, "node"))) ?? links;
 }
 
 /** Such as `pnpm@10.0.0`. @param {string} root @returns {string | undefined} */
