@@ -60,6 +60,15 @@ download() {
   "$@"
 }
 
+# in_turn <name> <command>...: suites run side by side and share the cache. Only one at a time runs a command under this name.
+in_turn() {
+  local lock
+  exec {lock}>"$cache/$1-lock"
+  ! command -v flock >/dev/null || flock "$lock"
+  "${@:2}"
+  exec {lock}>&-
+}
+
 # One at a time, whichever suites run side by side.
 install_package() {
   local lock
@@ -123,8 +132,15 @@ fetch_source() {
 
 # fetch_by_maven <pom.xml> <directory>: the jars that it lists.
 fetch_by_maven() {
-  local stamp said
+  local stamp
   stamp=$2/.$(cksum <"$1" | tr -d ' ')
+  # Maven's own repository is shared too, so all directories have one lock.
+  [ -e "$stamp" ] || in_turn maven run_maven "$1" "$2" "$stamp"
+}
+
+# run_maven <pom.xml> <directory> <stamp>
+run_maven() {
+  local stamp=$3 said
   [ -e "$stamp" ] && return
   need mvn maven
   echo "fetching the jars of ${1#"$repo/"} from Maven Central"
@@ -163,14 +179,18 @@ fetch_kazoo() {
 fetch_by_conda() {
   local prefix=$cache/$1 stamp
   stamp=$prefix/.$(cksum <<<"$*" | tr -d ' ')
-  if [ ! -e "$stamp" ]; then
-    command -v micromamba >/dev/null || not_run "$1 (conda-forge: ${*:2}), or micromamba to fetch it"
-    echo "fetching $1 from conda-forge"
-    rm -rf "$prefix"
-    download micromamba create --quiet --yes --prefix "$prefix" --channel conda-forge "${@:2}" >/dev/null || exit 1
-    : >"$stamp"
-  fi
+  [ -e "$stamp" ] || in_turn conda run_micromamba "$stamp" "$@"
   PATH=$prefix/bin:$PATH
+}
+
+# run_micromamba <stamp> <name> <package=version>...
+run_micromamba() {
+  [ -e "$1" ] && return
+  command -v micromamba >/dev/null || not_run "$2 (conda-forge: ${*:3}), or micromamba to fetch it"
+  echo "fetching $2 from conda-forge"
+  rm -rf "${cache:?}/$2"
+  download micromamba create --quiet --yes --prefix "$cache/$2" --channel conda-forge "${@:3}" >/dev/null || exit 1
+  : >"$1"
 }
 
 # A server that speaks S3, for $weed.
@@ -301,6 +321,8 @@ fetch_release() {
     org.xerial.snappy snappy-java 1.1.10.7 io.dropwizard.metrics metrics-core 4.1.12.1 commons-cli commons-cli 1.5.0 \
     org.apache.zookeeper zookeeper "$1")
   echo "<project><modelVersion>4.0.0</modelVersion><groupId>rookery.interop</groupId><artifactId>older</artifactId>
-    <version>1</version><packaging>pom</packaging><dependencies>$extra</dependencies></project>" >"$cache/zookeeper-$1.xml"
+    <version>1</version><packaging>pom</packaging><dependencies>$extra</dependencies></project>" >"$cache/zookeeper-$1.$$"
+  # Another suite may be reading the file.
+  mv "$cache/zookeeper-$1.$$" "$cache/zookeeper-$1.xml"
   fetch_by_maven "$cache/zookeeper-$1.xml" "$cache/zookeeper-$1"
 }

@@ -13,7 +13,8 @@ TARGET=rookery need_target
 
 venv=$cache/guides-venv
 stamp=$venv/.$(cksum <"$interop/guides/requirements.txt" | tr -d ' ')
-if [ ! -e "$stamp" ]; then
+fetch_venv() {
+  [ -e "$stamp" ] && return
   if ! python3 -c 'import ensurepip' 2>/dev/null; then
     [ "${CI:-}" = true ] || not_run "python3's venv module (Debian: python3-venv)"
     install_package python3-venv
@@ -22,12 +23,13 @@ if [ ! -e "$stamp" ]; then
   python3 -m venv --clear "$venv"
   download "$venv/bin/pip" -q --disable-pip-version-check install -r "$interop/guides/requirements.txt"
   : >"$stamp"
-fi
+}
+in_turn guides-venv fetch_venv
 PATH=$venv/bin:$PATH
 
 # need_jars <directory with a pom.xml and Java sources>: exports the CLASSPATH of both.
 need_jars() {
-  local jars=$cache/${1##*/}-jars classes=$cache/${1##*/}-classes
+  local jars=$cache/${1##*/}-jars classes=$cache/$system-classes
   need_java
   fetch_by_maven "$1/pom.xml" "$jars"
   javac -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -nowarn -proc:none --release 17 -cp "$jars/*" -d "$classes" "$1"/*.java
