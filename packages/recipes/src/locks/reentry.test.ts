@@ -187,6 +187,40 @@ describe("re-entrant objects with one path", () => {
     expect(await writing).toBe("written");
   });
 
+  it("a function that queues again and releases its lease at once gets a new znode", async () => {
+    const { world, zk, key } = await keyed();
+    const lock = () => new ReadWriteLock(zk, "/k", { reentrant: true });
+    for (const [outer, inner] of [
+      [key(), key()],
+      [lock().read, lock().write],
+    ] as const)
+      await outer.withLock(async (lease) => {
+        const [path] = await Promise.all([inner.withLock((next) => next.path), lease.release()]);
+        expect(path).not.toBe(lease.path);
+      });
+    await world.expectNothingLeft("/k");
+  });
+
+  it("a function whose znode is gone gets a new one through another object", async () => {
+    const { world, key } = await keyed();
+    await key().withLock(async ({ path, signal }) => {
+      await (await world.client()).delete(path);
+      await untilAborted(signal);
+      expect(await key().withLock((lease) => lease.path)).not.toBe(path);
+    });
+    await world.expectNothingLeft("/k");
+  });
+
+  it("a function whose znode has outlasted a broken connection fails instead of waiting for itself", async () => {
+    const { world, zk, key } = await keyed();
+    await key().withLock(async ({ signal }) => {
+      await world.server.dropConnections({ session: zk.sessionId });
+      await untilAborted(signal);
+      await expect(key().acquire()).rejects.toMatchObject({ code: "CONNECTION_LOSS" });
+    });
+    await world.expectNothingLeft("/k");
+  });
+
   it("another session, path or kind, and an object that is not re-entrant, stay outside", async () => {
     const { world, zk, key } = await keyed();
     const other = await world.client();

@@ -9,7 +9,7 @@
  */
 
 import { AsyncLocalStorage } from "node:async_hooks";
-import { type Client, CoordinationError, type SessionState, type Zxid } from "@rookery/client";
+import { type Client, CoordinationError, isCoordinationError, type SessionState, type Zxid } from "@rookery/client";
 import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
 import { Bell } from "../support/bell.ts";
 import { badArgument } from "../support/checks.ts";
@@ -162,8 +162,8 @@ export class Chains {
     const endTurn = host.isExclusive ? await guests.take(signal) : () => {};
     if (endTurn === undefined) return this.take(call);
     try {
-      // The chain may have released or downgraded its lease meanwhile.
-      if (!host.shared.isOver && (host.isExclusive || !needsExclusive))
+      // The chain may have released, lost or downgraded its lease meanwhile.
+      if (mayBlock(host.shared) && (host.isExclusive || !needsExclusive))
         return share(stillHeld(host), this.guestOf(host, endTurn));
     } catch (error) {
       endTurn();
@@ -197,7 +197,8 @@ export class Chains {
   /** The innermost chain of this lock, if its function awaits the caller. */
   private async awaitingHost(): Promise<Held | undefined> {
     const host = this.host();
-    return host !== undefined && (await isAwaitedBy(host.mark)) ? host : undefined;
+    // The function may release its lease right after the call.
+    return host !== undefined && (await isAwaitedBy(host.mark)) && mayBlock(host.shared) ? host : undefined;
   }
 
   /** @throws CoordinationError `CONNECTION_LOSS` if this object's loss policy allows no lease now. */
@@ -226,14 +227,19 @@ export class Chains {
     return storage.getStore()?.findLast(({ chains, isOwned, shared }) => chains === this && isOwned && !shared.isOver);
   }
 
-  /** The innermost chain of this lock whose function still runs. */
+  /** The innermost chain of this lock whose function still runs, and whose znode would block the caller. */
   private host(): Held | undefined {
     // mutation: chain-by-path
     const isSameLock = ({ client, key }: Chains) => key === this.key && client.events === this.client.events;
     return storage
       .getStore()
-      ?.findLast(({ chains, guests, shared }) => isSameLock(chains) && !guests.isClosed && !shared.isOver);
+      ?.findLast(({ chains, guests, shared }) => isSameLock(chains) && !guests.isClosed && mayBlock(shared));
   }
+}
+
+/** Whether the znode may stay until the chain releases it. A broken connection is the only loss that keeps it. */
+function mayBlock({ isOver, lease: { signal } }: Shared): boolean {
+  return !isOver && (!signal.aborted || isCoordinationError(signal.reason, "CONNECTION_LOSS"));
 }
 
 /** @throws The reason for which the lock was lost. */
