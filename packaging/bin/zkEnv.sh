@@ -17,16 +17,16 @@ zoo_find_config() { [[ ${ZOOCFG:=zoo.cfg} == /* || $ZOOCFG == "$ZOOCFGDIR"/* ]] 
 
 # Prints the users, other than root and the caller, who own a script or a link to it. The server has the same rules.
 zoo_owners() {
-  local at=$1 owner target config=${ZOOCFG:-zoo.cfg}
-  [[ $config == /* ]] || config=$ZOOCFGDIR/$config
-  while [ -f "$at" ]; do
-    owner=$(stat -c %u "$at")
-    if [ "$owner" != 0 ] && [ "$owner" != "$EUID" ]; then
-      [[ $(stat -Lc %A "${at%/*}/") != *w? || $owner == "$(stat -Lc %u "$config" 2>/dev/null)" ]] || owner=stranger
-      echo "$owner"
+  local zoo_at=$1 zoo_owner zoo_target zoo_config=${ZOOCFG:-zoo.cfg}
+  [[ $zoo_config == /* ]] || zoo_config=$ZOOCFGDIR/$zoo_config
+  while [ -f "$zoo_at" ]; do
+    zoo_owner=$(stat -c %u "$zoo_at")
+    if [ "$zoo_owner" != 0 ] && [ "$zoo_owner" != "$EUID" ]; then
+      [[ $(stat -Lc %A "${zoo_at%/*}/") != *w? || $zoo_owner == "$(stat -Lc %u "$zoo_config" 2>/dev/null)" ]] || zoo_owner=stranger
+      echo "$zoo_owner"
     fi
-    target=$(readlink "$at") || break
-    if [[ $target == /* ]]; then at=$target; else at=${at%/*}/$target; fi
+    zoo_target=$(readlink "$zoo_at") || break
+    if [[ $zoo_target == /* ]]; then zoo_at=$zoo_target; else zoo_at=${zoo_at%/*}/$zoo_target; fi
   done
 }
 
@@ -58,31 +58,43 @@ zoo_run_as() {
   return $status
 }
 
-# Root's DEBUG trap. From the first command of another user's file on, it skips the rest of the scripts. That file may
-# have replaced any command by a function, but in POSIX mode not the builtins here.
+# Root's DEBUG trap. From the first command of another user's file on, it skips the rest of the scripts, which takes
+# extdebug. That file may have replaced any command by a function, but in POSIX mode not the builtins here.
 declare -F zoo_guard >/dev/null || zoo_guard() {
   if [[ ${BASH_SOURCE[1]} != "${BASH_SOURCE[0]}" && ($zoo_included || -f ${BASH_SOURCE[1]} && ! -O ${BASH_SOURCE[1]}) ]]; then
     POSIXLY_CORRECT=1
     [[ $zoo_included ]] || zoo_included=${BASH_SOURCE[1]}
     [[ $zoo_included == /* ]] || zoo_included=$PWD/$zoo_included
     set +eu
+    trap : ERR
     unset -f builtin
+    builtin shopt -s extdebug
     [[ $BASH_SUBSHELL = "$zoo_subshell" ]] || { builtin echo "Root does not run $zoo_included in a subshell: it belongs to another user." >&2; exit 1; }
     return 2
   fi
 }
 
-# Ends the guard, and removes the functions that another user's file has defined.
-declare -F zoo_end_guard >/dev/null || zoo_end_guard() {
-  local name file
-  unset -f builtin
+# Prints the name, line and file of each function. Call it in a subshell.
+declare -F zoo_functions >/dev/null || zoo_functions() {
+  builtin trap - DEBUG
   builtin shopt -s extdebug
-  while builtin read -r name _ file; do
-    [[ ! -f $file || -O $file || $file == "${BASH_SOURCE[0]}" ]] || unset -f "$name"
-  done < <(for name in $(builtin compgen -A function); do builtin declare -F "$name"; done)
-  trap - DEBUG
+  builtin compgen -A function | while builtin read -r zoo_name; do builtin declare -F -- "$zoo_name"; done
+}
+
+# Ends the guard, and removes the functions that another user's file has defined meanwhile. It is called in POSIX mode.
+declare -F zoo_end_guard >/dev/null || zoo_end_guard() {
+  unset -f builtin
+  # POSIX mode would refuse names such as add-flag.
   unset POSIXLY_CORRECT
-  shopt -u extdebug inherit_errexit 2>/dev/null
+  while IFS= builtin read -r zoo_entry; do
+    zoo_file=${zoo_entry#* * }
+    [[ ! -f $zoo_file || -O $zoo_file || $'\n'$zoo_known$'\n' == *$'\n'"$zoo_entry"$'\n'* ]] || builtin unset -f "${zoo_entry%% *}"
+  done < <(zoo_functions)
+  trap - DEBUG
+  # POSIX mode and extdebug have changed these options.
+  shopt -u extdebug inherit_errexit
+  for zoo_name in inherit_errexit expand_aliases; do [[ $zoo_options != *$zoo_name* ]] || shopt -s $zoo_name; done
+  [[ $zoo_options != *errtrace* ]] || set -E
 }
 
 # This tells the server not to run these scripts again.
@@ -91,11 +103,14 @@ zoo_files=("$ZOOCFGDIR"/{zookeeper-env.sh,java.env}) zoo_included=''
 zoo_users=$(for zoo_file in "${zoo_files[@]}"; do zoo_owners "$zoo_file"; done | sort -u | sed /stranger/d)
 if [ "$EUID" = 0 ]; then
   [ -z "$zoo_users" ] || zoo_files=()
-  zoo_subshell=$BASH_SUBSHELL
+  zoo_subshell=$BASH_SUBSHELL zoo_options=$SHELLOPTS:$BASHOPTS
+  export JVMFLAGS SERVER_JVMFLAGS CLIENT_JVMFLAGS
   printf -v zoo_before 'cd %q; unset %s; %s; ZOOCFG=%q ZOOCFGDIR=%q' "$PWD" '{,SERVER_,CLIENT_}JVMFLAGS' "$(export -p)" "${ZOOCFG:-}" "$ZOOCFGDIR"
-  readonly -f zoo_guard zoo_end_guard
-  shopt -s extdebug
-  trap zoo_guard DEBUG
+  readonly -f zoo_guard zoo_functions zoo_end_guard
+  zoo_known=$(zoo_functions)
+  set -T
+  # The argument keeps the value of $_.
+  trap 'zoo_guard "$_"' DEBUG
 fi
 for zoo_file in ${zoo_files+"${zoo_files[@]}"}; do
   [[ -z $zoo_included ]] || break
@@ -117,13 +132,14 @@ for zoo_file in ${zoo_files+"${zoo_files[@]}"}; do
   [ $? = 0 ] || { [ -r "$zoo_file" ] && tr -d '\r' <"$zoo_file" | bash -n -O extglob 2>/dev/null; } || unset ZOOENVDIR
 done
 if [[ $EUID = 0 ]]; then
+  [[ $zoo_included ]] || zoo_options=$SHELLOPTS:$BASHOPTS
   POSIXLY_CORRECT=1
   zoo_end_guard
   if [ -n "$zoo_included" ]; then
     eval "$zoo_before"
     zoo_users=$(zoo_owners "$zoo_included" | sort -u)
   fi
-  if [ -n "$zoo_users" ]; then
+  if [ -n "$zoo_users$zoo_included" ]; then
     unset ZOOENVDIR
     [[ $zoo_users =~ ^[0-9]+$ ]] && zoo_run_as "$zoo_users" "$@" ||
       echo "The scripts in $ZOOCFGDIR need another user's file, and could not be run as that user." >&2

@@ -135,6 +135,15 @@ describe("the scripts beside zoo.cfg", () => {
     expect(codesOf(input)).toEqual(["JVM_SCRIPT_INCOMPLETE", "JVM_SCRIPT_PROTECTION_OFF"]);
   });
 
+  it.each(["$ZOOCFGDIR/a+b", "=file://localhost$ZOOCFGDIR/a+b", "file:$ZOOCFGDIR/a%2Bb"])(
+    "without bash the JAAS file %s applies",
+    (place) => {
+      const jaas = 'Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_ann="hunter2"; };';
+      const input = inputOf(`JVMFLAGS=-Djava.security.auth.login.config=${place}`, { PATH: "/none" }, { "a+b": jaas });
+      expect(Object.keys(started(input).values)).toEqual(["java.security.auth.login.config"]);
+    },
+  );
+
   it("a script is killed at its deadline, and a start that fails for that reason may be tried again", () => {
     const input = inputOf(`trap '' TERM; JVMFLAGS=${DEMAND}=$(sleep 600)`);
     expect(jvmOf(input, "run", new Map(), 200).findings[0]).toMatchObject({
@@ -221,12 +230,35 @@ describe("the scripts beside zoo.cfg", () => {
     ["commands", 'mkdir "$ZOOCFGDIR/ran"'],
     ["replacements of builtins", 'return() { mkdir "$ZOOCFGDIR/ran"; }; unset() { return; }; unset x'],
     ["functions later", 'env() { mkdir "$ZOOCFGDIR/ran"; command env "$@"; }'],
+    ["function with a special name", '[() { mkdir "$ZOOCFGDIR/ran"; builtin [ "$@"; }'],
   ])("root's zkEnv.sh takes the settings of another user's include, and does not run its %s", (_, text) => {
-    const script = `set -eu; JVMFLAGS="\${JVMFLAGS-} -Dzookeeper.maxCnxns=7"; . "$ZOOCFGDIR/more"; ZOOPIDFILE=/pid`;
+    const strict = "set -eu; IFS=,; trap 'exit 1' ERR";
+    const script = `${strict}; JVMFLAGS="\${JVMFLAGS-} -Dzookeeper.maxCnxns=7"; . "$ZOOCFGDIR/more"; ZOOPIDFILE=/pid`;
     const input = inputOf(script, {}, { more: text.replaceAll('/ran"', '/ran" 2>/dev/null || true') });
     chownSync(input.at("more"), 54_321, 0);
     expect(throughZkEnv(input).variables).toMatchObject({ JVMFLAGS: " -Dzookeeper.maxCnxns=7", ZOOPIDFILE: "/pid" });
     expect(existsSync(input.at("ran"))).toBe(false);
+  });
+
+  it.runIf(IS_ROOT).each([
+    ["the last argument", "test -n 7 && N=$_"],
+    ["an ERR trap", "trap 'exit 1' ERR; seven() { false; echo 7; }; N=$(seven)"],
+    ["a DEBUG trap that fails", "trap '[ -n \"$V\" ] && echo step' DEBUG; N=7"],
+    ["a hyphen in a function's name", "set -e; get-n() { echo 7; }; N=$(get-n)"],
+    ["read-only variables", "set -e; readonly name=7 file=a config=b owner=c; N=$name"],
+  ])("root's zkEnv.sh does not disturb root's own script with %s", (_, first) => {
+    const { variables, stderr } = throughZkEnv(inputOf(SET.replace("7", "$N"), {}, { "zookeeper-env.sh": first }));
+    expect([`JVMFLAGS=${variables.JVMFLAGS}`, stderr]).toEqual([SET, ""]);
+  });
+
+  it.runIf(IS_ROOT)("root's zkEnv.sh keeps the functions, options and flags of another user's wrapper", () => {
+    const wrapper = `set -E; shopt -s inherit_errexit; ${SET}; show() { echo "$JVMFLAGS $BASHOPTS $SHELLOPTS"; }`;
+    const input = inputOf('. "$ZOOCFGDIR/more"', {}, { more: "N=1", wrapper: `${wrapper}\n. "$1"; show` });
+    throughZkEnv(input);
+    for (const name of ["more", "wrapper"]) chownSync(input.at(name), 54_321, 0);
+    const words = ["--norc", input.at("wrapper"), input.at("../bin/zkEnv.sh")];
+    const { stdout } = spawnSync("bash", words, { env: input.variables, encoding: "utf8" });
+    expect(stdout).toMatch(/maxCnxns=7 .*inherit_errexit.*errtrace/);
   });
 
   it.runIf(IS_ROOT)("root's zkEnv.sh names another user's include that a subshell does not run", () => {

@@ -2,6 +2,7 @@
 import { existsSync, lstatSync, readlinkSync, realpathSync, type Stats, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { ConfigurationInput } from "../../input.ts";
+import { jaasFilePath } from "../../text/jvm-flags.ts";
 import type { NamedFlag, Script } from "./decide.ts";
 import { constantsOf, scan } from "./scan.ts";
 
@@ -76,7 +77,7 @@ function namedIn(
     const absent = flags.filter(({ value = "" }) => tested.includes(value) && isMissing(value));
     for (const { name, value, line } of flags) {
       const isUnreached =
-        absent.some((flag) => flag.line === line) || (name === JAAS && isMissing(value?.replace(/^=?(file:)?/, "")));
+        absent.some((flag) => flag.line === line) || (name === JAAS && isMissing(jaasFilePath(value ?? "")));
       named.push({ name, value, place: `${path}:${line}`, isUnreached });
     }
     for (const file of files) follow(resolve(file.path), file.isScript);
