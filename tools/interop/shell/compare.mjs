@@ -28,12 +28,15 @@ const java = [
   "org.apache.zookeeper.ZooKeeperMain",
 ];
 
+const WAIT = "-waitforconnection";
+
 /**
  * Single commands, whose exit codes scripts look at; each side writes its own letter for @.
  * @type {readonly (readonly string[])[]}
  */
 const SINGLE = [
   ["ls", "/"],
+  [WAIT, "ls", "/"],
   ["get", "/nowhere"],
   ["nonsense"],
   ["create", "/single-@", "two words"],
@@ -68,16 +71,18 @@ function agreed(text) {
 /**
  * zkCli prints events from a thread of its own, so they stand anywhere among the answers; and what is deleted together
  * goes in any order. The event of the shell's own end does not count, since zkCli may have ended before it prints that.
+ * For the same reason, the event of the connection counts only if zkCli waits for it.
  *
  * @param {string} text
+ * @param {boolean} waits
  */
-function apart(text) {
+function apart(text, waits) {
   /** @type {string[]} */
   const events = [];
   const answers = text
     .replace(/\nWatchedEvent state:Closed .*\n$/, "")
     .replace(/\nWATCHER::\n|\nWatchedEvent (.*)\n/g, (_, event) => {
-      if (event !== undefined) events.push(event);
+      if (event !== undefined && (waits || !event.startsWith("state:SyncConnected type:None "))) events.push(event);
       return "";
     });
   return { answers, events: events.sort() };
@@ -86,7 +91,7 @@ function apart(text) {
 /** @param {import("@rookery/testkit/process").Command} command @param {string} input */
 async function outcomeOf(command, input) {
   const { stdout, stderr, code } = await run(command, { input, timeoutMs: 180_000 });
-  return { ...apart(steady(agreed(stdout))), problems: steady(agreed(stderr)), code };
+  return { ...apart(steady(agreed(stdout)), command.includes(WAIT)), problems: steady(agreed(stderr)), code };
 }
 
 /** @param {string} name @param {readonly string[]} words @param {string} input */
@@ -129,7 +134,7 @@ for (const file of readdirSync(directory).sort()) {
   if (!file.includes(only)) continue;
   count++;
   const input = readFileSync(new URL(file, directory), "utf8");
-  if (!(await compare(file.replace(/\.\w+$/, ""), ["-waitforconnection"], input))) failed++;
+  if (!(await compare(file.replace(/\.\w+$/, ""), [WAIT], input))) failed++;
 }
 for (const words of SINGLE) {
   const name = words.join(" ");
