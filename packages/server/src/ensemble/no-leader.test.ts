@@ -76,6 +76,13 @@ describe("a server without a leader", () => {
     expect(text).toMatch(/no vote to server 2, 3, .* Put the lines of server 1, 2, 3 back/);
   });
 
+  it("names the logged groups and weights too, without which the same voters have another quorum", () => {
+    const of = (members: readonly MemberSpec[]) => [{ version: { epoch: 0, counter: 0 }, members }];
+    const grouped = members.map((one) => ({ ...one, group: one.sid === 2 ? 7 : 4, weight: one.sid === 3 ? 2 : 1 }));
+    const text = why({ configurations: of(members.slice(0, 1)), outgoing: of(grouped), missing: [2, 3] });
+    expect(text).toContain("Put the lines of server 1, 2, 3 back, with group.4=1:3, group.7=2, weight.3=2, and then");
+  });
+
   it("names the command with which one of two voters goes on alone", () => {
     const of = (from: number, to: number) => [{ version: { epoch: 0, counter: 0 }, members: members.slice(from, to) }];
     const text = why({ configurations: of(0, 1), outgoing: of(0, 2) });

@@ -65,13 +65,16 @@ function diagnose(situation: Situation, times: Times, isReadOnly: boolean): Diag
   const logged = new Membership(outgoing);
   const all = new Membership([...outgoing, ...configurations]);
   const recover: Remedy = { action: "recover", servers: idsOf(all.voters.filter(isIntact)), writes: times.writes };
-  const weights = (outgoing.at(-1)?.members ?? [])
-    .filter(({ role, weight }) => role === "participant" && weight !== 1)
-    .map(({ sid, weight }) => ({ id: idOf(sid), weight }));
+  const voters = (outgoing.at(-1)?.members ?? []).filter(({ role }) => role === "participant");
+  const weights = voters.filter(({ weight }) => weight !== 1).map(({ sid, weight }) => ({ id: idOf(sid), weight }));
+  const groups = [...new Set(voters.map(({ group }) => group))]
+    .filter((id) => id !== 0)
+    .map((id) => ({ id, servers: idsOf(voters.filter(({ group }) => group === id).map(({ sid }) => sid)) }));
   const restoreLines: Remedy = {
     action: "restoreLines",
     servers: idsOf(logged.voters),
     ...(weights.length > 0 && { weights }),
+    ...(groups.length > 0 && { groups }),
   };
   const dropped = logged.voters.filter((sid) => !given.isVoter(sid));
   if (dropped.length > 0 && !logged.isQuorum((sid) => isUsable(sid) && given.isVoter(sid))) {

@@ -30,6 +30,7 @@ export type Remedy =
       readonly servers: readonly number[];
       /** Those that are not 1. Without them, the same voters have another quorum. */
       readonly weights?: readonly { readonly id: number; readonly weight: number }[];
+      readonly groups?: readonly { readonly id: number; readonly servers: readonly number[] }[];
     }
   /** Give all servers the same lines. */
   | { readonly action: "alignLines" }
@@ -113,8 +114,12 @@ function instructionOf(remedy: Remedy): string {
     case "connect":
       return connectionAdvice(remedy.servers, remedy.attempts);
     case "restoreLines": {
-      const weights = (remedy.weights ?? []).map(({ id, weight }) => ` with weight.${id}=${weight},`).join("");
-      return `Put the lines of server ${remedy.servers.join(", ")} back,${weights} ${remedy.servers.length === 2 ? "to keep both as voters" : "and then change one voter at a time"}.`;
+      const lines = [
+        ...(remedy.groups ?? []).map(({ id, servers }) => `group.${id}=${servers.join(":")}`),
+        ...(remedy.weights ?? []).map(({ id, weight }) => `weight.${id}=${weight}`),
+      ];
+      const quorum = lines.length === 0 ? "" : ` with ${lines.join(", ")},`;
+      return `Put the lines of server ${remedy.servers.join(", ")} back,${quorum} ${remedy.servers.length === 2 ? "to keep both as voters" : "and then change one voter at a time"}.`;
     }
     case "alignLines":
       return "If this lasts, check that all servers have the same server.N lines, and read their logs.";
