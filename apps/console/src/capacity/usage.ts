@@ -21,7 +21,7 @@ const CONSUMERS = [
   ["process", "Process", "without mapped files; the limit is the container's or the machine's", 0.9],
   ["heap", "JavaScript heap", "holds watches and the znode cache", 0.85],
   ["watch", "Watches", "watchBytesMax", 0.8],
-  ["cache", "Znode cache", "cacheBytesMax; a full cache is normal", NEVER],
+  ["cache", "Znode cache", "about 100,000 znodes at most, unless cacheBytesMax is set; a full cache is normal", NEVER],
   ["unread", "Unread replies", "unreadBytesMax", 0.5],
   ["long_reply", "Long replies", "longReplyBytesMax", NEVER],
   ["write", "Writes in flight", "writers wait when there are too many", NEVER],
