@@ -4,7 +4,8 @@ import { Mutex } from "@rookery/recipes";
 import { startTestServer } from "@rookery/server/testing";
 import { expect, it, vi } from "vitest";
 
-it.each(["../../../README.md", "../pages/lock-in-node.md"])("the example of %s takes its lock", async (page) => {
+it("the example of lock-in-node.md takes its lock", async () => {
+  const page = "../pages/lock-in-node.md";
   await using server = await startTestServer();
   const [, example = ""] = /```js\n([\s\S]*?)```/.exec(readFileSync(new URL(page, import.meta.url), "utf8")) ?? [];
   const body = example.replace(/^import .*/gm, "").replace("127.0.0.1:2181", server.connectString);

@@ -14,7 +14,7 @@ function loadsOf(part: Measurement | undefined): readonly Load[] {
 }
 
 /** A ratio below 1 is rounded down, so that it never reads as a tie. */
-export function ratioText(ratio: number): string {
+function ratioText(ratio: number): string {
   return ratio < 1 ? (Math.floor(ratio * 100) / 100).toFixed(2) : ratio.toFixed(1);
 }
 

@@ -49,21 +49,23 @@ describe("the summary", () => {
   const lock = figure("16 contenders", "handovers/s", 100, 300);
   const watch = figure("write to watch event", "p50, ms", 1.5, 3.5);
 
-  it("names wins and losses", () => {
+  it("has wins and losses in one table", () => {
     const text = section("summary", { locks: measured(lock, watch) });
-    expect(text).toContain("| a contended lock | 100 handovers/s | 300 handovers/s |");
-    expect(text).toContain("**Worse:**\n  - the latency of a watch event (3.50 instead of 1.50 ms)");
+    expect(text).toContain(
+      "| 16 clients competing for a lock | 100 handovers/s | 300 handovers/s | better |\n" +
+        "| Delay of a watch event | 1.50 ms | 3.50 ms | **worse** |\n",
+    );
   });
 
   it("counts a loss against a cold ZooKeeper, and no win", () => {
     const text = section("summary", { locks: measured({ ...lock, isCold: true }, { ...watch, isCold: true }) });
-    expect(text).toContain("**No clear difference:** a contended lock.");
-    expect(text).toContain("**Worse:**\n  - the latency of a watch event");
+    expect(text).toContain("**No clear difference:** 16 clients competing for a lock.");
+    expect(text).toContain("| Delay of a watch event | 1.50 ms | 3.50 ms | **worse** |");
   });
 
   it("names a kind of loss that no headline covers, once", () => {
     const tls = measured(figure("a", "p99, ms", 200, 900), figure("b", "p99, ms", 200, 800));
-    expect(section("summary", { tls })).toContain('**Worse:**\n  - "p99, ms" in "a" (900 instead of 200 ms)\n- ');
+    expect(section("summary", { tls })).toContain('---: |\n| "p99, ms" in "a" | 200 ms | 900 ms | **worse** |\n\n');
   });
 
   it("quotes ZooKeeper's incidents unless they are more than Rookery's", () => {

@@ -1,6 +1,6 @@
 /** The generated parts of the benchmarks page and of the README. */
-import { amount, median, type Samples, spread, timesBetter } from "../report/comparison.ts";
-import { chartOf, ratioText } from "./chart.ts";
+import { amount, median, type Samples, spread } from "../report/comparison.ts";
+import { chartOf } from "./chart.ts";
 import {
   CPU_PER_REQUEST,
   CPU_SECONDS,
@@ -82,31 +82,32 @@ type Headline = readonly [text: string, part: PartName, name: string, unit: stri
 
 /** Each appears in the summary whatever its result. After a measurement, only a loss may be added. */
 const HEADLINES: readonly Headline[] = [
-  ["pipelined writes on three servers", "throughput", "three servers, pipelined writes", OPERATIONS],
-  ["a load of 90 % reads", "throughput", "one server, mixed, 90 % reads", OPERATIONS],
-  ["one writer on three servers", "throughput", "three servers, one writer", OPERATIONS],
-  ["one writer between availability zones", "zones", "three servers, one writer", OPERATIONS],
-  ["a million znodes on a slow disk", "disk", "writes, full speed", OPERATIONS],
-  ["a flood of large values", "fleet", "flood-large", "Load, requests/s"],
+  ["Many writers on three servers", "throughput", "three servers, pipelined writes", OPERATIONS],
+  ["Mostly reads, on one server", "throughput", "one server, mixed, 90 % reads", OPERATIONS],
+  ["One writer on three servers", "throughput", "three servers, one writer", OPERATIONS],
+  ["One writer across availability zones", "zones", "three servers, one writer", OPERATIONS],
+  ["Writes to a large tree on a slow disk", "disk", "writes, full speed", OPERATIONS],
+  ["Writing values of 500 KB", "fleet", "flood-large", "Load, requests/s"],
   ["ClickHouse's writes", "fleet", "clickhouse", "Load, requests/s"],
-  ["a failover under ClickHouse's writes", "fleet", "clickhouse", "Failover, s"],
-  ["a contended lock", "locks", "16 contenders", "handovers/s"],
-  ["failover", "failover", "leader killed", "first write acknowledged after, ms"],
-  ["a restart with a million znodes", "memory", "restart", "first reply after, s"],
-  ["the latency of a watch event", "locks", "write to watch event", "p50, ms"],
+  ["A failover while ClickHouse writes", "fleet", "clickhouse", "Failover, s"],
+  ["16 clients competing for a lock", "locks", "16 contenders", "handovers/s"],
+  ["Pause when the leader is killed", "failover", "leader killed", "first write acknowledged after, ms"],
+  ["Restart with a million znodes", "memory", "restart", "first reply after, s"],
+  ["Delay of a watch event", "locks", "write to watch event", "p50, ms"],
   ["CPU time for 1,000 Solr clients", "fleet", "solr", CPU_SECONDS],
-  ["CPU time for ClickHouse's writes", "fleet", "clickhouse", CPU_PER_REQUEST],
-  ["CPU time for listing 1,000 children", "fleet", "busy-storm", CPU_PER_REQUEST],
-  ["the p99 latency of other clients' writes in a reconnect storm", "fleet", "busy-storm", "Quiet writes, p99, ms"],
-  ["the p99 latency of writes beside 1,000 Solr clients", "fleet", "solr", "Quiet writes, p99, ms"],
-  ["the p99 latency of other clients' writes in a storm of TLS clients", "fleet", "tls-storm", "Quiet writes, p99, ms"],
-  ["the p99 latency of 5,000 writes a second on a slow disk", "disk", "writes, 5000 a second", "p99, ms"],
-  ["CPU time of the busiest thread with 1,000 Solr clients", "fleet", "solr", "Busiest thread, s"],
-  ["CPU time in a flood of large values", "fleet", "flood-large", CPU_PER_REQUEST],
-  ["resident memory while a million znodes are created", "memory", "filling from a cold start", "resident memory, MiB"],
+  ["CPU time per ClickHouse write", "fleet", "clickhouse", CPU_PER_REQUEST],
+  ["CPU time to list 1,000 children", "fleet", "busy-storm", CPU_PER_REQUEST],
+  ["Write latency (p99) while 1,500 clients reconnect", "fleet", "busy-storm", "Quiet writes, p99, ms"],
+  ["Write latency (p99) beside 1,000 Solr clients", "fleet", "solr", "Quiet writes, p99, ms"],
+  ["Write latency (p99) beside ClickHouse's writes", "fleet", "clickhouse", "Quiet writes, p99, ms"],
+  ["Write latency (p99) while 1,200 TLS clients reconnect", "fleet", "tls-storm", "Quiet writes, p99, ms"],
+  ["Write latency (p99) on a slow disk, at 5,000 a second", "disk", "writes, 5000 a second", "p99, ms"],
+  ["CPU time of the busiest thread, with 1,000 Solr clients", "fleet", "solr", "Busiest thread, s"],
+  ["CPU time per value of 500 KB", "fleet", "flood-large", CPU_PER_REQUEST],
+  ["Memory while creating a million znodes", "memory", "filling from a cold start", "resident memory, MiB"],
 ];
 
-/** A table of the wins, and a list of the other outcomes. It names every kind of loss that the full tables mark. */
+/** One table of the wins and the losses. It names every kind of loss that the full tables mark. */
 function summary(results: Results): string {
   const headlines = HEADLINES.flatMap(([text, part, name, unit]) => {
     const figures = results[part]?.figures;
@@ -123,22 +124,18 @@ function summary(results: Results): string {
         losses.push({ text: `"${figure.unit}" in "${figure.name}"`, part, figure });
     }
   }
-  const wins = having("win").map(({ text, figure }) => [
+  const rows = [...having("win"), ...losses].map(({ text, figure }) => [
     text,
-    ...[figure.reference, figure.ours].map((samples) => withUnit(samples, figure)),
+    withUnit(figure.reference, figure),
+    withUnit(figure.ours, figure),
+    outcomeOf(figure) === "win" ? "better" : "**worse**",
   ]);
   const unclear = having("unclear").map(({ text }) => text);
   return [
-    `${table(["Rookery is faster in", "ZooKeeper", "Rookery"], wins)}\n`,
-    `- **Worse:**${losses.map(({ text, figure }) => `\n  - ${text} (${quoted(figure)})`).join("") || " nothing."}`,
-    `- **No clear difference:** ${unclear.join(", ") || "nothing"}.`,
+    `${table(["Situation", "ZooKeeper", "Rookery", "Rookery is"], rows)}\n`,
+    `- **No clear difference:** ${unclear.join("; ") || "nothing"}.`,
     `- **Thousands of clients:** ${incidentsText(results.fleet)}.`,
   ].join("\n");
-}
-
-function quoted(figure: Recorded): string {
-  if (figure.better === "more") return `${ratioText(timesBetter(figure) ?? 0)} times the throughput`;
-  return `${amount(median(figure.ours))} instead of ${withUnit(figure.reference, figure)}`;
 }
 
 function withUnit(samples: Samples, { unit }: Recorded): string {
