@@ -1,18 +1,10 @@
-/**
- * Writes the site to `dist/site`, with the generated references. It opens from disk, and from any web server. Needs the
- * built binary.
- */
+/** Writes the site to `dist/site`, with the reference of the API. It opens from disk, and from any web server. */
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { outputOf } from "@rookery/testkit/process";
-import { rookeryCommand } from "@rookery/testkit/server";
 import { sourcesIn } from "./files.ts";
 import { ANSWERS } from "./queries.ts";
 import { writeApiReference } from "./references/api.ts";
-import { commandReference } from "./references/commands.ts";
-import { metricsReference } from "./references/metrics.ts";
-import { scrapeMetrics } from "./references/scrape.ts";
 import { stepsOf } from "./references/transcript.ts";
 import { Search } from "./search.ts";
 import { documentOf, entriesOf, readSite } from "./site.ts";
@@ -22,8 +14,6 @@ const target = fileURLToPath(new URL("../dist/site/", import.meta.url));
 
 const site = readSite(sourcesIn(repository), {
   ...stepsOf(readFileSync(join(repository, "packages/consensus/test/transcripts/case-of-five.txt"), "utf8")),
-  commands: await commandReference((args) => outputOf(rookeryCommand(args))),
-  metrics: metricsReference(await scrapeMetrics()),
   api: await writeApiReference(repository, target),
 });
 if (site.dead.length > 0) throw new Error(`These links are broken:\n${site.dead.join("\n")}`);

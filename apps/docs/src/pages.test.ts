@@ -1,6 +1,8 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { basename } from "node:path";
 import { describe, expect, it } from "vitest";
 import { stepsOf } from "./references/transcript.ts";
+import { MOVED } from "./site.ts";
 
 const PAGES = new URL("../pages/", import.meta.url);
 const CASE = new URL("case-of-five.md", PAGES);
@@ -27,7 +29,7 @@ describe("the pages", () => {
 
   it("mark every command to be run by a test, but those that need what a test has not", () => {
     const needed =
-      /git\+file|systemctl|sudo |docker |helm |kadmin|s3:\/\/|zk:\/\/old|\/var\/lib\/zookeeper|rookery dev/;
+      /git\+file|install-into|systemctl|sudo |docker |helm |kadmin|s3:\/\/|zk:\/\/old|\/var\/lib\/zookeeper|rookery dev/;
     const idle = pages.flatMap((page) =>
       [...readFileSync(new URL(page, PAGES), "utf8").matchAll(/^ *```sh\n([\s\S]*?)```/gm)]
         .filter(([, script = ""]) => !needed.test(script))
@@ -38,7 +40,8 @@ describe("the pages", () => {
 
   it("are all listed in the index", () => {
     const listed = linksOf(readFileSync(new URL("index.md", PAGES), "utf8"));
-    expect(pages.filter((page) => page !== "index.md" && !listed.includes(page))).toEqual([]);
+    const unlisted = ["index.md", ...MOVED.map((path) => basename(path))];
+    expect(pages.filter((page) => !listed.includes(page))).toEqual(unlisted);
   });
 });
 

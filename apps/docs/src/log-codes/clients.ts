@@ -21,7 +21,7 @@ export const CLIENTS: readonly Topic[] = [
       {
         code: "DISK_SPACE_CHANGED",
         text: "disk space in …: …",
-        meaning: "The disk space level is `ok`, `low` or `full`.",
+        meaning: "The disk space level is `ok`, `low` or `none`.",
         action: "Free disk space, unless the level is `ok`.",
       },
       {

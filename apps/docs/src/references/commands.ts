@@ -3,6 +3,17 @@
 /** Resolves to the output of `rookery ARGS`. */
 export type Rookery = (args: readonly string[]) => Promise<string>;
 
+const INTRO = `<!-- Generated from the binary's help by \`pnpm generate\`. -->
+
+# CLI command reference
+
+This is the reference of the command-line interface. \`rookery help COMMAND\` prints the same text, and \`help COMMAND\` does in the shell.
+[Troubleshooting](symptoms.md#exit-codes) lists the exit codes.`;
+
+export async function commandsPage(rookery: Rookery): Promise<string> {
+  return `${INTRO}\n\n${await commandReference(rookery)}\n`;
+}
+
 export async function commandReference(rookery: Rookery): Promise<string> {
   const sections = await commandSections(rookery, []);
   sections.push("## Shell commands\n\nThese run inside `rookery shell`, or as its arguments.");

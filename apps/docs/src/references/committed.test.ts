@@ -4,12 +4,13 @@ import { expect, it } from "vitest";
 import { TOPICS } from "../log-codes/index.ts";
 import { alertsPage } from "./alerts.ts";
 import { limitsPage } from "./limits.ts";
-import { logCodesPage } from "./log-codes.ts";
+import { formerLogCodesPage, logCodesPage } from "./log-codes.ts";
 
 const read = (path: string) => readFileSync(new URL(`../../../../${path}`, import.meta.url), "utf8");
 
 it.each([
-  ["troubleshooting.md", () => logCodesPage(TOPICS)],
+  ["log-codes.md", () => logCodesPage(TOPICS)],
+  ["troubleshooting.md", () => formerLogCodesPage(TOPICS)],
   ["alerts.md", () => alertsPage(read("packages/admin/monitoring/alerts.yml"))],
   ["resource-limits.md", () => limitsPage(read("apps/rookery/CONFIGURATION.md"))],
 ])("the committed %s is what `pnpm generate` writes", async (name, generate) => {

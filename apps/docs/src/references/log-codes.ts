@@ -1,8 +1,11 @@
-/** The page of log codes. Checks of earlier releases read the codes from its tables, so it is committed. */
+/** The page of log codes. */
+import { slug } from "github-slugger";
 import type { Topic } from "../log-codes/topic.ts";
 import { tableOf } from "./table.ts";
 
-const INTRO = `<!-- Generated from apps/docs/src/log-codes by \`pnpm generate\`. -->
+const GENERATED = "<!-- Generated from apps/docs/src/log-codes by `pnpm generate`. -->";
+
+const INTRO = `${GENERATED}
 
 # Log codes and error messages
 
@@ -18,6 +21,17 @@ The tables list every code with its text. Rows without a code are errors that a 
 
 export function logCodesPage(topics: readonly Topic[]): string {
   return `${[INTRO, ...topics.flatMap(sectionOf)].join("\n\n")}\n`;
+}
+
+/** The page's name up to release 1.4. It has the same headings, so that a link to one of them leads on. */
+export function formerLogCodesPage(topics: readonly Topic[]): string {
+  const intro = `${GENERATED}
+
+# This page has moved
+
+See [Log codes](log-codes.md) for a log line, and [Troubleshooting](symptoms.md) for a symptom.`;
+  const sections = topics.map(({ heading }) => `## ${heading}\n\nSee [Log codes](log-codes.md#${slug(heading)}).`);
+  return `${[intro, ...sections].join("\n\n")}\n`;
 }
 
 function sectionOf({ heading, intro, messages }: Topic): readonly string[] {

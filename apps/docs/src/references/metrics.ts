@@ -14,6 +14,24 @@ const TYPES = [
   ["summary", "Summaries"],
 ] as const;
 
+const INTRO = `<!-- Generated from a running leader by \`pnpm generate\`. -->
+
+# Metrics reference
+
+These are all the metrics in \`/metrics\`. Its \`# HELP\` lines have the same descriptions.
+[Monitoring](monitoring.md#prometheus) explains how to scrape them, and [Alerts](alerts.md) shows which to alert on.
+
+- \`mntr\` prefixes each name with \`zk_\`. It lacks \`process_*\`, \`nodejs_*\`, \`jvm_memory_*\`, \`rookery_info\` and \`last_backup_timestamp_seconds\`.
+- In \`mntr\`, a summary such as \`updatelatency\` has the keys \`avg_\`, \`min_\`, \`max_\`, \`cnt_\`, \`sum_\`, and \`p50_\` to \`p999_\`. They cover the time since the last reset.
+- Quantiles in \`/metrics\` cover the last one to two minutes by default, and are at most a sixteenth too high.
+- A metric with the label \`key\` appears once it has a value.
+- With TLS, \`certificate_expiry_timestamp_seconds\` has the earliest expiry of the server's certificates and their CAs.
+- A [takeover](takeover.md#while-rookery-follows) and the [JMX exporter's names](jmx.md) add further metrics.`;
+
+export function metricsPage(exposition: string): string {
+  return `${INTRO}\n\n${metricsReference(exposition)}\n`;
+}
+
 /** @throws if a metric has no description. */
 export function metricsReference(exposition: string): string {
   const families = familiesOf(exposition);

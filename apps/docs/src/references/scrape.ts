@@ -10,7 +10,17 @@ setquota -N 1 /app
 create /app/a
 get /app
 `;
-const PROVOKED = ["ack_latency", "quota_exceeded_error_per_namespace", "read_per_namespace", "refusals"];
+const PROVOKED = [
+  "ack_latency",
+  "failure_tolerance",
+  "learner_handler_qp_size",
+  "learner_handler_qp_time_ms",
+  "quota_count_usage_per_namespace",
+  "quota_exceeded_error_per_namespace",
+  "read_per_namespace",
+  "refusals",
+  "write_per_namespace",
+];
 
 export async function scrapeMetrics(): Promise<string> {
   const settings = { enforceQuota: true, "jute.maxbuffer": 4096, preAllocSize: 1024, "admin.enableServer": true };
