@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
+import { ErrorCode } from "@rookery/protocol/client";
 import { expect, it } from "vitest";
 import { Member, OPEN } from "../../test/member.ts";
 import type { Tree } from "../tree.ts";
@@ -85,4 +86,18 @@ it("the tree keeps only the bytes of a proposed ACL", () => {
   const member = memberWithSession();
   member.do({ op: "create", path: "/a", acl: [...OPEN, { perms: 1, scheme: "digest", id: "user:hash" }] });
   expect(member.tree.find("/a")?.speculation?.acl.bytes.buffer.byteLength).toBeLessThan(100);
+});
+
+it("the tree keeps no ACL of a multi that failed", async () => {
+  const member = memberWithSession();
+  const before = await retainedBytes();
+  for (let n = 0; n < 100; n++) {
+    const acl = [{ perms: 1, scheme: "digest", id: `${"u".repeat(200_000)}:${n}` }];
+    const asks = [{ op: "create", path: `/${n}`, acl } as const, { op: "check", path: "/absent" } as const];
+    expect(member.do({ op: "multi", asks }).results.at(-1)?.code).toBe(ErrorCode.NONODE);
+  }
+  // A WeakRef keeps its target until the end of the turn that made it.
+  await nextTurn();
+  expect((await retainedBytes()) - before).toBeLessThan(4 * MIB);
+  expect(member.tree.find("/0")).toBeUndefined();
 });

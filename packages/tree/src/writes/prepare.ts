@@ -23,6 +23,7 @@ import {
   sequenceSuffix,
 } from "@rookery/protocol/client";
 import {
+  type AclList,
   type AskedAcl,
   type AuthConfig,
   encodeAcl,
@@ -115,8 +116,11 @@ export class Preparer {
    * Those that have been applied are forgotten in time.
    */
   private readonly sessions = new Map<bigint, { readonly index: number; readonly exists: boolean }>();
-  /** Each speculation that the present multi has changed, and then a copy from before, unless it was outdated. */
-  private undo: (Speculation | undefined)[] | undefined;
+  /**
+   * Each speculation that the present multi has changed, and then a copy from before. Of an outdated one only the ACL
+   * is restored, since the cache does not count the memory of a proposed list.
+   */
+  private undo: (Speculation | AclList)[] | undefined;
   /**
    * The request of which {@link prepareStep} has decided a part. Whatever else is decided takes that part back first.
    */
@@ -514,9 +518,12 @@ export class Preparer {
       return { type: "multi", operations };
     } finally {
       for (let at = 0; at < undo.length; at += 2) {
-        const [speculation, before] = [undo[at] as Speculation, undo[at + 1]];
-        if (before === undefined) speculation.index = 0;
-        else speculation.copy(before);
+        const [speculation, before] = [undo[at] as Speculation, undo[at + 1] as Speculation | AclList];
+        if (before instanceof Speculation) speculation.copy(before);
+        else {
+          speculation.index = 0;
+          speculation.acl = before;
+        }
       }
       this.undo = undefined;
     }
@@ -600,7 +607,7 @@ export class Preparer {
   private touch(node: Znode): Speculation {
     const seen = this.seen(node);
     if (this.undo !== undefined && seen.index !== this.index)
-      this.undo.push(seen, seen.index === 0 ? undefined : new Speculation(seen.acl).copy(seen));
+      this.undo.push(seen, seen.index === 0 ? seen.acl : new Speculation(seen.acl).copy(seen));
     seen.index = this.index;
     return seen;
   }
