@@ -78,6 +78,19 @@ describe("a cache that is past its open size", () => {
     expect([...member.tree.childrenOf(unlisted)].sort()).toEqual(["a", "b"]);
   });
 
+  it("holds no more text in the names of new children than its limit", async () => {
+    const { member, cache } = await written();
+    const parents = PATHS.slice(0, 10);
+    const name = (round: number) => `${round}`.padEnd(2000, "x");
+    for (let round = 0; round < 100; round++) {
+      for (const parent of parents) member.do({ op: "create", path: `${parent}/${name(round)}` });
+      await member.commit();
+    }
+    const names = parents.flatMap((path) => [...(cache.held(path)?.children ?? [])]);
+    expect(names.join("").length).toBeLessThan(cache.bytesMax);
+    expect(member.children("/n0")).toHaveLength(100);
+  });
+
   it("fills its limit if its objects have no bound", async () => {
     const { member, cache } = await written({});
     expect(PATHS.filter((path) => cache.held(path) === undefined)).toEqual([]);

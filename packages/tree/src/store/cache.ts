@@ -33,8 +33,11 @@ const OPEN = { bytes: 32 << 20, share: 1 / 4 };
 const OPEN_SHARE_UNBOUNDED = 15 / 16;
 /** The window of the last written znodes has at most this size, and this share of the limit. */
 const WINDOW = { bytes: 16 << 20, share: 1 / 4 };
-/** A znode in the window keeps so many names of its children, which answer for the store whether a name is new. */
-const WINDOW_NAMES_MAX = 128;
+/**
+ * A znode in the window keeps so many names of its children, which answer for the store whether a name is new. A name
+ * is a slice of its path and keeps that alive, which {@link CHILD_COST} does not count. So the paths must be short.
+ */
+const WINDOW_NAMES = { max: 128, pathCharsMax: 256 };
 /**
  * How many entries the CLOCK hand visits for each insertion, and how many at most at a
  * time. So no operation stalls for what others brought in.
@@ -310,7 +313,7 @@ export class ZnodeCache {
     }
     node.isAdmitted ||= node === this.root || this.admits(node.parentId, node.name);
     if (this.isOpen) return;
-    if ((node.children?.size ?? 0) > WINDOW_NAMES_MAX) this.dropNames(node);
+    if (!node.isListed && !namesFitWindow(node)) this.dropNames(node);
     if (!node.isAdmitted || (node.children !== undefined && !node.isListed)) this.enterWindow(node);
   }
 
@@ -403,6 +406,13 @@ export class ZnodeCache {
     this.sweptInVain = 0;
     this.sweepSteps = 0;
   }
+}
+
+function namesFitWindow({ path, children }: Znode): boolean {
+  if (children === undefined) return true;
+  if (children.size > WINDOW_NAMES.max) return false;
+  for (const name of children) if (path.length + name.length > WINDOW_NAMES.pathCharsMax) return false;
+  return true;
 }
 
 function objectCostOf(node: Znode): number {
