@@ -7,10 +7,12 @@ import { expect, it } from "vitest";
 
 const MAIN = fileURLToPath(new URL("../dist/main.js", import.meta.url));
 const RESTARTED = 42;
-/** On two cores a server wants other flags. The exit stands for the restart, which Node 20 cannot do. */
-const TWO_CORES = `
+/** With this heap a server wants other flags on any machine. The exit stands for the restart, which Node 20 lacks. */
+const SMALL_HEAP = `
 const Module = require("node:module");
-require("node:os").availableParallelism = () => 2;
+const v8 = require("node:v8");
+const statistics = v8.getHeapStatistics();
+v8.getHeapStatistics = () => ({ ...statistics, heap_size_limit: 128 * 2 ** 20 });
 Module.syncBuiltinESMExports();
 process.execve = () => process.exit(${RESTARTED});
 const link = require("node:path").join(__dirname, "rookery");
@@ -24,7 +26,7 @@ it.runIf(process.platform === "linux").each([
 ])("a server restarts only its own launcher, which here %s", { timeout: 120_000 }, (_, load, status) => {
   const directory = testDirectory();
   symlinkSync(MAIN, join(directory, "rookery"));
-  writeFileSync(join(directory, "start.cjs"), `${TWO_CORES}${load}`);
+  writeFileSync(join(directory, "start.cjs"), `${SMALL_HEAP}${load}`);
   const ended = spawnSync(process.execPath, ["start.cjs", "serve", "--show-config"], { cwd: directory, env: {} });
   expect(ended.status, `${ended.stderr}`).toBe(status);
 });
