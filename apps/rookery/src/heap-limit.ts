@@ -5,6 +5,7 @@
  */
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { setImmediate as nextIteration } from "node:timers/promises";
+import { setFlagsFromString } from "node:v8";
 import { type Memory, memoryOfProcess } from "@rookery/storage/internal";
 
 const MIB = 2 ** 20;
@@ -52,6 +53,8 @@ export function heapFlags(memory: Memory, given: string): readonly string[] {
 export async function fitHeapLimit(): Promise<void> {
   const execve = Reflect.get(process, "execve") as Execve | undefined;
   if (execve === undefined) return;
+  // After a restart, V8 has sized this thread. The flag would also override the smaller limit of each I/O thread.
+  if (SEMI_SPACE_FLAG.test(process.execArgv.join(" "))) setFlagsFromString("--max-semi-space-size=0");
   const given = [...process.execArgv, process.env.NODE_OPTIONS].join(" ");
   const flags = heapFlags(memoryOfProcess(), given);
   if (flags.length === 0 || hasInheritedFiles() || !isRepeatable(process, commandLine())) return;

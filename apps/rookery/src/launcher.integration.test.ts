@@ -30,3 +30,22 @@ it.runIf(process.platform === "linux").each([
   const ended = spawnSync(process.execPath, ["start.cjs", "serve", "--show-config"], { cwd: directory, env: {} });
   expect(ended.status, `${ended.stderr}`).toBe(status);
 });
+
+/** Runs the launcher as after a restart. In place of its exit, a thread with a heap of 100 + 12 MiB prints its limit. */
+const THREAD_AT_EXIT = `
+const { Worker } = require("node:worker_threads");
+const resourceLimits = { maxOldGenerationSizeMb: 100, maxYoungGenerationSizeMb: 12 };
+const report = 'console.error(require("node:v8").getHeapStatistics().heap_size_limit / 2 ** 20)';
+process.exit = () => new Worker(report, { eval: true, execArgv: [], resourceLimits });
+process.execve = () => {};
+process.argv[1] = ${JSON.stringify(MAIN)};
+require("node:module").runMain();
+`;
+
+it("the young generation of a restart does not replace a thread's own limit", { timeout: 120_000 }, () => {
+  const directory = testDirectory();
+  writeFileSync(join(directory, "start.cjs"), THREAD_AT_EXIT);
+  const words = ["--max-semi-space-size=16", "start.cjs", "serve", "--show-config"];
+  const { stderr } = spawnSync(process.execPath, words, { cwd: directory, env: {}, encoding: "utf8" });
+  expect(stderr).toMatch(/^112$/m);
+});
