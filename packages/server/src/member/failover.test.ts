@@ -188,6 +188,34 @@ describe("a client of a server that keeps running", () => {
     expect(resumed.take()).toEqual(["opened"]);
   });
 
+  it("of two resumes that wait for a new timeout, the later one gets the session", async () => {
+    const { cluster, old, follower, other, client } = await start();
+    for (const sid of [follower, other]) cluster.hold(old, sid);
+    const abandoned = await cluster.connect(other, { session: client, timeoutMs: 20_000 });
+    await cluster.settle();
+    abandoned.disconnect();
+    const resumed = await cluster.connect(old, { session: client, timeoutMs: 20_000 });
+    for (const sid of [follower, other]) cluster.release(old, sid);
+    await cluster.settle();
+    expect([resumed.take(), resumed.closed]).toEqual([["opened"], ""]);
+    expect(await cluster.ask(resumed, push())).toEqual([pushed(0)]);
+  });
+
+  it("a late reclaim does not take the session from a resume that waits for a new timeout", async () => {
+    const { cluster, old, follower, other, client } = await start();
+    const late: PeerMessage[] = [];
+    cluster.network.pass = (message) => (message.type === "forward" ? void late.push(message) : message);
+    void transferLeadership(cluster.member(old), other);
+    await cluster.until(() => late.length > 0);
+    for (const sid of [follower, old]) cluster.hold(other, sid);
+    const resumed = await cluster.connect(other, { session: client, timeoutMs: 20_000 });
+    for (const message of late) cluster.member(other).roleChanges.onPeerMessage(follower, message);
+    for (const sid of [follower, old]) cluster.release(other, sid);
+    await cluster.settle();
+    expect([resumed.take(), resumed.closed]).toEqual([["opened"], ""]);
+    expect(await cluster.ask(resumed, push())).toEqual([pushed(0)]);
+  });
+
   // kills mutation: ended-session-is-not-local
   it("a late write of an upgraded session is refused once that session has ended", async () => {
     const ensemble = { localSessions: true, localSessionsUpgrading: true };

@@ -51,14 +51,17 @@ export class Ownership {
     return this.isLogged && ((session.tree ?? session).timeoutMs !== timeoutMs || this.retiming.has(session));
   }
 
-  /** Like {@link move}, once the session's new timeout is committed. The client relies on it from the answer on. */
+  /**
+   * Like {@link move}, but `then` also waits until the session's new timeout is committed, since the client relies on
+   * it from the answer on. The move itself does not wait, so the newest resume gets the session.
+   */
   moveWithTimeout(session: ServerSession, to: number, timeoutMs: number, then: (isGranted: boolean) => void): void {
     const { retiming, owners, parts } = this;
+    this.move(session, to, () => {});
     const { generation } = owners.of(session);
     const onApplied = () => {
       if (retiming.get(session) === onApplied) retiming.delete(session);
-      if (session.state === "open" && owners.of(session).generation === generation) this.move(session, to, then);
-      else then(false);
+      then(session.state === "open" && owners.of(session).generation === generation);
     };
     retiming.set(session, onApplied);
     this.tasks.push(() => {
