@@ -235,11 +235,14 @@ export class SimulatedClient {
     this.connection = observer.open(this);
     this.heardUs = observer.now;
     this.connectSentUs = observer.now;
+    const timeoutMs = this.session === 0n ? this.plan.firstTimeoutMs : this.plan.timeoutMs;
+    // The timer of the first ping starts now, and must fit the timeout that will be granted.
+    this.timeoutMs = Math.min(this.timeoutMs, timeoutMs);
     const out = new JuteWriter();
     connectRequest.encode(out, {
       protocolVersion: 0,
       lastZxidSeen: zxidBig(this.lastZxid),
-      timeoutMs: this.session === 0n ? this.plan.firstTimeoutMs : this.plan.timeoutMs,
+      timeoutMs,
       sessionId: this.session,
       password: this.password,
       readOnly: this.chance.happens(0.5) ? false : undefined,
