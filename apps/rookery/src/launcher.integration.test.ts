@@ -31,7 +31,9 @@ it.runIf(process.platform === "linux").each([
   expect(ended.status, `${ended.stderr}`).toBe(status);
 });
 
-/** Runs the launcher as after a restart. In place of its exit, a thread with a heap of 100 + 12 MiB prints its limit. */
+/**
+ * Runs the launcher as after a restart. In place of its exit, a thread with a heap of 100 + 12 MiB prints its limit.
+ */
 const THREAD_AT_EXIT = `
 const { Worker } = require("node:worker_threads");
 const resourceLimits = { maxOldGenerationSizeMb: 100, maxYoungGenerationSizeMb: 12 };
