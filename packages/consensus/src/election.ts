@@ -32,6 +32,8 @@ export class Election {
   private standsByChance = true;
   private roundSince = 0;
   private readonly votes = new Map<number, Vote>();
+  /** The candidates for which this member, as a non-voter, has echoed a vote since it began to look. */
+  private readonly echoed = new Set<number>();
   private notifyAt = Number.POSITIVE_INFINITY;
   private notifyMs = 0;
   private finalizeAt = Number.POSITIVE_INFINITY;
@@ -90,6 +92,7 @@ export class Election {
 
   stop(): void {
     this.active = false;
+    this.echoed.clear();
   }
 
   linkUp(sid: number): void {
@@ -187,16 +190,19 @@ export class Election {
     if (vote.sid === 0 || vote.sid === context.sid || compareZxid(vote, context.log.last) < 0) return;
     this.round = round;
     this.vote = vote;
+    // Several servers may ask in turn, and any of them may win with the answer.
+    // mutation: follow-any-echoed
+    this.echoed.add(vote.sid);
     context.send(from, this.notify());
   }
 
   /**
    * Whether this member would follow `sid`, which leads without being established and whose own vote is `vote` (E6):
-   * this member votes for `sid`, or for a candidate with an older log.
+   * this member has given `sid` its vote, or votes for a candidate with an older log.
    */
   wouldFollow(sid: number, vote: Vote): boolean {
     const { context } = this;
-    if (this.vote.sid === sid) return true;
+    if (this.vote.sid === sid || this.echoed.has(sid)) return true;
     return context.isElector && compareZxid(vote, this.vote === NOBODY ? context.log.last : this.vote) > 0;
   }
 
