@@ -89,7 +89,7 @@ const HEADLINES: readonly Headline[] = [
   ["Writes to a large tree on a slow disk", "disk", "writes, full speed", OPERATIONS],
   ["Writing values of 500 KB", "fleet", "flood-large", "Load, requests/s"],
   ["ClickHouse's writes", "fleet", "clickhouse", "Load, requests/s"],
-  ["A failover while ClickHouse writes", "fleet", "clickhouse", "Failover, s"],
+  ["Recovery from a leader's restart, while ClickHouse writes", "fleet", "clickhouse", "Recovery, s"],
   ["16 clients competing for a lock", "locks", "16 contenders", "handovers/s"],
   ["Pause when the leader is killed", "failover", "leader killed", "first write acknowledged after, ms"],
   ["Restart with a million znodes", "memory", "restart", "first reply after, s"],

@@ -94,7 +94,7 @@ const FLEET_COLUMNS: readonly Column<Result>[] = [
   // Only without a load are the steps the same work for both systems.
   [CPU_SECONDS, "less", ({ cpu, steady }) => (steady ? undefined : cpu.processMs / 1000)],
   ["Busiest thread, s", "less", ({ cpu, steady }) => (steady ? undefined : cpu.busiestThreadMs / 1000)],
-  ["Failover, s", "less", ({ steps }) => steps.find(({ step }) => step.endsWith(" leader"))?.seconds ?? undefined],
+  ["Recovery, s", "less", ({ steps }) => steps.find(({ step }) => step.endsWith(" leader"))?.seconds ?? undefined],
   ["Quiet writes, p99, ms", "less", ({ quietWriteP99Ms }) => quietWriteP99Ms],
 ];
 

@@ -93,7 +93,7 @@ const timed = [
   step("alone", "lock-recovery", 10, BENCH, "pnpm bench locks --freeze"),
   step("alone", "fleet/named", 30, BENCH, "pnpm bench fleet --systems lazy"),
   step("alone", "fleet/seeds", 30, BENCH, ({ seed, scale }) => `pnpm bench fleet --systems lazy --seeds ${seed}..${seed + 12 * scale - 1}`),
-  step("alone", "real-time", 10, [...BINARY, ...tested("apps/examples"), ...tested("packages/client"), files("apps/examples/")], "REAL_TIME_BOUNDS=1 pnpm test:integration apps/examples/src/service packages/client/test/process"),
+  step("alone", "real-time", 10, [...BINARY, ...tested("apps/examples"), ...tested("packages/client"), files("apps/examples/", "tools/tidy/src/integration.mjs")], "REAL_TIME_BOUNDS=1 pnpm test:integration apps/examples/src/service packages/client/test/process"),
   step("alone", "torture/ensemble", 20, TORTURE, ({ seed, scale }) => `pnpm torture --minutes ${2 * scale} --seed ${seed}`),
   step("alone", "torture/standalone", 10, TORTURE, ({ seed, scale }) => `pnpm torture --servers 1 --minutes ${scale} --seed ${seed}`),
   step("alone", "torture/io-threads", 20, TORTURE, ({ seed, scale }) => `${THREADS} pnpm torture --minutes ${2 * scale} --seed ${seed}`),
