@@ -89,6 +89,7 @@ describe("discovery", () => {
       expect(lone.core.last).toMatchObject({ index: log.length + 1, epoch: 3, counter: 0 });
     });
 
+    // kills mutation: new-epoch-established
     it("an elected leader admits a server with a longer log, before the start of the epoch is committed", () => {
       for (const from of [1, 2]) lone.hear(from, ackEpoch(3, log));
       const longer = history({ epoch: 1, leader: 2, writes: 2 }, { epoch: 2, leader: 3, writes: 4 });

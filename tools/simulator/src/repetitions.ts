@@ -24,6 +24,8 @@ export class Repetitions {
   private readonly network: Network;
   private readonly watches: boolean;
   private readonly last = new Map<number, Sent>();
+  /** The learners that have permitted a resend in their leader's present turn, whose appends may predate that. */
+  private readonly permits = new Set<number>();
 
   constructor({ network: { loss, duplication, reordering }, faults }: Plan, network: Network) {
     this.network = network;
@@ -37,6 +39,7 @@ export class Repetitions {
     if (!this.watches || first === undefined || last === undefined) return;
     const connection = this.network.knownTo(sid, to);
     const key = sid * 256 + to;
+    if (this.permits.has(key)) return;
     const before = this.last.get(key);
     if (before === undefined || before.connection !== connection || before.life !== life || before.epoch !== epoch) {
       this.last.set(key, { connection, life, epoch, to: last });
@@ -49,7 +52,13 @@ export class Repetitions {
 
   /** Called when `sid` receives a message. Some messages of a learner permit the leader to resend. */
   heard(sid: number, from: number, message: Message): void {
-    if (message.type === "ackEpoch" || (message.type === "appendAck" && message.reject !== undefined))
-      this.last.delete(sid * 256 + from);
+    if (message.type !== "ackEpoch" && (message.type !== "appendAck" || message.reject === undefined)) return;
+    this.last.delete(sid * 256 + from);
+    this.permits.add(sid * 256 + from);
+  }
+
+  /** Called when everything that `sid` has decided is sent. */
+  afterTurn(sid: number): void {
+    for (const key of this.permits) if (key >> 8 === sid) this.permits.delete(key);
   }
 }

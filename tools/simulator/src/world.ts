@@ -442,6 +442,7 @@ export class World implements WorldView {
       if (member.core !== core) return;
     }
     this.checker.afterTurn(member);
+    this.repetitions.afterTurn(member.sid);
     if (effects?.room === true || member.role?.role !== "leading") member.deferredBytes = 0;
     if (member.deferredBytes > 0 && core.mayPropose(member.deferredBytes) === "yes")
       throw new Violation("I17", `${member.sid} has room for a proposal that it put off, and does not say so`);
