@@ -139,6 +139,8 @@ function* goOnWithout(world: Machines, machine: Machine, without: number): Story
   yield* rebuild(world, machine, []);
   const lost = expected.find((path) => !checker.expected.includes(path));
   world.check("I26", lost !== undefined && `going on without server ${without} loses ${lost}`);
+  // A line without a vote keeps it a member, and the warning PEER_UNREACHABLE asks for its start.
+  if (machine.file.ids.includes(without)) start(world, world.withId(without));
   world.counts.remedies++;
   return true;
 }

@@ -239,3 +239,18 @@ it("a follower does not leave a new leader because an entry of the old one never
   role.epoch = 1;
   expect(space.leaveLeader(1000)).toBe(true);
 });
+
+// kills mutation: snapshot-ends-stall
+it("a follower no longer lacks space for an entry whose effect a snapshot has brought", () => {
+  const at = (index: number) => ({ index, epoch: 1, counter: index, chain: 0 });
+  const core = { last: at(5), durable: 5, flushingBytes: 0, role: { role: "following" } };
+  const engine = { log: { appendableBytes: LOG_BYTES, last: at(5) }, state: { applied: at(5) } } as StorageEngine;
+  const space = new LogSpace(engine, core as Core, { monotonicMs: () => 0 } as Runtime);
+  const entries = [{ ...at(6), kind: ENTRY.transaction, payload: new Uint8Array(LOG_BYTES) }];
+  space.admit({ type: "append", epoch: 1, prev: at(5), entries, commit: 5, sentAt: 0 });
+  space.poll();
+  expect(space.isShort).toBe(true);
+  Object.assign(core, { last: at(6), durable: 6 });
+  space.poll();
+  expect(space.isShort).toBe(false);
+});
