@@ -307,7 +307,10 @@ export class ServingStage {
     if (!isOver(first)) return false;
     // The server that has answered may be behind.
     yield* perform("syncControl");
-    return isOver(yield* perform("readControl", false));
+    if (!isOver(yield* perform("readControl", false))) return false;
+    // A `go` may time out after the cutover. Its `release` then stands in Rookery's tree, and comes too late.
+    // mutation: late-release
+    return (yield* sideWithQuorum(this.#agent)) !== "Rookery";
   }
 
   *#answer(question: string): Task<void> {
