@@ -14,11 +14,14 @@ export function introductionOf(state: State, view: View): Introduction {
   // No disk can have voted under these ids yet.
   const awaited = awaitsFirstLeader(view) && view.isFirstDisk ? quorumSystemOf(view.settings.members).voters : [];
   const added = addedVoters(view);
+  // Others judge by `missing` what a serving ensemble has lost. A server that has reached only its leader overstates it.
+  // mutation: serving-sees-quorum
+  const seesQuorum = missing.length === 0 || quorumSystemOf(members).isQuorum((sid) => !view.missing.includes(sid));
   return {
     clusterId: view.own ?? view.settings.clusterId ?? NO_CLUSTER,
     ...(members.length > 0 && { members: members.map(addressHash) }),
     ...(missing.length > 0 && { missing: missing.map(addressHash) }),
-    ...(view.serving && { serving: true }),
+    ...(view.serving && seesQuorum && { serving: true }),
     ...(lineage && { lineage, ids: members.map(({ sid }) => sid) }),
     ...(writes && { writes }),
     ...(awaited.length > 0 && { awaited }),

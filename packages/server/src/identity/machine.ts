@@ -7,7 +7,7 @@ import { NO_CLUSTER, type Older, type PeerIdentity } from "../ensemble/peers.ts"
 import { exists, isAbandoned, mayBootstrap, mayJoin } from "./bootstrap.ts";
 import { hasHadNoLeader } from "./precedence.ts";
 import { type Contact, lineageOf, type State } from "./state.ts";
-import { isSuccessor, relationTo, shareAncestor } from "./succession.ts";
+import { isSuccessor, type Relation, relationTo, shareAncestor } from "./succession.ts";
 import { addressHash, type View } from "./view.ts";
 
 export type Event =
@@ -142,7 +142,7 @@ function onMeet(state: State, view: View, peer: Contact): readonly Effect[] {
     voterAddresses: addressesOf((sid) => voters.includes(sid)),
     presentAddresses: [...addressesOf((sid) => isPresent(state, view, sid)), ...asGuest],
   });
-  if (relation === "foreign" || settings.clusterId !== undefined)
+  if (relation === "foreign" || settings.clusterId !== undefined || isUnproved(relation, view, members))
     return [refuse(hasSameAncestor ? "related" : "foreign")];
   const other = { fromSid: peer.fromSid, clusterId: peer.clusterId, missing: peer.missing };
   // mutation: leftover-stops
@@ -157,6 +157,17 @@ function onMeet(state: State, view: View, peer: Contact): readonly Effect[] {
   // mutation: leftovers-stop-nobody
   if (peer.serving !== true || !confirm(state, view, peer)) return [refuse("overlaps")];
   return [...stop(state, own, other), refuse("overlooked")];
+}
+
+/** Whether the relation may only follow from what this server has not learned from its own ensemble yet. */
+function isUnproved(relation: Relation, { last, settings, hasJustStarted }: View, members: View["members"]): boolean {
+  // Without a log, it cannot know whether its ensemble was restored.
+  // mutation: empty-log-proves-nothing
+  if (relation === "overlooked" && last.index === 0) return true;
+  // With a wildcard in its own line, it knows its address only when a leader has let it apply its log.
+  const isNowhere = members.some(({ sid, host }) => sid === settings.sid && WILDCARDS.includes(host));
+  // mutation: wildcard-waits
+  return relation === "displaced" && isNowhere && hasJustStarted === true;
 }
 
 function noteOccupant(state: State, { members, last, nowMs }: View, peer: Contact, hasSameAncestor: boolean): void {

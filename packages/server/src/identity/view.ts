@@ -43,6 +43,8 @@ export interface View {
   readonly serving: boolean;
   /** Since its start, the server has listened long enough for a call of an existing ensemble. */
   readonly hasListened: boolean;
+  /** It has not had the time to find its leader yet. */
+  readonly hasJustStarted?: boolean;
   readonly electionMs: number;
   /** The monotonic clock. */
   readonly nowMs: number;

@@ -60,6 +60,7 @@ export class ClusterIdentity implements EnsembleGuard {
   private readonly lastWrite: LastWrite;
   private readonly wasEmpty: boolean;
   private readonly listensUntilMs: number;
+  private readonly canGrow: boolean;
 
   /** @throws {@link StorageError} `UNUSABLE` if the data belongs to another ensemble than the settings name. */
   constructor(
@@ -70,8 +71,8 @@ export class ClusterIdentity implements EnsembleGuard {
   ) {
     this.lastWrite = new LastWrite(base);
     this.wasEmpty = replication.core.last.index === 0 && !replication.core.promises.belongs;
-    const canGrow = base.options.reconfigEnabled || base.options.autoJoin === true;
-    this.listensUntilMs = base.turn.nowMs + (canGrow ? LISTENS_FOR * replication.timeouts.electionMs : 0);
+    this.canGrow = base.options.reconfigEnabled || base.options.autoJoin === true;
+    this.listensUntilMs = base.turn.nowMs + LISTENS_FOR * replication.timeouts.electionMs;
     const mismatch = this.mismatch();
     if (mismatch !== undefined) throw mismatch;
     this.readRecorded();
@@ -213,8 +214,9 @@ export class ClusterIdentity implements EnsembleGuard {
     const newest = configurations.at(-1);
     const recorded = this.recorded?.members ?? [];
     const logged = core.outgoing.flatMap(({ members }) => quorumSystemOf(members).voters);
+    const hasJustStarted = base.turn.nowMs < this.listensUntilMs;
     // mutation: listen-before-bootstrap
-    const hasListened = base.turn.nowMs >= this.listensUntilMs;
+    const hasListened = !this.canGrow || !hasJustStarted;
     // mutation: restored-copy-names-nobody
     const mayBeImported = promises.founders.length <= 1 && !role.canServe;
     return {
@@ -238,6 +240,7 @@ export class ClusterIdentity implements EnsembleGuard {
       isGrowing: logged.length > 0 && logged.every((sid) => sid === settings.sid),
       serving: role.canServe,
       hasListened,
+      hasJustStarted,
       electionMs: timeouts.electionMs,
       nowMs: base.runtime.monotonicMs(),
     };
