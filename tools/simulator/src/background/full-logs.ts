@@ -68,6 +68,9 @@ function* oneFullLog(world: World, { leader, followers, client }: Scene): Story 
 
 function* noOtherQuorum(world: World, { leader, followers, client }: Scene): Story {
   world.process(followers[1]).crash("is killed");
+  // A follower that was sent the entry may have committed it, and the leader must then give way (§6.3).
+  const isMissed = () => world.member(leader)?.replication.core.missing.includes(followers[1]) === true;
+  yield* world.until(RULE, "the leader misses a follower", SETTLE_MS, isMissed);
   limitLog(world, followers[0], LOG_BYTES);
   client.send(create(TOO_LONG));
   yield* keepsLeader(world, leader, STEADY_MS);

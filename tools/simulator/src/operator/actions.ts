@@ -2,6 +2,7 @@
  * What the random operator does, on purpose or by mistake. An action leaves something out only where consistency.md
  * lists an exception, and names that exception.
  */
+import { Membership } from "@rookery/consensus";
 import { OpCode, reconfigRequest } from "@rookery/protocol/client";
 import type { Story } from "../ensembles/world.ts";
 import { askOnce } from "../members/operator.ts";
@@ -188,8 +189,13 @@ function* rollBack(world: Machines): Story {
   const { host, sid } = machine;
   const process = world.process(host);
   const { leader } = world;
+  // A voter that is a quorum by its weight asks nobody.
+  const isAlone = () => new Membership(leader?.replication.core.configurations ?? []).isQuorum((one) => one === sid);
   const isWitnessed = () =>
-    world.leader === leader && leader?.replication.core.learners.get(sid)?.active === true && isCalm(world);
+    world.leader === leader &&
+    leader?.replication.core.learners.get(sid)?.active === true &&
+    isCalm(world) &&
+    !isAlone();
   if (!isWitnessed()) return;
   const copy = process.copyDisk();
   checker.write(machine);
