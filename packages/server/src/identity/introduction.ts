@@ -14,7 +14,7 @@ export function introductionOf(state: State, view: View): Introduction {
   // No disk can have voted under these ids yet.
   const awaited = awaitsFirstLeader(view) && view.isFirstDisk ? quorumSystemOf(view.settings.members).voters : [];
   const added = addedVoters(view);
-  // Others judge by `missing` what a serving ensemble has lost. A server that has reached only its leader overstates it.
+  // Others judge a serving ensemble's losses by `missing`. A server that has reached only its leader overstates them.
   // mutation: serving-sees-quorum
   const seesQuorum = missing.length === 0 || quorumSystemOf(members).isQuorum((sid) => !view.missing.includes(sid));
   return {
