@@ -16,6 +16,7 @@ export function* expectOneSideServes(world: World): Script<void> {
     const silent = world.hosts.find((host) => isLockedOut(host) && host.record?.problem === undefined);
     if (silent !== undefined) return fail(world, "cause", `no client can write, and host ${silent.id} has no cause`);
     world.counts.remedies++;
+    if (world.hosts.some(isKeptWhileTaking)) yield* giveBackWhereAsked(world);
     yield* followStatus(world);
     if (!(yield* comesToServe(world)))
       return fail(world, "remedy", "neither side serves after the commands that `status` prints");
@@ -81,7 +82,10 @@ function* comesToServe(world: World): Script<boolean> {
 function needsOperator({ hosts, plan }: World): boolean {
   const voters = hosts.filter(({ votes }) => votes);
   const isZooKeepers = (host: Host) =>
-    !isFaultyZooKeeper(host) && host.image !== "Rookery" && (!isTaken(host) || mayAbort(host));
+    !isFaultyZooKeeper(host) &&
+    host.image !== "Rookery" &&
+    !isKeptWhileTaking(host) &&
+    (!isTaken(host) || mayAbort(host));
   const isRookerys = (host: Host) =>
     !isFaultyMember(host) && (mayRetake(host) || (host.disk?.belongs === true && (isTaken(host) || mayReclaim(host))));
   const works = (side: Side, servers: readonly Host[]) =>
@@ -119,6 +123,15 @@ function mayBeLeftOut(host: Host): boolean {
 
 function isTaken({ record, disk }: Host): boolean {
   return record === undefined ? disk?.belongs === true : record.stage === "taken";
+}
+
+/**
+ * Its member cannot start, and the vote does not go back by itself: it had no command, or ZooKeeper is started by hand.
+ */
+function isKeptWhileTaking(host: Host): boolean {
+  const { record, disk } = host;
+  if (record?.stage !== "taking" || !isFaultyMember(host)) return false;
+  return record.order === undefined || (disk?.hasPromised === true && !canStartZooKeeper(host));
 }
 
 function mayAbort(host: Host): boolean {
@@ -177,9 +190,9 @@ function* followStatus(world: World): Script<void> {
  */
 function* giveBackWhereAsked(world: World): Script<void> {
   for (const host of world.hosts) {
-    const { record, lastLine } = host;
+    const { lastLine } = host;
     const how = host.disk?.hasPromised === true ? "return" : "release";
-    const isKept = how === "return" ? isTaken(host) : record?.stage === "taking" && record.order === undefined;
+    const isKept = isKeptWhileTaking(host) || (how === "return" && isTaken(host));
     if (!isKept || !isFaultyMember(host) || !lastLine.includes(`${how} --here`)) continue;
     world.counts.remedies++;
     host.endProgram(`for ${how} --here`);
