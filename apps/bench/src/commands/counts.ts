@@ -14,7 +14,7 @@ import { describeMachine, machine } from "../system/machine.ts";
 export const COUNTS_FLAGS = {
   servers: someOf("sizes of the ensemble", ["1", "3"]),
   warm: wholeNumber("writes before anything is counted", COUNTING.warm, 0, 1_000_000),
-  writes: wholeNumber("writes in each of the five phases", COUNTING.writes, 100, 20_000),
+  writes: wholeNumber("writes in each of the four phases", COUNTING.writes, 100, 20_000),
   against: text("commit to count in place of the floor", "commit"),
   data: text("directory for the servers' data (the system's temporary directory)", "directory"),
   json: whether("print one JSON line instead of a table"),

@@ -38,6 +38,8 @@ export const COUNTING = { warm: 5000, writes: 1000 };
 const SHAPE = { prefix: "/rookery-bench", size: 128, keys: 1000, depth: 1, reads: 0 };
 const ENSEMBLE_ROLES = ["client's follower", "other follower", "leader"];
 const INSERTS_AT_ONCE = 20;
+/** So many more multis are counted than writes, to cover several state commits. */
+const MULTIS_PER_WRITE = 20;
 const OPEN_TIMEOUT_MS = 60_000;
 
 export const COUNTABLE_FLOOR: Countable = {
@@ -94,11 +96,13 @@ export async function countWrites(
       for (let i = 0; i < count; i++) await sendToAll(connections, [tape.take(1)]);
     };
     await write(warm);
-    const insert = await inserterOn(connections);
-    await insert(warm);
-    await write(writes);
-    const counts = await countPhases(members, { write: () => write(writes), insert: () => insert(writes) }, logs);
-    const entries = members.map(({ role }, i) => [role, perWrite(counts[i] as Counts, writes)] as const);
+    const counts = await countPhases(members, () => write(writes), logs);
+    // These come last, since their state commits would fall into the other phases.
+    const multiBytes = await countMultis(members, connections, warm, MULTIS_PER_WRITE * writes);
+    const entries = members.map(
+      ({ role }, i) =>
+        [role, { ...perWrite(counts[i] as Counts, writes), multiBytes: multiBytes[i] as number }] as const,
+    );
     return sides.map((side) => Object.fromEntries(entries.filter((_, i) => members[i]?.side === side)));
   } finally {
     for (const connection of connections) connection.drop();
@@ -113,28 +117,33 @@ export async function countWrites(
  */
 async function countPhases(
   members: readonly Member[],
-  loads: Readonly<Record<"write" | "insert", () => Promise<void>>>,
+  load: () => Promise<void>,
   logs: string,
 ): Promise<readonly Counts[]> {
-  const phase = async <Totals>(begin: (member: Member) => Promise<Stop<Totals>>, load = loads.write) => {
+  const phase = async <Totals>(begin: (member: Member) => Promise<Stop<Totals>>) => {
     const stops = await Promise.all(members.map(begin));
     await load();
     return Promise.all(stops.map((stop) => stop()));
   };
   const wakeUps = await phase(({ server }) => countWakeUps(server));
   const allocations = await phase(({ server }) => countAllocations(server));
-  const multis = await phase(({ server }) => countAllocations(server), loads.insert);
   const traces = await phase(({ server, side }) => traceCalls(server, side.framing, logs));
   const promises = await phase(({ server }) => countPromises(server));
-  return members.map((_, i) => {
-    return {
-      ...wakeUps[i],
-      ...allocations[i],
-      ...traces[i],
-      ...promises[i],
-      multiBytes: multis[i]?.heapBytes,
-    } as Counts;
-  });
+  return members.map((_, i) => ({ ...wakeUps[i], ...allocations[i], ...traces[i], ...promises[i] }) as Counts);
+}
+
+/** The heap bytes that each member allocates for one multi. */
+async function countMultis(
+  members: readonly Member[],
+  connections: readonly Connection[],
+  warm: number,
+  count: number,
+) {
+  const insert = await inserterOn(connections);
+  await insert(warm);
+  const stops = await Promise.all(members.map(({ server }) => countAllocations(server)));
+  await insert(count);
+  return Promise.all(stops.map(async (stop) => (await stop()).heapBytes / count));
 }
 
 /** @returns A function that sends this many of ClickHouse's inserts, several at a time. */
