@@ -307,7 +307,10 @@ export class ServingStage {
     if (!isOver(first)) return false;
     // The server that has answered may be behind.
     yield* perform("syncControl");
-    if (!isOver(yield* perform("readControl", false))) return false;
+    const second = yield* perform("readControl", false);
+    if (!isOver(second)) return false;
+    // The vote is from another takeover, which this member cannot join.
+    if (second.cutover?.zxid !== base?.mark.zxid) return true;
     // A `go` may time out after the cutover. Its `release` then stands in Rookery's tree, and comes too late.
     // mutation: late-release
     return (yield* sideWithQuorum(this.#agent)) !== "Rookery";
