@@ -160,14 +160,18 @@ function onMeet(state: State, view: View, peer: Contact): readonly Effect[] {
 }
 
 /** Whether the relation may only follow from what this server has not learned from its own ensemble yet. */
-function isUnproved(relation: Relation, { last, settings, hasJustStarted }: View, members: View["members"]): boolean {
+function isUnproved(
+  relation: Relation,
+  { last, settings, hasJustStarted, serving }: View,
+  members: View["members"],
+): boolean {
   // Without a log, it cannot know whether its ensemble was restored.
   // mutation: empty-log-proves-nothing
   if (relation === "overlooked" && last.index === 0) return true;
   // With a wildcard in its own line, it knows its address only when a leader has let it apply its log.
   const isNowhere = members.some(({ sid, host }) => sid === settings.sid && WILDCARDS.includes(host));
   // mutation: wildcard-waits
-  return relation === "displaced" && isNowhere && hasJustStarted === true;
+  return relation === "displaced" && isNowhere && hasJustStarted === true && !serving;
 }
 
 function noteOccupant(state: State, { members, last, nowMs }: View, peer: Contact, hasSameAncestor: boolean): void {

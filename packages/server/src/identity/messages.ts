@@ -1,7 +1,9 @@
 /** The decisions of `machine.ts` for operators: facts as text, and remedies as data. */
+
 import { quorumSystemOf } from "@rookery/consensus";
 import { FOREIGN, NO_CLUSTER, type Older, type PeerIdentity } from "../ensemble/peers.ts";
 import { type Diagnosis, type Loss, type Remedy, textOf } from "../ensemble/remedy.ts";
+import { introductionOf } from "./introduction.ts";
 import type { Reason } from "./machine.ts";
 import { type Candidate, hasHadNoLeader, preferred } from "./precedence.ts";
 import { awaitsFirstLeader, lineageOf, type Occupant, type RecentContact, type State, writesOf } from "./state.ts";
@@ -152,7 +154,8 @@ export function whyMissing(state: State, view: View): Diagnosis | undefined {
   const own: Candidate = restoredPeerOf(state, view) ?? {
     clusterId: view.own ?? NO_CLUSTER,
     lineage: lineageOf(state, view),
-    serving: view.serving,
+    // As the others see it, so that all rank alike.
+    serving: introductionOf(state, view).serving === true,
     writes: writesOf(view),
   };
   const others = otherEnsemblesOf(state, view, own);
