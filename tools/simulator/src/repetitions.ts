@@ -18,6 +18,8 @@ interface Sent {
   readonly life: number;
   readonly epoch: number;
   to: number;
+  /** The first of these appends may predate the learner's permit, which is then still unused. */
+  mayRepeat: boolean;
 }
 
 export class Repetitions {
@@ -39,14 +41,14 @@ export class Repetitions {
     if (!this.watches || first === undefined || last === undefined) return;
     const connection = this.network.knownTo(sid, to);
     const key = sid * 256 + to;
-    if (this.permits.has(key)) return;
     const before = this.last.get(key);
     if (before === undefined || before.connection !== connection || before.life !== life || before.epoch !== epoch) {
-      this.last.set(key, { connection, life, epoch, to: last });
+      this.last.set(key, { connection, life, epoch, to: last, mayRepeat: this.permits.has(key) });
       return;
     }
-    if (first <= before.to)
+    if (first <= before.to && !before.mayRepeat)
       throw new Violation("I19", `${sid} sends ${to} entry ${first} again, over the connection it went by`);
+    before.mayRepeat &&= first > before.to;
     before.to = last;
   }
 
