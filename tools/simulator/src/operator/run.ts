@@ -117,6 +117,8 @@ function* leftoversStop(world: Machines): Story {
     return world.production.some((other) => {
       const member = world.member(other.host);
       if (member?.role.serving !== true || !callsInVain(world, machine, other)) return false;
+      // A machine that production's lines no longer name may still serve an earlier ensemble.
+      if (world.clusterId(other.host) !== world.checker.clusterId) return false;
       if (lineageIn(member.base.engine.state)?.replaces?.includes(id) === true) return true;
       const addressesOf = ({ membership }: Member) =>
         membership.ensemble?.members.map(({ sid, host }) => `${sid} ${host}`) ?? [];
