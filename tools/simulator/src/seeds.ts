@@ -39,9 +39,10 @@ export function* seedsIn(ranges: readonly Range[]): Generator<number> {
 }
 
 /**
- * Counts up from a seed until the time is over. The clock decides how many seeds run, and never what happens in a run.
+ * Counts up from a seed until the process has used this much CPU time, so that a busy machine searches as far as a
+ * quiet one. The time decides how many seeds run, and never what happens in a run.
  */
 export function* seedsFor(minutes: number, first: number): Generator<number> {
-  const endMs = Date.now() + minutes * 60_000;
-  for (let seed = first; Date.now() < endMs; seed++) yield seed;
+  const before = process.cpuUsage();
+  for (let seed = first; process.cpuUsage(before).user < minutes * 60e6; seed++) yield seed;
 }

@@ -21,7 +21,7 @@ const HELP = `Runs whole ensembles under faults, on a clock, network and disk of
   --quick          only the first fifth of each range, and at least six seeds
   --seed N         this one; its transcript is printed when it fails
   --script FILE    a plan from a file, as a failure prints it
-  --minutes M      fresh seeds for so long, from --seeds' first on
+  --minutes M      fresh seeds for so much CPU time, from --seeds' first on
   --tier 1|2|3     1: cores alone, the default; 2: whole members, their clients and storage; 3: takeovers of ZooKeeper
   --swarm NAME     the plans of a family that looks for something: ${Object.keys(SWARMS).join(", ")}
                    ${MODEL_SWARM}: short runs whose traces spin validates against the model; needs gcc

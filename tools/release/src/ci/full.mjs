@@ -53,9 +53,18 @@ function step(load, name, minutes, inputs, command, more) {
   return { load, name, minutes, inputs, command, ...more };
 }
 
-/** Runs fresh seeds for so many minutes. @param {string} name @param {number} minutes @param {string} flags */
+/**
+ * A background step may wait for a core as long as the others run.
+ *
+ * @param {string} name @param {Rule[]} inputs @param {Step["command"]} command
+ */
+function computed(name, inputs, command) {
+  return step("background", name, 180, inputs, command);
+}
+
+/** Runs fresh seeds for so much CPU time. @param {string} name @param {number} minutes @param {string} flags */
 function search(name, minutes, flags) {
-  return step("busy", `seeds/${name}`, minutes + 15, SIMULATOR, ({ seed, scale }) => {
+  return computed(`seeds/${name}`, SIMULATOR, ({ seed, scale }) => {
     return `${SIMULATE} ${flags} --seeds ${seed} --minutes ${minutes * scale}`;
   });
 }
@@ -104,7 +113,6 @@ const timed = [
 
 // biome-ignore format: a line for each step
 const wide = [
-  step("wide", "mutate/seeds", 60, SIMULATOR, "cd tools/simulator && node dist/mutate.js --only seeds"),
   step("wide", "mutate/tests", 60, [...BINARY, ...tested("tools/simulator"), ...tested("apps/rookery"), sources("packages/"), isPackageTest], "cd tools/simulator && node dist/mutate.js --only tests"),
   step("wide", "soak", 30, [...BINARY, sources("packages/", "apps/examples/", "tools/simulator/"), (path) => path.endsWith(".soak.test.ts")], "pnpm test:soak"),
   step("wide", "properties", 15, [...BINARY, sources("packages/"), isPackageTest], ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${VITEST} $(git grep -l fast-check -- '*.test.ts')`),
@@ -138,20 +146,7 @@ const busy = [
   interop("busy", "clickhouse", [pages("clickhouse")]),
   interop("busy", "install", RELEASE, { command: `${THREADS} tools/interop/install/run.sh`, ...RELEASE_FILES }),
   interop("busy", "drop-in", RELEASE, RELEASE_FILES),
-  search("tier2", 6, "--tier 2"),
-  search("operator", 5, "--tier 2 --swarm operator"),
-  search("connections", 5, "--tier 2 --swarm connections"),
-  search("tier1", 3, "--tier 1"),
-  search("elections", 3, "--tier 2 --swarm elections"),
-  search("fleet", 3, "--tier 2 --swarm fleet"),
-  search("takeovers", 2, "--tier 3"),
-  search("background", 2, "--tier 2 --swarm background"),
-  search("tolerance", 1, "--tier 2 --swarm tolerance"),
-  search("standalone", 1, "--tier 2 --swarm standalone"),
-  step("busy", "seeds/fixed-tier2", 30, SIMULATOR, `${SIMULATE} --tier 2 --fixed && ${SIMULATE} --tier 2 --swarm connections --fixed`),
-  step("busy", "seeds/fixed-tier1", 20, SIMULATOR, `${SIMULATE} --fixed`),
   step("busy", "seeds/ensembles", 20, tested("tools/simulator"), ({ seed }) => `for n in 0 1 2 3 4; do PROPERTY_SEED=$(((${seed} + 20 * n) % 1000000000)) ${VITEST} tools/simulator/src/ensembles || exit; done`),
-  step("busy", "model", 20, [sources("packages/consensus/spec/")], "pnpm model --deep"),
   step("busy", "faults/recipes", 30, tested("packages/recipes"), `FAULT_PAIRS=20 ${VITEST} packages/recipes/test/recipe-faults packages/recipes/test/consumer-faults`),
   step("busy", "faults/client", 20, tested("packages/client"), `FAULT_PAIRS=Infinity ${VITEST} packages/client/test/faults`),
   step("busy", "faults/replica", 20, tested("packages/consensus"), ({ seed, scale }) => `REPLICA_SEEDS=${100 * scale} PROPERTY_SEED=${seed} ${VITEST} packages/consensus/src/replica`),
@@ -191,6 +186,24 @@ const waiting = [
   ...["shell", "tls", "c", "admin", "kerberos", "recipes", "defaults", "backup", "places", "surroundings"].map((name) => interop("waiting", name)),
 ];
 
+// biome-ignore format: a line for each step
+const background = [
+  computed("mutate/seeds", SIMULATOR, "cd tools/simulator && node dist/mutate.js --only seeds"),
+  search("tier2", 6, "--tier 2"),
+  search("operator", 5, "--tier 2 --swarm operator"),
+  search("connections", 5, "--tier 2 --swarm connections"),
+  search("tier1", 3, "--tier 1"),
+  search("elections", 3, "--tier 2 --swarm elections"),
+  search("fleet", 3, "--tier 2 --swarm fleet"),
+  search("takeovers", 2, "--tier 3"),
+  search("background", 2, "--tier 2 --swarm background"),
+  search("tolerance", 1, "--tier 2 --swarm tolerance"),
+  search("standalone", 1, "--tier 2 --swarm standalone"),
+  computed("seeds/fixed-tier2", SIMULATOR, `${SIMULATE} --tier 2 --fixed && ${SIMULATE} --tier 2 --swarm connections --fixed`),
+  computed("seeds/fixed-tier1", SIMULATOR, `${SIMULATE} --fixed`),
+  computed("model", [sources("packages/consensus/spec/")], "pnpm model --deep"),
+];
+
 /** The gate alone runs these, apart from what writes the packages' declarations. @type {Rule} */
 const isLinting = (path) =>
   /^(\.github\/|\.shellcheckrc$|biome\.json$|knip\.json$|ruff\.toml$|tools\/tidy\/(?!src\/(declare|published)\.mjs))/.test(
@@ -202,7 +215,7 @@ export const FULL = {
   root: ROOT,
   script: ".ci/full",
   help,
-  steps: [BUILD, ...timed, ...wide, ...busy, ...waiting],
+  steps: [BUILD, ...timed, ...wide, ...busy, ...waiting, ...background],
   record: ".ci/record.tsv",
   others: [isDocument, isTest, isRunner, isLinting],
 };

@@ -15,6 +15,8 @@ import { IMAGE_NODE, nextStep } from "./steps.mjs";
 const GRACE_MS = 20_000;
 /** The exit status of a suite that lacks a program. */
 const NOT_RUN = 77;
+/** Linux may share the cores equally among sessions, each step is one, and `renice` counts only within it. */
+const LOWEST_PRIORITY = "{ renice 19 $$; echo 19 >/proc/self/autogroup; } &>/dev/null";
 
 /** With CI=true, the suites install the system packages that they need. Some suites read SEED and SCALE themselves. */
 const ENVIRONMENT = {
@@ -55,7 +57,9 @@ export async function runQueue(root, steps, jobOf, onEnd) {
       console.log(`=== ${step.name}: started`);
       const env = { ...process.env, ...ENVIRONMENT, PATH: paths.get(step.node ?? IMAGE_NODE) };
       const log = join(logs, step.name.replaceAll("/", "-"));
-      const ending = run(jobOf(step), { cwd: root, env }, log, interrupt.signal);
+      const job = jobOf(step);
+      const command = step.load === "background" ? `${LOWEST_PRIORITY}; ${job.command}` : job.command;
+      const ending = run({ ...job, command }, { cwd: root, env }, log, interrupt.signal);
       running.set(
         step,
         ending.then((ended) => [step, ended]),

@@ -12,8 +12,9 @@
  * @property {boolean} [isRequired] Later steps need it. It is always selected, never recorded, and a failure ends the
  *   run.
  *
- * @typedef {"alone" | "wide" | "busy" | "waiting"} Load Whether it needs the machine to itself, keeps every core busy,
- *   keeps one core busy, or mostly waits.
+ * @typedef {"alone" | "wide" | "busy" | "waiting" | "background"} Load Whether it needs the machine to itself, keeps
+ *   every core busy, keeps one core busy, or mostly waits. A background step computes without a deadline, so it runs at
+ *   the lowest priority, in the time that the others leave.
  * @typedef {{ seed: number, scale: number }} Search
  * @typedef {(path: string) => boolean} Rule
  */
@@ -59,11 +60,15 @@ export function nextStep(pending, running, cores) {
   /** @param {Step} step */
   const coresOf = ({ load }) => (load === "wide" ? cores : load === "busy" ? 1 : 0);
   const freeCores = running.reduce((free, step) => free - coresOf(step), cores);
-  const mayWait = running.filter(({ load }) => load === "waiting").length < WAITING_MAX;
+  /** @param {Step} step */
+  const fits = (step) => {
+    if (coresOf(step) > 0) return coresOf(step) <= freeCores;
+    return running.filter(({ load }) => load === step.load).length < (step.load === "waiting" ? WAITING_MAX : cores);
+  };
   for (const step of pending) {
     if (step.load === "alone") return running.length === 0 ? step : undefined;
     if (step.holds !== undefined && running.some(({ holds }) => holds === step.holds)) continue;
-    if (step.load === "waiting" ? mayWait : coresOf(step) <= freeCores) return step;
+    if (fits(step)) return step;
   }
   return undefined;
 }

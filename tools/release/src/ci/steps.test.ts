@@ -23,6 +23,9 @@ describe("the queue on two cores", () => {
     ["busy busy", "busy waiting", "waiting"],
     ["wide", "busy waiting", "waiting"],
     ["waiting waiting", "waiting wide", "wide"],
+    ["wide waiting waiting", "busy waiting background", "background"],
+    ["background background", "background wide", "wide"],
+    ["background", "alone", undefined],
     ["busy:ports", "waiting:ports busy:files", "busy:files"],
   ])("with [%s] running and [%s] pending starts %s", (running, pending, next) => {
     expect(nextStep(stepsOf(pending), stepsOf(running), 2)?.name).toBe(next);
