@@ -134,7 +134,7 @@ def observer_local_sessions():
         sessions_move(ensemble, observer)
 
 
-@test("observer", **{release: {"release": release} for release in JARS})
+@test("observer", sample=["3.10"], **{release: {"release": release} for release in JARS})
 def observer_under_load(release):
     """Clients that know the observer alone lose nothing when leaders die, when it must start over, and when it is killed."""
     # A leader then has nothing but its last 500 transactions for a DIFF.
@@ -179,7 +179,7 @@ def observer_under_load(release):
         print(f"  {count} writes are all there; the last observer has compared {observer.stop(release)} digests")
 
 
-@test("observer", **{release: {"release": release} for release in ("3.5", "3.10")})
+@test("observer", sample=["3.5"], **{release: {"release": release} for release in ("3.5", "3.10")})
 def observer_joins(release):
     """A state that changes while it is sent ends as ZooKeeper's, in every field."""
     with ensemble_of(release=release) as ensemble:
@@ -201,7 +201,7 @@ def observer_joins(release):
         close(client)
 
 
-@test("observer", **{release: {"release": release} for release in ("3.5", "3.10")})
+@test("observer", sample=["3.10"], **{release: {"release": release} for release in ("3.5", "3.10")})
 def observer_reconfig(release):
     """A client of the observer changes the members, and reads the new ones. A server that gets the observer's id ends it."""
     with ensemble_of(release=release, lines=["reconfigEnabled=true", "skipACL=yes"]) as ensemble:
@@ -224,7 +224,7 @@ def observer_reconfig(release):
         close(client)
 
 
-@test("observer", **{
+@test("observer", sample=["3.8-tls", "3.9-kerberos", "3.5-password"], **{
     f"{release}-{how}": {"release": release, "how": how} for release in JARS for how in ("tls", "kerberos", "password")
 })
 def observer_secured(release, how):

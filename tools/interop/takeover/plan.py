@@ -14,7 +14,11 @@ SEED = int(os.environ.get("SEED", "1"))
 TESTS = {}
 
 
-def test(*groups, **variants):
+def test(*groups, sample=None, **variants):
+    """With SAMPLE=1, only the variants that `sample` names exist."""
+    if sample and os.environ.get("SAMPLE") == "1":
+        variants = {name: variants[name] for name in sample}
+
     def add(function):
         for name, arguments in (variants or {"": {}}).items():
             full = "-".join(filter(None, [function.__name__, name])).replace("_", "-")

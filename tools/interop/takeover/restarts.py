@@ -44,7 +44,7 @@ def restart(ensemble, seconds, restarted, over):
             restarted.append(host.id)
 
 
-@test(million={"znodes": 1_000_000, "rate": 1000, "seconds": 120, "heap": "3g"},
+@test(sample=["small"], million={"znodes": 1_000_000, "rate": 1000, "seconds": 120, "heap": "3g"},
        small={"znodes": 20_000, "rate": 150, "seconds": 60, "heap": "256m"})
 def restarts(znodes, rate, seconds, heap):
     """`go` succeeds on a large ensemble under load, while one ZooKeeper server after the other restarts."""

@@ -112,7 +112,7 @@ def the_manual():
             print(f"  {load.works()} writes are all there")
 
 
-@test("kinds", **{
+@test("kinds", sample=["3.5-3-tls", "3.8-3-kerberos", "3.10-5"], **{
     f"{release}-{size}{'-' + how if how else ''}": {"release": release, "size": size, "how": how}
     for release in JARS for size, how in ((3, ""), (5, ""), (3, "tls"), (3, "kerberos"))
 })
@@ -125,7 +125,7 @@ def release(how, **arguments):
             there_and_back(ensemble, load)
 
 
-@test("kinds")
+@test()
 def kerberos():
     """An ensemble that demands Kerberos of clients and peers is taken over and given back. Rookery has only keytabs."""
     subprocess.run(["kinit", "-kt", WORK / "kdc/alice.keytab", "alice"], check=True)
@@ -284,7 +284,7 @@ def failing_stop():
         expect(not list(ensemble.directory.glob("**/log.7fffffffffffffff")), "no fence is left")
 
 
-@test("short", "ways")
+@test("short")
 def busy_dry_run():
     """A dry run whose server comes back with the leader's full state passes, and its copy gets what it lacks from another."""
     with ensemble_of(release="3.5", flags=["-Dzookeeper.forceSnapshotSync=true"]) as ensemble:
@@ -590,7 +590,7 @@ def roll_back(ensemble):
     digest_is_right(ensemble)
 
 
-@test("pods", **{
+@test("pods", sample=["3.5-3-leader-first", "observer"], **{
     f"{release}-{size}-leader-{when}": {"release": release, "size": size, "is_leader_first": when == "first"}
     for release, size, when in (("3.10", 3, "last"), ("3.9", 3, "first"), ("3.8", 5, "last"), ("3.10", 5, "first"), ("3.5", 3, "first"))
 }, observer={"size": 4, "observers": [4], "is_leader_first": False})
@@ -613,7 +613,7 @@ def rolled(is_leader_first, **arguments):
                   f"{load.works()} are all there")
 
 
-@test("pods", three={"size": 3}, five={"size": 5})
+@test("pods", sample=["three"], three={"size": 3}, five={"size": 5})
 def rolled_with_kills(**arguments):
     """Servers are replaced in any order, while Rookery's processes are killed at random times and started again."""
     chance = random.Random(SEED)
@@ -674,7 +674,7 @@ def rolled_halfway():
             print(f"  {load.works()} writes are all there")
 
 
-@test("short", "ways")
+@test("short")
 def stopped_alone():
     """`serve` on the directory of a stopped standalone server serves its data and its sessions."""
     with ensemble_of(size=1) as ensemble:

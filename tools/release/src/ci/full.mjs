@@ -79,8 +79,13 @@ function interop(load, name, inputs = [], more = {}) {
   return step(load, `interop/${name}`, 30, [...suite(name), ...inputs], `tools/interop/${name}/run.sh`, more);
 }
 
+/** A longer search runs each test with every release and size. @param {string} group @returns {Step["command"]} */
+function sampled(group) {
+  return ({ scale }) => `${scale === 1 ? "SAMPLE=1 " : ""}tools/interop/takeover/run.sh ${group}`;
+}
+
 /** @param {string} name @param {Step["command"]} [command] @param {Partial<Step>} [more] */
-function takeover(name, command = `tools/interop/takeover/run.sh ${name}`, more = {}) {
+function takeover(name, command = sampled(name), more = {}) {
   const inputs = [...suite("takeover"), pages("takeover", "from-zookeeper"), ...(more.inputs ?? [])];
   return step("busy", `takeover/${name}`, 30, inputs, command, { ...more, inputs });
 }
