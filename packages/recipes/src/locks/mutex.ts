@@ -52,7 +52,8 @@ const MUTEX_RULES: OptionRules<MutexOptions> = { ...CONTENDER_RULES, reentrant: 
  * calls take turns, so parallel branches that make an instance each still exclude each other. A call that the function
  * only starts queues like any other. So does one that it awaits through a callback, a promise with several handlers or
  * code compiled for ES2016 or older, since V8's asynchronous stack trace ends there: such a call needs the same
- * instance. A call in `Promise.race` counts as awaited, and keeps its lease if the function goes on without it.
+ * instance. A call in `Promise.race`, `any` or `all` counts as awaited, and keeps its lease if the function goes on
+ * without it.
  *
  * Layout: `<path>/_c_<uuid>-lock-<digits>`, ephemeral, below containers, as in Curator's InterProcessMutex. Every
  * ephemeral child that ends in ten digits counts, so this lock also waits for kazoo's Lock and for go-zookeeper's Lock.

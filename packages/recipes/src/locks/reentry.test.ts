@@ -211,6 +211,16 @@ describe("re-entrant objects with one path", () => {
     await world.expectNothingLeft("/k");
   });
 
+  it("a function whose session has expired gets a new znode through another object", async () => {
+    const { world, zk, key } = await keyed();
+    await key().withLock(async ({ path }) => {
+      await world.server.expireSession(zk.sessionId);
+      await expect.poll(() => zk.stats.sessions).toBe(2);
+      expect(await key().withLock((lease) => lease.path)).not.toBe(path);
+    });
+    await world.expectNothingLeft("/k");
+  });
+
   it("a function whose znode has outlasted a broken connection fails instead of waiting for itself", async () => {
     const { world, zk, key } = await keyed();
     await key().withLock(async ({ signal }) => {

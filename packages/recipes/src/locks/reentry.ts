@@ -238,7 +238,9 @@ export class Chains {
 }
 
 /** Whether the znode may stay until the chain releases it. A broken connection is the only loss that keeps it. */
-function mayBlock({ isOver, lease: { signal } }: Shared): boolean {
+function mayBlock({ isOver, client, sessionId, lease: { signal } }: Shared): boolean {
+  // A connection breaks before its session expires, and a signal keeps its first reason.
+  if (client.sessionId !== sessionId) return false;
   return !isOver && (!signal.aborted || isCoordinationError(signal.reason, "CONNECTION_LOSS"));
 }
 
@@ -277,12 +279,14 @@ const exclusiveShares = new WeakSet<LockLease>();
 class Shared {
   readonly client: Client;
   readonly lease: LockLease;
+  readonly sessionId: bigint;
   count = 0;
   isOver = false;
 
   constructor(client: Client, lease: LockLease) {
     this.client = client;
     this.lease = lease;
+    this.sessionId = client.sessionId;
   }
 
   async onRelease(): Promise<void> {
