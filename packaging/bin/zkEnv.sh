@@ -50,7 +50,7 @@ zoo_run_as() {
       _ | SHLVL | PWD | OLDPWD | JAVA* | JMX* | *CLASSPATH | ZK_*_HEAP) ;;
       *) [ "${!name-}" = "${entry#*=}" ] || left_out+=" $name" ;;
     esac
-  done < <(ZOOCFG=${ZOOCFG:-} "${as_user[@]}" bash --norc -c \
+  done < <(ZOOCFG=${ZOOCFG:-} ZOO_LOG_DIR=${ZOO_LOG_DIR:-} "${as_user[@]}" bash --norc -c \
     'trap "unset ZOOENVDIR" ERR; . "$0" >&2; export ZOOCFG ZOOCFGDIR ZOOPIDFILE "${!ZOO_@}" zoo_umask="$(umask)"; env -0' \
     "$ZOOBINDIR/zkEnv.sh" --config "$ZOOCFGDIR" "${@:2}" </dev/null)
   [ -z "$left_out" ] || echo "Root does not take these variables from another user's script:$left_out" >&2
@@ -144,6 +144,8 @@ if [[ $EUID = 0 ]]; then
     [[ $zoo_users =~ ^[0-9]+$ ]] && zoo_run_as "$zoo_users" "$@" ||
       echo "The scripts in $ZOOCFGDIR need another user's file, and could not be run as that user." >&2
   fi
+  # The guard turns these off when it halts.
+  for zoo_name in errexit nounset; do [[ :$zoo_options != *:$zoo_name:* ]] || set -o $zoo_name; done
 fi
 export JVMFLAGS SERVER_JVMFLAGS CLIENT_JVMFLAGS
 

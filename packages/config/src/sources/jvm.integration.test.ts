@@ -252,13 +252,14 @@ describe("the scripts beside zoo.cfg", () => {
   });
 
   it.runIf(IS_ROOT)("root's zkEnv.sh keeps the functions, options and flags of another user's wrapper", () => {
-    const wrapper = `set -E; shopt -s inherit_errexit; ${SET}; show() { echo "$JVMFLAGS $BASHOPTS $SHELLOPTS"; }`;
+    const wrapper = `set -Eeu; shopt -s inherit_errexit; ${SET}; ZOO_LOG_DIR=/logs
+      show() { echo "$JVMFLAGS $BASHOPTS $SHELLOPTS $ZOO_LOG_DIR"; }`;
     const input = inputOf('. "$ZOOCFGDIR/more"', {}, { more: "N=1", wrapper: `${wrapper}\n. "$1"; show` });
     throughZkEnv(input);
     for (const name of ["more", "wrapper"]) chownSync(input.at(name), 54_321, 0);
     const words = ["--norc", input.at("wrapper"), input.at("../bin/zkEnv.sh")];
     const { stdout } = spawnSync("bash", words, { env: input.variables, encoding: "utf8" });
-    expect(stdout).toMatch(/maxCnxns=7 .*inherit_errexit.*errtrace/);
+    expect(stdout).toMatch(/maxCnxns=7 .*inherit_errexit.*errexit:errtrace.*nounset \/logs$/m);
   });
 
   it.runIf(IS_ROOT)("root's zkEnv.sh names another user's include that a subshell does not run", () => {
