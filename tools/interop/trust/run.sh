@@ -103,11 +103,12 @@ expect() {
   echo "  $2: ${*:3}"
 }
 
+dhe=$(openssl ciphers DHE-RSA-AES128-GCM-SHA256 2>/dev/null) || echo "this openssl has no DHE, so its handshakes use ECDHE"
 at=$port
 for target in rookery zookeeper; do
   suites=TLS_DHE_DSS_WITH_AES_128_GCM_SHA256,TLS_DHE_RSA_WITH_AES_128_GCM_SHA256
-  # A system may forbid Java to speak DHE.
-  [ $target = rookery ] || suites+=,TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256
+  # A system may forbid Java or OpenSSL to speak DHE.
+  [[ $target = rookery && $dhe ]] || suites+=,TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256
   secure $target "$at" ssl.ciphersuites=$suites ssl.enabledProtocols=TLSv1.2
   secure $target $((at + 2)) ssl.ocsp=true ssl.crl=true
   until_serving "$at" $((at + 2)) || fail "$target starts"
