@@ -17,6 +17,9 @@ const TIERS = [
   { name: "soak", suffix: ".soak", exclude: [], maxWorkers: cores },
 ];
 
+/** The suites' downloads are in these directories, and searching them would take half a minute. */
+const NO_TESTS = [...configDefaults.exclude, "**/.cache/**", "**/temp/**"];
+
 const projects = TIERS.flatMap(({ name, suffix, exclude, maxWorkers }, groupOrder) =>
   [false, true].map(
     (isolate): TestProjectInlineConfiguration => ({
@@ -24,7 +27,7 @@ const projects = TIERS.flatMap(({ name, suffix, exclude, maxWorkers }, groupOrde
       test: {
         name: isolate ? `${name}-isolated` : name,
         include: [`{packages,apps,tools}/*/**/*${isolate ? ".isolated" : ""}${suffix}.test.ts`],
-        exclude: [...configDefaults.exclude, "**/.cache/**", ...exclude, ...(isolate ? [] : ["**/*.isolated.*"])],
+        exclude: [...NO_TESTS, ...exclude, ...(isolate ? [] : ["**/*.isolated.*"])],
         isolate,
         maxWorkers,
         sequence: { groupOrder },
