@@ -119,7 +119,7 @@ const timed = [
 // biome-ignore format: a line for each step
 const wide = [
   step("wide", "mutate/tests", 60, [...BINARY, ...tested("tools/simulator"), ...tested("apps/rookery"), sources("packages/"), isPackageTest], "cd tools/simulator && node dist/mutate.js --only tests"),
-  step("wide", "soak", 30, [...BINARY, sources("packages/", "apps/examples/", "tools/simulator/"), (path) => path.endsWith(".soak.test.ts")], "pnpm test:soak"),
+  step("wide", "soak", 30, [...BINARY, sources("packages/", "apps/examples/", "tools/simulator/"), (path) => path.endsWith(".soak.test.ts"), pages("backup")], ({ seed }) => `SEED=${seed} pnpm test:soak`),
   step("wide", "properties", 15, [...BINARY, sources("packages/"), isPackageTest], ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${VITEST} $(git grep -l fast-check -- '*.test.ts')`),
   // The gate runs the integration tests on the image's Node. The binary starts differently on others.
   step("wide", "node/image", 30, PACKAGE_TESTS, UNIT_TESTS),
@@ -156,7 +156,6 @@ const busy = [
   step("busy", "faults/client", 20, tested("packages/client"), `FAULT_PAIRS=Infinity ${VITEST} packages/client/test/faults`),
   step("busy", "faults/replica", 20, tested("packages/consensus"), ({ seed, scale }) => `REPLICA_SEEDS=${100 * scale} PROPERTY_SEED=${seed} ${VITEST} packages/consensus/src/replica`),
   step("busy", "faults/compactions", 20, tested("packages/server"), ({ seed, scale }) => `COMPACTION_SEEDS=${200 * scale} SEED=${seed} ${VITEST} roles/compactions`),
-  step("busy", "faults/backups", 20, [...BINARY, ...tested("packages/backup"), pages("backup")], ({ seed }) => `SEED=${seed} ${VITEST} thirty-days`),
   step("busy", "faults/disks", 30, tested("apps/rookery"), ({ seed, scale }) => `DISK_ROUNDS=${15 * scale} SEED=${seed} ${VITEST} small-disks`),
   step("busy", "faults/file-systems", 30, [...suite("file-systems"), ...ENGINE, ...tested("apps/rookery")], "tools/interop/file-systems/run.sh"),
   step("busy", "faults/io", 20, ENGINE, ({ seed, scale }) => `IO_FAULT_SEEDS=${6 * scale} SEED=${seed} ${VITEST} io-faults`),
