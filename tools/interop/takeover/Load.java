@@ -17,9 +17,12 @@ import org.apache.zookeeper.data.Stat;
 
 /** Apache's client writes and watches, and two of Curator's take turns at a lock. Each line of output is one thing that they saw. */
 public class Load {
+  static int pauseMs;
+
   public static void main(String[] args) throws Exception {
     Path holder = Path.of(args[1]);
     int sessionMs = Integer.parseInt(args[2]);
+    pauseMs = Integer.parseInt(args[3]);
     for (int n = 0; n < 2; n++) daemon(() -> lock(args[0], holder, sessionMs));
     daemon(() -> write(args[0], sessionMs));
     // The trial ends this program by closing its input.
@@ -91,7 +94,7 @@ public class Load {
       } catch (KeeperException.ConnectionLossException | KeeperException.SessionMovedException | KeeperException.NodeExistsException error) {
         // Both outcomes are allowed.
       }
-      Thread.sleep(20);
+      Thread.sleep(2 * pauseMs);
     }
   }
 
@@ -110,7 +113,7 @@ public class Load {
       } catch (FileAlreadyExistsException error) {
         System.out.println("broken Curator's lock has two holders");
       }
-      Thread.sleep(30);
+      Thread.sleep(3 * pauseMs);
       Files.deleteIfExists(holder);
       mutex.release();
       System.out.println("held");

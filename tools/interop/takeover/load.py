@@ -13,10 +13,13 @@ from kazoo.client import KazooClient
 from kazoo.exceptions import ConnectionLoss, KazooException, NodeExistsError, NoNodeError, SessionMovedError
 from kazoo.retry import KazooRetry
 from kazoo.security import make_acl, make_digest_acl
-from plan import SEED
+from plan import IS_SAMPLE, SEED
 
 logging.getLogger("kazoo").setLevel(logging.CRITICAL)
 SESSION = 120
+# Between two requests of a client. With the short pause, the load fills two cores, and every process starts slowly.
+SHORT_PAUSE_MS = 10
+PAUSE_MS = 200 if IS_SAMPLE else SHORT_PAUSE_MS
 UNKNOWN = (ConnectionLoss, SessionMovedError)
 
 
@@ -56,8 +59,8 @@ def fill(ensemble, znodes):
 
 
 class Load:
-    def __init__(self, ensemble):
-        self.directory, self.chance = ensemble.directory, random.Random(SEED)
+    def __init__(self, ensemble, pause_ms=PAUSE_MS):
+        self.directory, self.chance, self.pause = ensemble.directory, random.Random(SEED), pause_ms / 1000
         self.made, self.times, self.broken = [], [], []
         self.held = {"kazoo": 0, "Curator": 0}
         self.watching = {"kazoo": -1, "Java": -1}
@@ -75,7 +78,7 @@ class Load:
                                 and self.broken.append("a session of kazoo's is lost"))
         classes = f"{self.directory.parent}/classes:{JARS['3.10']}/*"
         command = ["java", "-Xmx96m", "-XX:TieredStopAtLevel=1", "-cp", classes, "Load",
-                   ensemble.addresses, str(self.directory / "curator"), f"{SESSION}000"]
+                   ensemble.addresses, str(self.directory / "curator"), f"{SESSION}000", str(pause_ms)]
         self.java = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         self.watch(self.clients[1])
         works = [self.write, self.write, self.lock, self.lock, self.change]
@@ -94,7 +97,7 @@ class Load:
             close(client)
 
     def repeat(self, work, client):
-        while not self.over.wait(0.01):
+        while not self.over.wait(self.pause):
             try:
                 work(client)
             except UNKNOWN:
@@ -116,7 +119,7 @@ class Load:
         client.retry(lock.acquire)
         try:
             os.mkdir(self.directory / "holder")
-            time.sleep(0.03)
+            time.sleep(3 * self.pause)
             os.rmdir(self.directory / "holder")
         except FileExistsError:
             self.broken.append("kazoo's lock has two holders")

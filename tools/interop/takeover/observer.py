@@ -12,7 +12,7 @@ from urllib.request import urlopen
 from hosts import JARS, ROOKERY, TIMEOUT, expect, until, word
 from kazoo.exceptions import BadArgumentsError, BadVersionError, NoAuthError, RolledBackError, RuntimeInconsistency
 from kazoo.security import make_acl, make_digest_acl
-from load import Load, close, connect, everything
+from load import SHORT_PAUSE_MS, Load, close, connect, everything
 from plan import PORT, WORK, ensemble_of, secured, test
 
 # The command of the manual.
@@ -145,7 +145,7 @@ def observer_under_load(release):
         sessions_move(ensemble, observer)
         short = connect(observer.address, 4)
         short.create("/short", ephemeral=True)
-        with Load(observer.alone) as load:
+        with Load(observer.alone, SHORT_PAUSE_MS) as load:
             load.works()
             until(lambda: len(load.made) > 1500, "the clients write")
             expect(short.exists("/short"), "a session of four seconds lives by its pings")

@@ -11,12 +11,13 @@ from hosts import MAIN, ROOKERY, Ensemble, Failed
 
 WORK, PORT = Path(sys.argv[1]), int(sys.argv[2])
 SEED = int(os.environ.get("SEED", "1"))
+IS_SAMPLE = os.environ.get("SAMPLE") == "1"
 TESTS = {}
 
 
 def test(*groups, sample=None, **variants):
     """With SAMPLE=1, only the variants that `sample` names exist."""
-    if sample and os.environ.get("SAMPLE") == "1":
+    if sample and IS_SAMPLE:
         variants = {name: variants[name] for name in sample}
 
     def add(function):
