@@ -8,7 +8,7 @@ import { Context } from "./context.ts";
 export interface Check {
   /** Such as `data/ed334a1/killed`. */
   readonly name: string;
-  /** The releases that it concerns, if its name has none. */
+  /** The releases that it concerns, as far as its name does not say so. */
   readonly releases?: readonly string[];
   /** It runs only with `--all`, or when it is named. */
   readonly needsAll?: boolean;

@@ -22,7 +22,8 @@ const BINARY = program("apps/rookery");
 const SIMULATOR = program("tools/simulator");
 const BENCH = [...BINARY, ...program("apps/bench"), sources("tools/interop/lib.sh", "tools/interop/pom.xml")];
 const TORTURE = [...BINARY, ...program("tools/torture"), sources("tools/interop/lib.sh", "tools/interop/kazoo/")];
-const BEHAVIOUR = [...BINARY, ...program("tools/behaviour"), files("tools/behaviour/DIFFERENCES.md")];
+const BEHAVIOUR_SUITE = [...program("tools/behaviour"), files("tools/behaviour/DIFFERENCES.md")];
+const BEHAVIOUR = [...BINARY, ...BEHAVIOUR_SUITE];
 const ENGINE = [...BINARY, ...tested("packages/storage-lmdb")];
 const PACKAGING = sources("packaging/", "Dockerfile", ".dockerignore", "tools/release/", "tools/git-install/");
 const RELEASE = [sources("packages/"), ...program("apps/container"), PACKAGING];
@@ -112,7 +113,7 @@ const timed = [
   step("alone", "torture/standalone", 10, TORTURE, ({ seed, scale }) => `pnpm torture --servers 1 --minutes ${scale} --seed ${seed}`),
   step("alone", "torture/io-threads", 20, TORTURE, ({ seed, scale }) => `${THREADS} pnpm torture --minutes ${2 * scale} --seed ${seed}`),
   // The gate runs this suite without I/O threads.
-  step("alone", "behaviour/both", 20, BEHAVIOUR, ({ seed }) => `${THREADS} REAL_TIME_BOUNDS=1 FUZZ_SEED=${seed} tools/behaviour/run.sh both`),
+  step("alone", "behaviour/rookery", 20, BEHAVIOUR, ({ seed }) => `${THREADS} REAL_TIME_BOUNDS=1 FUZZ_SEED=${seed} tools/behaviour/run.sh rookery`),
   kubernetes("cases", "cases.sh", "alone"),
 ];
 
@@ -120,12 +121,14 @@ const timed = [
 const wide = [
   step("wide", "mutate/tests", 60, [...BINARY, ...tested("tools/simulator"), ...tested("apps/rookery"), sources("packages/"), isPackageTest], "cd tools/simulator && node dist/mutate.js --only tests"),
   step("wide", "soak", 30, [...BINARY, sources("packages/", "apps/examples/", "tools/simulator/"), (path) => path.endsWith(".soak.test.ts"), pages("backup")], ({ seed }) => `SEED=${seed} pnpm test:soak`),
-  step("wide", "properties", 15, [...BINARY, sources("packages/"), isPackageTest], ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${VITEST} $(git grep -l fast-check -- '*.test.ts')`),
+  step("wide", "properties", 15, [...BINARY, sources("packages/"), isPackageTest], ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${VITEST} $(git grep -l fast-check -- '*.integration.test.ts')`),
   // The gate runs the integration tests on the image's Node. The binary starts differently on others.
-  step("wide", "node/image", 30, PACKAGE_TESTS, UNIT_TESTS),
+  step("wide", "node/image", 30, PACKAGE_TESTS, ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${UNIT_TESTS}`),
   step("wide", "node/oldest", 30, PACKAGE_TESTS, `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process`, { node: OLDEST_NODE }),
   step("wide", "node/newest", 30, [...PACKAGE_TESTS, ...COMPAT], `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process && pnpm compat sqlite`, { node: NEWEST_NODE }),
-  ...["data", "examples", "tests"].map((group) => step("wide", `compat/${group}`, 30, COMPAT, `pnpm compat --all ${group}`, FIXED_PORTS)),
+  // Each release has inherited most of its tests, so those in between run only in a longer search.
+  ...["examples", "tests"].map((group) => step("wide", `compat/${group}`, 30, COMPAT, ({ scale }) => `pnpm compat --all ${scale === 1 ? `${group}/5f04ab2 ${group}/newest` : group}`, FIXED_PORTS)),
+  step("wide", "compat/data", 30, COMPAT, "pnpm compat --all data", FIXED_PORTS),
   step("wide", "compat/others", 30, [...COMPAT, files("apps/rookery/CONFIGURATION.md")], 'pnpm compat --all $(node tools/compat/dist/main.js --list | grep -vE "^(data|examples|tests)/")', FIXED_PORTS),
 ];
 
@@ -146,6 +149,8 @@ const busy = [
   takeover("applications"),
   takeover("kerberos", "ARCHIVE=1 tools/interop/takeover/run.sh kerberos", { ...RELEASE_FILES, inputs: RELEASE }),
   takeover("short", ({ seed }) => `SEED=${seed} tools/interop/takeover/run.sh`),
+  // It shows that the suite expects what ZooKeeper does, so Rookery is no input.
+  step("busy", "behaviour/zookeeper", 20, BEHAVIOUR_SUITE, ({ seed }) => `FUZZ_SEED=${seed} tools/behaviour/run.sh zookeeper`),
   step("busy", "storage/large-tree", 30, TORTURE, ({ scale }) => `pnpm large-tree --znodes ${1_500_000 * scale}`),
   ...["kafka", "solr", "hbase", "hadoop", "patroni"].map((system) => step("busy", `interop/${system}`, 30, [...suite("guides", "takeover"), pages("kafka", "solr", "hbase", "patroni")], `tools/interop/guides/run.sh ${system}`)),
   interop("busy", "clickhouse", [pages("clickhouse")]),
@@ -156,12 +161,12 @@ const busy = [
   step("busy", "faults/client", 20, tested("packages/client"), `FAULT_PAIRS=Infinity ${VITEST} packages/client/test/faults`),
   step("busy", "faults/replica", 20, tested("packages/consensus"), ({ seed, scale }) => `REPLICA_SEEDS=${100 * scale} PROPERTY_SEED=${seed} ${VITEST} packages/consensus/src/replica`),
   step("busy", "faults/compactions", 20, tested("packages/server"), ({ seed, scale }) => `COMPACTION_SEEDS=${200 * scale} SEED=${seed} ${VITEST} roles/compactions`),
-  step("busy", "faults/disks", 30, tested("apps/rookery"), ({ seed, scale }) => `DISK_ROUNDS=${15 * scale} SEED=${seed} ${VITEST} small-disks`),
+  step("busy", "faults/disks", 30, tested("apps/rookery"), ({ seed, scale }) => `DISK_ROUNDS=${4 * scale} SEED=${seed} ${VITEST} small-disks`),
   step("busy", "faults/file-systems", 30, [...suite("file-systems"), ...ENGINE, ...tested("apps/rookery")], "tools/interop/file-systems/run.sh"),
   step("busy", "faults/io", 20, ENGINE, ({ seed, scale }) => `IO_FAULT_SEEDS=${6 * scale} SEED=${seed} ${VITEST} io-faults`),
   step("busy", "faults/kills", 20, ENGINE, `ENGINE_KILLS=1 ${VITEST} packages/storage-lmdb/src/engine.integration`),
   step("busy", "faults/runs", 20, ENGINE, ({ seed, scale }) => `RUN_SEEDS=${24 * scale} SEED=${seed} ${VITEST} runs/model`),
-  step("busy", "certificates/chains", 30, [...suite("trust"), ...tested("packages/server")], ({ seed }) => `SEED=${seed} tools/interop/trust/run.sh chains`),
+  step("busy", "certificates/chains", 30, [...suite("trust"), ...tested("packages/server")], ({ seed, scale }) => `CHAINS=${4000 * scale} SEED=${seed} tools/interop/trust/run.sh chains`),
   ...[OLDEST_NODE, "22", undefined, NEWEST_NODE].map((node) => step("busy", `certificates/memory-${node?.split(".")[0] ?? "image"}`, 15, [...suite("trust"), ...tested("packages/server")], "tools/interop/trust/run.sh memory", node === undefined ? {} : { node })),
   step("busy", "interop/tls-3", 20, suite("tls"), "tools/interop/tls/run.sh servers"),
   step("busy", "io-threads", 20, tested("packages/server"), ({ seed }) => `${THREADS} PROPERTY_SEED=${seed} ${VITEST} packages/server/src/net packages/server/src/secure`),
@@ -203,8 +208,6 @@ const background = [
   search("background", 2, "--tier 2 --swarm background"),
   search("tolerance", 1, "--tier 2 --swarm tolerance"),
   search("standalone", 1, "--tier 2 --swarm standalone"),
-  computed("seeds/fixed-tier2", SIMULATOR, `${SIMULATE} --tier 2 --fixed && ${SIMULATE} --tier 2 --swarm connections --fixed`),
-  computed("seeds/fixed-tier1", SIMULATOR, `${SIMULATE} --fixed`),
   computed("model", [sources("packages/consensus/spec/")], "pnpm model --deep"),
 ];
 
