@@ -145,6 +145,8 @@ describe("a client of a server that keeps running", () => {
     await cluster.untilAllServe();
     for (const sid of [old, other]) cluster.engine(sid).release();
     expect([await replies(client, 2), cluster.leader]).toEqual([[pushed(0), pushed(1)], old]);
+    // A write that was applied twice would get the same replies, but use up a number.
+    expect(await cluster.ask(client, push())).toEqual([pushed(2)]);
   });
 
   // kills mutation: reclaim-timeout
