@@ -7,6 +7,7 @@ import { getEventListeners } from "node:events";
 import { connect } from "@rookery/client";
 import { growth } from "@rookery/stage/heap";
 import * as recipes from "../src/index.ts";
+import { listeners } from "./listeners.ts";
 import { watches } from "./watches.ts";
 
 const [port = "", chroot = "", count = "", bytesMax = ""] = process.argv.slice(2);
@@ -128,7 +129,7 @@ const planted = await measure("planted", (path, own) => {
 // The removals of watches are sent before this.
 await zk.sync("/");
 const left = {
-  listeners: [...zk.events.eventNames(), ...getEventListeners(limits.signal, "abort").map(String)],
+  listeners: [...listeners(zk), ...getEventListeners(limits.signal, "abort").map(String)],
   storages: storageCount() - storagesAtFirst,
   timers: process.getActiveResourcesInfo().filter((type) => type === "Timeout").length,
   watches: await watches(Number(port), chroot),

@@ -5,6 +5,7 @@
 import { connect, isCoordinationError } from "@rookery/client";
 import { growth } from "@rookery/stage/heap";
 import { Barrier, LeaderLatch, Mutex, Queue, Semaphore, TreeCache } from "../src/index.ts";
+import { listeners } from "./listeners.ts";
 import { watches } from "./watches.ts";
 
 const [port = "", chroot = ""] = process.argv.slice(2);
@@ -57,7 +58,7 @@ const grown = {
 // Pending watch removals are sent before this sync.
 await zk.sync("/");
 const left = {
-  listeners: [zk, other].flatMap(({ events }) => events.eventNames()),
+  listeners: [zk, other].flatMap(listeners),
   watches: await watches(Number(port), chroot),
   ephemerals: await zk.getEphemerals(),
 };
