@@ -121,6 +121,7 @@ const timed = [
 const wide = [
   step("wide", "mutate/tests", 60, [...BINARY, ...tested("tools/simulator"), ...tested("apps/rookery"), sources("packages/"), isPackageTest], "cd tools/simulator && node dist/mutate.js --only tests"),
   step("wide", "soak", 30, [...BINARY, sources("packages/", "apps/examples/", "tools/simulator/"), (path) => path.endsWith(".soak.test.ts"), pages("backup")], ({ seed }) => `SEED=${seed} pnpm test:soak`),
+  takeover("short", ({ seed }) => `SEED=${seed} tools/interop/takeover/run.sh`, { load: "wide" }),
   step("wide", "properties", 15, [...BINARY, sources("packages/"), isPackageTest], ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${VITEST} $(git grep -l fast-check -- '*.integration.test.ts')`),
   // The gate runs the integration tests on the image's Node. The binary starts differently on others.
   step("wide", "node/image", 30, PACKAGE_TESTS, ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${UNIT_TESTS}`),
@@ -132,7 +133,6 @@ const wide = [
   step("wide", "compat/others", 30, [...COMPAT, files("apps/rookery/CONFIGURATION.md")], 'pnpm compat --all $(node tools/compat/dist/main.js --list | grep -vE "^(data|examples|tests)/")', FIXED_PORTS),
 ];
 
-// The longest come first, so that none is left to run alone at the end.
 // biome-ignore format: a line for each step
 const busy = [
   kubernetes("page", "run.sh page"),
@@ -148,7 +148,6 @@ const busy = [
   step("busy", "debian", 30, [...suite("package"), ...RELEASE], "tools/interop/package/run.sh", RELEASE_FILES),
   takeover("applications"),
   takeover("kerberos", "ARCHIVE=1 tools/interop/takeover/run.sh kerberos", { ...RELEASE_FILES, inputs: RELEASE }),
-  takeover("short", ({ seed }) => `SEED=${seed} tools/interop/takeover/run.sh`),
   // It shows that the suite expects what ZooKeeper does, so Rookery is no input.
   step("busy", "behaviour/zookeeper", 20, BEHAVIOUR_SUITE, ({ seed }) => `FUZZ_SEED=${seed} tools/behaviour/run.sh zookeeper`),
   step("busy", "storage/large-tree", 30, TORTURE, ({ scale }) => `pnpm large-tree --znodes ${1_500_000 * scale}`),
@@ -171,6 +170,20 @@ const busy = [
   step("busy", "interop/tls-3", 20, suite("tls"), "tools/interop/tls/run.sh servers"),
   step("busy", "io-threads", 20, tested("packages/server"), ({ seed }) => `${THREADS} PROPERTY_SEED=${seed} ${VITEST} packages/server/src/net packages/server/src/secure`),
   step("busy", "site", 15, [sources("packages/", "apps/"), isDocument], "pnpm site"),
+  interop("busy", "authentication", [files("tools/behaviour/DIFFERENCES.md")], { command: ({ seed }) => `SEED=${seed} tools/interop/authentication/run.sh` }),
+  interop("busy", "client", [...tested("packages/client"), ...tested("packages/recipes")]),
+  interop("busy", "java", [], { command: "SERVERS=3 tools/interop/java/run.sh" }),
+  interop("busy", "go", suite("refusals"), { command: "SERVERS=3 tools/interop/go/run.sh" }),
+  step("busy", "behaviour/observer", 20, BEHAVIOUR, "tools/behaviour/run.sh observer"),
+  step("busy", "interop/kazoo-election", 10, suite("clickhouse"), "tools/interop/kazoo/run.sh election"),
+  step("busy", "faults/sessions", 20, [...BINARY, ...tested("packages/recipes")], ({ seed }) => `RECIPES_SECONDS=20 RECIPES_SEED=${seed} ${VITEST} packages/recipes/test/{promises,one-way,sleep}`),
+  interop("busy", "trust", tested("packages/server")),
+  interop("busy", "refusals", suite("go", "clickhouse")),
+  interop("busy", "sasl", suite("tls")),
+  interop("busy", "runtimes", [sources("tools/compat/releases/5f04ab2/")]),
+  interop("busy", "jest", RELEASE, RELEASE_FILES),
+  interop("busy", "console", [pages("console")]),
+  ...["shell", "tls", "c", "admin", "kerberos", "recipes", "defaults", "backup", "places", "surroundings"].map((name) => interop("busy", name)),
   step("busy", "fuzz", 10, program("packages/protocol"), ({ seed, scale }) => `pnpm --filter @rookery/protocol fuzz ${30 * scale} ${seed}`),
 ];
 
@@ -179,20 +192,6 @@ const waiting = [
   step("waiting", "storage/churn", 30, program("packages/storage-lmdb"), ({ seed, scale }) => `pnpm --filter @rookery/storage-lmdb churn --minutes ${20 * scale} --seed ${seed}`),
   // The gate runs kazoo against one server.
   interop("waiting", "kazoo", [], { command: "SERVERS=3 tools/interop/kazoo/run.sh" }),
-  interop("waiting", "authentication", [files("tools/behaviour/DIFFERENCES.md")], { command: ({ seed }) => `SEED=${seed} tools/interop/authentication/run.sh` }),
-  interop("waiting", "client", [...tested("packages/client"), ...tested("packages/recipes")]),
-  interop("waiting", "java", [], { command: "SERVERS=3 tools/interop/java/run.sh" }),
-  interop("waiting", "go", suite("refusals"), { command: "SERVERS=3 tools/interop/go/run.sh" }),
-  step("waiting", "behaviour/observer", 20, BEHAVIOUR, "tools/behaviour/run.sh observer"),
-  step("waiting", "interop/kazoo-election", 10, suite("clickhouse"), "tools/interop/kazoo/run.sh election"),
-  step("waiting", "faults/sessions", 20, [...BINARY, ...tested("packages/recipes")], ({ seed }) => `RECIPES_SECONDS=20 RECIPES_SEED=${seed} ${VITEST} packages/recipes/test/{promises,one-way,sleep}`),
-  interop("waiting", "trust", tested("packages/server")),
-  interop("waiting", "refusals", suite("go", "clickhouse")),
-  interop("waiting", "sasl", suite("tls")),
-  interop("waiting", "runtimes", [sources("tools/compat/releases/5f04ab2/")]),
-  interop("waiting", "jest", RELEASE, RELEASE_FILES),
-  interop("waiting", "console", [pages("console")]),
-  ...["shell", "tls", "c", "admin", "kerberos", "recipes", "defaults", "backup", "places", "surroundings"].map((name) => interop("waiting", name)),
 ];
 
 // biome-ignore format: a line for each step

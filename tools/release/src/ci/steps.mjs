@@ -22,7 +22,7 @@
 /** A full version, because a new release may be listed before its binaries are. The Dockerfile has the major. */
 export const IMAGE_NODE = "24.24.0";
 
-/** More would start their Java servers at the same time, and starve each other. */
+/** Even these take some CPU time from the busy steps. */
 const WAITING_MAX = 2;
 
 /** @param {Step} step @param {Search} search */
