@@ -650,13 +650,17 @@ describe("queues", () => {
       const schedule = JSON.parse((await run.observer.get("/q/schedules/s")).data.toString());
       await run.observer.set("/q/schedules/s", JSON.stringify({ ...schedule, nextMs: Date.now() }));
     },
-    async act({ client, observer }) {
+    async act({ client, observer, tree }) {
       const stop = new AbortController();
       const options = { signal: stop.signal, concurrency: () => 0 };
-      const fired = new Deferred<void>();
-      await observer.exists("/q/schedules/s", { watch: () => fired.resolve() });
       const first = new recipes.JobQueue(client, "/q").consume(() => {}, options);
-      await fired.promise;
+      // The rival changes the schedule too, so only a job shows that it has fired.
+      for (;;) {
+        const changed = new Deferred<void>();
+        await observer.exists("/q/schedules/s", { watch: () => changed.resolve() });
+        if (jobs(await tree()).length > 0) break;
+        await changed.promise;
+      }
       const second = new recipes.JobQueue(observer, "/q").consume(() => {}, options);
       // The first consumer recovers from its fault meanwhile.
       for (let calls = 0; calls < 4; calls++) await client.sync("/").catch(() => {});
