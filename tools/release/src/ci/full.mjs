@@ -155,7 +155,7 @@ const busy = [
   interop("busy", "clickhouse", [pages("clickhouse")]),
   interop("busy", "install", RELEASE, { command: `${THREADS} tools/interop/install/run.sh`, ...RELEASE_FILES }),
   interop("busy", "drop-in", RELEASE, RELEASE_FILES),
-  step("busy", "seeds/ensembles", 20, tested("tools/simulator"), ({ seed }) => `for n in 0 1 2 3 4; do PROPERTY_SEED=$(((${seed} + 20 * n) % 1000000000)) ${VITEST} tools/simulator/src/ensembles || exit; done`),
+  step("busy", "seeds/ensembles", 20, tested("tools/simulator"), ({ seed, scale }) => `for n in $(seq 0 ${scale - 1}); do PROPERTY_SEED=$(((${seed} + 20 * n) % 1000000000)) ${VITEST} tools/simulator/src/ensembles || exit; done`),
   step("busy", "faults/recipes", 30, tested("packages/recipes"), `FAULT_PAIRS=20 ${VITEST} packages/recipes/test/recipe-faults packages/recipes/test/consumer-faults`),
   step("busy", "faults/client", 20, tested("packages/client"), `FAULT_PAIRS=Infinity ${VITEST} packages/client/test/faults`),
   step("busy", "faults/replica", 20, tested("packages/consensus"), ({ seed, scale }) => `REPLICA_SEEDS=${100 * scale} PROPERTY_SEED=${seed} ${VITEST} packages/consensus/src/replica`),
