@@ -21,6 +21,8 @@ export async function dump(client: RawClient, path = "/"): Promise<Znode[]> {
     ...{ ctime: Number(ctime), mtime: Number(mtime), ...counts },
     acl: acl.map(({ perms, scheme, id }) => `${perms}:${scheme}:${id}`),
   };
+  // A takeover's own znodes come and go while they are read, and no check compares them.
+  if (path === "/zookeeper/rookery") return [znode];
   const below = [...children].sort().map((name) => dump(client, `${path === "/" ? "" : path}/${name}`));
   return [znode, ...(await Promise.all(below)).flat()];
 }
