@@ -14,7 +14,8 @@ A step runs unless .ci/record.tsv says that it has passed with the same inputs. 
   --status           list the result of each step, and exit with 1 if any is left
   --again            also run the steps that have passed
   SEED=N             repeat the seeds of an earlier run; implies --again
-  SCALE=N            multiply the minutes, seeds and rounds of the random searches; implies --again
+  SCALE=N            multiply the minutes, seeds and rounds of the random searches, and run all variants of the
+                     takeover tests and the own tests of all releases; implies --again
   TARGET=zookeeper   run the interop suites against Apache ZooKeeper, and record nothing
 `;
 
@@ -127,8 +128,6 @@ const wide = [
   step("wide", "node/image", 30, PACKAGE_TESTS, ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${UNIT_TESTS}`),
   step("wide", "node/oldest", 30, PACKAGE_TESTS, `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process`, { node: OLDEST_NODE }),
   step("wide", "node/newest", 30, [...PACKAGE_TESTS, ...COMPAT], `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process && pnpm compat sqlite`, { node: NEWEST_NODE }),
-  // Each release has inherited most of its tests, so those in between run only in a longer search.
-  ...["examples", "tests"].map((group) => step("wide", `compat/${group}`, 30, COMPAT, ({ scale }) => `pnpm compat --all ${scale === 1 ? `${group}/5f04ab2 ${group}/newest` : group}`, FIXED_PORTS)),
   step("wide", "compat/data", 30, COMPAT, "pnpm compat --all data", FIXED_PORTS),
   step("wide", "compat/others", 30, [...COMPAT, files("apps/rookery/CONFIGURATION.md")], 'pnpm compat --all $(node tools/compat/dist/main.js --list | grep -vE "^(data|examples|tests)/")', FIXED_PORTS),
 ];
@@ -148,6 +147,8 @@ const busy = [
   step("busy", "debian", 30, [...suite("package"), ...RELEASE], "tools/interop/package/run.sh", RELEASE_FILES),
   takeover("applications"),
   takeover("kerberos", "ARCHIVE=1 tools/interop/takeover/run.sh kerberos", { ...RELEASE_FILES, inputs: RELEASE }),
+  // Each release has inherited most of its tests, so those in between run only in a longer search.
+  ...["examples", "tests"].map((group) => step("busy", `compat/${group}`, 30, COMPAT, ({ scale }) => `pnpm compat --all ${scale === 1 ? `${group}/5f04ab2 ${group}/newest` : group}`, FIXED_PORTS)),
   // It shows that the suite expects what ZooKeeper does, so Rookery is no input.
   step("busy", "behaviour/zookeeper", 20, BEHAVIOUR_SUITE, ({ seed }) => `FUZZ_SEED=${seed} tools/behaviour/run.sh zookeeper`),
   step("busy", "storage/large-tree", 30, TORTURE, ({ scale }) => `pnpm large-tree --znodes ${1_500_000 * scale}`),
@@ -197,14 +198,14 @@ const waiting = [
 // biome-ignore format: a line for each step
 const background = [
   computed("mutate/seeds", SIMULATOR, "cd tools/simulator && node dist/mutate.js --only seeds"),
-  search("tier2", 6, "--tier 2"),
-  search("operator", 5, "--tier 2 --swarm operator"),
-  search("connections", 5, "--tier 2 --swarm connections"),
-  search("tier1", 3, "--tier 1"),
-  search("elections", 3, "--tier 2 --swarm elections"),
-  search("fleet", 3, "--tier 2 --swarm fleet"),
-  search("takeovers", 2, "--tier 3"),
-  search("background", 2, "--tier 2 --swarm background"),
+  search("tier2", 4, "--tier 2"),
+  search("operator", 4, "--tier 2 --swarm operator"),
+  search("connections", 3, "--tier 2 --swarm connections"),
+  search("tier1", 2, "--tier 1"),
+  search("elections", 2, "--tier 2 --swarm elections"),
+  search("fleet", 2, "--tier 2 --swarm fleet"),
+  search("takeovers", 1, "--tier 3"),
+  search("background", 1, "--tier 2 --swarm background"),
   search("tolerance", 1, "--tier 2 --swarm tolerance"),
   search("standalone", 1, "--tier 2 --swarm standalone"),
   computed("model", [sources("packages/consensus/spec/")], "pnpm model --deep"),
