@@ -16,6 +16,8 @@ export interface Configuration {
   readonly settings: Readonly<Record<string, string | number | boolean>>;
   /** Settings that ZooKeeper reads as system properties without its prefix. Rookery finds them in zoo.cfg. */
   readonly properties?: Readonly<Record<string, string | number>>;
+  /** Flags for the Node that runs Rookery. */
+  readonly nodeFlags?: readonly string[];
 }
 
 const common = {

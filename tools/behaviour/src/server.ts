@@ -92,7 +92,8 @@ export class Server implements Address {
   }
 
   async #commands(): Promise<Command[]> {
-    const { settings, properties = {} } = this.#configuration;
+    const { settings, properties = {}, nodeFlags = [] } = this.#configuration;
+    const withFlags = ([node, ...args]: Command): Command => [node, ...nodeFlags, ...args];
     const own = {
       ...settings,
       dataDir: join(this.#directory, "data"),
@@ -100,7 +101,7 @@ export class Server implements Address {
       clientPortAddress: "127.0.0.1",
     };
     if (TARGET === "zookeeper") return [await reference(this.#write("zoo.cfg", own), properties)];
-    if (!OBSERVES) return [rookery()(this.#write("zoo.cfg", { ...own, ...properties }))];
+    if (!OBSERVES) return [withFlags(rookery()(this.#write("zoo.cfg", { ...own, ...properties })))];
     const line = `127.0.0.1:${await freePort()}:${await freePort()}`;
     const ensemble = { initLimit: 120, syncLimit: 40, standaloneEnabled: false, "server.1": line };
     this.leaderPort = await freePort();
@@ -109,7 +110,7 @@ export class Server implements Address {
     writeFileSync(join(own.dataDir, "myid"), "1");
     const file = this.#write("observer.cfg", { ...theirs, ...properties });
     return [
-      rookeryCommand(["takeover", "observe", "-c", file, "--myid=2", `--client-port=${this.port}`]),
+      withFlags(rookeryCommand(["takeover", "observe", "-c", file, "--myid=2", `--client-port=${this.port}`])),
       await reference(this.#write("zoo.cfg", theirs), properties),
     ];
   }

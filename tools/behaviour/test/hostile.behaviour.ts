@@ -4,6 +4,7 @@ import { Chance } from "@rookery/testkit/chance";
 import { checkRealTime } from "@rookery/testkit/real-time";
 import { describe, expect } from "vitest";
 import { Client, Connection, connectRequest, framed, readConnectResponse } from "../src/client.ts";
+import { CONFIGURATIONS } from "../src/configurations.ts";
 import { testOn } from "../src/fixtures.ts";
 import { Out } from "../src/jute.ts";
 import { mutate } from "../src/mutate.ts";
@@ -197,7 +198,9 @@ describe("memory and other clients", () => {
   });
 
   rookeryOnly("a client that sends large writes as fast as it can costs little memory", async ({ throwaway }) => {
-    const server = await throwaway();
+    // On a large machine, the server allows itself 256 MiB of garbage. With these flags it collects as on a small one.
+    const nodeFlags = ["--heap-growing-percent=30", "--max-semi-space-size=16"];
+    const server = await throwaway({ ...CONFIGURATIONS.main, nodeFlags });
     const client = await Client.open(server.port);
     await client.ok(create("/x"));
     const fast = await Client.open(server.port);
