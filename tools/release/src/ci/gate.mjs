@@ -40,6 +40,7 @@ const steps = [
   seeds("fleet", 25, "--tier 2 --swarm fleet --fixed"),
   seeds("elections", 25, "--tier 2 --swarm elections --fixed", "--tier 2 --swarm standalone --fixed"),
   seeds("connections", 20, "--tier 2 --swarm connections --fixed --quick", "--tier 2 --swarm tolerance --fixed"),
+  seeds("operator", 15, "--tier 2 --swarm operator --fixed"),
   seeds("takeovers", 15, "--tier 3 --fixed"),
   seeds("model", 15, "--swarm model --fixed"),
   // Its clients write as fast as they can, which would starve tests.

@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
 import { runStory } from "../ensembles/run.ts";
-import { fixedRanges, seedsIn } from "../seeds.ts";
 import type { Machine } from "./machine.ts";
 import { Machines, PLAIN } from "./machines.ts";
 import { rebuild, restoreOn } from "./recovery.ts";
@@ -36,10 +35,6 @@ describe("a random operator", { timeout: RUN_MS }, () => {
     const { violation, counts } = await runOperator(seed, { isMild: true });
     expect(violation).toBeUndefined();
     expect(counts.writes).toBeGreaterThan(0);
-  });
-
-  it.each([...seedsIn(fixedRanges("operator"))])("breaks no rule in the harsh world with seed %i", async (seed) => {
-    expect((await runOperator(seed)).violation).toBeUndefined();
   });
 
   it("recovers the remaining server of the source, if the only disk of a recovery is lost", async () => {
