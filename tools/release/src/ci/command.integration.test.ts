@@ -174,6 +174,25 @@ describe("the record", () => {
     expect(ci(steps)).toMatchObject({ status: 0, ran: ["13"] });
   });
 
+  it("keeps a failure until a run with its seed and its scale passes", () => {
+    const { ci, write } = repository();
+    const steps = [step("a", `echo ran \${seed}x\${scale}; [ \${seed}x\${scale} != 13x10 ] || grep fixed a/source`)];
+    expect(ci(steps, [], { SEED: "13", SCALE: "10" }).status).toBe(1);
+    expect(ci(steps, [], { SEED: "14" })).toMatchObject({ status: 0, ran: ["14x10"] });
+    expect(ci(steps, [], { SCALE: "2" })).toMatchObject({ status: 0, ran: ["13x2"] });
+    expect(ci(steps)).toMatchObject({ status: 1, ran: ["13x10"] });
+    write("a/source", "fixed");
+    expect(ci(steps)).toMatchObject({ status: 0, ran: ["13x10"] });
+    expect(ci(steps, ["--status"]).status).toBe(0);
+  });
+
+  it("resumes a search of the simulator at the seed that failed", () => {
+    const { ci } = repository();
+    const steps = [step("a", `echo ran \${seed}; echo replay: pnpm simulate --tier 2 --seed 140; false`)];
+    expect(ci(steps, [], { SEED: "100" }).stdout).toContain("Replay: SEED=140 .ci/demo a\n");
+    expect(ci(steps).ran).toEqual(["140"]);
+  });
+
   it("gets no result of a step whose inputs changed while it ran, or that tested something else", () => {
     const { ci, rows } = repository();
     expect(ci([step("a", "true"), step("b", "echo second >b/source")]).stdout).toMatch(/^b .* is not recorded/m);

@@ -9,7 +9,7 @@ import { FAILED, readRecord, statusOf, writeResult } from "./record.mjs";
 import { commandOf, select, uses } from "./steps.mjs";
 
 /**
- * @import { Rule, Step } from "./steps.mjs"
+ * @import { Rule, Search, Step } from "./steps.mjs"
  * @typedef {object} Plan
  * @property {string} root The repository.
  * @property {string} script Such as `.ci/full`.
@@ -20,7 +20,22 @@ import { commandOf, select, uses } from "./steps.mjs";
  */
 
 /** These make the suites test something else than this checkout's defaults, so such a run is not recorded. */
-const OTHER_SUBJECTS = ["TARGET", "SERVERS", "IMAGE", "ROOKERY_MAIN", "ROOKERY_IO_THREADS"];
+const OTHER_SUBJECTS = [
+  "TARGET",
+  "SERVERS",
+  "IMAGE",
+  "ROOKERY_MAIN",
+  "ROOKERY_IO_THREADS",
+  "ZOOKEEPER_LIB",
+  "SNAPSHOTS",
+  "SAMPLE",
+  "ROUNDS",
+  "GAP_MS_MAX",
+  "RESUME_SECONDS_MAX",
+  "UPDATE_TRANSCRIPTS",
+];
+/** How the simulator names the seed that has failed. */
+const FAILING_SEED = /^replay: pnpm simulate .*--seed (\d+)/m;
 
 /** @param {Plan} plan @param {string[]} args @returns {Promise<number>} The exit status. */
 export async function main(plan, args) {
@@ -94,32 +109,45 @@ async function run(plan, selected, again) {
   }
 
   const fresh = randomInt(1e6, 9e8);
-  /** A step that has failed keeps its seed until it passes. @param {Step} step */
-  const seedOf = ({ name }) => {
-    const last = before?.get(name);
-    return seed ?? ((last?.status === "failed" && Number.parseInt(last.result?.seed ?? "", 10)) || fresh);
+  /** The search with which the step has failed, if it has. @param {Step} step */
+  const failedSearchOf = ({ name }) => {
+    const last = before?.get(name)?.result;
+    return last?.key === FAILED ? { seed: Number.parseInt(last.seed, 10) || fresh, scale: last.scale } : undefined;
   };
   /** @param {Step} step */
-  const jobOf = (step) => ({
-    command: commandOf(step, { seed: seedOf(step), scale: scale ?? 1 }),
-    minutes: step.minutes * (uses(step, "scale") ? (scale ?? 1) : 1),
+  const searchOf = (step) => ({
+    seed: seed ?? failedSearchOf(step)?.seed ?? fresh,
+    scale: uses(step, "scale") ? (scale ?? failedSearchOf(step)?.scale ?? 1) : 1,
   });
+  /** Only a run that repeats a failure may replace it in the record. @param {Step} step */
+  const missesFailure = (step) => {
+    const [failed, now] = [failedSearchOf(step), searchOf(step)];
+    if (failed === undefined) return false;
+    return (uses(step, "seed") && now.seed !== failed.seed) || (uses(step, "scale") && now.scale < failed.scale);
+  };
+  /** @param {Step} step */
+  const jobOf = (step) => ({ command: commandOf(step, searchOf(step)), minutes: step.minutes * searchOf(step).scale });
   const commit = before && commitOf(plan);
-  /** @type {Map<Step, { line: string, hasPassed: boolean }>} */
+  /** @type {Map<Step, { line: string, hasPassed: boolean, search: Search }>} */
   const outcomes = new Map();
   const isInterrupted = await runQueue(plan.root, steps, jobOf, (step, { failure, seconds, output }) => {
     const { name } = step;
     let verdict = failure === undefined ? "passed" : `FAILED: ${failure}`;
+    const search = searchOf(step);
+    // A search that is limited by minutes might not get as far as its failing seed again.
+    if (failure !== undefined) search.seed = Number(FAILING_SEED.exec(output)?.[1] ?? search.seed);
     const key = before?.get(name)?.key;
     if (key !== undefined && commit !== undefined) {
-      const seeds = uses(step, "seed") ? seedsReached(seedOf(step), output) : "-";
-      const result = { key: failure === undefined ? key : FAILED, commit, seconds, seed: seeds };
+      const reached = failure === undefined ? seedsReached(search.seed, output) : `${search.seed}`;
+      const seeds = uses(step, "seed") ? reached : "-";
+      const result = { key: failure === undefined ? key : FAILED, commit, seconds, seed: seeds, scale: search.scale };
       const names = plan.steps.map((each) => each.name);
-      if (keysNow(plan).get(name) === key) writeResult(join(plan.root, `${plan.record}`), names, name, result);
+      if (missesFailure(step)) verdict += ", but is not recorded, because it has failed with another seed or scale";
+      else if (keysNow(plan).get(name) === key) writeResult(join(plan.root, `${plan.record}`), names, name, result);
       else verdict += ", but is not recorded, because its inputs changed during the run";
     }
     const line = `${name.padEnd(30)} ${`${seconds}`.padStart(5)} s  ${verdict}`;
-    outcomes.set(step, { line, hasPassed: failure === undefined });
+    outcomes.set(step, { line, hasPassed: failure === undefined, search });
     console.log(`\n=== ${name}: ${jobOf(step).command}\n${output}=== ${line.replace(/ +/g, " ")}`);
   });
   if (isInterrupted) return 130;
@@ -128,9 +156,11 @@ async function run(plan, selected, again) {
   for (const step of steps) console.log(outcomes.get(step)?.line ?? `${step.name.padEnd(39)} not started`);
   console.log(`${"total".padEnd(30)} ${`${Math.round((performance.now() - beganMs) / 1000)}`.padStart(5)} s\n`);
   const failed = steps.filter((step) => !outcomes.get(step)?.hasPassed);
-  for (const step of failed.filter((each) => outcomes.has(each))) {
-    const search = `${uses(step, "seed") ? `SEED=${seedOf(step)} ` : ""}${scale ? `SCALE=${scale} ` : ""}`;
-    console.log(`Replay: ${search}${variables.join("")}${plan.script} ${step.name}`);
+  for (const [step, { hasPassed, search }] of outcomes) {
+    if (hasPassed) continue;
+    const seeded = uses(step, "seed") ? `SEED=${search.seed} ` : "";
+    const scaled = search.scale === 1 ? "" : `SCALE=${search.scale} `;
+    console.log(`Replay: ${seeded}${scaled}${variables.join("")}${plan.script} ${step.name}`);
   }
   console.log(`steps: ${steps.length - failed.length} passed, ${failed.length} failed`);
   return failed.length === 0 ? 0 : 1;

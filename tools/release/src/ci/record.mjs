@@ -7,24 +7,25 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
  * @property {string} commit With a `+` if the checkout had other changes.
  * @property {number} seconds
  * @property {string} seed The first one, or the range that a search reached. `-` if the step takes none.
+ * @property {number} scale The file has this column only if it is not 1.
  */
 
 export const FAILED = "failed";
 
-const HEADER = "# Written by .ci/full. Do not edit.\n# step\tkey\tcommit\tseconds\tseed\n";
-const ROW = /^(\S+)\t(\w+)\t(\S+)\t(\d+)\t(-|\d+(?:\.\.\d+)?)$/;
+const HEADER = "# Written by .ci/full. Do not edit.\n# step\tkey\tcommit\tseconds\tseed\tscale\n";
+const ROW = /^(\S+)\t(\w+)\t(\S+)\t(\d+)\t(-|\d+(?:\.\.\d+)?)(?:\t(\d+))?$/;
 
 /** @param {string} file @returns {Map<string, Result>} */
 export function readRecord(file) {
   const results = new Map();
   for (const [at, line] of (existsSync(file) ? readFileSync(file, "utf8") : "").split(/\r?\n/).entries()) {
     if (line === "" || line.startsWith("#")) continue;
-    const [, name, key, commit, seconds, seed] = ROW.exec(line) ?? [];
+    const [, name, key, commit, seconds, seed, scale = 1] = ROW.exec(line) ?? [];
     if (name === undefined)
       throw new Error(
         `${file}:${at + 1}: expected a step, key, commit, seconds and seed. Delete the line to run its step`,
       );
-    results.set(name, { key, commit, seconds: Number(seconds), seed });
+    results.set(name, { key, commit, seconds: Number(seconds), seed, scale: Number(scale) });
   }
   return results;
 }
@@ -38,7 +39,9 @@ export function writeResult(file, names, name, result) {
   const results = readRecord(file).set(name, result);
   const rows = names.flatMap((step) => {
     const row = results.get(step);
-    return row === undefined ? [] : `${step}\t${row.key}\t${row.commit}\t${row.seconds}\t${row.seed}\n`;
+    if (row === undefined) return [];
+    const { key, commit, seconds, seed, scale } = row;
+    return `${[step, key, commit, seconds, seed, ...(scale === 1 ? [] : [scale])].join("\t")}\n`;
   });
   writeFileSync(`${file}.new`, HEADER + rows.join(""));
   renameSync(`${file}.new`, file);
