@@ -31,7 +31,7 @@ describe.each(layouts)("an ensemble on small %s disks, %i for each server,", (ty
     timeout: 300_000 * (count + 1),
   }, async ({ skip }) => {
     const directory = testDirectory();
-    skip(!canMountAt(directory), "it needs the right to mount a tmpfs");
+    skip(count === 0 && !canMountAt(directory), "it needs the right to mount a tmpfs");
     await using disks = new SmallDisks();
     await disks.start(directory, type, volumes);
     for (let seed = first; seed < first + Math.max(1, count); seed++) {

@@ -9,7 +9,7 @@ const help = `Usage: .ci/full [--status | --again] [STEP or GROUP]...
 The checks that are too slow for the merge gate, use fresh seeds, or depend on the machine's speed. Run them on a quiet
 machine. They need what .ci/run needs, and go. The container and fleet steps need root.
 
-A step runs unless .ci/record.tsv says that it has passed with the same inputs. One that failed repeats its seed.
+A step runs unless .ci/record.tsv says that it has passed with the same inputs. One that failed repeats its search.
 
   --status           list the result of each step, and exit with 1 if any is left
   --again            also run the steps that have passed
@@ -21,7 +21,11 @@ A step runs unless .ci/record.tsv says that it has passed with the same inputs. 
 
 const BINARY = program("apps/rookery");
 const SIMULATOR = program("tools/simulator");
-const BENCH = [...BINARY, ...program("apps/bench"), sources("tools/interop/lib.sh", "tools/interop/pom.xml")];
+const BENCH = [
+  ...BINARY,
+  ...program("apps/bench"),
+  sources("tools/interop/lib.sh", "tools/interop/pom.xml", "tools/interop/recipes/pom.xml"),
+];
 const TORTURE = [...BINARY, ...program("tools/torture"), sources("tools/interop/lib.sh", "tools/interop/kazoo/")];
 const BEHAVIOUR_SUITE = [...program("tools/behaviour"), files("tools/behaviour/DIFFERENCES.md")];
 const BEHAVIOUR = [...BINARY, ...BEHAVIOUR_SUITE];
@@ -39,6 +43,7 @@ const INTEROP = [
   (/** @type {string} */ path) => /^tools\/interop\/([^/]+$|bin\/|sasl\/|kazoo\/)/.test(path) && !isDocument(path),
 ];
 
+const LAST_RELEASE = "$(git log -1 --format=%H --grep '^Release [0-9][0-9.]*$' HEAD^)";
 const THREADS = "ROOKERY_IO_THREADS=2";
 const VITEST = "pnpm exec vitest run";
 const UNIT_TESTS = `${VITEST} --project 'unit*' packages apps/rookery`;
@@ -105,7 +110,7 @@ function pages(...names) {
 
 // biome-ignore format: a line for each step
 const timed = [
-  step("alone", "bench", 20, BENCH, '[ "$(git rev-parse --is-shallow-repository)" = false ] || git fetch --quiet --unshallow; pnpm bench check'),
+  step("alone", "bench", 20, BENCH, `[ "$(git rev-parse --is-shallow-repository)" = false ] || git fetch --quiet --unshallow; pnpm bench check --against "${LAST_RELEASE}"`),
   step("alone", "lock-recovery", 10, BENCH, "pnpm bench locks --freeze"),
   step("alone", "fleet/named", 30, BENCH, "pnpm bench fleet --systems lazy"),
   step("alone", "fleet/seeds", 30, BENCH, ({ seed, scale }) => `pnpm bench fleet --systems lazy --seeds ${seed}..${seed + 12 * scale - 1}`),
@@ -126,7 +131,7 @@ const wide = [
   step("wide", "properties", 15, [...BINARY, sources("packages/"), isPackageTest], ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${VITEST} $(git grep -l fast-check -- '*.integration.test.ts')`),
   // The gate runs the integration tests on the image's Node. The binary starts differently on others.
   step("wide", "node/image", 30, PACKAGE_TESTS, ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${UNIT_TESTS}`),
-  step("wide", "node/oldest", 30, PACKAGE_TESTS, `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process`, { node: OLDEST_NODE }),
+  step("wide", "node/oldest", 30, PACKAGE_TESTS, `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process net/threads/io-threads packages/storage-sqlite`, { node: OLDEST_NODE }),
   step("wide", "node/newest", 30, [...PACKAGE_TESTS, ...COMPAT], `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process && pnpm compat sqlite`, { node: NEWEST_NODE }),
   step("wide", "compat/data", 30, COMPAT, "pnpm compat --all data", FIXED_PORTS),
   step("wide", "compat/others", 30, [...COMPAT, files("apps/rookery/CONFIGURATION.md")], 'pnpm compat --all $(node tools/compat/dist/main.js --list | grep -vE "^(data|examples|tests)/")', FIXED_PORTS),
@@ -157,7 +162,7 @@ const busy = [
   interop("busy", "install", RELEASE, { command: `${THREADS} tools/interop/install/run.sh`, ...RELEASE_FILES }),
   interop("busy", "drop-in", RELEASE, RELEASE_FILES),
   step("busy", "seeds/ensembles", 20, tested("tools/simulator"), ({ seed, scale }) => `for n in $(seq 0 ${scale - 1}); do PROPERTY_SEED=$(((${seed} + 20 * n) % 1000000000)) ${VITEST} tools/simulator/src/ensembles || exit; done`),
-  step("busy", "faults/recipes", 30, tested("packages/recipes"), `FAULT_PAIRS=20 ${VITEST} packages/recipes/test/recipe-faults packages/recipes/test/consumer-faults`),
+  step("busy", "faults/recipes", 30, tested("packages/recipes"), `FAULT_PAIRS=20 ${VITEST} packages/recipes/test/{recipe-faults,consumer-faults,lock-liveness}`),
   step("busy", "faults/client", 20, tested("packages/client"), `FAULT_PAIRS=Infinity ${VITEST} packages/client/test/faults`),
   step("busy", "faults/replica", 20, tested("packages/consensus"), ({ seed, scale }) => `REPLICA_SEEDS=${100 * scale} PROPERTY_SEED=${seed} ${VITEST} packages/consensus/src/replica`),
   step("busy", "faults/compactions", 20, tested("packages/server"), ({ seed, scale }) => `COMPACTION_SEEDS=${200 * scale} SEED=${seed} ${VITEST} roles/compactions`),
