@@ -22,6 +22,7 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/setup
+      - run: .ci/full --status
       - name: Turn the changesets into versions, and record the release
         run: |
           git config user.name "$GITHUB_ACTOR"
@@ -32,8 +33,8 @@ jobs:
           git add --all
           git commit --message "Set the version to $version"
           pnpm compat add HEAD
-          # The new record outdates the steps that read it.
-          .ci/full compat node/newest
+          # The new record outdates the steps that read it, and the site has the changelogs.
+          .ci/full --again compat node/newest site
           git add --all
           git commit --message "Release $version"
       - run: .ci/run
