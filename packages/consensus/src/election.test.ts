@@ -58,6 +58,23 @@ describe("an election", () => {
     }
   });
 
+  // kills mutation: sits-out-once
+  it("E5 a voter leaves two rounds in a row to an older log only if its connected peers form a quorum", () => {
+    const votesWith = (links: number[]) => {
+      const lone = new Lone({ sid: 2, members: ensembleOf(3), log, links });
+      let votes = "";
+      for (let round = 10; round <= 400; round += 10) {
+        lone.hear(1, looking(1, round));
+        votes += lone.taken("notify").at(-1)?.message.vote.sid;
+        lone.wait(lone.electionMs);
+      }
+      return votes;
+    };
+    expect(votesWith([1])).toContain("202");
+    expect(votesWith([1])).not.toContain("00");
+    expect(votesWith([1, 3])).toContain("00");
+  });
+
   it("E2 a voter votes for no server that it has not heard from directly", () => {
     const lone = new Lone({ sid: 1, members: ensembleOf(5) });
     lone.hear(2, looking(5, 1, END));

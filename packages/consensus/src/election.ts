@@ -30,6 +30,8 @@ export class Election {
    * end the same way.
    */
   private standsByChance = true;
+  /** Whether chance kept this member out of the previous round. */
+  private hasSatOut = false;
   private roundSince = 0;
   private readonly votes = new Map<number, Vote>();
   /** The candidates for which this member, as a non-voter, has echoed a vote since it began to look. */
@@ -79,6 +81,8 @@ export class Election {
     const { electionMs } = context.config.timeouts;
     const heard = (sid: number) => sid === context.sid || this.votes.has(sid);
     if (this.active && context.now >= this.roundSince + electionMs && context.membership.isQuorum(heard)) this.splits++;
+    // mutation: sits-out-once
+    this.hasSatOut = !this.standsByChance;
     // mutation: random-backoff
     this.standsByChance = this.splits === 0 || context.random() < 0.5;
     this.round = round;
@@ -162,14 +166,15 @@ export class Election {
   }
 
   /**
-   * Whether the candidate cannot win: its log is older than this one, and the other disks do not form a quorum. This
-   * member must then stand, or the round is wasted (E5).
+   * Whether this member must stand, or the round may be wasted (E5). It never votes for an older log, so such a
+   * candidate needs a quorum without it. Voters that this member is not connected to may complete one, so it
+   * leaves them a round, but not two in a row.
    */
   private blocks(vote: Vote): boolean {
-    const { log, membership, sid: self } = this.context;
+    const { links, log, membership, sid: self } = this.context;
     if (vote.sid === 0 || compareZxid(vote, log.last) >= 0) return false;
     const lost = this.lost();
-    return !membership.isQuorum((sid) => sid !== self && !lost.includes(sid));
+    return !membership.isQuorum((sid) => sid !== self && !lost.includes(sid) && (!this.hasSatOut || links.has(sid)));
   }
 
   /**
