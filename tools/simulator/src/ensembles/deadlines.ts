@@ -23,6 +23,8 @@ interface World {
 }
 
 const PROBE = { path: "/probe", data: null, acl: OPEN, flags: 0 };
+/** A restore skips at least so many epochs. */
+const EPOCHS_SKIPPED = 1000;
 
 export class Deadlines {
   /** When the client of a session has last sent something. The clients of other sessions send only one request. */
@@ -122,9 +124,17 @@ function isQuorum(servers: readonly Process[]): boolean {
   const ballots = servers
     .map((process) => ({ ...ballotOf(process), sid: (process.serving as Member).base.sid, first: true }))
     .filter(({ sid }) => !isLost(sid));
+  if (cores.every(hasOnlyJoinedRestore)) return false;
   return cores.every(({ last, outgoing, configurations }) => {
     // If its lines take away a vote that the logged quorum needs, a server asks for the old lines (DESIGN.md, §13.7).
     const counted = ballots.filter(({ sid }) => isVoter(configurations, sid));
     return last.index > 0 && isQuorumOfAll([...outgoing, ...configurations], counted);
   });
+}
+
+/** The snapshot of another server's restore names no members, so a server that has nothing else must not lead. */
+function hasOnlyJoinedRestore({ epochs, last, promises }: Member["replication"]["core"]): boolean {
+  const isFounder = promises.founders.some(({ nonce }) => nonce === promises.nonce);
+  const knowsMembers = epochs.some(({ members }) => members !== undefined);
+  return !isFounder && !knowsMembers && promises.acceptedEpoch - last.epoch >= EPOCHS_SKIPPED;
 }
