@@ -119,7 +119,11 @@ function* leftoversStop(world: Machines): Story {
       if (member?.role.serving !== true || !callsInVain(world, machine, other)) return false;
       // A machine that production's lines no longer name may still serve an earlier ensemble.
       if (world.clusterId(other.host) !== world.checker.clusterId) return false;
-      if (lineageIn(member.base.engine.state)?.replaces?.includes(id) === true) return true;
+      const lineage = lineageIn(member.base.engine.state);
+      if (lineage?.replaces?.includes(id) === true) return true;
+      // Restores of one source are ordered by their first epochs, which may be ahead of the clock.
+      const ranksLater = lineage !== undefined && (lineageIn(old.base.engine.state)?.epoch ?? 0) > lineage.epoch;
+      if (ranksLater && !lineage.sources.includes(id) && !world.serves(machine.host)) return false;
       const addressesOf = ({ membership }: Member) =>
         membership.ensemble?.members.map(({ sid, host }) => `${sid} ${host}`) ?? [];
       // A wildcard in the old server's own line stands for the address of its machine.
