@@ -70,10 +70,15 @@ function isLockedOut({ world, server, program, record }: Host): boolean {
 
 function* comesToServe(world: World): Script<boolean> {
   const beganMs = world.now;
+  let closedMs = beganMs;
   for (; world.now < beganMs + RECOVERY_MS + STABLE_MS; yield 1000) {
     const term = world.members.term ?? world.zooKeepers.term;
     const isOpen = world.hosts.some(({ server }) => server?.mode !== undefined && server.admitsClients);
-    if (term !== undefined && isOpen && world.now - Math.max(term.sinceMs, beganMs) >= STABLE_MS) return true;
+    if (!isOpen) closedMs = world.now;
+    if (term === undefined || !isOpen || world.now - Math.max(term.sinceMs, beganMs) < STABLE_MS) continue;
+    // A host reads the commands as a client, so its time to join begins when clients are admitted.
+    while (world.now < closedMs + STABLE_MS) yield 1000;
+    return true;
   }
   return false;
 }
