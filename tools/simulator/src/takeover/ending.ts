@@ -21,7 +21,7 @@ export function* expectOneSideServes(world: World): Script<void> {
     if (!(yield* comesToServe(world)))
       return fail(world, "remedy", "neither side serves after the commands that `status` prints");
   }
-  const leftOut = () => world.hosts.find((host) => host.server?.mode === undefined && !mayBeLeftOut(host));
+  const leftOut = () => world.hosts.find(isLeftOut);
   // A host that has returned its vote by hand has no process that could cancel `go`. The command then ends by its
   // timeout.
   if (leftOut() !== undefined && world.hosts.some(({ record }) => record?.stage === "returned")) {
@@ -68,19 +68,24 @@ function isLockedOut({ world, server, program, record }: Host): boolean {
   return !world.hosts.some((other) => other.server?.term === term && other.server.admitsClients);
 }
 
+/** Also gives each host its time to join. That begins when it can read the commands as a client, and has to join. */
 function* comesToServe(world: World): Script<boolean> {
   const beganMs = world.now;
-  let closedMs = beganMs;
+  const dueSinceMs = new Map<Host, number>();
+  const hasTimeLeft = (host: Host) => isLeftOut(host) && world.now - (dueSinceMs.get(host) ?? beganMs) < STABLE_MS;
+  let isStable = false;
   for (; world.now < beganMs + RECOVERY_MS + STABLE_MS; yield 1000) {
     const term = world.members.term ?? world.zooKeepers.term;
     const isOpen = world.hosts.some(({ server }) => server?.mode !== undefined && server.admitsClients);
-    if (!isOpen) closedMs = world.now;
-    if (term === undefined || !isOpen || world.now - Math.max(term.sinceMs, beganMs) < STABLE_MS) continue;
-    // A host reads the commands as a client, so its time to join begins when clients are admitted.
-    while (world.now < closedMs + STABLE_MS) yield 1000;
-    return true;
+    for (const host of world.hosts) if (!isOpen || mayBeLeftOut(host)) dueSinceMs.set(host, world.now);
+    isStable = term !== undefined && isOpen && world.now - Math.max(term.sinceMs, beganMs) >= STABLE_MS;
+    if (isStable && !world.hosts.some(hasTimeLeft)) break;
   }
-  return false;
+  return isStable;
+}
+
+function isLeftOut(host: Host): boolean {
+  return host.server?.mode === undefined && !mayBeLeftOut(host);
 }
 
 /** Whether neither side has a majority of votes that work, also with those that may move by themselves. */
