@@ -23,7 +23,7 @@ interface World {
 }
 
 const PROBE = { path: "/probe", data: null, acl: OPEN, flags: 0 };
-/** A restore skips at least so many epochs. */
+/** A gap of so many epochs comes from a restore, not from elections. */
 const EPOCHS_SKIPPED = 1000;
 
 export class Deadlines {
