@@ -2,6 +2,7 @@
 import {
   type BackupDirectory,
   backUp,
+  firstEpoch,
   type Part,
   type RestoreOptions,
   type Run,
@@ -19,6 +20,11 @@ const NOW_MS = 1_780_000_000_000;
 
 /** @param afterMs - The time since the start of the run. */
 type How = RestoreOptions & { readonly afterMs?: number };
+
+/** The first epoch of a restore that begins so long after the start of the run, unless its data is ahead of that. */
+export function clockEpoch(afterMs: number): number {
+  return firstEpoch(0, NOW_MS + afterMs);
+}
 
 /** Backs up a disk that no server has open, and restores the backup to a new disk for server `sid`. */
 export async function restoredCopy(source: MemoryDisk, sid: number, nonce: number, how: How = {}): Promise<MemoryDisk> {

@@ -3,7 +3,7 @@
  * nothing here, so the servers of a working quorum must also have accepted each other's connections.
  */
 import { createRequest, OpCode } from "@rookery/protocol/client";
-import type { Member } from "@rookery/server/internal";
+import { lineageIn, type Member } from "@rookery/server/internal";
 import { isQuorumOfAll, isVoter } from "../configurations.ts";
 import { commitBoundMs, expiryBoundMs } from "../members/deadlines.ts";
 import { hex, OPEN } from "../members/model.ts";
@@ -23,8 +23,6 @@ interface World {
 }
 
 const PROBE = { path: "/probe", data: null, acl: OPEN, flags: 0 };
-/** A gap of so many epochs comes from a restore, not from elections. */
-const EPOCHS_SKIPPED = 1000;
 
 export class Deadlines {
   /** When the client of a session has last sent something. The clients of other sessions send only one request. */
@@ -124,7 +122,7 @@ function isQuorum(servers: readonly Process[]): boolean {
   const ballots = servers
     .map((process) => ({ ...ballotOf(process), sid: (process.serving as Member).base.sid, first: true }))
     .filter(({ sid }) => !isLost(sid));
-  if (cores.every(hasOnlyJoinedRestore)) return false;
+  if (servers.every(({ serving }) => hasOnlyJoinedRestore(serving as Member))) return false;
   return cores.every(({ last, outgoing, configurations }) => {
     // If its lines take away a vote that the logged quorum needs, a server asks for the old lines (DESIGN.md, §13.7).
     const counted = ballots.filter(({ sid }) => isVoter(configurations, sid));
@@ -133,8 +131,9 @@ function isQuorum(servers: readonly Process[]): boolean {
 }
 
 /** The snapshot of another server's restore names no members, so a server that has nothing else must not lead. */
-function hasOnlyJoinedRestore({ epochs, last, promises }: Member["replication"]["core"]): boolean {
+function hasOnlyJoinedRestore({ base, replication }: Member): boolean {
+  const { epochs, last, promises } = replication.core;
   const isFounder = promises.founders.some(({ nonce }) => nonce === promises.nonce);
   const knowsMembers = epochs.some(({ members }) => members !== undefined);
-  return !isFounder && !knowsMembers && promises.acceptedEpoch - last.epoch >= EPOCHS_SKIPPED;
+  return !isFounder && !knowsMembers && last.epoch < (lineageIn(base.engine.state)?.epoch ?? 0);
 }

@@ -3,6 +3,7 @@
  */
 import { lineageIn, type Member } from "@rookery/server/internal";
 import { stream } from "@rookery/stage";
+import { clockEpoch } from "../ensembles/backups.ts";
 import { type EnsemblesResult, runStory } from "../ensembles/run.ts";
 import type { Story } from "../ensembles/world.ts";
 import { ACTIONS, MORE_ACTIONS, SETTLE_MS } from "./actions.ts";
@@ -121,8 +122,9 @@ function* leftoversStop(world: Machines): Story {
       if (world.clusterId(other.host) !== world.checker.clusterId) return false;
       const lineage = lineageIn(member.base.engine.state);
       if (lineage?.replaces?.includes(id) === true) return true;
-      // Restores of one source are ordered by their first epochs, which may be ahead of the clock.
-      const ranksLater = lineage !== undefined && (lineageIn(old.base.engine.state)?.epoch ?? 0) > lineage.epoch;
+      // Restores of one source are ordered by their first epochs. One that has skipped ahead of the clock ranks last.
+      const began = lineageIn(old.base.engine.state)?.epoch ?? 0;
+      const ranksLater = lineage !== undefined && began > Math.max(lineage.epoch, clockEpoch(world.now / 1000));
       if (ranksLater && !lineage.sources.includes(id) && !world.serves(machine.host)) return false;
       const addressesOf = ({ membership }: Member) =>
         membership.ensemble?.members.map(({ sid, host }) => `${sid} ${host}`) ?? [];

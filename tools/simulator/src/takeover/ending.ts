@@ -74,12 +74,18 @@ function* comesToServe(world: World): Script<boolean> {
   const dueSinceMs = new Map<Host, number>();
   const hasTimeLeft = (host: Host) => isLeftOut(host) && world.now - (dueSinceMs.get(host) ?? beganMs) < STABLE_MS;
   let isStable = false;
+  let awaited: readonly Host[] = [];
   for (; world.now < beganMs + RECOVERY_MS + STABLE_MS; yield 1000) {
     const term = world.members.term ?? world.zooKeepers.term;
     const isOpen = world.hosts.some(({ server }) => server?.mode !== undefined && server.admitsClients);
     for (const host of world.hosts) if (!isOpen || mayBeLeftOut(host)) dueSinceMs.set(host, world.now);
     isStable = term !== undefined && isOpen && world.now - Math.max(term.sinceMs, beganMs) >= STABLE_MS;
-    if (isStable && !world.hosts.some(hasTimeLeft)) break;
+    // Otherwise a host whose vote goes back and forth would be awaited only until its stage excuses it.
+    const relapsed = awaited.find((host) => host.record?.stage === "returning" && !isFaultyMember(host));
+    if (isStable && world.members.term !== undefined && relapsed !== undefined)
+      fail(world, "rejoins", `host ${relapsed.id} returns its vote instead of joining Rookery`);
+    awaited = isStable ? world.hosts.filter(hasTimeLeft) : [];
+    if (isStable && awaited.length === 0) break;
   }
   return isStable;
 }
