@@ -620,8 +620,7 @@ export class Core {
       case "transferLead":
         // A newcomer never stands (§13.6). The message may have been meant for the disk that it has replaced.
         if (this.context.isNewcomer) return;
-        if (led?.stage === "led" && this.context.isVoter && this.context.translation.areLinesSafe)
-          this.takeOver(message.epoch);
+        if (led?.stage === "led" && this.context.isVoter && this.context.areLinesSafe) this.takeOver(message.epoch);
         return;
       case "followMe":
         // Like an election, this message has no bearing on safety (D4). The old leader may be gone already, and this

@@ -264,7 +264,7 @@ export class Election {
    *   best of the others is known to a quorum. The first round ignores this, since connections are still being made.
    * - An unhealthy member leaves the leadership to healthy ones. It stands if no other is healthy, or after a split
    *   vote: the others may lack entries that only this member has.
-   * - A newcomer never stands (§13.6), and nor does a member whose lines leave out too many of the logged voters
+   * - A newcomer never stands (§13.6), and nor does a member whose lines may leave out too many of the logged voters
    *   (§13.7).
    */
   private stands(): boolean {
@@ -272,7 +272,7 @@ export class Election {
     const { membership, links, roster } = context;
     const connected = (sid: number) => sid === context.sid || (links.has(sid) && roster.electors.includes(sid));
     // mutation: unsafe-lines-wait
-    if (!context.translation.areLinesSafe) return false;
+    if (!context.areLinesSafe) return false;
     // mutation: may-stand
     if (context.isNewcomer || (this.round > 1 && !membership.isQuorum(connected))) return false;
     // mutation: unhealthy-waits

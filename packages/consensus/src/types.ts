@@ -204,6 +204,11 @@ export interface BootState {
    * served.
    */
   readonly vouched: boolean;
+  /**
+   * The disk has joined an ensemble, and holds only data from before that began, such as a restored backup. It votes,
+   * but is no candidate until its log names the members (§13.7).
+   */
+  readonly awaitsMembers?: boolean | undefined;
   /** Whether servers with empty disks may bootstrap an ensemble without that marker. True by default. */
   readonly autocreate?: boolean | undefined;
   /**

@@ -142,9 +142,8 @@ export class Member {
     const found = await bootOf(engine, base.tree, { bootId, jitterSeed, vouched, mayBootstrap });
     const lineage = lineageIn(engine.state);
     const recorded = withRecordedMembers(found.epochs, base.tree, engine.meta, lineage);
-    // mutation: joined-restore-stays-new
-    const isNewcomer = vouched || hasOnlyJoined(found.epochs, engine.meta, lineage);
-    const boot = { ...found, vouched: isNewcomer, epochs: await withVotingFound(recorded, engine) };
+    const awaitsMembers = hasOnlyJoined(found.epochs, engine.meta, lineage);
+    const boot = { ...found, awaitsMembers, epochs: await withVotingFound(recorded, engine) };
     const { epochs, configurations = [] } = boot;
     if (options.ensemble === undefined) refuseOthersData({ meta: engine.meta, epochs, configurations });
     base.turn.begin();

@@ -66,7 +66,7 @@ export function refuseOthersData(belonging: DiskMembership): void {
 
 /**
  * Whether the disk has joined restored or imported data, and has received nothing but that data. It names no members,
- * so the server lines alone would let this disk lead. The disk therefore stays a newcomer, as with an empty log.
+ * so the server lines alone would let this disk lead.
  */
 export function hasOnlyJoined(epochs: readonly EpochRow[], meta: Meta, lineage?: Lineage): boolean {
   const isFounder = meta.founders.some(({ nonce }) => nonce === meta.nonce);
