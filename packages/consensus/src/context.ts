@@ -51,7 +51,8 @@ export class Context {
   vouched: boolean;
   /** The operator vouches for this disk, and the disk was empty when the process started. */
   vouchedEmpty: boolean;
-  private readonly bootedWithoutMembers: boolean;
+  /** The last epoch of restored data, if the disk has joined it and held nothing else at the start. Otherwise -1. */
+  private readonly restoredEpoch: number;
   /** Whether this disk may bootstrap an ensemble (§13.5). */
   mayBootstrap: boolean;
   /** This member has served since it started, so it has held everything that was committed at that time. */
@@ -114,7 +115,7 @@ export class Context {
     // mutation: newcomer-after-restart
     this.vouched = boot.vouched || (belongs && !isFounder && boot.last.index === 0);
     this.vouchedEmpty = this.vouched && boot.promises.acceptedEpoch === 0 && boot.last.index === 0;
-    this.bootedWithoutMembers = boot.awaitsMembers === true;
+    this.restoredEpoch = boot.awaitsMembers === true ? boot.last.epoch : -1;
     this.mayBootstrap = boot.mayBootstrap ?? (boot.autocreate !== false || boot.vouched);
     this.now = now;
     this.stall = new Stall(config.timeouts);
@@ -262,11 +263,8 @@ export class Context {
 
   /** Whether the log allows this member to lead with its server lines (§13.7). */
   get areLinesSafe(): boolean {
-    // A leader of an earlier release names no members.
-    const knowsMembers =
-      !this.bootedWithoutMembers || this.hasServed || this.log.rows.some(({ members }) => members !== undefined);
     // mutation: joined-restore-waits
-    return knowsMembers && this.translation.areLinesSafe;
+    return this.log.last.epoch > this.restoredEpoch && this.translation.areLinesSafe;
   }
 
   linkUp(sid: number): void {

@@ -206,7 +206,7 @@ export interface BootState {
   readonly vouched: boolean;
   /**
    * The disk has joined an ensemble, and holds only data from before that began, such as a restored backup. It votes,
-   * but is no candidate until its log names the members (§13.7).
+   * but is no candidate until its log has a later epoch (§13.7).
    */
   readonly awaitsMembers?: boolean | undefined;
   /** Whether servers with empty disks may bootstrap an ensemble without that marker. True by default. */
