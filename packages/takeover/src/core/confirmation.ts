@@ -83,7 +83,8 @@ export function* confirmRollback(agent: AgentState, loadMs: number): Task<void> 
 
 /**
  * The end of a release: starts ZooKeeper on its old files. The result is false if it does not start and serves nowhere
- * else. Only Rookery can still use the vote then.
+ * else. Only Rookery can still use the vote then. If Rookery serves with another baseline zxid, the result is true, and
+ * the host joins like any late one.
  */
 export function* confirmRelease(agent: AgentState): Task<boolean> {
   let isReporting = false;
@@ -102,9 +103,11 @@ export function* confirmRelease(agent: AgentState): Task<boolean> {
     // The status ends with the session, which therefore stays while a supervisor restarts ZooKeeper in vain.
     isReporting = side === "ZooKeeper";
     if (isReporting) continue;
+    const isOutdated = side === "Rookery" && (yield* haveOtherBaseline(agent));
     yield* perform("disconnect");
     if (agent.isStopping) continue;
-    if (agent.record.base !== undefined) return false;
+    // mutation: retake-with-same-baseline
+    if (agent.record.base !== undefined && !isOutdated) return false;
     if (side === "Rookery") break;
   }
   if (isReporting) yield* perform("disconnect");
@@ -127,6 +130,19 @@ export function* reportThroughOthers(agent: AgentState, stage: "following" | "ta
       view,
     );
   yield* agent.publish(stage, undefined, view);
+}
+
+/** Whether the other servers are known to have left this copy's baseline zxid, so that its member cannot join them. */
+function* haveOtherBaseline(agent: AgentState): Task<boolean> {
+  try {
+    // Only this lets the host join them with an empty disk.
+    if (!(yield* perform("isEnsembleOurs", agent.others))) return false;
+    yield* perform("connect", agent.others);
+    yield* perform("syncControl");
+    return (yield* perform("readControl", false)).cutover?.zxid !== agent.record.base?.mark.zxid;
+  } catch {
+    return false;
+  }
 }
 
 function* failureOfStart(agent: AgentState): Task<string | undefined> {
