@@ -201,6 +201,17 @@ describe("an election", () => {
     expect(other.core.role).toMatchObject({ role: "following", leader: 1 });
   });
 
+  it("E6 a server joins a prospective leader with an equal log only if it needs that one, and ranks behind it", () => {
+    const roleAfter = (claimant: number, links: number[]) => {
+      const lone = new Lone({ sid: 2, log, links });
+      lone.hear(claimant, { ...leading(claimant, 1, false), vote: looking(claimant, 1, END).vote });
+      return lone.core.role.role;
+    };
+    expect(roleAfter(3, [3])).toBe("following");
+    expect(roleAfter(3, [1, 3])).toBe("looking");
+    expect(roleAfter(1, [1])).toBe("looking");
+  });
+
   it("E6 a follower or leader answers a looking server with its state, and keeps its role", () => {
     const lone = new Lone({ sid: 1 });
     lone.find(2);

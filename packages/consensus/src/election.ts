@@ -203,12 +203,18 @@ export class Election {
 
   /**
    * Whether this member would follow `sid`, which leads without being established and whose own vote is `vote` (E6):
-   * this member has given `sid` its vote, or votes for a candidate with an older log.
+   * this member has given `sid` its vote, or votes for a candidate with an older log. With an equal log, `sid` must
+   * rank before that candidate, and the connected voters must form no quorum without it: a leader casts no vote.
    */
   wouldFollow(sid: number, vote: Vote): boolean {
     const { context } = this;
     if (this.vote.sid === sid || this.echoed.has(sid)) return true;
-    return context.isElector && compareZxid(vote, this.vote === NOBODY ? context.log.last : this.vote) > 0;
+    const { isElector, links, log, membership, sid: self } = context;
+    const order = compareZxid(vote, this.vote === NOBODY ? log.last : this.vote);
+    if (!isElector || order < 0) return false;
+    const isNeeded = !membership.isQuorum((one) => one !== sid && (one === self || links.has(one)));
+    // mutation: follow-needed-claimant
+    return order > 0 || (isNeeded && compareVote(vote, this.vote) > 0);
   }
 
   tick(): void {
