@@ -30,7 +30,7 @@ export function* followRemedies(world: Machines): Story {
       if (isHealthy(world)) return;
       yield* world.wait(100);
     }
-    if (world.habits.isObedient && (yield* obeyAll(world))) {
+    if (world.habits.isObedient && (yield* obeyAll(world, earlierAdvice))) {
       idleRounds = 0;
       continue;
     }
@@ -281,13 +281,19 @@ interface Erasure {
 /**
  * Asks all servers, and then follows each first remedy that discards data, all at the same time. The newest
  * acknowledged write must survive, unless a remedy has named its loss in favour of an ensemble that does survive (I26).
- * Returns whether there was such a remedy.
+ * Returns whether it has followed any.
  */
-function* obeyAll(world: Machines): Story<boolean> {
+function* obeyAll(world: Machines, earlierAdvice: Set<string>): Story<boolean> {
   const { production, checker } = world;
   const erasures = production.flatMap((machine) => erasureOf(world, machine) ?? []);
   if (erasures.length === 0) return false;
-  world.say(0, () => `obeys ${erasures.map(({ remedy }) => JSON.stringify(remedy)).join("; ")}`);
+  const text = `obeys ${erasures.map(({ remedy }) => JSON.stringify(remedy)).join("; ")}`;
+  // Another ensemble may ask for an empty server of production again and again. Production's remedies need a turn too.
+  const isContested = ({ remedy: { action, loss } }: Erasure) =>
+    action === "empty" && loss.clusterId === checker.clusterId && loss.writes === undefined;
+  if (earlierAdvice.has(text) && erasures.every(isContested)) return false;
+  earlierAdvice.add(text);
+  world.say(0, () => text);
   const erased = new Map(erasures.flatMap(({ machines, remedy }) => machines.map((one) => [one, remedy] as const)));
   const disks = withData(world, production, () => true).map((machine) => ({
     machine,
