@@ -337,12 +337,16 @@ function erasureOf(world: Machines, machine: Machine): Erasure | undefined {
   return machines.length === 0 ? undefined : { remedy, machines, kept: world.clusterId(machine.host) };
 }
 
-/** Corrects the addresses of both servers. PEER_REJECTED asks for a line that one of them lacks. */
+/**
+ * Corrects the addresses of both servers. PEER_REJECTED asks for a line that one of them lacks, and says that the lines
+ * differ if only one of them has both as observers.
+ */
 function connect(world: Machines, one: Machine, other: Machine): boolean {
   const named = ({ file }: Machine, { id, address }: Machine, by: Machine) =>
     file.withServer(id, address, (file.ids.includes(id) ? file : by.file).isObserver(id));
   const changes = [save(world, one, named(one, other, other)), save(world, other, named(other, one, one))];
-  return changes.includes(true);
+  const hasObservers = ({ file }: Machine) => file.isObserver(one.id) && file.isObserver(other.id);
+  return changes.includes(true) || (hasObservers(one) !== hasObservers(other) && alignLines(world));
 }
 
 /**
