@@ -156,9 +156,9 @@ function mayAbort(host: Host): boolean {
   return host.record?.order !== undefined && isOpen && canStartZooKeeper(host);
 }
 
-/** Rookery ends with the stage `returned`, so nothing reclaims a vote after it. */
+/** Rookery ends after `return --here`, so nothing reclaims that vote. */
 function mayReclaim(host: Host): boolean {
-  if (host.record?.stage === "returned") return false;
+  if (host.isReturnedByHand && host.record?.stage === "returned") return false;
   return isFaultyZooKeeper(host) && host.record?.doneWith !== undefined && host.record.launch !== undefined;
 }
 

@@ -29,6 +29,7 @@ export class SimulatedHost implements Host {
   /** In a pod, only the program of its image runs. */
   image: "ZooKeeper" | "Rookery" | "both";
   lastLine = "";
+  isReturnedByHand = false;
   #hasRunMember = false;
   readonly #restarts = new Set<() => void>();
 

@@ -77,6 +77,7 @@ export class Operator {
     for (let left = dice.between(1, 3); left > 0; left--) {
       yield dice.around(3000);
       const [host, how] = [dice.one(hosts), dice.one(["release", "return"] as const)];
+      host.isReturnedByHand ||= how === "return";
       host.endProgram(`for ${how} --here`);
       host.run((agent) => giveBackStopped(agent, how));
     }

@@ -138,6 +138,8 @@ export interface Host {
   run(task: (agent: AgentState) => Task<unknown>): void;
   /** What Rookery has printed last. */
   lastLine: string;
+  /** The operator has run `return --here` during the faults. */
+  isReturnedByHand: boolean;
   startMember(): void;
   stopMember(): void;
   endProgram(why: string): void;
