@@ -464,8 +464,8 @@ describe("values", () => {
     act: ({ client, limits }) => new recipes.Log(client, "/l", text).append("first", limits),
     rival: ({ client }) => new recipes.Log(client, "/l", text).append("rival"),
     checkRival: hasBothEntries("first"),
-    // An empty log is created first.
-    mayChange: (path) => path.startsWith("/l") && !/\d{10}$/.test(path),
+    // An empty log is created first. The random name of its segments' parent may end in digits, too.
+    mayChange: (path) => path.startsWith("/l") && !/\/\d+$/.test(path),
     check: onSuccess((_, position) => expect(position).toBe(0)),
   });
 
