@@ -120,11 +120,12 @@ const timed = [
   step("alone", "torture/io-threads", 20, TORTURE, ({ seed, scale }) => `${THREADS} pnpm torture --minutes ${2 * scale} --seed ${seed}`),
   // The gate runs this suite without I/O threads.
   step("alone", "behaviour/rookery", 20, BEHAVIOUR, ({ seed }) => `${THREADS} REAL_TIME_BOUNDS=1 FUZZ_SEED=${seed} tools/behaviour/run.sh rookery`),
+  // It bounds the time in which seven servers start and elect.
+  kubernetes("cases", "cases.sh", "alone"),
 ];
 
 // biome-ignore format: a line for each step
 const wide = [
-  kubernetes("cases", "cases.sh", "wide"),
   step("wide", "mutate/tests", 60, [...BINARY, ...tested("tools/simulator"), ...tested("apps/rookery"), sources("packages/"), isPackageTest], "cd tools/simulator && node dist/mutate.js --only tests"),
   step("wide", "soak", 30, [...BINARY, sources("packages/", "apps/examples/", "tools/simulator/"), (path) => path.endsWith(".soak.test.ts"), pages("backup")], ({ seed }) => `SEED=${seed} pnpm test:soak`),
   takeover("short", ({ seed }) => `SEED=${seed} tools/interop/takeover/run.sh`, { load: "wide" }),
