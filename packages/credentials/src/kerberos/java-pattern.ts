@@ -247,7 +247,7 @@ class Parser {
       if (!isFirst && this.rest.startsWith("&")) break;
       const isNested = this.take(/^\[/) !== undefined;
       if (isNested) nested++;
-      members.push(isNested ? this.characterClass() : (this.namedClass() ?? this.classRange()));
+      members.push(isNested ? this.characterClass() : this.member());
     }
     // Releases of Java disagree about these.
     const isMixed = !isFirst && nested > 0 && nested < members.length;
@@ -255,9 +255,13 @@ class Parser {
     return members.join("|");
   }
 
-  private classRange(): string {
-    const from = this.character();
-    const to = this.take(/^-(?![[\]])/) === undefined ? from : this.character();
+  /** A named class, a character or a range. At either end of a range, `\v` is one character. Source: Pattern.escape. */
+  private member(): string {
+    const named = this.rest.startsWith("\\v-") ? undefined : this.namedClass();
+    if (named !== undefined) return named;
+    const bound = () => (this.take(/^\\v/) ? codeOf("\v") : this.character());
+    const from = bound();
+    const to = this.take(/^-(?![[\]])/) === undefined ? from : bound();
     if (to < from) throw new Error("an empty range of characters");
     return this.range(from, to);
   }

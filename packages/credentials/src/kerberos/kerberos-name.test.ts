@@ -45,6 +45,9 @@ describe("the id of a principal in ACLs", () => {
     [String.raw`s/b\z/\1/`, "bob", "bo1"],
     ["s/(?i)B/x/g", "bob", "xox"],
     ["s/[a-z&&[^o]]/x/g", "bob", "xox"],
+    [String.raw`s/[\v-c]/x/g`, "bob", "xox"],
+    [String.raw`s/[\s-c]/x/g`, "b-c", "bxx"],
+    [String.raw`s/[\t-\vo]/x/g`, "bob", "bxb"],
     ["s/(b)o/$12/", "bob", "b2b"],
     // biome-ignore lint/suspicious/noTemplateCurlyInString: Java's reference to a named group
     ["s/(?<first>.)/${first}_/", "bob", "b_ob"],
@@ -71,6 +74,7 @@ describe("the id of a principal in ACLs", () => {
     ["RULE:[1:$1]s/(?x)a/b/", "the group or flag (?x"],
     ["RULE:[1:$1]s/(a)?\\1/b/", "the back reference"],
     ["RULE:[1:$1](\\G.*)", "the escape \\G"],
+    [String.raw`RULE:[1:$1]([\v-\pL])`, "the escape \\p"],
     ["default", 'invalid rule at "default"'],
   ])("the invalid rule %s is refused", (authToLocal, message) => {
     expect(() => kerberosNamer({ authToLocal })).toThrow(message);
