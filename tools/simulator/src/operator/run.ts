@@ -122,7 +122,7 @@ function* leftoversStop(world: Machines): Story {
       if (world.clusterId(other.host) !== world.checker.clusterId) return false;
       const lineage = lineageIn(member.base.engine.state);
       if (lineage?.replaces?.includes(id) === true) return true;
-      // Restores of one source are ordered by their first epochs. One that has skipped ahead of the clock ranks last.
+      // Restores of one source are ordered by their first epochs. One that is ahead of the clock counts as later.
       const began = lineageIn(old.base.engine.state)?.epoch ?? 0;
       const ranksLater = lineage !== undefined && began > Math.max(lineage.epoch, clockEpoch(world.now / 1000));
       if (ranksLater && !lineage.sources.includes(id) && !world.serves(machine.host)) return false;
