@@ -65,7 +65,9 @@ describe("the summary", () => {
 
   it("names a kind of loss that no headline covers, once", () => {
     const tls = measured(figure("a", "p99, ms", 200, 900), figure("b", "p99, ms", 200, 800));
-    expect(section("summary", { tls })).toContain('---: |\n| "p99, ms" in "a" | 200 ms | 900 ms | **worse** |\n\n');
+    expect(section("summary", { tls })).toContain(
+      "---: |\n| Latency (p99) with TLS: a | 200 ms | 900 ms | **worse** |\n\n",
+    );
   });
 
   it("quotes ZooKeeper's incidents unless they are more than Rookery's", () => {

@@ -120,8 +120,7 @@ function summary(results: Results): string {
   for (const [part, { figures }] of Object.entries(results)) {
     for (const figure of figures) {
       const isNamed = losses.some((one) => one.part === part && one.figure.unit === figure.unit);
-      if (outcomeOf(figure) === "loss" && !isNamed)
-        losses.push({ text: `"${figure.unit}" in "${figure.name}"`, part, figure });
+      if (outcomeOf(figure) === "loss" && !isNamed) losses.push({ text: situationOf(part, figure), part, figure });
     }
   }
   const rows = [...having("win"), ...losses].map(({ text, figure }) => [
@@ -136,6 +135,19 @@ function summary(results: Results): string {
     `- **No clear difference:** ${unclear.join("; ") || "nothing"}.`,
     `- **Thousands of clients:** ${incidentsText(results.fleet)}.`,
   ].join("\n");
+}
+
+/** What tells a part's loads from those of the same name in another part. */
+const CONDITIONS: Readonly<Record<string, string>> = {
+  tls: " with TLS",
+  zones: " across availability zones",
+  disk: " on a slow disk",
+};
+
+/** Names a figure that has no headline. */
+function situationOf(part: string, { name, unit }: Recorded): string {
+  const quantity = unit === OPERATIONS ? "Throughput" : unit.replace(/, [^,]+$/, "");
+  return `${quantity.replace(/^p[\d.]+$/, "Latency ($&)")}${CONDITIONS[part] ?? ""}: ${name}`;
 }
 
 function withUnit(samples: Samples, { unit }: Recorded): string {
