@@ -30,6 +30,12 @@ export interface LogSetup {
   readonly overlapMs?: number;
   readonly reusesSegments?: boolean;
   readonly repairHost?: LogOptions["repairHost"];
+  /** How many turns of the event loop the next pause of a spare takes. A timer would make a seed unrepeatable. */
+  readonly pauseTurns?: () => number;
+}
+
+export async function turns(count: number): Promise<void> {
+  for (let turn = 0; turn < count; turn++) await new Promise(setImmediate);
 }
 
 /** The log as an engine has it, and what a start and an end do with its files. */
@@ -56,6 +62,7 @@ export async function openLog(setup: LogSetup): Promise<{ log: OpenedLog; recove
       overlapMs,
       reusesSegments: () => setup.reusesSegments === true,
       repairHost: setup.repairHost,
+      pause: () => turns(setup.pauseTurns?.() ?? 20),
     },
     recovered,
     applied,
@@ -88,7 +95,7 @@ class Host implements EngineHost {
   readonly #trims: WriteQueue;
 
   constructor(
-    options: Pick<LogOptions, "files" | "segmentBytes" | "overlapMs" | "reusesSegments" | "repairHost">,
+    options: Pick<LogOptions, "files" | "segmentBytes" | "overlapMs" | "reusesSegments" | "repairHost" | "pause">,
     recovered: Recovered,
     applied: () => LogPosition,
   ) {

@@ -4,7 +4,7 @@ import { entriesAfter } from "@rookery/storage/conformance";
 import { Chance } from "@rookery/testkit/chance";
 import { describe, expect, it } from "vitest";
 import { MemoryFiles } from "../../test/memory-files.ts";
-import { type OpenedLog, openLog } from "../../test/open-log.ts";
+import { type OpenedLog, openLog, turns } from "../../test/open-log.ts";
 import { isUnused, segmentNumberOf, sideNumberOf } from "./segment-names.ts";
 
 /** Four of these fill a segment. */
@@ -13,27 +13,30 @@ const ONE = { entriesMax: 1, bytesMax: 1 };
 /** The two outcomes of a power cut: all names as they were last, or as they were last synced. */
 const [NEWEST, SYNCED] = [() => 0, () => 0.9];
 const tick = () => new Promise(setImmediate);
+const FIRST_SEED = Number(process.env.SEED ?? 1);
+const SEEDS = Array.from({ length: Number(process.env.HOUSEKEEPING_SEEDS ?? 40) }, (_, at) => FIRST_SEED + at);
 
 class Subject {
   log!: OpenedLog;
   applied: LogPosition = GENESIS;
   acked = 0;
+  pauseTurns = () => 20;
   readonly written = new Map<number, LogEntry>();
   readonly lost: string[] = [];
   readonly trims: number[] = [];
+  readonly repairHost = {
+    isInPlace: async () => true,
+    remakeDirectory: async () => {},
+    onRepaired: () => {},
+    onLost: (path: string) => void this.lost.push(path),
+    onTrimDue: (index: number) => void this.trims.push(index),
+  };
 
   constructor(public files = new MemoryFiles()) {}
 
   async open(created = false): Promise<this> {
-    const repairHost = {
-      isInPlace: async () => true,
-      remakeDirectory: async () => {},
-      onRepaired: () => {},
-      onLost: (path: string) => void this.lost.push(path),
-      onTrimDue: (index: number) => void this.trims.push(index),
-    };
-    const setup = { files: this.files, created, sides: true, reusesSegments: true, repairHost };
-    this.log = (await openLog({ ...setup, applied: () => this.applied })).log;
+    const setup = { files: this.files, created, sides: true, reusesSegments: true, repairHost: this.repairHost };
+    this.log = (await openLog({ ...setup, applied: () => this.applied, pauseTurns: () => this.pauseTurns() })).log;
     await this.log.prepare();
     return this;
   }
@@ -76,6 +79,12 @@ class Subject {
     return this.files.paths.filter((path) => sideNumberOf(path.slice(4)) !== undefined);
   }
 
+  /** One check, and the commit that it asks for. */
+  async check(): Promise<void> {
+    await this.log.segments.checkFiles();
+    if (this.log.segments.lostIndex > 0) await this.commit();
+  }
+
   /** After a power cut, the log must have each acknowledged entry that the state lacks. */
   async survive(chance: () => number): Promise<void> {
     this.files = this.files.crash(chance);
@@ -88,6 +97,8 @@ class Subject {
     expect(log.last.index).toBeGreaterThanOrEqual(acked);
     for (let index = this.applied.index + 1; index <= log.last.index; index++)
       expect((await log.read(index, ONE))[0]?.chain).toBe(this.written.get(index)?.chain);
+    // Recovery may find entries whose append never resolved. They count as durable from now on.
+    this.acked = log.last.index;
   }
 }
 
@@ -232,10 +243,41 @@ describe("a log whose files vanish", () => {
     await subject.survive(SYNCED);
   });
 
+  // kills mutation: check-awaits-next-segment
+  it("one check notices a segment that vanishes at any step of the change to the next one", async () => {
+    for (const which of [-2, -1]) {
+      for (let delay = 0; delay < 8; delay++) {
+        const subject = await filled();
+        await subject.append(2);
+        const path = subject.segments.at(which) as string;
+        const appended = subject.append();
+        await turns(delay);
+        await subject.files.remove(path);
+        await Promise.all([appended, subject.check(), subject.files.syncFolder()]);
+        await subject.survive(SYNCED);
+      }
+    }
+  });
+
+  // kills mutation: check-awaits-side-files
+  it("one check notices a side file that vanishes after it was opened, while the others are not open yet", async () => {
+    const subject = await filled();
+    await subject.log.close();
+    const { log } = await openLog({ files: subject.files, repairHost: subject.repairHost });
+    const allowed = log.segments.allowSides();
+    await tick();
+    await subject.files.remove(subject.sides[0] as string);
+    await Promise.all([allowed, log.segments.checkFiles()]);
+    expect(subject.sides).toHaveLength(4);
+  });
+
   // kills mutation: repair-pauses-writes
-  it.each([1, 2, 3, 4])("no acknowledged entry is lost to deletions and later power cuts, seed %i", async (seed) => {
+  it.each(SEEDS)("no acknowledged entry is lost to deletions and later power cuts, seed %i", async (seed) => {
     const chance = Chance.stream(seed, "housekeeping");
     const subject = await filled();
+    const pauses = Chance.stream(seed, "pauses");
+    const turnsMax = pauses.one([2, 10, 50, 300]);
+    subject.pauseTurns = () => pauses.fraction() * turnsMax;
     for (let round = 0; round < 15; round++) {
       const { log } = subject;
       const appends: Promise<void>[] = [];
@@ -254,9 +296,7 @@ describe("a log whose files vanish", () => {
       const share = chance.one([0.2, 0.5, 1]);
       const renaming = chance.happens(0.2) ? log.segments.useWalSuffix() : undefined;
       await beside(Promise.all([renaming, subject.delete(...subject.files.paths.filter(() => chance.happens(share)))]));
-      await beside(log.segments.checkFiles());
-      // The owner commits when it is asked to.
-      if (log.segments.lostIndex > 0) await beside(subject.commit());
+      await beside(subject.check());
       await writeFor(() => chance.happens(0.1));
       if (chance.happens(0.5)) await Promise.all(appends);
       else {
@@ -278,7 +318,7 @@ describe("the renaming of the log's files", () => {
       await subject.survive(NEWEST);
       const { log } = subject;
       const rename = async () => {
-        for (let ticks = 0; ticks < delay; ticks++) await tick();
+        await turns(delay);
         await log.segments.useWalSuffix();
       };
       const write = async () => {
@@ -306,7 +346,7 @@ describe("the renaming of the log's files", () => {
         const subject = await filled();
         await subject.appendAside();
         void subject.log.segments.useWalSuffix().then(() => (isDone = true));
-        for (let ticks = 0; ticks < steps; ticks++) await tick();
+        await turns(steps);
         subject.files = subject.files.crash(outcome);
         mixtures.add(subject.files.paths.filter((path) => path.endsWith(".wal")).length);
         await subject.verify();
@@ -361,7 +401,7 @@ describe("a recovery without a free inode", () => {
       await withoutInodes(subject);
       const { namesMax } = subject.files;
       void openLog({ files: subject.files }).then(() => (isDone = true));
-      for (let ticks = 0; ticks < steps; ticks++) await tick();
+      await turns(steps);
       subject.files = subject.files.crash(NEWEST);
       subject.files.namesMax = namesMax;
       await subject.verify();

@@ -72,6 +72,8 @@ export class LogWriter {
   #slowFlushes = SLOW_FLUSHES_MIN;
   #sides: SideFiles | undefined;
   #openingSides: Promise<void> | undefined;
+  /** The last change to the next segment that a flush began. */
+  #beginningSegment: Promise<void> | undefined;
   /** Called at the next end of a write. */
   readonly #watchers: (() => void)[] = [];
 
@@ -103,6 +105,14 @@ export class LogWriter {
   openSides(): Promise<void> {
     this.#openingSides ??= this.#openSides();
     return this.#openingSides;
+  }
+
+  /** Resolves when the files that are being opened now are in use, or given up. Never rejects. */
+  async opened(): Promise<void> {
+    // mutation: check-awaits-next-segment
+    await this.#beginningSegment?.catch(() => {});
+    // mutation: check-awaits-side-files
+    await this.#openingSides;
   }
 
   get hasSides(): boolean {
@@ -236,7 +246,9 @@ export class LogWriter {
       if (this.offset + bytes > this.#activeSegment().size) {
         // Continue in the next segment. Its header is durable before any of its records. Recovery tells torn writes
         // from corruption by that (§13.2).
-        await this.#beginSegment(bytes, { generation, salt, previous: this.last, ackedThrough: this.last.index });
+        const fields = { generation, salt, previous: this.last, ackedThrough: this.last.index };
+        this.#beginningSegment = this.#beginSegment(bytes, fields);
+        await this.#beginningSegment;
         if (this.failure) throw this.failure;
       }
       const segment = this.#activeSegment();

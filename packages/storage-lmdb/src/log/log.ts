@@ -141,6 +141,8 @@ export class LogFiles {
    */
   checkFiles(): Promise<void> {
     return this.#inTurn(async () => {
+      // The check sees only files that are in use. An opening that begins later notices earlier deletions by itself.
+      await this.#writer.opened();
       if (this.#isClosed || this.#isRestarting || this.#writer.failure) return;
       await this.#repair?.check().catch(() => {});
     });

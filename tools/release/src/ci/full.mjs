@@ -169,7 +169,7 @@ const busy = [
   step("busy", "faults/compactions", 20, tested("packages/server"), ({ seed, scale }) => `COMPACTION_SEEDS=${200 * scale} SEED=${seed} ${VITEST} roles/compactions`),
   step("busy", "faults/disks", 30, tested("apps/rookery"), ({ seed, scale }) => `DISK_ROUNDS=${4 * scale} SEED=${seed} ${VITEST} small-disks`),
   step("busy", "faults/file-systems", 30, [...suite("file-systems"), ...ENGINE, ...tested("apps/rookery")], "tools/interop/file-systems/run.sh"),
-  step("busy", "faults/io", 20, ENGINE, ({ seed, scale }) => `IO_FAULT_SEEDS=${6 * scale} SEED=${seed} ${VITEST} io-faults`),
+  step("busy", "faults/io", 20, ENGINE, ({ seed, scale }) => `IO_FAULT_SEEDS=${6 * scale} HOUSEKEEPING_SEEDS=${1000 * scale} SEED=${seed} ${VITEST} io-faults log/housekeeping`),
   step("busy", "faults/kills", 20, ENGINE, `ENGINE_KILLS=1 ${VITEST} packages/storage-lmdb/src/engine.integration`),
   step("busy", "faults/runs", 20, ENGINE, ({ seed, scale }) => `RUN_SEEDS=${24 * scale} SEED=${seed} ${VITEST} runs/model`),
   step("busy", "certificates/chains", 30, [...suite("trust"), ...tested("packages/server")], ({ seed, scale }) => `CHAINS=${4000 * scale} SEED=${seed} tools/interop/trust/run.sh chains`),
