@@ -11,7 +11,7 @@ import { openLmdbEngine } from "@rookery/storage-lmdb";
 import { ENSEMBLE_DEFAULTS } from "@rookery/testkit/ensemble-options";
 import { reservePorts } from "@rookery/testkit/ports";
 import { testDirectory } from "@rookery/testkit/vitest";
-import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { exportData } from "./export.ts";
 import { log } from "./log.ts";
 import { verify } from "./restore.ts";
@@ -83,6 +83,7 @@ async function reconfigured(directory: string): Promise<void> {
   const member = (sid: number, port: number) =>
     ({ sid, host: "127.0.0.1", peerPort: port, electionPort: port, weight: 1, group: 0 }) as const;
   const engine = await openLmdbEngine({ directory, tables: STATE_TABLES, sid: 1, segmentBytes: 65_536 });
+  const useFormat = vi.spyOn(engine as Required<typeof engine>, "useFormat");
   running = await startServer(engine, {
     clientPort,
     tickTimeMs: 500,
@@ -100,8 +101,11 @@ async function reconfigured(directory: string): Promise<void> {
   await running.commit();
   await zk.reconfigure({ joining: `server.2=127.0.0.1:${otherPort}:${otherPort}:observer;127.0.0.1:1` });
   await zk.create("/after");
+  // A new format renames the log's files in the background.
+  await expect.poll(() => useFormat, { timeout: 30_000 }).toHaveBeenCalled();
+  await Promise.all(useFormat.mock.results.map(({ value }) => value));
   // As if the machine had died now. A temporary file may be renamed during the copy.
-  const filter = async (path: string) => !path.endsWith(".tmp") && !(await lstat(path)).isSocket();
+  const filter = async (path: string) => !/\.(tmp|unused)$/.test(path) && !(await lstat(path)).isSocket();
   await cp(directory, join(work, "copy"), { recursive: true, filter });
   await zk.close();
   await running.stop();

@@ -6,6 +6,7 @@ import { testDirectory } from "@rookery/testkit/vitest";
 import type { RootDatabase, RootDatabaseOptionsWithPath } from "lmdb";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { openLmdbEngine } from "../index.ts";
+import { isUnused } from "../log/segment-names.ts";
 
 const ALL = { from: Buffer.from([0]), to: Buffer.from([255]) };
 
@@ -76,7 +77,7 @@ describe("a commit of so many changes that it goes in parts", () => {
       const before = engine.state.snapshot();
       hook.look = () => {
         const copy = join(directory, `copy${copies.length}`);
-        cpSync(data, copy, { recursive: true, filter: (path) => !/lock/.test(path) });
+        cpSync(data, copy, { recursive: true, filter: (path) => !/lock/.test(path) && !isUnused(path) });
         copies.push(copy);
         const during = engine.state.snapshot();
         seen.push(told(copies.length % 2 === 0 ? engine.state : during), { index: during.applied.index });
