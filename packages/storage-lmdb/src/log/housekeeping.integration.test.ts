@@ -2,7 +2,7 @@
 import { GENESIS, type LogEntry, type LogPosition } from "@rookery/storage";
 import { entriesAfter } from "@rookery/storage/conformance";
 import { Chance } from "@rookery/testkit/chance";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { MemoryFiles } from "../../test/memory-files.ts";
 import { type OpenedLog, openLog, turns } from "../../test/open-log.ts";
 import { isUnused, segmentNumberOf, sideNumberOf } from "./segment-names.ts";
@@ -106,6 +106,15 @@ class Subject {
 async function filled(): Promise<Subject> {
   const subject = await new Subject().open(true);
   for (let count = 0; count < 10; count++) await subject.append();
+  await subject.log.prepare();
+  return subject;
+}
+
+/** The side files exist, and the log does not use them yet. */
+async function withClosedSides(): Promise<Subject> {
+  const subject = await filled();
+  await subject.log.close();
+  subject.log = (await openLog({ files: subject.files, repairHost: subject.repairHost })).log;
   await subject.log.prepare();
   return subject;
 }
@@ -261,14 +270,58 @@ describe("a log whose files vanish", () => {
 
   // kills mutation: check-awaits-side-files
   it("one check notices a side file that vanishes after it was opened, while the others are not open yet", async () => {
-    const subject = await filled();
-    await subject.log.close();
-    const { log } = await openLog({ files: subject.files, repairHost: subject.repairHost });
+    const subject = await withClosedSides();
+    const { log } = subject;
     const allowed = log.segments.allowSides();
     await tick();
     await subject.files.remove(subject.sides[0] as string);
     await Promise.all([allowed, log.segments.checkFiles()]);
     expect(subject.sides).toHaveLength(4);
+  });
+
+  // kills mutation: check-awaits-rewrite
+  it("a check does not end before the name of a segment that is written again is durable", async () => {
+    for (let delay = 0; delay < 12; delay++) {
+      const subject = await filled();
+      await subject.append(2);
+      await subject.delete(subject.active);
+      const { files } = subject;
+      vi.spyOn(files, "size").mockImplementationOnce((path) => turns(delay).then(() => files.size(path)));
+      vi.spyOn(files, "syncFolder").mockImplementationOnce(() => turns(20).then(() => files.syncFolder()));
+      const checked = subject.check();
+      await tick();
+      void subject.append();
+      await checked;
+      await subject.survive(SYNCED);
+    }
+  });
+
+  it("a check that waits for a side file delays no truncation", async () => {
+    const { log, files } = await withClosedSides();
+    vi.spyOn(files, "list").mockReturnValueOnce(new Promise(() => {}));
+    void log.segments.allowSides();
+    void log.segments.checkFiles();
+    await Promise.race([log.segments.truncate(log.segments.positionOf(9)), turns(200)]);
+    expect(log.segments.last.index).toBe(9);
+  });
+
+  it("a sealed segment stays lost when the active one is saved at the second attempt", async () => {
+    const subject = await filled();
+    await subject.delete(subject.segments[1] as string, subject.active);
+    vi.spyOn(subject.files, "open").mockRejectedValueOnce(Object.assign(new Error("full"), { code: "ENOSPC" }));
+    await subject.check();
+    expect(subject.trims).toEqual([8]);
+    await subject.survive(SYNCED);
+  });
+
+  it("a sealed segment stays lost when a truncation removes a later one", async () => {
+    const subject = await filled();
+    const { segments } = subject.log;
+    const cut = segments.positionOf(4);
+    await subject.delete(...subject.segments.slice(0, 2));
+    await segments.checkFiles();
+    await segments.truncate(cut);
+    expect(segments.lostIndex).toBe(4);
   });
 
   // kills mutation: repair-pauses-writes

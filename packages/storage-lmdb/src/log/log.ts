@@ -139,13 +139,16 @@ export class LogFiles {
   /**
    * Looks for files that have vanished, and saves what it can. Never rejects: a failed look is repeated by the next.
    */
-  checkFiles(): Promise<void> {
-    return this.#inTurn(async () => {
-      // The check sees only files that are in use. An opening that begins later notices earlier deletions by itself.
-      await this.#writer.opened();
+  async checkFiles(): Promise<void> {
+    // The check sees only files that are in use.
+    await this.#writer.opened();
+    await this.#inTurn(async () => {
       if (this.#isClosed || this.#isRestarting || this.#writer.failure) return;
       await this.#repair?.check().catch(() => {});
     });
+    // An opening that began meanwhile notices the deletions by itself, and may still be repairing them.
+    // mutation: check-awaits-rewrite
+    await this.#writer.opened();
   }
 
   /** The last entry of the newest segment that has vanished for good, or 0. Entries up to it are surplus. */
@@ -258,7 +261,7 @@ export class LogFiles {
     const writer = this.#writer;
     this.#pool.stop();
     // mutation: check-before-closing
-    void this.checkFiles();
+    await this.checkFiles();
     await this.#inTurn(async () => {
       this.#isClosed = true;
     });

@@ -46,8 +46,8 @@ export class LogRepair {
   readonly #segments: readonly Segment[];
   readonly #pool: SegmentPool;
   readonly #writer: LogWriter;
-  /** The newest segment that is lost. */
-  #lost: Segment | undefined;
+  /** Only those count that are still in the log. */
+  readonly #lost = new Set<Segment>();
 
   constructor(
     options: RepairOptions,
@@ -65,8 +65,7 @@ export class LogRepair {
 
   /** The last entry of the newest lost segment, or 0. */
   get lostIndex(): number {
-    if (this.#lost !== undefined && !this.#segments.includes(this.#lost)) this.#lost = undefined;
-    return this.#lost?.endIndex ?? 0;
+    return this.#lost.size === 0 ? 0 : (this.#newestLost()?.endIndex ?? 0);
   }
 
   /** Looks at all files. It must not overlap another check, a truncation or a restart. */
@@ -80,14 +79,14 @@ export class LogRepair {
     const names = (await unlessMissing(files.list(directory))) ?? [];
     const listed = new Set(names.map(walPath));
     const isMissing = ({ path }: { readonly path: string }) => !listed.has(walPath(basename(path)));
-    const missing = sealed.findLast(isMissing);
+    const missing = sealed.filter(isMissing);
     const isSpareGone = spare !== undefined && isMissing(spare);
     // A program that has replaced the active segment has probably replaced the side files too.
     const areSidesGone = hasSides && (isActiveGone || !hasAllSides(names));
-    if (!isActiveGone && !isSpareGone && !areSidesGone && missing === undefined) return this.#askForTrim();
+    if (!isActiveGone && !isSpareGone && !areSidesGone && missing.length === 0) return this.#askForTrim();
     if (!(await this.mayRepair())) return;
     // mutation: notice-lost-segment
-    if (missing !== undefined) this.#lose(missing);
+    for (const segment of missing.toReversed()) this.#lose(segment);
     if (isSpareGone) this.#pool.forget(spare);
     if (isActiveGone || areSidesGone) await this.#writer.whileIdle(() => this.#repairOpenFiles(areSidesGone));
     this.#pool.refill();
@@ -114,12 +113,17 @@ export class LogRepair {
     if (this.lostIndex > 0) this.#host.onTrimDue(this.lostIndex);
   }
 
+  #newestLost(): Segment | undefined {
+    const newest = this.#segments.findLast((segment) => this.#lost.has(segment));
+    if (newest === undefined) this.#lost.clear();
+    return newest;
+  }
+
   #lose(segment: Segment): void {
-    const at = this.#segments.indexOf(segment);
-    // A trim may have removed the file meanwhile.
-    if (at < 0 || (this.#lost !== undefined && at <= this.#segments.indexOf(this.#lost))) return;
-    this.#lost = segment;
-    this.#host.onLost(segment.path);
+    if (this.#lost.has(segment)) return;
+    this.#lost.add(segment);
+    // A trim may have removed the file meanwhile, and the report of a newer segment covers this one.
+    if (this.#newestLost() === segment) this.#host.onLost(segment.path);
   }
 
   async #hasVanished(segment: Segment): Promise<boolean> {
@@ -143,7 +147,7 @@ export class LogRepair {
     const active = this.#segments.at(-1) as Segment;
     if (await this.#hasVanished(active)) await this.#rewrite();
     // mutation: leave-lost-segment
-    if (this.#lost === active && (await this.#pool.ensureSpare())) await this.#writer.seal();
+    if (this.#lost.has(active) && (await this.#pool.ensureSpare())) await this.#writer.seal();
     if (areSidesGone) await this.#writer.closeSides();
   }
 
@@ -155,7 +159,7 @@ export class LogRepair {
     const copy = await this.#copy(this.#writer.activeFile, segment).catch(() => undefined);
     if (copy === undefined) return this.#lose(segment);
     await this.#writer.replaceActiveFile(copy);
-    if (this.#lost === segment) this.#lost = undefined;
+    this.#lost.delete(segment);
     this.#host.onRepaired(segment.path);
   }
 
