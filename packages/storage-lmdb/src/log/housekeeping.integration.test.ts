@@ -305,6 +305,14 @@ describe("a log whose files vanish", () => {
     expect(log.segments.last.index).toBe(9);
   });
 
+  it("a check that waits for a side file reports a lost segment before a later restart", async () => {
+    const subject = await withClosedSides();
+    const { segments } = subject.log;
+    await subject.delete(subject.segments[0] as string);
+    await Promise.all([segments.allowSides(), segments.checkFiles(), segments.planRestart(segments.last)]);
+    expect(subject.trims).toEqual([4]);
+  });
+
   it("a sealed segment stays lost when the active one is saved at the second attempt", async () => {
     const subject = await filled();
     await subject.delete(subject.segments[1] as string, subject.active);

@@ -72,8 +72,8 @@ export class LogWriter {
   #slowFlushes = SLOW_FLUSHES_MIN;
   #sides: SideFiles | undefined;
   #openingSides: Promise<void> | undefined;
-  /** The last change to the next segment that a flush began. */
-  #beginningSegment: Promise<void> | undefined;
+  /** The openings of side files, and of a flush's next segment, that are under way. */
+  readonly #openings = new Set<Promise<void>>();
   /** Called at the next end of a write. */
   readonly #watchers: (() => void)[] = [];
 
@@ -104,15 +104,24 @@ export class LogWriter {
   /** Never rejects. */
   openSides(): Promise<void> {
     this.#openingSides ??= this.#openSides();
+    // mutation: check-awaits-side-files
+    this.#noteOpening(this.#openingSides);
     return this.#openingSides;
+  }
+
+  get isOpening(): boolean {
+    return this.#openings.size > 0;
   }
 
   /** Resolves when the files that are being opened now are in use, or given up. Never rejects. */
   async opened(): Promise<void> {
-    // mutation: check-awaits-next-segment
-    await this.#beginningSegment?.catch(() => {});
-    // mutation: check-awaits-side-files
-    await this.#openingSides;
+    await Promise.allSettled(this.#openings);
+  }
+
+  #noteOpening(opening: Promise<void>): void {
+    const end = (): void => void this.#openings.delete(opening);
+    this.#openings.add(opening);
+    opening.then(end, end);
   }
 
   get hasSides(): boolean {
@@ -247,8 +256,10 @@ export class LogWriter {
         // Continue in the next segment. Its header is durable before any of its records. Recovery tells torn writes
         // from corruption by that (§13.2).
         const fields = { generation, salt, previous: this.last, ackedThrough: this.last.index };
-        this.#beginningSegment = this.#beginSegment(bytes, fields);
-        await this.#beginningSegment;
+        const begun = this.#beginSegment(bytes, fields);
+        // mutation: check-awaits-next-segment
+        this.#noteOpening(begun);
+        await begun;
         if (this.failure) throw this.failure;
       }
       const segment = this.#activeSegment();

@@ -140,13 +140,18 @@ export class LogFiles {
    * Looks for files that have vanished, and saves what it can. Never rejects: a failed look is repeated by the next.
    */
   async checkFiles(): Promise<void> {
-    // The check sees only files that are in use.
-    await this.#writer.opened();
+    const { isOpening } = this.#writer;
+    await this.#checkFilesInUse();
+    // A file that was being opened is in use now. An opening that began later notices the deletions by itself.
+    if (isOpening) await this.#checkFilesInUse();
+  }
+
+  async #checkFilesInUse(): Promise<void> {
     await this.#inTurn(async () => {
       if (this.#isClosed || this.#isRestarting || this.#writer.failure) return;
       await this.#repair?.check().catch(() => {});
     });
-    // An opening that began meanwhile notices the deletions by itself, and may still be repairing them.
+    // A change to the next segment may still be repairing the last one.
     // mutation: check-awaits-rewrite
     await this.#writer.opened();
   }
