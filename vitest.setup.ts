@@ -16,6 +16,10 @@ const WAIT_MS = 30_000;
 
 const { waitFor } = vi;
 const waitLonger: typeof waitFor = (callback, options) =>
-  waitFor(callback, typeof options === "number" ? options : { timeout: WAIT_MS, ...options });
+  waitFor(callback, typeof options === "number" ? options : { timeout: WAIT_MS, ...options }).catch((error) => {
+    // It rejects with the last attempt's error, which `pnpm mutate` could not tell from a failed assertion.
+    if (error instanceof Error) error.cause ??= new Error("Timed out in waitFor!");
+    throw error;
+  });
 // Test files that share a process share `vi`, too.
 if (!("isPatient" in waitFor)) vi.waitFor = Object.assign(waitLonger, { isPatient: true });

@@ -75,7 +75,7 @@ async function main(): Promise<number> {
         const mutant = mutantOf(mutation, markers);
         const evidence = await (mutation.test === undefined
           ? simulations.verifyKill(mutation, mutant)
-          : tests.verifyKill(testsOf(mutation, markers), mutant));
+          : tests.verifyKill(testsOf(mutation, markers), mutant, mutation.hangs !== undefined));
         console.log(`ok      ${mutation.name}: ${evidence}`);
       } catch (error) {
         console.log(`FAILED  ${mutation.name}: ${(error as Error).message}`);

@@ -25,6 +25,7 @@ describe("the mutations", () => {
     ["a | test", "changes nothing"],
     ["a\n  m: drop", "needs either"],
     ["a | test | seeds 1\n  m: drop", "needs either"],
+    ["a | seeds 1..2 | hangs\n  m: drop", "`hangs` needs `test`"],
     ["a | seed 1\n  m: drop", "unknown field"],
     ["a | seeds 1,2\n  m: drop", "needs a range of seeds"],
     ["a | seeds 1..2 | swarm none\n  m: drop", "there is no swarm"],

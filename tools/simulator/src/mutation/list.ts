@@ -10,7 +10,7 @@ export interface Edit {
   readonly operator: string;
 }
 
-const FIELDS = ["test", "tier", "seeds", "swarm", "rules", "script", "redundant"] as const;
+const FIELDS = ["test", "hangs", "tier", "seeds", "swarm", "rules", "script", "redundant"] as const;
 type Field = (typeof FIELDS)[number];
 
 export interface Mutation extends Readonly<Partial<Record<Field, string>>> {
@@ -55,8 +55,10 @@ function parseEntry(entry: string): Mutation {
     if (field === undefined) throw invalid(`unknown field "${part}"`);
     fields[field] = part.slice(field.length).trim();
   }
-  const { test, seeds, tier = "1", swarm } = fields;
-  if (test === undefined ? seeds === undefined : parts.length > 1) throw invalid("needs either `seeds` or only `test`");
+  const { test, hangs, seeds, tier = "1", swarm } = fields;
+  if (hangs !== undefined && test === undefined) throw invalid("`hangs` needs `test`");
+  if (test === undefined ? seeds === undefined : parts.length > (hangs === undefined ? 1 : 2))
+    throw invalid("needs either `seeds` or only `test`");
   if (seeds !== undefined && parseRanges(seeds).every(([first, last]) => first === last))
     throw invalid("needs a range of seeds, because a single seed loses its power when the order of events changes");
   if (!["1", "2", "3"].includes(tier)) throw invalid(`there is no tier ${tier}`);

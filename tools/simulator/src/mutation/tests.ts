@@ -4,6 +4,10 @@ import type { Plugin } from "vitest/config";
 import { createVitest, type TestCase, type Vitest } from "vitest/node";
 import type { Mutant, TestSelection } from "./markers.ts";
 
+/** How Vitest and the test kit report a wait that has expired. */
+const TIME_OUT =
+  /^(Test|Hook) timed out in |^Timed out in wait|^Matcher did not succeed in time|^waited \d+ ms for |(did not .+|no end) within \d+ ms|has not ended in \d+ ms/;
+
 /** Runs one selection of tests at a time. */
 export class Tests {
   private readonly root: string;
@@ -18,8 +22,11 @@ export class Tests {
     this.hangMs = hangMs;
   }
 
-  /** Resolves to the evidence that the mutant was killed. Rejects otherwise. */
-  async verifyKill(selection: TestSelection, mutant: Mutant): Promise<string> {
+  /**
+   * Resolves to the evidence that the mutant was killed. Rejects otherwise. A busy machine causes time-outs too, so one
+   * counts only if the mutant `hangs`.
+   */
+  async verifyKill(selection: TestSelection, mutant: Mutant, hangs: boolean): Promise<string> {
     const key = JSON.stringify(selection);
     const broken = this.passing.has(key) ? undefined : await this.firstFailure(selection, new Map());
     if (broken !== undefined) throw new Error(`fails without the mutation, too: ${describe(broken)}`);
@@ -29,6 +36,8 @@ export class Tests {
     if (failed === undefined) throw new Error(`survives /${selection.pattern}/ in ${selection.files.join(", ")}`);
     const isInvalid = failed.result().errors?.some(({ name }) => name === "ReferenceError" || name === "SyntaxError");
     if (isInvalid) throw new Error(`is not valid code: ${describe(failed)}`);
+    if (!hangs && failed.result().errors?.every(isTimeOut))
+      throw new Error(`only timed out. If it cannot but hang, add "| hangs": ${describe(failed)}`);
     return describe(failed);
   }
 
@@ -75,6 +84,10 @@ export class Tests {
     await vitest.standalone();
     return vitest;
   }
+}
+
+function isTimeOut({ message, cause }: { message: string; cause?: { message: string } }): boolean {
+  return TIME_OUT.test(message) || TIME_OUT.test(cause?.message ?? "");
 }
 
 function describe(test: TestCase): string {
