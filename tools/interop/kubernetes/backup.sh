@@ -90,6 +90,7 @@ END
 [ $# -gt 0 ] || set -- volume bucket
 for name; do
   $name
-  helm uninstall rookery --cascade foreground --wait >/dev/null
+  # The default strategy of Helm 4 gives up while pods are terminating (its issue 32261).
+  helm uninstall rookery --cascade foreground --wait=legacy >/dev/null
   k delete pvc --all >/dev/null
 done
