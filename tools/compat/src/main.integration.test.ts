@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { temporaryDirectory } from "@rookery/testkit/cleanup";
 import { outputOf, run } from "@rookery/testkit/process";
 import { expect, it } from "vitest";
-import { newestOf, RELEASES, REPOSITORY, readReleases } from "./releases.ts";
+import { RELEASES, REPOSITORY, readReleases } from "./releases.ts";
 
 const SLOW = { timeout: 600_000 };
 const OPTIONS = { cwd: REPOSITORY, timeoutMs: SLOW.timeout };
@@ -61,14 +61,14 @@ it("leaves only the read-only and chart checks, repeated formats and intermediat
   const [all, quick] = await Promise.all([list(), list("--quick")]);
   const isUpgrade = (name: string) => name.startsWith("upgrade/");
   const releases = readReleases(RELEASES);
-  const { version } = JSON.parse(readFileSync(join(REPOSITORY, "apps/rookery/package.json"), "utf8"));
-  // Between the two commits of a release, the checkout's version has no record yet.
-  const newest = (releases.find((release) => release.version === version) ?? newestOf(releases))?.commit;
-  const repeated = releases.flatMap(({ commit, repeatsFormat }) => (repeatsFormat && commit !== newest ? commit : []));
+  const previous = releases.find(({ isPrevious }) => isPrevious)?.commit;
+  const repeated = releases.flatMap(({ commit, repeatsFormat, isPrevious }) =>
+    repeatsFormat && !isPrevious ? commit : [],
+  );
   const isLeftOut = new RegExp(`^(upgrade|read-only|chart|data/(${repeated.join("|")}))/`);
   expect(repeated).toContain("c779c3f");
   expect(quick.filter((name) => !isUpgrade(name))).toEqual(all.filter((name) => !isLeftOut.test(name)));
-  expect(quick.filter(isUpgrade).sort()).toEqual(["upgrade/5f04ab2", `upgrade/${newest}`].sort());
+  expect(quick.filter(isUpgrade).sort()).toEqual(["upgrade/5f04ab2", `upgrade/${previous}`].sort());
 });
 
 it.for([

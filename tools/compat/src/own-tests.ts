@@ -7,7 +7,7 @@ import { basename, dirname, join, relative, resolve } from "node:path";
 import { git, resolveCommit } from "@rookery/testkit/history";
 import { outputOf } from "@rookery/testkit/process";
 import type { Context } from "./context.ts";
-import { newestOf, type Release } from "./releases.ts";
+import type { Release } from "./releases.ts";
 import type { Check } from "./runner.ts";
 
 /** What the tests of a check cover, as directories of the repository. The packages are those that applications call. */
@@ -42,7 +42,7 @@ export function ownTestChecks(releases: readonly Release[]): Check[] {
   return Object.entries(SUBJECTS).flatMap(([name, directories]) =>
     releases.map((release) => ({
       name: `${name}/${release.commit}`,
-      releases: release === newestOf(releases) ? ["newest"] : [],
+      releases: release.isPrevious ? ["previous"] : [],
       needsAll: true,
       runsAlone: true,
       run: (context) => runTests(context, release, directories),

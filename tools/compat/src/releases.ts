@@ -1,4 +1,5 @@
 /** A release is a directory named after its commit. README.md describes what it contains. */
+import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -16,28 +17,26 @@ export interface Release {
   readonly hasChart?: boolean;
   /**
    * Whether an earlier release has the same storage format. `--quick` then leaves its archives and its upgrade to that
-   * one, unless this is the newest release.
+   * one, unless this is the previous release.
    */
   readonly repeatsFormat?: boolean;
+  /** Whether the checkout follows this release. Most users upgrade from it. */
+  readonly isPrevious?: boolean;
   /** Type changes and failing tests that are accepted: how the reported line begins → why. */
   readonly accepted?: Readonly<Record<string, string>>;
 }
 
 export function readReleases(parent: string): Release[] {
+  const program = join(REPOSITORY, "tools/release/src/previous-release.mjs");
+  const previous = execFileSync(process.execPath, [program, parent], { encoding: "utf8" }).trim();
   return readdirSync(parent, { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && /^[0-9a-f]{7,40}$/.test(entry.name))
     .map(({ name }) => ({
       ...JSON.parse(readFileSync(join(parent, name, "release.json"), "utf8")),
       commit: name,
       directory: join(parent, name),
+      isPrevious: name === previous,
     }));
-}
-
-/** Most users upgrade from this one. */
-export function newestOf(releases: readonly Release[]): Release | undefined {
-  const byVersion = (a: Release, b: Release) =>
-    (a.version ?? "").localeCompare(b.version ?? "", "en", { numeric: true });
-  return [...releases].sort(byVersion).at(-1);
 }
 
 /** The names of the release's files in one of its subdirectories, without the extension. */

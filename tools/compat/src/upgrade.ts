@@ -13,7 +13,7 @@ import { modeOf, type Program, rookery, type Server } from "@rookery/testkit/ser
 import { type Context, mainOf, SUPER, serverLines } from "./context.ts";
 import { formatOf, newestFormat } from "./data/make.ts";
 import { childrenOf, create } from "./data/tree.ts";
-import { newestOf, type Release } from "./releases.ts";
+import type { Release } from "./releases.ts";
 import type { Check } from "./runner.ts";
 
 const WRITERS = 4;
@@ -32,7 +32,7 @@ export function upgradeChecks(releases: readonly Release[]): Check[] {
   const oldestFormat = Math.min(...releases.map(({ format }) => format));
   return releases.map((release) => ({
     name: `upgrade/${release.commit}`,
-    isExhaustive: release !== newestOf(releases) && (release.repeatsFormat === true || release.format > oldestFormat),
+    isExhaustive: !release.isPrevious && (release.repeatsFormat === true || release.format > oldestFormat),
     async run(context) {
       const earlier = rookery(mainOf(await checkoutOf(release.commit, "server")));
       const current = rookery(mainOf(context.root));

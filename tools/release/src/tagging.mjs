@@ -1,9 +1,7 @@
 /** Checks that a checkout is a complete release, and tags it. packaging/README.md has the procedure. */
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-
-const RELEASES = "tools/compat/releases";
+import { RELEASES, recordedReleases } from "./previous-release.mjs";
 
 /**
  * @param {string} root The repository.
@@ -43,8 +41,5 @@ export function assertUnreleased(root, version) {
 
 /** @param {string} root @param {string} version */
 function recordedCommit(root, version) {
-  return readdirSync(join(root, RELEASES)).find((name) => {
-    const path = join(root, RELEASES, name, "release.json");
-    return existsSync(path) && JSON.parse(readFileSync(path, "utf8")).version === version;
-  });
+  return recordedReleases(join(root, RELEASES)).find((release) => release.version === version)?.commit;
 }

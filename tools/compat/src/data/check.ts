@@ -6,7 +6,7 @@ import { readdirSync } from "node:fs";
 import { until } from "@rookery/testkit/process";
 import { modeOf, type Server, type Settings } from "@rookery/testkit/server";
 import { SUPER, serverLines } from "../context.ts";
-import { newestOf, type Release } from "../releases.ts";
+import type { Release } from "../releases.ts";
 import type { Check } from "../runner.ts";
 import { archivesOf, type Kind, unpack, whySkipped } from "./archive.ts";
 import { Opened } from "./opened.ts";
@@ -23,7 +23,7 @@ export function dataChecks(releases: readonly Release[]): Check[] {
     archivesOf(release).map((archive) => ({
       name: `data/${archive.name}`,
       needsAll: archive.kind in TAKEOVERS,
-      isExhaustive: release.repeatsFormat === true && release !== newestOf(releases),
+      isExhaustive: release.repeatsFormat === true && !release.isPrevious,
       skipped: whySkipped(archive),
       async run(context) {
         const ids = archive.kind === "tree" ? [] : await unpack(context, archive);

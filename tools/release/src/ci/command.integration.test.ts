@@ -7,11 +7,11 @@ import { describe, expect, it, onTestFinished } from "vitest";
 
 const COMMAND = new URL("command.mjs", import.meta.url).href;
 
-/** A step as source text. It runs alone, and depends on the directory of its group. `${seed}` is its seed. */
+/** A step as source text. It runs alone, and its subject is the directory of its group. `${seed}` is its seed. */
 function step(name: string, command: string, more = "") {
-  const inputs = `[(path) => path.startsWith("${name.split("/")[0]}/")]`;
+  const subject = `[(path) => path.startsWith("${name.split("/")[0]}/")]`;
   const kind = `load: "alone", minutes: 9, node: "machine"`;
-  return `{ name: "${name}", ${kind}, inputs: ${inputs}, command: ({ seed, scale }) => \`${command}\`, ${more} }`;
+  return `{ name: "${name}", ${kind}, subject: ${subject}, command: ({ seed, scale }) => \`${command}\`, ${more} }`;
 }
 
 const STEPS = [step("a/one", "echo ran one"), step("a/two", "echo ran two"), step("b", "echo ran b")];
@@ -35,7 +35,7 @@ function repository() {
 
   /** `ran` has the words that the steps have printed as `ran WORD`. */
   const ci = (steps: readonly string[], args: readonly string[] = [], env: NodeJS.ProcessEnv = {}) => {
-    const plan = `{ root: ".", script: ".ci/demo", record: "record.tsv", steps: [${steps}] }`;
+    const plan = `{ root: ".", script: ".ci/demo", record: "record.tsv", previous: process.env.PREVIOUS, steps: [${steps}] }`;
     write(
       "temp/demo.mjs",
       `import { main } from "${COMMAND}"; process.exitCode = await main(${plan}, process.argv.slice(2));`,
@@ -137,10 +137,10 @@ describe("the record", () => {
     ["nothing", "temp/ignored", "text", ""],
     ["a source file", "a/source", "second", "one two"],
     ["a new file", "b/new", "text", "b"],
-    ["a path that no rule names", "elsewhere/file", "text", "one two b"],
+    ["a file that is no subject", "elsewhere/file", "text", ""],
     ["the version", "package.json", '{\n  "version": "1.1.0"\n}', ""],
     ["a changelog", "a/CHANGELOG.md", "text", ""],
-  ])("after a change of %s, leaves only the steps to run that depend on it", (_, path, text, words) => {
+  ])("after a change of %s, leaves only the steps to run whose subject it is", (_, path, text, words) => {
     const { ci, write } = repository();
     const ran = words.split(" ").filter(Boolean);
     expect(ci(STEPS, ["--status"])).toMatchObject({ status: 1, stdout: expect.stringContaining("3 of 3 steps") });
@@ -150,6 +150,13 @@ describe("the record", () => {
     expect([status, stdout.match(/ stale /g)?.length ?? 0]).toEqual([Math.min(1, ran.length), ran.length]);
     expect(ci(STEPS)).toMatchObject({ status: 0, ran });
     expect(ci(STEPS, ["--status"]).status).toBe(0);
+  });
+
+  it("has no pass when the next release begins", () => {
+    const { ci } = repository();
+    ci(STEPS, [], { PREVIOUS: "first" });
+    expect(ci(STEPS, ["--status"], { PREVIOUS: "first" }).status).toBe(0);
+    expect(ci(STEPS, [], { PREVIOUS: "second" }).ran).toEqual(["one", "two", "b"]);
   });
 
   it("does not skip a step whose command has changed, or that is asked for again", () => {
@@ -193,7 +200,7 @@ describe("the record", () => {
     expect(ci(steps).ran).toEqual(["140"]);
   });
 
-  it("gets no result of a step whose inputs changed while it ran, or that tested something else", () => {
+  it("gets no result of a step whose subject changed while it ran, or that tested something else", () => {
     const { ci, rows } = repository();
     expect(ci([step("a", "true"), step("b", "echo second >b/source")]).stdout).toMatch(/^b .* is not recorded/m);
     expect(ci(STEPS, [], { TARGET: "zookeeper" })).toMatchObject({ status: 0, ran: ["one", "two", "b"] });

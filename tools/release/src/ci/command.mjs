@@ -9,14 +9,14 @@ import { FAILED, readRecord, statusOf, writeResult } from "./record.mjs";
 import { commandOf, select, uses } from "./steps.mjs";
 
 /**
- * @import { Rule, Search, Step } from "./steps.mjs"
+ * @import { Search, Step } from "./steps.mjs"
  * @typedef {object} Plan
  * @property {string} root The repository.
  * @property {string} script Such as `.ci/full`.
  * @property {string} help
  * @property {readonly Step[]} steps They start in this order, as far as they fit.
  * @property {string} [record] Its path below the root. Without one, every selected step runs.
- * @property {readonly Rule[]} [others] Files that matter only to the steps that name them.
+ * @property {string} [previous] The release that the candidate follows.
  */
 
 /** These make the suites test something else than this checkout's defaults, so such a run is not recorded. */
@@ -52,7 +52,7 @@ export async function main(plan, args) {
   }
 }
 
-/** The names of the steps that have not passed with the inputs as they are now. @param {Plan} plan */
+/** The names of the steps that have not passed with their subjects as they are now. @param {Plan} plan */
 export function stepsLeft(plan) {
   return [...statusesOf(plan)].flatMap(([name, { status }]) => (status === "passed" ? [] : name));
 }
@@ -70,8 +70,8 @@ function statusesOf(plan) {
 }
 
 /** @param {Plan} plan */
-function keysNow({ root, steps, record, others = [] }) {
-  return keysOf(steps, [...others, (path) => path === record || path === `${record}.new`], digestsOf(root));
+function keysNow({ root, steps, previous = "" }) {
+  return keysOf(steps, previous, digestsOf(root));
 }
 
 /** @param {Plan} plan @param {readonly Step[]} steps */
@@ -104,7 +104,7 @@ async function run(plan, selected, again) {
   const skips = !again && seed === undefined && scale === undefined;
   const steps = selected.filter(({ name }) => !(skips && before?.get(name)?.status === "passed"));
   if (steps.length < selected.length && steps.every(({ isRequired }) => isRequired)) {
-    console.log("These steps have passed with the same inputs. --again runs them anyway.");
+    console.log("These steps have passed, and their subjects are unchanged. --again runs them anyway.");
     return 0;
   }
 
@@ -144,7 +144,7 @@ async function run(plan, selected, again) {
       const names = plan.steps.map((each) => each.name);
       if (missesFailure(step)) verdict += ", but is not recorded, because it has failed with another seed or scale";
       else if (keysNow(plan).get(name) === key) writeResult(join(plan.root, `${plan.record}`), names, name, result);
-      else verdict += ", but is not recorded, because its inputs changed during the run";
+      else verdict += ", but is not recorded, because its subject changed during the run";
     }
     const line = `${name.padEnd(30)} ${`${seconds}`.padStart(5)} s  ${verdict}`;
     outcomes.set(step, { line, hasPassed: failure === undefined, search });

@@ -1,6 +1,8 @@
-/** The steps of `.ci/full`, and the inputs of each. */
+/** The steps of `.ci/full`, and the subject of each: what it exists to test, not all that its programs import. */
+import { previousRelease } from "../previous-release.mjs";
 import { BUILD, ROOT, SIMULATE } from "./common.mjs";
-import { dependenciesOf, files, isDocument, isRunner, isTest, program, sources, tested } from "./rules.mjs";
+import { files, isDocument, sources, tests } from "./rules.mjs";
+import { uses } from "./steps.mjs";
 
 /** @import { Load, Rule, Step } from "./steps.mjs" */
 
@@ -9,7 +11,8 @@ const help = `Usage: .ci/full [--status | --again] [STEP or GROUP]...
 The checks that are too slow for the merge gate, use fresh seeds, or depend on the machine's speed. Run them on a quiet
 machine. They need what .ci/run needs, and go. The container and fleet steps need root.
 
-A step runs unless .ci/record.tsv says that it has passed with the same inputs. One that failed repeats its search.
+Each step must pass once for a release. It is then skipped until its subject changes, as .ci/record.tsv records.
+Random searches run first, and one that has failed repeats its seed.
 
   --status           list the result of each step, and exit with 1 if any is left
   --again            also run the steps that have passed
@@ -19,31 +22,54 @@ A step runs unless .ci/record.tsv says that it has passed with the same inputs. 
   TARGET=zookeeper   run the interop suites against Apache ZooKeeper, and record nothing
 `;
 
-const BINARY = program("apps/rookery");
-const SIMULATOR = program("tools/simulator");
-const BENCH = [
-  ...BINARY,
-  ...program("apps/bench"),
-  sources("tools/interop/lib.sh", "tools/interop/pom.xml", "tools/interop/recipes/pom.xml"),
-];
-const TORTURE = [...BINARY, ...program("tools/torture"), sources("tools/interop/lib.sh", "tools/interop/kazoo/")];
-const BEHAVIOUR_SUITE = [...program("tools/behaviour"), files("tools/behaviour/DIFFERENCES.md")];
-const BEHAVIOUR = [...BINARY, ...BEHAVIOUR_SUITE];
-const ENGINE = [...BINARY, ...tested("packages/storage-lmdb")];
-const PACKAGING = sources("packaging/", "Dockerfile", ".dockerignore", "tools/release/", "tools/git-install/");
-const RELEASE = [sources("packages/"), ...program("apps/container"), PACKAGING];
-const COMPAT = [...BINARY, ...RELEASE, ...program("tools/compat"), sources("apps/examples/")];
-/** Some tests run the examples of a README or of the manual. */
-const PACKAGE_TESTS = [...BINARY, files("packages/", "apps/rookery/", "apps/docs/pages/")];
-/** @type {Rule} */
-const isPackageTest = (path) => path.startsWith("packages/") && isTest(path);
-const INTEROP = [
-  ...BINARY,
-  dependenciesOf("tools/interop"),
-  (/** @type {string} */ path) => /^tools\/interop\/([^/]+$|bin\/|sasl\/|kazoo\/)/.test(path) && !isDocument(path),
-];
+/** Whole packages, or paths below their `src`. @param {string} name @param {string[]} parts */
+function code(name, ...parts) {
+  const directory = name === "rookery" ? "apps/rookery" : `packages/${name}`;
+  return parts.length === 0 ? sources(`${directory}/`) : sources(...parts.map((part) => `${directory}/src/${part}`));
+}
 
-const LAST_RELEASE = "$(git log -1 --format=%H --grep '^Release [0-9][0-9.]*$' HEAD^)";
+/** @param {string[]} directories Of tools/interop. */
+function suite(...directories) {
+  return sources(...directories.map((directory) => `tools/interop/${directory}/`));
+}
+
+/** @param {string[]} names */
+function pages(...names) {
+  return files(...names.map((name) => `apps/docs/pages/${name}`));
+}
+
+const CONSENSUS = code("consensus", "");
+const ENGINE = code("storage-lmdb");
+const LOG = code("storage-lmdb", "log/", "medium", "engine");
+const STATE = code("storage-lmdb", "state/", "runs/", "prefetch/", "medium", "engine");
+const DISK_SPACE = [code("storage-lmdb", "space/", "directory/"), code("server", "member/roles/space")];
+const MEMBER = code("server", "member/");
+const ENSEMBLE = [code("server", "peer/", "ensemble/", "identity/", "member/roles/"), code("protocol", "peer/")];
+const SESSIONS = code("server", "member/sessions/", "member/roles/session", "member/handshakes", "member/failover");
+const CONNECTIONS = code("server", "net/", "sockets/", "member/admission/", "member/clients/", "time-slice");
+/** What ZooKeeper's clients and applications exist to check: the bytes on the wire. */
+const WIRE = [code("protocol", "client/"), code("server", "member/requests", "member/handshakes", "member/clients/")];
+const SEMANTICS = [...WIRE, code("tree"), code("server", "member/writes", "report/")];
+const TLS = [code("server", "secure/"), code("credentials", "certificates/", "stores/")];
+const SASL = [code("server", "sasl/"), code("credentials", "kerberos/", "logins/"), code("client", "auth/")];
+const BACKUP = [code("backup"), code("rookery", "backup/")];
+const TAKEOVER = [code("takeover"), code("zookeeper-files"), code("rookery", "takeover/")];
+const START = [sources("apps/rookery/launcher/"), code("rookery", "heap-", "engine", "serve/")];
+/** What decides the contents of the packed packages and the release files. @type {Rule} */
+const isManifest = (path) => /^((packages|apps)\/[^/]+\/)?(package\.json|tsup\.config\.ts|pnpm-lock\.yaml)$/.test(path);
+/** @type {Rule} */
+const isApiReport = (path) => path.endsWith(".api.md");
+const PACKING = [isManifest, sources("tools/release/", "packaging/licenses/")];
+const IMAGE = sources("apps/container/", "packaging/image/", "Dockerfile", ".dockerignore");
+const CHART = sources("packaging/helm/", "packaging/kubernetes/");
+const SIMULATOR = sources("tools/simulator/src/", "tools/stage/");
+const MUTATIONS = sources("tools/simulator/mutations.txt", "tools/simulator/src/mutat");
+const TORTURE = sources("tools/torture/");
+const BEHAVIOUR_SUITE = [sources("tools/behaviour/"), files("tools/behaviour/DIFFERENCES.md")];
+const FLEET = [sources("apps/bench/src/fleet/"), CONNECTIONS, SESSIONS];
+const COMPAT = sources("tools/compat/");
+
+const PREVIOUS = previousRelease(ROOT);
 const THREADS = "ROOKERY_IO_THREADS=2";
 const VITEST = "pnpm exec vitest run";
 const UNIT_TESTS = `${VITEST} --project 'unit*' packages apps/rookery`;
@@ -53,37 +79,27 @@ const RELEASE_FILES = { holds: "dist/release" };
 const FIXED_PORTS = { holds: "fixed ports" };
 
 /**
- * @param {Load} load @param {string} name @param {number} minutes @param {Rule[]} inputs
+ * @param {Load} load @param {string} name @param {number} minutes @param {Rule[]} subject
  * @param {Step["command"]} command @param {Partial<Step>} [more] @returns {Step}
  */
-function step(load, name, minutes, inputs, command, more) {
-  return { load, name, minutes, inputs, command, ...more };
+function step(load, name, minutes, subject, command, more) {
+  return { load, name, minutes, subject, command, ...more };
 }
 
 /**
- * A background step may wait for a core as long as the others run.
+ * Runs fresh seeds for so much CPU time.
  *
- * @param {string} name @param {Rule[]} inputs @param {Step["command"]} command
+ * @param {string} name @param {number} minutes @param {Rule[]} subject @param {string} flags
  */
-function computed(name, inputs, command) {
-  return step("background", name, 180, inputs, command);
-}
-
-/** Runs fresh seeds for so much CPU time. @param {string} name @param {number} minutes @param {string} flags */
-function search(name, minutes, flags) {
-  return computed(`seeds/${name}`, SIMULATOR, ({ seed, scale }) => {
+function search(name, minutes, subject, flags) {
+  return step("busy", `seeds/${name}`, 60, [SIMULATOR, ...subject], ({ seed, scale }) => {
     return `${SIMULATE} ${flags} --seeds ${seed} --minutes ${minutes * scale}`;
   });
 }
 
-/** The inputs of a suite of tools/interop, which may use the files of others. @param {string[]} directories */
-function suite(...directories) {
-  return [...INTEROP, sources(...directories.map((directory) => `tools/interop/${directory}/`))];
-}
-
-/** @param {Load} load @param {string} name @param {Rule[]} [inputs] Beside its own. @param {Partial<Step>} [more] */
-function interop(load, name, inputs = [], more = {}) {
-  return step(load, `interop/${name}`, 30, [...suite(name), ...inputs], `tools/interop/${name}/run.sh`, more);
+/** @param {string} name @param {Rule[]} subject Beside its own files. @param {Partial<Step>} [more] */
+function interop(name, subject, more = {}) {
+  return step("busy", `interop/${name}`, 30, [suite(name), ...subject], `tools/interop/${name}/run.sh`, more);
 }
 
 /** A longer search runs each test with every release and size. @param {string} group @returns {Step["command"]} */
@@ -93,142 +109,145 @@ function sampled(group) {
 
 /** @param {string} name @param {Step["command"]} [command] @param {Partial<Step>} [more] */
 function takeover(name, command = sampled(name), more = {}) {
-  const inputs = [...suite("takeover"), pages("takeover", "from-zookeeper"), ...(more.inputs ?? [])];
-  return step("busy", `takeover/${name}`, 30, inputs, command, { ...more, inputs });
+  const subject = [suite("takeover"), ...TAKEOVER, pages("takeover", "from-zookeeper")];
+  return step("busy", `takeover/${name}`, 30, subject, command, more);
 }
 
-/** @param {string} name @param {string} script @param {Load} [load] */
-function kubernetes(name, script, load = "busy") {
-  const inputs = [...suite("kubernetes"), ...RELEASE, pages("backup", "takeover", "deploy")];
-  return step(load, `kubernetes/${name}`, 30, inputs, `tools/interop/kubernetes/${script}`, RELEASE_FILES);
-}
-
-/** @param {string[]} names */
-function pages(...names) {
-  return files(...names.map((name) => `apps/docs/pages/${name}`));
+/** @param {string} name @param {string} script @param {Rule[]} subject Beside the chart. @param {Load} [load] */
+function kubernetes(name, script, subject, load = "busy") {
+  const all = [suite("kubernetes"), CHART, ...subject];
+  return step(load, `kubernetes/${name}`, 30, all, `tools/interop/kubernetes/${script}`, RELEASE_FILES);
 }
 
 // biome-ignore format: a line for each step
 const timed = [
-  step("alone", "bench", 20, BENCH, `[ "$(git rev-parse --is-shallow-repository)" = false ] || git fetch --quiet --unshallow; pnpm bench check --against "${LAST_RELEASE}"`),
-  step("alone", "lock-recovery", 10, BENCH, "pnpm bench locks --freeze"),
-  step("alone", "fleet/named", 30, BENCH, "pnpm bench fleet --systems lazy"),
-  step("alone", "fleet/seeds", 30, BENCH, ({ seed, scale }) => `pnpm bench fleet --systems lazy --seeds ${seed}..${seed + 12 * scale - 1}`),
-  step("alone", "real-time", 10, [...BINARY, ...tested("apps/examples"), ...tested("packages/client"), files("apps/examples/", "tools/tidy/src/integration.mjs")], "REAL_TIME_BOUNDS=1 pnpm test:integration apps/examples/src/service packages/client/test/process"),
-  step("alone", "torture/ensemble", 20, TORTURE, ({ seed, scale }) => `pnpm torture --minutes ${2 * scale} --seed ${seed}`),
-  step("alone", "torture/standalone", 10, TORTURE, ({ seed, scale }) => `pnpm torture --servers 1 --minutes ${scale} --seed ${seed}`),
-  step("alone", "torture/io-threads", 20, TORTURE, ({ seed, scale }) => `${THREADS} pnpm torture --minutes ${2 * scale} --seed ${seed}`),
+  step("alone", "bench", 20, [sources("apps/bench/"), CONNECTIONS, MEMBER, CONSENSUS, LOG, STATE, code("tree"), code("protocol")], `[ "$(git rev-parse --is-shallow-repository)" = false ] || git fetch --quiet --unshallow; pnpm bench check --against ${PREVIOUS}`),
+  step("alone", "lock-recovery", 10, [code("recipes", "locks/"), SESSIONS], "pnpm bench locks --freeze"),
+  step("alone", "fleet/named", 30, FLEET, "pnpm bench fleet --systems lazy"),
+  step("alone", "fleet/seeds", 30, FLEET, ({ seed, scale }) => `pnpm bench fleet --systems lazy --seeds ${seed}..${seed + 12 * scale - 1}`),
+  step("alone", "real-time", 10, [sources("apps/examples/"), code("client"), tests("apps/examples/src/service", "packages/client/test/process")], "REAL_TIME_BOUNDS=1 pnpm test:integration apps/examples/src/service packages/client/test/process"),
+  step("alone", "torture/ensemble", 20, [TORTURE, CONSENSUS, ...ENSEMBLE, MEMBER, ENGINE], ({ seed, scale }) => `pnpm torture --minutes ${2 * scale} --seed ${seed}`),
+  step("alone", "torture/standalone", 10, [TORTURE, code("server", ""), code("tree"), ENGINE], ({ seed, scale }) => `pnpm torture --servers 1 --minutes ${scale} --seed ${seed}`),
+  step("alone", "torture/io-threads", 20, [TORTURE, CONNECTIONS], ({ seed, scale }) => `${THREADS} pnpm torture --minutes ${2 * scale} --seed ${seed}`),
   // The gate runs this suite without I/O threads.
-  step("alone", "behaviour/rookery", 20, BEHAVIOUR, ({ seed }) => `${THREADS} REAL_TIME_BOUNDS=1 FUZZ_SEED=${seed} tools/behaviour/run.sh rookery`),
+  step("alone", "behaviour/rookery", 20, [...BEHAVIOUR_SUITE, ...SEMANTICS, SESSIONS, CONNECTIONS], ({ seed }) => `${THREADS} REAL_TIME_BOUNDS=1 FUZZ_SEED=${seed} tools/behaviour/run.sh rookery`),
   // It bounds the time in which seven servers start and elect.
-  kubernetes("cases", "cases.sh", "alone"),
+  kubernetes("cases", "cases.sh", [code("server", "identity/")], "alone"),
 ];
 
 // biome-ignore format: a line for each step
 const wide = [
-  step("wide", "mutate/tests", 60, [...BINARY, ...tested("tools/simulator"), ...tested("apps/rookery"), sources("packages/"), isPackageTest], "cd tools/simulator && node dist/mutate.js --only tests"),
-  step("wide", "soak", 30, [...BINARY, sources("packages/", "apps/examples/", "tools/simulator/"), (path) => path.endsWith(".soak.test.ts"), pages("backup")], ({ seed }) => `SEED=${seed} pnpm test:soak`),
+  step("wide", "mutate/tests", 60, [MUTATIONS], "cd tools/simulator && node dist/mutate.js --only tests"),
+  step("wide", "soak", 30, [code("client"), code("recipes"), ...BACKUP, tests(".soak."), pages("backup")], ({ seed }) => `SEED=${seed} pnpm test:soak`),
   takeover("short", ({ seed }) => `SEED=${seed} tools/interop/takeover/run.sh`, { load: "wide" }),
-  step("wide", "properties", 15, [...BINARY, sources("packages/"), isPackageTest], ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${VITEST} $(git grep -l fast-check -- '*.integration.test.ts')`),
+  step("wide", "properties", 15, [code("tree"), code("recipes"), code("node-zookeeper-client"), code("config", "text/"), code("storage"), ENGINE], ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${VITEST} $(git grep -l fast-check -- '*.integration.test.ts')`),
   // The gate runs the integration tests on the image's Node. The binary starts differently on others.
-  step("wide", "node/image", 30, PACKAGE_TESTS, ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${UNIT_TESTS}`),
-  step("wide", "node/oldest", 30, PACKAGE_TESTS, `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process net/threads/io-threads packages/storage-sqlite`, { node: OLDEST_NODE }),
-  step("wide", "node/newest", 30, [...PACKAGE_TESTS, ...COMPAT], `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process && pnpm compat sqlite`, { node: NEWEST_NODE }),
-  step("wide", "compat/data", 30, COMPAT, "pnpm compat --all data", FIXED_PORTS),
-  step("wide", "compat/others", 30, [...COMPAT, files("apps/rookery/CONFIGURATION.md")], 'pnpm compat --all $(node tools/compat/dist/main.js --list | grep -vE "^(data|examples|tests)/")', FIXED_PORTS),
+  step("wide", "node/image", 30, [...START, isManifest], ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${UNIT_TESTS}`),
+  step("wide", "node/oldest", 30, [...START, isManifest, code("server", "net/threads/")], `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process net/threads/io-threads packages/storage-sqlite`, { node: OLDEST_NODE }),
+  step("wide", "node/newest", 30, [...START, isManifest, code("storage-sqlite")], `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process && pnpm compat sqlite`, { node: NEWEST_NODE }),
+  step("wide", "compat/data", 30, [COMPAT, ENGINE, code("storage-sqlite"), code("tree", "store/"), code("protocol", "peer/"), ...BACKUP], "pnpm compat --all data", FIXED_PORTS),
+  step("wide", "compat/others", 30, [COMPAT, isApiReport, CHART, code("config"), code("rookery"), code("protocol", "peer/"), code("server", "peer/", "report/")], 'pnpm compat --all $(node tools/compat/dist/main.js --list | grep -vE "^(data|examples|tests)/")', FIXED_PORTS),
 ];
 
 // biome-ignore format: a line for each step
 const busy = [
-  kubernetes("page", "run.sh page"),
+  search("tier2", 4, [CONSENSUS, ...ENSEMBLE, MEMBER, LOG, code("tree")], "--tier 2"),
+  search("operator", 4, [CONSENSUS, ...ENSEMBLE, ...BACKUP], "--tier 2 --swarm operator"),
+  search("connections", 3, [CONSENSUS, CONNECTIONS, MEMBER], "--tier 2 --swarm connections"),
+  search("tier1", 2, [CONSENSUS], "--tier 1"),
+  search("elections", 2, [CONSENSUS, ...ENSEMBLE], "--tier 2 --swarm elections"),
+  search("fleet", 2, [CONSENSUS, CONNECTIONS, MEMBER], "--tier 2 --swarm fleet"),
+  search("takeovers", 1, TAKEOVER, "--tier 3"),
+  search("background", 1, [MEMBER], "--tier 2 --swarm background"),
+  search("tolerance", 1, [CONSENSUS, ...ENSEMBLE], "--tier 2 --swarm tolerance"),
+  search("standalone", 1, [CONSENSUS, MEMBER], "--tier 2 --swarm standalone"),
+  kubernetes("page", "run.sh page", [IMAGE, pages("deploy")]),
   takeover("kinds"),
-  kubernetes("chart", "run.sh chart"),
+  kubernetes("chart", "run.sh chart", [IMAGE]),
   takeover("ways"),
-  kubernetes("backup", "backup.sh"),
+  kubernetes("backup", "backup.sh", [...BACKUP, pages("backup")]),
   takeover("observer"),
-  kubernetes("takeover", "takeover.sh"),
+  kubernetes("takeover", "takeover.sh", [...TAKEOVER, pages("takeover")]),
   takeover("restarts"),
-  step("busy", "image", 30, [...suite("image"), ...RELEASE], "tools/interop/image/run.sh", RELEASE_FILES),
+  step("busy", "image", 30, [suite("image"), IMAGE, ...PACKING, code("config")], "tools/interop/image/run.sh", RELEASE_FILES),
   takeover("pods"),
-  step("busy", "debian", 30, [...suite("package"), ...RELEASE], "tools/interop/package/run.sh", RELEASE_FILES),
+  step("busy", "debian", 30, [suite("package"), sources("packaging/debian/", "packaging/bin/"), ...PACKING, ...START, code("config", "sources/")], "tools/interop/package/run.sh", RELEASE_FILES),
   takeover("applications"),
-  takeover("kerberos", "ARCHIVE=1 tools/interop/takeover/run.sh kerberos", { ...RELEASE_FILES, inputs: RELEASE }),
+  takeover("kerberos", "ARCHIVE=1 tools/interop/takeover/run.sh kerberos", RELEASE_FILES),
   // Each release has inherited most of its tests, so those in between run only in a longer search.
-  ...["examples", "tests"].map((group) => step("busy", `compat/${group}`, 30, COMPAT, ({ scale }) => `pnpm compat --all ${scale === 1 ? `${group}/5f04ab2 ${group}/newest` : group}`, FIXED_PORTS)),
-  // It shows that the suite expects what ZooKeeper does, so Rookery is no input.
+  ...["examples", "tests"].map((group) => step("busy", `compat/${group}`, 30, [COMPAT, code("client"), code("recipes"), code("admin"), code("server", "testing/")], ({ scale }) => `pnpm compat --all ${scale === 1 ? `${group}/5f04ab2 ${group}/previous` : group}`, FIXED_PORTS)),
+  // It shows that the suite expects what ZooKeeper does, so Rookery is not its subject.
   step("busy", "behaviour/zookeeper", 20, BEHAVIOUR_SUITE, ({ seed }) => `FUZZ_SEED=${seed} tools/behaviour/run.sh zookeeper`),
-  step("busy", "storage/large-tree", 30, TORTURE, ({ scale }) => `pnpm large-tree --znodes ${1_500_000 * scale}`),
-  ...["kafka", "solr", "hbase", "hadoop", "patroni"].map((system) => step("busy", `interop/${system}`, 30, [...suite("guides", "takeover"), pages("kafka", "solr", "hbase", "patroni")], `tools/interop/guides/run.sh ${system}`)),
-  interop("busy", "clickhouse", [pages("clickhouse")]),
-  interop("busy", "install", RELEASE, { command: `${THREADS} tools/interop/install/run.sh`, ...RELEASE_FILES }),
-  interop("busy", "drop-in", RELEASE, RELEASE_FILES),
-  step("busy", "seeds/ensembles", 20, tested("tools/simulator"), ({ seed, scale }) => `for n in $(seq 0 ${scale - 1}); do PROPERTY_SEED=$(((${seed} + 20 * n) % 1000000000)) ${VITEST} tools/simulator/src/ensembles || exit; done`),
-  step("busy", "faults/recipes", 30, tested("packages/recipes"), `FAULT_PAIRS=20 ${VITEST} packages/recipes/test/{recipe-faults,consumer-faults,lock-liveness}`),
-  step("busy", "faults/client", 20, tested("packages/client"), `FAULT_PAIRS=Infinity ${VITEST} packages/client/test/faults`),
-  step("busy", "faults/replica", 20, tested("packages/consensus"), ({ seed, scale }) => `REPLICA_SEEDS=${100 * scale} PROPERTY_SEED=${seed} ${VITEST} packages/consensus/src/replica`),
-  step("busy", "faults/compactions", 20, tested("packages/server"), ({ seed, scale }) => `COMPACTION_SEEDS=${200 * scale} SEED=${seed} ${VITEST} roles/compactions`),
-  step("busy", "faults/disks", 30, tested("apps/rookery"), ({ seed, scale }) => `DISK_ROUNDS=${4 * scale} SEED=${seed} ${VITEST} small-disks`),
-  step("busy", "faults/file-systems", 30, [...suite("file-systems"), ...ENGINE, ...tested("apps/rookery")], "tools/interop/file-systems/run.sh"),
-  step("busy", "faults/io", 20, ENGINE, ({ seed, scale }) => `IO_FAULT_SEEDS=${6 * scale} HOUSEKEEPING_SEEDS=${1000 * scale} SEED=${seed} ${VITEST} io-faults log/housekeeping`),
-  step("busy", "faults/kills", 20, ENGINE, `ENGINE_KILLS=1 ${VITEST} packages/storage-lmdb/src/engine.integration`),
-  step("busy", "faults/runs", 20, ENGINE, ({ seed, scale }) => `RUN_SEEDS=${24 * scale} SEED=${seed} ${VITEST} runs/model`),
-  step("busy", "certificates/chains", 30, [...suite("trust"), ...tested("packages/server")], ({ seed, scale }) => `CHAINS=${4000 * scale} SEED=${seed} tools/interop/trust/run.sh chains`),
-  ...[OLDEST_NODE, "22", undefined, NEWEST_NODE].map((node) => step("busy", `certificates/memory-${node?.split(".")[0] ?? "image"}`, 15, [...suite("trust"), ...tested("packages/server")], "tools/interop/trust/run.sh memory", node === undefined ? {} : { node })),
-  step("busy", "interop/tls-3", 20, suite("tls"), "tools/interop/tls/run.sh servers"),
-  step("busy", "io-threads", 20, tested("packages/server"), ({ seed }) => `${THREADS} PROPERTY_SEED=${seed} ${VITEST} packages/server/src/net packages/server/src/secure`),
-  step("busy", "site", 15, [sources("packages/", "apps/"), isDocument], "pnpm site"),
-  interop("busy", "authentication", [files("tools/behaviour/DIFFERENCES.md")], { command: ({ seed }) => `SEED=${seed} tools/interop/authentication/run.sh` }),
-  interop("busy", "client", [...tested("packages/client"), ...tested("packages/recipes")]),
-  interop("busy", "java", [], { command: "SERVERS=3 tools/interop/java/run.sh" }),
-  interop("busy", "go", suite("refusals"), { command: "SERVERS=3 tools/interop/go/run.sh" }),
-  step("busy", "behaviour/observer", 20, BEHAVIOUR, "tools/behaviour/run.sh observer"),
-  step("busy", "interop/kazoo-election", 10, suite("clickhouse"), "tools/interop/kazoo/run.sh election"),
-  step("busy", "faults/sessions", 20, [...BINARY, ...tested("packages/recipes")], ({ seed }) => `RECIPES_SECONDS=20 RECIPES_SEED=${seed} ${VITEST} packages/recipes/test/{promises,one-way,sleep}`),
-  interop("busy", "trust", tested("packages/server")),
-  interop("busy", "refusals", suite("go", "clickhouse")),
-  interop("busy", "sasl", suite("tls")),
-  interop("busy", "runtimes", [sources("tools/compat/releases/5f04ab2/")]),
-  interop("busy", "jest", RELEASE, RELEASE_FILES),
-  interop("busy", "console", [pages("console")]),
-  ...["shell", "tls", "c", "admin", "kerberos", "recipes", "defaults", "backup", "places", "surroundings"].map((name) => interop("busy", name)),
-  step("busy", "fuzz", 10, program("packages/protocol"), ({ seed, scale }) => `pnpm --filter @rookery/protocol fuzz ${30 * scale} ${seed}`),
+  step("busy", "storage/large-tree", 30, [TORTURE, STATE, code("tree", "store/", "keeper/", "children/"), code("server", "memory-budget")], ({ scale }) => `pnpm large-tree --znodes ${1_500_000 * scale}`),
+  ...["kafka", "solr", "hbase", "hadoop", "patroni"].map((system) => step("busy", `interop/${system}`, 30, [suite("guides"), ...WIRE, pages(system === "hadoop" ? "hbase" : system)], `tools/interop/guides/run.sh ${system}`)),
+  interop("clickhouse", [...SEMANTICS, pages("clickhouse")]),
+  interop("install", [...PACKING, sources("tools/git-install/")], { command: `${THREADS} tools/interop/install/run.sh`, ...RELEASE_FILES }),
+  interop("drop-in", [...PACKING, code("node-zookeeper-client")], RELEASE_FILES),
+  step("busy", "seeds/ensembles", 20, [SIMULATOR, CONSENSUS, ...ENSEMBLE, tests("tools/simulator/src/ensembles")], ({ seed, scale }) => `for n in $(seq 0 ${scale - 1}); do PROPERTY_SEED=$(((${seed} + 20 * n) % 1000000000)) ${VITEST} tools/simulator/src/ensembles || exit; done`),
+  step("busy", "faults/recipes", 30, [code("recipes"), tests("recipe-faults", "consumer-faults", "lock-liveness")], `FAULT_PAIRS=20 ${VITEST} packages/recipes/test/{recipe-faults,consumer-faults,lock-liveness}`),
+  step("busy", "faults/client", 20, [code("client"), tests("client/test/faults")], `FAULT_PAIRS=Infinity ${VITEST} packages/client/test/faults`),
+  step("busy", "faults/replica", 20, [CONSENSUS, tests("consensus/src/replica")], ({ seed, scale }) => `REPLICA_SEEDS=${100 * scale} PROPERTY_SEED=${seed} ${VITEST} packages/consensus/src/replica`),
+  step("busy", "faults/compactions", 20, [code("server", "member/roles/compaction"), tests("roles/compactions")], ({ seed, scale }) => `COMPACTION_SEEDS=${200 * scale} SEED=${seed} ${VITEST} roles/compactions`),
+  step("busy", "faults/disks", 30, [ENGINE, ...DISK_SPACE, tests("small-disks")], ({ seed, scale }) => `DISK_ROUNDS=${4 * scale} SEED=${seed} ${VITEST} small-disks`),
+  step("busy", "faults/file-systems", 30, [suite("file-systems"), ...DISK_SPACE], "tools/interop/file-systems/run.sh"),
+  step("busy", "faults/io", 20, [ENGINE, tests("io-faults", "log/housekeeping")], ({ seed, scale }) => `IO_FAULT_SEEDS=${6 * scale} HOUSEKEEPING_SEEDS=${1000 * scale} SEED=${seed} ${VITEST} io-faults log/housekeeping`),
+  step("busy", "faults/kills", 20, [ENGINE, tests("storage-lmdb/src/engine.integration")], `ENGINE_KILLS=1 ${VITEST} packages/storage-lmdb/src/engine.integration`),
+  step("busy", "faults/runs", 20, [STATE, tests("runs/model")], ({ seed, scale }) => `RUN_SEEDS=${24 * scale} SEED=${seed} ${VITEST} runs/model`),
+  step("busy", "certificates/chains", 30, [suite("trust"), ...TLS], ({ seed, scale }) => `CHAINS=${4000 * scale} SEED=${seed} tools/interop/trust/run.sh chains`),
+  ...[OLDEST_NODE, "22", undefined, NEWEST_NODE].map((node) => step("busy", `certificates/memory-${node?.split(".")[0] ?? "image"}`, 15, [suite("trust"), ...TLS], "tools/interop/trust/run.sh memory", node === undefined ? {} : { node })),
+  step("busy", "interop/tls-3", 20, [suite("tls"), ...TLS, code("server", "peer/")], "tools/interop/tls/run.sh servers"),
+  step("busy", "io-threads", 20, [code("server", "net/", "sockets/", "secure/")], ({ seed }) => `${THREADS} PROPERTY_SEED=${seed} ${VITEST} packages/server/src/net packages/server/src/secure`),
+  step("busy", "site", 15, [sources("apps/docs/"), isDocument], "pnpm site"),
+  interop("authentication", [...SASL, code("credentials"), files("tools/behaviour/DIFFERENCES.md")], { command: ({ seed }) => `SEED=${seed} tools/interop/authentication/run.sh` }),
+  interop("client", [code("client"), code("recipes")]),
+  interop("java", SEMANTICS, { command: "SERVERS=3 tools/interop/java/run.sh" }),
+  interop("go", WIRE, { command: "SERVERS=3 tools/interop/go/run.sh" }),
+  step("busy", "behaviour/observer", 20, [...BEHAVIOUR_SUITE, code("server", "member/roles/", "member/writes")], "tools/behaviour/run.sh observer"),
+  step("busy", "interop/kazoo-election", 10, [suite("kazoo"), code("server", "member/failover", "member/role-changes")], "tools/interop/kazoo/run.sh election"),
+  step("busy", "faults/sessions", 20, [code("recipes"), code("client", "session/"), SESSIONS, tests("test/promises", "test/one-way", "test/sleep")], ({ seed }) => `RECIPES_SECONDS=20 RECIPES_SEED=${seed} ${VITEST} packages/recipes/test/{promises,one-way,sleep}`),
+  interop("trust", TLS),
+  interop("refusals", [code("server", "refusals", "limits-document", "member/admission/")]),
+  interop("sasl", SASL),
+  interop("runtimes", [code("client"), code("recipes")]),
+  interop("jest", [...PACKING, code("server", "testing/")], RELEASE_FILES),
+  interop("console", [sources("apps/console/"), code("admin", "console/"), pages("console")]),
+  interop("shell", [code("shell")]),
+  interop("tls", TLS),
+  interop("c", WIRE),
+  interop("admin", [code("admin"), code("server", "report/", "audit/")]),
+  interop("kerberos", SASL),
+  interop("recipes", [code("recipes")]),
+  interop("defaults", [code("config")]),
+  interop("backup", [...BACKUP, code("zookeeper-files")]),
+  interop("places", BACKUP),
+  interop("surroundings", [code("server", "audit/", "report/health"), code("rookery", "serve/")]),
+  step("busy", "fuzz", 10, [code("protocol")], ({ seed, scale }) => `pnpm --filter @rookery/protocol fuzz ${30 * scale} ${seed}`),
 ];
 
 // biome-ignore format: a line for each step
 const waiting = [
-  step("waiting", "storage/churn", 30, program("packages/storage-lmdb"), ({ seed, scale }) => `pnpm --filter @rookery/storage-lmdb churn --minutes ${20 * scale} --seed ${seed}`),
+  step("waiting", "storage/churn", 30, [STATE, files("packages/storage-lmdb/bench/churn")], ({ seed, scale }) => `pnpm --filter @rookery/storage-lmdb churn --minutes ${20 * scale} --seed ${seed}`),
   // The gate runs kazoo against one server.
-  interop("waiting", "kazoo", [], { command: "SERVERS=3 tools/interop/kazoo/run.sh" }),
+  interop("kazoo", WIRE, { load: "waiting", command: "SERVERS=3 tools/interop/kazoo/run.sh" }),
 ];
 
+/** These may wait for a core as long as the others run. */
 // biome-ignore format: a line for each step
 const background = [
-  computed("mutate/seeds", SIMULATOR, "cd tools/simulator && node dist/mutate.js --only seeds"),
-  search("tier2", 4, "--tier 2"),
-  search("operator", 4, "--tier 2 --swarm operator"),
-  search("connections", 3, "--tier 2 --swarm connections"),
-  search("tier1", 2, "--tier 1"),
-  search("elections", 2, "--tier 2 --swarm elections"),
-  search("fleet", 2, "--tier 2 --swarm fleet"),
-  search("takeovers", 1, "--tier 3"),
-  search("background", 1, "--tier 2 --swarm background"),
-  search("tolerance", 1, "--tier 2 --swarm tolerance"),
-  search("standalone", 1, "--tier 2 --swarm standalone"),
-  computed("model", [sources("packages/consensus/spec/")], "pnpm model --deep"),
+  step("background", "mutate/seeds", 180, [MUTATIONS, SIMULATOR], "cd tools/simulator && node dist/mutate.js --only seeds"),
+  step("background", "model", 180, [sources("packages/consensus/spec/")], "pnpm model --deep"),
 ];
 
-/** The gate alone runs these, apart from what writes the packages' declarations. @type {Rule} */
-const isLinting = (path) =>
-  /^(\.github\/|\.shellcheckrc$|biome\.json$|knip\.json$|ruff\.toml$|tools\/tidy\/(?!src\/(declare|published)\.mjs))/.test(
-    path,
-  );
+/** Random searches find the faults, so they report first. The simulator's are the most fertile. */
+const searches = [...busy, ...waiting, ...wide, ...timed].filter((each) => uses(each, "seed"));
+const others = [...timed, ...wide, ...busy, ...waiting, ...background].filter((each) => !searches.includes(each));
 
 /** @type {import("./command.mjs").Plan} */
 export const FULL = {
   root: ROOT,
   script: ".ci/full",
   help,
-  steps: [BUILD, ...timed, ...wide, ...busy, ...waiting, ...background],
+  steps: [BUILD, ...searches, ...others],
   record: ".ci/record.tsv",
-  others: [isDocument, isTest, isRunner, isLinting],
+  previous: `${PREVIOUS}`,
 };

@@ -1,4 +1,4 @@
-/** The key of a step: a hash of its command, its Node and the files on which it depends. */
+/** The key of a step: a hash of the previous release, and of its command, its Node and the files of its subject. */
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { lstatSync, readFileSync, readlinkSync } from "node:fs";
@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { withoutVersions } from "../versions.mjs";
 import { commandOf, IMAGE_NODE } from "./steps.mjs";
 
-/** @import { Rule, Step } from "./steps.mjs" */
+/** @import { Step } from "./steps.mjs" */
 
 /** Setting a version changes these, and must not outdate the checks of the same sources. */
 const RELEASE_NOTES = /(^|\/)CHANGELOG\.md$|^\.changeset\/|\/released-sources\.sha256$/;
@@ -31,24 +31,17 @@ export function digestsOf(root) {
 }
 
 /**
- * A file that no rule names is an input of every step, so a forgotten directory costs time and never a check.
- *
  * @param {readonly Step[]} steps
- * @param {readonly Rule[]} others Files that matter only to the steps that name them.
+ * @param {string} previous The release that the candidate follows. A pass never counts for the next release.
  * @param {ReadonlyMap<string, string>} digests
  * @returns {Map<string, string>} Each step's key, by its name.
  */
-export function keysOf(steps, others, digests) {
-  const rules = [...new Set([...others, ...steps.flatMap(({ inputs = [] }) => inputs)])];
-  const files = [...digests].map(([path, digest]) => {
-    const named = new Set(rules.filter((rule) => rule(path)));
-    return { line: `${path} ${digest}`, named };
-  });
+export function keysOf(steps, previous, digests) {
   return new Map(
     steps.map((step) => {
-      const { name, inputs = [], node = IMAGE_NODE } = step;
-      const own = files.filter(({ named }) => named.size === 0 || inputs.some((rule) => named.has(rule)));
-      return [name, digestOf([commandOf(step, { seed: 1, scale: 1 }), node, ...own.map(({ line }) => line)])];
+      const { name, subject = [], node = IMAGE_NODE } = step;
+      const files = [...digests].filter(([path]) => subject.some((rule) => rule(path))).flat();
+      return [name, digestOf([previous, commandOf(step, { seed: 1, scale: 1 }), node, ...files])];
     }),
   );
 }

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 
 /**
  * @typedef {object} Result
- * @property {string} key That of the inputs with which the step passed, or FAILED.
+ * @property {string} key The one with which the step passed, or FAILED.
  * @property {string} commit With a `+` if the checkout had other changes.
  * @property {number} seconds
  * @property {string} seed The first one, or the range that a search reached. `-` if the step takes none.

@@ -6,7 +6,7 @@
  * @property {Load} load
  * @property {number} minutes After this time it counts as hung. SCALE multiplies it if it changes the command.
  * @property {string | ((search: Search) => string)} command For bash, in the repository's root.
- * @property {readonly Rule[]} [inputs] The files on which its result depends, beside those that no rule names.
+ * @property {readonly Rule[]} [subject] What it exists to test, and its own programs. Only these files outdate a pass.
  * @property {string} [node] A version of Node, or "machine". By default, the image's.
  * @property {string} [holds] What it cannot share with another step, such as fixed ports.
  * @property {boolean} [isRequired] Later steps need it. It is always selected, never recorded, and a failure ends the

@@ -5,7 +5,7 @@ import { ROOT } from "./common.mjs";
 import { FULL } from "./full.mjs";
 import { GATE } from "./gate.mjs";
 import { keysOf } from "./inputs.mjs";
-import { commandOf, IMAGE_NODE, type Load, nextStep, type Step } from "./steps.mjs";
+import { commandOf, IMAGE_NODE, type Load, nextStep, type Step, uses } from "./steps.mjs";
 
 describe("the queue on two cores", () => {
   /** A word is a load, and what the step holds after a colon. */
@@ -34,19 +34,18 @@ describe("the queue on two cores", () => {
 
 describe("a change of one file", () => {
   function staleAfter(path: string): string[] {
-    const [before, after] = ["1", "2"].map((digest) =>
-      keysOf(FULL.steps, FULL.others ?? [], new Map([[path, digest]])),
-    );
+    const [before, after] = ["1", "2"].map((digest) => keysOf(FULL.steps, "", new Map([[path, digest]])));
     return FULL.steps.map(({ name }) => name).filter((name) => before?.get(name) !== after?.get(name));
   }
 
   it.each([
-    ["packages/consensus/src/leader.ts", "seeds/tier1 mutate/seeds torture/ensemble interop/kafka image", "fuzz model"],
-    ["packages/protocol/src/index.ts", "fuzz faults/client storage/churn compat/data", "model"],
-    ["packages/recipes/src/index.ts", "faults/recipes interop/recipes lock-recovery", "seeds/tier2 torture/ensemble"],
-    ["packages/recipes/test/a.test.ts", "faults/recipes mutate/tests node/oldest", "interop/recipes faults/client"],
-    ["tools/interop/go/run.sh", "interop/go interop/refusals", "interop/java"],
-    ["tools/interop/lib.sh", "interop/go takeover/pods debian bench", "seeds/tier1"],
+    ["packages/consensus/src/leader.ts", "seeds/tier1 faults/replica torture/ensemble", "interop/kafka image model"],
+    ["packages/storage-lmdb/src/log/log.ts", "faults/io faults/kills compat/data seeds/tier2", "takeover/ways debian"],
+    ["packages/protocol/src/client/operations.ts", "fuzz interop/java interop/kafka", "model storage/churn"],
+    ["packages/recipes/src/locks/mutex.ts", "faults/recipes interop/recipes lock-recovery", "seeds/tier2"],
+    ["packages/recipes/test/recipe-faults.test.ts", "faults/recipes", "interop/recipes faults/client"],
+    ["tools/interop/go/run.sh", "interop/go", "interop/java"],
+    ["pnpm-lock.yaml", "image debian node/oldest interop/install", "seeds/tier1"],
     ["apps/docs/pages/takeover.md", "site takeover/observer kubernetes/takeover", "bench interop/kafka"],
     ["packaging/helm/rookery/values.yaml", "kubernetes/chart compat/others", "soak"],
   ])("such as %s outdates %s, and not %s", (path, dependent, independent) => {
@@ -56,12 +55,19 @@ describe("a change of one file", () => {
     expect(others).toEqual(expect.arrayContaining(independent.split(" ")));
   });
 
-  it.each(["pnpm-lock.yaml", "vitest.config.ts", "tools/new/index.ts"])(
-    "that no rule names outdates all: %s",
+  it.each(["packages/storage-lmdb/test/open-log.ts", "packages/tree/bench/a.ts", "tools/testkit/src/ports.mjs"])(
+    "outdates nothing if it is a helper of tests, or a benchmark: %s",
     (path) => {
-      expect(staleAfter(path)).toHaveLength(FULL.steps.length);
+      expect(staleAfter(path)).toEqual([]);
     },
   );
+});
+
+it("runs the random searches before all other steps, at normal priority", () => {
+  const steps = FULL.steps.filter(({ isRequired }) => !isRequired);
+  const searches = steps.filter((step) => uses(step, "seed"));
+  expect(steps.slice(0, searches.length)).toEqual(searches);
+  expect(searches.filter(({ load }) => load === "background")).toEqual([]);
 });
 
 it.each([GATE, FULL])("$script has steps with distinct names", ({ steps }) => {
