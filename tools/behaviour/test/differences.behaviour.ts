@@ -1,22 +1,11 @@
-/** Checks that DIFFERENCES.md matches the table of differences that the tests use. */
-
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, test } from "vitest";
-import { DIFFERENCES, type Difference, renderDifferences } from "../src/differences.ts";
+import { expect, test } from "vitest";
 
-const tests = readdirSync(import.meta.dirname)
-  .map((name) => readFileSync(join(import.meta.dirname, name), "utf8"))
-  .join("");
+const read = (name: string) => readFileSync(join(import.meta.dirname, name), "utf8");
+const idsIn = (text: string, pattern: RegExp) => new Set([...text.matchAll(pattern)].map(([, id]) => id));
 
-describe("the differences", () => {
-  test("DIFFERENCES.md says what the table says (run with -u to write it)", async () => {
-    await expect(renderDifferences()).toMatchFileSnapshot("../DIFFERENCES.md");
-  });
-
-  test("each is shown by a test, or says why it cannot be", () => {
-    for (const [id, difference] of Object.entries<Difference>(DIFFERENCES)) {
-      expect(tests.includes(`differs("${id}"`), id).toBe(difference.untested === undefined);
-    }
-  });
+test("DIFFERENCES.md has an id for exactly the differences that the tests state", () => {
+  const tested = idsIn(readdirSync(import.meta.dirname).map(read).join(""), /\bdiffers\(\s*"([\w-]+)"/g);
+  expect(idsIn(read("../DIFFERENCES.md"), /^\| \*\*[^|]+\*\* \(([\w-]+)\) \|/gm)).toEqual(tested);
 });
