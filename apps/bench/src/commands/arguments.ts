@@ -17,19 +17,6 @@ export const SETTINGS: Flag<Readonly<Record<string, string>>> = {
   },
 };
 
-/** Process ids, with commas between them. */
-export function processIds(help: string): Flag<readonly number[]> {
-  return {
-    placeholder: "pid,…",
-    help,
-    fallback: [],
-    read(text) {
-      if (!/^[1-9]\d*(,[1-9]\d*)*$/.test(text)) throw new UsageError("process ids with commas between them");
-      return text.split(",").map(Number);
-    },
-  };
-}
-
 /** `host:port,host:port`; an IPv6 address stands in brackets. */
 export function addresses(help: string, fallback: string): Flag<readonly Address[]> {
   return {
@@ -52,7 +39,7 @@ export function znodePath(help: string, fallback: string): Flag<string> {
   };
 }
 
-export function readAddresses(text: string): readonly Address[] {
+function readAddresses(text: string): readonly Address[] {
   return text.split(",").map((part) => {
     const [, bracketed, plain, digits] = /^(?:\[([^\]]+)\]|([^:[\]]+)):(\d+)$/.exec(part) ?? [];
     const host = bracketed ?? plain;

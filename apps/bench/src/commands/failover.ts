@@ -1,51 +1,40 @@
 /**
  * `failover`: how long an ensemble takes no writes when its leader is killed, whom that disconnects, and how long
- * writers pause when a killed follower comes back. One ensemble runs at a time, under a small and steady load: a writer
+ * writers pause when a killed follower comes back. The ensembles take turns, under a small and steady load: a writer
  * for each server.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { createRequest, ErrorCode, OPEN_ACL, OpCode, requestHeader } from "@rookery/protocol/client";
 import { removeDirectory } from "@rookery/testkit/cleanup";
-import { readFlags, seconds, text, whether, wholeNumber } from "@rookery/testkit/flags";
+import { readFlags, seconds, wholeNumber } from "@rookery/testkit/flags";
 import type { Server as Plan } from "@rookery/testkit/server";
 import { Connection, nameOfError, pipeline } from "../load/connection.ts";
-import { sleep } from "../load/generator.ts";
 import { payload } from "../load/requests.ts";
 import { Writer } from "../load/writer.ts";
+import { type Reading, readingsOf } from "../measure/figures.ts";
+import { fromFreshStarts, inRandomOrder, START_FLAGS } from "../measure/pairs.ts";
 import { Pauses } from "../measure/pauses.ts";
-import {
-  launch,
-  modesOf,
-  planEnsemble,
-  rookery,
-  type Server,
-  type Subject,
-  untilAnswered,
-  untilLed,
-  zookeeper,
-} from "../peers/servers.ts";
-import { type Figure, figureRows, layOut, timesBetter } from "../report/comparison.ts";
-import { progress, remaining } from "../report/progress.ts";
-import { describeMachine, machine } from "../system/machine.ts";
-import { IN_MEMORY, isInMemory, makeDirectory } from "../system/processes.ts";
-import { BROKEN_VALUE_BYTES, HALF_BROKEN, pauseUnder } from "./half-broken.ts";
+import { peersFlag, peersOf } from "../peers/peers.ts";
+import { launch, modesOf, planEnsemble, type Server, type Subject, untilAnswered, untilLed } from "../peers/servers.ts";
+import { progress } from "../report/progress.ts";
+import { printFigures } from "../report/table.ts";
+import { makeDirectory } from "../system/processes.ts";
+import { HALF_BROKEN, pauseUnder } from "./half-broken.ts";
 
 export const FAILOVER_FLAGS = {
-  rounds: wholeNumber("times the leader is killed, and times a follower is", 5, 1, 99),
+  peers: peersFlag(),
+  rounds: wholeNumber("times the leader is killed after each start, and times a follower is", 3, 1, 99),
   servers: wholeNumber("servers of the ensemble", 3, 3, 9),
   interval: wholeNumber("milliseconds from one write of a writer to its next", 10, 1, 1000),
-  size: wholeNumber("bytes of a value", 128, 0, 1_000_000),
+  size: wholeNumber("bytes of a value; more than a packet, so that no write passes a wrong MTU", 2048, 0, 1_000_000),
   steady: seconds("seconds of load before anything is killed", 2, 0.5),
   down: seconds("seconds that a killed follower is gone: what is written meanwhile it has to catch up", 1, 0),
   broken: seconds("instead of kills: seconds of a wrong MTU, a throttled disk and a slow link at the leader", 0, 0),
-  heap: text("ZooKeeper's -Xmx, or default for the JVM's own choice (1000m, as zkServer.sh)", "size"),
-  data: text("directory for the servers' data (the system's temporary directory)", "directory"),
-  control: whether("ZooKeeper in Rookery's place as well: what the comparison makes of two that are the same"),
-  json: whether("print one JSON line instead of a table"),
+  ...START_FLAGS,
 };
 
-type Options = ReturnType<typeof readFailoverFlags>;
-type Failover = Pick<Options, "rounds" | "servers" | "interval" | "size" | "steady" | "down" | "data">;
+type Failover = ReturnType<typeof readFlags<typeof FAILOVER_FLAGS>>;
 
 /** One round, in milliseconds. */
 interface Round {
@@ -74,66 +63,61 @@ const ROOT = "/failover";
 const FAILOVER_TIMEOUT_MS = 60_000;
 /** A server that has answered once may still have work to do that holds others up. */
 const REJOINED_MS = 1000;
-/** The approximate overhead of a round, beyond its configured duration. */
-const OVERHEAD_SECONDS = 8;
 
 export async function failover(words: readonly string[]): Promise<number> {
-  const options = readFailoverFlags(words);
-  const reference = await zookeeper(options.heap ?? "1000m");
-  const ours = options.control ? reference : rookery();
-  const subjects = { reference, ours };
-  if (options.broken > 0) report(options, subjects, await brokenFigures(subjects, options));
-  else {
-    const rounds = { reference: await measureFailover(reference, options), ours: await measureFailover(ours, options) };
-    report(options, subjects, failoverFigures(rounds));
-  }
+  const options = readFlags(words, FAILOVER_FLAGS);
+  const peers = await peersOf(options.peers);
+  const measure = options.broken > 0 ? measureBroken : measureKills;
+  printFigures(peers, await fromFreshStarts(options.starts, () => measure(peers, options)), options.json);
   return 0;
 }
 
-async function brokenFigures(subjects: Record<"reference" | "ours", Subject>, options: Options): Promise<Figure[]> {
+async function measureBroken(subjects: readonly Subject[], options: Failover): Promise<Reading[]> {
   const ready = async (servers: Server[]) => {
     await allReady({ servers });
     await prepare(servers[0] as Server, options);
     return servers.map((_, at) => pathOf(at));
   };
-  const figures: Figure[] = [];
+  const readings: Reading[] = [];
   for (const name of Object.keys(HALF_BROKEN) as (keyof typeof HALF_BROKEN)[]) {
-    const pauses = { reference: [] as number[], ours: [] as number[] };
-    for (const side of ["reference", "ours"] as const) {
-      while (pauses[side].length < options.rounds) {
-        progress(`${subjects[side].name}, ${name}, round ${pauses[side].length + 1} of ${options.rounds}`);
-        pauses[side].push(await pauseUnder(name, subjects[side], { ...options, prepare: ready }));
-      }
-    }
-    figures.push({ name, unit: "longest pause of another server's writer, ms", better: "less", ...pauses });
+    progress(name);
+    const values = await inRandomOrder(subjects, (one) => pauseUnder(name, one, { ...options, prepare: ready }));
+    readings.push({ name, unit: "longest pause of another server's writer, ms", better: "less", values });
   }
-  return figures;
+  return readings;
 }
 
-function readFailoverFlags(words: readonly string[]) {
-  return readFlags(words, FAILOVER_FLAGS);
-}
-
-async function measureFailover(subject: Subject, options: Failover): Promise<readonly Round[]> {
+async function measureKills(subjects: readonly Subject[], options: Failover): Promise<Reading[]> {
   const directory = makeDirectory(options.data);
-  if (isInMemory(directory)) progress(IN_MEMORY);
-  const servers: Server[] = [];
+  const ensembles: Ensemble[] = [];
   try {
-    const plans = await planEnsemble(subject, directory, options.servers);
-    progress(`starting ${options.servers} servers of ${subject.name}`);
-    for (const plan of plans) servers.push(launch(plan));
-    const ensemble = { plans, servers };
-    await allReady(ensemble);
-    await prepare(servers[0] as Server, options);
-    const rounds: Round[] = [];
-    while (rounds.length < options.rounds) {
-      const left = (options.rounds - rounds.length) * (options.steady + options.down + OVERHEAD_SECONDS);
-      progress(`${subject.name}, round ${rounds.length + 1} of ${options.rounds}; ${remaining(left)} left`);
-      rounds.push(await oneRound(ensemble, options));
+    for (const subject of subjects) {
+      const plans = await planEnsemble(subject, makeDirectory(directory), options.servers);
+      const ensemble = { plans, servers: plans.map(launch) };
+      ensembles.push(ensemble);
+      await allReady(ensemble);
+      await prepare(ensemble.servers[0] as Server, options);
     }
-    return rounds;
+    const readings: Reading[] = [];
+    for (let round = 1; round <= options.rounds; round++) {
+      progress(`round ${round} of ${options.rounds}`);
+      const results = await inRandomOrder(ensembles, (ensemble) => oneRound(ensemble, options));
+      readings.push(
+        ...readingsOf("leader killed", results, [
+          ["first write, ms", "less", ({ firstWrite }) => firstWrite],
+          ["every writer's next write, ms", "less", ({ everyWriter }) => everyWriter],
+          ["writers of other servers disconnected", "less", ({ disconnected }) => disconnected],
+        ]),
+        ...readingsOf("follower back", results, [
+          ["longest pause of a writer, ms", "less", ({ rejoinPause }) => rejoinPause],
+          ["first reply, ms", "less", ({ rejoined }) => rejoined],
+        ]),
+        ...readingsOf("no failure", results, [["longest pause of a writer, ms", "less", (one) => one.steadyPause]]),
+      );
+    }
+    return readings;
   } finally {
-    await Promise.all(servers.map((server) => server.process.stop()));
+    await Promise.all(ensembles.flatMap(({ servers }) => servers).map((server) => server.process.kill()));
     removeDirectory(directory);
   }
 }
@@ -235,42 +219,6 @@ function watchPauses(writers: readonly Writer[]): void {
 
 function longestPause(writers: readonly Writer[]): number {
   return Math.max(...writers.map((writer) => writer.pauses.longest(performance.now())));
-}
-
-function failoverFigures(rounds: Readonly<Record<"reference" | "ours", readonly Round[]>>): readonly Figure[] {
-  const figure = (name: string, unit: string, read: (round: Round) => number): Figure => {
-    return { name, unit, better: "less", reference: rounds.reference.map(read), ours: rounds.ours.map(read) };
-  };
-  return [
-    figure("leader killed", "first write acknowledged after, ms", (round) => round.firstWrite),
-    figure("leader killed", "every writer's next write after, ms", (round) => round.everyWriter),
-    figure("leader killed", "writers of other servers disconnected", (round) => round.disconnected),
-    figure("follower back", "longest pause of a writer, ms", (round) => round.rejoinPause),
-    figure("follower back", "answers after, ms", (round) => round.rejoined),
-    figure("nothing amiss", "longest pause of a writer, ms", (round) => round.steadyPause),
-  ];
-}
-
-function report(
-  options: Options,
-  subjects: { readonly reference: Subject; readonly ours: Subject },
-  figures: readonly Figure[],
-): void {
-  const { servers, interval, steady, down, broken } = options;
-  const size = broken > 0 ? BROKEN_VALUE_BYTES : options.size;
-  if (options.json) {
-    const compared = { reference: subjects.reference.name, ours: subjects.ours.name };
-    const ratios = figures.map((figure) => ({ ...figure, timesBetter: timesBetter(figure) }));
-    const settings = { rounds: options.rounds, servers, interval, size, steady, down, broken };
-    process.stdout.write(`${JSON.stringify({ machine: machine(), compared, settings, figures: ratios })}\n`);
-    return;
-  }
-  const heading = ["", subjects.reference.name, subjects.ours.name, "times better"];
-  process.stdout.write(
-    `\n${layOut([heading, ...figureRows(figures)])}\n` +
-      `Medians of ${options.rounds} (least–most); ${servers} servers, a writer each, ${size} bytes every ${interval} ms.\n` +
-      `${describeMachine()}\n`,
-  );
 }
 
 async function inTime<T>(what: string, promise: Promise<T>): Promise<T> {

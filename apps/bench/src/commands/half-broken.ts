@@ -3,12 +3,12 @@
  * round has an ensemble of its own, whose servers reach each other through proxies.
  */
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { removeDirectory } from "@rookery/testkit/cleanup";
 import { Links } from "@rookery/testkit/links";
 import { freePort, HOST } from "@rookery/testkit/ports";
 import { start } from "@rookery/testkit/process";
 import * as kit from "@rookery/testkit/server";
-import { sleep } from "../load/generator.ts";
 import { Writer } from "../load/writer.ts";
 import { Pauses } from "../measure/pauses.ts";
 import { launch, modesOf, type Server, type Subject } from "../peers/servers.ts";
@@ -25,8 +25,6 @@ const PACKET_BYTES_MAX = 1400;
 const SLOW_BYTES_PER_SECOND = 20_000;
 const DISK_CALLS = "pwrite64,pwritev,pwritev2,fsync,fdatasync";
 const FLUSH_US = 3_000_000;
-/** Longer than a packet, so that no write passes a wrong MTU. */
-export const BROKEN_VALUE_BYTES = 2000;
 
 /** Each function begins a fault, and returns what ends it. */
 export const HALF_BROKEN = {
@@ -51,6 +49,7 @@ export const HALF_BROKEN = {
 export interface BrokenOptions {
   readonly servers: number;
   readonly interval: number;
+  readonly size: number;
   readonly data: string | undefined;
   /** How long the fault lasts, in seconds. */
   readonly broken: number;
@@ -75,9 +74,7 @@ export async function pauseUnder(
     const others = [...servers.keys()].filter((at) => at !== leader);
     for (const at of others) {
       const hosts = [(servers[at] as Server).address];
-      writers.push(
-        new Writer({ hosts, path: paths[at] as string, size: BROKEN_VALUE_BYTES, intervalMs: options.interval }),
-      );
+      writers.push(new Writer({ hosts, path: paths[at] as string, size: options.size, intervalMs: options.interval }));
     }
     await Promise.all(writers.map((writer) => Promise.race([writer.ackAfter(0), writer.ended])));
     for (const writer of writers) writer.pauses = new Pauses(performance.now());

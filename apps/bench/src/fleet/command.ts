@@ -1,18 +1,17 @@
 /** `fleet`: thousands of clients on ZooKeeper and on Rookery, and whether Rookery serves all that ZooKeeper serves. */
 
-import { writeFileSync } from "node:fs";
 import { type Flag, oneOf, readFlags, someOf, text, whether, wholeNumber } from "@rookery/testkit/flags";
 import { SETTINGS } from "../commands/arguments.ts";
+import { fromFreshStarts, START_FLAGS } from "../measure/pairs.ts";
 import { progress } from "../report/progress.ts";
-import { describeMachine, machine } from "../system/machine.ts";
-import { fromCaller } from "../system/processes.ts";
+import { printFigures } from "../report/table.ts";
 import type { System } from "./job.ts";
 import { Launcher } from "./launcher.ts";
 import { NAMES, namedScenarios } from "./named.ts";
 import { describeScenario, type Scenario, scaled } from "./scenario.ts";
 import { drawScenario, readSeeds } from "./seeds.ts";
-import { type Comparison, scenarioTable, summary } from "./table.ts";
-import { exitCodeOf, hasIncidents, judge } from "./verdict.ts";
+import { type Comparison, readingsOfScenario, scenarioTable, summary } from "./table.ts";
+import { exitCodeOf, hasIncidents, judge, type Outcome } from "./verdict.ts";
 
 const SEEDS: Flag<readonly number[]> = {
   placeholder: "1..30",
@@ -41,10 +40,9 @@ export const FLEET_FLAGS = {
   warm: override("seconds of warm-up", 0, 3600),
   steady: wholeNumber("longest rehearsal of the steps, in seconds; it ends when the JVM is warm", 0, 0, 3600),
   patience: wholeNumber("seconds in which a step must converge", 60, 1, 3600),
-  data: text("directory for the servers' data (the system's temporary directory)", "directory"),
   logs: text("directory in which the servers' logs are kept", "directory"),
-  out: text("write the results to this file as JSON, after each scenario", "file"),
-  json: whether("print one JSON line instead of tables"),
+  ...START_FLAGS,
+  starts: wholeNumber("times that each scenario runs; a verdict on its speed needs 3", 1, 1, 99),
 };
 type Options = ReturnType<typeof readFlags<typeof FLEET_FLAGS>>;
 
@@ -57,19 +55,17 @@ export async function fleet(words: readonly string[]): Promise<number> {
   }
   const launcher = await Launcher.prepare(options);
   const comparisons: Comparison[] = [];
-  const header = { machine: machine(), serverNode: launcher.nodeVersion };
-  const json = () => `${JSON.stringify({ ...header, comparisons })}\n`;
-  const save = () => options.out === undefined || writeFileSync(fromCaller(options.out), json());
-  // A file that cannot be written fails before the first run.
-  save();
-  for (const scenario of scenarios) {
-    const comparison = await compare(launcher, scenario, options.systems);
-    comparisons.push(comparison);
-    save();
-    if (!options.json) process.stdout.write(scenarioTable(comparison));
-  }
-  const footer = `\n${describeMachine()}; Rookery on Node ${launcher.nodeVersion}\n`;
-  process.stdout.write(options.json ? json() : `${summary(comparisons)}${footer}`);
+  const figures = await fromFreshStarts(options.starts, async () => {
+    for (const scenario of scenarios) {
+      const comparison = await compare(launcher, scenario, options.systems);
+      comparisons.push(comparison);
+      (options.json ? process.stderr : process.stdout).write(scenarioTable(comparison));
+    }
+    return comparisons.slice(-scenarios.length).flatMap(readingsOfScenario);
+  });
+  if (!options.json) process.stdout.write(summary(comparisons));
+  if (options.json || options.starts > 1)
+    printFigures([{ name: "ZooKeeper" }, { name: `Rookery on Node ${launcher.nodeVersion}` }], figures, options.json);
   return exitCodeOf(comparisons.map(({ verdict }) => verdict));
 }
 
@@ -84,13 +80,14 @@ function chosenScenarios({ scenarios, seeds, list, percent, memory, warm, steady
 }
 
 async function compare(launcher: Launcher, scenario: Scenario, systems: Options["systems"]): Promise<Comparison> {
-  const run = (system: System) => {
+  const run = (system: System, other?: Outcome) => {
     progress(`${scenario.name} on ${system}`);
-    return launcher.run(scenario, system);
+    return launcher.run(scenario, system, typeof other === "object" ? other : undefined);
   };
-  const rookery = systems === "zookeeper" ? undefined : await run("rookery");
-  const isNeeded = systems === "lazy" ? typeof rookery === "object" && hasIncidents(rookery) : systems !== "rookery";
-  const zookeeper = isNeeded ? await run("zookeeper") : undefined;
+  // ZooKeeper is first, since its warm-up decides how many requests both get.
+  let zookeeper = systems === "both" || systems === "zookeeper" ? await run("zookeeper") : undefined;
+  const rookery = systems === "zookeeper" ? undefined : await run("rookery", zookeeper);
+  if (systems === "lazy" && typeof rookery === "object" && hasIncidents(rookery)) zookeeper = await run("zookeeper");
   return { scenario, zookeeper, rookery, verdict: judge(zookeeper, rookery, scenario.sessionTimeoutMs) };
 }
 

@@ -1,9 +1,9 @@
 /** What the command gives to the process of one run, and what it gets back. Both travel as JSON. */
 import type { Command } from "@rookery/testkit/process";
+import type { Cpu } from "../system/usage.ts";
 import type { Assessment } from "./incidents.ts";
 import type { Scenario } from "./scenario.ts";
 import type { Starvation } from "./starvation.ts";
-import type { Cpu } from "./usage.ts";
 
 export type System = "zookeeper" | "rookery";
 
@@ -25,6 +25,8 @@ export interface Job {
   readonly curator: Command | undefined;
   /** How long a step may take to converge, and how long the set-up may make no progress. */
   readonly patienceMs: number;
+  /** What the loads have sent to the other system. The same numbers give this one the same tree. */
+  readonly requests: { readonly beforeSteps: number; readonly hold: number } | undefined;
 }
 
 export interface ReaderCost {
@@ -36,6 +38,7 @@ export interface ReaderCost {
 }
 
 export interface Steady {
+  readonly requests: number;
   readonly perSecond: number;
   /** The CPU time for one request, of all servers and of their busiest thread. */
   readonly processUs: number;
@@ -49,12 +52,13 @@ export interface Result extends Assessment {
   readonly setUpSeconds: number;
   /** How many of the incidents came before the steps. A longer warm-up gives more occasions for them. */
   readonly warmUpIncidents: number;
-  /** Of the step `hold`, whose length is the same for both systems. Undefined without it. */
+  readonly requestsBeforeSteps: number;
+  /** Of the step `hold`. Undefined without it. */
   readonly steady: Steady | undefined;
   /** The rest covers the steps only. */
   readonly loadPerSecond: number;
-  readonly quietReadP99Ms: number;
-  readonly quietWriteP99Ms: number;
+  readonly slowestReadMs: number;
+  readonly slowestWriteMs: number;
   readonly cpu: Cpu;
   readonly readerCosts: readonly ReaderCost[];
   /** The most that one server had at any time of the run. */

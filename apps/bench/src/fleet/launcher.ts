@@ -65,8 +65,13 @@ export class Launcher {
     this.#tools = tools;
   }
 
-  /** Resolves to the reason if the run itself failed. @throws NotRun */
-  async run(scenario: Scenario, system: System): Promise<Result | string> {
+  /**
+   * Resolves to the reason if the run itself failed.
+   *
+   * @param other - The other system's result, whose requests this run repeats.
+   * @throws NotRun
+   */
+  async run(scenario: Scenario, system: System, other?: Result): Promise<Result | string> {
     const { data, logs, patience, set } = this.#options;
     needOpenFiles(scenario);
     const directory = makeDirectory(data);
@@ -88,6 +93,7 @@ export class Launcher {
         certificates: scenario.tls ? await this.#certificates() : undefined,
         curator: scenario.caches && (await curatorCaches()),
         patienceMs: patience * 1000,
+        requests: other && { beforeSteps: other.requestsBeforeSteps, hold: other.steady?.requests ?? 0 },
       };
       const main = fileURLToPath(new URL("fleet-run.js", import.meta.url));
       const options = { input: JSON.stringify(job), timeoutMs: RUN_TIMEOUT_MS };

@@ -23,8 +23,8 @@ export interface QuietReport {
   readonly journal: Journal;
   /** As it was when the measurement began. */
   readonly warmUpJournal: Journal;
-  readonly readP99Ms: number;
-  readonly writeP99Ms: number;
+  readonly slowestReadMs: number;
+  readonly slowestWriteMs: number;
 }
 
 const { hosts, path, intervalMs, sessionTimeoutMs, isLocal } = workerData as QuietJob;
@@ -70,12 +70,12 @@ function sendQuietly(order: readonly Host[], request: Uint8Array, latencies: His
 async function report(): Promise<void> {
   isSending = false;
   await until(() => inFlight === 0);
-  const p99Ms = (latencies: Histogram) => latencies.percentileUs(0.99) / 1000;
+  const slowestMs = (latencies: Histogram) => latencies.percentileUs(1) / 1000;
   const result: QuietReport = {
     journal: crowd.journal,
     warmUpJournal,
-    readP99Ms: p99Ms(reads),
-    writeP99Ms: p99Ms(writes),
+    slowestReadMs: slowestMs(reads),
+    slowestWriteMs: slowestMs(writes),
   };
   parentPort?.postMessage(result);
 }

@@ -5,7 +5,8 @@
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
-import { now } from "./crowd.ts";
+import { COLD_SHARE, cpuBetween, scheduled, Usage } from "../system/usage.ts";
+import { now, until } from "./crowd.ts";
 import { Ensemble } from "./ensemble.ts";
 import type { Feed } from "./feed.ts";
 import { Fleet, QUIET_PATH } from "./fleet.ts";
@@ -15,12 +16,12 @@ import { createNetwork } from "./network.ts";
 import type { QuietJob, QuietReport } from "./quiet-worker.ts";
 import { describeStep, describeTopic, type Step } from "./scenario.ts";
 import { Lateness, type Starvation } from "./starvation.ts";
-import { COLD_SHARE, cpuBetween, scheduled, Usage } from "./usage.ts";
 
 /** Where the CPU time per reader is measured, the quiet clients must add next to nothing to it. */
 const QUIET_INTERVAL_MS = { usual: 40, cost: 250 };
 const LATENESS_INTERVAL_MS = 50;
 const START_TIMEOUT_MS = 120_000;
+const SAMPLE_MS = 500;
 const PROGRESS_POLL_MS = 500;
 /** The least time from one change of the warm-up to the next. */
 const WARM_ROUND_MS = 100;
@@ -56,6 +57,7 @@ class Run {
     this.#ensemble = ensemble;
     this.#fleet = new Fleet(job, ensemble);
     this.#usage = new Usage(() => ensemble.pids.values());
+    setInterval(() => this.#usage.sample(), SAMPLE_MS);
   }
 
   async perform(): Promise<Result> {
@@ -73,6 +75,9 @@ class Run {
     await this.#attempt("the warm-up", scenario.warmSeconds * 1000 + patienceMs, () => this.#warmUp());
     const rehearsalMs = (scenario.steadySeconds ?? 0) * 1000;
     await this.#attempt("the rehearsal", rehearsalMs + patienceMs, () => this.#rehearse(rehearsalMs));
+    const answered = () => BigInt(fleet.answered);
+    const isLevel = () => fleet.answered >= (this.#job.requests?.beforeSteps ?? 0);
+    await this.#attempt("the other system's requests", patienceMs, () => until(isLevel), answered);
 
     quiet.postMessage("measure");
     const journals = [fleet.crowd.journal, ...(fleet.caches ? [fleet.caches.journal] : [])];
@@ -82,7 +87,9 @@ class Run {
     for (const step of scenario.steps) {
       const [name, from] = [describeStep(step), now()];
       const timeoutMs = (step.type === "cost" ? fleet.feeds.length : 1) * patienceMs;
-      const isDone = await this.#attempt(`the step "${name}"`, timeoutMs, () => this.#take(step));
+      const isDone = await this.#attempt(`the step "${name}"`, timeoutMs, () =>
+        this.#take(step, this.#job.requests?.hold),
+      );
       if (!("seconds" in step)) steps.push({ step: name, seconds: isDone ? (now() - from) / 1000 : null });
     }
     const cpu = cpuBetween(before.threads, this.#usage.sample());
@@ -91,18 +98,19 @@ class Run {
     fleet.runLoads(false);
     const report = requestReport(quiet);
     await this.#attempt("the final roll call", patienceMs, () => fleet.rollCall());
-    const { journal, warmUpJournal, readP99Ms, writeP99Ms } = await report;
+    const { journal, warmUpJournal, slowestReadMs, slowestWriteMs } = await report;
     const { kills, crashes } = this.#ensemble;
     const warmUp = assess({ journals: [...warmUpJournals, warmUpJournal], kills: [], crashes: [], stalls: [] });
     return {
       ...assess({ journals: [...journals, journal], kills, crashes, stalls: this.#stalls }),
       warmUpIncidents: totalOf(warmUp.incidents),
+      requestsBeforeSteps: before.answered,
       steady: this.#steady,
       steps,
       setUpSeconds,
       loadPerSecond,
-      quietReadP99Ms: readP99Ms,
-      quietWriteP99Ms: writeP99Ms,
+      slowestReadMs,
+      slowestWriteMs,
       // Any JVM that takes over as leader or starts again must compile, so the rehearsal shows whether it was warm.
       cpu: { ...cpu, compilerShare: Math.min(cpu.compilerShare, this.#compilerShare) },
       readerCosts: this.#readerCosts,
@@ -148,14 +156,14 @@ class Run {
     }
   }
 
-  async #take(step: Step): Promise<void> {
+  async #take(step: Step, holdRequests?: number): Promise<void> {
     const fleet = this.#fleet;
     switch (step.type) {
       case "change":
         await fleet.change();
         break;
       case "hold":
-        this.#steady = await this.#hold(step.seconds);
+        this.#steady = await this.#hold(step.seconds, holdRequests);
         break;
       case "reconnect":
         fleet.reconnect();
@@ -175,13 +183,14 @@ class Run {
     await fleet.converge();
   }
 
-  async #hold(seconds: number): Promise<Steady | undefined> {
+  async #hold(seconds: number, count: number | undefined): Promise<Steady | undefined> {
     const before = { at: now(), threads: this.#usage.sample(), answered: this.#fleet.answered };
-    await sleep(seconds * 1000);
+    await (count ? until(() => this.#fleet.answered >= before.answered + count) : sleep(seconds * 1000));
     const { processMs, busiestThreadMs } = cpuBetween(before.threads, this.#usage.sample());
     const requests = this.#fleet.answered - before.answered;
     if (requests === 0) return undefined;
     return {
+      requests,
       perSecond: (1000 * requests) / (now() - before.at),
       processUs: (1000 * processMs) / requests,
       busiestThreadUs: (1000 * busiestThreadMs) / requests,

@@ -2,7 +2,7 @@
  * Whether the load generator kept up. If it did not, its clients pinged and read late, and the servers are not to blame
  * for that.
  */
-import type { Cpu } from "./usage.ts";
+import type { Cpu } from "../system/usage.ts";
 
 export interface Starvation {
   /** The most that a timer of the clients was late. */

@@ -1,10 +1,11 @@
 /** The results of a scenario, and the summary of all, as text. */
-import { amount, count, layOut } from "../report/comparison.ts";
-import { INCIDENTS, type Incidents } from "./incidents.ts";
+import { type Column, type Reading, readingsOf } from "../measure/figures.ts";
+import { amount, count, layOut } from "../report/table.ts";
+import { COLD_SHARE } from "../system/usage.ts";
+import { INCIDENTS, type Incidents, totalOf } from "./incidents.ts";
 import type { Result } from "./job.ts";
 import { describeScenario, type Scenario } from "./scenario.ts";
 import { areServersStarved, isStarved } from "./starvation.ts";
-import { COLD_SHARE } from "./usage.ts";
 import type { Outcome, Verdict } from "./verdict.ts";
 
 export interface Comparison {
@@ -41,6 +42,24 @@ export function scenarioTable({ scenario, zookeeper, rookery, verdict }: Compari
   return `\n${title}${layOut([header, ...rows])}${notes.join("")}  ${verdict.type}: ${verdict.reason}\n`;
 }
 
+const COLUMNS: readonly Column<Result>[] = [
+  ["incidents", "less", ({ incidents, warmUpIncidents }) => totalOf(incidents) - warmUpIncidents],
+  ["requests/s", "more", ({ steady }) => steady?.perSecond],
+  ["CPU time per request, µs", "less", ({ steady }) => steady?.processUs],
+  // Only without a load are the steps the same work for both systems.
+  ["CPU time, s", "less", ({ cpu, steady }) => (steady ? undefined : cpu.processMs / 1000)],
+  ["busiest thread, s", "less", ({ cpu, steady }) => (steady ? undefined : cpu.busiestThreadMs / 1000)],
+  ["recovery, s", "less", ({ steps }) => steps.find(({ step }) => step.endsWith(" leader"))?.seconds ?? undefined],
+  ["slowest quiet request, ms", "less", (result) => Math.max(result.slowestReadMs, result.slowestWriteMs)],
+];
+
+/** None unless both systems have a result. */
+export function readingsOfScenario({ scenario, zookeeper, rookery }: Comparison): Reading[] {
+  if (typeof zookeeper !== "object" || typeof rookery !== "object") return [];
+  const isCold = zookeeper.cpu.compilerShare > COLD_SHARE;
+  return readingsOf(scenario.name, [zookeeper, rookery], COLUMNS).map((reading) => ({ ...reading, isCold }));
+}
+
 export function summary(comparisons: readonly Comparison[]): string {
   const width = Math.max(...comparisons.map(({ scenario }) => scenario.name.length));
   const lines = comparisons.map(
@@ -72,8 +91,8 @@ function cellsOf(result: Result): ReadonlyMap<string, Cell> {
     cells.set("  CPU time per request, µs", cost(steady.processUs, cpu.compilerShare));
     cells.set("  of the busiest thread, µs", cost(steady.busiestThreadUs, cpu.compilerShare));
   }
-  cells.set("quiet reads, p99, ms", plain(result.quietReadP99Ms));
-  cells.set("quiet writes, p99, ms", plain(result.quietWriteP99Ms));
+  cells.set("slowest quiet read, ms", plain(result.slowestReadMs));
+  cells.set("slowest quiet write, ms", plain(result.slowestWriteMs));
   cells.set("peak anonymous memory, MiB", plain(result.anonymousMib));
   cells.set("peak resident memory, MiB", plain(result.residentMib));
   // Under a load, the steps are no fixed amount of work.

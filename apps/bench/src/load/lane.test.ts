@@ -1,6 +1,6 @@
 import { JuteReader } from "@rookery/protocol/client";
 import { describe, expect, it, vi } from "vitest";
-import { Tally } from "../measure/tally.ts";
+import { Histogram } from "../measure/histogram.ts";
 import type { Connection } from "./connection.ts";
 import { Lane } from "./lane.ts";
 import type { Requests } from "./requests.ts";
@@ -14,17 +14,16 @@ function start(options: { readonly depth: number; readonly schedule?: { startsAt
       sent.push(count);
       return Buffer.alloc(0);
     },
-    nextReply: () => "read",
+    nextReply() {},
   };
-  const tally = new Tally([]);
-  tally.begin();
-  const lane = new Lane(connection, requests, { ...options, tally });
+  const latencies = new Histogram();
+  const lane = new Lane(connection, requests, { ...options, latencies });
   const answer = (count: number, at: number) => {
     connection.receivedAt = at;
     for (let i = 0; i < count; i++) connection.onReply(1, 0, new JuteReader());
     connection.onChunkEnd();
   };
-  return { lane, sent, answer, tally };
+  return { lane, sent, answer, latencies };
 }
 
 describe("a connection under load", () => {
@@ -34,6 +33,15 @@ describe("a connection under load", () => {
     answer(3, 1);
     answer(1, 2);
     expect(sent).toEqual([4, 3, 1]);
+  });
+
+  it("sends nothing once it is stopped, and ends with the last answer", async () => {
+    const { lane, sent, answer, latencies } = start({ depth: 2 });
+    lane.send();
+    const counted = lane.stop().then(() => latencies.count);
+    await Promise.resolve(answer(1, 1));
+    answer(1, 2);
+    expect([await counted, sent]).toEqual([2, [2]]);
   });
 
   it("sends what is due at a fixed rate, and no more", () => {
@@ -50,15 +58,15 @@ describe("a connection under load", () => {
 
   it("counts the time that a request waited for capacity, as its client would", () => {
     const now = vi.spyOn(performance, "now").mockReturnValue(0);
-    const { lane, sent, answer, tally } = start({ depth: 1, schedule: { startsAt: 0, every: 10 } });
+    const { lane, sent, answer, latencies } = start({ depth: 1, schedule: { startsAt: 0, every: 10 } });
     lane.send();
     now.mockReturnValue(100);
     answer(1, 100);
     answer(1, 110);
     expect(sent).toEqual([1, 1, 1]);
     // The first took 100 ms; the second was due at 10 and answered at 110.
-    expect(tally.latency.read.percentileUs(0.5)).toBe(100_000);
-    expect(tally.latency.read.percentileUs(1)).toBe(100_000);
+    expect(latencies.percentileUs(0.5)).toBe(100_000);
+    expect(latencies.percentileUs(1)).toBe(100_000);
     now.mockRestore();
   });
 });

@@ -1,7 +1,7 @@
 /** One connection under load, and how long each of its requests takes. */
 
-import type { Tally } from "../measure/tally.ts";
-import type { Connection } from "./connection.ts";
+import type { Histogram } from "../measure/histogram.ts";
+import { type Connection, nameOfError } from "./connection.ts";
 import type { Requests } from "./requests.ts";
 
 /** Requests that are due at fixed times, whether or not the server keeps up. In milliseconds. */
@@ -20,7 +20,8 @@ export class Lane {
   #oldest = 0;
   #unanswered = 0;
   #scheduled = 0;
-  #stopped = false;
+  /** Set once it has stopped. */
+  #onDrained: (() => void) | undefined;
 
   /** @param schedule - Without one, every answer frees a slot for the next request at once. */
   constructor(
@@ -28,9 +29,9 @@ export class Lane {
     requests: Requests,
     {
       depth,
-      tally,
+      latencies,
       schedule,
-    }: { readonly depth: number; readonly tally: Tally; readonly schedule?: Schedule | undefined },
+    }: { readonly depth: number; readonly latencies: Histogram; readonly schedule?: Schedule | undefined },
   ) {
     this.#connection = connection;
     this.#requests = requests;
@@ -38,24 +39,18 @@ export class Lane {
     this.#schedule = schedule;
     this.#dueAt = new Float64Array(depth);
     connection.onReply = (xid, err) => {
-      const kind = requests.nextReply(xid);
-      if (tally.counting) {
-        tally.latency[kind].record(connection.receivedAt - (this.#dueAt[this.#oldest] as number));
-        if (err !== 0) tally.error(err);
-      }
+      requests.nextReply(xid);
+      if (err !== 0) connection.onLost(new Error(`a request failed: ${nameOfError(err)}`));
+      latencies.record(connection.receivedAt - (this.#dueAt[this.#oldest] as number));
       this.#oldest = this.#oldest + 1 === depth ? 0 : this.#oldest + 1;
       this.#unanswered -= 1;
     };
-    connection.onChunkEnd = () => this.send();
-  }
-
-  get unanswered(): number {
-    return this.#unanswered;
+    connection.onChunkEnd = () => (this.#onDrained === undefined ? this.send() : this.#notifyIfDrained());
   }
 
   /** Sends what is due and has a free slot. The rest waits, and its latency counts from when it was due. */
   send(): void {
-    if (this.#stopped) return;
+    if (this.#onDrained !== undefined) return;
     const now = performance.now();
     const capacity = this.#depth - this.#unanswered;
     const schedule = this.#schedule;
@@ -72,7 +67,15 @@ export class Lane {
     this.#connection.write(this.#requests.take(count));
   }
 
-  stop(): void {
-    this.#stopped = true;
+  /** Resolves when every request has been answered. */
+  stop(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#onDrained = resolve;
+      this.#notifyIfDrained();
+    });
+  }
+
+  #notifyIfDrained(): void {
+    if (this.#unanswered === 0) this.#onDrained?.();
   }
 }

@@ -1,8 +1,7 @@
 /** A tree like Pinot's: tables of 500 segments. Its requests go to random znodes, so they share no page. */
-import { getDataRequest, JuteWriter, type MultiOperation, OpCode, requestHeader } from "@rookery/protocol/client";
+import { JuteWriter, type MultiOperation, OpCode } from "@rookery/protocol/client";
 import type { Address } from "../commands/arguments.ts";
 import { create, multi, send, set } from "./bulk.ts";
-import type { WriteRequest } from "./connection.ts";
 import { xorshift } from "./generator.ts";
 import { payload, type Requests } from "./requests.ts";
 
@@ -13,7 +12,7 @@ export interface LargeTree {
 }
 
 /** What a znode takes besides its value, about: its path and its stat. */
-export const ZNODE_OVERHEAD_BYTES = 100;
+const ZNODE_OVERHEAD_BYTES = 100;
 
 const SIBLINGS = 500;
 const MULTI_BYTES = 256 * 1024;
@@ -34,33 +33,23 @@ export async function ageTree(address: Address, tree: LargeTree, writes: number)
   }));
 }
 
-/** @param random - From 0 up to, not including, 1. */
-export function scatteredWrites(tree: LargeTree, random: () => number): WriteRequest {
-  const data = payload(tree.size);
-  return (out) => set(out, randomPath(tree, random), data);
-}
-
-/** One connection's requests, encoded as they are sent: a tape would come back to the same znodes. */
-export function scatteredRequests(tree: LargeTree, kind: "read" | "write", random: () => number): Requests {
-  const out = new JuteWriter(65_536);
-  const encode = kind === "write" ? scatteredWrites(tree, random) : scatteredReads(tree, random);
+/**
+ * One connection's writes, encoded as they are sent: a tape would come back to the same znodes.
+ *
+ * @param random - From 0 up to, not including, 1.
+ */
+export function scatteredWrites(tree: LargeTree, random: () => number): Requests {
+  const [out, data] = [new JuteWriter(65_536), payload(tree.size)];
   return {
     take(count) {
       for (let at = 0; at < count; at++) {
         const mark = out.beginFrame();
-        encode(out, at);
+        set(out, randomPath(tree, random), data);
         out.endFrame(mark);
       }
       return out.take();
     },
-    nextReply: () => kind,
-  };
-}
-
-function scatteredReads(tree: LargeTree, random: () => number): WriteRequest {
-  return (out) => {
-    requestHeader.encode(out, { xid: 1, type: OpCode.getData });
-    getDataRequest.encode(out, { path: randomPath(tree, random), watch: false });
+    nextReply() {},
   };
 }
 

@@ -12,18 +12,12 @@ import { fileURLToPath } from "node:url";
 import { type Command, start } from "@rookery/testkit/process";
 import type { Address } from "../commands/arguments.ts";
 import { Histogram } from "../measure/histogram.ts";
+import type { Slice } from "../measure/pairs.ts";
 import { runWithLibrary } from "../system/interop.ts";
-
-export interface LockRun {
-  /** Handovers, or watch events. */
-  readonly perSecond: number;
-  readonly p50Ms: number;
-  readonly p99Ms: number;
-}
 
 export interface LockClient {
   /** @param contenders - Undefined measures watch events instead of a lock. */
-  measure(contenders: number | undefined, seconds: number): Promise<LockRun>;
+  slice(contenders: number | undefined, ms: number): Promise<Slice>;
   stop(): Promise<unknown>;
 }
 
@@ -51,19 +45,13 @@ export async function startLockClient(
   const child = start([...program, addresses.map(({ host, port }) => `${host}:${port}`).join(","), `${sessions}`]);
   await child.waitFor("ready\n");
   return {
-    async measure(contenders, seconds) {
-      const ms = Math.round(seconds * 1000);
+    async slice(contenders, ms) {
       child.write(contenders === undefined ? `watch ${ms}\n` : `lock ${ms} ${contenders}\n`);
       const [, json = ""] = await child.waitFor(/^result (\[.*\])\n/m, { timeoutMs: ms + SLACK_MS });
-      return summarise(JSON.parse(json) as number[], seconds);
+      const latencies = new Histogram();
+      for (const us of JSON.parse(json) as number[]) latencies.record(us / 1000);
+      return { ms, latencies };
     },
     stop: () => child.kill(),
   };
-}
-
-function summarise(microseconds: readonly number[], seconds: number): LockRun {
-  const histogram = new Histogram();
-  for (const us of microseconds) histogram.record(us / 1000);
-  const ms = (share: number) => histogram.percentileUs(share) / 1000;
-  return { perSecond: microseconds.length / seconds, p50Ms: ms(0.5), p99Ms: ms(0.99) };
 }

@@ -1,12 +1,12 @@
 /** Fills a server with a large tree. */
 import { createRequest, ErrorCode, OPEN_ACL, OpCode, requestHeader } from "@rookery/protocol/client";
 import type { Server } from "../peers/servers.ts";
-import { count } from "../report/comparison.ts";
 import { progress, remaining } from "../report/progress.ts";
+import { count } from "../report/table.ts";
 import { Connection, nameOfError, pipeline, type WriteRequest } from "./connection.ts";
 import { payload } from "./requests.ts";
 
-export const CHILDREN = 1000;
+const CHILDREN = 1000;
 const ROOT = "/memory";
 /** Below ZooKeeper's globalOutstandingLimit of 1000, above which it stops to read. */
 const DEPTH = 512;

@@ -16,6 +16,17 @@ export class Histogram {
   #count = 0;
   #unitsMax = 0;
 
+  static sum(parts: readonly Histogram[]): Histogram {
+    const sum = new Histogram();
+    for (const part of parts) {
+      for (const [bucket, count] of part.#counts.entries())
+        sum.#counts[bucket] = (sum.#counts[bucket] as number) + count;
+      sum.#count += part.#count;
+      sum.#unitsMax = Math.max(sum.#unitsMax, part.#unitsMax);
+    }
+    return sum;
+  }
+
   get count(): number {
     return this.#count;
   }

@@ -8,8 +8,6 @@ export interface Resident {
   readonly rss: number;
   /** What the process asked for, and what only it can give back. */
   readonly anonymous: number;
-  /** Pages of files, its programs and a memory-mapped tree among them: the system takes them back when it needs to. */
-  readonly file: number;
 }
 
 /** For what runs in the background to come to its end. */
@@ -23,5 +21,5 @@ export async function residentAfterRest({ process: { pid } }: Server): Promise<R
     if (kibibytes === undefined) throw new NotRun(`needs ${key} in /proc/PID/status`);
     return Number(kibibytes) / 1024;
   };
-  return { rss: mebibytes("VmRSS"), anonymous: mebibytes("RssAnon"), file: mebibytes("RssFile") };
+  return { rss: mebibytes("VmRSS"), anonymous: mebibytes("RssAnon") };
 }

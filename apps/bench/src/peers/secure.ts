@@ -1,5 +1,5 @@
 /**
- * The same load over TLS: certificates for all that `versus --tls` starts. An environment variable passes their
+ * The same load over TLS: certificates for all that `requests --tls` starts. An environment variable passes their
  * location to other processes.
  */
 

@@ -38,10 +38,9 @@ export function rookeryOn(engine: string): Subject {
   return { name: `Rookery on ${engine}`, program: kit.rookery(), settings };
 }
 
-/** @param heap - As after -Xmx; "default" leaves it to the JVM. zkServer.sh has 1000m. */
+/** @param heap - As after -Xmx. */
 export async function zookeeper(heap: string): Promise<Subject> {
-  const flags = heap === "default" ? [] : [`-Xmx${heap}`];
-  return { name: `ZooKeeper ${ZOOKEEPER_VERSION} (${flags[0] ?? "default heap"})`, program: await apache({ flags }) };
+  return { name: `ZooKeeper ${ZOOKEEPER_VERSION}`, program: await apache({ flags: [`-Xmx${heap}`] }) };
 }
 
 /** Does not wait for the server. Its directory may hold the data of an earlier start. */
@@ -98,12 +97,6 @@ async function exists(address: Address, path: string): Promise<number> {
   } finally {
     void connection.close(); // How long that takes is not the question.
   }
-}
-
-/** Resolves when the server says that it is all right. */
-export async function untilOk(server: Server): Promise<void> {
-  const isOk = async () => (await kit.fourLetterWord(dial(server.address), "ruok", ASK_TIMEOUT_MS)) === "imok";
-  await poll("imok", [server], isOk);
 }
 
 /** What each says it is: "leader", "follower" …; undefined if it says nothing. */

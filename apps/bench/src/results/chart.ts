@@ -1,6 +1,7 @@
 /** The chart of the benchmarks page. */
-import { timesBetter } from "../report/comparison.ts";
-import { type Measurement, NOISE, OPERATIONS, type Results } from "./results.ts";
+import { MARGIN } from "../measure/figures.ts";
+import { RATE } from "../measure/pairs.ts";
+import type { Measurement, Results } from "./results.ts";
 
 interface Load {
   readonly name: string;
@@ -9,8 +10,8 @@ interface Load {
 
 function loadsOf(part: Measurement | undefined): readonly Load[] {
   return (part?.figures ?? [])
-    .filter(({ unit }) => unit === OPERATIONS)
-    .map((figure) => ({ name: figure.name, ratio: timesBetter(figure) ?? 1 }));
+    .filter(({ unit }) => unit === RATE.unit)
+    .map((figure) => ({ name: figure.name, ratio: figure.ratio?.[0] ?? 1 }));
 }
 
 /** A ratio below 1 is rounded down, so that it never reads as a tie. */
@@ -22,11 +23,11 @@ const WIDTH = 760;
 const PLOT = { left: 250, right: 730, top: 78 };
 const ROW_HEIGHT = 36;
 const BAR_HEIGHT = 13;
-const COLOURS = { plain: "#1f5fa8", tls: "#f0a13a", noise: "#ececec" };
+const COLOURS = { plain: "#1f5fa8", tls: "#f0a13a", margin: "#ececec" };
 
 /** A bar for each ratio, from 1 on a logarithmic axis: half the throughput is as long as twice. */
 export function chartOf(results: Results): string {
-  const [plain, tls] = [loadsOf(results.throughput), loadsOf(results.tls)];
+  const [plain, tls] = [[results.standalone, results.ensemble].flatMap(loadsOf), loadsOf(results.tls)];
   const powers = [...plain, ...tls].map((load) => Math.log2(load.ratio));
   // The margins leave space for the labels at the ends of the bars.
   const low = Math.min(-1, ...powers) - 0.4;
@@ -60,7 +61,7 @@ export function chartOf(results: Results): string {
       ...bar(secure, y + BAR_HEIGHT + 1, COLOURS.tls),
     ];
   });
-  const keys = { plaintext: COLOURS.plain, TLS: COLOURS.tls, "within the noise": COLOURS.noise };
+  const keys = { plaintext: COLOURS.plain, TLS: COLOURS.tls, "within 10 %": COLOURS.margin };
   const legend = Object.entries(keys).flatMap(([label, colour], at) => [
     rect(PLOT.left + at * 110, 46, BAR_HEIGHT, BAR_HEIGHT, colour),
     text(PLOT.left + at * 110 + 19, 57, label, "start"),
@@ -71,7 +72,7 @@ export function chartOf(results: Results): string {
     `<title>${title}</title>`,
     rect(0, 0, WIDTH, height, "#fff"),
     `<text x="${PLOT.left}" y="28" font-size="16" font-weight="bold" fill="#222">${title}</text>`,
-    rect(x(1 / NOISE), PLOT.top, x(NOISE) - x(1 / NOISE), plotHeight, COLOURS.noise),
+    rect(x(1 / MARGIN), PLOT.top, x(MARGIN) - x(1 / MARGIN), plotHeight, COLOURS.margin),
     ...legend,
     ...axis,
     ...rows,

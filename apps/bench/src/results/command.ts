@@ -11,8 +11,7 @@ import { outputOf } from "@rookery/testkit/process";
 import { rookeryCommand } from "@rookery/testkit/server";
 import { progress } from "../report/progress.ts";
 import { pagesOf, RESULTS_FILE } from "./pages.ts";
-import { PARTS } from "./parts.ts";
-import { type Measurement, type PartName, type Results, serialize } from "./results.ts";
+import { type Measurement, PARTS, type PartName, type Results, serialize } from "./results.ts";
 
 const NAMES = Object.keys(PARTS) as PartName[];
 /** Both are relative to the bundle. */
@@ -41,7 +40,7 @@ async function measureAll(chosen: readonly PartName[]): Promise<readonly PartNam
   const names = chosen.length > 0 ? chosen : NAMES.filter((name) => recorded()[name]?.build !== build);
   const failed: PartName[] = [];
   for (const [at, name] of names.entries()) {
-    const minutes = names.slice(at).reduce((sum, later) => sum + PARTS[later].minutes, 0);
+    const minutes = names.slice(at).reduce((sum, later) => sum + PARTS[later][1], 0);
     progress(`part ${name} of ${build}; about ${minutes} min left`);
     try {
       const measurement = await measure(name, build);
@@ -56,7 +55,7 @@ async function measureAll(chosen: readonly PartName[]): Promise<readonly PartNam
 
 /** A part has its own process, since some enter a network namespace or switch all clients to TLS. */
 async function measure(name: PartName, build: string): Promise<Measurement> {
-  const { command, figuresOf } = PARTS[name];
+  const [command] = PARTS[name];
   const child = spawn(process.execPath, [MAIN, ...command.split(" "), "--json"], {
     stdio: ["ignore", "pipe", "inherit"],
   });
@@ -66,7 +65,7 @@ async function measure(name: PartName, build: string): Promise<Measurement> {
     if (code !== 0) throw new Error(`ended with ${code}`);
     // An installation of system packages may have printed earlier lines.
     const output = JSON.parse(stdout.trimEnd().split("\n").at(-1) ?? "");
-    return { command, build, machine: output.machine, figures: figuresOf(output) };
+    return { command, build, machine: output.machine, figures: output.figures };
   } catch (error) {
     // The output is all that is left of some minutes of measuring.
     process.stderr.write(stdout);

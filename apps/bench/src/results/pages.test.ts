@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import type { Figure } from "../measure/figures.ts";
 import { pagesOf, RESULTS_FILE, withResults } from "./pages.ts";
-import { PARTS } from "./parts.ts";
-import { INCIDENTS, type Measurement, type Recorded, type Results, serialize } from "./results.ts";
+import { type Measurement, PARTS, type Results, serialize } from "./results.ts";
 
 const read = (path: string) => readFileSync(new URL(`../../../../${path}`, import.meta.url), "utf8");
 const recorded: Results = JSON.parse(read(RESULTS_FILE));
@@ -10,9 +10,9 @@ const recorded: Results = JSON.parse(read(RESULTS_FILE));
 const section = (name: string, results: Results) =>
   withResults(`<!-- results: ${name} -->\nold\n<!-- end -->`, results);
 const machine = { date: "2026-01-01", cores: 2, processor: "a CPU" };
-const measured = (...figures: Recorded[]): Measurement => ({ command: "x", build: "a", machine, figures });
-const figure = (name: string, unit: string, reference: number, ours: number): Recorded => {
-  return { name, unit, better: unit.endsWith("/s") ? "more" : "less", reference: [reference], ours: [ours] };
+const measured = (...figures: Figure[]): Measurement => ({ command: "x", build: "a", machine, figures });
+const figure = (name: string, unit: string, verdict: NonNullable<Figure["verdict"]>): Figure => {
+  return { name, unit, better: "less", values: [1.5, 3], ratio: [2, 1.9, 2.1], verdict };
 };
 
 describe("the published results", () => {
@@ -35,9 +35,10 @@ describe("the published results", () => {
 });
 
 describe("a table", () => {
-  it("marks only the losses that exceed the noise, also of a count that ZooKeeper has none of", () => {
-    const row = [figure("a", "ops/s", 1000, 500), figure("a", "ms", 100, 130), figure("a", "errors", 0, 2)];
-    expect(section("tls", { tls: measured(...row) })).toContain("\n| a | **1,000 → 500** | 100 → 130 | **0 → 2** |\n");
+  it("has each ratio with its interval, and marks a loss", () => {
+    expect(section("tls", { tls: measured(figure("a", "p50, ms", "worse")) })).toContain(
+      "\n| a | p50, ms | 1.50 | 3 | 2.00 (1.90–2.10) | **worse** |\n",
+    );
   });
 
   it("keeps no figure of a part that was not measured", () => {
@@ -46,40 +47,19 @@ describe("a table", () => {
 });
 
 describe("the summary", () => {
-  const lock = figure("16 contenders", "handovers/s", 100, 300);
-  const watch = figure("write to watch event", "p50, ms", 1.5, 3.5);
+  const headline = figure("three servers, one writer", "p50, ms", "worse");
 
-  it("has wins and losses in one table", () => {
-    const text = section("summary", { locks: measured(lock, watch) });
-    expect(text).toContain(
-      "| 16 clients competing for a lock | 100 handovers/s | 300 handovers/s | better |\n" +
-        "| Delay of a watch event | 1.50 ms | 3.50 ms | **worse** |\n",
-    );
+  it("has the same rows whatever their results, and says if the JVM was cold", () => {
+    const text = section("summary", { zones: measured({ ...headline, isCold: true }) });
+    expect(text).toContain("| One write, across availability zones | 1.50 ms | 3.00 ms | **worse** † |\n");
+    expect(text).toContain("| One write, on a local network |  |  | not measured yet |\n");
+    expect(text).toContain("the method and all results.");
   });
 
-  it("counts a loss against a cold ZooKeeper, and no win", () => {
-    const text = section("summary", { locks: measured({ ...lock, isCold: true }, { ...watch, isCold: true }) });
-    expect(text).toContain("**No clear difference:** 16 clients competing for a lock.");
-    expect(text).toContain("| Delay of a watch event | 1.50 ms | 3.50 ms | **worse** |");
-  });
-
-  it("names a kind of loss that no headline covers, once", () => {
-    const tls = measured(figure("a", "p99, ms", 200, 900), figure("b", "p99, ms", 200, 800));
-    expect(section("summary", { tls })).toContain(
-      "---: |\n| Latency (p99) with TLS: a | 200 ms | 900 ms | **worse** |\n\n",
-    );
-  });
-
-  it("quotes ZooKeeper's incidents unless they are more than Rookery's", () => {
-    const others = recorded.fleet?.figures.filter(({ unit }) => unit !== INCIDENTS) ?? [];
-    const text = (reference: number, ours: number) =>
-      section("summary", { fleet: measured(...others, figure("a", INCIDENTS, reference, ours)) });
-    expect(text(1, 2)).toContain("scenarios; ZooKeeper had 1.");
-    expect(text(3, 2)).toContain("scenarios; ZooKeeper had 3.");
-  });
-
-  it("refuses to leave out a headline that a part lacks", () => {
-    expect(() => section("summary", { locks: measured(lock) })).toThrow('locks has no figure "write to watch event');
+  it("names every other loss in one sentence", () => {
+    const tls = measured(figure("a", "p99, ms", "worse"), figure("b", "p99, ms", "level"));
+    const ensemble = measured(headline, figure("c", "p99, ms", "worse"), figure("c", "CPU time, µs", "worse"));
+    expect(section("summary", { tls, ensemble })).toContain("the other losses: p99 (a with TLS; c) and CPU time (c).");
   });
 });
 

@@ -1,13 +1,20 @@
 /** The recorded results, from which the manual's tables, its chart and the README's figures are generated. */
-import { type Figure, type Samples, timesBetter } from "../report/comparison.ts";
+import type { Figure } from "../measure/figures.ts";
 import type { machine } from "../system/machine.ts";
 
-/** `reference` is ZooKeeper's. */
-export interface Recorded extends Figure {
-  readonly etcd?: Samples;
-  /** ZooKeeper's warm-up had not finished, so a win over it proves nothing. */
-  readonly isCold?: true;
-}
+/** The parts of the published measurement: the command of each, and about how many minutes it takes on two cores. */
+export const PARTS = {
+  standalone: ["requests --servers 1 --cases writes,single,mixed,reads,one", 8],
+  ensemble: ["requests --servers 3 --cases writes,single,one,paced,idle", 11],
+  zones: ["requests --servers 3 --delay 1 --cases single,one", 8],
+  tls: ["requests --servers 1 --tls --cases writes,single", 5],
+  disk: ["disk", 12],
+  failover: ["failover", 4],
+  fleet: ["fleet --starts 3 --scenarios solr,clickhouse,tls-storm,flood-large --warm 10 --steady 90", 28],
+  memory: ["memory", 4],
+  locks: ["locks --etcd --steady 60", 8],
+  node: ["locks --node --steady 30", 4],
+} as const;
 
 export interface Measurement {
   /** The arguments of `pnpm bench`. */
@@ -15,33 +22,11 @@ export interface Measurement {
   /** What `rookery --version` printed. */
   readonly build: string;
   readonly machine: Partial<ReturnType<typeof machine>>;
-  readonly figures: readonly Recorded[];
+  readonly figures: readonly Figure[];
 }
 
-export type PartName = "throughput" | "disk" | "failover" | "fleet" | "memory" | "locks" | "zones" | "tls";
+export type PartName = keyof typeof PARTS;
 export type Results = Readonly<Partial<Record<PartName, Measurement>>>;
-
-/** The units by which the README and the chart find their figures. */
-export const OPERATIONS = "Operations/s";
-export const CPU_SECONDS = "CPU time, s";
-export const CPU_PER_REQUEST = "CPU per request, µs";
-export const INCIDENTS = "Incidents";
-
-/** Two runs of the same load have differed by this factor, so a smaller one shows no difference. */
-export const NOISE = 1.4;
-
-export function outcomeOf(figure: Recorded): "win" | "loss" | "unclear" {
-  const ratio = timesBetter(figure) ?? ratioWithZero(figure);
-  if (ratio < 1 / NOISE) return "loss";
-  return ratio > NOISE && !figure.isCold ? "win" : "unclear";
-}
-
-/** For counts, such as disconnects: none is better than any. */
-function ratioWithZero({ better, reference, ours }: Figure): number {
-  const [theirs, own] = [reference, ours].map((samples) => samples.some((value) => value > 0));
-  if (theirs === own) return 1;
-  return own === (better === "more") ? Number.POSITIVE_INFINITY : 0;
-}
 
 /** One line for each figure, with six significant digits, so that a diff of two measurements can be read. */
 export function serialize(results: Results): string {

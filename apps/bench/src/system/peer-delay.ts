@@ -63,11 +63,6 @@ export async function withPeerDelay(
   }
 }
 
-/** A sentence for the legend of a table, with its line break. Empty without a delay. */
-export function describeDelay(delayMs: number): string {
-  return delayMs === 0 ? "" : `${delayMs} ms between servers, each way. Clients have no delay.\n`;
-}
-
 async function runAgainInNamespace(): Promise<number> {
   await runWithLibrary("need ip iproute2; need cc gcc");
   if (!succeeds("unshare", "--net", "sh", "-c", "test -w /dev/net/tun && ip rule add pref 1 dport 1 lookup local"))

@@ -7,6 +7,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { atExit } from "@rookery/testkit/cleanup";
 import { NotRun, type Process, start } from "@rookery/testkit/process";
@@ -19,19 +20,12 @@ export interface DiskLimits {
   readonly megabytesPerSecond: number;
 }
 
-/** What has reached the device so far. */
-export interface DiskCounters {
-  readonly reads: number;
-  readonly writes: number;
-  readonly readBytes: number;
-  readonly writtenBytes: number;
-}
-
 export const NO_LIMITS: DiskLimits = { latencyUs: 0, iops: 0, megabytesPerSecond: 0 };
 
 /** As on AWS EBS: at most 64 requests in flight, of at most 256 KiB each. */
 const QUEUE = { scheduler: "none", max_sectors_kb: "256", nr_requests: "64" };
 const SECTOR_BYTES = 512;
+const QUIET = { pauseMs: 1500, pausesMax: 40, bytesMax: 2 ** 20 };
 
 let programs: string | undefined;
 
@@ -82,28 +76,23 @@ export class SlowDisk {
     writeFileSync(this.#limitsFile, limits, { flag: "r+" });
   }
 
-  /** Source: Linux, Documentation/block/stat.rst. */
-  counters(): DiskCounters {
-    const fields = readFileSync(join(this.#sysfs, "stat"), "latin1").trim().split(/ +/).map(Number);
-    const [reads = 0, , readSectors = 0, , writes = 0, , writtenSectors = 0] = fields;
-    return { reads, writes, readBytes: readSectors * SECTOR_BYTES, writtenBytes: writtenSectors * SECTOR_BYTES };
-  }
-
   /** From now on, its files stay in the page cache. */
   pin(): void {
     this.#pinning ??= start([compiled("pin-files"), this.directory]);
   }
 
-  /** Writes its dirty pages back. */
-  sync(): void {
-    must("sync", "--file-system", this.directory);
-  }
-
-  /** Drops its files from the page cache, as a reboot does. No process may have them mapped. */
-  evict(): void {
-    this.sync();
-    const drop = ["dd", "if={}", "iflag=nocache", "count=0", "status=none"];
-    must("find", this.directory, "-type", "f", "-exec", ...drop, ";");
+  /** Resolves when nothing writes to it in the background any more, or after a minute. */
+  async untilQuiet(): Promise<void> {
+    const writtenBytes = () => {
+      must("sync", "--file-system", this.directory);
+      // Source: Linux, Documentation/block/stat.rst.
+      return Number(readFileSync(join(this.#sysfs, "stat"), "latin1").trim().split(/ +/)[6]) * SECTOR_BYTES;
+    };
+    for (let pauses = 0; pauses < QUIET.pausesMax; pauses++) {
+      const before = writtenBytes();
+      await sleep(QUIET.pauseMs);
+      if (writtenBytes() - before <= QUIET.bytesMax) return;
+    }
   }
 }
 

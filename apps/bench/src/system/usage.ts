@@ -27,9 +27,8 @@ export interface Cpu {
 }
 
 /** Above this {@link Cpu.compilerShare}, ZooKeeper is not warm, and its cost says little. */
-export const COLD_SHARE = 0.1;
+export const COLD_SHARE = 0.03;
 const COMPILER = /^C[12] Compiler/;
-const SAMPLE_MS = 500;
 
 export function cpuBetween(before: Threads, after: Threads): Cpu {
   const used = [...after].map(([id, { name, runMs, waitMs }]) => {
@@ -63,7 +62,6 @@ export class Usage {
   /** @param pids - The process of each running server. */
   constructor(pids: () => Iterable<number>) {
     this.#pids = pids;
-    setInterval(() => this.sample(), SAMPLE_MS);
   }
 
   sample(): Threads {

@@ -1,0 +1,45 @@
+import { expect, it } from "vitest";
+import { Histogram } from "./histogram.ts";
+import { CPU, type Loaded, measurePairs, RATE } from "./pairs.ts";
+
+/** It answers so many requests a millisecond on one core, and compiles on another during its first milliseconds. */
+function system(perMs: number, compilingMs = 0) {
+  const slices: number[] = [];
+  let runMs = 0;
+  const thread = (name: string, runMs: number) => [name, { name, runMs, waitMs: 0 }] as const;
+  const loaded: Loaded = {
+    usage: { sample: () => new Map([thread("main", runMs), thread("C2 CompilerThre", Math.min(runMs, compilingMs))]) },
+    async slice(ms) {
+      slices.push(ms);
+      runMs += ms;
+      const latencies = new Histogram();
+      while (latencies.count < ms * perMs) latencies.record(1 / perMs);
+      return { ms, latencies };
+    },
+  };
+  return { ...loaded, slices };
+}
+
+const COMPARISON = { name: "a", quantities: [RATE, CPU] };
+
+it("gives each system one slice a round, after the JVM has stopped compiling", async () => {
+  const [jvm, node] = [system(1, 8000), system(2)];
+  const readings = await measurePairs(COMPARISON, [jvm, node], { seconds: 0.4, steady: 60 });
+  expect(jvm.slices).toEqual([4000, 4000, 4000, 200, 200]);
+  expect(node.slices).toEqual([4000, 200, 200, 200, 200]);
+  const [rate, cpu] = [{ values: [1000, 2000], isCold: false }, { values: [1000, 500] }];
+  expect(readings).toMatchObject([rate, rate, cpu, cpu]);
+});
+
+it("says so if the JVM still compiles when the warm-up's time is over", async () => {
+  const readings = await measurePairs(COMPARISON, [system(1, 60_000), system(2)], { seconds: 0.2, steady: 8 });
+  expect(readings).toMatchObject([{ isCold: true }, { isCold: true }]);
+});
+
+it.each([
+  [9.8, 0],
+  [10, 1],
+])("reads p99 only from 10,000 samples of each system: %f s", async (seconds, count) => {
+  const readings = await measurePairs(COMPARISON, [system(1), system(2)], { seconds, steady: 0 });
+  expect(readings.filter(({ unit }) => unit === "p99, ms")).toHaveLength(count);
+});
