@@ -21,6 +21,8 @@ const TIMED = {
   ensemble: nameOf(3, "writes"),
   disk: FULL_SPEED.name,
 };
+/** Two builds of Rookery are more alike than two systems, so a smaller difference counts. */
+const MARGIN = 1.05;
 const CASES = [...Object.keys(TIMED), "counts"];
 
 export const CHECK_FLAGS = {
@@ -43,11 +45,15 @@ export async function check(words: readonly string[]): Promise<number> {
   const peers = await peersOf([commit, "rookery"]);
   const options = { ...readFlags([], PAIR_FLAGS), seconds, data };
   const standalone = STANDALONE.filter((key) => cases.includes(key));
-  const figures = await fromFreshStarts(options.starts, async () => [
-    ...(standalone.length > 0 ? await measureCases(peers, 1, standalone, options) : []),
-    ...(cases.includes("ensemble") ? await measureCases(peers, 3, ["writes"], options) : []),
-    ...(cases.includes("disk") ? await measureDisk(peers, [FULL_SPEED], { ...readFlags([], DISK_FLAGS), data }) : []),
-  ]);
+  const figures = await fromFreshStarts(
+    options.starts,
+    async () => [
+      ...(standalone.length > 0 ? await measureCases(peers, 1, standalone, options) : []),
+      ...(cases.includes("ensemble") ? await measureCases(peers, 3, ["writes"], options) : []),
+      ...(cases.includes("disk") ? await measureDisk(peers, [FULL_SPEED], { ...readFlags([], DISK_FLAGS), data }) : []),
+    ],
+    MARGIN,
+  );
   if (figures.length > 0) printFigures(peers, figures, false);
   const worse = figures.filter(({ unit, verdict }) => verdict === "worse" && [RATE.unit, CPU.unit].includes(unit));
   const slower = Object.entries(TIMED).flatMap(([key, name]) => (worse.some((one) => one.name === name) ? key : []));

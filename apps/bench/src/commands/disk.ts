@@ -1,9 +1,18 @@
 /** `disk`: random writes to a large tree, on a disk like a cloud's network volume, and the restart after a kill. */
 import { readFlags, seconds, wholeNumber } from "@rookery/testkit/flags";
-import { generate, xorshift } from "../load/generator.ts";
+import { type Generator, generate, xorshift } from "../load/generator.ts";
 import { ageTree, fillTree, type LargeTree, scatteredWrites } from "../load/large-tree.ts";
 import type { Reading } from "../measure/figures.ts";
-import { CPU, fromFreshStarts, inRandomOrder, measurePairs, P50, PAIR_FLAGS, RATE } from "../measure/pairs.ts";
+import {
+  CPU,
+  fromFreshStarts,
+  inRandomOrder,
+  type Loaded,
+  measurePairs,
+  P50,
+  PAIR_FLAGS,
+  RATE,
+} from "../measure/pairs.ts";
 import { peersFlag, peersOf } from "../peers/peers.ts";
 import { type Server, type Subject, startStandalone, untilAnswered } from "../peers/servers.ts";
 import { progress } from "../report/progress.ts";
@@ -28,7 +37,7 @@ type Options = ReturnType<typeof readFlags<typeof DISK_FLAGS>>;
 const LOAD = { connections: 32, sliceMs: 5000 };
 export const FULL_SPEED = { ...LOAD, name: "slow disk, full speed", depth: 16, quantities: [RATE, CPU] };
 /** A paced connection keeps sending during a pause. */
-const PACED = { ...LOAD, name: "slow disk, 5,000 writes a second", depth: 160, rate: 5000, quantities: [P50] };
+const PACED = { ...LOAD, name: "slow disk, 5,000 writes a second", depth: 160, rate: 5000, quantities: [RATE, P50] };
 /** So much of the tree is overwritten first, which fragments the files as a long life does. */
 const AGED_SHARE = 0.2;
 
@@ -53,11 +62,11 @@ export async function measureDisk(
     const readings: Reading[] = [];
     for (const [stream, load] of loads.entries()) {
       const writes = (at: number) => scatteredWrites(options, xorshift(stream * load.connections + at));
-      const loaded = await Promise.all(
-        sites.map(async ({ server, usage }) => ({ usage, ...(await generate([server.address], load, writes)) })),
-      );
+      const generators = await Promise.all(sites.map(({ server }) => generate([server.address], load, writes)));
+      const loaded = sites.map((site, at) => site.loadedBy(generators[at] as Generator));
       readings.push(...(await measurePairs(load, loaded, options)));
-      await Promise.all(loaded.map((one) => one[Symbol.asyncDispose]()));
+      for (const site of sites) site.signal("SIGCONT");
+      await Promise.all(generators.map((generator) => generator[Symbol.asyncDispose]()));
     }
     const values = await inRandomOrder(sites, (site) => site.restart());
     return readings.concat({ name: "slow disk, restart after a kill", unit: "first reply, s", better: "less", values });
@@ -67,7 +76,6 @@ export async function measureDisk(
 }
 
 class Site {
-  readonly usage = new Usage(() => [this.server.process.pid]);
   readonly #subject: Subject;
   readonly #disk: SlowDisk;
   #server: Server | undefined;
@@ -82,6 +90,19 @@ class Site {
 
   get server(): Server {
     return this.#server as Server;
+  }
+
+  /** The server stands still between its slices. It would else write its backlog in time that does not count. */
+  loadedBy(generator: Generator): Loaded {
+    const slice = (ms: number) => {
+      this.signal("SIGCONT");
+      return generator.slice(ms).finally(() => this.signal("SIGSTOP"));
+    };
+    return { usage: new Usage(() => [this.server.process.pid]), slice };
+  }
+
+  signal(name: NodeJS.Signals): void {
+    process.kill(this.server.process.pid, name);
   }
 
   /** The disk gets its limits afterwards. */

@@ -35,6 +35,11 @@ describe("a ratio", () => {
     expect(figure).toMatchObject({ values: [50, 20], ratio: [2, 0.02, 2] });
   });
 
+  it("has an interval that spans the starts, however many rounds agree", () => {
+    const start = (ratio: number) => Array.from({ length: 50 }, () => round(1, ratio));
+    expect(figuresOf([start(2), start(2), start(3)])[0]?.ratio).toEqual([2, 2, 3]);
+  });
+
   // From the table of the binomial distribution: the ranks whose interval covers the median with at least 95 %.
   it.each([
     [9, 2, 8],

@@ -42,7 +42,7 @@ export function readingsOf<Result>(
 }
 
 /** A figure for each quantity that every start has. @param starts - The readings of each. */
-export function figuresOf(starts: readonly (readonly Reading[])[]): Figure[] {
+export function figuresOf(starts: readonly (readonly Reading[])[], margin = MARGIN): Figure[] {
   const keyOf = ({ name, unit }: Reading) => `${name}\n${unit}`;
   const quantities = new Map(starts.flat().map((reading) => [keyOf(reading), reading]));
   return [...quantities].flatMap(([key, { name, unit, better, values }]) => {
@@ -51,13 +51,15 @@ export function figuresOf(starts: readonly (readonly Reading[])[]): Figure[] {
     const rounds = byStart.flat();
     const ratios = rounds.map(ratioOf);
     const ratioByStart = byStart.map((each) => median(each.map(ratioOf)));
+    // Rounds of one start are not independent, so the interval also spans the starts.
+    const ends = [...intervalOf(ratios), ...ratioByStart];
     return {
       name,
       unit,
       better,
       values: values.map((_, system) => median(rounds.map((round) => round.values[system] as number))),
-      ...(ratios.every(Number.isFinite) && { ratio: [median(ratios), ...intervalOf(ratios)] as const }),
-      ...(starts.length >= STARTS && { verdict: verdictOf(ratioByStart, better) }),
+      ...(ratios.every(Number.isFinite) && { ratio: [median(ratios), Math.min(...ends), Math.max(...ends)] as const }),
+      ...(starts.length >= STARTS && { verdict: verdictOf(ratioByStart, better, margin) }),
       ...(rounds.some(({ isCold }) => isCold) && { isCold: true }),
     };
   });
@@ -74,9 +76,13 @@ function ratioOf({ values }: Reading): number {
   return reference === judged ? 1 : judged / reference;
 }
 
-function verdictOf(ratios: readonly number[], better: Reading["better"]): NonNullable<Figure["verdict"]> {
-  if (ratios.every((ratio) => ratio > MARGIN)) return better === "more" ? "better" : "worse";
-  if (ratios.every((ratio) => ratio < 1 / MARGIN)) return better === "more" ? "worse" : "better";
+function verdictOf(
+  ratios: readonly number[],
+  better: Reading["better"],
+  margin: number,
+): NonNullable<Figure["verdict"]> {
+  if (ratios.every((ratio) => ratio > margin)) return better === "more" ? "better" : "worse";
+  if (ratios.every((ratio) => ratio < 1 / margin)) return better === "more" ? "worse" : "better";
   return "level";
 }
 

@@ -4,7 +4,7 @@
  */
 import { type readFlags, seconds, text, whether, wholeNumber } from "@rookery/testkit/flags";
 import { progress } from "../report/progress.ts";
-import { COLD_SHARE, type Cpu, cpuBetween, type Usage } from "../system/usage.ts";
+import { COLD_SHARE, type Cpu, cpuBetween, type Threads, type Usage } from "../system/usage.ts";
 import { type Figure, figuresOf, type Reading, STARTS } from "./figures.ts";
 import { Histogram } from "./histogram.ts";
 
@@ -51,21 +51,29 @@ export interface Comparison {
   readonly quantities: readonly Quantity[];
   /** Longer than the default where work recurs more rarely, since a median would ignore it. */
   readonly sliceMs?: number;
+  /** The load leaves the machine idle, so the systems need not take turns. */
+  readonly isQuiet?: boolean;
 }
 
 const SLICE_MS = 200;
+/** Within a long slice, a thread may begin and end, as ZooKeeper's for a snapshot does. */
+const SAMPLE_MS = 500;
 /** Every system warms up this long at least, which is enough for V8. */
 const WARM_UP_MS = 4000;
 const P99_SAMPLES_MIN = 10_000;
 
 /** @param measure - Starts all systems, measures, and stops them. */
-export async function fromFreshStarts(starts: number, measure: () => Promise<readonly Reading[]>): Promise<Figure[]> {
+export async function fromFreshStarts(
+  starts: number,
+  measure: () => Promise<readonly Reading[]>,
+  margin?: number,
+): Promise<Figure[]> {
   const readings: (readonly Reading[])[] = [];
   while (readings.length < starts) {
     progress(`start ${readings.length + 1} of ${starts}`);
     readings.push(await measure());
   }
-  return figuresOf(readings);
+  return figuresOf(readings, margin);
 }
 
 /** One after the other. The results are in the order of the items. */
@@ -80,14 +88,13 @@ export async function inRandomOrder<T, Result>(items: readonly T[], run: (item: 
 
 /** A reading of each quantity in each round, and the p99 of all rounds if they have enough samples. */
 export async function measurePairs(
-  { name, quantities, sliceMs = SLICE_MS }: Comparison,
+  { name, quantities, sliceMs = SLICE_MS, isQuiet }: Comparison,
   systems: readonly Loaded[],
   { seconds, steady }: Pick<PairOptions, "seconds" | "steady">,
 ): Promise<Reading[]> {
   await warmUp(name, systems, steady);
   const rounds: (Slice & Cpu)[][] = [];
-  while (rounds.length * sliceMs < seconds * 1000)
-    rounds.push(await inRandomOrder(systems, (system) => measureSlice(system, sliceMs)));
+  while (rounds.length * sliceMs < seconds * 1000) rounds.push(await measureRound(systems, () => sliceMs, isQuiet));
 
   const bySystem = systems.map((_, at) => rounds.map((round) => round[at] as Slice & Cpu));
   const isCold = bySystem.some((slices) => compilerShareOf(slices) > COLD_SHARE);
@@ -106,16 +113,25 @@ async function warmUp(name: string, systems: readonly Loaded[], secondsMax: numb
   let cold = systems;
   let ms = 0;
   do {
-    const slices = await inRandomOrder(systems, (one) => measureSlice(one, cold.includes(one) ? WARM_UP_MS : SLICE_MS));
+    const slices = await measureRound(systems, (one) => (cold.includes(one) ? WARM_UP_MS : SLICE_MS));
     cold = systems.filter((one, at) => cold.includes(one) && (slices[at] as Cpu).compilerShare > COLD_SHARE);
     ms += WARM_UP_MS;
   } while (cold.length > 0 && ms < secondsMax * 1000);
   progress(`${name}: measuring after ${ms / 1000} s${cold.length > 0 ? ", although a JVM still compiles" : ""}`);
 }
 
-async function measureSlice({ usage, slice }: Loaded, ms: number): Promise<Slice & Cpu> {
-  const before = usage.sample();
-  return { ...(await slice(ms)), ...cpuBetween(before, usage.sample()) };
+/** A system's CPU time is that of the whole round, so work that it defers into another's slice counts. */
+async function measureRound(systems: readonly Loaded[], msOf: (system: Loaded) => number, isQuiet = false) {
+  const run = (system: Loaded) => {
+    const sampler = setInterval(() => system.usage.sample(), SAMPLE_MS);
+    return system.slice(msOf(system)).finally(() => clearInterval(sampler));
+  };
+  const before = systems.map(({ usage }) => usage.sample());
+  const slices = await (isQuiet ? Promise.all(systems.map(run)) : inRandomOrder(systems, run));
+  return systems.map(({ usage }, at) => ({
+    ...(slices[at] as Slice),
+    ...cpuBetween(before[at] as Threads, usage.sample()),
+  }));
 }
 
 function compilerShareOf(slices: readonly Cpu[]): number {

@@ -62,7 +62,8 @@ async function measure(name: PartName, build: string): Promise<Measurement> {
   const stop = atExit(() => child.kill());
   const [stdout, [code]] = await Promise.all([text(child.stdout), once(child, "exit")]).finally(stop);
   try {
-    if (code !== 0) throw new Error(`ended with ${code}`);
+    // `fleet` exits with 1 if Rookery had more incidents, and that is a result.
+    if (code !== 0 && !(code === 1 && stdout !== "")) throw new Error(`ended with ${code}`);
     // An installation of system packages may have printed earlier lines.
     const output = JSON.parse(stdout.trimEnd().split("\n").at(-1) ?? "");
     return { command, build, machine: output.machine, figures: output.figures };
