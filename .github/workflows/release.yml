@@ -34,7 +34,7 @@ jobs:
           git commit --message "Set the version to $version"
           pnpm compat add HEAD
           # The new record outdates the steps that read it, and the site has the changelogs.
-          .ci/full --again compat site
+          .ci/full --again compat node/newest site
           git add --all
           git commit --message "Release $version"
       - run: .ci/run

@@ -4,6 +4,7 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { stepsLeft } from "./command.mjs";
 
 const COMMAND = new URL("command.mjs", import.meta.url).href;
 
@@ -157,6 +158,20 @@ describe("the record", () => {
     ci(STEPS, [], { PREVIOUS: "first" });
     expect(ci(STEPS, ["--status"], { PREVIOUS: "first" }).status).toBe(0);
     expect(ci(STEPS, [], { PREVIOUS: "second" }).ran).toEqual(["one", "two", "b"]);
+  });
+
+  it("forgets every pass, and no failure, when a candidate begins, and lets nothing be released without one", () => {
+    const { root, ci, rows } = repository();
+    const steps = [step("a", "true"), step("b", `[ \${seed} != 13 ]`)];
+    const left = (previous: string) =>
+      stepsLeft({ root, script: "ci", help: "", steps: [], record: "record.tsv", previous });
+    ci(steps, [], { PREVIOUS: "first", SEED: "13" });
+    expect(() => left("first")).toThrow("run ci --begin");
+    ci(steps, ["--begin"], { PREVIOUS: "first" });
+    expect(rows().map(([name, key]) => `${name} ${key}`)).toEqual(["candidate first", "b failed"]);
+    ci(steps, ["a"], { PREVIOUS: "first" });
+    expect(left("first")).toEqual([]);
+    expect(() => left("second")).toThrow("run ci --begin");
   });
 
   it("does not skip a step whose command has changed, or that is asked for again", () => {

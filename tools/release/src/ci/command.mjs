@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { digestsOf, keysOf } from "./inputs.mjs";
 import { runQueue } from "./queue.mjs";
-import { FAILED, readRecord, statusOf, writeResult } from "./record.mjs";
+import { CANDIDATE, FAILED, readRecord, statusOf, writeResult } from "./record.mjs";
 import { commandOf, select, uses } from "./steps.mjs";
 
 /**
@@ -41,10 +41,11 @@ const FAILING_SEED = /^replay: pnpm simulate .*--seed (\d+)/m;
 export async function main(plan, args) {
   try {
     const flag = /** @type {const} */ ({ type: "boolean" });
-    const options = { help: { ...flag, short: "h" }, status: flag, again: flag };
+    const options = { help: { ...flag, short: "h" }, begin: flag, status: flag, again: flag };
     const { values, positionals } = parseArgs({ args, options, allowPositionals: true });
     const steps = select(plan.steps, positionals);
     if (values.help) return printHelp(plan, steps);
+    if (values.begin) return begin(plan);
     return values.status ? printStatus(plan, steps) : await run(plan, steps, values.again === true);
   } catch (error) {
     console.error(`${plan.script}: ${/** @type {Error} */ (error).message}`);
@@ -52,9 +53,24 @@ export async function main(plan, args) {
   }
 }
 
-/** The names of the steps that have not passed with their subjects as they are now. @param {Plan} plan */
+/**
+ * The names of the steps that have not passed on the release candidate, or whose subjects have changed since.
+ *
+ * @param {Plan} plan
+ */
 export function stepsLeft(plan) {
+  if (readRecord(join(plan.root, `${plan.record}`)).get(CANDIDATE)?.key !== plan.previous)
+    throw new Error(`no release candidate has been checked: run ${plan.script} --begin, and then ${plan.script}`);
   return [...statusesOf(plan)].flatMap(([name, { status }]) => (status === "passed" ? [] : name));
+}
+
+/** A pass from before the candidate says little about it. Failures stay, with their seeds. @param {Plan} plan */
+function begin(plan) {
+  const failed = [...statusesOf(plan)].flatMap(([name, { status }]) => (status === "failed" ? name : []));
+  const result = { key: `${plan.previous}`, commit: commitOf(plan), seconds: 0, seed: "-", scale: 1 };
+  writeResult(join(plan.root, `${plan.record}`), failed, CANDIDATE, result);
+  console.log(`${result.commit} is the release candidate. Every step is left.`);
+  return 0;
 }
 
 /** @param {Plan} plan */

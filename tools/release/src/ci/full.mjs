@@ -6,14 +6,15 @@ import { uses } from "./steps.mjs";
 
 /** @import { Load, Rule, Step } from "./steps.mjs" */
 
-const help = `Usage: .ci/full [--status | --again] [STEP or GROUP]...
+const help = `Usage: .ci/full [--begin | --status | --again] [STEP or GROUP]...
 
 The checks that are too slow for the merge gate, use fresh seeds, or depend on the machine's speed. Run them on a quiet
 machine. They need what .ci/run needs, and go. The container and fleet steps need root.
 
-Each step must pass once for a release. It is then skipped until its subject changes, as .ci/record.tsv records.
+Each step must pass once on a release candidate. It is then skipped until its subject changes, as .ci/record.tsv records.
 Random searches run first, and one that has failed repeats its seed.
 
+  --begin            make this commit the release candidate, and forget every pass; a release needs that
   --status           list the result of each step, and exit with 1 if any is left
   --again            also run the steps that have passed
   SEED=N             repeat the seeds of an earlier run; implies --again
@@ -39,9 +40,12 @@ function pages(...names) {
 }
 
 const CONSENSUS = code("consensus", "");
-const ENGINE = code("storage-lmdb");
-const LOG = code("storage-lmdb", "log/", "medium", "engine");
-const STATE = code("storage-lmdb", "state/", "runs/", "prefetch/", "medium", "engine");
+/** The engine is built on the package `storage`. @param {string[]} parts */
+const engine = (...parts) =>
+  sources("packages/storage/src/", ...parts.map((part) => `packages/storage-lmdb/src/${part}`));
+const ENGINE = engine("");
+const LOG = engine("log/", "medium", "engine");
+const STATE = engine("state/", "runs/", "prefetch/", "medium", "engine");
 const DISK_SPACE = [code("storage-lmdb", "space/", "directory/"), code("server", "member/roles/space")];
 const MEMBER = code("server", "member/");
 const ENSEMBLE = [code("server", "peer/", "ensemble/", "identity/", "member/roles/"), code("protocol", "peer/")];
@@ -50,8 +54,13 @@ const CONNECTIONS = code("server", "net/", "sockets/", "member/admission/", "mem
 /** What ZooKeeper's clients and applications exist to check: the bytes on the wire. */
 const WIRE = [code("protocol", "client/"), code("server", "member/requests", "member/handshakes", "member/clients/")];
 const SEMANTICS = [...WIRE, code("tree"), code("server", "member/writes", "report/")];
-const TLS = [code("server", "secure/"), code("credentials", "certificates/", "stores/")];
-const SASL = [code("server", "sasl/"), code("credentials", "kerberos/", "logins/"), code("client", "auth/")];
+const TLS = [code("server", "secure/"), code("credentials", "certificates/", "stores/", "der")];
+const SASL = [
+  suite("sasl"),
+  code("server", "sasl/", "member/clients/authentication", "peer/admission"),
+  code("credentials", "kerberos/", "logins/", "der"),
+  code("client", "auth/"),
+];
 const BACKUP = [code("backup"), code("rookery", "backup/")];
 const TAKEOVER = [code("takeover"), code("zookeeper-files"), code("rookery", "takeover/")];
 const START = [sources("apps/rookery/launcher/"), code("rookery", "heap-", "engine", "serve/")];
@@ -60,7 +69,7 @@ const isManifest = (path) => /^((packages|apps)\/[^/]+\/)?(package\.json|tsup\.c
 /** @type {Rule} */
 const isApiReport = (path) => path.endsWith(".api.md");
 const PACKING = [isManifest, sources("tools/release/", "packaging/licenses/")];
-const IMAGE = sources("apps/container/", "packaging/image/", "Dockerfile", ".dockerignore");
+const IMAGE = sources("apps/container/", "apps/rookery/launcher/", "packaging/image/", "Dockerfile", ".dockerignore");
 const CHART = sources("packaging/helm/", "packaging/kubernetes/");
 const SIMULATOR = sources("tools/simulator/src/", "tools/stage/");
 const MUTATIONS = sources("tools/simulator/mutations.txt", "tools/simulator/src/mutat");
@@ -122,7 +131,7 @@ function kubernetes(name, script, subject, load = "busy") {
 // biome-ignore format: a line for each step
 const timed = [
   step("alone", "bench", 20, [sources("apps/bench/"), CONNECTIONS, MEMBER, CONSENSUS, LOG, STATE, code("tree"), code("protocol")], `[ "$(git rev-parse --is-shallow-repository)" = false ] || git fetch --quiet --unshallow; pnpm bench check --against ${PREVIOUS}`),
-  step("alone", "lock-recovery", 10, [code("recipes", "locks/"), SESSIONS], "pnpm bench locks --freeze"),
+  step("alone", "lock-recovery", 10, [code("recipes", "locks/"), SESSIONS, files("apps/bench/src/load/lock-freeze")], "pnpm bench locks --freeze"),
   step("alone", "fleet/named", 30, FLEET, "pnpm bench fleet --systems lazy"),
   step("alone", "fleet/seeds", 30, FLEET, ({ seed, scale }) => `pnpm bench fleet --systems lazy --seeds ${seed}..${seed + 12 * scale - 1}`),
   step("alone", "real-time", 10, [sources("apps/examples/"), code("client"), tests("apps/examples/src/service", "packages/client/test/process")], "REAL_TIME_BOUNDS=1 pnpm test:integration apps/examples/src/service packages/client/test/process"),
@@ -140,11 +149,11 @@ const wide = [
   step("wide", "mutate/tests", 60, [MUTATIONS], "cd tools/simulator && node dist/mutate.js --only tests"),
   step("wide", "soak", 30, [code("client"), code("recipes"), ...BACKUP, tests(".soak."), pages("backup")], ({ seed }) => `SEED=${seed} pnpm test:soak`),
   takeover("short", ({ seed }) => `SEED=${seed} tools/interop/takeover/run.sh`, { load: "wide" }),
-  step("wide", "properties", 15, [code("tree"), code("recipes"), code("node-zookeeper-client"), code("config", "text/"), code("storage"), ENGINE], ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${VITEST} $(git grep -l fast-check -- '*.integration.test.ts')`),
+  step("wide", "properties", 15, [code("tree"), code("recipes"), code("node-zookeeper-client"), code("config", "text/"), ENGINE], ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${VITEST} $(git grep -l fast-check -- '*.integration.test.ts')`),
   // The gate runs the integration tests on the image's Node. The binary starts differently on others.
   step("wide", "node/image", 30, [...START, isManifest], ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${UNIT_TESTS}`),
   step("wide", "node/oldest", 30, [...START, isManifest, code("server", "net/threads/")], `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process net/threads/io-threads packages/storage-sqlite`, { node: OLDEST_NODE }),
-  step("wide", "node/newest", 30, [...START, isManifest, code("storage-sqlite")], `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process && pnpm compat sqlite`, { node: NEWEST_NODE }),
+  step("wide", "node/newest", 30, [...START, isManifest, code("storage-sqlite"), COMPAT], `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process && pnpm compat sqlite`, { node: NEWEST_NODE }),
   step("wide", "compat/data", 30, [COMPAT, ENGINE, code("storage-sqlite"), code("tree", "store/"), code("protocol", "peer/"), ...BACKUP], "pnpm compat --all data", FIXED_PORTS),
   step("wide", "compat/others", 30, [COMPAT, isApiReport, CHART, code("config"), code("rookery"), code("protocol", "peer/"), code("server", "peer/", "report/")], 'pnpm compat --all $(node tools/compat/dist/main.js --list | grep -vE "^(data|examples|tests)/")', FIXED_PORTS),
 ];
@@ -198,7 +207,7 @@ const busy = [
   step("busy", "interop/tls-3", 20, [suite("tls"), ...TLS, code("server", "peer/")], "tools/interop/tls/run.sh servers"),
   step("busy", "io-threads", 20, [code("server", "net/", "sockets/", "secure/")], ({ seed }) => `${THREADS} PROPERTY_SEED=${seed} ${VITEST} packages/server/src/net packages/server/src/secure`),
   step("busy", "site", 15, [sources("apps/docs/"), isDocument], "pnpm site"),
-  interop("authentication", [...SASL, code("credentials"), files("tools/behaviour/DIFFERENCES.md")], { command: ({ seed }) => `SEED=${seed} tools/interop/authentication/run.sh` }),
+  interop("authentication", [...SASL, code("credentials"), code("tree", "acl"), files("tools/behaviour/DIFFERENCES.md")], { command: ({ seed }) => `SEED=${seed} tools/interop/authentication/run.sh` }),
   interop("client", [code("client"), code("recipes")]),
   interop("java", SEMANTICS, { command: "SERVERS=3 tools/interop/java/run.sh" }),
   interop("go", WIRE, { command: "SERVERS=3 tools/interop/go/run.sh" }),
@@ -217,7 +226,7 @@ const busy = [
   interop("admin", [code("admin"), code("server", "report/", "audit/")]),
   interop("kerberos", SASL),
   interop("recipes", [code("recipes")]),
-  interop("defaults", [code("config")]),
+  interop("defaults", [files("packages/config/test/zookeeper-defaults/")]),
   interop("backup", [...BACKUP, code("zookeeper-files")]),
   interop("places", BACKUP),
   interop("surroundings", [code("server", "audit/", "report/health"), code("rookery", "serve/")]),

@@ -11,6 +11,8 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
  */
 
 export const FAILED = "failed";
+/** The name of the row that `--begin` writes. Its key is the previous release. */
+export const CANDIDATE = "candidate";
 
 const HEADER = "# Written by .ci/full. Do not edit.\n# step\tkey\tcommit\tseconds\tseed\tscale\n";
 const ROW = /^(\S+)\t(\w+)\t(\S+)\t(\d+)\t(-|\d+(?:\.\.\d+)?)(?:\t(\d+))?$/;
@@ -37,7 +39,7 @@ export function readRecord(file) {
  */
 export function writeResult(file, names, name, result) {
   const results = readRecord(file).set(name, result);
-  const rows = names.flatMap((step) => {
+  const rows = [CANDIDATE, ...names].flatMap((step) => {
     const row = results.get(step);
     if (row === undefined) return [];
     const { key, commit, seconds, seed, scale } = row;

@@ -41,6 +41,8 @@ describe("a change of one file", () => {
   it.each([
     ["packages/consensus/src/leader.ts", "seeds/tier1 faults/replica torture/ensemble", "interop/kafka image model"],
     ["packages/storage-lmdb/src/log/log.ts", "faults/io faults/kills compat/data seeds/tier2", "takeover/ways debian"],
+    ["packages/storage/src/log-on.ts", "faults/io faults/kills compat/data", "takeover/ways"],
+    ["packages/credentials/src/der.ts", "certificates/chains interop/kerberos", "seeds/tier1"],
     ["packages/protocol/src/client/operations.ts", "fuzz interop/java interop/kafka", "model storage/churn"],
     ["packages/recipes/src/locks/mutex.ts", "faults/recipes interop/recipes lock-recovery", "seeds/tier2"],
     ["packages/recipes/test/recipe-faults.test.ts", "faults/recipes", "interop/recipes faults/client"],

@@ -4,9 +4,9 @@ import type { Plugin } from "vitest/config";
 import { createVitest, type TestCase, type Vitest } from "vitest/node";
 import type { Mutant, TestSelection } from "./markers.ts";
 
-/** How Vitest and the test kit report a wait that has expired. */
+/** How Vitest, the test kit and the client report a wait that has expired. */
 const TIME_OUT =
-  /^(Test|Hook) timed out in |^Timed out in wait|^Matcher did not succeed in time|^waited \d+ ms for |(did not .+|no end) within \d+ ms|has not ended in \d+ ms/;
+  /^(Test|Hook) timed out in |^Timed out in wait|^Matcher did not succeed in time|^waited \d+ ms for |within \d+ m?s\b|aborted due to timeout|has not ended in \d+ ms/;
 
 /** Runs one selection of tests at a time. */
 export class Tests {
