@@ -89,12 +89,10 @@ describe("the scripts beside zoo.cfg", () => {
   });
 
   it.each([
-    [`${SET}\nJVMFLAGS="-Da=hunter2`, "syntax error at"],
-    [`. "$(echo $ZOOCFGDIR)/bro"ken\n${SET}`, "syntax error at"],
-    [`exit 0\n. "$ZOOCFGDIR/more"`, "ended the shell"],
-    [`${SET.replace("7", "$((3 + 4))")}; (sleep 25; :) & exit`, "ended the shell"],
+    [`${SET}\nPASSWORD="hunter2`, "syntax error at"],
+    [`${SET}; (sleep 25; :) & exit`, "ended the shell"],
     [`set -e; false; ${SET}`, "ended the shell"],
-  ])("a script with %j is cut short, and its flags apply with a warning", (script, reason) => {
+  ])("a script with %j is cut short, and its plain assignments apply with a warning", (script, reason) => {
     const input = inputOf(script);
     const { values, warnings } = started(input);
     expect([values, warnings]).toEqual([{ maxCnxns: 7 }, [expect.stringContaining(reason)]]);
@@ -102,37 +100,62 @@ describe("the scripts beside zoo.cfg", () => {
     expect(codesOf({ ...input, flags: { ignoreEnvScripts: true } })).toEqual(["JVM_SCRIPT_NOT_RUN"]);
   });
 
-  it("an unreadable script, include or file of options stops the start", () => {
+  it.each([
+    ["exit", "if [ ! -r /none ]; then\n  exit 1\nfi\nJVMFLAGS=-Djava.security.auth.login.config=/none", "/none"],
+    ["set -e and an include", "set -e\n. /none", "java.env:2"],
+    ["a required variable", ': "${SECURITY:?}"\nJVMFLAGS=$SECURITY', "java.env:2"],
+    ["set -u", "set -u\nJVMFLAGS=$SECURITY", "java.env:2"],
+    ["set -e and a command", "set -e\nJVMFLAGS=$(cat /none)", "java.env:2"],
+    ["a missing file of options", "[ -r /none ] || exit 1\nJVMFLAGS=@/none", "/none cannot be read"],
+    ["a syntax error in an include", `. "$(echo $ZOOCFGDIR)/bro"ken\n${SET}`, "broken:1"],
+    ["a syntax error in the flags", `${SET}\nJVMFLAGS="-Da=hunter2`, "java.env:2"],
+  ])("a script that fails by %s stops the start for good, whichever script it is", (_, script, place) => {
+    const inputs = [inputOf(script), inputOf("", {}, { "zookeeper-env.sh": script })];
+    const outcomes = inputs.map((input) => configure(input));
+    expect(outcomes.map(({ ok }) => ok)).toEqual([false, false]);
+    expect(JSON.stringify(outcomes[0])).toContain(place);
+    expect(JSON.stringify(outcomes)).not.toMatch(/hunter2|isTransient/);
+  });
+
+  it("a script that is cut short weakens no protection", () => {
+    const script = `[ "$STAGE" = test ] || exit\nJVMFLAGS="-Dzookeeper.skipACL=yes ${DEMAND}=eu"`;
+    expect(started(inputOf(script)).values).toEqual({ ensembleAuthName: ["eu"] });
+  });
+
+  it("an unreadable script or file of options stops the start", () => {
     const closing = (input: ReturnType<typeof inputOf>, name: string) => ({
       ...input,
       read: (path: string) =>
         path === input.at(name) ? { text: undefined, missing: false, reason: "EACCES" } : read(path),
     });
     expect(() => started(closing(inputOf(SET), "java.env"))).toThrow("cannot be read: EACCES");
-    expect(() => started(closing(inputOf("exit\n. $ZOOCFGDIR/more"), "more"))).toThrow("more, which cannot be read");
     expect(() => started(inputOf("JVMFLAGS=@/none"))).toThrow("/none cannot be read");
   });
 
-  it("without bash the literal flags apply, and only a protection of unknown value stops the start", () => {
-    const withoutBash = (script?: string) => started(inputOf(script, { PATH: "/none", SITE: "eu" }));
-    const optional = `[ -f /none ] && JVMFLAGS=-Djava.security.auth.login.config=/none`;
-    expect(
-      withoutBash(`${optional}\nJVMFLAGS="@$ZOOCFGDIR/options ${DEMAND}=$SITE -Dzookeeper.skipACL=yes"`).values,
-    ).toEqual({
-      maxCnxns: 7,
-      ensembleAuthName: ["eu"],
-    });
-    expect(() => withoutBash(`SITE=$(hostname)\nJVMFLAGS=${DEMAND}=$SITE`)).toThrow(
-      /java\.env:2.*needs bash.*is unknown/,
-    );
-    expect(withoutBash().warnings).toEqual([]);
+  it.each([
+    [
+      "exports",
+      `export ZOO_LOG_DIR=/log JAVA=$JAVA_HOME/bin/java\nexport SERVER_JVMFLAGS=-Xmx1g\nexport SERVER_JVMFLAGS="$SERVER_JVMFLAGS ${DEMAND}=$SITE"`,
+    ],
+    [
+      "several lines",
+      `JVMFLAGS="-Xmx1g \\\n  ${DEMAND}=a#b\n  -Dzookeeper.skipACL=yes" # -Dzookeeper.maxCnxns=1\nexport JVMFLAGS`,
+    ],
+    ["quotes", `A='$SITE;'; JVMFLAGS=${DEMAND}="\\$\${A}"'x'$SITE`],
+    ["defaults and additions", `JVMFLAGS="\${JVMFLAGS:--Xmx1g} $NONE"\nJVMFLAGS+=" ${DEMAND}=\${SITE:-us}$HOSTNAME"`],
+    ["a file of options", "JVMFLAGS=@$ZOOCFGDIR/options"],
+  ])("a script of assignments with %s has the same effect without bash", (_, script) => {
+    const { values } = started(inputOf(script, { SITE: "eu" }));
+    const input = inputOf(script, { PATH: "/none", SITE: "eu" });
+    expect(values).not.toEqual({});
+    expect(started(input).values).toEqual(values);
+    expect(codesOf(input)).toContain("JVM_SCRIPT_INCOMPLETE");
   });
 
-  it("without bash a flag with a missing JAAS file is left out with a warning, and the other protections apply", () => {
-    const flags = `-Djava.security.auth.login.config=/none ${DEMAND}=eu`;
-    const input = inputOf(`if [ "$(hostname)" = kdc ]; then\n  JVMFLAGS="${flags}"\nfi`, { PATH: "/none" });
-    expect(started(input).values).toEqual({ ensembleAuthName: ["eu"] });
-    expect(codesOf(input)).toEqual(["JVM_SCRIPT_INCOMPLETE", "JVM_SCRIPT_PROTECTION_OFF"]);
+  it("without bash a computed flag stops the start, and no script is no reason to warn", () => {
+    const withoutBash = (script?: string) => started(inputOf(script, { PATH: "/none" }));
+    expect(() => withoutBash(`SITE=$(hostname)\nJVMFLAGS=${DEMAND}=$SITE`)).toThrow(/java\.env:2.*in bash \(ENOENT/);
+    expect(withoutBash().warnings).toEqual([]);
   });
 
   it.each(["$ZOOCFGDIR/a+b", "=file://localhost$ZOOCFGDIR/a+b", "file:$ZOOCFGDIR/a%2Bb"])(
@@ -153,7 +176,7 @@ describe("the scripts beside zoo.cfg", () => {
 
   it("a script continues after an error in arithmetic", () => {
     const { values, warnings } = started(inputOf(`heap=$(( / 2 ))\n${SET.replace("7", "$((3 + 4))")}`));
-    expect([values, warnings]).toEqual([{ maxCnxns: 7 }, [expect.stringMatching(/why: \S+java\.env:1$/)]]);
+    expect([values, warnings]).toEqual([{ maxCnxns: 7 }, [expect.stringMatching(/failed: \S+java\.env:1$/)]]);
   });
 
   it("a protection that a script names in vain gets a warning with its line, also through our zkEnv.sh", () => {
@@ -166,6 +189,7 @@ describe("the scripts beside zoo.cfg", () => {
     const input = inputOf(SET, {}, { "zookeeper-env.sh": "ZOOCFGDIR=$ZOOCFGDIR/.." });
     writeFileSync(input.at("../java.env"), `JVMFLAGS="${DEMAND}=old -Dzookeeper.maxCnxns=1"`, { mode: 0o644 });
     expect(started(input)).toMatchObject({ values: { maxCnxns: 7, ensembleAuthName: ["old"] }, warnings: [] });
+    expect(started({ ...input, variables: { PATH: "/none" } }).values).toEqual(started(input).values);
   });
 
   it("Debian's environment gives its JAVA_OPTS, and nothing else", () => {
@@ -182,7 +206,7 @@ describe("the scripts beside zoo.cfg", () => {
     chmodSync(input.at("java.env"), 0o666);
     expect(started(input)).toMatchObject({
       values: { maxCnxns: 7 },
-      warnings: [expect.stringContaining("chmod o-w"), expect.stringMatching(/why: \S+java\.env:2$/)],
+      warnings: [expect.stringContaining("chmod o-w"), expect.stringMatching(/failed: \S+java\.env:2$/)],
     });
   });
 
@@ -199,111 +223,69 @@ describe("the scripts beside zoo.cfg", () => {
     const input = inputOf(script, {}, { "zookeeper-env.sh": "", more: "" });
     chownSync(input.at("java.env"), 54_321, 0);
     expect(started(input).values.superUser).toEqual(["54321:65534"]);
-    writeFileSync(input.at("more"), SET);
-    chmodSync(input.at("more"), 0o600);
-    expect(started(input)).toMatchObject({
-      values: { maxCnxns: 7 },
-      warnings: [expect.stringContaining("cannot read")],
-    });
   });
 
-  it.runIf(IS_ROOT)("another user's shell does not get the text of a script that only root can read", () => {
-    const input = inputOf("JVMFLAGS=-Dzookeeper.superUser=-$SECRET", {}, { "zookeeper-env.sh": "SECRET=hunter2\r\n" });
-    chmodSync(input.at("zookeeper-env.sh"), 0o600);
+  it.runIf(IS_ROOT)("root runs a script as the owner of its link, and the java.env of another ZOOCFGDIR too", () => {
+    const linked = inputOf(undefined, {}, { real: WHO });
+    symlinkSync("real", linked.at("java.env"));
+    lchownSync(linked.at("java.env"), 54_321, 0);
+    const moved = inputOf(undefined, {}, { "zookeeper-env.sh": "ZOOCFGDIR=$ZOOCFGDIR/..", "../java.env": WHO });
+    chownSync(moved.at("../java.env"), 54_321, 0);
+    for (const input of [linked, moved]) expect(started(input).values.superUser).toEqual(["54321"]);
+  });
+
+  it.runIf(IS_ROOT)("root does not run scripts of two users in one shell", () => {
+    const input = inputOf(WHO, {}, { "zookeeper-env.sh": "" });
     chownSync(input.at("java.env"), 54_321, 0);
-    expect(started(input).values.superUser).toEqual(["-"]);
+    chownSync(input.at("zookeeper-env.sh"), 54_322, 0);
+    expect(() => started(input)).toThrow("users 54322 and 54321");
   });
 
   it.runIf(IS_ROOT).each([
-    ["another ZOOCFGDIR", "ZOOCFGDIR=$ZOOCFGDIR/.."],
-    ["an include", 'cd "$ZOOCFGDIR"; for file in ../*.env; do . "$file" 2>/dev/null; done'],
-  ])("root does not run another user's script as root when it is reached through %s", (_, first) => {
-    const input = inputOf(undefined, {}, { "zookeeper-env.sh": first });
-    writeFileSync(input.at("../java.env"), `mkdir ${input.at("ran")} 2>/dev/null; ${WHO}`, { mode: 0o644 });
-    chownSync(input.at("../java.env"), 54_321, 0);
-    expect(started(input).values.superUser).toEqual(["54321"]);
-    throughZkEnv(input);
-    expect(existsSync(input.at("ran"))).toBe(false);
-  });
-
-  it.runIf(IS_ROOT).each([
-    ["commands", 'mkdir "$ZOOCFGDIR/ran"'],
-    ["replacements of builtins", 'return() { mkdir "$ZOOCFGDIR/ran"; }; unset() { return; }; unset x'],
-    ["functions later", 'env() { mkdir "$ZOOCFGDIR/ran"; command env "$@"; }'],
-    ["function with a special name", '[() { mkdir "$ZOOCFGDIR/ran"; builtin [ "$@"; }'],
-  ])("root's zkEnv.sh takes the settings of another user's include, and does not run its %s", (_, text) => {
-    const strict = "set -eu; IFS=,; trap 'exit 1' ERR";
-    const script = `${strict}; JVMFLAGS="\${JVMFLAGS-} -Dzookeeper.maxCnxns=7"; . "$ZOOCFGDIR/more"; ZOOPIDFILE=/pid`;
-    const input = inputOf(script, {}, { more: text.replaceAll('/ran"', '/ran" 2>/dev/null || true') });
-    chownSync(input.at("more"), 54_321, 0);
-    expect(throughZkEnv(input).variables).toMatchObject({ JVMFLAGS: " -Dzookeeper.maxCnxns=7", ZOOPIDFILE: "/pid" });
-    expect(existsSync(input.at("ran"))).toBe(false);
-  });
-
-  it.runIf(IS_ROOT).each([
-    ["the last argument", "test -n 7 && N=$_"],
-    ["an ERR trap", "trap 'exit 1' ERR; seven() { false; echo 7; }; N=$(seven)"],
-    ["a DEBUG trap that fails", "trap '[ -n \"$V\" ] && echo step' DEBUG; N=7"],
-    ["a hyphen in a function's name", "set -e; get-n() { echo 7; }; N=$(get-n)"],
-    ["read-only variables", "set -e; readonly name=7 file=a config=b owner=c; N=$name"],
-  ])("root's zkEnv.sh does not disturb root's own script with %s", (_, first) => {
-    const { variables, stderr } = throughZkEnv(inputOf(SET.replace("7", "$N"), {}, { "zookeeper-env.sh": first }));
-    expect([`JVMFLAGS=${variables.JVMFLAGS}`, stderr]).toEqual([SET, ""]);
-  });
-
-  it.runIf(IS_ROOT)("root's zkEnv.sh keeps the functions, options and flags of another user's wrapper", () => {
-    const wrapper = `set -Eeu; shopt -s inherit_errexit; ${SET}; ZOO_LOG_DIR=/logs
-      show() { echo "$JVMFLAGS $BASHOPTS $SHELLOPTS $ZOO_LOG_DIR"; }`;
-    const input = inputOf('. "$ZOOCFGDIR/more"', {}, { more: "N=1", wrapper: `${wrapper}\n. "$1"; show` });
-    throughZkEnv(input);
-    for (const name of ["more", "wrapper"]) chownSync(input.at(name), 54_321, 0);
-    const words = ["--norc", input.at("wrapper"), input.at("../bin/zkEnv.sh")];
-    const { stdout } = spawnSync("bash", words, { env: input.variables, encoding: "utf8" });
-    expect(stdout).toMatch(/maxCnxns=7 .*inherit_errexit.*errexit:errtrace.*nounset \/logs$/m);
-  });
-
-  it.runIf(IS_ROOT)("root's zkEnv.sh names another user's include that a subshell does not run", () => {
-    const input = inputOf('N=$(. "$ZOOCFGDIR/more")', {}, { more: 'mkdir "$ZOOCFGDIR/ran"' });
-    chownSync(input.at("more"), 54_321, 0);
-    expect(throughZkEnv(input).stderr).toContain(`Root does not run ${input.at("more")} in a subshell`);
-    expect(existsSync(input.at("ran"))).toBe(false);
-  });
-
-  it.runIf(IS_ROOT)("root's zkEnv.sh leaves a stranger's include to the server, which does not run it", () => {
-    const input = inputOf('. "$ZOOCFGDIR/more"', {}, { more: `mkdir "$ZOOCFGDIR/ran"; JVMFLAGS=${DEMAND}=eu` });
-    chmodSync(input.at(""), 0o1777);
-    chownSync(input.at("more"), 54_321, 0);
-    expect(() => started(throughZkEnv(input))).toThrow("belongs to another user");
-    expect(existsSync(input.at("ran"))).toBe(false);
-  });
-
-  it.runIf(IS_ROOT)("root runs a script as the owner of a link on the way to it, also through our zkEnv.sh", () => {
-    const input = inputOf(undefined, {}, { real: `${WHO} ZOOPIDFILE=/pid; export NODE_OPTIONS=x` });
-    symlinkSync("real", input.at("link"));
-    symlinkSync("link", input.at("java.env"));
-    lchownSync(input.at("link"), 54_321, 0);
-    const sourced = throughZkEnv(input);
-    for (const each of [input, sourced]) expect(started(each).values.superUser).toEqual(["54321"]);
-    expect([sourced.variables.ZOOPIDFILE, sourced.variables.NODE_OPTIONS]).toEqual(["/pid", undefined]);
-  });
-
-  it.runIf(IS_ROOT).each([
-    ["the directory", `JVMFLAGS=${DEMAND}=eu`, ""],
-    ["an include", 'for file in "$ZOOCFGDIR"/*.secret; do . "$file"; done; true', "eu.secret"],
-  ])("root's zkEnv.sh keeps a protection if %s is closed to the script's owner", (_, script, closed) => {
-    const input = inputOf(script, {}, { "eu.secret": `JVMFLAGS=${DEMAND}=eu` });
+    ["an include", '. "$ZOOCFGDIR/secret dir/env"'],
+    ["an include if it exists", 'if [ -f "$ZOOCFGDIR/secret dir/env" ]; then . "$ZOOCFGDIR/secret dir/env"; fi'],
+    ["a loop", 'for file in "$ZOOCFGDIR/secret dir"/*; do [[ -f $file ]] && . "$file"; done 2>/dev/null'],
+    ["a relative path", 'cd "$ZOOCFGDIR"; test -r link && . ./link'],
+    ["a command", 'eval "$(cat "$ZOOCFGDIR/link" 2>/dev/null)"'],
+    ["a redirection", 'read -r line <"$ZOOCFGDIR/link"; eval "$line"'],
+  ])("root's start never loses a protection that is closed to the script's owner: %s", (_, script) => {
+    const input = inputOf(script);
+    mkdirSync(input.at("secret dir"), { mode: 0o700 });
+    writeFileSync(input.at("secret dir/env"), `JVMFLAGS=${DEMAND}=eu\n`, { mode: 0o644 });
+    symlinkSync("secret dir/env", input.at("link"));
     chownSync(input.at("java.env"), 54_321, 0);
-    chmodSync(input.at(closed), 0o700);
     expect(started(throughZkEnv(input)).values).toEqual({ ensembleAuthName: ["eu"] });
+    expect(() => started(input)).toThrow("which its owner cannot read");
+    chmodSync(input.at("secret dir"), 0o755);
+    expect(started(input)).toMatchObject({ values: { ensembleAuthName: ["eu"] }, warnings: [] });
   });
 
-  it.runIf(IS_ROOT)("root's zkEnv.sh takes the umask of another user's script, and names what it leaves out", () => {
-    const input = inputOf("umask 077; export NODE_OPTIONS=x JAVA_HOME=/jdk", { SAME: "as before" });
+  it.runIf(IS_ROOT)("a file that only root may read can be the value of a computed flag", () => {
+    const input = inputOf(`FILE=$ZOOCFGDIR/more; export JVMFLAGS="${DEMAND}=$(echo eu) -Dfile=$FILE"`);
+    chmodSync(input.at("more"), 0o600);
+    chownSync(input.at("java.env"), 54_321, 0);
+    expect(started(input)).toMatchObject({ values: { ensembleAuthName: ["eu"] }, warnings: [] });
+  });
+
+  it.runIf(IS_ROOT)("root's zkEnv.sh sources another user's script in its own shell, without traps", () => {
+    const input = inputOf(`${WHO}; umask 077; export TRAPS="$(trap)" NODE_OPTIONS=x`);
     chownSync(input.at("java.env"), 54_321, 0);
     const { variables, stderr } = throughZkEnv(input);
-    expect([variables.MASK, variables.ZOOENVDIR]).toEqual(["0077", input.at("")]);
-    expect(stderr).toMatch(/another user's script: NODE_OPTIONS\n$/);
+    expect([variables, stderr]).toMatchObject([
+      { JVMFLAGS: "-Dzookeeper.superUser=0", MASK: "0077", TRAPS: "", NODE_OPTIONS: "x" },
+      "",
+    ]);
   });
+
+  it.runIf(IS_ROOT).each([`JVMFLAGS=${DEMAND}=eu`, '. "$ZOOCFGDIR/more"', "JVMFLAGS=@/options"])(
+    "a stranger's script with %s stops the start, because it may set a protection",
+    (script) => {
+      const input = inputOf(script);
+      chmodSync(input.at(""), 0o1777);
+      chownSync(input.at("java.env"), 54_321, 0);
+      for (const each of [input, throughZkEnv(input)]) expect(() => started(each)).toThrow("belongs to another user");
+    },
+  );
 
   it.runIf(IS_ROOT)("a stranger's script in a directory that everybody can write to is not run", () => {
     const input = inputOf(`mkdir "$ZOOCFGDIR/ran"; ${SET}`, {}, { "zoo.cfg": "" });

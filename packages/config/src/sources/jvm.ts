@@ -13,8 +13,7 @@ import { checkIgnoredName, DISABLES_ACLS, isPropertyName } from "../system-prope
 import { argumentsOf, jaasFilePath, propertyOf, quotedWordsOf, wordsOf } from "../text/jvm-flags.ts";
 import { classifyZookeeperKey } from "../zookeeper-keys.ts";
 import { mergeNumberedLists } from "./file.ts";
-import type { Flag } from "./scripts/decide.ts";
-import { evaluateScripts } from "./scripts/evaluate.ts";
+import { evaluateScripts, type Flag } from "./scripts/evaluate.ts";
 
 /** In the order of the JVM's command line, where the last one wins. */
 const VARIABLES = [
@@ -37,7 +36,7 @@ export function jvmOf(
   input: ConfigurationInput,
   scripts: "run" | "ignored" | "unneeded",
   settings: ReadonlyMap<string, string> = new Map(),
-  timeoutMs?: number,
+  timeoutMs = 20_000,
 ) {
   const expand = (pattern: RegExp, split: typeof wordsOf) => (flag: Flag) => {
     const [, path] = pattern.exec(flag.word) ?? [];

@@ -1,87 +1,125 @@
-/** Finds the start scripts beside zoo.cfg, and carries out the decisions about them. */
-import { existsSync } from "node:fs";
+/**
+ * The JVM flags that the start scripts beside zoo.cfg set. Bash runs them, except a stranger's. If it does not reach
+ * their end, plain assignments count, and any other line that touches the flags stops the start.
+ */
+import { existsSync, lstatSync, realpathSync, statSync } from "node:fs";
+import { hostname } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
-import type { ConfigurationInput, NamedFile } from "../../input.ts";
-import { runInBash } from "./bash.ts";
-import { decide, type Flag, type Script, type Situation } from "./decide.ts";
-import { inspect, readScript, statsOf } from "./inspect.ts";
-import { constantsOf } from "./scan.ts";
+import { type ConfigurationInput, type Finding, type NamedFile, problem, warning } from "../../input.ts";
+import { DISABLES_ACLS } from "../../system-properties.ts";
+import { propertyOf } from "../../text/jvm-flags.ts";
+import { runInBash, type Script } from "./bash.ts";
+import { plainValues } from "./plain.ts";
+import { effectOf, protectionsOff } from "./protection.ts";
 
-export interface Evaluation extends Pick<Situation, "inherited" | "settings" | "isIgnored"> {
-  /** The variables in which ZooKeeper's scripts leave flags. */
+/** A word of a JVM's command line. `fault` says why the file of options that it names cannot be read. */
+export type Flag = { readonly word: string; readonly place: string; readonly fault?: string };
+
+export interface Evaluation {
+  /** The variables in which ZooKeeper's scripts leave flags, and the flags that they have in this process. */
   readonly names: readonly string[];
+  readonly inherited: readonly Flag[];
+  /** The values from the sources that override JVM flags, by key. */
+  readonly settings: ReadonlyMap<string, string>;
+  readonly isIgnored: boolean;
   readonly flagsIn: (variable: string, value: string, place: string) => readonly Flag[];
-  readonly timeoutMs?: number | undefined;
+  readonly timeoutMs: number;
 }
 
-const BESIDE_CONFIG = [
-  { name: "environment", shell: "debian", role: "first" },
-  { name: "zookeeper-env.sh", shell: "zookeeper", role: "first" },
-  { name: "java.env", shell: "zookeeper", role: "last" },
-] as const;
-const ORDER: readonly Script["role"][] = ["first", "redirected", "last", "included"];
-
-/** The JVM's command line after the scripts. Without scripts, no shell starts. */
 export function evaluateScripts(file: NamedFile, { variables, read }: ConfigurationInput, evaluation: Evaluation) {
-  const { flagsIn, timeoutMs = 20_000 } = evaluation;
+  const { settings, flagsIn, timeoutMs } = evaluation;
   const directory = resolve(dirname(file.path));
   // The installation is taken to be the parent of the configuration directory, which need not have a bin/ any more.
   const bin = variables.ZOOBINDIR || ([join(directory, "../bin")].find(existsSync) ?? directory);
-  const given = { ZOOCFGDIR: directory, ...variables, ZOOBINDIR: bin };
-  const found = BESIDE_CONFIG.flatMap(({ name, shell, role }) => {
-    const path = join(directory, name);
-    const script = readScript(path, read);
-    // Other programs have files with the name `environment` too.
-    const isUnrelated =
-      shell === "debian" && script?.text !== undefined && !/JAVA_OPTS|-Dzookeeper\./.test(script.text);
-    return script === undefined || isUnrelated ? [] : [{ path, shell, role, text: script.text ?? "" }];
-  });
-  const [caller, configOwner] = [process.geteuid?.(), statsOf(file.path)?.uid];
-  const surroundingsOf = (shell: Script["shell"]) => ({
-    read,
-    trusted: [0, caller, configOwner],
-    constants: constantsOf(
-      Object.entries({ ...given, ZOOBIN: bin, ZOOKEEPER_PREFIX: `${bin}/..` }),
-      found.filter((script) => script.shell === shell).map(({ text }) => text),
-    ),
-  });
-  let situation: Situation = {
-    ...evaluation,
-    scripts: found.flatMap((script) => inspect(script, surroundingsOf(script.shell)) ?? []),
-    // Our zkEnv.sh names the directory whose scripts it has sourced.
-    isSourced: Boolean(variables.ZOOENVDIR) && resolve(variables.ZOOENVDIR ?? "") === directory,
-    caller,
-    configOwner,
-    runs: {},
-  };
-  // Each round records a shell's run, or gives the shell a script in a role that it did not have.
-  for (;;) {
-    const decision = decide(situation);
-    if (decision.type === "done") return decision;
-    const { shell, scripts, uid } = decision;
-    const surroundings = surroundingsOf(shell);
-    const has = (role: Script["role"]) => situation.scripts.some((one) => one.shell === shell && one.role === role);
-    const names = shell === "debian" ? ["JAVA_OPTS"] : evaluation.names;
-    const { reports, reached } = runInBash({
-      ...{ scripts, uid, names, read, timeoutMs },
-      variables: shell === "debian" ? { ...given, JAVA_OPTS: undefined } : given,
-      configName: basename(file.path),
-      mayRedirect: shell === "zookeeper" && !has("redirected"),
-    });
-    const added = reached && !has(reached.role) ? inspect({ ...reached, shell }, surroundings) : undefined;
-    if (added !== undefined) {
-      const all = [...situation.scripts, added].sort((a, b) => ORDER.indexOf(a.role) - ORDER.indexOf(b.role));
-      situation = { ...situation, scripts: all };
-      continue;
-    }
-    const stages = reports.map((report) => ({
-      ...report,
-      flags: report.values?.flatMap((value, at) => flagsIn(names[at] ?? "", value, report.path)),
-    }));
-    const rescanned = situation.scripts.map((script) => {
-      const includes = reports.find(({ path }) => path === script.path)?.includes ?? [];
-      return includes.length === 0 ? script : (inspect(script, surroundings, includes) ?? script);
-    });
-    situation = { ...situation, scripts: rescanned, runs: { ...situation.runs, [shell]: stages } };
+  const fixed = { ZOOBINDIR: bin, ZOOBIN: bin, ZOOKEEPER_PREFIX: `${bin}/..`, JAVA_OPTS: undefined };
+  const given = { ZOOCFGDIR: directory, ZOOCFG: basename(file.path), HOSTNAME: hostname(), ...variables, ...fixed };
+  const [findings, seen]: [Finding[], Script[]] = [[], []];
+
+  // Debian's script has a shell of its own, so that its ZOOCFGDIR does not reach ZooKeeper's scripts.
+  const debian = flagsAfter(admitted(join(directory, "environment"), ["JAVA_OPTS"]), ["JAVA_OPTS"], []);
+  const own = ["zookeeper-env.sh", "java.env"].flatMap((name) => admitted(join(directory, name)));
+  const flags = [...debian, ...flagsAfter(own, evaluation.names, evaluation.inherited)];
+  const off = seen.flatMap((script) => [...protectionsOff(script, flags, settings)]).join(", ");
+  if (off)
+    findings.push(warning("JVM_SCRIPT_PROTECTION_OFF", `a script names a protection that is not in force: ${off}`));
+  return { flags, findings };
+
+  function skipped(finding: Finding): Script[] {
+    findings.push(finding);
+    return [];
   }
+
+  /** The script at this path, if it is to be run. Our zkEnv.sh names the directory whose scripts it has sourced. */
+  function admitted(path: string, names = evaluation.names): Script[] {
+    const [isDebians, stats] = [basename(path) === "environment", existsSync(path) ? statSync(path) : undefined];
+    const found = stats?.isFile() === false ? undefined : read(path);
+    if (found === undefined || (found.text === undefined && found.missing)) return [];
+    const script = { path, text: found.text?.replace(/^\uFEFF|\r$|\0/gm, "") ?? "" };
+    // Other programs have files with the name `environment` too, and only root needs to read that of a systemd unit.
+    if (isDebians && found.text !== undefined && !/JAVA_OPTS|-Dzookeeper\./.test(script.text)) return [];
+    seen.push(script);
+    if (!isDebians && variables.ZOOENVDIR && resolve(variables.ZOOENVDIR) === directory) return [];
+
+    if (evaluation.isIgnored)
+      return skipped(warning("JVM_SCRIPT_NOT_RUN", `ignoreEnvScripts is set, so this script is not run: ${path}`));
+    if (found.text === undefined && isDebians)
+      return skipped(
+        warning("JVM_SCRIPT_UNREADABLE", `this file cannot be read, so any JAVA_OPTS in it are missing: ${path}`),
+      );
+    if (found.text === undefined) return skipped(refusal(path, `cannot be read: ${found.reason}`));
+    if (stats && isStrangers(path, file.path)) {
+      const why = "belongs to another user, in a directory that everybody can write to";
+      const mayProtect = plainValues([script], given, names).obstacle || /@|VMOptionsFile/.test(script.text);
+      if (mayProtect || !protectionsOff(script, evaluation.inherited, settings).next().done)
+        return skipped(refusal(path, why));
+      return skipped(warning("JVM_SCRIPT_UNTRUSTED", `another user's script is not run: ${path} ${why}`));
+    }
+    if (process.getuid && (stats?.mode ?? 0) & 0o002)
+      findings.push(
+        warning("JVM_SCRIPT_WRITABLE", `every user can change this script, which the server runs: chmod o-w ${path}`),
+      );
+    return [script];
+  }
+
+  /** The command line after scripts that share a shell. `moved` is the java.env in a ZOOCFGDIR that the first sets. */
+  function flagsAfter(scripts: Script[], names: readonly string[], before: readonly Flag[], moved?: Script): Flag[] {
+    if (scripts.length === 0) return [...before];
+    const run = runInBash(scripts, given, [...names, "ZOOCFGDIR", "PWD"], timeoutMs);
+    const { stages, isExact, obstacle } = run.cut === undefined ? run : plainValues(scripts, given, names);
+    const next = resolve(stages[0]?.PWD ?? "", stages[0]?.ZOOCFGDIR ?? directory);
+    const isMoved = ![given.ZOOCFGDIR, directory].map(realOf).includes(realOf(next));
+    const [added] = isMoved && !moved && scripts[0]?.path.endsWith(".sh") ? admitted(join(next, "java.env")) : [];
+    if (added) return flagsAfter(scripts.toSpliced(1, 0, added), names, before, added);
+    const paths = scripts.map(({ path }) => path);
+    if (obstacle) findings.push(refusal(obstacle, `${run.cut}, and this line may decide a JVM flag`, run.isTransient));
+    if (run.cut)
+      findings.push(warning("JVM_SCRIPT_INCOMPLETE", `only the literal flags of a script apply: ${paths} ${run.cut}`));
+    if (run.failed) findings.push(warning("JVM_SCRIPT_COMMAND_FAILED", `a command of a script failed: ${run.failed}`));
+
+    const lists = stages.map((stage, at) => names.flatMap((name) => flagsIn(name, stage[name] ?? "", `${paths[at]}`)));
+    const origins = new Map([...before, ...lists.flat()].reverse().map((flag) => [flag.word, flag]));
+    const propertyIn = ({ word }: Flag) => propertyOf(word) ?? (["", ""] as const);
+    // A script that overwrites a variable removes only those flags of another origin that would disable ACLs.
+    const kept = [...before, ...((moved && lists[1]) ?? [])].filter((flag) => !DISABLES_ACLS.test(propertyIn(flag)[0]));
+    const all = [...kept, ...(lists.at(-1) ?? [])].map((flag) => origins.get(flag.word) ?? flag);
+    // The commands that were left out may be the condition for weakening a protection.
+    const counts = (flag: Flag) => isExact || before.includes(flag) || effectOf(...propertyIn(flag)) !== "weakens";
+    return all.filter((flag, at) => counts(flag) && all.lastIndexOf(flag) === at);
+  }
+}
+
+function refusal(place: string, why: string, isTransient = false): Finding {
+  const message = `The script ${why}. Fix it, or move its settings into zoo.cfg and set ignoreEnvScripts=true`;
+  return problem({ key: "", value: "", place, source: "file", ...(isTransient && { isTransient }) }, message);
+}
+
+function realOf(path: string): string {
+  return existsSync(path) ? realpathSync(path) : path;
+}
+
+/** zkEnv.sh has the same rule. */
+function isStrangers(script: string, config: string): boolean {
+  const trusted = [0, process.geteuid?.(), existsSync(config) && statSync(config).uid];
+  const isOpen = (path: string) => (statSync(dirname(path)).mode & 0o002) !== 0;
+  return [script, realOf(script)].some((path) => isOpen(path) && !trusted.includes(lstatSync(path).uid));
 }

@@ -4,12 +4,18 @@ import { listOfKey } from "../../settings/sasl.ts";
 import type { Setting } from "../../settings/setting.ts";
 import { SETTINGS } from "../../settings.ts";
 import { isPropertyName } from "../../system-properties.ts";
+import { propertyOf } from "../../text/jvm-flags.ts";
+import type { Script } from "./bash.ts";
 
+type Words = readonly { readonly word: string }[];
 /** The table marks these as protections because they hold credentials, but each adds a superuser. */
 const ADDS_SUPERUSER = /\.(superDigest|superUser)$/;
 /** A list that adds nothing to the default is harmless. */
 const WORDS = "4lw.commands.whitelist";
 const OLD_TLS = /(^|,)\s*TLSv1(\.1)?\s*(,|$)/;
+/** A flag, with its value if that is literal. */
+const NAMED = /(?<![\w./])-D([\w.-]+)(?:=\\?["']?([\w./:,*-]+)(?![^\s"'\\;)]))?/g;
+const IRRELEVANT = /^\s*#.*|\s#[^"']*$|\bCLIENT_JVMFLAGS\+?=("[^"]*|\S*)/g;
 
 /** @param text - Undefined for an unknown value. That `protects` if some value would. */
 export function effectOf(name: string, text: string | undefined): "protects" | "weakens" | "none" {
@@ -26,16 +32,22 @@ export function effectOf(name: string, text: string | undefined): "protects" | "
   return /protocols?$/i.test(key) && OLD_TLS.test(value ?? "") ? "weakens" : "protects";
 }
 
-/** The key of the setting that a property would set. */
-export function keyOf(name: string): string {
-  const key = name.replace(/^zookeeper\./, "");
-  return listOfKey(key) ?? key;
+/** The protections that a script names and that are not in force, without their values, which may be passwords. */
+export function* protectionsOff({ path, text }: Script, flags: Words, settings: ReadonlyMap<string, string>) {
+  const properties = new Map(flags.map(({ word }) => propertyOf(word) ?? ["", ""]));
+  for (const [at, line] of text.split("\n").entries())
+    for (const [, name = "", value] of line.replace(IRRELEVANT, "").matchAll(NAMED)) {
+      const key = keyOf(name);
+      const fallback = isSetting(key) && valueForOn(key) !== undefined ? SETTINGS[key].fallback : undefined;
+      const effective = settings.get(key) ?? properties.get(name) ?? fallback ?? "";
+      if (effectOf(name, value) === "protects" && effectOf(name, effective) !== "protects")
+        yield `-D${name} (${path}:${at + 1})`;
+    }
 }
 
-/** The default of a switch. Undefined for other properties. */
-export function defaultOfSwitch(name: string): string | undefined {
-  const key = keyOf(name);
-  return isSetting(key) && valueForOn(key) !== undefined ? SETTINGS[key].fallback : undefined;
+function keyOf(name: string): string {
+  const key = name.replace(/^zookeeper\./, "");
+  return listOfKey(key) ?? key;
 }
 
 function valueForOn(key: string): string | undefined {
