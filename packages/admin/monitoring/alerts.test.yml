@@ -55,7 +55,21 @@ tests:
             exp_annotations:
               summary: "The ensemble survives fewer failures than it should: 0"
               action: "Run rookery status on each server, which names the broken link or the server that is not ready. Stop no server until the tolerance is back."
-  # One certificate expires tomorrow, and the other in 30 days.
+  # A certificate lives for a day, and nobody renews it.
+  - interval: 1m
+    input_series:
+      - { series: 'certificate_expiry_timestamp_seconds{job="rookery",instance="1"}', values: "86400x1300" }
+      - { series: 'certificate_renewal_timestamp_seconds{job="rookery",instance="1"}', values: "72000x1300" }
+    alert_rule_test:
+      - { eval_time: 19h, alertname: RookeryCertificateExpiring }
+      - eval_time: 21h
+        alertname: RookeryCertificateExpiring
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rookery, instance: "1" }
+            exp_annotations:
+              summary: "A certificate or CRL of 1 expires soon, or has expired"
+              action: "Renew the certificate, its CA or the CRL that the server's log names. Then restart the server, unless it reloads its certificates."
+  # On servers of 1.5, one certificate expires tomorrow, and the other in 30 days.
   - interval: 1m
     input_series:
       - { series: 'certificate_expiry_timestamp_seconds{job="rookery",instance="1"}', values: "86400x30" }
@@ -66,8 +80,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: rookery, instance: "1" }
             exp_annotations:
-              summary: "A certificate of 1 expires within 14 days, or has expired"
-              action: "Renew the certificate, or its CA. Then restart the server, unless it reloads its certificates."
+              summary: "A certificate or CRL of 1 expires soon, or has expired"
+              action: "Renew the certificate, its CA or the CRL that the server's log names. Then restart the server, unless it reloads its certificates."
   # A disk becomes slow.
   - interval: 15s
     input_series:

@@ -28,13 +28,14 @@ groups:
           summary: "The ensemble survives fewer failures than it should: {{ $value }}"
           action: "Run rookery status on each server, which names the broken link or the server that is not ready. Stop no server until the tolerance is back."
 
+      # The second half is for servers of 1.5, which do not report when a renewal is overdue.
       - alert: RookeryCertificateExpiring
-        expr: certificate_expiry_timestamp_seconds{job="rookery"} - time() < 14 * 86400
-        for: 15m
+        expr: certificate_renewal_timestamp_seconds{job="rookery"} < time() or (certificate_expiry_timestamp_seconds{job="rookery"} - time() < 14 * 86400 unless certificate_renewal_timestamp_seconds{job="rookery"})
+        for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "A certificate of {{ $labels.instance }} expires within 14 days, or has expired"
-          action: "Renew the certificate, or its CA. Then restart the server, unless it reloads its certificates."
+          summary: "A certificate or CRL of {{ $labels.instance }} expires soon, or has expired"
+          action: "Renew the certificate, its CA or the CRL that the server's log names. Then restart the server, unless it reloads its certificates."
 
       - alert: RookeryNotServing
         expr: serving{job="rookery"} == 0

@@ -42,6 +42,8 @@ export interface AdminOptions {
   readonly lastBackupSeconds?: () => number;
   /** When the first certificate of the admin and metrics ports expires, by the wall clock. Infinity without HTTPS. */
   readonly certificateExpiryMs?: () => number;
+  /** When the renewal of a certificate of those ports is overdue. */
+  readonly certificateRenewalMs?: () => number;
   /** The directory of the console's built page; undefined if there is none. */
   readonly consoleFolder: URL | undefined;
   /** The settings that the server started with, as text without secrets. */
@@ -74,6 +76,7 @@ export type MetricsOptions = Pick<
   | "jmxNames"
   | "lastBackupSeconds"
   | "certificateExpiryMs"
+  | "certificateRenewalMs"
 >;
 
 export const DEFAULT_METRICS_OPTIONS: MetricsOptions = {

@@ -51,9 +51,20 @@ describe("the admin port over TLS", () => {
 
   it("has the expiry of its own certificate in the metrics", async () => {
     const secure = await open({ clientAuth: "none" });
-    const { admin } = await run({}, { secure, certificateExpiryMs: () => secure.expiryMs?.() ?? 0 });
+    const { admin } = await run(
+      {},
+      {
+        secure,
+        certificateExpiryMs: () => secure.expiryMs?.() ?? 0,
+        certificateRenewalMs: () => secure.renewalMs?.() ?? 0,
+      },
+    );
     const seconds = Math.floor(validity.to.getTime() / 1000);
-    expect(await ask(admin.address.port, "/metrics")).toContain(`\ncertificate_expiry_timestamp_seconds ${seconds}\n`);
+    const metrics = await ask(admin.address.port, "/metrics");
+    expect(metrics).toContain(`\ncertificate_expiry_timestamp_seconds ${seconds}\n`);
+    const leadSeconds = seconds - Number(/^certificate_renewal_timestamp_seconds (\d+)/m.exec(metrics)?.[1]);
+    expect(leadSeconds).toBeGreaterThan(0);
+    expect(leadSeconds).toBeLessThanOrEqual(14 * 86_400);
   });
 
   it("serves HTTP and HTTPS on one port with port unification", async () => {

@@ -147,6 +147,7 @@ export async function startServerOn(
     report.clientPort = bound.plain?.port ?? -1;
     report.outstandingHandshakes = () => listener.outstandingHandshakes;
     report.certificateExpiryMs = () => identity?.expiryMs ?? Number.POSITIVE_INFINITY;
+    report.certificateRenewalMs = () => identity?.renewalMs ?? Number.POSITIVE_INFINITY;
     report.secureClientPort = bound.secure?.port ?? -1;
     const addresses = {
       plain: bound.plain && reachable(full.clientPortAddress, bound.plain),

@@ -25,7 +25,7 @@ These are all the metrics in \`/metrics\`. Its \`# HELP\` lines have the same de
 - In \`mntr\`, a summary such as \`updatelatency\` has the keys \`avg_\`, \`min_\`, \`max_\`, \`cnt_\`, \`sum_\`, and \`p50_\` to \`p999_\`. They cover the time since the last reset.
 - Quantiles in \`/metrics\` cover the last one to two minutes by default, and are at most a sixteenth too high.
 - A metric with the label \`key\` appears once it has a value.
-- With TLS, \`certificate_expiry_timestamp_seconds\` has the earliest expiry of the server's certificates and their CAs.
+- With TLS, \`certificate_expiry_timestamp_seconds\` has the earliest expiry of the server's certificates, their CAs and its CRLs. \`certificate_renewal_timestamp_seconds\` has the time at which one of them first has only 14 days or a sixth of its lifetime left, whichever is less.
 - A [takeover](takeover.md#while-rookery-follows) and the [JMX exporter's names](jmx.md) add further metrics.`;
 
 export function metricsPage(exposition: string): string {

@@ -75,6 +75,7 @@ export async function openOperatorPorts(
   const open: AdminServer[] = [];
   const securePorts: SecurePort[] = [];
   const certificateExpiryMs = () => Math.min(...securePorts.flatMap((port) => port.expiryMs?.() ?? []));
+  const certificateRenewalMs = () => Math.min(...securePorts.flatMap((port) => port.renewalMs?.() ?? []));
   let consoleAddress: AdminServer["address"] | undefined;
   if (wantsAdmin) {
     const options: Partial<AdminOptions> = withoutUndefined({
@@ -92,6 +93,7 @@ export async function openOperatorPorts(
       jmxNames,
       lastBackupSeconds,
       certificateExpiryMs,
+      certificateRenewalMs,
       consoleFolder: CONSOLE_DIRECTORY,
       initialConfiguration,
     });
@@ -109,6 +111,7 @@ export async function openOperatorPorts(
       jmxNames,
       lastBackupSeconds,
       certificateExpiryMs,
+      certificateRenewalMs,
     });
     const httpsPort = values["metricsProvider.httpsPort"];
     const httpPort = values["metricsProvider.httpPort"] ?? (httpsPort === undefined ? 7000 : undefined);

@@ -12,24 +12,27 @@ import { CONTENT_TYPE, metricsText } from "./text.ts";
 
 /** Answers also while no client is served, when the metrics matter most. */
 export function answerMetrics({ port, standby }: Attached, options: Extras): Response {
-  const metrics = withHttpsExpiry(port?.metrics() ?? withoutMember(standby?.().figures), options);
+  let metrics: Iterable<Metric> = port?.metrics() ?? withoutMember(standby?.().figures);
+  metrics = withHttps(metrics, "certificate_expiry_timestamp_seconds", options.certificateExpiryMs?.());
+  metrics = withHttps(metrics, "certificate_renewal_timestamp_seconds", options.certificateRenewalMs?.());
   return new Response(textOf(metricsText(metrics, samplesOf(port, options))), {
     headers: { "Content-Type": CONTENT_TYPE },
   });
 }
 
-type Extras = Pick<MetricsOptions, "exportProcess" | "jmxNames" | "lastBackupSeconds" | "certificateExpiryMs">;
+type Extras = Pick<
+  MetricsOptions,
+  "exportProcess" | "jmxNames" | "lastBackupSeconds" | "certificateExpiryMs" | "certificateRenewalMs"
+>;
 
-const EXPIRY = "certificate_expiry_timestamp_seconds";
-
-/** The member knows only the certificates for its clients and its peers. */
-function* withHttpsExpiry(metrics: Iterable<Metric>, { certificateExpiryMs }: Extras): Generator<Metric> {
-  let value = Math.floor((certificateExpiryMs?.() ?? Number.POSITIVE_INFINITY) / 1000);
+/** Lowers a timestamp to that of HTTPS. The member knows only the certificates for its clients and its peers. */
+function* withHttps(metrics: Iterable<Metric>, name: string, ms = Number.POSITIVE_INFINITY): Generator<Metric> {
+  let value = Math.floor(ms / 1000);
   for (const metric of metrics) {
-    if (metric.name === EXPIRY && metric.kind === "gauge") value = Math.min(value, metric.value);
+    if (metric.name === name && metric.kind === "gauge") value = Math.min(value, metric.value);
     else yield metric;
   }
-  if (Number.isFinite(value)) yield { name: EXPIRY, kind: "gauge", value };
+  if (Number.isFinite(value)) yield { name, kind: "gauge", value };
 }
 
 /** The metrics that `/metrics` has and `mntr` lacks. */

@@ -10,7 +10,9 @@ export const HELP: Readonly<Record<string, string>> = {
   cache_memory_bytes: "Estimated memory of cached and changed znodes.",
   cache_memory_bytes_max: "Above this, znodes leave the cache (cacheBytesMax).",
   certificate_expiry_timestamp_seconds:
-    "When the first of this server's certificates, or their CA, expires, in seconds since 1970. Absent without TLS.",
+    "When the first of this server's certificates, their CAs and its CRLs expires, in seconds since 1970. Absent without TLS.",
+  certificate_renewal_timestamp_seconds:
+    "When a certificate, CA or CRL first has only 14 days or a sixth of its lifetime left, whichever is less. Absent without TLS.",
   compacting: "1 while the state's file is being compacted.",
   connection_drop_probability: "Share of new connections that the connection throttle refuses by chance.",
   main_thread_utilization_percent: "Share of the last 10 seconds in which the main thread was busy.",

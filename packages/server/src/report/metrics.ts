@@ -144,9 +144,14 @@ function toleranceGauges({ member }: Report): Record<string, number> {
   return { ...(failures === atMost && { failure_tolerance: failures }), failure_tolerance_configured: configured };
 }
 
-function certificateGauges({ member, certificateExpiryMs }: Report): Record<string, number> {
-  const ms = Math.min(certificateExpiryMs(), member.base.peers?.certificateExpiryMs ?? Number.POSITIVE_INFINITY);
-  return Number.isFinite(ms) ? { certificate_expiry_timestamp_seconds: Math.floor(ms / 1000) } : {};
+function certificateGauges({ member, certificateExpiryMs, certificateRenewalMs }: Report): Record<string, number> {
+  const { peers } = member.base;
+  const expiryMs = Math.min(certificateExpiryMs(), peers?.certificateExpiryMs ?? Number.POSITIVE_INFINITY);
+  const renewalMs = certificateRenewalMs();
+  return {
+    ...(Number.isFinite(expiryMs) && { certificate_expiry_timestamp_seconds: Math.floor(expiryMs / 1000) }),
+    ...(Number.isFinite(renewalMs) && { certificate_renewal_timestamp_seconds: Math.floor(renewalMs / 1000) }),
+  };
 }
 
 /**

@@ -16,8 +16,10 @@ export class Report {
   secureClientPort = -1;
   /** How many TLS handshakes of clients are under way. */
   outstandingHandshakes: () => number = () => 0;
-  /** When the first of the certificates for clients expires, by the wall clock. Infinity without TLS. */
+  /** When the first of the certificates and CRLs for clients expires, by the wall clock. Infinity without TLS. */
   certificateExpiryMs: () => number = () => Number.POSITIVE_INFINITY;
+  /** When the renewal of one of them is overdue. */
+  certificateRenewalMs: () => number = () => Number.POSITIVE_INFINITY;
   /** The number of I/O threads, and the utilisation of the event loops. */
   threadGauges: () => Readonly<Record<string, number>> = () => ({});
   traceMask = TRACE_MASK_DEFAULT;

@@ -8,9 +8,13 @@ const DAY_MS = 86_400_000;
 const EXPIRY_WARNING_DAYS = 14;
 /** The warning for a CA comes earlier, because a new CA must reach every client. */
 const CA_EXPIRY_WARNING_DAYS = 28;
+/** Automatic renewal begins earlier than this share of a lifetime before its end: cert-manager's at a third. */
+const RENEWAL_SHARE = 1 / 6;
+
+type Validity = { readonly fromMs: number; readonly toMs: number };
 
 export function warnOfExpiry(material: Material, name: string, nowMs: number, logger: Logger): void {
-  const { chains, lists } = material;
+  const { chains } = material;
   const leaves = chains.flatMap((chain) => chain.slice(0, 1));
   const own = mostUrgent(leaves, EXPIRY_WARNING_DAYS, nowMs);
   if (own !== undefined) {
@@ -41,10 +45,7 @@ export function warnOfExpiry(material: Material, name: string, nowMs: number, lo
     );
   }
 
-  const latest = lists
-    .filter(({ list }) => !lists.some((other) => other.list.series === list.series && other.list.toMs > list.toMs))
-    .map(({ file, list }) => ({ file, toMs: list.toMs }));
-  const listed = mostUrgent(latest, EXPIRY_WARNING_DAYS, nowMs);
+  const listed = mostUrgent(latestLists(material), EXPIRY_WARNING_DAYS, nowMs);
   if (listed !== undefined) {
     const { one, count, what } = listed;
     const fields = { for: name, file: one.file, validTo: new Date(one.toMs).toISOString(), count };
@@ -55,23 +56,43 @@ export function warnOfExpiry(material: Material, name: string, nowMs: number, lo
   }
 }
 
+/** When the first certificate or CRL that the server depends on expires, by the wall clock. */
+export function earliestExpiryMs(material: Material): number {
+  return validitiesOf(material).reduce((ms, { toMs }) => Math.min(ms, toMs), Number.POSITIVE_INFINITY);
+}
+
+/** When the renewal of the first of them is overdue. One that lives for a day is always within 14 days of its end. */
+export function earliestRenewalMs(material: Material): number {
+  return validitiesOf(material).reduce((ms, { fromMs, toMs }) => {
+    const leadMs = Math.min(EXPIRY_WARNING_DAYS * DAY_MS, (toMs - fromMs) * RENEWAL_SHARE);
+    return Math.min(ms, toMs - leadMs);
+  }, Number.POSITIVE_INFINITY);
+}
+
 /**
- * The earliest expiry in this server's own chains, by the wall clock. Other CAs of the trust store do not count, since
- * it may hold hundreds that nobody uses. Where the trust store has the issuer, its latest certificate ends the chain,
- * as it does for a peer with the same store.
+ * This server's own chains, and the CRLs. Other CAs of the trust store do not count, since it may hold hundreds that
+ * nobody uses. Where the trust store has the issuer, its latest certificate ends the chain, as it does for a peer with
+ * the same store.
  */
-export function earliestExpiryMs({ chains, trust }: Material): number {
-  let earliestMs = Number.POSITIVE_INFINITY;
+function validitiesOf(material: Material): readonly Validity[] {
+  const { chains, trust } = material;
+  const validities: Validity[] = latestLists(material);
   for (const chain of chains) {
     for (const certificate of chain) {
       const issuers = trust.named(comparable(certificate.issuer)).filter((anchor) => certificate.isSignedBy(anchor));
-      earliestMs = Math.min(earliestMs, certificate.toMs);
-      if (issuers.length === 0) continue;
-      earliestMs = Math.min(earliestMs, Math.max(...issuers.map(({ toMs }) => toMs)));
-      break;
+      validities.push(certificate, ...issuers.sort((a, b) => b.toMs - a.toMs).slice(0, 1));
+      if (issuers.length > 0) break;
     }
   }
-  return earliestMs;
+  return validities;
+}
+
+/** The issue of each CRL that ends last. */
+function latestLists({ lists }: Material) {
+  const sorted = lists.toSorted((a, b) => a.list.toMs - b.list.toMs);
+  return [
+    ...new Map(sorted.map(({ file, list: { series, fromMs, toMs } }) => [series, { file, fromMs, toMs }])).values(),
+  ];
 }
 
 /** The next one to expire, or else the last one that expired, so that an old expiry does not hide an upcoming one. */

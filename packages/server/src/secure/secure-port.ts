@@ -31,8 +31,10 @@ export interface SecurePort {
    * certificate.
    */
   accept(socket: Socket, serve: (socket: Socket, subject?: string) => void): void;
-  /** When the first of the port's certificates expires, by the wall clock. */
+  /** When the first of the port's certificates and CRLs expires, by the wall clock. */
   expiryMs?(): number;
+  /** When the renewal of one of them is overdue. */
+  renewalMs?(): number;
   /** Closes what has not been handed out. */
   close(): void;
 }
@@ -65,6 +67,7 @@ export async function openSecurePort(options: SecurePortOptions, logger: Logger)
   return {
     accept: (socket, serve) => acceptor.acceptTrusted(socket, plain, serve),
     expiryMs: () => identity.expiryMs,
+    renewalMs: () => identity.renewalMs,
     close() {
       identity.close();
       clients?.close();

@@ -8,7 +8,7 @@ import { usableSuites } from "@rookery/credentials";
 import type { Logger } from "../logger.ts";
 import type { Runtime, Timer } from "../ports.ts";
 import { CertificateValidator } from "./certificate-validator.ts";
-import { earliestExpiryMs, warnOfExpiry } from "./expiry-warnings.ts";
+import { earliestExpiryMs, earliestRenewalMs, warnOfExpiry } from "./expiry-warnings.ts";
 import { filesOf, loadMaterial, type Material } from "./material.ts";
 import { type SettledTlsOptions, TLS_DEFAULTS, type TlsOptions } from "./tls-options.ts";
 
@@ -76,9 +76,14 @@ export class TlsIdentity {
     );
   }
 
-  /** When the first of the certificates that this server presents expires, or its CA. */
+  /** When the first of the certificates that this server presents expires, or its CA, or a CRL. */
   get expiryMs(): number {
     return earliestExpiryMs(this.material);
+  }
+
+  /** When the renewal of one of them is overdue. */
+  get renewalMs(): number {
+    return earliestRenewalMs(this.material);
   }
 
   close(): void {
