@@ -69,6 +69,16 @@ export async function prepareDirectory(
     const reason = REASONS[codeOf(error)] ?? (error as Error).message;
     const hint =
       codeOf(error) === "ENOENT" ? "Create it, or set datadir.autocreate=true." : "Choose another with --data-dir.";
-    return `The data directory ${directory} cannot be used: ${reason}.\n${hint}`;
+    return `The data directory ${directory} cannot be used: ${reason}.\n${hint}${accessAdvice(error, [directory])}`;
   }
+}
+
+/** A further line that says how to open directories to the server. Empty if the error has another cause. */
+export function accessAdvice(error: unknown, directories: readonly string[]): string {
+  if (codeOf(error) === "EROFS")
+    return "\nUnder systemd, a directory in /usr or /etc needs ReadWritePaths= in the unit.";
+  if (codeOf(error) !== "EACCES" || process.geteuid === undefined) return "";
+  const paths = directories.map((path) => `'${path.replaceAll("'", "'\\''")}'`).join(" ");
+  const command = `mkdir -p ${paths} && chown -R ${process.geteuid()} ${paths}`;
+  return `\nIf no other program uses the directory, give it to the server's user. As root: ${command}`;
 }

@@ -31,6 +31,14 @@ describe("why a server did not start", () => {
     });
   });
 
+  it("a directory that is closed to the server is reported with the remedy", () => {
+    const closed = (code: string) => Object.assign(error("UNUSABLE"), { cause: error(code) });
+    expect(whyNotStarted(closed("EACCES"), { ...attempt, logDirectory: "/ann's log" }).message).toContain(
+      `chown -R ${process.geteuid?.()} '/data' '/ann'\\''s log'`,
+    );
+    expect(why(closed("EROFS")).message).toContain("ReadWritePaths=");
+  });
+
   describe("in an ensemble", () => {
     const own = {
       ...({ sid: 2, role: "participant", host: "10.0.0.2", peerPort: 2888, electionPort: 3888 } as const),

@@ -1,6 +1,7 @@
 /** Says why a server did not start, and what the operator can do. */
 
 import { type EnsembleMember, idOf } from "@rookery/config/internal";
+import { accessAdvice } from "../data-directory.ts";
 import { codeOf, sentence } from "../errors.ts";
 import { FAILED, INVALID_INVOCATION, UNABLE_TO_ACCESS_DATADIR } from "../exit-codes.ts";
 import type { OtherIdError } from "./own-data.ts";
@@ -65,7 +66,7 @@ export function whyNotStarted(
     case "NEWER_FORMAT":
       return {
         code: UNABLE_TO_ACCESS_DATADIR,
-        message: `The data directory ${directory} cannot be used.\n${sentence(error)}${ownerAdvice()}`,
+        message: `The data directory ${directory} cannot be used.\n${sentence(error)}${ownerAdvice()}${accessAdvice((error as Error).cause, logDirectory ? [directory, logDirectory] : [directory])}`,
       };
     case "TLS":
       return failed(`The server's TLS settings are invalid.\n${sentence(error)}`);
