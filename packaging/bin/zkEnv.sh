@@ -32,6 +32,8 @@ for zoo_file in "$ZOOCFGDIR"/{zookeeper-env.sh,java.env}; do
   # shellcheck disable=SC2181 # bash continues after a file that it cannot read or parse
   [ $? = 0 ] || { [ -r "$zoo_file" ] && tr -d '\r' <"$zoo_file" | bash -n -O extglob 2>/dev/null; } || unset ZOOENVDIR
 done
+# If a script has changed ZOOCFGDIR, the server runs the scripts of both directories.
+[ "$ZOOCFGDIR" -ef "${ZOOENVDIR:-$ZOOCFGDIR}" ] || export -n ZOOENVDIR ZOOCFGDIR
 export JVMFLAGS SERVER_JVMFLAGS CLIENT_JVMFLAGS
 zoo_find_config
 : "${ZOO_LOG_DIR:=${ZOOBINDIR%/*}/logs}"

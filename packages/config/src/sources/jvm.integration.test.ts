@@ -154,7 +154,7 @@ describe("the scripts beside zoo.cfg", () => {
 
   it("without bash a computed flag stops the start, and no script is no reason to warn", () => {
     const withoutBash = (script?: string) => started(inputOf(script, { PATH: "/none" }));
-    expect(() => withoutBash(`SITE=$(hostname)\nJVMFLAGS=${DEMAND}=$SITE`)).toThrow(/java\.env:2.*in bash \(ENOENT/);
+    expect(() => withoutBash(`SITE=$(hostname)\nJVMFLAGS=${DEMAND}=$SITE`)).toThrow(/java\.env:2.*needs bash/);
     expect(withoutBash().warnings).toEqual([]);
   });
 
@@ -185,10 +185,17 @@ describe("the scripts beside zoo.cfg", () => {
     expect([started(input).warnings, started(throughZkEnv(input)).warnings]).toEqual([expected, expected]);
   });
 
+  it("a protection in an include that is skipped gets a warning", () => {
+    const input = inputOf('if false; then . "$ZOOCFGDIR/more"; fi', {}, { more: `JVMFLAGS=${DEMAND}=eu` });
+    expect(started(input).warnings).toEqual([expect.stringContaining(`${DEMAND} (${input.at("more")}:1)`)]);
+  });
+
   it("the java.env beside zoo.cfg counts in addition to that in another ZOOCFGDIR, and wins", () => {
     const input = inputOf(SET, {}, { "zookeeper-env.sh": "ZOOCFGDIR=$ZOOCFGDIR/.." });
     writeFileSync(input.at("../java.env"), `JVMFLAGS="${DEMAND}=old -Dzookeeper.maxCnxns=1"`, { mode: 0o644 });
     expect(started(input)).toMatchObject({ values: { maxCnxns: 7, ensembleAuthName: ["old"] }, warnings: [] });
+    const { variables } = throughZkEnv(input);
+    expect(started({ ...input, variables }).values).toEqual(started(input).values);
     expect(started({ ...input, variables: { PATH: "/none" } }).values).toEqual(started(input).values);
   });
 
@@ -245,6 +252,7 @@ describe("the scripts beside zoo.cfg", () => {
     ["an include", '. "$ZOOCFGDIR/secret dir/env"'],
     ["an include if it exists", 'if [ -f "$ZOOCFGDIR/secret dir/env" ]; then . "$ZOOCFGDIR/secret dir/env"; fi'],
     ["a loop", 'for file in "$ZOOCFGDIR/secret dir"/*; do [[ -f $file ]] && . "$file"; done 2>/dev/null'],
+    ["a script that hides its commands", 'set +x; if [ -f "$ZOOCFGDIR/link" ]; then . "$ZOOCFGDIR/link"; fi'],
     ["a relative path", 'cd "$ZOOCFGDIR"; test -r link && . ./link'],
     ["a command", 'eval "$(cat "$ZOOCFGDIR/link" 2>/dev/null)"'],
     ["a redirection", 'read -r line <"$ZOOCFGDIR/link"; eval "$line"'],
@@ -255,13 +263,25 @@ describe("the scripts beside zoo.cfg", () => {
     symlinkSync("secret dir/env", input.at("link"));
     chownSync(input.at("java.env"), 54_321, 0);
     expect(started(throughZkEnv(input)).values).toEqual({ ensembleAuthName: ["eu"] });
-    expect(() => started(input)).toThrow("which its owner cannot read");
+    expect(() => started(input)).toThrow("cannot read");
     chmodSync(input.at("secret dir"), 0o755);
-    expect(started(input)).toMatchObject({ values: { ensembleAuthName: ["eu"] }, warnings: [] });
+    expect([started(input).values, codesOf(input)]).toEqual([
+      { ensembleAuthName: ["eu"] },
+      ["JVM_SCRIPT_RUN_AS_OWNER"],
+    ]);
   });
 
-  it.runIf(IS_ROOT)("a file that only root may read can be the value of a computed flag", () => {
-    const input = inputOf(`FILE=$ZOOCFGDIR/more; export JVMFLAGS="${DEMAND}=$(echo eu) -Dfile=$FILE"`);
+  it.runIf(IS_ROOT).each([
+    ["CRLF", "echo 1 >/none.log\r\n", ""],
+    ["an include", '. "$ZOOCFGDIR/more"\n', "echo 1 >/none.log"],
+  ])("a denied write in a script with %s is only a failed command", (_, first, more) => {
+    const input = inputOf(`${first}${WHO}`, {}, { more });
+    chownSync(input.at("java.env"), 54_321, 0);
+    expect(codesOf(input)).toContain("JVM_SCRIPT_COMMAND_FAILED");
+  });
+
+  it.runIf(IS_ROOT)("another user's script may name a file that only root can read, and test that it exists", () => {
+    const input = inputOf(`FILE=$ZOOCFGDIR/more; echo $FILE; [ -f $FILE ] && JVMFLAGS=${DEMAND}=$(echo eu)`);
     chmodSync(input.at("more"), 0o600);
     chownSync(input.at("java.env"), 54_321, 0);
     expect(started(input)).toMatchObject({ values: { ensembleAuthName: ["eu"] }, warnings: [] });

@@ -1,12 +1,14 @@
 /** Runs start scripts in bash, under root as their owner. Their output may contain passwords, and is never shown. */
 import { existsSync, lstatSync, readFileSync, statSync } from "node:fs";
+import { resolve } from "node:path";
 
-export type Script = { readonly path: string; readonly text: string };
+export type Script = { readonly path: string; readonly text: string; readonly includes?: readonly Script[] };
 export type Variables = Readonly<Record<string, string | undefined>>;
 /** The variables after each script, unless the line at `obstacle` hides them. If `isExact`, bash would agree. */
 export type Values = { readonly stages: readonly Variables[]; readonly isExact: boolean; readonly obstacle?: string };
 /** `cut` says why bash has no result, as the rest of a sentence. `failed` has the places of commands that failed. */
-type Run = { isTransient?: boolean; failed?: string } & ({ cut: string } | (Values & { cut?: undefined }));
+type Run = { isTransient?: boolean; failed?: string; uid?: number | undefined } & ({ cut: string } | Finished);
+type Finished = Values & { cut?: undefined };
 
 /**
  * Runs the program from stdin and relays its output, so that a background process of a script holds none of our pipes.
@@ -15,10 +17,10 @@ type Run = { isTransient?: boolean; failed?: string } & ({ cut: string } | (Valu
 const RELAY = String.raw`
 exec 3< <("$BASH" --norc -c 'IFS= read -r -d "" zoo_program; eval "$zoo_program"' "$0" start 97>&1 2>&1 >/dev/null; printf '\0zoo.\0')
 while IFS= read -r -d '' zoo_record <&3; do printf '%s\0' "$zoo_record"; [ "$zoo_record" != zoo. ] || break; done`;
-/** A word of a command, with the option before it. The trace of `[[` has no quotes. */
-const OPERAND = /( -[a-z])? (?:'([^']*)'|((?<=-[a-z] ).*(?= \]\]$)|[^\s:;-][^\s:;]*))/g;
-/** Prints the first argument that cannot be read. A directory without a final slash need only be searchable. */
-const FIRST_CLOSED = 'for p; do [[ -r $p || $p != */ && -d $p && -x $p ]] || { printf %s "$p"; break; }; done';
+/** A traced test of a file, or `cat`, with the working directory. The trace of `[[` has no quotes. */
+const FILE_TEST = /^\++zoo (.*?)\t(?:(?:'\['|\[\[|test)(?: '?!'?)? -([defrs])|cat) (?:'(.*?)'|(.*(?= \]\]$)|\S+))/gm;
+const READS = /(^|[\s;&|\\])(\.|source)\s|(?<!<)<(?!<)/;
+const FIRST_FAILING = 'while [ "$1" ]; do test "$1" "$2" || { printf %s "$2"; break; }; shift 2; done';
 
 export function runInBash(scripts: readonly Script[], given: Variables, names: string[], timeout: number): Run {
   const files = scripts.flatMap(({ path }) => (existsSync(path) ? [statSync(path), lstatSync(path)] : []));
@@ -36,16 +38,18 @@ export function runInBash(scripts: readonly Script[], given: Variables, names: s
   const { code } = (error ?? {}) as NodeJS.ErrnoException;
   if (code && pid > 0) bash([`kill -KILL -- -${pid}`]);
   if (code === "ETIMEDOUT") return { cut: `did not finish within ${timeout / 1000} s`, isTransient: true };
+  if (code === "ENOENT") return { cut: "needs bash, which is not installed" };
   if (code) return { cut: `cannot be run in bash (${code})`, isTransient: code === "EAGAIN" || code === "ENOMEM" };
 
   const values = [...`${stdout}`.matchAll(/\0zoo=([^\0]*)\0/g)].map(([, value]) => value);
   const output = `${stdout}`.replace(/\0zoo[=.][^\0]*\0/g, "\n");
   if (values.length !== scripts.length * names.length) return { cut: "ended the shell, as exit, exec and set -e do" };
-  // A test such as `[ -f FILE ]` fails silently for the owner where it holds for root, so the trace is checked.
-  const closed = uid ? `${bash([FIRST_CLOSED, "", ...pathsIn(output, scripts)]).stdout ?? "a file"}` : "";
+  // A test such as `[ -f FILE ]` may hold for root, and silently fail for the owner.
+  const includes = scripts.flatMap((script) => script.includes ?? []).flatMap(({ path }) => ["-r", path]);
+  const closed = uid ? `${bash([FIRST_FAILING, "", ...includes, ...testsIn(output)]).stdout ?? "a file"}` : "";
   if (closed) return { cut: `needs ${closed}, which its owner cannot read` };
   const stages = scripts.map(() => Object.fromEntries(names.map((name) => [name, values.shift()])));
-  return checked(output, scripts, { stages, isExact: true });
+  return checked(output, scripts, { stages, isExact: true, uid });
 }
 
 /** Bash cannot take the file itself if it has a BOM, CRLF or another encoding. */
@@ -57,30 +61,26 @@ function sourcing({ path, text }: Script): string {
   return `${config} zoo_file=${quote(path)}; . ${source}`;
 }
 
-/** The existing files that traced commands, errors and loops name. A pattern stands for its directory. */
-function pathsIn(output: string, scripts: readonly Script[]): readonly string[] {
-  // The trace lacks redirections, and loops over nothing.
-  const loops = scripts.flatMap(({ text }) => text.match(/^\s*for .*/gm) ?? []);
-  const lines = /^\++zoo (.*?)\t(?!builtin printf|(?:export )?'?\w+\+?=)(.*)|(?:line \d+:|^\s*for)( .*)/gm;
-  const paths = [...[output, ...loops].join("\n").matchAll(lines)].flatMap(([, cwd = ".", traced, words = traced]) =>
-    [...`${words}`.matchAll(OPERAND)].flatMap(([, test, quoted, bare]) => {
-      const path = `${quoted ?? bare}`.replace(/[^/]*[*?[].*/, "");
-      return path.includes("/") || (test && path) ? [path.startsWith("/") ? path : `${cwd}/${path}`] : [];
-    }),
-  );
-  return [...new Set(paths)].filter(existsSync);
+/** The traced tests that hold for root, each as an option and a path. A pattern needs a readable directory. */
+function testsIn(trace: string): readonly string[] {
+  return [...trace.matchAll(FILE_TEST)].flatMap(([, cwd = "", option = "r", quoted, operand = quoted ?? ""]) => {
+    const path = resolve(cwd, operand.replace(/[^/]*[*?].*/, ""));
+    return operand && existsSync(path) ? [option === "r" || /[*?]/.test(operand) ? "-r" : "-e", path] : [];
+  });
 }
 
 /** Bash continues after a file that it cannot read or parse, and the flags in that file would be lost. */
-function checked(output: string, scripts: readonly Script[], values: Values): Run {
+function checked(output: string, scripts: readonly Script[], values: Run): Run {
   const failed = new Set<string>();
   for (const [, file = "", line, message = ""] of output.matchAll(/^(?!\++zoo )(?:(.+?): line (\d+)|.+?): (.*)/gm)) {
-    const command = scripts.find(({ path }) => path === file)?.text.split("\n")[Number(line) - 1] ?? "source ";
-    const place = line && existsSync(file) ? `${file}:${line}` : `${scripts.map(({ path }) => path)}`;
+    const isFile = line && existsSync(file) && statSync(file).isFile() && !file.endsWith("/zkServer.sh");
+    const place = isFile ? `${file}:${line}` : `${scripts.map(({ path }) => path)}`;
+    const texts = isFile ? [readFileSync(file, "utf8")] : scripts.map(({ text }) => text);
+    const isRead =
+      file.endsWith("/zkServer.sh") || texts.some((text) => READS.test(`${text.split("\n")[Number(line) - 1]}`));
     const isSyntax = /^(syntax error(?! at)|unexpected EOF)/.test(message) && !/: (eval|-c)$/.test(file);
-    const isClosed = message.endsWith("Permission denied") && /(^|[\s;&|])(\.|source)\s/.test(command);
-    if (line && (isSyntax || isClosed))
-      return { cut: `has ${isSyntax ? "a syntax error" : "an unreadable include"} at ${place}` };
+    if (line && isSyntax) return { cut: `has a syntax error at ${place}` };
+    if (line && isRead && message.endsWith("Permission denied")) return { cut: `cannot read a file at ${place}` };
     if (line || /Permission denied|No such file/.test(message)) failed.add(place);
   }
   return { ...values, failed: [...failed].join(", ") };

@@ -9,7 +9,7 @@ import { type ConfigurationInput, type Finding, type NamedFile, problem, warning
 import { DISABLES_ACLS } from "../../system-properties.ts";
 import { propertyOf } from "../../text/jvm-flags.ts";
 import { runInBash, type Script } from "./bash.ts";
-import { plainValues } from "./plain.ts";
+import { INCLUDE, plainValues } from "./plain.ts";
 import { effectOf, protectionsOff } from "./protection.ts";
 
 /** A word of a JVM's command line. `fault` says why the file of options that it names cannot be read. */
@@ -44,6 +44,16 @@ export function evaluateScripts(file: NamedFile, { variables, read }: Configurat
     findings.push(warning("JVM_SCRIPT_PROTECTION_OFF", `a script names a protection that is not in force: ${off}`));
   return { flags, findings };
 
+  /** The files that a script includes by a literal path, or from its own directory. */
+  function includedBy(path: string, text: string): Script[] {
+    return [...text.replace(/^\s*#.*/gm, "").matchAll(INCLUDE)].flatMap(([, word = ""]) => {
+      const at = resolve(dirname(path), word.replace(/["';]/g, "").replace(/^\$\{?ZOOCFGDIR\}?/, "."));
+      return existsSync(at) && statSync(at).isFile() && statSync(at).size > 0
+        ? { path: at, text: read(at).text ?? "" }
+        : [];
+    });
+  }
+
   function skipped(finding: Finding): Script[] {
     findings.push(finding);
     return [];
@@ -54,10 +64,11 @@ export function evaluateScripts(file: NamedFile, { variables, read }: Configurat
     const [isDebians, stats] = [basename(path) === "environment", existsSync(path) ? statSync(path) : undefined];
     const found = stats?.isFile() === false ? undefined : read(path);
     if (found === undefined || (found.text === undefined && found.missing)) return [];
-    const script = { path, text: found.text?.replace(/^\uFEFF|\r$|\0/gm, "") ?? "" };
+    const text = found.text?.replace(/^\uFEFF|\r$|\0/gm, "") ?? "";
+    const script = { path, text, includes: includedBy(path, text) };
     // Other programs have files with the name `environment` too, and only root needs to read that of a systemd unit.
     if (isDebians && found.text !== undefined && !/JAVA_OPTS|-Dzookeeper\./.test(script.text)) return [];
-    seen.push(script);
+    seen.push(script, ...script.includes);
     if (!isDebians && variables.ZOOENVDIR && resolve(variables.ZOOENVDIR) === directory) return [];
 
     if (evaluation.isIgnored)
@@ -94,6 +105,8 @@ export function evaluateScripts(file: NamedFile, { variables, read }: Configurat
     if (obstacle) findings.push(refusal(obstacle, `${run.cut}, and this line may decide a JVM flag`, run.isTransient));
     if (run.cut)
       findings.push(warning("JVM_SCRIPT_INCOMPLETE", `only the literal flags of a script apply: ${paths} ${run.cut}`));
+    if (run.uid && scripts.some(({ text }) => text.search(INCLUDE) >= 0))
+      findings.push(warning("JVM_SCRIPT_RUN_AS_OWNER", `root runs a script with includes as its owner: ${paths}`));
     if (run.failed) findings.push(warning("JVM_SCRIPT_COMMAND_FAILED", `a command of a script failed: ${run.failed}`));
 
     const lists = stages.map((stage, at) => names.flatMap((name) => flagsIn(name, stage[name] ?? "", `${paths[at]}`)));

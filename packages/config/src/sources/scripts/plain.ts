@@ -16,6 +16,8 @@ const EXPANDED = new RegExp(String.raw`\\([$\x60"\\])|${VARIABLE}`, "g");
 /** Commands that can set any variable. Quotations have been replaced with `$`. */
 const OPAQUE =
   /(?<![^\s&|()])(\.|source|eval|exec(?! +[\d&]*[<>])|(export|declare|typeset|readonly|read|printf -v)( +\S+)*? +\$\S*)(\s|$)/;
+/** An include at the start of a command. It is looked for in the raw text, in case a quotation was misread. */
+export const INCLUDE = /(?:^|[;&|({]|\b(?:then|do|else))[ \t]*["'\\]?(?:\.|source|eval)["']?[ \t]+(\S+)/gm;
 const KEYWORD = /(?<=(?:^|[&|(){!]|\b(?:then|do|else))\s*)(?:(if|case|for|while|until|select)|fi|esac|done)(?![\w=-])/g;
 /** Stands for a value that only bash could know. No variable can hold this character. */
 const UNKNOWN = "\0";
@@ -23,7 +25,10 @@ const UNKNOWN = "\0";
 export function plainValues(scripts: readonly Script[], given: Variables, names: readonly string[]): Values {
   const parsed = scripts.map((script) => [...commandsOf(script)]);
   const others = parsed.flat().filter(({ assignments }) => assignments === undefined);
-  const touched = new Set(others.flatMap(({ text }) => text.split(/\W/)));
+  // Reading a variable does not change it, but a script may have ended because the environment has the wrong value.
+  const ifGiven = (_: string, bare?: string, name = `${bare}`) =>
+    name in given && !/^ZOO/.test(name) ? ` ${name} ` : " ";
+  const touched = new Set(others.flatMap(({ text }) => text.replace(/\$(\w+)|\$\{(\w+)\}/g, ifGiven).split(/\W/)));
   const values = new Map(Object.entries<string | undefined>({ UID: `${process.getuid?.()}`, ...given }));
   const [stages, isExact] = [[] as Variables[], others.length === 0];
   const expand = (_: string, escaped?: string, bare?: string, name = bare ?? "", fallback?: string) => {
@@ -61,7 +66,8 @@ function* commandsOf({ path, text: script }: Script) {
     for (const [, opens] of bare.matchAll(KEYWORD)) blocks = Math.max(0, blocks + (opens ? 1 : -1));
     for (const [, opens] of bare.matchAll(/([({])|[)}]/g)) brackets = Math.max(0, brackets + (opens ? 1 : -1));
     if (/\breturn\b/.test(bare)) blocks = Number.POSITIVE_INFINITY;
+    const isOpaque = OPAQUE.test(bare) || text.search(INCLUDE) >= 0;
     const place = `${path}:${code.slice(0, index).split("\n").length}`;
-    yield { place, text, isOpaque: OPAQUE.test(bare), assignments: isPlain ? assignments : undefined };
+    yield { place, text, isOpaque, assignments: isPlain ? assignments : undefined };
   }
 }
