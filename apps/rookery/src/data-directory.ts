@@ -1,7 +1,7 @@
 /** Inspects and creates the data directory before a server opens it. */
 import { existsSync } from "node:fs";
 import { access, constants, readdir, stat } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { makeDirectory } from "@rookery/storage/internal";
 import { codeOf, REASONS } from "./errors.ts";
 
@@ -78,7 +78,16 @@ export function accessAdvice(error: unknown, directories: readonly string[]): st
   if (codeOf(error) === "EROFS")
     return "\nUnder systemd, a directory in /usr or /etc needs ReadWritePaths= in the unit.";
   if (codeOf(error) !== "EACCES" || process.geteuid === undefined) return "";
+  const closed = directories.map((path) => closedAbove(resolve(path))).find((path) => path !== undefined);
+  if (closed !== undefined) return `\nThe server's user, ${process.geteuid()}, may not enter ${closed}.`;
   const paths = directories.map((path) => `'${path.replaceAll("'", "'\\''")}'`).join(" ");
   const command = `mkdir -p ${paths} && chown -R ${process.geteuid()} ${paths}`;
   return `\nIf no other program uses the directory, give it to the server's user. As root: ${command}`;
+}
+
+/** The directory above a path that this process may not enter, if there is one. */
+function closedAbove(path: string): string | undefined {
+  const parent = dirname(path);
+  if (!existsSync(parent)) return closedAbove(parent);
+  return existsSync(`${parent}/.`) ? undefined : parent;
 }
