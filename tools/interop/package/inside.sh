@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What an operator does on a new machine. run.sh starts this in a container.
+# What an operator does on a new machine. machine.sh runs this.
 set -euo pipefail
 trap 'echo "WRONG: line $LINENO: $BASH_COMMAND"; journalctl --no-pager -n 20 -u rookery' ERR
 right() { echo "right: $1"; }
@@ -7,7 +7,15 @@ fails() { ! "$@"; }
 has() { grep "$@" >/dev/null; }
 unit() { systemctl show --value --property "$1" rookery; }
 zk() { timeout 60 rookery shell -q -waitforconnection -server 127.0.0.1:2181 "$@" 2>/dev/null; }
-timeout 120 sh -c 'until systemctl is-active --quiet multi-user.target; do sleep 0.2; done' 2>/dev/null
+logged() { journalctl --output cat -u rookery | has "$1"; }
+eventually() {
+  local end=$((SECONDS + 120))
+  until "$@" 2>/dev/null; do
+    [ "$SECONDS" -lt "$end" ] || return 1
+    sleep 0.2
+  done
+}
+eventually systemctl is-active --quiet multi-user.target
 
 dpkg --install /release/*.deb >/dev/null
 [ "$(unit ActiveState)" = inactive ]
@@ -25,9 +33,9 @@ right "the unit is started when the server serves, and audit log and backups wor
 pid=$(unit MainPID)
 has -E '^CapBnd:\s+0+$' "/proc/$pid/status"
 has -E '^NoNewPrivs:\s+1' "/proc/$pid/status"
-has -E '^\S+ / \S+ ro,' "/proc/$pid/mounts"
+for directory in /usr /etc; do has -E "^\S+ $directory \S+ ro," "/proc/$pid/mounts"; done
 systemd-analyze security --threshold 20 rookery | tail -n 1
-right "the server has no capabilities, and a root that is read-only"
+right "the server has no capabilities, and cannot change the system"
 
 kill -KILL "$pid"
 [ "$(zk get /kept)" = yes ]
@@ -47,12 +55,67 @@ fails systemctl start rookery 2>/dev/null
 [ "$(unit ActiveState) $(unit ExecMainStatus)" = "failed 2" ]
 right "a wrong setting fails the start permanently"
 
+for directory in /tmp /var/tmp /dev/shm /data /home /usr/local; do
+  install -d -o rookery $directory/zookeeper
+  echo ROOKERY_DATA_DIR=$directory/zookeeper >/etc/default/rookery
+  systemctl start rookery
+  zk create /kept $directory
+  systemctl restart rookery
+  [ "$(zk get /kept)" = $directory ]
+  systemctl stop rookery
+done
+right "data in other directories survives a restart, with the unit as it is"
+
+mkdir -p /run/systemd/system/rookery.service.d
+printf '%s\n' '[Service]' PrivateTmp=yes >/run/systemd/system/rookery.service.d/earlier.conf
+systemctl daemon-reload
+echo ROOKERY_DATA_DIR=/tmp/private >/etc/default/rookery
+systemctl start rookery
+zk create /kept private
+rm /run/systemd/system/rookery.service.d/earlier.conf
+dpkg --install /release/*.deb | has 'Back it up first'
+nsenter --mount --target "$(unit MainPID)" rookery backup --data-dir /tmp/private /var/lib/rookery/last.backup >/dev/null 2>&1
+systemctl stop rookery
+rookery restore /var/lib/rookery/last.backup --data-dir /data/moved >/dev/null 2>&1
+chown -R rookery /data/moved
+echo ROOKERY_DATA_DIR=/data/moved >/etc/default/rookery
+systemctl start rookery
+[ "$(zk get /kept)" = private ]
+systemctl stop rookery
+right "an upgrade warns of data in the private /tmp of an earlier unit, and a backup saves it"
+
+install -d -m 700 /srv/new
+echo ROOKERY_DATA_DIR=/srv/new/zookeeper >/etc/default/rookery
+fails systemctl start rookery 2>/dev/null
+eventually logged 'may not enter /srv/new'
+chmod 755 /srv/new
+eventually logged 'chown -R'
+eval "$(journalctl --output cat -u rookery | sed -n 's/.*As root: //p' | tail -n 1)"
+eventually systemctl --quiet is-active rookery
+systemctl stop rookery
+right "the advice for a directory that the server cannot make works"
+
+# This command fails at once, so that a busy machine reaches systemd's limit of five starts in ten seconds too.
+printf '%s\n' '[Service]' 'ExecStartPre=test -e /run/ready' >/run/systemd/system/rookery.service.d/late.conf
+systemctl daemon-reload
+: >/etc/default/rookery
+fails systemctl start rookery 2>/dev/null
+has_restarted() { [ "$(unit NRestarts)" -gt 6 ]; }
+eventually has_restarted
+touch /run/ready
+eventually systemctl --quiet is-active rookery
+systemctl stop rookery
+right "the unit keeps restarting until the cause of a failure is gone"
+
+# The address is for documentation (RFC 5737), and this machine has no network.
+ip address add 203.0.113.5/32 dev lo
 printf '%s\n' ROOKERY_MYID=1 ROOKERY_STANDALONE_ENABLED=false ROOKERY_QUORUM_LISTEN_ON_ALL_IPS=true \
   ROOKERY_SERVERS=1=localhost:2888:3888 >/etc/default/rookery
 systemctl start rookery
 [ "$(zk get /kept)" = yes ]
 rookery status | has 'Mode: leader'
-right "a member of an ensemble runs in the unit"
+eventually logged PEER_PORT_EXPOSED
+right "a member of an ensemble runs in the unit, and warns of its public peer port"
 
 dpkg --purge rookery >/dev/null
 [ "$(unit ActiveState)" = inactive ]
