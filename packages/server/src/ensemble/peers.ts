@@ -66,6 +66,8 @@ export interface PeerNetwork {
   stateOf?(sid: number): VoterState;
   /** When the first of the certificates that this member shows to the others expires. Infinity without TLS. */
   readonly certificateExpiryMs?: number;
+  /** When the renewal of one of them, or of a CRL, is overdue. Infinity without TLS. */
+  readonly certificateRenewalMs?: number;
   /**
    * The newest format that a connected member knows (`formats.ts` of the peer protocol). Undefined while it is not
    * connected.

@@ -173,6 +173,10 @@ export class PeerMesh implements PeerNetwork {
     return this.options.security?.expiryMs ?? Number.POSITIVE_INFINITY;
   }
 
+  get certificateRenewalMs(): number {
+    return this.options.security?.renewalMs ?? Number.POSITIVE_INFINITY;
+  }
+
   close(): Promise<void> {
     this.closing ??= this.closeAll();
     return this.closing;

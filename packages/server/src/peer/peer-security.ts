@@ -49,6 +49,10 @@ export class PeerSecurity {
     return this.identity.expiryMs;
   }
 
+  get renewalMs(): number {
+    return this.identity.renewalMs;
+  }
+
   /** Rejects with a reason for operators. */
   secure(socket: Socket, dialled: Dialled | undefined): Promise<Secured> {
     if (dialled === undefined) return this.accept(socket);

@@ -147,7 +147,7 @@ function toleranceGauges({ member }: Report): Record<string, number> {
 function certificateGauges({ member, certificateExpiryMs, certificateRenewalMs }: Report): Record<string, number> {
   const { peers } = member.base;
   const expiryMs = Math.min(certificateExpiryMs(), peers?.certificateExpiryMs ?? Number.POSITIVE_INFINITY);
-  const renewalMs = certificateRenewalMs();
+  const renewalMs = Math.min(certificateRenewalMs(), peers?.certificateRenewalMs ?? Number.POSITIVE_INFINITY);
   return {
     ...(Number.isFinite(expiryMs) && { certificate_expiry_timestamp_seconds: Math.floor(expiryMs / 1000) }),
     ...(Number.isFinite(renewalMs) && { certificate_renewal_timestamp_seconds: Math.floor(renewalMs / 1000) }),

@@ -3,6 +3,7 @@ import { openMemoryEngine } from "@rookery/storage";
 import { afterAll, expect, it } from "vitest";
 import { TestCertificates, validity } from "../../test/certificates.ts";
 import { authority, forge, listOf } from "../../test/forge.ts";
+import { freePorts, member } from "../../test/stations.ts";
 import { STATE_TABLES, startServer } from "../index.ts";
 import { earliestExpiryMs, earliestRenewalMs } from "./expiry-warnings.ts";
 import { loadMaterial } from "./material.ts";
@@ -59,7 +60,7 @@ it.each<[string, own: Days, ca: Days, lists: Days[], expiry: number, renewal: nu
   expect((earliestRenewalMs(material) - Date.now()) / 86_400_000).toBeCloseTo(renewal, 1);
 });
 
-it("a server has the expiry of its certificate for clients as a metric, and none without TLS", async () => {
+it("a server has the expiry of its certificate for clients or peers as a metric, and none without TLS", async () => {
   const days = validity(-1, 5);
   const keyStore = certificates.store("clients.pem", certificates.issue({ commonName: "server", ...days }));
   const seconds = Math.floor(days.to.getTime() / 1000);
@@ -71,5 +72,10 @@ it("a server has the expiry of its certificate for clients as a metric, and none
     { name: "certificate_expiry_timestamp_seconds", value: seconds },
     { name: "certificate_renewal_timestamp_seconds", value: expect.closeTo(seconds - 86_400, -1) },
   ]);
+  const trustStore = `${certificates.directory}/ca.pem`;
+  const members = (await freePorts(1)).map((port) => member(1, port));
+  expect(await metricWith({ ensemble: { sid: 1, members, secure: true, tls: { keyStore, trustStore } } })).toEqual(
+    await metricWith({ secureClientPort: 0, tls: { keyStore } }),
+  );
   expect(await metricWith({})).toEqual([]);
 });
