@@ -92,14 +92,8 @@ export class Context {
   failed: Fatal | undefined;
   /** The driver reports that this member's disk takes writes in time and that its state keeps up. */
   isHealthy = true;
-  /**
-   * This member has failed as a leader through its own disk or links, and has not led or followed since (E5).
-   */
+  /** This member has given way as a leader, and has not led or followed since (E5). */
   standsBack = false;
-  /** How many of its claims have timed out since it last served, although a quorum had joined (P5). */
-  lateClaims = 0;
-  /** How long the write of its last claim took that has been completed, whether or not in time. */
-  claimWriteMs = 0;
   readonly stall: Stall;
   /** This member's disk has too little free space for new data. */
   full = false;
@@ -152,7 +146,7 @@ export class Context {
 
   /** Whether this member competes in elections as a healthy one. */
   get isEligible(): boolean {
-    return this.isHealthy && !this.standsBack;
+    return this.isHealthy && !this.standsBack && !this.stall.isPromiseLate;
   }
 
   /**
@@ -261,10 +255,14 @@ export class Context {
     return this.vouched && !this.hasServed && founders.length > 0 && !isKnown;
   }
 
+  get hasOnlyRestoredData(): boolean {
+    return this.log.last.epoch <= this.restoredEpoch;
+  }
+
   /** Whether the log allows this member to lead with its server lines (§13.7). */
   get areLinesSafe(): boolean {
     // mutation: joined-restore-waits
-    return this.log.last.epoch > this.restoredEpoch && this.translation.areLinesSafe;
+    return !this.hasOnlyRestoredData && this.translation.areLinesSafe;
   }
 
   linkUp(sid: number): void {

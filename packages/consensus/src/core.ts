@@ -149,6 +149,14 @@ export class Core {
     return this.context.belongs;
   }
 
+  /**
+   * Whether this disk joined empty and has not served since. It is no candidate, so a quorum of such disks elects
+   * nobody (§13.6, §13.7).
+   */
+  get isNewcomer(): boolean {
+    return this.context.isNewcomer || this.context.hasOnlyRestoredData;
+  }
+
   /** Voters that this member has no connection to. */
   get missing(): readonly number[] {
     const { membership, links, sid } = this.context;
@@ -452,6 +460,15 @@ export class Core {
     return this.lacksDiskSpace;
   }
 
+  /**
+   * Tells a leader that all that server `sid` has sent until `untilMs` has arrived. A driver that forwards writes calls
+   * this regularly, so that a leader whose incoming links are slow gives way (§6.3). Without a call, nothing is late.
+   */
+  setReceivedUntil(sid: number, untilMs: number): void {
+    const progress = this.leader?.learners.get(sid);
+    if (progress !== undefined) progress.receivedUntil = untilMs;
+  }
+
   /** The log has deleted everything below `firstIndex`. */
   trimmed(firstIndex: number): void {
     this.context.log.firstIndex = Math.max(this.context.log.firstIndex, firstIndex);
@@ -515,9 +532,8 @@ export class Core {
     if (this.leader?.serving === true || this.follower?.serving === true) {
       context.hasServed = true;
       context.standsBack = false;
-      context.lateClaims = 0;
     }
-    if (this.follower?.serving === true) context.stall.end();
+    if (this.follower?.serving === true) context.stall.forgetEntries();
     if (context.log.hasUnstored) context.log.store(context.out.stores, context.commit);
     this.reportRole();
   }

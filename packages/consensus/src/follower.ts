@@ -6,7 +6,7 @@ import { type Context, positionOf } from "./context.ts";
 import { matchPoint } from "./epoch-table.ts";
 import { broken, invariant } from "./invariants.ts";
 import type { Roster } from "./roster.ts";
-import { SLOW_DISK_TIMEOUTS } from "./stall.ts";
+import { STALL_TIMEOUTS } from "./stall.ts";
 import type { Append, AppendAck, ConfigurationRow, EpochRow, Heartbeat, NewEpoch, Notify, Position } from "./types.ts";
 import { UNKNOWN_CHAIN } from "./types.ts";
 import { compareZxid, nameOf, sameZxid } from "./zxid.ts";
@@ -247,7 +247,9 @@ export class Follower {
   private recordContact(sentAt: number, commit: number): void {
     if (this.commitAtFirstContact === Number.POSITIVE_INFINITY) this.commitAtFirstContact = commit;
     if (commit > this.leaderCommit) this.leaderCommit = commit;
-    this.contactAt = this.context.now;
+    // A message that a heartbeat has overtaken comes from a backlog, which may outlast the leader.
+    // mutation: backlog-is-no-contact
+    if (sentAt >= this.ackSentAt) this.contactAt = this.context.now;
     this.heardInEpoch = true;
     this.ackSentAt = Math.max(this.ackSentAt, sentAt);
   }
@@ -401,7 +403,7 @@ export class Follower {
   /** Entries wait for this disk, which is not the leader's fault (§6.3). Not every driver reports a slow disk. */
   private get isDiskSlow(): boolean {
     const { now, config } = this.context;
-    return now - this.storedAt > SLOW_DISK_TIMEOUTS * config.timeouts.electionMs;
+    return now - this.storedAt > (STALL_TIMEOUTS / 2) * config.timeouts.electionMs;
   }
 
   private ack(durable: number, reject: { last: Position; epochs: readonly EpochRow[] } | undefined): void {

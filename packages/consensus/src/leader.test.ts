@@ -141,11 +141,13 @@ describe("discovery", () => {
     });
   });
 
-  it("P4 a prospective leader gives up if it is not elected within the election timeout", () => {
+  it("P4 a prospective leader gives up if it is not elected within four election timeouts", () => {
     const lone = prospective();
     for (const from of [1, 2]) lone.hear(from, join(2, 3));
     lone.persist();
     lone.hear(1, ackEpoch(3, log));
+    lone.wait(3 * lone.electionMs);
+    expect(lone.core.role.role).toBe("leading");
     lone.wait(2 * lone.electionMs);
     expect(lone.core.role.role).toBe("looking");
   });
@@ -843,7 +845,7 @@ describe("an epoch that is left in place (D8, §10)", () => {
     const lone = established();
     lone.hear(1, join(7, 2, lone.core.last));
     lone.persist();
-    for (let spent = 0; spent <= lone.electionMs; spent += lone.heartbeatMs) {
+    for (let spent = 0; spent <= 4 * lone.electionMs; spent += lone.heartbeatMs) {
       lone.wait(lone.heartbeatMs);
       lone.hear(2, ack(1, 1, lone.now));
     }

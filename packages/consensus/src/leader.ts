@@ -11,6 +11,7 @@ import { Progress } from "./progress.ts";
 import { quorumSystemOf } from "./quorum.ts";
 import { Reconfiguring } from "./reconfiguring.ts";
 import { Sending } from "./sending.ts";
+import { type Wait, whyGiveWay } from "./stall.ts";
 import { Transfer } from "./transfer.ts";
 import type {
   AckEpoch,
@@ -39,8 +40,7 @@ interface Epoch {
 type Claim = Epoch & {
   durable: boolean;
   readonly acks: Map<number, AckEpoch | undefined>;
-  /** For how long the leader may go on waiting for promises when its phase has timed out (P5). */
-  graceMs: number;
+  readonly claimedAt: number;
 };
 /** An epoch whose start is in the log, directly after `last`. */
 type Open = Epoch & { readonly electedAt: number };
@@ -48,26 +48,15 @@ type Open = Epoch & { readonly electedAt: number };
 /** What a server reports about its disk. */
 type Reported = Pick<Join, "disk" | "guest">;
 
-/** The leader's phase. It steps down at `until`, unless it has reached the next phase. */
+/** The leader's phase. At `until`, it checks whether to go on waiting for the next one. */
 type Phase =
   /** No epoch is open, and there are no learners. The claim follows when a quorum has joined. */
   | { readonly state: "claiming"; readonly open: undefined; claim: Claim | undefined; until: number }
-  /**
-   * A quorum has promised the epoch, and its start is not committed. Nothing is proposed or claimed. Progress of a
-   * learner moves `until`.
-   */
+  /** A quorum has promised the epoch, and its start is not committed. Nothing is proposed or claimed. */
   | { readonly state: "synchronising"; readonly open: Open; claim: undefined; until: number }
-  /**
-   * The start of the epoch is committed. Proposals wait while the next epoch is claimed in place (§10). Only such a
-   * claim sets `until`.
-   */
+  /** The start of the epoch is committed. Proposals wait while the next epoch is claimed in place (§10). */
   | { readonly state: "leading"; readonly open: Open; claim: Claim | undefined; until: number };
 
-const TIMEOUT_REASONS: Readonly<Record<Phase["state"], string>> = {
-  claiming: "no quorum promised the epoch in time",
-  synchronising: "no quorum came in line in time",
-  leading: "no quorum promised the next epoch in time",
-};
 /** How many heartbeats a leader that is not elected yet waits before it listens to better votes (E6). */
 const CANDIDATE_GRACE_HEARTBEATS = 3;
 /**
@@ -97,8 +86,6 @@ export class Leader {
   private readonly withdrawn = new Set<number>();
   /** When a voter last reported each of the healthy voters that look for a leader. */
   private readonly lookingAt = new Map<number, number>();
-  /** The highest index that a quorum holds, whether or not it can be committed yet. */
-  private reached = 0;
   private readonly beganAt: number;
   private heartbeatAt: number;
   private bumpedAt = Number.NEGATIVE_INFINITY;
@@ -261,20 +248,14 @@ export class Leader {
     const { context } = this;
     invariant(epoch > context.promises.acceptedEpoch && epoch < 2 ** 31, () => `epoch ${epoch} claimed`);
     const last = positionOf(context.log.last);
-    const { electionMs, syncMs } = context.config.timeouts;
-    // mutation: claim-deadline-grows
-    const graceMs = Math.min(electionMs * (2 ** context.lateClaims - 1), syncMs);
-    const claim: Claim = { epoch, last, durable: false, acks: new Map(), graceMs };
-    const claimedAt = context.now;
+    const claim: Claim = { epoch, last, durable: false, acks: new Map(), claimedAt: context.now };
     this.phase.claim = claim;
     context.trace("claims", { epoch });
     context.persist({ acceptedEpoch: epoch, acceptedLeader: context.sid }, () => {
-      context.claimWriteMs = context.now - claimedAt;
+      // mutation: late-promise-ends
+      context.stall.onPromiseDurable();
       if (this.phase.claim !== claim || this.stopped) return;
       claim.durable = true;
-      // The followers begin their writes only now, and their disks may be as slow as this one.
-      // mutation: claim-allows-for-flushes
-      claim.graceMs += 2 * (context.now - claimedAt);
       claim.acks.set(context.sid, undefined);
       for (const sid of context.peers) this.offerEpochIfJoined(sid);
       this.electWhenAcknowledged(claim);
@@ -355,8 +336,8 @@ export class Leader {
     this.newcomers.onElected(claim.acks);
     const start = context.translation.epochStart(context.sid, (kept) => this.disksToName(claim, kept));
     const open = { epoch: claim.epoch, last: claim.last, electedAt: context.now };
-    const until = context.now + context.config.timeouts.syncMs;
-    this.phase = { state: "synchronising", open, claim: undefined, until };
+    this.phase = { state: "synchronising", open, claim: undefined, until: 0 };
+    this.onSyncProgress();
     // A learner that has not acknowledged the new epoch counts for nothing in it.
     for (const progress of [...this.learners.values()]) {
       // mutation: learners-of-new-epoch
@@ -545,14 +526,12 @@ export class Leader {
       if (sid === context.sid) return this.isOwnVote(at) ? context.log.durable : 0;
       return this.voter(sid, at)?.match ?? 0;
     });
-    this.reached = index;
     // mutation: commit-in-own-epoch
     if (index < this.start || index <= context.commit) return;
     invariant(index <= context.log.last.index, () => `commit of ${index} beyond the log`);
     for (let at = context.commit + 1; at <= index; at++)
       this.uncommittedBytes -= context.log.entry(at)?.payload.length ?? 0;
     context.commitTo(index);
-    context.stall.end();
     if (phase.state === "leading") return;
     this.phase = { state: "leading", open: phase.open, claim: undefined, until: Number.POSITIVE_INFINITY };
     context.trace("established", { epoch: this.epoch, commit: index });
@@ -571,7 +550,7 @@ export class Leader {
   // ── Learners ───────────────────────────────────────────────────────────────────────────────────────────────
 
   appendAck(from: number, message: AppendAck): void {
-    const { context, phase } = this;
+    const { context } = this;
     // mutation: ack-of-own-epoch
     if (!this.elected || message.epoch !== this.epoch) return;
     const progress = this.learners.get(from);
@@ -604,10 +583,8 @@ export class Leader {
     }
     if (progress.full) this.someAreFull = true;
     if (message.durable > progress.match) {
-      // mutation: catching-up-is-progress
-      if (this.isAwaited(progress)) context.stall.end();
       this.recordMatch(progress, message.durable);
-      if (phase.state === "synchronising") phase.until = context.now + context.config.timeouts.syncMs;
+      this.onSyncProgress();
       this.sending.onAdvanced(progress);
     }
     if (message.reject !== undefined) this.sending.onRejected(progress, message.reject);
@@ -659,7 +636,6 @@ export class Leader {
     this.earlyJoins.delete(sid);
     const progress = this.learners.get(sid);
     if (progress === undefined) return;
-    if (progress.outstanding) this.context.stall.onLinkDown(sid);
     progress.link = progress.silent ? "silentAndBroken" : "broken";
     this.sending.onLinkDown(progress);
   }
@@ -668,76 +644,72 @@ export class Leader {
 
   tick(): void {
     const { context, phase } = this;
-    if (context.now >= phase.until && phase.claim !== undefined) this.extendClaim(phase.claim);
-    // An idle member has no other write that would show a hung disk.
-    // mutation: timed-out-claim-stands-back
-    if (context.now >= phase.until && phase.claim?.durable === false) context.standsBack = true;
+    // The driver ends a transfer that stalls, so the first one is moving.
+    // mutation: snapshot-is-progress
+    if (!this.established && [...this.learners.values()].some((one) => one.isInFirstTransfer)) this.onSyncProgress();
+    if (context.now >= phase.until && phase.state === "synchronising") {
+      context.stall.onFailure();
+      this.leave("no quorum came in line in time");
+    } else if (context.now >= phase.until) this.checkClaim();
+    if (this.stopped || context.now < this.heartbeatAt) return;
     // mutation: leader-needs-quorum
-    if (context.now >= phase.until) this.leave(TIMEOUT_REASONS[phase.state]);
-    else if (context.now < this.heartbeatAt) return;
-    else if (phase.state !== "claiming" && !this.isHeard(phase.open)) this.leave("no quorum is heard");
-    else if (this.isStalled()) this.giveWay();
-    else this.heartbeat();
+    if (phase.state !== "claiming" && !this.isHeard(phase.open)) this.leave("no quorum is heard");
+    else if (phase.state !== "claiming") this.checkWrites();
+    if (!this.stopped) this.heartbeat();
   }
 
-  /** P5: a claim that has timed out uses up its grace, as long as a quorum waits for it. */
-  private extendClaim(claim: Claim): void {
+  private onSyncProgress(): void {
+    const { now, config, stall } = this.context;
+    if (this.phase.state === "synchronising") this.phase.until = now + Math.max(config.timeouts.syncMs, stall.limitMs);
+  }
+
+  /** P5: a claim goes on beyond an election timeout only while a quorum waits for it. */
+  private checkClaim(): void {
     const { context, phase } = this;
+    const { claim } = phase;
     const waits = (sid: number) => (this.joins.has(sid) || this.learners.get(sid)?.active) && !this.withdrawn.has(sid);
-    if (!context.membership.isQuorum((sid) => sid === context.sid || waits(sid) === true)) return;
-    // A disk that may hang must not keep healthy voters waiting, if they can do without it.
-    const isHealthy = (sid: number) => sid !== context.sid && context.views.get(sid)?.notify.unfit !== true;
-    if (!claim.durable && context.membership.isQuorum((sid) => waits(sid) === true && isHealthy(sid))) return;
-    // Only a disk that has been seen to be slow gets more time for this member's own promise. Any other may hang.
-    if (!claim.durable && 2 * context.claimWriteMs < context.config.timeouts.electionMs) {
-      context.lateClaims++;
-      return;
-    }
-    const extensionMs = Math.min(claim.graceMs, context.now - phase.until + context.config.timeouts.heartbeatMs);
-    claim.graceMs -= extensionMs;
-    phase.until += extensionMs;
-    if (context.now >= phase.until) context.lateClaims++;
+    const isAwaited = context.membership.isQuorum((sid) => sid === context.sid || waits(sid) === true);
+    phase.until = context.now + context.config.timeouts.heartbeatMs;
+    // mutation: claim-outlasts-timeout
+    if (claim === undefined || !isAwaited) this.leave("no quorum waits for the claim");
+    else
+      this.giveWayIfDue({ awaited: claim.durable ? "promises" : "ownPromise", ageMs: context.now - claim.claimedAt });
   }
 
-  /** Whether the next commit may depend on this learner. */
-  private isAwaited({ voter, match }: Progress): boolean {
-    return voter && match <= Math.max(this.reached, this.context.commit);
+  private checkWrites(): void {
+    const { membership, stall, commit, log, now, sid: self } = this.context;
+    const isReplaceable = membership.isQuorum((sid, at) => sid !== self && this.isHealthyVoter(sid, at));
+    // Writes also wait on their way here, unless a quorum's messages arrive in time.
+    const receivedUntil = membership.quorumIndex((sid, at) =>
+      sid === self ? now : Math.min(now, this.voter(sid, at)?.receivedUntil ?? 0),
+    );
+    // mutation: forwarded-writes-count
+    const ageMs = Math.max(stall.ageMs(commit, log.last.index, isReplaceable), now - receivedUntil);
+    if (this.established) stall.onHeartbeat(ageMs);
+    this.giveWayIfDue({ awaited: "commit", ageMs, isReplaceable });
   }
 
-  /** Whether entries have waited for too long, although the other voters could commit them, or have (§6.3). */
-  private isStalled(): boolean {
-    const { context } = this;
-    if (!this.elected) return false;
-    if (context.commit === context.log.last.index) {
-      context.stall.end();
-      return false;
-    }
-    const since = context.now - context.config.timeouts.electionMs;
-    const isAble = (one: Progress | undefined) =>
-      one !== undefined && one.ackAt > since && one.isHealthy && !one.needsSnapshot && one.installing === 0;
+  private isHealthyVoter(sid: number, at: number): boolean {
+    const since = this.context.now - this.context.config.timeouts.electionMs;
+    const one = this.learners.get(sid);
     // A voter that this member does not hear can still elect its successor.
     // mutation: stall-counts-unheard-voters
-    const isLooking = (sid: number) => (this.lookingAt.get(sid) ?? since) > since && !this.isFollowedBy(sid, since);
-    const othersCan = context.membership.isQuorum((sid, at) => isAble(this.voter(sid, at)) || isLooking(sid));
-    const learners = [...this.learners.values()];
-    // A silent voter may have committed the entries by itself (B4). Reads here would then be stale without a bound.
-    // mutation: stall-counts-local-commits
-    const mayBeCommitted = learners.some((one) => one.ackAt <= since && one.sentDurable > context.commit);
+    if (one === undefined || one.ackAt <= since) return (this.lookingAt.get(sid) ?? since) > since;
     // mutation: stall-needs-able-quorum
-    if (!othersCan && !mayBeCommitted) return false;
-    // mutation: leader-needs-progress
-    return context.stall.count(learners.filter((one) => this.isAwaited(one)));
+    return one.votes[at] === true && one.isHealthy && !one.needsSnapshot && one.installing === 0;
   }
 
-  private isFollowedBy(sid: number, since: number): boolean {
-    return sid === this.context.sid || (this.learners.get(sid)?.ackAt ?? since) > since;
-  }
-
-  private giveWay(): void {
-    this.context.stall.end();
+  private giveWayIfDue(wait: Wait): void {
+    const { context } = this;
+    const why = whyGiveWay(wait, context.stall.limitMs);
+    if (why === undefined) return;
+    // An idle member has no other write that would show a hung disk.
+    // mutation: timed-out-claim-stands-back
+    if (wait.awaited === "ownPromise") context.stall.isPromiseLate = true;
+    if (wait.awaited !== "ownPromise") context.stall.onFailure();
     // mutation: stalled-leader-stands-back
-    this.context.standsBack = true;
-    this.leave("its entries do not reach a quorum");
+    if (wait.awaited === "commit") context.standsBack = true;
+    this.leave(why);
   }
 
   /** Whether a quorum has answered something that was sent within the last election timeout (§6.1). */

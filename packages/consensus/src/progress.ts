@@ -71,6 +71,8 @@ export class Progress {
   ackAt: number;
   /** Like {@link ackAt}, which begins at the learner's admission. This is 0 until its first acknowledgement. */
   answeredAt = 0;
+  /** See `Core.setReceivedUntil`. */
+  receivedUntil = Number.POSITIVE_INFINITY;
   readSeq = 0;
   /** When `match` last rose, or when something was last sent after everything had been acknowledged. */
   movedAt: number;
@@ -113,6 +115,11 @@ export class Progress {
 
   get sendingSnapshot(): boolean {
     return this.flow.state === "snapshotSending";
+  }
+
+  /** A snapshot is on its way to this voter, and none has ended before. */
+  get isInFirstTransfer(): boolean {
+    return this.voter && this.sendingSnapshot && this.snapshotAt < 0;
   }
 
   /** Index of a snapshot that was sent and that the learner has not confirmed. 0 for none. */
@@ -168,7 +175,7 @@ export class Progress {
     this.movedAt = now;
   }
 
-  /** The length of the oldest append that is not acknowledged. */
+  /** @deprecated The length of the oldest append that is not acknowledged. No rule depends on it. */
   get oldestBytes(): number {
     return this.sent[0]?.bytes ?? 0;
   }

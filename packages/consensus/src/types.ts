@@ -99,7 +99,7 @@ export interface Timeouts {
    * down.
    */
   readonly electionMs: number;
-  /** How long discovery or synchronisation may go on without progress (`initLimit` ticks). */
+  /** How long synchronisation may go on without progress (`initLimit` ticks). */
   readonly syncMs: number;
   /** How long a voter waits for a better vote when a quorum agrees but not everybody does (E3). */
   readonly finalizeMs: number;

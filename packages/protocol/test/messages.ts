@@ -156,6 +156,7 @@ export const messagesByType: { readonly [Type in WireMessage["type"]]: fc.Arbitr
         wantsCompaction: positive,
         bootId: positive,
         coveredAt: positive,
+        sentAt: positive,
         leaseAsked: positive,
         leaseGranted: positive,
         endsCompaction: fc.constant(true as const),
@@ -315,6 +316,7 @@ export const messagesByType: { readonly [Type in WireMessage["type"]]: fc.Arbitr
   ping: fc.record(
     {
       type: is("ping"),
+      paddingBytes: fc.integer({ min: 1, max: 100 }),
       places: fc.array(fc.record({ sid, address: fc.ipV4() }), { minLength: 1, maxLength: 9 }),
       leader: fc.record({
         sid,

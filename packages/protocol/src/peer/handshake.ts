@@ -127,6 +127,8 @@ export interface Ping {
   readonly members?: readonly LeaderAddresses[];
   /** Sent on each new control connection, and when it changes. Releases up to 1.4 neither send nor read it. */
   readonly report?: VoterReport;
+  /** So many bytes are added, to test that the link carries large packets. Releases up to 1.5 skip them. */
+  readonly paddingBytes?: number;
 }
 
 /**

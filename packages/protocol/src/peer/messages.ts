@@ -71,6 +71,8 @@ export type ServerMessage =
        * send nor read this.
        */
       readonly ages?: Uint8Array;
+      /** The time on the sender's clock from which the ages count. Releases up to 1.5 neither send nor read it. */
+      readonly sentAt?: number;
       /**
        * Asks for the compaction lease, or renews it, with an id above 0. Releases up to 1.0 ignore this and the next
        * field.

@@ -201,7 +201,7 @@ function isBody(field: number): boolean {
 }
 
 /** The fields of a touch that have 64 bits, and are absent when they are 0. */
-const TOUCH_LONGS = ["wantsCompaction", "bootId", "coveredAt", "leaseAsked", "leaseGranted"] as const;
+const TOUCH_LONGS = ["wantsCompaction", "bootId", "coveredAt", "leaseAsked", "leaseGranted", "sentAt"] as const;
 
 /** Turns a message into the shape that the generated code encodes. */
 function envelopeOf(message: Exclude<WireMessage, { type: HandCodedType }>): peer.Envelope.$Shape {
@@ -317,7 +317,7 @@ function envelopeOf(message: Exclude<WireMessage, { type: HandCodedType }>): pee
     case "hello":
       return { hello: helloShapeOf(message) };
     case "ping": {
-      const { places = [], leader, rival, members = [], report } = message;
+      const { places = [], leader, rival, members = [], report, paddingBytes } = message;
       return {
         ping: {
           places: [...places],
@@ -325,6 +325,7 @@ function envelopeOf(message: Exclude<WireMessage, { type: HandCodedType }>): pee
           rival: rival ? rivalShapeOf(rival) : null,
           members: members.map(addressesShapeOf),
           report: report ? { connected: [...report.connected], problem: report.problem ?? "" } : null,
+          padding: paddingBytes === undefined ? null : new Uint8Array(paddingBytes),
         },
       };
     }
@@ -626,7 +627,7 @@ function safeIntegerOf(long: Long): number {
   return value <= Number.MAX_SAFE_INTEGER ? value : fail("an integer of more than 53 bits");
 }
 
-function pingOf({ places, leader, rival, members, report }: peer.Ping): Ping {
+function pingOf({ places, leader, rival, members, report, padding }: peer.Ping): Ping {
   const found = places.slice(0, SID_MAX).map(({ sid, address }) => ({
     sid: sidOf(sid ?? 0, 1),
     address: (address ?? "").slice(0, ADDRESS_CHARS_MAX),
@@ -638,6 +639,7 @@ function pingOf({ places, leader, rival, members, report }: peer.Ping): Ping {
     ...(rival && { rival: rivalOf(rival) }),
     ...(members.length > 0 && { members: members.slice(0, SID_MAX).map(addressesOf) }),
     ...(report && { report: reportOf(report) }),
+    ...(padding.length > 0 && { paddingBytes: padding.length }),
   };
 }
 

@@ -9,6 +9,7 @@ import type { Diagnosis, Remedy } from "./remedy.ts";
 export type Situation = Pick<Core, "belongs" | "missing" | "configurations"> & {
   /** The end of the log. A server without one knows the members only from its own lines, which may be wrong. */
   readonly last?: { readonly index: number };
+  readonly isNewcomer?: boolean;
   /** Voters with another disk than the one that has their vote. */
   readonly lostDisks?: readonly { readonly sid: number }[];
   /** Logged configurations with other voters than the server lines. */
@@ -105,6 +106,8 @@ function diagnose(situation: Situation, times: Times, isReadOnly: boolean): Diag
   if (missing.length === 0) return { problem: `${summary} ${ELECTS}`, remedies: [WAIT, ALIGN] };
   const isDisaster = belongs && !all.isQuorum(isUsable);
   const survivors: Remedy = { action: "recover", servers: idsOf(all.voters.filter(isUsable)), writes: times.writes };
+  if (!isDisaster && situation.isNewcomer === true && (situation.last?.index ?? 0) > 0)
+    return { problem: `${summary}${absent} ${IS_NEW}`, remedies: [connect, survivors] };
   return { problem: `${summary}${absent}`, remedies: isDisaster ? [connect, survivors] : [connect] };
 }
 
@@ -126,6 +129,8 @@ function sinceWhen(
 const WAIT: Remedy = { action: "wait" };
 const ALIGN: Remedy = { action: "alignLines" };
 const ELECTS = "All voters are connected.";
+const IS_NEW =
+  "This server joined with an empty disk and has not served yet, so its disk counts as lost, like that of any server that reports the same.";
 const COMES = "It comes back from the others, which have a majority.";
 const WAITS = "Service resumes when a majority of the old disks is back.";
 const LOST =

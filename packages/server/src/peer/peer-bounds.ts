@@ -7,6 +7,8 @@ export interface PeerBounds {
   readonly outputBytesMax: number;
   /** Appends wait while more bytes than this are queued for a connection. Default: 1 MiB. */
   readonly congestedBytes?: number;
+  /** The padding by which a control connection tests its link. Default: more than a jumbo frame. */
+  readonly paddingBytes?: number;
 }
 
 /** How many bytes may be queued in addition to the longest messages. */

@@ -1,6 +1,9 @@
 /**
  * One connection to another member: the handshake, and then messages in both directions. The connection notices when it
  * has died. Its owner decides what that means, who may connect, and which of two connections stays.
+ *
+ * The handshake and some pings of a control connection are padded beyond one packet, as the hellos of IS-IS are. So a
+ * link that drops large packets is a dead link, and not one on which everything works except writes.
  */
 import { isIP, type Socket } from "node:net";
 import {
@@ -27,6 +30,10 @@ export type Plane = Hello["plane"];
 
 /** The default of {@link PeerBounds.congestedBytes}. */
 const CONGESTED_BYTES = 1 << 20;
+/** The default of {@link PeerBounds.paddingBytes}. Every release accepts such a frame during the handshake. */
+const PADDING_BYTES = 9216;
+/** At every so many checks, a padded ping is sent, also if the connection carries small messages. */
+const PADDED_EVERY_CHECKS = 8;
 /**
  * The timeout of connecting and handshake together, from when the address is known, and the timeout for sending a
  * rejection, in milliseconds.
@@ -120,6 +127,7 @@ export class PeerConnection {
   private congestion = false;
   private wroteSinceCheck = false;
   private silentChecks = 0;
+  private checks = 0;
 
   /** @param dialled - The member to which the socket is being connected; undefined for a socket that was accepted. */
   constructor(socket: Socket, dialled: (Dialled & { readonly plane: Plane }) | undefined, owner: ConnectionOwner) {
@@ -221,7 +229,9 @@ export class PeerConnection {
 
   private startHandshakeTimeout(): void {
     if (this.ended) return;
-    this.deadline = this.owner.runtime.after(HANDSHAKE_MS_MAX, () => this.destroy("no connection in time"));
+    this.deadline = this.owner.runtime.after(HANDSHAKE_MS_MAX, () =>
+      this.destroy(this.address === "" ? "no connection in time" : NO_HANDSHAKE),
+    );
   }
 
   /**
@@ -261,8 +271,15 @@ export class PeerConnection {
       this.destroy("silent for too long");
       return;
     }
+    // mutation: padded-pings
+    if (++this.checks % PADDED_EVERY_CHECKS === 0) this.sendPadding();
     if (!this.wroteSinceCheck) this.send(PING);
     this.wroteSinceCheck = false;
+  }
+
+  private sendPadding(): void {
+    const { paddingBytes = PADDING_BYTES } = this.owner.bounds;
+    if (this.plane === "control" && paddingBytes > 0) this.write({ type: "ping", paddingBytes });
   }
 
   /** Closes the connection at once. What waits to be sent is lost. */
@@ -347,6 +364,8 @@ export class PeerConnection {
       this.write(this.owner.helloTo(hello.fromSid, hello.plane, this));
     }
     this.proto = Math.min(hello.protoMax, PEER_PROTO.max);
+    // mutation: padded-handshake
+    this.sendPadding();
     this.write({ type: "helloAck", proto: this.proto });
   }
 
@@ -392,4 +411,5 @@ export class PeerConnection {
 }
 
 const ABSENT_CODES: readonly string[] = ["ENOTFOUND", "ECONNREFUSED"];
+const NO_HANDSHAKE = "no handshake in time: the server hangs, or the link drops large packets (check the MTU)";
 const PING = encodePeerMessage({ type: "ping" });

@@ -19,6 +19,8 @@ interface Applied {
   readonly by: number;
   /** When a member first applied the entry, in microseconds. */
   readonly atUs: number;
+  /** When its leader was last seen not to know that a follower has committed it (B4). */
+  unknownUs?: number;
   /** The number of its request in its session. 0 if it has none. */
   xid: number;
 }
@@ -62,6 +64,7 @@ export class Checker {
   readonly log: (Applied | undefined)[] = [undefined];
   readonly operations: Operation[] = [];
   readonly sessions = new Map<bigint, Session>();
+  readonly probes = new Set<bigint>();
   /** The newest zxid that any client has seen. */
   floor = 0;
   now = 0;
@@ -79,7 +82,7 @@ export class Checker {
     digests: 0,
     refused: 0,
   };
-  private readonly asked = new Map<string, Operation>();
+  private readonly asked = new Map<string, Pick<Operation, "ask">>();
   /** The writes that are not committed, in the order sent, by their session and the xid that they were sent with. */
   private readonly uncommitted = new Map<string, Operation[]>();
   /** The index of each zxid. */
@@ -259,6 +262,12 @@ export class Checker {
 
   // ── Requests ───────────────────────────────────────────────────────────────────────────────────────────────
 
+  /** The only request of a session that is not tracked otherwise. */
+  onProbe(session: bigint, ask: Request): void {
+    this.probes.add(session);
+    this.asked.set(`${session}/1`, { ask });
+  }
+
   onInvoked(operation: Operation): void {
     this.operations.push(operation);
     this.asked.set(`${operation.session}/${operation.xid}`, operation);
@@ -342,11 +351,16 @@ export class Checker {
     }
   }
 
+  /** A leader that nobody can replace may stay without learning of a local commit. Reads are stale meanwhile (§6.3). */
+  onLeaderCommit(epoch: number, commit: number): void {
+    for (const applied of this.log.slice(commit + 1)) if (applied?.entry.epoch === epoch) applied.unknownUs = this.now;
+  }
+
   /** How long the data in a reply had been out of date when the client asked, in microseconds. */
   ageOf({ zxid, invokedUs }: Operation): number {
     const index = this.zxids.get(zxid);
     const next = index === undefined ? undefined : this.log[index + 1];
-    return next === undefined ? 0 : invokedUs - next.atUs;
+    return next === undefined ? 0 : invokedUs - (next.unknownUs ?? next.atUs);
   }
 
   private wrote(operation: Operation): void {

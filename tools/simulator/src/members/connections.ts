@@ -6,6 +6,7 @@ import { type Stream, stream } from "@rookery/stage";
 import { commitBoundMs, expiryBoundMs } from "./deadlines.ts";
 import { HALF_BROKEN_STORIES } from "./half-broken.ts";
 import { connectionFaultsOf, type MemberFault, type MembersPlan, membersPlanOf } from "./plan.ts";
+import { SLOW_LINK_STORIES } from "./slow-links.ts";
 
 type Story = (plan: MembersPlan, chance: Stream) => Partial<MembersPlan>;
 
@@ -14,6 +15,8 @@ const STORIES: readonly Story[] = [refusedLink, fullWindows, flappingServer, str
 const HALF_BROKEN_FROM = 20_000;
 /** And from this one on, also those in which clients resume their sessions. */
 const RESUMING_FROM = 30_000;
+/** And from this one on, also those of `slow-links.ts`. */
+const SLOW_LINKS_FROM = 40_000;
 /** By then the ensemble serves, and the clients have their sessions. */
 const START_MS = 1500;
 
@@ -34,6 +37,7 @@ export function connectionsPlanOf(seed: number): MembersPlan {
     limits: {},
     bounds: {},
     outstandingLimit: 1000,
+    probesWrites: seed >= HALF_BROKEN_FROM,
     repeatsXids: chance.happens(0.5),
     clients: 6,
     pipeline: 2,
@@ -43,11 +47,13 @@ export function connectionsPlanOf(seed: number): MembersPlan {
     faults: [],
   };
   const stories = [
+    ...(seed < SLOW_LINKS_FROM ? [] : SLOW_LINK_STORIES),
     ...(seed < RESUMING_FROM ? [] : [growingTimeouts, lateWrites]),
     ...(seed < HALF_BROKEN_FROM ? [] : HALF_BROKEN_STORIES),
     ...STORIES,
   ];
   const plan = { ...calm, ...(stories[seed % stories.length] as Story)(calm, chance) };
+  if (plan.isCalm === true) return plan;
   const further = connectionFaultsOf(chance, plan.faultsMs, plan.voters + plan.observers, 0.3);
   return { ...plan, faults: [...plan.faults, ...further] };
 }

@@ -8,6 +8,7 @@ import { Violation } from "../violation.ts";
 import { hex } from "./model.ts";
 import { askOnce } from "./operator.ts";
 import type { MembersPlan } from "./plan.ts";
+import { probeWrite } from "./probe.ts";
 import { ballotOf, type Process } from "./process.ts";
 import { SYNC_LIMIT } from "./settings.ts";
 import { Wire } from "./wire.ts";
@@ -38,6 +39,8 @@ export class Deadlines {
   private newest: { epoch: number; index: number; lists: readonly List[] } = { epoch: 0, index: 0, lists: [] };
   private reign: { readonly role: object | undefined; readonly sinceUs: number } = { role: undefined, sinceUs: 0 };
   private committed = { count: 0, atUs: 0 };
+  /** When each server last acknowledged a write of ordinary size. */
+  private readonly writtenUs = new Map<Process, number>();
   private probes = 0;
   private probedUs = 0;
   /** Since when each connection of a client has been open at a server that is refused by the leader. */
@@ -74,7 +77,9 @@ export class Deadlines {
       if ((last.epoch - this.newest.epoch || last.index - this.newest.index) > 0)
         this.newest = { epoch: last.epoch, index: last.index, lists: configurations };
     }
-    const role = world.leader()?.serving?.role.leading;
+    const leader = world.leader()?.serving;
+    if (leader) world.checker.onLeaderCommit(leader.replication.role.epoch, leader.replication.core.commit);
+    const role = leader?.role.leading;
     if (role !== this.reign.role) this.reign = { role, sinceUs: now };
     const count = world.checker.counts.commits;
     if (count !== this.committed.count) this.committed = { count, atUs: now };
@@ -93,22 +98,26 @@ export class Deadlines {
     const { world } = this;
     const { now, plan } = world;
     const connectedUs = world.links.recoveredUs(sinceUs, plan.peers.secondMs);
-    const idleUs = now - Math.max(connectedUs, this.committed.atUs);
+    const writtenUs = Math.max(...servers.map((server) => this.writtenUs.get(server) ?? 0));
+    const idleUs = now - Math.max(connectedUs, plan.probesWrites === true ? writtenUs : this.committed.atUs);
     if (idleUs > 1000 * commitBoundMs(plan))
       throw new Violation(
         "commit-bound",
-        `${servers.map(({ sid }) => sid).join(", ")} are sound and reach each other, and have committed nothing for ${Math.floor(idleUs / 1000)} ms`,
+        `${servers.map(({ sid }) => sid).join(", ")} are sound and reach each other, and have taken no write for ${Math.floor(idleUs / 1000)} ms`,
       );
     if (idleUs < 2000 * plan.electionMs || now < this.probedUs + 500 * plan.electionMs) return;
-    // The clients may be idle, or wait at other servers. So another one opens a session, and closes it.
+    // The clients may be idle, or wait at other servers. So another one writes, or opens a session and closes it.
     this.probedUs = now;
     const process = servers[this.probes++ % servers.length] as Process;
-    askOnce(
-      OpCode.closeSession,
-      () => {},
-      (end) => new Wire(world, process, 0, ++world.wireIds, 300, plan.seed, end),
-      () => {},
-    );
+    if (plan.probesWrites === true)
+      probeWrite(world, process, (isWritten) => isWritten && this.writtenUs.set(process, world.now));
+    else
+      askOnce(
+        OpCode.closeSession,
+        () => {},
+        (end) => new Wire(world, process, 0, ++world.wireIds, 300, plan.seed, end),
+        () => {},
+      );
   }
 
   /** Equally slow disks are no excuse. An election and a commit take a few flushes, and some attempts may be late. */
@@ -129,7 +138,8 @@ export class Deadlines {
     for (const { number, session, goneUs } of world.clients) {
       const process = world.wires.get(number)?.process;
       if (goneUs === NEVER || process === undefined || !world.checker.model.sessions.has(session)) continue;
-      // A pause or a stall delays the client's last message on its way to the leader. A crash or a reset does not.
+      // A pause or a stall delays the client's last message on its way to the leader. A crash, a reset or a narrow link
+      // does not.
       const delaysUs = world.processes.map(({ sid }) => world.links.route(process.sid, sid).delayedUntil);
       const sinceUs = Math.max(goneUs, ledSinceUs, process.pausedUntil, process.slowUntil, ...delaysUs);
       if (world.now > sinceUs + 1000 * boundMs)

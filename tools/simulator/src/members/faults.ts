@@ -3,6 +3,7 @@ import type { MemoryDisk } from "@rookery/storage";
 import { isQuorumOfAll } from "../configurations.ts";
 import { askForMembers } from "./operator.ts";
 import type { MemberFault } from "./plan.ts";
+import { insistOnWrite, probeWrite } from "./probe.ts";
 import { ballotOf, type Process } from "./process.ts";
 import { Wire } from "./wire.ts";
 import type { WorldView } from "./world-view.ts";
@@ -123,7 +124,8 @@ export class Faults {
         return;
       case "wrongMtu":
       case "narrow":
-        for (const { sid: peer } of world.processes.filter((one) => one !== victim)) {
+        for (const { sid: peer } of world.processes) {
+          if (peer === sid || peer !== (fault.peer ?? peer)) continue;
           const ways = {
             out: [[sid, peer]],
             in: [[peer, sid]],
@@ -137,6 +139,10 @@ export class Faults {
             else world.links.limitPackets(from, to, fault.bytesMax, fault.ms * 1000);
           }
         }
+        return;
+      case "largeWrite":
+        if (fault.withinMs === undefined) probeWrite(world, victim, () => {}, fault.bytes);
+        else insistOnWrite(world, fault.bytes, fault.withinMs);
         return;
       case "breakBulk":
         world.links.reset(sid, fault.peer, "bulk");

@@ -2,13 +2,12 @@
 import type { Stream } from "@rookery/stage";
 import { commitBoundMs } from "./deadlines.ts";
 import type { MemberFault, MembersPlan } from "./plan.ts";
+import { PACKET_BYTES, VALUE_BYTES } from "./probe.ts";
 
 export const HALF_BROKEN_STORIES = [wrongMtu, lostReports, backlogAtObserver, slowDisks, slowLink];
 
 /** By then the ensemble serves, and the clients have their sessions. */
 const START_MS = 1500;
-const PACKET_BYTES = 1400;
-const VALUE_BYTES = 2000;
 
 /** The large packets that one server sends or receives are dropped. */
 function wrongMtu(plan: MembersPlan, chance: Stream): Partial<MembersPlan> {

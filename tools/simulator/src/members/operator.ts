@@ -29,20 +29,21 @@ export function askForMembers(
 /** Like {@link askForMembers}, for any request. */
 export function askOnce(
   opcode: number,
-  encode: (out: JuteWriter) => void,
+  encode: (out: JuteWriter, session: bigint) => void,
   open: (end: WireEnd) => Wire,
   onAnswer: (code: number | undefined) => void,
+  timeoutMs = TIMEOUT_MS,
 ): void {
   let asked = false;
   const wire: Wire = open({
     onFrame: (frame) => {
-      const input = new JuteReader(frame, 0);
-      if (!asked && connectResponse.decode(input).timeoutMs > 0) {
+      const opened = asked ? undefined : connectResponse.decode(new JuteReader(frame, 0));
+      if (opened !== undefined && opened.timeoutMs > 0) {
         asked = true;
         const out = new JuteWriter();
         out.int(1);
         out.int(opcode);
-        encode(out);
+        encode(out, opened.sessionId);
         wire.send(Buffer.from(out.take()));
         return;
       }
@@ -57,7 +58,7 @@ export function askOnce(
   connectRequest.encode(out, {
     protocolVersion: 0,
     lastZxidSeen: 0n,
-    timeoutMs: TIMEOUT_MS,
+    timeoutMs,
     sessionId: 0n,
     password,
     readOnly: false,

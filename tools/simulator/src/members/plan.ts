@@ -12,6 +12,7 @@ import type { NetworkRates } from "../sockets/pipe.ts";
 import type { FileLogPlan } from "./file-log.ts";
 
 interface LinksFault {
+  readonly peer?: number;
   readonly member: number;
   readonly direction: "in" | "out" | "both";
   readonly ms: number;
@@ -37,9 +38,11 @@ export type MemberFault = { readonly atMs: number } & (
   /** `peer` may be 0 too. */
   | { readonly kind: "flap"; readonly member: number; readonly peer: number; readonly ms: number }
   | { readonly kind: "clog"; readonly member: number; readonly peer: number; readonly ms: number }
-  /** These two strike all links of the member, in the given direction. */
+  /** These two strike the member's link to `peer`, or else all its links, in the given direction. */
   | ({ readonly kind: "wrongMtu"; readonly bytesMax: number } & LinksFault)
   | ({ readonly kind: "narrow"; readonly bytesPerMs: number } & LinksFault)
+  /** A new client writes once. With `withinMs`, it retries at the leader, and must succeed within that time. */
+  | { readonly kind: "largeWrite"; readonly member: number; readonly bytes: number; readonly withinMs?: number }
   | { readonly kind: "breakBulk"; readonly member: number; readonly peer: number }
   /** Strikes one connection, in the direction from `member` to `peer`. Either may be 0. */
   | ({ readonly kind: "connection"; readonly member: number; readonly peer: number } & ConnectionFault)
@@ -139,6 +142,13 @@ export interface MembersPlan {
   readonly tickMs: number;
   readonly electionMs: number;
   readonly peers: MeshPlan;
+  /**
+   * Only a write of ordinary size through a working quorum meets `commit-bound`, and the mesh pads its messages. Plans
+   * whose faults treat all sizes alike do without, so that their seeds keep the order of events that found their bugs.
+   */
+  readonly probesWrites?: boolean;
+  /** The story of the swarm `connections` gets no further faults. */
+  readonly isCalm?: boolean;
   readonly network: NetworkRates;
   readonly disk: { readonly leastUs: number; readonly meanUs: number };
   /** All disks take so long for a flush during the faults, and a quorum runs. It must commit nevertheless. */

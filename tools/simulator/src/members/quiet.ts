@@ -151,11 +151,11 @@ export class QuietPhase {
     );
   }
 
-  /** The sessions of clients that are gone must end. The others must live on. */
+  /** The sessions of clients that are gone must end. The others must live on. Probes have a longer timeout. */
   private awaitExpiry(alive: readonly SimulatedClient[]): void {
     const { plan, checker } = this.world;
     const held = new Set(alive.map(({ session }) => session));
-    const stray = () => [...checker.model.sessions.keys()].filter((id) => !held.has(id));
+    const stray = () => [...checker.model.sessions.keys()].filter((id) => !held.has(id) && !checker.probes.has(id));
     this.until(
       "sessions: those of clients that are gone end",
       1000 * (plan.sessionTicks + 4) * plan.tickMs + 1_000_000,

@@ -19,6 +19,7 @@ import { Faults } from "./faults.ts";
 import { Fleet } from "./fleet.ts";
 import { Overload } from "./overload.ts";
 import type { MembersPlan } from "./plan.ts";
+import { PADDING_BYTES } from "./probe.ts";
 import { type Host, Process, type ProcessPorts } from "./process.ts";
 import { QuietPhase } from "./quiet.ts";
 import { SessionOrder } from "./session-order.ts";
@@ -227,6 +228,7 @@ export class World implements Host, WorldView {
       options: this.optionsOf(sid),
       isAlive,
       resolve: (name) => Number(name.slice("sim".length)),
+      paddingBytes: this.plan.probesWrites === true ? PADDING_BYTES : 0,
       reports: this.plan.tolerance !== undefined && this.plan.tolerance.silent !== sid,
       rewrite: (message) => asSentBy(sid, message, localCommits),
       // This stands in for the format in use, which is always the newest here. So it counts without a connection too.

@@ -50,6 +50,8 @@ interface Owner extends Pick<MemberPorts, "engine" | "runtime" | "logger"> {
    * keep the order of events in which they found their bugs.
    */
   readonly reports?: boolean;
+  /** The padding of handshakes and pings. Default: none, as in release 1.5. */
+  readonly paddingBytes?: number;
   onMessage?(from: number, message: PeerMessage): void;
   /** Called for each refusal that the mesh logs. */
   onRefused?(reason: string): void;
@@ -117,7 +119,7 @@ function optionsOf(network: Network, plan: MeshPlan, owner: Owner, connected: Co
   const asSocket = (socket: SimulatedSocket) => socket as unknown as Socket;
   return {
     ...settings,
-    bounds: { ...settings.bounds, congestedBytes: plan.congestedBytes },
+    bounds: { ...settings.bounds, congestedBytes: plan.congestedBytes, paddingBytes: owner.paddingBytes ?? 0 },
     bootId,
     logger: {
       ...logger,

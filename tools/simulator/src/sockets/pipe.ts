@@ -26,7 +26,7 @@ export class Route {
   cloggedUntil = 0;
   /** The last time at which a fault of this route, or of one of its connections, still has an effect. */
   troubledUntil = 0;
-  /** Like {@link troubledUntil}, for the faults that delay messages and lose none. */
+  /** Like {@link troubledUntil}, for the faults that stall messages and lose none. */
   delayedUntil = 0;
   /** As with a wrong MTU, each connection stalls at its first longer write, until the fault ends. */
   packets = { bytesMax: 0, untilUs: 0 };
@@ -183,7 +183,7 @@ export class Pipe {
     const bytesPerMs = isNarrow ? narrowing.bytesPerMs : rates.bytesPerMs;
     const sendingUs = bytesPerMs === undefined ? 0 : Math.floor((1000 * bytes) / bytesPerMs);
     this.lastAt = Math.max(this.lastAt, now + rates.leastUs + this.chance.around(rates.meanUs)) + sendingUs;
-    if (isNarrow) this.route.delay(this.lastAt);
+    if (isNarrow) this.route.trouble(this.lastAt);
     this.queue.push({ at: this.lastAt, what });
     this.queuedBytes += bytes;
     this.plan();

@@ -797,6 +797,9 @@ export namespace peer {
         /** Ping report. */
         report?: (peer.VoterReport.$Properties|null);
 
+        /** Ping padding. */
+        padding: Uint8Array;
+
         /**
          * Creates a new Ping instance using the specified properties.
          * @param [properties] Properties to set
@@ -843,6 +846,9 @@ export namespace peer {
 
             /** Ping report */
             report?: (peer.VoterReport.$Properties|null);
+
+            /** Ping padding */
+            padding?: (Uint8Array|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
@@ -3460,6 +3466,9 @@ export namespace peer {
         /** Touch leaseGranted. */
         leaseGranted: Long;
 
+        /** Touch sentAt. */
+        sentAt: Long;
+
         /**
          * Creates a new Touch instance using the specified properties.
          * @param [properties] Properties to set
@@ -3521,6 +3530,9 @@ export namespace peer {
 
             /** Touch leaseGranted */
             leaseGranted?: (Long|null);
+
+            /** Touch sentAt */
+            sentAt?: (Long|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];

@@ -1182,6 +1182,7 @@ export const peer = $root.peer = (() => {
         Ping.prototype.rival = null;
         Ping.prototype.members = $util.emptyArray;
         Ping.prototype.report = null;
+        Ping.prototype.padding = $util.newBuffer([]);
 
         Ping.create = function(properties) {
             return new Ping(properties);
@@ -1206,6 +1207,8 @@ export const peer = $root.peer = (() => {
                     $root.peer.Leader.encode(message.members[i], writer.uint32(34).fork(), _depth + 1).ldelim();
             if (message.report != null && $Object.hasOwnProperty.call(message, "report"))
                 $root.peer.VoterReport.encode(message.report, writer.uint32(42).fork(), _depth + 1).ldelim();
+            if (message.padding != null && $Object.hasOwnProperty.call(message, "padding") && message.padding.length)
+                writer.uint32(50).bytes(message.padding);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -1271,6 +1274,15 @@ export const peer = $root.peer = (() => {
                         if (wireType !== 2)
                             break;
                         message.report = $root.peer.VoterReport.decode(reader, reader.size(), $undefined, _depth + 1, message.report);
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.bytes()).length)
+                            message.padding = value;
+                        else
+                            delete message.padding;
                         continue;
                     }
                 }
@@ -5067,6 +5079,7 @@ export const peer = $root.peer = (() => {
         Touch.prototype.coveredAt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Touch.prototype.leaseAsked = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Touch.prototype.leaseGranted = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+        Touch.prototype.sentAt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
         Touch.create = function(properties) {
             return new Touch(properties);
@@ -5099,6 +5112,8 @@ export const peer = $root.peer = (() => {
                 writer.uint32(72).uint64(message.leaseAsked);
             if (message.leaseGranted != null && $Object.hasOwnProperty.call(message, "leaseGranted") && (typeof message.leaseGranted === "object" ? message.leaseGranted.low || message.leaseGranted.high : message.leaseGranted !== 0))
                 writer.uint32(80).uint64(message.leaseGranted);
+            if (message.sentAt != null && $Object.hasOwnProperty.call(message, "sentAt") && (typeof message.sentAt === "object" ? message.sentAt.low || message.sentAt.high : message.sentAt !== 0))
+                writer.uint32(88).uint64(message.sentAt);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -5220,6 +5235,15 @@ export const peer = $root.peer = (() => {
                             message.leaseGranted = value;
                         else
                             delete message.leaseGranted;
+                        continue;
+                    }
+                case 11: {
+                        if (wireType !== 0)
+                            break;
+                        if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            message.sentAt = value;
+                        else
+                            delete message.sentAt;
                         continue;
                     }
                 }

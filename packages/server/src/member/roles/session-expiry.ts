@@ -3,8 +3,8 @@
  * the rule, and why it is safe.
  *
  * **Invariant**: only a client's own bytes renew a session. A client that has stopped loses its session within two
- * session timeouts, two election timeouts, a heartbeat and a tick, whatever its server does. Reports that stall while
- * heartbeats pass add the time until their connection is closed for silence.
+ * session timeouts, two election timeouts, a heartbeat and a tick, whatever its server does. Reports that are late
+ * while heartbeats pass add two election timeouts and a tick, until the server's lease is no longer renewed.
  */
 import { Membership } from "@rookery/consensus";
 import { OpCode } from "@rookery/protocol/client";
@@ -71,19 +71,20 @@ export class SessionExpiry {
   }
 
   /** Another member reports which of its clients it has heard. */
-  touched(from: number, { sessions: ids, ages, electionTimeoutMs, earlierEpochAgoMs }: Touch): void {
+  touched(from: number, { sessions: ids, ages, sentAt, electionTimeoutMs, earlierEpochAgoMs }: Touch): void {
     const { nowMs } = this.base.turn;
     const { owners } = this.leader;
     const follows = electionTimeoutMs !== undefined && this.replication.core.learners.get(from)?.active === true;
     if (follows && earlierEpochAgoMs !== undefined && !this.followers.has(from))
       this.followers.set(from, { sinceMs: nowMs, contactMs: nowMs - earlierEpochAgoMs });
+    const sentMs = this.replication.leases.of(from)?.latestSentMs(sentAt, nowMs) ?? nowMs;
     const idsView = Buffer.from(ids.buffer, ids.byteOffset, ids.length);
     const agesView = ages && Buffer.from(ages.buffer, ages.byteOffset, ages.length);
     for (let at = 0; 8 * at < ids.length; at++) {
       const session = this.sessions.all.get(idsView.readBigInt64BE(8 * at));
       if (session === undefined) continue;
       // mutation: report-has-ages
-      const heardMs = nowMs - (agesView?.readUInt32BE(4 * at) ?? 0);
+      const heardMs = sentMs - (agesView?.readUInt32BE(4 * at) ?? 0);
       this.sessions.heard(session, heardMs);
       if (owners.of(session).owner === 0) owners.assign(session, from);
       else owners.heard(session, from, heardMs);

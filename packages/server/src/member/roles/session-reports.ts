@@ -115,7 +115,7 @@ export class SessionReports {
     replication.send(to, {
       type: "touch",
       sessions,
-      ...(heard.length > 0 && { ages }),
+      ...(heard.length > 0 && { ages, sentAt: Math.ceil(base.turn.nowMs) }),
       ...end,
       ...(canServe && to === leader && { earlierEpochAgoMs }),
     });

@@ -10,7 +10,7 @@
  * 3. Under an earlier leader. The session outlives all such leases by the client's trust.
  *
  * A message that is late or lost only postpones the end: it makes `heardMs` later, and `coveredMs` earlier. It cannot
- * postpone it for ever, because a server whose reports do not arrive gets no further lease.
+ * postpone it for ever, because a server whose reports are late gets no further lease.
  *
  * Only durations are compared, so clocks may show any time. Their rates may differ by 1 %.
  */

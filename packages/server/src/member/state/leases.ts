@@ -4,7 +4,7 @@
  *
  * - A leader has one from each message that a quorum acknowledges.
  * - Any other server asks its leader in its acknowledgements and reports. The leader echoes the request while it has a
- *   lease itself, and has had a report over the present connection.
+ *   lease itself, and that server's reports over the present connection are recent.
  *
  * **Invariant**: no lease outlasts the leader's last contact with a quorum by more than two election timeouts.
  *
@@ -16,6 +16,9 @@ import type { AppendAck, Message, PeerMessage } from "@rookery/protocol/peer";
 import { PeerLease } from "./peer-lease.ts";
 
 export type Touch = Extract<PeerMessage, { type: "touch" }>;
+
+/** For how many election timeouts a report may be late before its server gets no further lease. */
+const LATE_TIMEOUTS = 3;
 
 export class Leases {
   private readonly peers = new Map<number, PeerLease>();
@@ -120,7 +123,7 @@ export class Leases {
     const peer = this.peers.get(sid);
     if (peer?.bootId === undefined || peer.connection.asked === 0) return undefined;
     // mutation: lease-needs-reports
-    if (peer.connection.reportedMs < 0) return undefined;
+    if (nowMs > peer.connection.reportDueMs + LATE_TIMEOUTS * this.timeouts.electionMs) return undefined;
     if (this.core.learners.get(sid)?.active !== true || !this.leads(nowMs)) return undefined;
     peer.renew(peer.connection.askedMs);
     return peer.connection.asked;
@@ -165,7 +168,8 @@ export class Leases {
     const peer = this.peers.get(from);
     if (peer?.bootId !== undefined && coveredAt !== undefined) {
       peer.coveredMs = Math.max(peer.coveredMs, coveredAt);
-      peer.connection.reportedMs = nowMs;
+      peer.connection.reportDueMs = peer.coveredMs + lateMs;
+      this.core.setReceivedUntil(from, Math.floor(peer.connection.reportDueMs));
     } else if (peer !== undefined && peer.bootId === undefined && electionTimeoutMs !== undefined)
       if (this.core.learners.get(from)?.active === true) this.onUndatedReport(from, peer, nowMs, lateMs);
   }

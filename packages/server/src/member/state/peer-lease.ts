@@ -23,7 +23,9 @@ interface Connection {
   /** The end of the newest lease that the peer has asked for, on its clock, and when that arrived. */
   asked: number;
   askedMs: number;
-  /** When its last complete report arrived. */
+  /** Its next complete report is late after this time. */
+  reportDueMs: number;
+  /** When the last complete report of a server without leases arrived. */
   reportedMs: number;
 }
 
@@ -52,6 +54,19 @@ export class PeerLease implements Reporter {
     return onAnyClock(this.electionMs ?? this.ownElectionMs);
   }
 
+  /**
+   * The latest time at which the peer can have sent a message that arrives now. A request for a lease that has
+   * overtaken the message shows how long that has waited.
+   * @param sentAt - On the peer's clock.
+   */
+  latestSentMs(sentAt: number | undefined, nowMs: number): number {
+    const { asked, askedMs } = this.connection;
+    if (sentAt === undefined || this.electionMs === undefined) return nowMs;
+    const earlierMs = asked - this.electionMs - sentAt;
+    // mutation: late-report-is-dated
+    return earlierMs > 0 ? Math.min(nowMs, askedMs + 1 - earlierMs * (1 - CLOCK_DRIFT)) : nowMs;
+  }
+
   endLeaseAt(endMs: number): void {
     this.grantedMs = endMs - this.leaseMs;
   }
@@ -69,7 +84,7 @@ export class PeerLease implements Reporter {
 }
 
 function newConnection(): Connection {
-  return { sentAt: NEVER, arrivedMs: NEVER, asked: 0, askedMs: NEVER, reportedMs: NEVER };
+  return { sentAt: NEVER, arrivedMs: NEVER, asked: 0, askedMs: NEVER, reportDueMs: NEVER, reportedMs: NEVER };
 }
 
 /** How long a duration on another clock may last on this one. */
