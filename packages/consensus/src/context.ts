@@ -139,6 +139,7 @@ export class Context {
       logReads: [],
       snapshots: [],
       snapshotsCancelled: [],
+      backlogged: undefined,
       fatal: undefined,
     };
     return this.effects;

@@ -173,6 +173,36 @@ describe("discovery", () => {
   });
 });
 
+describe("a quorum that needs a snapshot (§7.4)", () => {
+  function sending() {
+    const lone = new Lone({ sid: 3, log: history({ epoch: 1, leader: 2, writes: 2 }) });
+    for (const from of [1, 2]) lone.hear(from, looking(3, 1, { epoch: 1, counter: 2 }));
+    for (const from of [1, 2]) lone.hear(from, join());
+    lone.persist();
+    lone.core.trimmed(3);
+    for (const from of [1, 2]) lone.hear(from, ackEpoch(2));
+    const roleAfter = (ms: number) => {
+      for (let spent = 0; spent < ms; spent += lone.heartbeatMs) {
+        lone.wait(lone.heartbeatMs);
+        for (const from of [1, 2]) lone.hear(from, ack(2, 0, lone.now));
+      }
+      return lone.core.role.role;
+    };
+    return { lone, roleAfter };
+  }
+
+  // kills mutation: snapshot-is-progress
+  it("keeps its leader for as long as the transfer takes", () => {
+    expect(sending().roleAfter(3 * TIMEOUTS.syncMs)).toBe("leading");
+  });
+
+  it("does not keep it with transfers that fail", () => {
+    const { lone, roleAfter } = sending();
+    for (const to of [1, 2]) lone.core.snapshotFailed(lone.now, to);
+    expect(roleAfter(TIMEOUTS.syncMs + 1000)).toBe("looking");
+  });
+});
+
 describe("synchronization (§7.2)", () => {
   /** The first `append` that a leader in epoch 1 sends to a follower with the log `theirs`. */
   function firstTo(theirs: readonly Entry[]): { prev: number; entries: number[] } | undefined {

@@ -649,7 +649,7 @@ export class Leader {
     if (!this.established && [...this.learners.values()].some((one) => one.isInFirstTransfer)) this.onSyncProgress();
     if (context.now >= phase.until && phase.state === "synchronising") {
       context.stall.onFailure();
-      this.leave("no quorum came in line in time");
+      this.giveWay("no quorum came in line in time");
     } else if (context.now >= phase.until) this.checkClaim();
     if (this.stopped || context.now < this.heartbeatAt) return;
     // mutation: leader-needs-quorum
@@ -696,7 +696,7 @@ export class Leader {
     // mutation: stall-counts-unheard-voters
     if (one === undefined || one.ackAt <= since) return (this.lookingAt.get(sid) ?? since) > since;
     // mutation: stall-needs-able-quorum
-    return one.votes[at] === true && one.isHealthy && !one.needsSnapshot && one.installing === 0;
+    return one.votes[at] === true && !one.needsSnapshot && one.installing === 0 && one.isHealthy;
   }
 
   private giveWayIfDue(wait: Wait): void {
@@ -709,6 +709,13 @@ export class Leader {
     if (wait.awaited !== "ownPromise") context.stall.onFailure();
     // mutation: stalled-leader-stands-back
     if (wait.awaited === "commit") context.standsBack = true;
+    this.giveWay(why);
+  }
+
+  private giveWay(why: string): void {
+    const { out, now } = this.context;
+    const backlogged = [...this.learners.values()].filter((one) => one.outstanding || one.receivedUntil < now);
+    out.backlogged = backlogged.map(({ sid }) => sid);
     this.leave(why);
   }
 

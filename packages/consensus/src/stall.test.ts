@@ -1,6 +1,7 @@
 /** Leaders and elections under links and disks that are slow, or half broken. */
 import { describe, expect, it } from "vitest";
 import { Cluster, ensembleOf } from "../test/cluster.ts";
+import { TIMEOUTS } from "../test/lone.ts";
 
 /** Server 3 leads. */
 function started(limits = {}): Cluster {
@@ -16,14 +17,23 @@ function dropEntriesOf(cluster: Cluster, sid: number): void {
     from === sid && message.type === "append" && message.entries.some(({ payload }) => payload.length > 1400);
 }
 
-function resetLinks(cluster: Cluster): void {
-  cluster.sever([3], [1, 2]);
-  cluster.heal();
+/** For how many election timeouts the leader stays when a large entry does not leave it. */
+function timeoutsUntilGivingWay(cluster: Cluster): number {
+  const { leader, now } = cluster;
+  dropEntriesOf(cluster, leader);
+  cluster.propose(leader, "x".repeat(2000));
+  cluster.advanceUntil(() => cluster.leader !== leader);
+  cluster.drops = () => false;
+  return Math.round((cluster.now - now) / TIMEOUTS.electionMs);
+}
+
+function leadAgain(cluster: Cluster): void {
+  cluster.advance(2000);
+  cluster.transfer(cluster.elect(), 3);
+  cluster.advanceUntil(() => cluster.leader === 3);
 }
 
 describe("a leader whose heartbeats arrive", () => {
-  // kills mutation: leader-needs-progress
-  // kills mutation: stalled-leader-stands-back
   it("§6.3 gives way if its entries do not, although its log is the longest", () => {
     const cluster = started();
     dropEntriesOf(cluster, 3);
@@ -48,15 +58,25 @@ describe("a leader whose heartbeats arrive", () => {
     cluster.advanceUntil(() => cluster.leader === 2, 2000);
   });
 
-  // kills mutation: slow-is-not-stalled
-  it("§6.3 stays while a large entry may be on its way, and gives way once the connections have broken", () => {
+  it("§6.3 waits twice as long after each failure, and as at first after timely commits", () => {
     const cluster = started();
-    dropEntriesOf(cluster, 3);
-    cluster.propose(3, "x".repeat(500_000));
-    cluster.advance(20_000);
-    expect(cluster.leader).toBe(3);
-    resetLinks(cluster);
-    cluster.advanceUntil(() => cluster.leader === 2, 3000);
+    const waited = [0, 0, 40_000].map((calmMs) => {
+      cluster.advance(calmMs);
+      const timeouts = timeoutsUntilGivingWay(cluster);
+      leadAgain(cluster);
+      return timeouts;
+    });
+    expect(waited).toEqual([4, 8, 4]);
+  });
+
+  it("§6.3 gives way if entries are committed all the time, but ever later", () => {
+    const cluster = started({ appendEntries: 1, windowEntries: 1 });
+    for (const sid of [1, 2]) cluster.setDisk(sid, 1000);
+    for (let n = 0; n < 60 && cluster.leader === 3; n++) {
+      cluster.propose(3, "a");
+      cluster.advance(250);
+    }
+    expect(cluster.core(3).role.role).not.toBe("leading");
   });
 
   // kills mutation: stall-needs-able-quorum
@@ -107,18 +127,27 @@ describe("a leader whose heartbeats arrive", () => {
     expect([cluster.leader, cluster.core(3).role.epoch]).toEqual([3, epoch]);
   });
 
-  // kills mutation: catching-up-is-progress
-  it("§6.3 stays while a voter that the next commit needs catches up slowly", () => {
-    const cluster = started({ appendEntries: 1, windowEntries: 1 });
-    const { epoch } = cluster.core(3).role;
-    cluster.setDisk(1, 1000);
-    for (let n = 0; n < 15; n++) cluster.propose(3, "a");
-    cluster.advance(200);
-    cluster.drops = (message, _, to) => to === 2 && message.type === "append";
-    cluster.propose(3, "b");
-    cluster.advance(20_000);
-    expect([cluster.leader, cluster.core(3).role.epoch, cluster.values(3).at(-1)]).toEqual([3, epoch, "b"]);
+  it("§6.3 stays if the only voter that has an entry falls silent, and the other one's disk hangs", () => {
+    const cluster = started();
+    cluster.setDisk(1, Number.POSITIVE_INFINITY);
+    cluster.drops = (message, from) => from === 2 && message.type === "appendAck";
+    cluster.propose(3, "a");
+    cluster.advance(30_000);
+    expect(cluster.leader).toBe(3);
   });
+});
+
+// kills mutation: late-promise-ends
+it("E5 voters whose disks have recovered replace a candidate with the longest log whose disk still hangs", () => {
+  const cluster = started();
+  cluster.crash(3);
+  for (const sid of [1, 2]) cluster.setDisk(sid, Number.POSITIVE_INFINITY);
+  cluster.advance(10_000);
+  cluster.start(3);
+  cluster.setDisk(3, Number.POSITIVE_INFINITY);
+  cluster.advance(10_000);
+  for (const sid of [1, 2]) cluster.setDisk(sid, 1);
+  expect(cluster.elect()).toBe(2);
 });
 
 describe("equally slow disks", () => {
@@ -133,7 +162,6 @@ describe("equally slow disks", () => {
     expect(() => cluster.advanceUntil(() => cluster.leader !== 0, withinMs)).not.toThrow();
   });
 
-  // kills mutation: claim-allows-for-flushes
   it("P5 elect a leader at the first claim if its own flush fits into an election timeout", () => {
     const cluster = started();
     const { epoch } = cluster.core(3).role;
@@ -163,10 +191,9 @@ describe("equally slow disks", () => {
   });
 });
 
-// kills mutation: claim-deadline-grows
 it("P5 a candidate waits longer at each claim, until the promise of a slow voter fits", () => {
   const cluster = started();
-  cluster.setDisk(1, 5000);
+  cluster.setDisk(1, 12_000);
   cluster.core(1).setHealthy(cluster.now, false);
   cluster.crash(3);
   expect(cluster.elect()).toBe(2);

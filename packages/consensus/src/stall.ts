@@ -50,7 +50,6 @@ export class Stall {
    */
   ageMs(commit: number, last: number, isReplaceable: boolean): number {
     if (isReplaceable) this.ends.push(last);
-    // mutation: oldest-entry-counts
     while (this.ends.length > 0 && Math.min(this.ends[0] as number, last) <= commit) this.ends.shift();
     return this.ends.length * this.timeouts.heartbeatMs;
   }

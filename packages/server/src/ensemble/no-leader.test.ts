@@ -64,6 +64,12 @@ describe("a server without a leader", () => {
     );
   });
 
+  it("names a way out that does not need the missing server, if this one has joined empty and never served", () => {
+    expect(why({ missing: [3] })).not.toContain("recover");
+    expect(why({ missing: [3], isNewcomer: true, last: { index: 5 } })).toMatch(/as lost.*recover" on server 1 or 2/);
+    expect(why({ missing: [3], isNewcomer: true, last: { index: 0 } })).toMatch(/a backup.*on a server that has data/);
+  });
+
   it("says how to choose among several survivors, also where it knows of none", () => {
     const lost = (...sids: number[]) => why({ lostDisks: sids.map((sid) => ({ sid })) });
     expect(lost(1, 2)).not.toMatch(/--dry-run|initialize/);

@@ -106,8 +106,10 @@ function diagnose(situation: Situation, times: Times, isReadOnly: boolean): Diag
   if (missing.length === 0) return { problem: `${summary} ${ELECTS}`, remedies: [WAIT, ALIGN] };
   const isDisaster = belongs && !all.isQuorum(isUsable);
   const survivors: Remedy = { action: "recover", servers: idsOf(all.voters.filter(isUsable)), writes: times.writes };
-  if (!isDisaster && situation.isNewcomer === true && (situation.last?.index ?? 0) > 0)
-    return { problem: `${summary}${absent} ${IS_NEW}`, remedies: [connect, survivors] };
+  if (!isDisaster && situation.isNewcomer === true) {
+    const lastResort: Remedy = situation.last?.index === 0 ? { action: "recover", servers: [] } : survivors;
+    return { problem: `${summary}${absent} ${IS_NEW}`, remedies: [connect, lastResort] };
+  }
   return { problem: `${summary}${absent}`, remedies: isDisaster ? [connect, survivors] : [connect] };
 }
 
@@ -130,7 +132,7 @@ const WAIT: Remedy = { action: "wait" };
 const ALIGN: Remedy = { action: "alignLines" };
 const ELECTS = "All voters are connected.";
 const IS_NEW =
-  "This server joined with an empty disk and has not served yet, so its disk counts as lost, like that of any server that reports the same.";
+  "This server joined with an empty disk and has not served yet, so its disk counts as lost, like that of any server that reports the same. If no server has any data, restore a backup.";
 const COMES = "It comes back from the others, which have a majority.";
 const WAITS = "Service resumes when a majority of the old disks is back.";
 const LOST =

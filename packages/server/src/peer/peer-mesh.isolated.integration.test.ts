@@ -261,6 +261,24 @@ describe("members that are connected", () => {
   });
 });
 
+describe("a link that drops large packets", () => {
+  const JUMBO_BYTES = 9000;
+
+  it("passes no handshake, and no connection that carries only small messages lasts on it", async () => {
+    const [, second] = await pair(HASTY, HASTY);
+    await started(second);
+    const wire = await shakenHands(second.mesh.port);
+    expect(wire.received.slice(0, 3).map(({ type }) => type)).toEqual(["hello", "ping", "helloAck"]);
+    expect((await wire.reads("ping")).paddingBytes).toBeGreaterThan(JUMBO_BYTES);
+    let paddingBytes: number | undefined;
+    for (let nth = 2; paddingBytes === undefined && nth < 20; nth++) {
+      wire.write({ type: "ping" });
+      ({ paddingBytes } = await wire.reads("ping", nth));
+    }
+    expect(paddingBytes).toBeGreaterThan(JUMBO_BYTES);
+  });
+});
+
 describe("heartbeats and data", () => {
   const heartbeat: PeerMessage = {
     type: "heartbeat",

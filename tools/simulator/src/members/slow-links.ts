@@ -25,11 +25,12 @@ function slowLeaders(plan: MembersPlan): Partial<MembersPlan> {
   return { voters: 3, tickMs, clients: 2, faultsMs: START_MS + rounds * everyMs, faults: faults.flat() };
 }
 
-/** Many small writes queue up on the leader's links, in one direction. */
+/** Many small writes queue up on the leader's links, in one direction. They may outlast the leader. */
 function floodedLeader(plan: MembersPlan, chance: Stream): Partial<MembersPlan> {
   const ms = commitBoundMs(plan) + 5 * plan.electionMs;
   const direction = chance.one(["out", "in"] as const);
   const faults: MemberFault[] = [{ atMs: START_MS, kind: "narrow", member: 0, direction, bytesPerMs: 4, ms }];
+  if (chance.happens(0.4)) faults.push({ atMs: START_MS + 2 * plan.electionMs, kind: "pause", member: 0, ms });
   for (let count = 0; count < 150; count++)
     faults.push({ atMs: START_MS + 2 * count, kind: "largeWrite", member: 1 + (count % plan.voters), bytes: 1000 });
   return { faultsMs: START_MS + ms, faults };

@@ -41,6 +41,10 @@ export class MeasuredPeers implements PeerNetwork {
     return this.peers.isAbsent?.(sid) ?? false;
   }
 
+  disconnect(sid: number, reason: string): void {
+    this.peers.disconnect?.(sid, reason);
+  }
+
   formatOf(sid: number): number | undefined {
     return this.peers.formatOf === undefined ? FORMAT : this.peers.formatOf(sid);
   }

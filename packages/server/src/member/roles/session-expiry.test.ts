@@ -298,6 +298,25 @@ describe("a server's lease", () => {
     expect(await cluster.until(() => !livesAt(leader))).toBeLessThan(4000 + 2000 + 1200);
   });
 
+  // kills mutation: late-report-is-dated
+  it("reports that trickle in from a backlog renew neither the lease nor a dead client's session", async () => {
+    const { cluster, leader, follower, client, livesAt } = await start(10_000);
+    const backlog: PeerMessage[] = [];
+    cluster.network.pass = (message, from) =>
+      from === follower && message.type === "touch" ? void backlog.push(message) : message;
+    for (let second = 0; second < 6; second++) {
+      client.send(requests.ping());
+      await cluster.advance(1000);
+    }
+    client.disconnect();
+    for (let round = 0; round < 3; round++) {
+      await cluster.advance(6000);
+      cluster.member(leader).base.peers?.handlers.onMessage(follower, backlog.shift() as PeerMessage);
+    }
+    await cluster.advance(1000);
+    expect(livesAt(leader)).toBe(false);
+  });
+
   // kills mutation: new-process-is-new-holder
   it("the reports of a restarted server do not cover what its earlier process has answered", async () => {
     const { cluster, leader, follower, client, livesAt } = await start(6000);

@@ -363,6 +363,10 @@ export class Replication implements Driver {
         peers.send(to, this.leases.stamp(to, this.logSpace.mark(message), this.now));
         if (message.type === "append" && peers.congested(to)) this.core.pause(to);
       }
+      // mutation: backlog-is-dropped
+      if (effects.backlogged !== undefined)
+        for (const sid of effects.backlogged)
+          peers.disconnect?.(sid, "the leader has given way, and drops its backlog");
     }
     if (fatal !== undefined) {
       this.fail(new ConsensusError(fatal));
