@@ -52,7 +52,7 @@ export class Context {
   /** The operator vouches for this disk, and the disk was empty when the process started. */
   vouchedEmpty: boolean;
   /** The last epoch of restored data, if the disk has joined it and held nothing else at the start. Otherwise -1. */
-  private readonly restoredEpoch: number;
+  readonly restoredEpoch: number;
   /** Whether this disk may bootstrap an ensemble (§13.5). */
   mayBootstrap: boolean;
   /** This member has served since it started, so it has held everything that was committed at that time. */
@@ -92,8 +92,6 @@ export class Context {
   failed: Fatal | undefined;
   /** The driver reports that this member's disk takes writes in time and that its state keeps up. */
   isHealthy = true;
-  /** This member has given way as a leader, and has not led or followed since (E5). */
-  standsBack = false;
   readonly stall: Stall;
   /** This member's disk has too little free space for new data. */
   full = false;
@@ -147,7 +145,7 @@ export class Context {
 
   /** Whether this member competes in elections as a healthy one. */
   get isEligible(): boolean {
-    return this.isHealthy && !this.standsBack && !this.stall.isPromiseLate;
+    return this.isHealthy && !this.stall.standsBack && !this.stall.isPromiseLate;
   }
 
   /**
@@ -256,14 +254,10 @@ export class Context {
     return this.vouched && !this.hasServed && founders.length > 0 && !isKnown;
   }
 
-  get hasOnlyRestoredData(): boolean {
-    return this.log.last.epoch <= this.restoredEpoch;
-  }
-
   /** Whether the log allows this member to lead with its server lines (§13.7). */
   get areLinesSafe(): boolean {
     // mutation: joined-restore-waits
-    return !this.hasOnlyRestoredData && this.translation.areLinesSafe;
+    return this.log.last.epoch > this.restoredEpoch && this.translation.areLinesSafe;
   }
 
   linkUp(sid: number): void {

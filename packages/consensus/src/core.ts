@@ -149,12 +149,9 @@ export class Core {
     return this.context.belongs;
   }
 
-  /**
-   * Whether this disk joined empty and has not served since. It is no candidate, so a quorum of such disks elects
-   * nobody (§13.6, §13.7).
-   */
+  /** Whether this disk joined empty and has not served since, so that it is no candidate (§13.6, §13.7). */
   get isNewcomer(): boolean {
-    return this.context.isNewcomer || this.context.hasOnlyRestoredData;
+    return this.context.isNewcomer || this.last.epoch <= this.context.restoredEpoch;
   }
 
   /** Voters that this member has no connection to. */
@@ -460,10 +457,7 @@ export class Core {
     return this.lacksDiskSpace;
   }
 
-  /**
-   * Tells a leader that all that server `sid` has sent until `untilMs` has arrived. A driver that forwards writes calls
-   * this regularly, so that a leader whose incoming links are slow gives way (§6.3). Without a call, nothing is late.
-   */
+  /** Tells a leader that the writes which server `sid` has forwarded until `untilMs` have arrived (§6.3). Optional. */
   setReceivedUntil(sid: number, untilMs: number): void {
     const progress = this.leader?.learners.get(sid);
     if (progress !== undefined) progress.receivedUntil = untilMs;
@@ -531,9 +525,8 @@ export class Core {
     // Recorded in the iteration in which the member begins to serve, since its leader may be gone by the next.
     if (this.leader?.serving === true || this.follower?.serving === true) {
       context.hasServed = true;
-      context.standsBack = false;
+      context.stall.standsBack = false;
     }
-    if (this.follower?.serving === true) context.stall.forgetEntries();
     if (context.log.hasUnstored) context.log.store(context.out.stores, context.commit);
     this.reportRole();
   }

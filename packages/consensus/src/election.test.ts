@@ -453,7 +453,7 @@ describe("a voter whose disk hangs while the ensemble is idle", () => {
   }
 
   // kills mutation: timed-out-claim-stands-back
-  // kills mutation: own-promise-limit
+  // kills mutation: stall-limit
   it("E5 a voter with a hung disk withdraws its candidacy after its claim has timed out", () => {
     const cluster = hung();
     cluster.advance(2 * TIMEOUTS.electionMs);

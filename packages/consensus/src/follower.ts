@@ -6,7 +6,6 @@ import { type Context, positionOf } from "./context.ts";
 import { matchPoint } from "./epoch-table.ts";
 import { broken, invariant } from "./invariants.ts";
 import type { Roster } from "./roster.ts";
-import { STALL_TIMEOUTS } from "./stall.ts";
 import type { Append, AppendAck, ConfigurationRow, EpochRow, Heartbeat, NewEpoch, Notify, Position } from "./types.ts";
 import { UNKNOWN_CHAIN } from "./types.ts";
 import { compareZxid, nameOf, sameZxid } from "./zxid.ts";
@@ -56,8 +55,6 @@ export class Follower {
   private ackSentAt = 0;
   private ackReadSeq = 0;
   private ackedDurable = -1;
-  /** When the disk last had all that has arrived, or last stored more of it. */
-  private storedAt: number;
   private rejectAt = Number.NEGATIVE_INFINITY;
   private rejectDue = false;
 
@@ -68,7 +65,6 @@ export class Follower {
     this.beganAt = context.now;
     this.contactAt = context.now;
     this.retryAt = context.now;
-    this.storedAt = context.now;
     context.trace("following", { leader });
     this.join();
   }
@@ -380,7 +376,6 @@ export class Follower {
     if (this.stage !== "led") return;
     // mutation: ack-index
     const durable = Math.min(context.log.durable, this.verified);
-    if (durable === this.verified || durable !== this.ackedDurable) this.storedAt = context.now;
     this.commitLocally(durable);
     if (this.heardInEpoch && (this.ackDue || durable !== this.ackedDurable)) this.ack(durable, undefined);
     if (this.rejectDue && context.now >= this.rejectAt) {
@@ -400,12 +395,6 @@ export class Follower {
     this.ackDue = true;
   }
 
-  /** Entries wait for this disk, which is not the leader's fault (§6.3). Not every driver reports a slow disk. */
-  private get isDiskSlow(): boolean {
-    const { now, config } = this.context;
-    return now - this.storedAt > (STALL_TIMEOUTS / 2) * config.timeouts.electionMs;
-  }
-
   private ack(durable: number, reject: { last: Position; epochs: readonly EpochRow[] } | undefined): void {
     const { context } = this;
     this.ackDue = false;
@@ -420,8 +409,7 @@ export class Follower {
       sentAt: this.ackSentAt,
       readSeq: this.ackReadSeq,
       reject,
-      // mutation: slow-follower-is-unhealthy
-      unfit: !context.isHealthy || this.isDiskSlow,
+      unfit: !context.isHealthy,
       full: context.full,
       guest: context.guestDisk,
       commitsLocally: this.commitsLocally || undefined,

@@ -152,54 +152,35 @@ describe("discovery", () => {
     expect(lone.core.role.role).toBe("looking");
   });
 
-  it("§7.4 an elected leader that synchronises no quorum gives up after syncMs without progress, and not before", () => {
+  /** An elected leader with two empty followers. `wait` returns its role after they have acknowledged `durable`. */
+  function synchronising(firstIndex: number) {
     const lone = prospective();
     for (const from of [1, 2]) lone.hear(from, join(2, 3));
     lone.persist();
+    lone.core.trimmed(firstIndex);
     for (const from of [1, 2]) lone.hear(from, ackEpoch(3));
-    let heard = 0;
-    const wait = (ms: number) => {
+    const wait = (ms: number, durable = 0) => {
       for (let spent = 0; spent < ms; spent += 1000) {
         lone.wait(1000);
-        for (const from of [1, 2]) lone.hear(from, ack(3, heard, lone.now));
-      }
-    };
-    wait(TIMEOUTS.syncMs - 2000);
-    heard = 1;
-    wait(TIMEOUTS.syncMs - 2000);
-    expect(lone.core.role).toMatchObject({ role: "leading", phase: "synchronization" });
-    wait(4000);
-    expect(lone.core.role.role).toBe("looking");
-  });
-});
-
-describe("a quorum that needs a snapshot (§7.4)", () => {
-  function sending() {
-    const lone = new Lone({ sid: 3, log: history({ epoch: 1, leader: 2, writes: 2 }) });
-    for (const from of [1, 2]) lone.hear(from, looking(3, 1, { epoch: 1, counter: 2 }));
-    for (const from of [1, 2]) lone.hear(from, join());
-    lone.persist();
-    lone.core.trimmed(3);
-    for (const from of [1, 2]) lone.hear(from, ackEpoch(2));
-    const roleAfter = (ms: number) => {
-      for (let spent = 0; spent < ms; spent += lone.heartbeatMs) {
-        lone.wait(lone.heartbeatMs);
-        for (const from of [1, 2]) lone.hear(from, ack(2, 0, lone.now));
+        for (const from of [1, 2]) lone.hear(from, ack(3, durable, lone.now));
       }
       return lone.core.role.role;
     };
-    return { lone, roleAfter };
+    return { lone, wait };
   }
 
-  // kills mutation: snapshot-is-progress
-  it("keeps its leader for as long as the transfer takes", () => {
-    expect(sending().roleAfter(3 * TIMEOUTS.syncMs)).toBe("leading");
+  it("§7.4 an elected leader that synchronises no quorum gives up after syncMs without progress, and not before", () => {
+    const { wait } = synchronising(1);
+    const ms = TIMEOUTS.syncMs - 2000;
+    expect([wait(ms), wait(ms, 1), wait(4000, 1)]).toEqual(["leading", "leading", "looking"]);
   });
 
-  it("does not keep it with transfers that fail", () => {
-    const { lone, roleAfter } = sending();
+  // kills mutation: snapshot-is-progress
+  it("§7.4 a snapshot is progress for as long as it takes, but not after a transfer has failed", () => {
+    const { lone, wait } = synchronising(3);
+    expect(wait(3 * TIMEOUTS.syncMs)).toBe("leading");
     for (const to of [1, 2]) lone.core.snapshotFailed(lone.now, to);
-    expect(roleAfter(TIMEOUTS.syncMs + 1000)).toBe("looking");
+    expect(wait(TIMEOUTS.syncMs + 2000)).toBe("looking");
   });
 });
 

@@ -11,7 +11,7 @@ import { Progress } from "./progress.ts";
 import { quorumSystemOf } from "./quorum.ts";
 import { Reconfiguring } from "./reconfiguring.ts";
 import { Sending } from "./sending.ts";
-import { type Wait, whyGiveWay } from "./stall.ts";
+import { type Awaited, whyGiveWay } from "./stall.ts";
 import { Transfer } from "./transfer.ts";
 import type {
   AckEpoch,
@@ -252,8 +252,9 @@ export class Leader {
     this.phase.claim = claim;
     context.trace("claims", { epoch });
     context.persist({ acceptedEpoch: epoch, acceptedLeader: context.sid }, () => {
+      // Only now is a late disk known to be slow. More time would not have helped one that hangs.
       // mutation: late-promise-ends
-      context.stall.onPromiseDurable();
+      if (context.stall.isPromiseLate) context.stall.onFailure("promises");
       if (this.phase.claim !== claim || this.stopped) return;
       claim.durable = true;
       claim.acks.set(context.sid, undefined);
@@ -644,17 +645,16 @@ export class Leader {
 
   tick(): void {
     const { context, phase } = this;
-    // The driver ends a transfer that stalls, so the first one is moving.
+    // The driver ends a transfer that stalls, so a voter's first one is moving.
     // mutation: snapshot-is-progress
-    if (!this.established && [...this.learners.values()].some((one) => one.isInFirstTransfer)) this.onSyncProgress();
-    if (context.now >= phase.until && phase.state === "synchronising") {
-      context.stall.onFailure();
-      this.giveWay("no quorum came in line in time");
-    } else if (context.now >= phase.until) this.checkClaim();
+    for (const one of this.learners.values())
+      if (one.voter && one.sendingSnapshot && one.snapshotAt < 0) this.onSyncProgress();
+    if (context.now >= phase.until && phase.state === "synchronising") this.giveWay("synchronisation");
+    else if (context.now >= phase.until) this.checkClaim(phase.claim);
     if (this.stopped || context.now < this.heartbeatAt) return;
     // mutation: leader-needs-quorum
     if (phase.state !== "claiming" && !this.isHeard(phase.open)) this.leave("no quorum is heard");
-    else if (phase.state !== "claiming") this.checkWrites();
+    else if (this.elected) this.checkWrites();
     if (!this.stopped) this.heartbeat();
   }
 
@@ -664,29 +664,23 @@ export class Leader {
   }
 
   /** P5: a claim goes on beyond an election timeout only while a quorum waits for it. */
-  private checkClaim(): void {
-    const { context, phase } = this;
-    const { claim } = phase;
+  private checkClaim(claim: Claim | undefined): void {
+    const { membership, stall, config, now, sid: self } = this.context;
     const waits = (sid: number) => (this.joins.has(sid) || this.learners.get(sid)?.active) && !this.withdrawn.has(sid);
-    const isAwaited = context.membership.isQuorum((sid) => sid === context.sid || waits(sid) === true);
-    phase.until = context.now + context.config.timeouts.heartbeatMs;
+    this.phase.until = now + config.timeouts.heartbeatMs;
     // mutation: claim-outlasts-timeout
-    if (claim === undefined || !isAwaited) this.leave("no quorum waits for the claim");
-    else
-      this.giveWayIfDue({ awaited: claim.durable ? "promises" : "ownPromise", ageMs: context.now - claim.claimedAt });
+    if (!claim || !membership.isQuorum((sid) => sid === self || waits(sid) === true)) this.leave("no quorum waits");
+    else this.giveWay(whyGiveWay(claim.durable ? "promises" : "its own promise", now - claim.claimedAt, stall.limitMs));
   }
 
   private checkWrites(): void {
     const { membership, stall, commit, log, now, sid: self } = this.context;
     const isReplaceable = membership.isQuorum((sid, at) => sid !== self && this.isHealthyVoter(sid, at));
-    // Writes also wait on their way here, unless a quorum's messages arrive in time.
-    const receivedUntil = membership.quorumIndex((sid, at) =>
-      sid === self ? now : Math.min(now, this.voter(sid, at)?.receivedUntil ?? 0),
-    );
+    const until = membership.quorumIndex((sid, at) => (sid === self ? now : (this.voter(sid, at)?.receivedUntil ?? 0)));
     // mutation: forwarded-writes-count
-    const ageMs = Math.max(stall.ageMs(commit, log.last.index, isReplaceable), now - receivedUntil);
+    const ageMs = Math.max(stall.count(commit, log.last.index, isReplaceable), now - until);
     if (this.established) stall.onHeartbeat(ageMs);
-    this.giveWayIfDue({ awaited: "commit", ageMs, isReplaceable });
+    this.giveWay(whyGiveWay("a commit", ageMs, stall.limitMs, isReplaceable));
   }
 
   private isHealthyVoter(sid: number, at: number): boolean {
@@ -699,24 +693,13 @@ export class Leader {
     return one.votes[at] === true && !one.needsSnapshot && one.installing === 0 && one.isHealthy;
   }
 
-  private giveWayIfDue(wait: Wait): void {
-    const { context } = this;
-    const why = whyGiveWay(wait, context.stall.limitMs);
-    if (why === undefined) return;
-    // An idle member has no other write that would show a hung disk.
-    // mutation: timed-out-claim-stands-back
-    if (wait.awaited === "ownPromise") context.stall.isPromiseLate = true;
-    if (wait.awaited !== "ownPromise") context.stall.onFailure();
-    // mutation: stalled-leader-stands-back
-    if (wait.awaited === "commit") context.standsBack = true;
-    this.giveWay(why);
-  }
-
-  private giveWay(why: string): void {
-    const { out, now } = this.context;
+  private giveWay(awaited: Awaited | undefined): void {
+    if (awaited === undefined) return;
+    const { stall, out, now } = this.context;
+    stall.onFailure(awaited);
     const backlogged = [...this.learners.values()].filter((one) => one.outstanding || one.receivedUntil < now);
     out.backlogged = backlogged.map(({ sid }) => sid);
-    this.leave(why);
+    this.leave(`it has waited too long for ${awaited}`);
   }
 
   /** Whether a quorum has answered something that was sent within the last election timeout (§6.1). */

@@ -117,11 +117,6 @@ export class Progress {
     return this.flow.state === "snapshotSending";
   }
 
-  /** A snapshot is on its way to this voter, and none has ended before. */
-  get isInFirstTransfer(): boolean {
-    return this.voter && this.sendingSnapshot && this.snapshotAt < 0;
-  }
-
   /** Index of a snapshot that was sent and that the learner has not confirmed. 0 for none. */
   get installing(): number {
     return this.flow.state === "installing" ? this.flow.index : 0;

@@ -326,10 +326,7 @@ export interface Effects {
   readonly snapshotsCancelled: number[];
   /** Learners that need a snapshot. Send it, then call {@link Core.snapshotSent}. */
   readonly snapshots: number[];
-  /**
-   * This member has given way with a backlog on its connections to these servers. Replace those connections if you can,
-   * or the election waits behind the backlog.
-   */
+  /** Replace the connections to these servers if you can, or the election waits behind a failed leader's backlog. */
   backlogged?: number[] | undefined;
   fatal: Fatal | undefined;
 }

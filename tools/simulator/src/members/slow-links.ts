@@ -22,7 +22,7 @@ function slowLeaders(plan: MembersPlan): Partial<MembersPlan> {
       { atMs: atMs + 1, kind: "largeWrite", member: 0, bytes: LARGE_BYTES },
     ];
   });
-  return { voters: 3, tickMs, clients: 2, faultsMs: START_MS + rounds * everyMs, faults: faults.flat() };
+  return { voters: 3, tickMs, clients: 2, isCalm: true, faultsMs: START_MS + rounds * everyMs, faults: faults.flat() };
 }
 
 /** Many small writes queue up on the leader's links, in one direction. They may outlast the leader. */
