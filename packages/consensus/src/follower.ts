@@ -221,7 +221,7 @@ export class Follower {
     this.recordContact(message.sentAt, message.commit);
     this.ackDue = true;
     this.ackReadSeq = Math.max(this.ackReadSeq, message.readSeq);
-    if (message.commit < context.log.last.index) this.looking = this.lookingVoters();
+    this.looking = this.lookingVoters();
     // A log that lacks committed entries may name disks whose votes have since moved to other disks.
     // mutation: levels-need-current-log
     if (this.verified >= message.commit)

@@ -675,9 +675,10 @@ export class Leader {
 
   private checkWrites(): void {
     const { membership, stall, commit, log, now, sid: self } = this.context;
+    // mutation: others-are-quorum
     const isReplaceable = membership.isQuorum((sid, at) => sid !== self && this.isHealthyVoter(sid, at));
     const until = membership.quorumIndex((sid, at) => (sid === self ? now : (this.voter(sid, at)?.receivedUntil ?? 0)));
-    // mutation: forwarded-writes-count
+    // mutation: write-age
     const ageMs = Math.max(stall.count(commit, log.last.index, isReplaceable), now - until);
     if (this.established) stall.onHeartbeat(ageMs);
     this.giveWay(whyGiveWay("a commit", ageMs, stall.limitMs, isReplaceable));

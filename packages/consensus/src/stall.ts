@@ -18,7 +18,6 @@ export type Awaited = "its own promise" | "promises" | "synchronisation" | "a co
 export function whyGiveWay(awaited: Awaited, ageMs: number, limitMs: number, mayGo = true): Awaited | undefined {
   // mutation: stall-limit
   const isOverdue = awaited === "its own promise" ? ageMs >= limitMs / TIMEOUTS : ageMs > limitMs;
-  // mutation: leader-needs-progress
   return isOverdue && mayGo ? awaited : undefined;
 }
 

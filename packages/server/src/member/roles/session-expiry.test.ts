@@ -298,6 +298,16 @@ describe("a server's lease", () => {
     expect(await cluster.until(() => !livesAt(leader))).toBeLessThan(4000 + 2000 + 1200);
   });
 
+  // kills mutation: new-session-is-heard
+  it("a new session does not end before a server that lags has given it to its client", async () => {
+    const { cluster, leader, follower } = await start(30_000);
+    const known = cluster.member(leader).sessions.all.size;
+    cluster.network.pass = (message, _, to) => (to === follower && message.type === "append" ? undefined : message);
+    void cluster.open(follower, { timeoutMs: 4000 }).catch(() => {});
+    await cluster.advance(8000);
+    expect(cluster.member(leader).sessions.all.size).toBe(known + 1);
+  });
+
   // kills mutation: late-report-is-dated
   it("reports that trickle in from a backlog renew neither the lease nor a dead client's session", async () => {
     const { cluster, leader, follower, client, livesAt } = await start(10_000);

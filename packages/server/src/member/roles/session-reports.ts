@@ -85,7 +85,7 @@ export class SessionReports {
     if (canServe) this.served = this.receiver;
     const heard = [...left].filter(isNews);
     for (const { session } of connections.clients)
-      if (session !== undefined && !session.isLocal && isNews(session)) heard.push(session);
+      if (session !== undefined && !session.isLocal && (isNews(session) || isBeingCreated(session))) heard.push(session);
     while (heard.length > SESSIONS_MAX) this.send(leader, heard.splice(0, SESSIONS_MAX), {});
     const { leases } = this.replication;
     this.send(leader, heard, { ...leases.introduction, ...leases.endOfReport(leader, untilMs, nowMs) });
@@ -106,9 +106,9 @@ export class SessionReports {
     const { replication, base } = this;
     const sessions = Buffer.allocUnsafe(8 * heard.length);
     const ages = Buffer.allocUnsafe(4 * heard.length);
-    for (const [at, { id, heardMs }] of heard.entries()) {
-      sessions.writeBigInt64BE(id, 8 * at);
-      ages.writeUInt32BE(ageOf(heardMs, base.turn.nowMs), 4 * at);
+    for (const [at, session] of heard.entries()) {
+      sessions.writeBigInt64BE(session.id, 8 * at);
+      ages.writeUInt32BE(isBeingCreated(session) ? 0 : ageOf(session.heardMs, base.turn.nowMs), 4 * at);
     }
     const { canServe, epoch, leader } = replication.role;
     const earlierEpochAgoMs = ageOf(replication.contact.outside(epoch), replication.now());
@@ -120,6 +120,12 @@ export class SessionReports {
       ...(canServe && to === leader && { earlierEpochAgoMs }),
     });
   }
+}
+
+/** Its client cannot ping before the answer, and trusts the session from then on. So it counts as heard meanwhile. */
+function isBeingCreated({ tree, client }: ServerSession): boolean {
+  // mutation: new-session-is-heard
+  return tree === undefined && client?.state === "opening" && client.grantIndex === 0;
 }
 
 function ageOf(thenMs: number, nowMs: number): number {
