@@ -102,6 +102,7 @@ export class Leader {
     this.newcomers = new Newcomers(context);
     const { timeouts } = context.config;
     this.beganAt = context.now;
+    context.stall.onLead(context.now);
     const until = context.now + context.spread(timeouts.electionMs);
     this.phase = { state: "claiming", open: undefined, claim: undefined, until };
     this.heartbeatAt = context.now + timeouts.heartbeatMs;
@@ -867,6 +868,7 @@ export class Leader {
   /** Ends the leadership. Writes and snapshots that are still under way have no effect any more. */
   stop(): void {
     this.stopped = true;
+    this.context.stall.ledAt = this.context.now;
     for (const progress of this.learners.values()) this.sending.freeSnapshot(progress);
   }
 

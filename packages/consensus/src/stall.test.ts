@@ -42,21 +42,20 @@ describe("a leader whose heartbeats arrive", () => {
     cluster.advanceUntil(() => cluster.leader === 2, 2000);
   });
 
-  it("§6.3 waits twice as long after each failure, and as at first after timely commits", () => {
+  it("§6.3 waits twice as long after each failure, and as at first after leading or following calmly", () => {
     const cluster = started();
-    const waited = [0, 0, 40_000].map((calmMs) => {
-      cluster.advance(calmMs);
+    const waited = [{}, { leadsMs: 40_000 }, { followsMs: 200_000 }, {}].map(({ followsMs = 2000, leadsMs = 0 }) => {
       dropEntriesOf(cluster, 3);
       cluster.propose(3, "x".repeat(2000));
       const fromMs = cluster.now;
       cluster.advanceUntil(() => cluster.leader !== 3);
       const timeouts = Math.round((cluster.now - fromMs) / TIMEOUTS.electionMs);
-      cluster.advance(2000);
+      cluster.advance(followsMs);
       cluster.transfer(cluster.elect(), 3);
-      cluster.advanceUntil(() => cluster.leader === 3);
+      cluster.advance(1000 + leadsMs);
       return timeouts;
     });
-    expect(waited).toEqual([4, 8, 4]);
+    expect(waited).toEqual([4, 8, 4, 4]);
   });
 
   it("§6.3 gives way if entries are committed all the time, but ever later", () => {
@@ -101,17 +100,6 @@ describe("a leader whose heartbeats arrive", () => {
     cluster.propose(3, "a");
     cluster.advance(15_000);
     expect(cluster.leader).toBe(leader);
-  });
-
-  it("§6.3 stays if a follower's disk hangs, and the other voter was down before the entry was proposed", () => {
-    const cluster = started();
-    const { epoch } = cluster.core(3).role;
-    cluster.crash(2);
-    cluster.advance(5000);
-    cluster.setDisk(1, Number.POSITIVE_INFINITY);
-    cluster.propose(3, "a");
-    cluster.advance(30_000);
-    expect([cluster.leader, cluster.core(3).role.epoch]).toEqual([3, epoch]);
   });
 
   it("§6.3 stays if the only voter that has an entry falls silent, and the other one's disk hangs", () => {

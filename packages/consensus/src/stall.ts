@@ -6,7 +6,7 @@ import type { Timeouts } from "./types.ts";
 
 /** T after timely commits, in election timeouts. */
 const TIMEOUTS = 4;
-const DOUBLINGS_MAX = 10;
+const DOUBLINGS_MAX = 6;
 
 /** What a leader waits for. */
 export type Awaited = "its own promise" | "promises" | "synchronisation" | "a commit";
@@ -26,6 +26,7 @@ export class Stall {
   /** While either holds, this member counts as unhealthy (E5). */
   standsBack = false;
   isPromiseLate = false;
+  ledAt = 0;
   private doublings = 0;
   private timelyMs = 0;
   /** The end of the log at each counted heartbeat, as far as it is not committed. */
@@ -49,6 +50,11 @@ export class Stall {
     this.timelyMs = ageMs > TIMEOUTS * this.timeouts.electionMs ? 0 : this.timelyMs + this.timeouts.heartbeatMs;
     // mutation: limit-resets
     if (this.timelyMs > this.limitMs) this.doublings = 0;
+  }
+
+  /** T is also reset if this member has not been needed as a leader for as long as eight others may take to fail. */
+  onLead(now: number): void {
+    if (now - this.ledAt > 8 * this.limitMs) this.doublings = 0;
   }
 
   onFailure(awaited: Awaited): void {

@@ -159,6 +159,7 @@ export const messagesByType: { readonly [Type in WireMessage["type"]]: fc.Arbitr
         sentAt: positive,
         leaseAsked: positive,
         leaseGranted: positive,
+        overtakes: fc.constant(true as const),
         endsCompaction: fc.constant(true as const),
         electionTimeoutMs: fc.integer({ min: 1, max: 2 ** 31 }),
         earlierEpochAgoMs: fc.integer({ min: 1, max: 2 ** 31 }),

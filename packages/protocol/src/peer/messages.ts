@@ -73,6 +73,8 @@ export type ServerMessage =
       readonly ages?: Uint8Array;
       /** The time on the sender's clock from which the ages count. Releases up to 1.5 neither send nor read it. */
       readonly sentAt?: number;
+      /** The report names every recent session, and may overtake earlier messages. Releases up to 1.5 never send it. */
+      readonly overtakes?: true;
       /**
        * Asks for the compaction lease, or renews it, with an id above 0. Releases up to 1.0 ignore this and the next
        * field.
@@ -151,8 +153,9 @@ export function isConsensus(message: PeerMessage): message is Message {
  * Whether the message uses the pulse connection, if there is one. Such a message shows that its sender is alive, so it
  * must not wait behind data. It may overtake all other messages, and they may overtake it.
  */
-export function isPulse({ type }: PeerMessage): boolean {
-  return type === "heartbeat" || type === "appendAck";
+export function isPulse(message: PeerMessage): boolean {
+  const { type } = message;
+  return type === "heartbeat" || type === "appendAck" || (type === "touch" && message.overtakes === true);
 }
 
 /** Whether the message uses the bulk connection, so that no other message waits behind it. */

@@ -398,7 +398,7 @@ function messageOf(
   switch (field) {
     case 6: {
       const touch = peer.Touch.decode(bytes);
-      const { sessions, ages, endsCompaction, electionTimeoutMs, earlierEpochAgoMs } = touch;
+      const { sessions, ages, endsCompaction, overtakes, electionTimeoutMs, earlierEpochAgoMs } = touch;
       if (sessions.length % 8 !== 0) fail(`sessions in ${sessions.length} bytes`);
       if (ages.length > 0 && 2 * ages.length !== sessions.length) fail(`ages in ${ages.length} bytes`);
       const longs = TOUCH_LONGS.map((name) => [name, safeIntegerOf(touch[name])] as const);
@@ -408,6 +408,7 @@ function messageOf(
         ...(ages.length > 0 && { ages }),
         ...Object.fromEntries(longs.filter(([, value]) => value > 0)),
         ...(endsCompaction && { endsCompaction }),
+        ...(overtakes && { overtakes }),
         ...(electionTimeoutMs > 0 && { electionTimeoutMs }),
         ...(earlierEpochAgoMs > 0 && { earlierEpochAgoMs }),
       };

@@ -187,6 +187,7 @@ export class Links {
   private pulseFor(peer: Peer, { type }: PeerMessage): PeerConnection | undefined {
     const { pulse } = peer.connections;
     if (pulse === undefined || pulse.ended || pulse.isSuspect) return undefined;
+    if (type === "touch") return pulse;
     if (type === "appendAck") {
       if (!peer.pulseDue) return undefined;
       peer.pulseDue = false;

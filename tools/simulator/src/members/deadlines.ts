@@ -98,6 +98,7 @@ export class Deadlines {
     const { world } = this;
     const { now, plan } = world;
     const connectedUs = world.links.recoveredUs(sinceUs, plan.peers.secondMs);
+    // One server suffices. Another may have a bad link to a leader that works with the rest, and its clients move.
     const writtenUs = Math.max(...servers.map((server) => this.writtenUs.get(server) ?? 0));
     const idleUs = now - Math.max(connectedUs, plan.probesWrites === true ? writtenUs : this.committed.atUs);
     if (idleUs > 1000 * commitBoundMs(plan))

@@ -3469,6 +3469,9 @@ export namespace peer {
         /** Touch sentAt. */
         sentAt: Long;
 
+        /** Touch overtakes. */
+        overtakes: boolean;
+
         /**
          * Creates a new Touch instance using the specified properties.
          * @param [properties] Properties to set
@@ -3533,6 +3536,9 @@ export namespace peer {
 
             /** Touch sentAt */
             sentAt?: (Long|null);
+
+            /** Touch overtakes */
+            overtakes?: (boolean|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];

@@ -5080,6 +5080,7 @@ export const peer = $root.peer = (() => {
         Touch.prototype.leaseAsked = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Touch.prototype.leaseGranted = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Touch.prototype.sentAt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+        Touch.prototype.overtakes = false;
 
         Touch.create = function(properties) {
             return new Touch(properties);
@@ -5114,6 +5115,8 @@ export const peer = $root.peer = (() => {
                 writer.uint32(80).uint64(message.leaseGranted);
             if (message.sentAt != null && $Object.hasOwnProperty.call(message, "sentAt") && (typeof message.sentAt === "object" ? message.sentAt.low || message.sentAt.high : message.sentAt !== 0))
                 writer.uint32(88).uint64(message.sentAt);
+            if (message.overtakes != null && $Object.hasOwnProperty.call(message, "overtakes") && message.overtakes !== false)
+                writer.uint32(96).bool(message.overtakes);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -5244,6 +5247,15 @@ export const peer = $root.peer = (() => {
                             message.sentAt = value;
                         else
                             delete message.sentAt;
+                        continue;
+                    }
+                case 12: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.overtakes = value;
+                        else
+                            delete message.overtakes;
                         continue;
                     }
                 }

@@ -298,6 +298,21 @@ describe("a server's lease", () => {
     expect(await cluster.until(() => !livesAt(leader))).toBeLessThan(4000 + 2000 + 1200);
   });
 
+  // kills mutation: report-overtakes-writes
+  it("while reports wait behind writes, a live client stays connected, and a dead one's session ends", async () => {
+    const { cluster, leader, follower, client, livesAt } = await start(4000);
+    const live = await cluster.open(follower, { timeoutMs: 4000 });
+    cluster.network.pass = (message, from) =>
+      from === follower && message.type === "touch" && message.overtakes !== true ? undefined : message;
+    client.disconnect();
+    for (let second = 0; second < 30; second++) {
+      live.send(requests.ping());
+      await cluster.advance(1000);
+      if (second === 12) expect(livesAt(leader)).toBe(false);
+    }
+    expect([live.closed, cluster.member(leader).sessions.all.has(live.sessionId)]).toEqual(["", true]);
+  });
+
   // kills mutation: new-session-is-heard
   it("a new session does not end before a server that lags has given it to its client", async () => {
     const { cluster, leader, follower } = await start(30_000);

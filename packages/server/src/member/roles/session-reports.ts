@@ -28,7 +28,7 @@ interface Receiver extends Pick<RoleState, "leader" | "epoch" | "canServe"> {
 }
 
 export class SessionReports {
-  /** Half a tick, or less if sessions may be shorter than two ticks. */
+  /** Half a tick, or less if sessions may be shorter than two ticks, or a lease than half of one. */
   readonly intervalMs: number;
   /** When {@link report} was last called. */
   private calledMs: number;
@@ -45,7 +45,8 @@ export class SessionReports {
     private readonly connections: Connections,
   ) {
     const { tickTimeMs, minSessionTimeoutMs = 2 * tickTimeMs } = base.options;
-    this.intervalMs = Math.max(10, Math.floor(Math.min(tickTimeMs / 2, minSessionTimeoutMs / 4)));
+    const leaseMs = base.options.ensemble === undefined ? tickTimeMs : replication.timeouts.electionMs;
+    this.intervalMs = Math.max(10, Math.floor(Math.min(tickTimeMs / 2, minSessionTimeoutMs / 4, leaseMs)));
     this.calledMs = base.turn.nowMs;
   }
 
@@ -83,12 +84,23 @@ export class SessionReports {
     const isNews = (session: ServerSession) => session.heardMs >= sinceMs && (isKnown || isRecent(session));
     this.receiver = { leader, epoch, canServe, reportedMs: nowMs };
     if (canServe) this.served = this.receiver;
-    const heard = [...left].filter(isNews);
-    for (const { session } of connections.clients)
-      if (session !== undefined && !session.isLocal && (isNews(session) || isBeingCreated(session))) heard.push(session);
+    const heard = this.sessionsWhere(isNews);
     while (heard.length > SESSIONS_MAX) this.send(leader, heard.splice(0, SESSIONS_MAX), {});
     const { leases } = this.replication;
-    this.send(leader, heard, { ...leases.introduction, ...leases.endOfReport(leader, untilMs, nowMs) });
+    const end = { ...leases.introduction, ...leases.endOfReport(leader, untilMs, nowMs) };
+    this.send(leader, heard, end);
+    // The reports may wait behind writes. One that names all sessions in one message needs none of the earlier ones.
+    // mutation: report-overtakes-writes
+    const all = isKnown && leases.isWithheld(leader) ? this.sessionsWhere(isRecent) : undefined;
+    if (all !== undefined && all.length <= SESSIONS_MAX) this.send(leader, all, { ...end, overtakes: true });
+  }
+
+  private sessionsWhere(isWanted: (session: ServerSession) => boolean): ServerSession[] {
+    const found = [...this.left].filter(isWanted);
+    for (const { session } of this.connections.clients)
+      if (session !== undefined && !session.isLocal && (isWanted(session) || isBeingCreated(session)))
+        found.push(session);
+    return found;
   }
 
   /**

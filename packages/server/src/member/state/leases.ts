@@ -118,12 +118,21 @@ export class Leases {
     return { coveredAt, ...(isUrgent && { leaseAsked: Math.floor(nowMs) + electionMs }) };
   }
 
+  /** Whether the leader is heard, and has stopped renewing this member's lease all the same. */
+  isWithheld(leader: number): boolean {
+    const peer = this.peers.get(leader);
+    const halfMs = this.timeouts.electionMs / 2;
+    if (peer?.bootId === undefined || peer.heldUntilMs < 0) return false;
+    return peer.heldUntilMs < peer.connection.arrivedMs + halfMs + this.timeouts.heartbeatMs;
+  }
+
   /** Gives the peer the lease that it has asked for, if it may have one. Returns the echo of its request. */
   grant(sid: number, nowMs: number): number | undefined {
     const peer = this.peers.get(sid);
     if (peer?.bootId === undefined || peer.connection.asked === 0) return undefined;
+    const electionMs = Math.max(this.timeouts.electionMs, peer.electionMs ?? 0);
     // mutation: lease-needs-reports
-    if (nowMs > peer.connection.reportDueMs + LATE_TIMEOUTS * this.timeouts.electionMs) return undefined;
+    if (nowMs > peer.connection.reportDueMs + LATE_TIMEOUTS * electionMs) return undefined;
     if (this.core.learners.get(sid)?.active !== true || !this.leads(nowMs)) return undefined;
     peer.renew(peer.connection.askedMs);
     return peer.connection.asked;
@@ -164,12 +173,12 @@ export class Leases {
    * A report has arrived.
    * @param lateMs - A longer gap between two reports shows that they are late.
    */
-  onReport(from: number, { coveredAt, electionTimeoutMs }: Touch, nowMs: number, lateMs: number): void {
+  onReport(from: number, { coveredAt, electionTimeoutMs, overtakes }: Touch, nowMs: number, lateMs: number): void {
     const peer = this.peers.get(from);
     if (peer?.bootId !== undefined && coveredAt !== undefined) {
       peer.coveredMs = Math.max(peer.coveredMs, coveredAt);
       peer.connection.reportDueMs = peer.coveredMs + lateMs;
-      this.core.setReceivedUntil(from, Math.floor(peer.connection.reportDueMs));
+      if (overtakes !== true) this.core.setReceivedUntil(from, Math.floor(coveredAt + lateMs));
     } else if (peer !== undefined && peer.bootId === undefined && electionTimeoutMs !== undefined)
       if (this.core.learners.get(from)?.active === true) this.onUndatedReport(from, peer, nowMs, lateMs);
   }
