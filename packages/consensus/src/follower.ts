@@ -24,6 +24,8 @@ export class Follower {
   private readonly leave: (why: string) => void;
   readonly beganAt: number;
   private contactAt: number;
+  /** Falls behind while messages come from a backlog, at less than half the pace at which they were sent. */
+  private freshAt: number;
   private retryAt: number;
   /** Highest index known to be the same as the leader's (S3). */
   private verified = 0;
@@ -64,6 +66,7 @@ export class Follower {
     this.leave = leave;
     this.beganAt = context.now;
     this.contactAt = context.now;
+    this.freshAt = context.now;
     this.retryAt = context.now;
     context.trace("following", { leader });
     this.join();
@@ -243,9 +246,10 @@ export class Follower {
   private recordContact(sentAt: number, commit: number): void {
     if (this.commitAtFirstContact === Number.POSITIVE_INFINITY) this.commitAtFirstContact = commit;
     if (commit > this.leaderCommit) this.leaderCommit = commit;
-    // A message that a heartbeat has overtaken comes from a backlog, which may outlast the leader.
+    const { now, config } = this.context;
+    this.freshAt = Math.min(now, this.freshAt + 2 * Math.max(0, sentAt - this.ackSentAt));
     // mutation: backlog-is-no-contact
-    if (sentAt >= this.ackSentAt) this.contactAt = this.context.now;
+    if (sentAt >= this.ackSentAt && now - this.freshAt < config.timeouts.electionMs) this.contactAt = now;
     this.heardInEpoch = true;
     this.ackSentAt = Math.max(this.ackSentAt, sentAt);
   }

@@ -1,6 +1,5 @@
 /**
- * When a leader gives way (§6.3). That is live: if the fault is its own, it stands back, and the others go on. If all
- * are equally slow, each failure doubles one member's T, until it suffices.
+ * When a leader gives way (§6.3). That is live: a faulty one stands back, and if all are slow, each failure doubles a T.
  */
 import type { Timeouts } from "./types.ts";
 
@@ -8,7 +7,6 @@ import type { Timeouts } from "./types.ts";
 const TIMEOUTS = 4;
 const DOUBLINGS_MAX = 6;
 
-/** What a leader waits for. */
 export type Awaited = "its own promise" | "promises" | "synchronisation" | "a commit";
 
 /**
@@ -21,7 +19,7 @@ export function whyGiveWay(awaited: Awaited, ageMs: number, limitMs: number, may
   return isOverdue && mayGo ? awaited : undefined;
 }
 
-/** What outlives an election, which the member with the longest log or the highest id would win again. */
+/** What outlives an election, which the same member could win again. */
 export class Stall {
   /** While either holds, this member counts as unhealthy (E5). */
   standsBack = false;
@@ -52,7 +50,7 @@ export class Stall {
     if (this.timelyMs > this.limitMs) this.doublings = 0;
   }
 
-  /** T is also reset if this member has not been needed as a leader for as long as eight others may take to fail. */
+  /** T is also reset after as long without leading as eight others may take to fail. */
   onLead(now: number): void {
     if (now - this.ledAt > 8 * this.limitMs) this.doublings = 0;
   }

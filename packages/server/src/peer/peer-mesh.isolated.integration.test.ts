@@ -265,7 +265,7 @@ describe("a link that drops large packets", () => {
   const JUMBO_BYTES = 9000;
 
   it("passes no handshake, and no connection that carries only small messages lasts on it", async () => {
-    const [, second] = await pair(HASTY, HASTY);
+    const second = station(2, [member(1, 1), member(2, 0)], { runtime: BRISK });
     await started(second);
     const wire = await shakenHands(second.mesh.port);
     expect(wire.received.slice(0, 3).map(({ type }) => type)).toEqual(["hello", "ping", "helloAck"]);

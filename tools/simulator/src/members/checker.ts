@@ -64,7 +64,6 @@ export class Checker {
   readonly log: (Applied | undefined)[] = [undefined];
   readonly operations: Operation[] = [];
   readonly sessions = new Map<bigint, Session>();
-  readonly probes = new Set<bigint>();
   /** The newest zxid that any client has seen. */
   floor = 0;
   now = 0;
@@ -264,7 +263,6 @@ export class Checker {
 
   /** The only request of a session that is not tracked otherwise. */
   onProbe(session: bigint, ask: Request): void {
-    this.probes.add(session);
     this.asked.set(`${session}/1`, { ask });
   }
 

@@ -155,7 +155,10 @@ export class QuietPhase {
   private awaitExpiry(alive: readonly SimulatedClient[]): void {
     const { plan, checker } = this.world;
     const held = new Set(alive.map(({ session }) => session));
-    const stray = () => [...checker.model.sessions.keys()].filter((id) => !held.has(id) && !checker.probes.has(id));
+    const { sessions } = checker.model;
+    const isProbe = (id: bigint) =>
+      plan.probesWrites === true && (sessions.get(id)?.timeoutMs ?? 0) > plan.sessionTicks * plan.tickMs;
+    const stray = () => [...sessions.keys()].filter((id) => !held.has(id) && !isProbe(id));
     this.until(
       "sessions: those of clients that are gone end",
       1000 * (plan.sessionTicks + 4) * plan.tickMs + 1_000_000,
