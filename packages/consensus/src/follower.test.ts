@@ -347,10 +347,10 @@ describe("a follower leaves", () => {
     lone.led(2, 1, GENESIS);
   });
 
-  it("§6.1 a follower leaves a leader that is silent for the election timeout, and not one that sends anything", () => {
+  it.each([0, 1])("§6.1 a follower leaves a silent leader, and not one that sends anything (dated: %i)", (dated) => {
     for (let times = 0; times < 5; times++) {
       lone.wait(lone.electionMs - 1);
-      lone.hear(2, heartbeat(1));
+      lone.hear(2, heartbeat(1, 0, { sentAt: dated * lone.now }));
     }
     expect(lone.core.role.role).toBe("following");
     lone.wait(lone.electionMs - 1);

@@ -24,7 +24,7 @@ export class Follower {
   private readonly leave: (why: string) => void;
   readonly beganAt: number;
   private contactAt: number;
-  /** Falls behind while messages come from a backlog, at less than half the pace at which they were sent. */
+  /** Falls behind while messages arrive at less than half the pace of their `sentAt`, which is 0 if undated. */
   private freshAt: number;
   private retryAt: number;
   /** Highest index known to be the same as the leader's (S3). */
@@ -248,8 +248,9 @@ export class Follower {
     if (commit > this.leaderCommit) this.leaderCommit = commit;
     const { now, config } = this.context;
     this.freshAt = Math.min(now, this.freshAt + 2 * Math.max(0, sentAt - this.ackSentAt));
+    const isFresh = sentAt >= this.ackSentAt && now - this.freshAt < config.timeouts.electionMs;
     // mutation: backlog-is-no-contact
-    if (sentAt >= this.ackSentAt && now - this.freshAt < config.timeouts.electionMs) this.contactAt = now;
+    if (isFresh || sentAt === 0) this.contactAt = now;
     this.heardInEpoch = true;
     this.ackSentAt = Math.max(this.ackSentAt, sentAt);
   }

@@ -36,14 +36,14 @@ export class Stall {
     return TIMEOUTS * this.timeouts.electionMs * 2 ** this.doublings;
   }
 
-  /** The age of the oldest uncommitted entry, in heartbeats at which the leader could be replaced. A pause is none. */
+  /** The age of the oldest uncommitted entry, in heartbeats at which the leader could be replaced. */
   count(commit: number, last: number, isReplaceable: boolean): number {
     if (isReplaceable) this.ends.push(last);
     while (this.ends.length > 0 && Math.min(this.ends[0] as number, last) <= commit) this.ends.shift();
     return this.ends.length * this.timeouts.heartbeatMs;
   }
 
-  /** T is reset once an established leader has not needed more than the first T for T. */
+  /** T is reset once the first T has sufficed for T. */
   onHeartbeat(ageMs: number): void {
     this.timelyMs = ageMs > TIMEOUTS * this.timeouts.electionMs ? 0 : this.timelyMs + this.timeouts.heartbeatMs;
     // mutation: limit-resets
