@@ -1,5 +1,5 @@
 /**
- * When a leader gives way (§6.3). That is live: a faulty one stands back, and if all are slow, each failure doubles a T.
+ * When a leader gives way (§6.3). That is live: a faulty one stands back, and equally slow ones double their T.
  */
 import type { Timeouts } from "./types.ts";
 

@@ -334,9 +334,9 @@ describe("a server's lease", () => {
       await cluster.advance(1000);
     }
     client.disconnect();
-    for (let round = 0; round < 3; round++) {
+    for (const report of backlog.filter((message) => "ages" in message).slice(0, 3)) {
       await cluster.advance(6000);
-      cluster.member(leader).base.peers?.handlers.onMessage(follower, backlog.shift() as PeerMessage);
+      cluster.member(leader).base.peers?.handlers.onMessage(follower, report);
     }
     await cluster.advance(1000);
     expect(livesAt(leader)).toBe(false);
