@@ -53,9 +53,9 @@ export function openEnvironment(
   }
   // No `overlappingSync`: with it, data stays visible although its flush has failed. No records in the root database:
   // it holds the list of the named tables.
-  const root = withLockTable(path, () =>
+  const root = withLockTable(path, (place) =>
     open<Buffer, Buffer>({
-      path,
+      path: place,
       noSubdir: false,
       ...BINARY,
       overlappingSync: false,

@@ -1,27 +1,37 @@
-import { existsSync, lstatSync, readlinkSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, realpathSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { open } from "lmdb";
 import { expect, it } from "vitest";
+import { openLmdbEngine } from "../index.ts";
 import { withLockTable } from "./lock-table.ts";
 
-it.skipIf(!existsSync("/dev/shm"))(
-  "LMDB's lock table is in memory where writes take new space, and nowhere else",
+// kills mutation: lock-table-in-memory
+it.skipIf(!existsSync("/dev/shm"))("an engine maps no file of its directory for writing", async () => {
+  const directory = realpathSync(testDirectory());
+  await using engine = await openLmdbEngine({ directory, tables: ["t"], segmentBytes: 16_384 });
+  for (const _ of ["the first state", "a compacted one"]) {
+    const maps = readFileSync("/proc/self/maps", "utf8").split("\n");
+    expect(maps.filter((line) => line.includes(directory)).map((line) => line.split(" ")[1])).toEqual(["r--s"]);
+    expect(await engine.compact?.()).toBeUndefined();
+  }
+});
+
+it.skipIf(process.platform === "win32")(
+  "a lock table in memory leaves no file behind, and one without that memory is in the directory",
   async () => {
-    const directory = testDirectory();
-    const file = join(directory, "lock.mdb");
-    const write = async (inMemory: boolean, value: number) => {
-      const db = withLockTable(directory, () => open<number, string>({ path: directory, noSubdir: false }), inMemory);
+    const [directory, memory] = [testDirectory(), testDirectory()];
+    const write = async (where: string, value: number) => {
+      const db = withLockTable(directory, (path) => open<number, string>({ path, noSubdir: false }), where);
       const before = db.get("key");
       await db.put("key", value);
       await db.close();
-      return before;
+      return [before, readdirSync(directory).sort(), readdirSync(memory)];
     };
-    const kept = () => (lstatSync(file).isSymbolicLink() ? readlinkSync(file) : "a file");
-    expect([await write(false, 1), kept()]).toEqual([undefined, "a file"]);
-    expect([await write(true, 2), kept()]).toEqual([1, expect.stringMatching(/^\/dev\/shm\/rookery-/)]);
-    expect(existsSync(readlinkSync(file))).toBe(false);
-    expect(await write(true, 3)).toBe(2);
-    expect([await write(false, 4), kept()]).toEqual([3, "a file"]);
+    // As release 1.5 leaves it on btrfs.
+    symlinkSync(join(memory, "gone"), join(directory, "lock.mdb"));
+    expect(await write(memory, 1)).toEqual([undefined, ["data.mdb"], []]);
+    expect(await write(join(memory, "missing"), 2)).toEqual([1, ["data.mdb", "lock.mdb"], []]);
+    expect((await write(memory, 3))[0]).toBe(2);
   },
 );

@@ -1,43 +1,44 @@
 /**
- * Keeps LMDB's `lock.mdb` in memory where writing to it could end the process. LMDB maps that file and writes to the
- * mapping. On a file system that copies on write, such a write needs new space. If there is none, the system sends the
- * process a signal.
+ * Keeps LMDB's `lock.mdb` in memory. LMDB maps that file, and every read transaction writes to the mapping. On the
+ * data's file system, that write blocks the event loop during a freeze, and a full disk that copies on write answers it
+ * with a signal.
  *
- * The file has nothing that must outlast the process, and the directory's own lock keeps other processes out. So its
- * name may be a link to a file in memory, which is removed as soon as LMDB has opened it.
+ * The file has nothing that must outlast the process, and the directory's own lock keeps other processes out. So LMDB
+ * opens a directory in memory that has a link to the data file, and that is removed as soon as both files are open.
  */
-import { lstatSync, readlinkSync, renameSync, rmSync, statfsSync, symlinkSync } from "node:fs";
-import { join } from "node:path";
-import { copiesOnWrite } from "../directory/files.ts";
+import { lstatSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
 
 /** Linux keeps the files of this directory in memory. */
 const MEMORY = "/dev/shm";
+/** More than LMDB's table of 126 readers takes. LMDB uses a larger file as it is. */
+const TABLE_BYTES = 16 * 1024;
 
-/** Calls `open`, which must open LMDB in `directory`. */
-export function withLockTable<T>(directory: string, open: () => T, inMemory = copiesOnWrite(statfsSync(directory))): T {
-  const file = join(directory, "lock.mdb");
-  if (inMemory && !isLink(file)) link(file);
-  else if (!inMemory && isLink(file)) rmSync(file);
-  const target = isLink(file) ? readlinkSync(file) : undefined;
-  if (target !== undefined) rmSync(target, { force: true });
-  const opened = open();
-  if (target !== undefined) rmSync(target, { force: true });
-  return opened;
-}
-
-/** Without such a directory, or without any space, the file stays where it is. */
-function link(file: string): void {
-  const draft = `${file}.link`;
+/** Calls `open` with a directory in which it must open LMDB. Its data file is that of `directory`. */
+export function withLockTable<T>(directory: string, open: (place: string) => T, memory = MEMORY): T {
+  const own = join(directory, "lock.mdb");
+  // Releases up to 1.5 may have left a link that leads nowhere, on which some programs that copy directories fail.
+  if (lstatSync(own, { throwIfNoEntry: false })?.isSymbolicLink() === true) rmSync(own);
+  // mutation: lock-table-in-memory
+  const place = placeIn(memory, directory);
   try {
-    if (!lstatSync(MEMORY).isDirectory()) return;
-    rmSync(draft, { force: true });
-    symlinkSync(join(MEMORY, `rookery-${crypto.randomUUID()}`), draft);
-    renameSync(draft, file);
-  } catch {
-    rmSync(draft, { force: true });
+    return open(place ?? directory);
+  } finally {
+    if (place !== undefined) rmSync(place, { recursive: true });
   }
 }
 
-function isLink(path: string): boolean {
-  return lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
+/** Undefined if `memory` is missing, read-only or full. */
+function placeIn(memory: string, directory: string): string | undefined {
+  let place: string | undefined;
+  try {
+    place = mkdtempSync(join(memory, "rookery-"));
+    symlinkSync(resolve(directory, "data.mdb"), join(place, "data.mdb"));
+    // A lack of space is an error here, and would be a signal in the mapping.
+    writeFileSync(join(place, "lock.mdb"), Buffer.alloc(TABLE_BYTES));
+    return place;
+  } catch {
+    if (place !== undefined) rmSync(place, { recursive: true });
+    return undefined;
+  }
 }
