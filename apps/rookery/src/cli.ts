@@ -1,5 +1,19 @@
 /** The code that dist/main.js starts (see launcher/main.js). It runs the command line and leaves with its exit code. */
+import { writeFileSync } from "node:fs";
 import manifest from "../package.json" with { type: "json" };
+
+/** The commands that operators run in a server's container. */
+const BESIDE_SERVER = [
+  "backup",
+  "export",
+  "verify",
+  "state",
+  "log",
+  "shell",
+  "status",
+  "compact",
+  "transfer-leadership",
+];
 
 /** `mayRestart`: the process runs nothing but our launcher, so a server may start over with other flags for Node. */
 export async function main({ mayRestart = false } = {}): Promise<void> {
@@ -8,11 +22,21 @@ export async function main({ mayRestart = false } = {}): Promise<void> {
   // the server.
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => {});
   if (process.argv[2] === "serve") (await import("./heap-headroom.ts")).keepHeapHeadroom();
+  if (BESIDE_SERVER.includes(process.argv[2] ?? "")) becomeOomVictim();
   const code = await run(process.argv.slice(2));
   // Logs are written synchronously, and the server has released its files. What a command prints may still wait for a
   // slow reader.
   await Promise.all([process.stdout, process.stderr].map(flushed));
   process.exit(code);
+}
+
+/** When memory runs out, Linux kills the largest process, which is the server. This makes it choose the command. */
+function becomeOomVictim(): void {
+  try {
+    writeFileSync("/proc/self/oom_score_adj", "1000", { flag: "r+" });
+  } catch {
+    // Other systems have no such file.
+  }
 }
 
 /** Resolves when the reader has everything, or has gone. */

@@ -33,7 +33,43 @@ export function anonymousBytes(): number {
  * The lowest memory limit on the way from the process's control group to the root, in bytes. Infinite if none is set.
  */
 export function controlGroupLimit(read: Read): number {
-  const limits: number[] = [];
+  const limits = [...groupsAbove(read)].flatMap(({ isUnified, isOwn, file }) => {
+    // Above memory.high the kernel stalls the process, which has no swap to give way to.
+    if (isUnified) return [Number(file("memory.max")), Number(file("memory.high"))];
+    // Version 1 also reports the limits of ancestors that the mount hides.
+    const hidden = isOwn ? fieldOf(file("memory.stat"), "hierarchical_memory_limit") : 0;
+    return [Number(file("memory.limit_in_bytes")), hidden];
+  });
+  return Math.min(...limits.filter((bytes) => bytes > 0));
+}
+
+/** A control group's hard limit, and what all its processes hold apart from cached files, in bytes. */
+export interface GroupMemory {
+  readonly limitBytes: number;
+  readonly usedBytes: number;
+}
+
+/** Returns a function that measures each group of the process whose limit is below the machine's memory. */
+export function groupGauge(read: Read = readText, machineBytes = totalmem()): () => GroupMemory[] {
+  const limited = [...groupsAbove(read)].flatMap(({ isUnified, file }) => {
+    const limitBytes = Number(file(isUnified ? "memory.max" : "memory.limit_in_bytes"));
+    return limitBytes > 0 && limitBytes < machineBytes ? [{ isUnified, file, limitBytes }] : [];
+  });
+  return () =>
+    limited.map(({ isUnified, file, limitBytes }) => {
+      const stat = file("memory.stat");
+      // The kernel's own memory is left out, since most of it is cache, too.
+      const held = isUnified ? ["anon", "shmem"] : ["total_rss", "total_shmem"];
+      return { limitBytes, usedBytes: held.reduce((sum, name) => sum + fieldOf(stat, name), 0) };
+    });
+}
+
+function fieldOf(stat: string, name: string): number {
+  return Number(new RegExp(`^${name} (\\d+)$`, "m").exec(stat)?.[1] ?? 0);
+}
+
+/** The process's own control group, and those above it that its mounts show. */
+function* groupsAbove(read: Read) {
   const groups = read("/proc/self/cgroup");
   for (const { isUnified, root, directory } of memoryMounts(read("/proc/self/mountinfo"))) {
     const group = (isUnified ? /^0::(.*)$/m : /^\d+:(?:[^:\n]*,)?memory(?:,[^:\n]*)?:(.*)$/m).exec(groups)?.[1];
@@ -43,15 +79,9 @@ export function controlGroupLimit(read: Read): number {
     const below = names.filter((name) => name !== "");
     for (let depth = below.length; depth >= 0; depth--) {
       const file = (name: string) => read([directory, ...below.slice(0, depth), name].join("/"));
-      // Above memory.high the kernel stalls the process, which has no swap to give way to.
-      if (isUnified) limits.push(Number(file("memory.max")), Number(file("memory.high")));
-      else limits.push(Number(file("memory.limit_in_bytes")));
-      // Version 1 also reports the limits of ancestors that the mount hides.
-      if (!isUnified && depth === below.length)
-        limits.push(Number(/^hierarchical_memory_limit (\d+)$/m.exec(file("memory.stat"))?.[1]));
+      yield { isUnified, isOwn: depth === below.length, file };
     }
   }
-  return Math.min(...limits.filter((bytes) => bytes > 0));
 }
 
 /** The mounts of control groups that can have the memory controller. */

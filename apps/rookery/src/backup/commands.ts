@@ -271,8 +271,11 @@ async function run(
   const interrupted = new AbortController();
   const onSignal = () => interrupted.abort();
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, onSignal);
+  const shortage = new AbortController();
+  const stopWatching = (await import("./shared-memory.ts")).watchSharedMemory((refusal) => shortage.abort(refusal));
   try {
-    const { signal } = interrupted;
+    const signal = AbortSignal.any([interrupted.signal, shortage.signal]);
+    signal.throwIfAborted();
     // A read-only command leaves nothing behind, so an interrupt ends it at once. The others end by themselves, after
     // they have cleaned up.
     const over = new Promise<void>((_resolve, reject) => {
@@ -281,8 +284,9 @@ async function run(
     await Promise.race([act(signal), over]);
     done(OK);
   } catch (error) {
-    done(interrupted.signal.aborted ? INTERRUPTED : reportFailure(error));
+    done(interrupted.signal.aborted ? INTERRUPTED : reportFailure(shortage.signal.reason ?? error));
   } finally {
+    stopWatching();
     for (const signal of ["SIGINT", "SIGTERM"] as const) process.off(signal, onSignal);
   }
 }
