@@ -12,11 +12,17 @@ import {
   StorageError,
 } from "@rookery/storage";
 import { checkIdentity, EngineOn, invariant, memoryLimit, newMeta } from "@rookery/storage/internal";
+import { checkSidesAfterCrash } from "./directory/file-watch.ts";
 import { type Files, realFiles, tryToCreate, unlessMissing, withoutLogFlushes } from "./directory/files.ts";
 import { type Lock, lockDirectory, lockForReading } from "./directory/lock.ts";
 import { filesToRead, placeLog } from "./directory/log-directory.ts";
-import { FORMAT_WITH_CHECKSUMS, FORMAT_WITH_WAL_SUFFIX, MetaFile, storedRecord } from "./directory/meta.ts";
-import { placeOf } from "./directory/place.ts";
+import {
+  FORMAT_WITH_CHECKSUMS,
+  FORMAT_WITH_SIDES,
+  FORMAT_WITH_WAL_SUFFIX,
+  MetaFile,
+  storedRecord,
+} from "./directory/meta.ts";
 import { NO_STATE, stateDirectory, statesBeside } from "./directory/state-directories.ts";
 import { isFull, type Recovered, recoverLog } from "./log/recovery.ts";
 import { recoverRemainder } from "./log/remainder.ts";
@@ -83,8 +89,8 @@ export interface LmdbEngineOptions {
    */
   readonly lowBytes?: number;
   /**
-   * How often to measure the free space and to look for vanished files of the log, in milliseconds. Default 1000. With
-   * 0 the engine measures only when space is taken, and looks only when it needs a file or closes.
+   * How often to measure the free space and to check for files that another program has touched, in milliseconds. Default 1000. With
+   * 0 the engine measures only when space is taken, and checks only when a read fails or it closes.
    */
   readonly spaceIntervalMs?: number;
   /**
@@ -157,7 +163,7 @@ export async function readLmdbEngine({
     const lock = await lockForReading(directory);
     try {
       const options = { folder: directory, tables, segmentBytes: SEGMENT_BYTES_MIN, spaceIntervalMs: 0 };
-      return await openLocked(options, files, lock, began, inMemory, mayLackLog);
+      return await openLocked(options, files, lock, began, inMemory, { mayLackLog });
     } catch (error) {
       await lock.release();
       throw error;
@@ -187,7 +193,7 @@ async function openLocked(
   lock: Lock,
   began: number,
   openState = inDirectory,
-  mayLackLog = false,
+  { mayLackLog = false } = {},
 ): Promise<StorageEngine> {
   const {
     folder: directory,
@@ -255,11 +261,12 @@ async function openLocked(
     let opened = broken === undefined ? openState({ ...stateOptions, path: statePath }, false) : undefined;
     state = opened;
     let check = opened?.checking();
+    const checkMs = (opened?.rows ?? 0) > CHECK.rows ? CHECK.largeMs : CHECK.ms;
     const damage =
       found?.damage ??
       broken ??
       (await corruptionIn(() => opened?.recover())) ??
-      (await corruptionWithin((opened?.rows ?? 0) > CHECK.rows ? CHECK.largeMs : CHECK.ms, check as Check));
+      (await corruptionWithin(checkMs, check as Check));
     const applied = damage === undefined && opened !== undefined ? opened.applied : GENESIS;
     if (found === undefined && applied.index > 0) {
       throw new StorageError(
@@ -279,10 +286,14 @@ async function openLocked(
       identity: { ...identity, nonce: metaFile?.logNonce ?? identity.nonce },
       clean: found?.clean,
       start: found?.start,
+      newestSegment: found?.newestSegment,
       applied,
       logOffset: damage === undefined ? opened?.logOffset : undefined,
       hasWalSuffix: (metaFile?.format ?? 0) >= FORMAT_WITH_WAL_SUFFIX,
     };
+    const mayLackSides =
+      (metaFile?.format ?? 0) >= FORMAT_WITH_SIDES &&
+      (await checkSidesAfterCrash(files, logDirectory, found, mayLackLog, logger));
     let stateLost: string | undefined;
     const recover = mayLackLog && damage === undefined ? recoverRemainder : recoverLog;
     recovered = await recover(logInput).catch((error: Error) => {
@@ -314,12 +325,13 @@ async function openLocked(
       // Create the record last: a directory counts as created once its record is there.
       metaFile = await MetaFile.create(files, directory, metaPath, identity);
     } else {
-      await renewRecord(metaFile, identity, number, stateLost);
+      await renewRecord(metaFile, identity, number, stateLost, recovered);
     }
     for (const name of await statesBeside(files, directory, stateDirectory(directory, number))) {
       await files.removeFolder(join(directory, name));
     }
-    const { last, tornBytes, tornAt, commitHint, logLost } = recovered;
+    const { last, tornBytes, tornAt, commitHint } = recovered;
+    const logLost = recovered.logLost ?? (mayLackSides ? { knownEnd: undefined } : undefined);
     const recovery: Recovery = {
       created: found === undefined,
       replayEntries: stateLost === undefined ? last.index - applied.index : 0,
@@ -340,7 +352,7 @@ async function openLocked(
       retainsExtents,
       runLimits: { ...runLimitsFor(memoryLimit()), ...options.runLimits },
       stateElsewhere: options.stateElsewhere === true,
-      place: openState === inDirectory ? await placeOf(files, directory) : undefined,
+      isReadOnly: openState !== inDirectory,
     });
     const { diskSpace } = medium;
     const every = (call: () => void) => diskSpace.watch(call);
@@ -348,7 +360,7 @@ async function openLocked(
     medium.engine = engine;
     await diskSpace.begin();
     if (openState === inDirectory) await medium.enableFormat();
-    medium.watchLog();
+    medium.fileWatch?.start(medium.log, intervalMs);
     if (stateLost === undefined && openState === inDirectory) void medium.scrub(check ?? opened.checking());
     return engine;
   } catch (error) {
@@ -360,13 +372,27 @@ async function openLocked(
 }
 
 /** Updates the meta record to what recovery made of the directory. */
-async function renewRecord(file: MetaFile, identity: Meta, state: number, damage: string | undefined): Promise<void> {
+async function renewRecord(
+  file: MetaFile,
+  identity: Meta,
+  state: number,
+  damage: string | undefined,
+  { segments }: Recovered,
+): Promise<void> {
   const { meta, start, clean } = file.record;
+  const newestSegment = segments.at(-1)?.header.sequence;
   const isSame = meta.nonce === identity.nonce && start?.begun !== false && file.record.state === state;
   // The clean-shutdown marker must be removed before the log is written to. A new nonce must be stored, so that no
   // second one is drawn. The member acts on the record from now on, so one corrupt slot must not lose it.
-  if (!clean && isSame && file.record.damage === damage && file.wasInBothSlots) return;
-  await file.write({ meta: identity, state, start: start && { ...start, begun: true }, damage });
+  if (
+    !clean &&
+    isSame &&
+    file.record.damage === damage &&
+    file.record.newestSegment === newestSegment &&
+    file.wasInBothSlots
+  )
+    return;
+  await file.write({ meta: identity, state, start: start && { ...start, begun: true }, damage, newestSegment });
 }
 
 /**

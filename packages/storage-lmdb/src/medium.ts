@@ -20,6 +20,7 @@ import {
   StorageError,
 } from "@rookery/storage";
 import { type EngineMedium, type EngineOn, type EngineWrite, invariant, StagingError } from "@rookery/storage/internal";
+import { FileWatch } from "./directory/file-watch.ts";
 import type { Files } from "./directory/files.ts";
 import type { Lock } from "./directory/lock.ts";
 import {
@@ -34,7 +35,6 @@ import {
 import { NO_STATE, stateDirectory } from "./directory/state-directories.ts";
 import { LogFiles } from "./log/log.ts";
 import { isFull, type Recovered } from "./log/recovery.ts";
-import type { RepairHost } from "./log/repair.ts";
 import type { Logger } from "./logger.ts";
 import { warm, warmBytesMax } from "./prefetch/warm.ts";
 import type { RunLimits } from "./runs/pacing.ts";
@@ -78,8 +78,8 @@ export interface MediumParts extends SpaceOptions {
   readonly stateElsewhere: boolean;
   readonly recovery: EngineMedium["found"]["recovery"] & {};
   readonly logger: Logger | undefined;
-  /** Undefined for a directory that is only read. */
-  readonly place: Pick<RepairHost, "isInPlace" | "remakeDirectory"> | undefined;
+  /** The directory is only read. */
+  readonly isReadOnly: boolean;
 }
 
 export class LmdbMedium implements EngineMedium, SpaceConsumers {
@@ -91,6 +91,8 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
   readonly diskSpace: DiskSpace;
   readonly readers: Readers;
   readonly compactor: Compactor;
+  /** Undefined for a directory that is only read. */
+  readonly fileWatch: FileWatch | undefined;
   readonly #parts: MediumParts;
   readonly #copying: CopyOptions & SpaceOptions;
   readonly #meta: MetaFile;
@@ -108,7 +110,6 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
   /** Replaced states that still have open snapshots, or whose directories are being removed. */
   readonly #leaving = new Map<LmdbState, Promise<void>>();
   #scrubTimer: NodeJS.Timeout | undefined;
-  #checkTimer: NodeJS.Timeout | undefined;
   #isCorrupt = false;
   #failure: StorageError | undefined;
   #closed = false;
@@ -120,6 +121,12 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     this.#meta = meta;
     this.#state = state;
     this.#lacksState = recovery.stateLost !== undefined;
+    const watched = {
+      ...parts,
+      hasFailed: () => this.#failure !== undefined,
+      onTrimDue: (index: number) => this.#askForTrim(index),
+    };
+    this.fileWatch = parts.isReadOnly ? undefined : new FileWatch(watched, state.path);
     this.log = new LogFiles(
       {
         ...parts,
@@ -132,7 +139,9 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
         onSpaceChanged: (bytes) => this.diskSpace.logChanged(bytes),
         onRemovalFailed: (path, error) => this.#reportRemovalFailure(path, error),
         onFailure: (error) => this.engine?.fail(error),
-        repairHost: parts.place && this.#repairHost(parts.place),
+        // mutation: record-newest-segment
+        onSegment: (newestSegment) => void meta.write({ newestSegment }).catch((error) => this.engine?.fail(error)),
+        repairHost: this.fileWatch,
       },
       recovered,
     );
@@ -256,6 +265,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
   #switchTo(next: LmdbState, number: number): void {
     const before = this.#state;
     this.#state = next;
+    this.fileWatch?.followState(next.path);
     this.#allowRuns();
     this.#leaving.set(before, this.#leave(before, number - 1));
   }
@@ -332,33 +342,10 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     return this.log.surplusUpTo(index);
   }
 
-  /** Looks for vanished files of the log from now on, as often as the disk space is measured. */
-  watchLog(): void {
-    if (this.#isOver || this.#parts.intervalMs === 0) return;
-    const check = () => void this.log.checkFiles().then(() => this.watchLog());
-    this.#checkTimer = setTimeout(check, this.#parts.intervalMs).unref();
-  }
-
-  #repairHost(place: NonNullable<MediumParts["place"]>): RepairHost {
-    const { logger } = this.#parts;
-    return {
-      ...place,
-      onRepaired: (path) =>
-        logger?.warn(
-          { code: "LOG_FILE_VANISHED", path },
-          `another program has removed ${path}; the file is made again, and no data is lost`,
-        ),
-      onLost: (path) =>
-        logger?.warn(
-          { code: "LOG_SEGMENT_LOST", path },
-          `another program has removed entries of the log at ${path}; the state takes their place`,
-        ),
-      onTrimDue: (index) => {
-        const log = this.#isOver ? undefined : this.engine?.log;
-        log?.expirePins(index);
-        if (log !== undefined && log.surplus > 0 && !this.diskSpace.reclaimer.isStopped) log.onSurplus?.();
-      },
-    };
+  #askForTrim(index: number): void {
+    const log = this.#isOver ? undefined : this.engine?.log;
+    log?.expirePins(index);
+    if (log !== undefined && log.surplus > 0 && !this.diskSpace.reclaimer.isStopped) log.onSurplus?.();
   }
 
   // ── The state ──────────────────────────────────────────────────────────────────────────────────────────────
@@ -602,14 +589,16 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
   async close(): Promise<void> {
     this.#closed = true;
     if (this.#scrubTimer) clearTimeout(this.#scrubTimer);
-    clearTimeout(this.#checkTimer);
+    await this.fileWatch?.stop();
     await this.diskSpace.settled();
     await this.compactor.stop();
     await this.readers.close();
     // After a failure the draft's directory stays: it is unknown which state the durable meta record names. The next
     // start finds out.
     await this.#draft?.close();
-    const end = await this.log.close();
+    const end = await this.log.close(this.#state.applied.index);
+    // mutation: check-meta-before-closing
+    await this.fileWatch?.checkMeta();
     await this.#state.close();
     for (const state of this.#leaving.keys()) state.closeSnapshots();
     await Promise.all(this.#leaving.values());

@@ -18,6 +18,8 @@ export interface File {
   shorten(size: number): Promise<void>;
   /** The number of its hard links. Without this function, removed segments are freed at once, and not in steps. */
   linkCount?(): Promise<number>;
+  /** Without this function or {@link Files.stat}, a file that another program has replaced is known by its size alone. */
+  inode?(): Promise<bigint>;
   close(): Promise<void>;
 }
 
@@ -27,6 +29,7 @@ export interface Files {
   /** Opens a file for reading, synchronously. */
   openSync(path: string): File;
   size(path: string): Promise<number>;
+  stat?(path: string): Promise<{ readonly size: number; readonly inode: bigint | undefined }>;
   list(directory: string): Promise<string[]>;
   makeFolder(path: string): Promise<void>;
   rename(from: string, to: string): Promise<void>;
@@ -59,6 +62,28 @@ export async function withFile<T>(files: Files, path: string, use: (file: File) 
   } finally {
     await file.close();
   }
+}
+
+/** A path, and what is known of the file that it should lead to. */
+export interface KnownFile {
+  readonly path: string;
+  readonly size: number;
+  inode?: bigint | undefined;
+}
+
+/** Whether the path leads to the same inode, with at least that size. An unknown inode is noted for the next call. */
+export async function leadsTo(files: Files, file: KnownFile): Promise<boolean> {
+  const found = await unlessMissing(statOf(files, file.path));
+  if (found === undefined) return false;
+  file.inode ??= found.inode;
+  // mutation: notice-replaced-file
+  const isSame = found.inode === undefined || found.inode === file.inode;
+  // mutation: notice-truncated-file
+  return isSame && found.size >= file.size;
+}
+
+export async function statOf(files: Files, path: string): ReturnType<NonNullable<Files["stat"]>> {
+  return files.stat?.(path) ?? { size: await files.size(path), inode: undefined };
 }
 
 /** Creates and removes a file in `directory`. */
@@ -149,6 +174,10 @@ export const realFiles: Files = {
   },
   openSync: (path) => new RealFile(fs.openSync(path, "r"), false),
   size: async (path) => (await fs.promises.stat(path)).size,
+  async stat(path) {
+    const { size, ino } = await fs.promises.stat(path, { bigint: true });
+    return { size: Number(size), inode: ino };
+  },
   list: (directory) => fs.promises.readdir(directory),
   makeFolder: (path) => makeDirectory(path, 0o750),
   rename: (from, to) => fs.promises.rename(from, to),
@@ -247,6 +276,10 @@ class RealFile implements File {
 
   async linkCount(): Promise<number> {
     return (await promisify(fs.fstat)(this.#fd)).nlink;
+  }
+
+  async inode(): Promise<bigint> {
+    return (await promisify(fs.fstat)(this.#fd, { bigint: true })).ino;
   }
 
   close(): Promise<void> {

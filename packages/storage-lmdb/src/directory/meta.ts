@@ -5,12 +5,12 @@
  * A slot has 4096 bytes: magic, format version u32, body length u32, sequence u64, checksum u32, body (JSON). The first
  * twelve bytes keep their meaning in all later versions, so that an older program can refuse a newer directory.
  */
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { type LogPosition, type Meta, StorageError } from "@rookery/storage";
 import { checksumOf, invariant } from "@rookery/storage/internal";
 import { isZero } from "../log/record.ts";
-import { type File, type Files, unlessMissing } from "./files.ts";
+import { type File, type Files, leadsTo, unlessMissing } from "./files.ts";
 
 /**
  * From this format on, acknowledged entries may be only in side files. A program that does not read those would lose
@@ -70,6 +70,11 @@ export interface MetaRecord {
    * field.
    */
   readonly keepsCopySpace?: boolean | undefined;
+  /**
+   * The sequence number of the log's newest segment, written just after that was begun. Without it, a start could not
+   * tell a deleted newest segment from none. Earlier releases drop this field.
+   */
+  readonly newestSegment?: number | undefined;
   /** The first nonce, once `meta` has another. It is stored inside `meta`, where earlier releases keep it. */
   readonly logNonce?: number | undefined;
 }
@@ -77,7 +82,7 @@ export interface MetaRecord {
 export class MetaFile {
   /** Whether the record was found in both slots. After a crash, corruption or an earlier release, it may not be. */
   readonly wasInBothSlots: boolean;
-  readonly #file: File;
+  #file: File;
   #body: MetaRecord;
   #sequence: number;
   #format: number;
@@ -146,7 +151,8 @@ export class MetaFile {
         );
       }
       const isInBoth = a?.version === b?.version && isDeepStrictEqual(a?.body, b?.body);
-      return new MetaFile(file, newest.body, newest.sequence, newest.version, isInBoth);
+      const found = new MetaFile(file, newest.body, newest.sequence, newest.version, isInBoth);
+      return found;
     } catch (error) {
       await file.close();
       throw error;
@@ -155,12 +161,8 @@ export class MetaFile {
 
   /** Creates the record atomically. */
   static async create(files: Files, directory: string, path: string, meta: Meta): Promise<MetaFile> {
-    const draft = `${path}.tmp`;
-    await files.remove(draft);
-    const file = await files.open(draft, "create");
-    const body: MetaRecord = { meta, clean: undefined, state: 0, start: undefined };
-    await file.write(Buffer.concat([encode(body, 1, FORMAT_WITH_CHECKSUMS), Buffer.alloc(SLOT_BYTES)]), 0);
-    await files.rename(draft, path);
+    const body: MetaRecord = { meta, clean: undefined, state: 0, start: undefined, newestSegment: 1 };
+    const file = await putFile(files, path, [encode(body, 1, FORMAT_WITH_CHECKSUMS), Buffer.alloc(SLOT_BYTES)]);
     await files.syncFolder(directory);
     return new MetaFile(file, body, 1, FORMAT_WITH_CHECKSUMS, false);
   }
@@ -182,6 +184,23 @@ export class MetaFile {
     // mutation: renew-both-slots
     void this.#writeSlot(body);
     return this.#writeSlot(body);
+  }
+
+  /** Whether `path` still leads to the open file, with both slots. */
+  async isAt(files: Files, path: string): Promise<boolean> {
+    return leadsTo(files, { path, size: 2 * SLOT_BYTES, inode: await this.#file.inode?.() });
+  }
+
+  /** Goes on in a new file at `path`, after the writes in progress. Resolves to false if no file can be made. */
+  async renew(files: Files, path: string): Promise<boolean> {
+    const slot = encode(this.#body, this.#sequence, this.#format);
+    const left = this.#file;
+    this.#writes = this.#writes.then(async () => {
+      this.#file = await putFile(files, path, [slot, slot]).catch(() => left);
+      if (this.#file !== left) await files.syncFolder(dirname(path)).finally(() => left.close());
+    });
+    await this.#writes;
+    return this.#file !== left;
   }
 
   #bodyWith(changes: Partial<MetaRecord>): MetaRecord {
@@ -211,6 +230,21 @@ export async function storedRecord(files: Files, directory: string): Promise<Met
   if (file === undefined) throw new StorageError("UNUSABLE", `${directory} is not the data directory of a server.`);
   await file.close();
   return file.record;
+}
+
+/** Replaces the file at `path` atomically. The caller makes the name durable. */
+async function putFile(files: Files, path: string, slots: readonly Buffer[]): Promise<File> {
+  const draft = `${path}.tmp`;
+  await files.remove(draft);
+  const file = await files.open(draft, "create");
+  try {
+    await file.write(Buffer.concat(slots), 0);
+    await files.rename(draft, path);
+    return file;
+  } catch (error) {
+    await file.close();
+    throw error;
+  }
 }
 
 function encode({ logNonce, ...body }: MetaRecord, sequence: number, format: number): Buffer {
@@ -243,10 +277,10 @@ function decode(slot: Buffer, path: string): { body: MetaRecord; sequence: numbe
   if (length > SLOT_BYTES - HEADER_BYTES || slot.readUInt32LE(24) !== checksum(slot, length)) return undefined;
   if (!isZero(slot, HEADER_BYTES + length, SLOT_BYTES)) return undefined;
   const stored = JSON.parse(slot.toString("utf8", HEADER_BYTES, HEADER_BYTES + length)) as Partial<MetaRecord>;
-  const { clean, state = 0, start, damage, keepsCopySpace } = stored;
+  const { clean, state = 0, start, damage, keepsCopySpace, newestSegment } = stored;
   const { logNonce, ...found } = stored.meta as Meta & Pick<MetaRecord, "logNonce">;
   const meta = { ...found, nonce: found.nonce ?? 0, founders: found.founders ?? [], belongs: found.belongs ?? false };
-  const body = { meta, clean, state, start, damage, keepsCopySpace, logNonce };
+  const body = { meta, clean, state, start, damage, keepsCopySpace, newestSegment, logNonce };
   return { body, sequence: Number(slot.readBigUInt64LE(16)), version };
 }
 

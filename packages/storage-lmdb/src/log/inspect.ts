@@ -88,8 +88,8 @@ export async function cutStoredLog(directory: string, index: number): Promise<vo
   }
   await realFiles.syncFolder(join(directory, "log"));
   const meta = (await MetaFile.read(realFiles, join(directory, "meta"))) as MetaFile;
-  // Remove the clean-shutdown marker, which names the old end of the log.
-  await meta.write({});
+  // Remove the clean-shutdown marker and the newest segment, which name the old end of the log.
+  await meta.write({ newestSegment: undefined });
   await meta.close();
 }
 

@@ -5,7 +5,7 @@
  * `side-files.ts`, or waits.
  */
 import type { LogEntry, LogPosition } from "@rookery/storage";
-import { type File, type Files, isMissing } from "../directory/files.ts";
+import { type File, type Files, isMissing, type KnownFile } from "../directory/files.ts";
 import type { LogStart } from "../directory/meta.ts";
 import { PendingEntries } from "./pending-entries.ts";
 import { PADDING_BYTES_MAX, paddingAfter, recordBytes, SEGMENT_HEADER_BYTES, type SegmentHeader } from "./record.ts";
@@ -39,13 +39,11 @@ export interface WriterOptions {
   readonly overlapMs: number;
   /** Called when a file could not be written, created or removed. */
   readonly onFailure: (error: Error) => void;
+  /** Called when the header of a new segment is durable. */
+  readonly onSegment?: (sequence: number) => void;
 }
 
-/** What the writer needs from the log. */
-export interface WriterOwner {
-  /** Awaited before the writer leaves the active segment. */
-  readonly beforeSealing?: (() => Promise<void>) | undefined;
-}
+type Fields = Pick<SegmentHeader, "generation" | "salt" | "previous" | "ackedThrough">;
 
 export class LogWriter {
   /** The entries that the segments do not hold yet. */
@@ -56,7 +54,7 @@ export class LogWriter {
   offset: number;
   last: LogPosition;
   failure: Error | undefined;
-  readonly #options: WriterOptions & WriterOwner;
+  readonly #options: WriterOptions;
   readonly #pool: SegmentPool;
   readonly #segments: Segment[];
   #active: File;
@@ -72,12 +70,10 @@ export class LogWriter {
   #slowFlushes = SLOW_FLUSHES_MIN;
   #sides: SideFiles | undefined;
   #openingSides: Promise<void> | undefined;
-  /** The openings of side files, and of a flush's next segment, that are under way. */
-  readonly #openings = new Set<Promise<void>>();
   /** Called at the next end of a write. */
   readonly #watchers: (() => void)[] = [];
 
-  constructor(options: WriterOptions & WriterOwner, pool: SegmentPool, recovered: Recovered) {
+  constructor(options: WriterOptions, pool: SegmentPool, recovered: Recovered) {
     this.#options = options;
     this.#pool = pool;
     this.#segments = recovered.segments;
@@ -86,6 +82,12 @@ export class LogWriter {
     this.last = recovered.last;
     this.#sent = recovered.last.index;
     this.#batchNumber = recovered.batch;
+    const segment = this.#activeSegment();
+    // mutation: know-recovered-inode
+    recovered.active.inode?.().then(
+      (inode) => Object.assign(segment, { inode }),
+      () => {},
+    );
   }
 
   /** Writes entries behind the last one. `checksums` has the CRC-32 of each payload. */
@@ -104,28 +106,12 @@ export class LogWriter {
   /** Never rejects. */
   openSides(): Promise<void> {
     this.#openingSides ??= this.#openSides();
-    // mutation: check-awaits-side-files
-    this.#noteOpening(this.#openingSides);
     return this.#openingSides;
   }
 
-  get isOpening(): boolean {
-    return this.#openings.size > 0;
-  }
-
-  /** Resolves when the files that are being opened now are in use, or given up. Never rejects. */
-  async opened(): Promise<void> {
-    await Promise.allSettled(this.#openings);
-  }
-
-  #noteOpening(opening: Promise<void>): void {
-    const end = (): void => void this.#openings.delete(opening);
-    this.#openings.add(opening);
-    opening.then(end, end);
-  }
-
-  get hasSides(): boolean {
-    return this.#sides !== undefined;
+  /** The side files that are in use. */
+  get sideFiles(): readonly KnownFile[] {
+    return this.#sides?.known ?? [];
   }
 
   get activeFile(): File {
@@ -157,17 +143,10 @@ export class LogWriter {
     await sides?.close();
   }
 
-  /** Continues in the next segment. The writer must be idle. */
-  seal(): Promise<void> {
+  /** Continues in the next segment. The writer must be idle. `keep` gets the last one's file, which then stays open. */
+  seal(bytes: number, keep?: (file: File) => void): Promise<void> {
     const { generation, salt } = this.#activeSegment().header;
-    return this.#beginSegment(0, { generation, salt, previous: this.last, ackedThrough: this.last.index });
-  }
-
-  /** @param file - Has the same records as the active one. No write of the segment may be in progress. */
-  async replaceActiveFile(file: File): Promise<void> {
-    const before = this.#active;
-    this.#active = file;
-    await before.close();
+    return this.#beginSegment(bytes, { generation, salt, previous: this.last, ackedThrough: this.last.index }, keep);
   }
 
   /** Begins no further write. Appends that wait are rejected. */
@@ -198,14 +177,12 @@ export class LogWriter {
 
   /** Writes the first segment of an empty log. Calls `onDurable` when that is durable. Then the log is the new one. */
   async restart({ sequence, generation, position }: LogStart, onDurable: () => Promise<void>): Promise<void> {
-    const { path, size, file } = await this.#pool.take(SEGMENT_HEADER_BYTES);
     const fields = { generation, sequence, salt: newSalt(), previous: position, ackedThrough: position.index };
-    const header: SegmentHeader = { ...this.#options.identity(), ...fields };
-    await this.#switchTo(file, header, onDurable);
+    const segment = await this.#switchTo(0, fields, onDurable);
     this.offset = SEGMENT_HEADER_BYTES;
     this.last = position;
     this.#sent = position.index;
-    this.#pool.remove(this.#segments.splice(0, this.#segments.length, segmentOf(path, header, size)));
+    this.#pool.remove(this.#segments.splice(0, this.#segments.length, segment));
     this.#pool.refill();
   }
 
@@ -255,11 +232,7 @@ export class LogWriter {
       if (this.offset + bytes > this.#activeSegment().size) {
         // Continue in the next segment. Its header is durable before any of its records. Recovery tells torn writes
         // from corruption by that (§13.2).
-        const fields = { generation, salt, previous: this.last, ackedThrough: this.last.index };
-        const begun = this.#beginSegment(bytes, fields);
-        // mutation: check-awaits-next-segment
-        this.#noteOpening(begun);
-        await begun;
+        await this.seal(bytes);
         if (this.failure) throw this.failure;
       }
       const segment = this.#activeSegment();
@@ -326,32 +299,29 @@ export class LogWriter {
     }
   }
 
-  async #beginSegment(
-    bytes: number,
-    fields: Pick<SegmentHeader, "generation" | "salt" | "previous" | "ackedThrough">,
-  ): Promise<void> {
-    // mutation: check-before-sealing
-    if (this.#options.beforeSealing !== undefined) await this.#options.beforeSealing();
-    const { path, size, file } = await this.#pool.take(SEGMENT_HEADER_BYTES + bytes);
-    const sequence = this.#activeSegment().header.sequence + 1;
-    const header: SegmentHeader = { ...this.#options.identity(), ...fields, sequence };
-    await this.#switchTo(file, header);
-    this.#segments.push(segmentOf(path, header, size));
+  async #beginSegment(bytes: number, fields: Fields, keep?: (file: File) => void): Promise<void> {
+    this.#segments.push(await this.#switchTo(bytes, fields, undefined, keep));
     this.offset = SEGMENT_HEADER_BYTES;
     this.last = fields.previous;
     this.#pool.refill();
   }
 
-  /** Makes `file` the active one once its header is durable. After a failure it is closed. */
-  async #switchTo(file: File, header: SegmentHeader, onDurable?: () => Promise<void>): Promise<void> {
+  /** Makes a new file the active one once its header is durable. */
+  async #switchTo(bytes: number, fields: Fields, onDurable?: () => Promise<void>, keep?: (file: File) => void) {
+    const { path, size, file } = await this.#pool.take(SEGMENT_HEADER_BYTES + bytes);
+    const sequence = this.#activeSegment().header.sequence + 1;
+    const segment = segmentOf(path, { ...this.#options.identity(), sequence, ...fields }, size);
     try {
-      await writeSegmentHeader(file, header);
+      [segment.inode] = await Promise.all([file.inode?.(), writeSegmentHeader(file, segment.header)]);
       await onDurable?.();
     } catch (error) {
       await file.close().catch(() => {});
       throw error;
     }
-    await this.#active.close();
+    this.#options.onSegment?.(segment.header.sequence);
+    if (keep === undefined) await this.#active.close();
+    else keep(this.#active);
     this.#active = file;
+    return segment;
   }
 }

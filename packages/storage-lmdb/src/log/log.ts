@@ -6,13 +6,12 @@
  * change at a time, except for appends that {@link LogFiles.overlaps} allows.
  */
 import type { LogEntry, LogPosition } from "@rookery/storage";
-import { isMissing } from "../directory/files.ts";
 import type { CleanEnd, LogStart } from "../directory/meta.ts";
 import type { SegmentFill } from "../space/budget.ts";
-import { LogReader, MissingEntries } from "./log-reader.ts";
+import { LogReader } from "./log-reader.ts";
 import { LogWriter, type WriterOptions } from "./log-writer.ts";
 import { SEGMENT_HEADER_BYTES } from "./record.ts";
-import type { LogOffset, Recovered } from "./recovery.ts";
+import { type LogOffset, missingOf, type Recovered } from "./recovery.ts";
 import { RenamingFiles } from "./renaming-files.ts";
 import { LogRepair, type RepairHost } from "./repair.ts";
 import { markFor, positionOf, type Segment } from "./segment.ts";
@@ -89,11 +88,11 @@ export class LogFiles {
     this.#options = options;
     this.#segments = recovered.segments;
     this.#pool = new SegmentPool(options, owner, recovered);
-    const beforeSealing = repairHost && (async () => this.#repair?.beforeSealing());
-    this.#writer = new LogWriter({ ...options, onFailure, beforeSealing }, this.#pool, recovered);
+    this.#writer = new LogWriter({ ...options, onFailure }, this.#pool, recovered);
     this.#reader = new LogReader(files, this.#segments);
     this.#files = files;
-    this.#repair = repairHost && new LogRepair(options, repairHost, this.#segments, this.#pool, this.#writer);
+    const parts = { segments: this.#segments, pool: this.#pool, writer: this.#writer, reader: this.#reader };
+    this.#repair = repairHost && new LogRepair({ ...options, ...parts }, repairHost);
   }
 
   /** The position before the oldest entry. */
@@ -136,27 +135,16 @@ export class LogFiles {
     });
   }
 
-  /**
-   * Looks for files that have vanished, and saves what it can. Never rejects: a failed look is repeated by the next.
-   */
-  async checkFiles(): Promise<void> {
-    const { isOpening } = this.#writer;
-    await this.#checkFilesInUse();
-    // A file that was being opened is in use now. An opening that began later notices the deletions by itself.
-    if (isOpening) await this.#checkFilesInUse();
-  }
-
-  async #checkFilesInUse(): Promise<void> {
-    await this.#inTurn(async () => {
+  /** Applies the rule of `repair.ts`. Never rejects: a failed check is repeated by the next. */
+  checkFiles(isLast = false): Promise<void> {
+    return this.#inTurn(async () => {
       if (this.#isClosed || this.#isRestarting || this.#writer.failure) return;
-      await this.#repair?.check().catch(() => {});
+      this.#isClosed = isLast;
+      await this.#repair?.check(isLast).catch(() => {});
     });
-    // A change to the next segment may still be repairing the last one.
-    // mutation: check-awaits-rewrite
-    await this.#writer.opened();
   }
 
-  /** The last entry of the newest segment that has vanished for good, or 0. Entries up to it are surplus. */
+  /** The last entry of the newest lost segment, or 0. Entries up to it are surplus. */
   get lostIndex(): number {
     return this.#repair?.lostIndex ?? 0;
   }
@@ -261,17 +249,19 @@ export class LogFiles {
   /**
    * Closes the files. Resolves to where the log ends, which counts only if nothing has failed. No change may be in
    * progress.
+   * @param appliedIndex - The last entry that the state holds.
    */
-  async close(): Promise<CleanEnd> {
+  async close(appliedIndex = 0): Promise<CleanEnd> {
     const writer = this.#writer;
     this.#pool.stop();
+    await this.#inTurn(() => writer.settle().catch(() => {}));
     // mutation: check-before-closing
-    await this.checkFiles();
-    await this.#inTurn(async () => {
-      this.#isClosed = true;
-    });
-    await writer.settle().catch(() => {});
+    await this.checkFiles(true);
+    this.#isClosed = true;
+    // mutation: trim-before-closing
+    if (this.lostIndex > 0 && !writer.failure) this.dropTo(Math.min(this.lostIndex, appliedIndex));
     await this.#pool.idle();
+    await this.#reader.release([]);
     await writer.close();
     return { sequence: this.#activeSegment().header.sequence, last: writer.last, offset: writer.offset };
   }
@@ -285,26 +275,19 @@ export class LogFiles {
   async read(from: number, to: number, bytesMax: number): Promise<readonly LogEntry[]> {
     const first = this.last.index + 1;
     if (from >= first) return this.#writer.pending.entries.slice(from - first, to - first + 1);
+    const segment = this.#reader.segmentOf(from);
     try {
-      return await this.#reader.read(from, to, bytesMax);
+      return await this.#reader.read(segment, from, to, bytesMax);
     } catch (error) {
-      if (!(error instanceof MissingEntries)) throw error;
-      return this.#readAfterRepair(error, from, to, bytesMax);
+      // The next segment may have vanished while the log was closed.
+      if (missingOf(error) !== undefined) this.#repair?.lose(segment);
+      // mutation: lost-entries-are-trimmed
+      const isLost = from <= this.lostIndex || (await this.#repair?.isBroken(segment).catch(() => false));
+      if (isLost) await this.checkFiles();
+      else if (this.#segments.includes(segment)) throw error;
+      // Lost entries count as trimmed, so that a follower gets a snapshot instead.
+      throw new RangeError(`log entry ${from} was trimmed, or lost with its segment in ${this.#options.directory}`);
     }
-  }
-
-  /** Entries that are lost count as trimmed, so that a follower gets a snapshot instead. */
-  async #readAfterRepair(missing: MissingEntries, from: number, to: number, bytesMax: number) {
-    if (this.#repair === undefined) throw missing.cause;
-    await this.checkFiles();
-    const { segment } = missing;
-    if (!isMissing(missing.cause) && segment !== this.#activeSegment()) this.#repair.noteGap(segment);
-    // mutation: lost-entries-are-trimmed
-    if (from <= Math.max(this.lostIndex, this.base.index))
-      throw new RangeError(`log entry ${from} is lost, since a segment has vanished from ${this.#options.directory}`);
-    return this.#reader.read(from, to, bytesMax).catch((error: Error) => {
-      throw error instanceof MissingEntries ? error.cause : error;
-    });
   }
 
   /** The position of an existing entry. */

@@ -81,6 +81,10 @@ export interface RecoveryInput {
   readonly logOffset: LogOffset | undefined;
   /** Whether new files get the suffix `.wal`. Default false. */
   readonly hasWalSuffix?: boolean;
+  /** The sequence number of a segment that was begun. The log must reach that far. */
+  readonly newestSegment?: number | undefined;
+  /** Refuses a file with records and a header of zeros, even if the log is complete without it. */
+  readonly isStrict?: boolean | undefined;
 }
 
 /** Says that files of the log are missing. */
@@ -94,7 +98,7 @@ export function missingOf(error: unknown): Missing | undefined {
   return (error as { readonly missing?: Missing }).missing;
 }
 
-function asMissing({ message }: StorageError, behind: readonly Segment[] = []): StorageError {
+export function asMissing({ message }: StorageError, behind: readonly Segment[] = []): StorageError {
   const advice =
     "Segments of the log are missing. If they cannot be put back, rookery backup and rookery recover can use the state without them.";
   const missing: Missing = { behind: behind.map(({ path }) => path) };
@@ -121,6 +125,9 @@ export async function recoverLog(input: RecoveryInput): Promise<Recovered> {
   }
 
   const tail = live.at(-1) as Segment;
+  // mutation: newest-segment-must-exist
+  if ((input.newestSegment ?? 0) > tail.header.sequence)
+    throw asMissing(corrupt(tail.path, 0, tail.endIndex + 1, "a later segment was begun, and is not there"));
   if (clean?.sequence === tail.header.sequence && clean.last.index === applied.index && clean.offset <= tail.size) {
     // An orderly close with nothing to replay: there is nothing to find out.
     checkApplied(tail.path, clean.offset, clean.last, applied);
@@ -249,6 +256,9 @@ async function inventory(input: RecoveryInput): Promise<Inventory> {
         if (spare === undefined && size <= segmentBytes && size >= Math.min(segmentBytes, SMALL_BYTES))
           spare = { path, size };
         else leftovers.push(path);
+      } else if (isZero(block, 0, block.length) && input.newestSegment !== undefined && !input.isStrict) {
+        // Another program has emptied the file while it was written. If its entries are needed, their absence shows.
+        leftovers.push(path);
       } else {
         // mutation: torn-header-of-reused-segment
         const zerosEnd = isReused(path) ? Math.min(size, SCAN_BYTES) : size;

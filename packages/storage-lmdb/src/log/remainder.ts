@@ -22,11 +22,13 @@ export async function recoverRemainder(input: RecoveryInput): Promise<Recovered 
       for (const name of await files.list(directory)) if (isMeant(name)) await files.remove(join(directory, name));
     };
     await remove((name) => missing.behind.includes(join(directory, name)) || sideNumberOf(name) !== undefined);
-    const rest = await recoverLog({ ...input, clean: undefined }).catch(async (cause: NodeJS.ErrnoException) => {
-      if (cause.code !== "CORRUPT") throw cause;
-      await remove(isLogFile);
-      return recoverLog({ ...input, start: { sequence: 1, generation: 1, position, begun: false } });
-    });
+    const rest = await recoverLog({ ...input, clean: undefined, newestSegment: 0 }).catch(
+      async (cause: NodeJS.ErrnoException) => {
+        if (cause.code !== "CORRUPT") throw cause;
+        await remove(isLogFile);
+        return recoverLog({ ...input, start: { sequence: 1, generation: 1, position, begun: false } });
+      },
+    );
     return { ...rest, logLost };
   }
 }

@@ -6,7 +6,7 @@
  * work that began before, such as the preallocation of a spare, ends under the new name.
  */
 import { join } from "node:path";
-import { type File, type Files, unlessMissing } from "../directory/files.ts";
+import { type File, type Files, statOf, unlessMissing } from "../directory/files.ts";
 import { walPath } from "./segment-names.ts";
 
 export class RenamingFiles implements Files {
@@ -46,6 +46,10 @@ export class RenamingFiles implements Files {
 
   size(path: string): Promise<number> {
     return this.#call(() => this.#files.size(this.pathOf(path)));
+  }
+
+  stat(path: string): ReturnType<typeof statOf> {
+    return this.#call(() => statOf(this.#files, this.pathOf(path)));
   }
 
   list(directory: string): Promise<string[]> {

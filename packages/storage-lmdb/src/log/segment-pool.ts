@@ -2,7 +2,7 @@
  * The files of the log that hold no entries: the spare segment, files that are being preallocated, trimmed segments
  * that wait to be reused, and segments that are being removed. Every change of the log's disk usage goes through here.
  */
-import { type File, type Files, isMissing, unlessMissing, withFile } from "../directory/files.ts";
+import { type File, type Files, isMissing, leadsTo, unlessMissing, withFile } from "../directory/files.ts";
 import { createZeroed, isFull, type Pace, type Recovered, type Spare, zeroBeginning } from "./recovery.ts";
 import type { Segment } from "./segment.ts";
 import { isUnused, segmentPath, unusedPath } from "./segment-names.ts";
@@ -125,11 +125,13 @@ export class SegmentPool {
     if (!this.#isClosed) void this.prepare();
   }
 
-  /** Called when the file of a spare has vanished. */
-  forget(spare: Spare): void {
+  /** Gives up a spare whose file another program has touched. */
+  async discard(spare: Spare): Promise<void> {
     if (this.spare !== spare) return;
     this.spare = undefined;
     this.#owner.onSpareVanished(spare.path);
+    // If this fails, the next start removes the file.
+    await this.#options.files.remove(spare.path).catch(() => {});
   }
 
   /** Gets a spare without pauses, even from the reserve. Resolves to whether there is one. */
@@ -298,6 +300,7 @@ export class SegmentPool {
     if (reusesSegments?.() !== true || this.isUrgent || this.#isClosed || size !== segmentBytes) return false;
     const file = isUnused(path) ? undefined : await files.open(path, "existing").catch(() => undefined);
     const links = await Promise.resolve(file?.linkCount?.()).finally(() => file?.close());
+    if (links === undefined || !(await leadsTo(files, segment))) return false;
     // mutation: hard-links-are-not-reused
     return links === 1 && !this.#owner.isRead(segment);
   }

@@ -22,6 +22,7 @@ export interface Segment {
   readonly header: SegmentHeader;
   /** Size of the file. */
   size: number;
+  inode?: bigint | undefined;
   /** The last entry of this segment that counts. A newer generation may have replaced the entries behind it. */
   endIndex: number;
   /**

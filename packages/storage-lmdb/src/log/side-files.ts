@@ -10,7 +10,7 @@
  * **Invariant**: the two newest side writes that have ended are not overwritten.
  */
 import { join } from "node:path";
-import { type File, type Files, withFile } from "../directory/files.ts";
+import { type File, type Files, type KnownFile, unlessMissing, withFile } from "../directory/files.ts";
 import { ALIGNMENT, decodeRecord, type Record, type SegmentHeader } from "./record.ts";
 import { sideNumberOf, sidePath } from "./segment-names.ts";
 
@@ -33,27 +33,34 @@ interface Side {
 export class SideFiles {
   /** The files that no write is using, in the order in which their last writes began. */
   readonly #idle: Side[];
+  readonly known: readonly KnownFile[];
   #writeCount = 0;
 
-  private constructor(files: readonly File[]) {
+  private constructor(files: readonly File[], known: readonly KnownFile[]) {
+    this.known = known;
     this.#idle = files.map((file) => ({ file, buffer: Buffer.allocUnsafeSlow(SIDE_BYTES), writeNumber: 0 }));
   }
 
   /**
-   * Opens the files. Their records must be in the segments, or of an earlier generation.
+   * Opens the files, and replaces truncated ones. Their records must be in the segments, or of an earlier generation.
    * @param create - Makes a file of zeros whose name is durable.
    */
   static async open(files: Files, directory: string, create: (path: string) => Promise<unknown>): Promise<SideFiles> {
-    const found = (await files.list(directory)).map(sideNumberOf);
-    for (const number of NUMBERS) if (!found.includes(number)) await create(sidePath(directory, number));
+    const { missing, truncated } = await brokenSides(files, directory);
+    for (const path of truncated) await files.remove(path);
+    for (const path of [...missing, ...truncated]) await create(path);
     const opened: File[] = [];
+    const known: KnownFile[] = [];
     try {
-      for (const number of NUMBERS) opened.push(await files.open(sidePath(directory, number), "existing"));
+      for (const path of NUMBERS.map((number) => sidePath(directory, number))) {
+        opened.push(await files.open(path, "existing"));
+        known.push({ path, size: SIDE_BYTES, inode: await opened.at(-1)?.inode?.() });
+      }
     } catch (error) {
       for (const file of opened) await file.close();
       throw error;
     }
-    return new SideFiles(opened);
+    return new SideFiles(opened, known);
   }
 
   /** How many writes are under way. */
@@ -84,9 +91,16 @@ export class SideFiles {
   }
 }
 
-export function hasAllSides(names: readonly string[]): boolean {
-  const found = names.map(sideNumberOf);
-  return NUMBERS.every((number) => found.includes(number));
+/** A side file gets its name when it has its full size, so only another program leaves a shorter one. */
+export async function brokenSides(files: Files, directory: string) {
+  const names = (await unlessMissing(files.list(directory))) ?? [];
+  const broken = { missing: [] as string[], truncated: [] as string[] };
+  for (const number of NUMBERS) {
+    const name = names.findLast((name) => sideNumberOf(name) === number);
+    if (name === undefined) broken.missing.push(sidePath(directory, number));
+    else if ((await files.size(join(directory, name))) < SIDE_BYTES) broken.truncated.push(join(directory, name));
+  }
+  return broken;
 }
 
 /**

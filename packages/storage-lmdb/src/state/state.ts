@@ -120,6 +120,10 @@ export class LmdbState implements MediumReader {
     this.tables.checksums = Checksums.decode(this.#options.tables, this.tables.environment.control.get(CHECKSUMS_KEY));
   }
 
+  get path(): string {
+    return this.#options.path;
+  }
+
   get hasSnapshots(): boolean {
     return this.#snapshots.size > 0;
   }

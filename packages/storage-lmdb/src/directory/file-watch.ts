@@ -1,0 +1,145 @@
+/**
+ * Applies the rule of `log/repair.ts` to the log and the meta record of an open data directory, and reports what other
+ * programs have done to their files.
+ */
+import { readlink } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import { StorageError } from "@rookery/storage";
+import type { LogFiles } from "../log/log.ts";
+import type { RepairHost } from "../log/repair.ts";
+import { brokenSides } from "../log/side-files.ts";
+import type { Logger } from "../logger.ts";
+import { type Files, type KnownFile, leadsTo, realFiles } from "./files.ts";
+import { checkLogOwner, writeOwner } from "./log-owner.ts";
+import type { MetaFile, MetaRecord } from "./meta.ts";
+
+interface Watched extends Pick<RepairHost, "onTrimDue"> {
+  readonly files: Files;
+  readonly directory: string;
+  readonly meta: MetaFile;
+  readonly logger: Logger | undefined;
+  hasFailed(): boolean;
+}
+
+export class FileWatch implements RepairHost {
+  readonly #watched: Watched;
+  /** LMDB keeps this file open, so no other file gets its inode. */
+  #state: Promise<KnownFile>;
+  #timer: NodeJS.Timeout | undefined;
+  #checking: Promise<void> | undefined;
+  #isStopped = false;
+
+  constructor(watched: Watched, statePath: string) {
+    this.#watched = watched;
+    this.#state = dataFileIn(statePath);
+  }
+
+  /** Called when another state has become the active one. */
+  followState(statePath: string): void {
+    this.#state = dataFileIn(statePath);
+  }
+
+  start(log: Pick<LogFiles, "checkFiles">, intervalMs: number): void {
+    if (this.#isStopped || intervalMs === 0) return;
+    this.#timer = setTimeout(() => {
+      this.#checking = Promise.all([this.checkMeta(), log.checkFiles()]).then(() => this.start(log, intervalMs));
+    }, intervalMs).unref();
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    clearTimeout(this.#timer);
+    await this.#checking;
+  }
+
+  /** Never rejects: a failed check is repeated by the next. */
+  async checkMeta(): Promise<void> {
+    const { files, directory, meta, hasFailed } = this.#watched;
+    const path = join(directory, "meta");
+    try {
+      if (hasFailed() || (await meta.isAt(files, path)) || !(await this.isInPlace())) return;
+      // mutation: renew-meta-file
+      if (await meta.renew(files, path)) this.onRepaired(path);
+    } catch {
+      // If a flush has failed, so does the record's next write.
+    }
+  }
+
+  /** Without its state, the directory is no longer this engine's: it was moved, emptied, or filled from a copy. */
+  async isInPlace(): Promise<boolean> {
+    try {
+      await checkLogOwner(this.#watched.directory);
+      return await leadsTo(realFiles, await this.#state);
+    } catch {
+      return false;
+    }
+  }
+
+  async remakeDirectory(): Promise<void> {
+    const { files, directory } = this.#watched;
+    const link = join(directory, "log");
+    const target = await readlink(link).catch(() => undefined);
+    await files.makeFolder(resolve(directory, target ?? "log"));
+    if (target !== undefined) await writeOwner(directory, link);
+  }
+
+  onRepaired(path: string): void {
+    this.#watched.logger?.warn(
+      { code: "LOG_FILE_VANISHED", path },
+      `another program has removed ${path}, or has replaced or truncated it; the file is made again, and no data is lost`,
+    );
+  }
+
+  onLost(path: string): void {
+    this.#watched.logger?.warn(
+      { code: "LOG_SEGMENT_LOST", path },
+      `another program has removed entries of the log at ${path}; the state takes their place`,
+    );
+  }
+
+  onTrimDue(index: number): void {
+    this.#watched.onTrimDue(index);
+  }
+}
+
+async function dataFileIn(statePath: string): Promise<KnownFile> {
+  const file = { path: join(statePath, "data.mdb"), size: 0 };
+  await leadsTo(realFiles, file).catch(() => {});
+  return file;
+}
+
+/**
+ * After a crash, only side files may have the newest acknowledged entries. A truncated one is another program's work,
+ * and is refused. A missing one may also not have been made yet, so it is only reported. So is a truncated one that an
+ * earlier release has left, which never replaced it.
+ *
+ * @returns Whether `mayLackLog` has prevented a refusal.
+ * @throws {@link StorageError} `CORRUPT`
+ */
+export async function checkSidesAfterCrash(
+  files: Files,
+  logDirectory: string,
+  record: MetaRecord | undefined,
+  mayLackLog: boolean,
+  logger: Logger | undefined,
+): Promise<boolean> {
+  if (record === undefined || record.clean !== undefined) return false;
+  const { missing, truncated } = await brokenSides(files, logDirectory);
+  // mutation: refuse-truncated-side
+  if (truncated.length > 0 && record.newestSegment !== undefined) {
+    if (mayLackLog) return true;
+    throw new StorageError(
+      "CORRUPT",
+      `another program has replaced or truncated ${truncated.join(", ")}, and the server did not stop in order. The last ` +
+        "acknowledged writes may have been only there. Put the original files back, or remove these files to start " +
+        "without those writes. In an ensemble, replace this server's data instead. Nothing was changed.",
+    );
+  }
+  // mutation: report-missing-side
+  if (missing.length + truncated.length > 0)
+    logger?.warn(
+      { code: "LOG_SIDE_FILES_MISSING", folder: logDirectory },
+      `side files are missing in ${logDirectory} after a crash; if another program has removed them, the last acknowledged writes may be lost`,
+    );
+  return false;
+}
