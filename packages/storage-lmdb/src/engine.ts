@@ -155,7 +155,8 @@ export async function readLmdbEngine({
   folder: directory,
   tables,
   mayLackLog = false,
-}: Pick<ReadOptions, "folder" | "tables" | "mayLackLog">): Promise<StorageEngine> {
+  mustBeIntact = false,
+}: Pick<ReadOptions, "folder" | "tables" | "mayLackLog" | "mustBeIntact">): Promise<StorageEngine> {
   const began = performance.now();
   return usable(directory, async () => {
     const files = await filesToRead(directory, mayLackLog);
@@ -163,7 +164,7 @@ export async function readLmdbEngine({
     const lock = await lockForReading(directory);
     try {
       const options = { folder: directory, tables, segmentBytes: SEGMENT_BYTES_MIN, spaceIntervalMs: 0 };
-      return await openLocked(options, files, lock, began, inMemory, { mayLackLog });
+      return await openLocked(options, files, lock, began, inMemory, { mayLackLog, mustBeIntact });
     } catch (error) {
       await lock.release();
       throw error;
@@ -193,7 +194,7 @@ async function openLocked(
   lock: Lock,
   began: number,
   openState = inDirectory,
-  { mayLackLog = false } = {},
+  { mayLackLog = false, mustBeIntact = false } = {},
 ): Promise<StorageEngine> {
   const {
     folder: directory,
@@ -266,7 +267,7 @@ async function openLocked(
       found?.damage ??
       broken ??
       (await corruptionIn(() => opened?.recover())) ??
-      (await corruptionWithin(checkMs, check as Check));
+      (await corruptionWithin(mustBeIntact ? Number.POSITIVE_INFINITY : checkMs, check as Check));
     const applied = damage === undefined && opened !== undefined ? opened.applied : GENESIS;
     if (found === undefined && applied.index > 0) {
       throw new StorageError(
@@ -287,6 +288,7 @@ async function openLocked(
       clean: found?.clean,
       start: found?.start,
       newestSegment: found?.newestSegment,
+      isStrict: mustBeIntact,
       applied,
       logOffset: damage === undefined ? opened?.logOffset : undefined,
       hasWalSuffix: (metaFile?.format ?? 0) >= FORMAT_WITH_WAL_SUFFIX,
@@ -304,6 +306,8 @@ async function openLocked(
         throw beyondRepair(directory, damage, cause);
       });
     });
+    // mutation: verify-reports-repairs
+    if (mustBeIntact) refuseRepairs(directory, damage, metaFile);
     if (damage !== undefined || opened === undefined) {
       // If the log holds every entry since the first, an empty state is enough, since the entries are replayed into it.
       // If not, the corrupt state stays until an installation replaces it.
@@ -414,6 +418,20 @@ async function corruptionIn(check: () => unknown): Promise<string | undefined> {
     throw error;
   }
   return undefined;
+}
+
+function refuseRepairs(directory: string, damage: string | undefined, metaFile: MetaFile | undefined): void {
+  if (damage !== undefined)
+    throw new StorageError(
+      "CORRUPT",
+      `the state in ${directory} is corrupt. The log has every entry, so the next start rebuilds it. Check the disk. (${damage})`,
+    );
+  // After a crash, the same may be a torn write.
+  if (metaFile?.hadCorruptSlot === true && metaFile.record.clean !== undefined)
+    throw new StorageError(
+      "CORRUPT",
+      `one of the two copies in ${join(directory, "meta")} is corrupt. The next start rewrites it from the other. Check the disk.`,
+    );
 }
 
 function isCorrupt(error: Error): boolean {

@@ -198,6 +198,8 @@ export interface EngineOptions {
 export interface ReadOptions extends EngineOptions {
   /** Accepts a state whose log is missing, entirely or in part. See {@link Recovery.logLost}. Default false. */
   readonly mayLackLog?: boolean;
+  /** Checks all stored records at once, and rejects with `CORRUPT` where a start would repair them. Default false. */
+  readonly mustBeIntact?: boolean;
 }
 
 /** What an npm package must export so that the setting `storageEngine` can name it. */

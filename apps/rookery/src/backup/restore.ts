@@ -161,7 +161,7 @@ async function verifyFile(path: string, keys: Keys): Promise<string> {
 /** Reads every record of the state and every entry of the log. */
 async function verifyData(directory: string): Promise<string> {
   const progress = new Progress("reading");
-  const engine = await readStopped(directory);
+  const engine = await readStopped(directory, { mustBeIntact: true });
   try {
     let rows = 0;
     for (let table = 0; table < STATE_TABLES.length; table++) {

@@ -54,7 +54,7 @@ export async function openSource(
  */
 export async function readStopped(
   directory: string,
-  how: Pick<ReadOptions, "mayLackLog"> = {},
+  how: Pick<ReadOptions, "mayLackLog" | "mustBeIntact"> = {},
 ): Promise<StorageEngine> {
   const owner = engineNameIn(directory);
   if (owner === undefined) {

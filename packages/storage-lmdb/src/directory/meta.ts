@@ -82,6 +82,7 @@ export interface MetaRecord {
 export class MetaFile {
   /** Whether the record was found in both slots. After a crash, corruption or an earlier release, it may not be. */
   readonly wasInBothSlots: boolean;
+  hadCorruptSlot = false;
   #file: File;
   #body: MetaRecord;
   #sequence: number;
@@ -152,6 +153,7 @@ export class MetaFile {
       }
       const isInBoth = a?.version === b?.version && isDeepStrictEqual(a?.body, b?.body);
       const found = new MetaFile(file, newest.body, newest.sequence, newest.version, isInBoth);
+      found.hadCorruptSlot = slots.includes(undefined);
       return found;
     } catch (error) {
       await file.close();
