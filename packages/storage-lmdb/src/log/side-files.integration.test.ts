@@ -2,7 +2,7 @@ import { GENESIS, type LogEntry, type LogPosition } from "@rookery/storage";
 import { entriesAfter } from "@rookery/storage/conformance";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { MemoryFiles } from "../../test/memory-files.ts";
-import { type LogSetup, openLog } from "../../test/open-log.ts";
+import { type LogSetup, openLog, turns } from "../../test/open-log.ts";
 import { recordBytes } from "./record.ts";
 import { SIDE_BYTES } from "./side-files.ts";
 
@@ -29,13 +29,13 @@ async function heldLog(files = new MemoryFiles(), setup: Partial<LogSetup> = {})
     const next = entriesAfter(log.last, count, payload);
     entries.push(...next);
     void log.append(next, 0);
-    await turns();
+    await turns(4);
   };
   /** Ends one of the writes under way, counted from the oldest. */
   const end = async (at: number) => {
     const [write] = held.splice(at, 1) as [Held];
     write.end();
-    await turns();
+    await turns(4);
     return write;
   };
   return { files, log, held, entries, append, end };
@@ -199,8 +199,4 @@ const NOTHING = (): number => 0;
 
 function chains(entries: readonly LogEntry[]): string[] {
   return entries.map(({ index, chain }) => `${index} ${chain}`);
-}
-
-async function turns(): Promise<void> {
-  for (let turn = 0; turn < 4; turn++) await new Promise(setImmediate);
 }
