@@ -58,6 +58,9 @@ const REMOVAL_MS = 5000;
 /** A larger installation keeps its pages, since its sender waits while the rows move. */
 const REPAGED_BYTES_MAX = 64 << 20;
 
+/** How much of a lost segment the close can save. */
+const REST = { entriesMax: Number.POSITIVE_INFINITY, bytesMax: 32 << 20 };
+
 /** The value of `damage` in the meta record for a state that was discarded on purpose. */
 export const DISCARDED = "the state was discarded to make space for that of another server";
 
@@ -596,7 +599,9 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     // After a failure the draft's directory stays: it is unknown which state the durable meta record names. The next
     // start finds out.
     await this.#draft?.close();
-    const end = await this.log.close(this.#state.applied.index);
+    const { applied } = this.#state;
+    const readRest = async () => (await this.engine?.log.read(applied.index + 1, REST, true)) ?? [];
+    const end = await this.log.close(this.#lacksState ? undefined : { applied, readRest });
     // mutation: check-meta-before-closing
     await this.fileWatch?.checkMeta();
     await this.#state.close();

@@ -108,8 +108,9 @@ export class LogOn implements TransactionLog {
     for (const { upTo, done } of this.#writing) if (upTo >= index) return done;
   }
 
-  async read(from: number, limit: ReadLimit): Promise<readonly LogEntry[]> {
-    this.#engine.assertReadable();
+  /** @param isForMedium - The medium itself asks, which it may do while it closes. */
+  async read(from: number, limit: ReadLimit, isForMedium = false): Promise<readonly LogEntry[]> {
+    if (!isForMedium) this.#engine.assertReadable();
     const { entriesMax, bytesMax } = limit;
     const found: LogEntry[] = [];
     let bytes = 0;

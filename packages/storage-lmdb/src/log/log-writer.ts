@@ -168,10 +168,16 @@ export class LogWriter {
     if (this.failure) throw this.failure;
   }
 
-  /** Continues behind `cut` in a new segment, of a new generation. The writer must have settled. */
-  async beginGeneration(cut: LogPosition): Promise<void> {
+  /**
+   * Continues behind `cut` in a new segment, of a new generation. The writer must have settled.
+   * @param coming - Entries that the caller appends next. Recovery refuses a log that lacks them.
+   */
+  async beginGeneration(cut: LogPosition, coming: readonly LogEntry[]): Promise<void> {
     const generation = this.#activeSegment().header.generation + 1;
-    await this.#beginSegment(0, { generation, salt: newSalt(), previous: cut, ackedThrough: cut.index });
+    const bytes = coming.reduce((sum, { payload }) => sum + recordBytes(payload.length), 0);
+    // mutation: header-names-carried-entries
+    const ackedThrough = cut.index + coming.length;
+    await this.#beginSegment(bytes, { generation, salt: newSalt(), previous: cut, ackedThrough });
     this.#sent = cut.index;
   }
 

@@ -6,6 +6,7 @@
  * change at a time, except for appends that {@link LogFiles.overlaps} allows.
  */
 import type { LogEntry, LogPosition } from "@rookery/storage";
+import { checksumOf } from "@rookery/storage/internal";
 import type { CleanEnd, LogStart } from "../directory/meta.ts";
 import type { SegmentFill } from "../space/budget.ts";
 import { LogReader } from "./log-reader.ts";
@@ -42,6 +43,13 @@ export interface LogUsage {
   readonly claimedBytes: number;
   /** Whether the log has no segment that a commit would let it remove. */
   readonly isOneSegment: boolean;
+}
+
+/** The state, after its last commit. */
+interface FinalState {
+  readonly applied: LogPosition;
+  /** The entries behind `applied`, or the first of them. The newest are still in memory. */
+  readRest(): Promise<readonly LogEntry[]>;
 }
 
 /** The zeros at the end of a segment that no record is going to need. */
@@ -176,10 +184,10 @@ export class LogFiles {
     return this.#inTurn(() => this.#truncate(cut));
   }
 
-  async #truncate(cut: LogPosition): Promise<void> {
+  async #truncate(cut: LogPosition, coming: readonly LogEntry[] = []): Promise<void> {
     // mutation: settle-before-truncation
     await this.#writer.settle();
-    await this.#writer.beginGeneration(cut);
+    await this.#writer.beginGeneration(cut, coming);
     // The newer generation counts, so the segments that it replaced may go.
     const gone: string[] = [];
     while (this.#segments.length > 1 && (this.#segments.at(-2) as Segment).header.previous.index >= cut.index) {
@@ -249,9 +257,8 @@ export class LogFiles {
   /**
    * Closes the files. Resolves to where the log ends, which counts only if nothing has failed. No change may be in
    * progress.
-   * @param appliedIndex - The last entry that the state holds.
    */
-  async close(appliedIndex = 0): Promise<CleanEnd> {
+  async close(state?: FinalState): Promise<CleanEnd> {
     const writer = this.#writer;
     this.#pool.stop();
     await this.#inTurn(() => writer.settle().catch(() => {}));
@@ -259,11 +266,24 @@ export class LogFiles {
     await this.checkFiles(true);
     this.#isClosed = true;
     // mutation: trim-before-closing
-    if (this.lostIndex > 0 && !writer.failure) this.dropTo(Math.min(this.lostIndex, appliedIndex));
+    if (state && this.lostIndex > 0 && !writer.failure) await this.#dropLost(state).catch(this.#options.onFailure);
     await this.#pool.idle();
     await this.#reader.release([]);
     await writer.close();
     return { sequence: this.#activeSegment().header.sequence, last: writer.last, offset: writer.offset };
+  }
+
+  /** No commit follows the close. So lost entries that the state lacks are appended again, if they can still be read. */
+  async #dropLost({ applied, readRest }: FinalState): Promise<void> {
+    const { lostIndex } = this;
+    const rest = lostIndex > applied.index ? await readRest().catch(() => []) : [];
+    // mutation: carry-entries-at-close
+    if (rest.at(-1)?.index === this.last.index && (await this.#pool.ensureSpare())) {
+      await this.#truncate(applied, rest);
+      const checksums = rest.map(({ payload }) => checksumOf(payload));
+      await this.append(rest, checksums, 0);
+    }
+    this.dropTo(Math.min(lostIndex, applied.index));
   }
 
   // ── Reads ──────────────────────────────────────────────────────────────────────────────────────────────────
