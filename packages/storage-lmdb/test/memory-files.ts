@@ -9,6 +9,7 @@ interface Inode {
   bytes: Buffer;
   /** Begins with `bytes`, and has space behind them. So a growing file is not copied at each write. */
   capacity?: Buffer;
+  number?: bigint;
 }
 
 interface Write {
@@ -18,6 +19,10 @@ interface Write {
 }
 
 const SECTOR = 512;
+
+/** `replace` puts an empty file in its place, as logrotate's `create` does, and `copy` one with the same bytes. */
+export const TOUCHES = ["delete", "replace", "empty", "copy", "halve"] as const;
+export type Touch = (typeof TOUCHES)[number];
 
 export class MemoryFiles implements Files {
   readonly #names: Map<string, Inode>;
@@ -85,6 +90,27 @@ export class MemoryFiles implements Files {
     return this.#inode(path).bytes.length;
   }
 
+  async stat(path: string): Promise<{ size: number; inode: bigint }> {
+    const inode = this.#inode(path);
+    return { size: inode.bytes.length, inode: numberOf(inode) };
+  }
+
+  /** Does to a file what another program may do, at once and durably. */
+  touch(path: string, how: Touch): void {
+    const inode = this.#inode(path);
+    const { bytes } = inode;
+    if (how === "empty" || how === "halve") {
+      inode.bytes = Buffer.from(bytes.subarray(0, how === "empty" ? 0 : bytes.length >> 1));
+      delete inode.capacity;
+      return;
+    }
+    const next = { bytes: how === "copy" ? Buffer.from(bytes) : Buffer.alloc(0) };
+    for (const names of [this.#names, this.#durableNames]) {
+      if (how === "delete") names.delete(path);
+      else names.set(path, next);
+    }
+  }
+
   async list(directory: string): Promise<string[]> {
     return this.paths.filter((path) => dirname(path) === directory).map((path) => path.slice(directory.length + 1));
   }
@@ -142,6 +168,7 @@ export class MemoryFiles implements Files {
         inode.bytes = inode.bytes.subarray(0, size);
       },
       linkCount: async () => this.links,
+      inode: async () => numberOf(inode),
       close: async () => {},
     };
   }
@@ -157,6 +184,13 @@ export class MemoryFiles implements Files {
     if (inode === undefined) throw Object.assign(new Error(`ENOENT: ${path}`), { code: "ENOENT" });
     return inode;
   }
+}
+
+let inodeCount = 0n;
+
+function numberOf(inode: Inode): bigint {
+  inode.number ??= ++inodeCount;
+  return inode.number;
 }
 
 function apply({ inode, bytes, position }: Write): void {

@@ -31,7 +31,9 @@ export interface LogSetup {
   readonly reusesSegments?: boolean;
   readonly repairHost?: LogOptions["repairHost"];
   /** How many turns of the event loop the next pause of a spare takes. A timer would make a seed unrepeatable. */
-  readonly pauseTurns?: () => number;
+  readonly pauseTurns?: (() => number) | undefined;
+  /** Plays the meta record's note of the newest segment. */
+  readonly record?: { newestSegment?: number };
 }
 
 export async function turns(count: number): Promise<void> {
@@ -54,7 +56,10 @@ export async function openLog(setup: LogSetup): Promise<{ log: OpenedLog; recove
     start: setup.start,
     applied: applied(),
     logOffset: undefined,
+    newestSegment: setup.record?.newestSegment,
   });
+  const onSegment = (newestSegment: number) => void Object.assign(setup.record ?? {}, { newestSegment });
+  onSegment(recovered.segments.at(-1)?.header.sequence as number);
   const host = new Host(
     {
       files,
@@ -62,6 +67,7 @@ export async function openLog(setup: LogSetup): Promise<{ log: OpenedLog; recove
       overlapMs,
       reusesSegments: () => setup.reusesSegments === true,
       repairHost: setup.repairHost,
+      onSegment,
       pause: () => turns(setup.pauseTurns?.() ?? 20),
     },
     recovered,
@@ -77,7 +83,8 @@ export async function openLog(setup: LogSetup): Promise<{ log: OpenedLog; recove
     },
     close: async () => {
       await host.idle();
-      return host.files.close();
+      const readRest = () => host.log.read(applied().index + 1, { entriesMax: 1000, bytesMax: 1e6 });
+      return host.files.close({ applied: applied(), readRest });
     },
   });
   return { log, recovered };
@@ -95,7 +102,10 @@ class Host implements EngineHost {
   readonly #trims: WriteQueue;
 
   constructor(
-    options: Pick<LogOptions, "files" | "segmentBytes" | "overlapMs" | "reusesSegments" | "repairHost" | "pause">,
+    options: Pick<
+      LogOptions,
+      "files" | "segmentBytes" | "overlapMs" | "reusesSegments" | "repairHost" | "pause" | "onSegment"
+    >,
     recovered: Recovered,
     applied: () => LogPosition,
   ) {

@@ -1,4 +1,14 @@
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { basename, join } from "node:path";
 import type { StorageEngine } from "@rookery/storage";
 import { entriesAfter } from "@rookery/storage/conformance";
@@ -25,7 +35,8 @@ function open(options: { logDirectory?: string; spaceIntervalMs?: number } = {})
   return openLmdbEngine({ directory, tables, segmentBytes: 16_384, spaceIntervalMs: 0, logger, ...options });
 }
 
-const logOf = (engine: StorageEngine) => (engine as unknown as { medium: LmdbMedium }).medium.log;
+const mediumOf = (engine: StorageEngine) => (engine as unknown as { medium: LmdbMedium }).medium;
+const logOf = (engine: StorageEngine) => mediumOf(engine).log;
 
 /** Appends entries, of which four fill a segment. */
 async function append({ log }: StorageEngine, count: number): Promise<void> {
@@ -46,6 +57,26 @@ function segments(): string[] {
   const paths = names().flatMap((name) => (segmentNumberOf(name) === undefined ? [] : join(directory, "log", name)));
   return paths.filter((path) => readFileSync(path)[0] !== 0);
 }
+
+/** Goes on with a copy of the directory, as a kill would leave it. */
+async function kill(engine: StorageEngine): Promise<void> {
+  await logOf(engine).prepare();
+  // This waits for the record's earlier writes.
+  await engine.writeMeta(engine.meta);
+  const copy = join(root, "killed");
+  cpSync(directory, copy, { recursive: true, filter: (path) => basename(path) !== "lock" });
+  await engine.close();
+  directory = copy;
+}
+
+const TOUCHES: Readonly<Record<string, (path: string) => void>> = {
+  deleted: rmSync,
+  emptied: truncateSync,
+  "replaced by a copy": (path) => {
+    cpSync(path, `${path}.1`);
+    renameSync(`${path}.1`, path);
+  },
+};
 
 describe("the suffix of the log's files", () => {
   // kills mutation: no-renaming-before-format
@@ -112,11 +143,46 @@ describe("an engine whose log vanishes", () => {
     await append(engine, 3);
     await logOf(engine).prepare();
     rmSync(isApart ? join(root, "logs") : join(directory, "log"), { recursive: true, maxRetries: 10 });
-    await expect.poll(() => codes, { timeout: 30_000 }).toContain("LOG_FILE_VANISHED");
+    await expect.poll(() => codes, { timeout: 30_000 }).toContain("LOG_SEGMENT_LOST");
     await append(engine, 3);
     await engine.close();
     await using again = await open();
     expect(await again.log.read(1, { entriesMax: 10, bytesMax: 1e6 })).toHaveLength(6);
+  });
+
+  // kills mutation: check-meta-before-closing
+  it.each(Object.keys(TOUCHES))("a close right after all files were %s loses nothing", async (how) => {
+    const engine = await open();
+    await engine.useFormat?.(FORMAT_WITH_WAL_SUFFIX);
+    await append(engine, 6);
+    await commit(engine);
+    await logOf(engine).prepare();
+    for (const name of ["../meta", ...names()]) TOUCHES[how]?.(join(directory, "log", name));
+    await append(engine, 1);
+    await engine.writeMeta({ ...engine.meta, acceptedEpoch: 7 });
+    await engine.close();
+    await using again = await open();
+    expect([again.meta.acceptedEpoch, again.state.applied.index, again.log.firstIndex]).toEqual([7, 6, 7]);
+    expect(await again.log.read(7, { entriesMax: 10, bytesMax: 1e6 })).toHaveLength(1);
+  });
+
+  // kills mutation: renew-meta-file
+  it.each(Object.keys(TOUCHES))("a running engine writes a meta record again that was %s", async (how) => {
+    const engine = await open({ spaceIntervalMs: 10 });
+    TOUCHES[how]?.(join(directory, "meta"));
+    await expect.poll(() => codes, { timeout: 30_000 }).toContain("LOG_FILE_VANISHED");
+    await engine.writeMeta({ ...engine.meta, acceptedEpoch: 7 });
+    await kill(engine);
+    await using again = await open();
+    expect(again.meta.acceptedEpoch).toBe(7);
+  });
+
+  it("an engine whose data directory was emptied leaves it empty", async () => {
+    const engine = await open();
+    await logOf(engine).prepare();
+    for (const name of readdirSync(directory)) rmSync(join(directory, name), { recursive: true });
+    await engine.close();
+    expect(readdirSync(directory)).toEqual([]);
   });
 
   // kills mutation: lost-segment-wants-commit
@@ -181,15 +247,12 @@ describe("a stopped server whose log is missing", () => {
     await append(engine, 6);
     await commit(engine);
     await append(engine, 8);
-    await logOf(engine).prepare();
-    const copy = join(root, "killed");
-    cpSync(directory, copy, { recursive: true, filter: (path) => basename(path) !== "lock" });
-    await engine.close();
-    if (how === "killed") directory = copy;
+    await (how === "killed" ? kill(engine) : engine.close());
   }
 
   const read = (mayLackLog: boolean) => readLmdbEngine({ folder: directory, tables, mayLackLog });
 
+  // kills mutation: record-newest-segment
   it.each([
     ["closed", [0, 1, 2, 3], 6],
     ["killed", [0, 1, 2, 3], 6],
@@ -197,6 +260,7 @@ describe("a stopped server whose log is missing", () => {
     ["killed", [1], 6],
     ["killed", [2], 8],
     ["closed", [3], 12],
+    ["killed", [3], 12],
     ["killed", [1, 2, 3], 6],
   ] as const)("a server that was %s and lacks the segments %j can be read up to entry %i", async (how, gone, last) => {
     await stopped(how);
@@ -210,6 +274,39 @@ describe("a stopped server whose log is missing", () => {
     expect(String(engine.state.get(0, Buffer.from("key")))).toBe("value");
     expect(engine.recovery.logLost).toBeDefined();
     expect(engine.recovery.logLost?.knownEnd?.index).toBe(how === "closed" ? 14 : undefined);
+  });
+
+  it("an emptied segment prevents only a start that needs its entries, and no backup", async () => {
+    await stopped("killed");
+    const [first, , , last] = segments() as [string, string, string, string];
+    const empty = (path: string) => writeFileSync(path, readFileSync(path).fill(0, 0, 8000));
+    empty(first);
+    await (await read(false)).close();
+    await expect(readLmdbEngine({ folder: directory, tables, mustBeIntact: true })).rejects.toThrow(first);
+    empty(last);
+    await expect(open()).rejects.toThrow("Segments of the log are missing");
+    await using engine = await read(true);
+    expect([engine.log.last.index, engine.recovery.logLost]).toEqual([12, { knownEnd: undefined }]);
+  });
+
+  // kills mutation: refuse-truncated-side
+  // kills mutation: report-missing-side
+  it("after a kill, an emptied side file is refused, and a missing one is reported", async () => {
+    const engine = await open();
+    await engine.useFormat?.(FORMAT_WITH_WAL_SUFFIX);
+    await kill(engine);
+    const side = join(directory, "log", "side-2.wal");
+    truncateSync(side);
+    await expect(open()).rejects.toThrow(`replaced or truncated ${side}`);
+    {
+      await using saved = await read(true);
+      expect(saved.recovery.logLost).toBeDefined();
+    }
+    rmSync(side);
+    await (await open()).close();
+    truncateSync(side);
+    await (await open()).close();
+    expect([codes, readFileSync(side).length]).toEqual([["LOG_SIDE_FILES_MISSING"], 65_536]);
   });
 
   it("a server that lacks only entries of its state has lost nothing", async () => {

@@ -1,10 +1,13 @@
-/** The log beside a job that deletes its files, while they are renamed, and without inodes; all with power cuts. */
+/** The log beside programs that touch its files, while they are renamed, and without inodes; all with power cuts. */
 import { GENESIS, type LogEntry, type LogPosition } from "@rookery/storage";
 import { entriesAfter } from "@rookery/storage/conformance";
 import { Chance } from "@rookery/testkit/chance";
-import { describe, expect, it, vi } from "vitest";
-import { MemoryFiles } from "../../test/memory-files.ts";
+import { describe, expect, it } from "vitest";
+import { MemoryFiles, TOUCHES, type Touch } from "../../test/memory-files.ts";
 import { type OpenedLog, openLog, turns } from "../../test/open-log.ts";
+import { checkSidesAfterCrash } from "../directory/file-watch.ts";
+import type { MetaRecord } from "../directory/meta.ts";
+import { recordBytes } from "./record.ts";
 import { isUnused, segmentNumberOf, sideNumberOf } from "./segment-names.ts";
 
 /** Four of these fill a segment. */
@@ -20,7 +23,8 @@ class Subject {
   log!: OpenedLog;
   applied: LogPosition = GENESIS;
   acked = 0;
-  pauseTurns = () => 20;
+  pauseTurns: (() => number) | undefined;
+  readonly record = {};
   readonly written = new Map<number, LogEntry>();
   readonly lost: string[] = [];
   readonly trims: number[] = [];
@@ -35,8 +39,9 @@ class Subject {
   constructor(public files = new MemoryFiles()) {}
 
   async open(created = false): Promise<this> {
+    const { pauseTurns, record } = this;
     const setup = { files: this.files, created, sides: true, reusesSegments: true, repairHost: this.repairHost };
-    this.log = (await openLog({ ...setup, applied: () => this.applied, pauseTurns: () => this.pauseTurns() })).log;
+    this.log = (await openLog({ ...setup, applied: () => this.applied, pauseTurns, record })).log;
     await this.log.prepare();
     return this;
   }
@@ -61,9 +66,8 @@ class Subject {
     await this.log.trim(this.log.surplus);
   }
 
-  async delete(...paths: string[]): Promise<void> {
-    for (const path of paths) await this.files.remove(path);
-    await this.files.syncFolder();
+  touch(how: Touch, ...paths: string[]): void {
+    for (const path of paths) this.files.touch(path, how);
   }
 
   /** Oldest first. The last one is the spare, if there is one. */
@@ -91,6 +95,20 @@ class Subject {
     await this.verify();
   }
 
+  /** Like {@link survive}, but the start may also refuse or warn. Resolves to whether it did neither. */
+  async surviveOrReport(chance: () => number): Promise<boolean> {
+    this.files = this.files.crash(chance);
+    let isReported = false;
+    const report = () => {
+      isReported = true;
+    };
+    const logger = { info: () => {}, warn: report };
+    await checkSidesAfterCrash(this.files, "log", this.record as MetaRecord, false, logger).catch(report);
+    if (!isReported)
+      await this.verify().catch((error) => (error.code === "CORRUPT" ? report() : Promise.reject(error)));
+    return !isReported;
+  }
+
   async verify(): Promise<void> {
     const { acked } = this;
     const { log } = await this.open();
@@ -103,37 +121,28 @@ class Subject {
 }
 
 /** Two sealed segments, an active one with two entries, and a spare. */
-async function filled(): Promise<Subject> {
-  const subject = await new Subject().open(true);
+async function filled(pauseTurns?: () => number): Promise<Subject> {
+  const subject = await Object.assign(new Subject(), { pauseTurns }).open(true);
   for (let count = 0; count < 10; count++) await subject.append();
   await subject.log.prepare();
   return subject;
 }
 
-/** The side files exist, and the log does not use them yet. */
-async function withClosedSides(): Promise<Subject> {
-  const subject = await filled();
-  await subject.log.close();
-  subject.log = (await openLog({ files: subject.files, repairHost: subject.repairHost })).log;
-  await subject.log.prepare();
-  return subject;
-}
-
-describe("a log whose files vanish", () => {
+describe("a log whose files another program touches", () => {
   // kills mutation: replace-vanished-spare
   it("a vanished spare is replaced when it is needed", async () => {
     const subject = await filled();
-    await subject.delete(subject.segments.at(-1) as string);
+    subject.touch("delete", subject.segments.at(-1) as string);
     await subject.append(4);
     await subject.survive(SYNCED);
   });
 
-  it("a check makes a vanished spare again", async () => {
+  it.each(["delete", "replace"] as const)("a check makes a spare again: %s", async (how) => {
     const subject = await filled();
-    await subject.delete(subject.segments.at(-1) as string);
+    subject.touch(how, subject.segments.at(-1) as string);
     await subject.log.segments.checkFiles();
     await subject.log.prepare();
-    expect(subject.segments).toHaveLength(4);
+    expect(subject.segments.map((path) => subject.files.bytesOf(path).length)).toEqual(Array(4).fill(16_384));
   });
 
   // kills mutation: vanished-draft-is-harmless
@@ -147,21 +156,11 @@ describe("a log whose files vanish", () => {
     await subject.survive(SYNCED);
   });
 
-  // kills mutation: sync-rewritten-name
-  it("a vanished active segment is written again, with entries that came after its removal", async () => {
-    const subject = await filled();
-    await subject.delete(subject.active);
-    await subject.append();
-    await subject.log.segments.checkFiles();
-    await subject.survive(SYNCED);
-    expect(subject.lost).toEqual([]);
-  });
-
   // kills mutation: vanished-segment-is-full
-  it("a vanished segment that cannot be written again takes no further entry", async () => {
+  it("a lost segment takes no further entry, even if no next one can be made", async () => {
     const subject = await filled();
     const { active } = subject;
-    await subject.delete(active, subject.segments.at(-1) as string);
+    subject.touch("delete", active, subject.segments.at(-1) as string);
     subject.files.namesMax = 0;
     await subject.log.segments.checkFiles();
     await subject.log.prepare();
@@ -174,44 +173,66 @@ describe("a log whose files vanish", () => {
     await subject.survive(SYNCED);
   });
 
-  // kills mutation: notice-replaced-segment
-  it("an active segment that was rotated away is written again", async () => {
+  // kills mutation: notice-replaced-file
+  // kills mutation: notice-truncated-file
+  // kills mutation: leave-lost-segment
+  // kills mutation: know-recovered-inode
+  it.each(TOUCHES)("the log leaves its active segment, and is trimmed behind it: %s", async (how) => {
     const subject = await filled();
+    await subject.survive(SYNCED);
     const { active } = subject;
-    await subject.files.rename(active, `${active}.1`);
-    await subject.files.open(active, "create");
-    await subject.files.syncFolder();
-    await subject.log.segments.checkFiles();
+    subject.touch(how, active);
+    await subject.append();
+    await subject.check();
+    expect([subject.lost, subject.trims, subject.log.firstIndex]).toEqual([[active], [11], 12]);
     await subject.survive(SYNCED);
   });
 
-  // kills mutation: check-before-sealing
-  it("a vanished segment is written again before the log leaves it", async () => {
+  // kills mutation: notice-refilled-segment
+  it("an emptied segment is lost although later writes have restored its size", async () => {
     const subject = await filled();
-    await subject.delete(subject.active);
-    await subject.append(4);
-    await subject.survive(SYNCED);
+    const { active } = subject;
+    subject.touch("empty", active);
+    await subject.append(1, Buffer.alloc(subject.log.segments.usage.active.unusedBytes - recordBytes(0)));
+    expect(subject.files.bytesOf(active)).toHaveLength(16_384);
+    await subject.append();
+    await subject.check();
+    expect(subject.lost).toEqual([active]);
+  });
+
+  // kills mutation: read-kept-file
+  it("entries of a deleted active segment can be read until the trim", async () => {
+    const subject = await filled();
+    subject.touch("delete", subject.active);
+    await subject.log.segments.checkFiles();
+    expect(await subject.log.segments.read(9, 10, 1e6)).toHaveLength(2);
+    expect(subject.log.segments.positionOf(9).index).toBe(9);
   });
 
   // kills mutation: check-before-closing
-  it("a vanished segment is written again before the log is closed", async () => {
+  // kills mutation: trim-before-closing
+  // kills mutation: carry-entries-at-close
+  it.each(TOUCHES)("the close saves the entries that the state lacks: %s", async (how) => {
     const subject = await filled();
-    await subject.delete(subject.active);
+    await subject.commit();
+    subject.touch(how, ...subject.files.paths);
+    await subject.append(9);
     await subject.log.close();
     await subject.survive(SYNCED);
+    expect(subject.log.firstIndex).toBe(11);
   });
 
-  // kills mutation: emptied-segment-is-lost
-  // kills mutation: leave-lost-segment
-  it("an active segment that was emptied is lost, and the log goes on behind it", async () => {
-    const subject = await filled();
-    const { active } = subject;
-    await (await subject.files.open(active, "existing")).shorten(0);
-    await subject.log.segments.checkFiles();
-    expect([subject.lost, subject.trims]).toEqual([[active], [10]]);
-    await subject.commit();
-    expect(subject.log.firstIndex).toBe(11);
-    await subject.survive(SYNCED);
+  // kills mutation: header-names-carried-entries
+  // kills mutation: newest-segment-must-exist
+  it("a power cut at any step of that close hides no loss", async () => {
+    for (let steps = 0, isDone = false; !isDone; steps++) {
+      const subject = await filled();
+      subject.touch("delete", subject.active);
+      void subject.log.close().then(() => (isDone = true));
+      await turns(steps);
+      const wasDone = isDone;
+      expect((await subject.surviveOrReport(SYNCED)) || !wasDone).toBe(true);
+    }
   });
 
   // kills mutation: notice-lost-segment
@@ -219,7 +240,7 @@ describe("a log whose files vanish", () => {
   it("a vanished sealed segment is trimmed with all before it, once the state has its entries", async () => {
     const subject = await filled();
     const second = subject.segments[1] as string;
-    await subject.delete(second);
+    subject.touch("delete", second);
     for (const _ of [1, 2]) await subject.log.segments.checkFiles();
     expect([subject.lost, subject.trims, subject.log.surplus]).toEqual([[second], [8, 8], 0]);
     await subject.commit();
@@ -234,7 +255,7 @@ describe("a log whose files vanish", () => {
       const subject = await filled();
       await subject.commit();
       await subject.survive(SYNCED);
-      await subject.delete(subject.segments[1] as string);
+      subject.touch("delete", subject.segments[1] as string);
       if (when === "closed") await subject.survive(SYNCED);
       await expect(subject.log.read(6, ONE)).rejects.toThrow(RangeError);
       expect(subject.trims).toContain(8);
@@ -243,82 +264,13 @@ describe("a log whose files vanish", () => {
 
   // kills mutation: flush-before-closing-sides
   // kills mutation: remake-side-files
-  it("an entry that only a vanished side file had goes to the segment", async () => {
+  it.each(TOUCHES)("an entry that only a side file had goes to the segment, and new ones follow: %s", async (how) => {
     const subject = await filled();
     await subject.appendAside();
-    await subject.delete(...subject.sides);
+    subject.touch(how, ...subject.sides);
     await subject.log.segments.checkFiles();
-    expect(subject.sides).toHaveLength(4);
-    await subject.survive(SYNCED);
-  });
-
-  // kills mutation: check-awaits-next-segment
-  it("one check notices a segment that vanishes at any step of the change to the next one", async () => {
-    for (const which of [-2, -1]) {
-      for (let delay = 0; delay < 8; delay++) {
-        const subject = await filled();
-        await subject.append(2);
-        const path = subject.segments.at(which) as string;
-        const appended = subject.append();
-        await turns(delay);
-        await subject.files.remove(path);
-        await Promise.all([appended, subject.check(), subject.files.syncFolder()]);
-        await subject.survive(SYNCED);
-      }
-    }
-  });
-
-  // kills mutation: check-awaits-side-files
-  it("one check notices a side file that vanishes after it was opened, while the others are not open yet", async () => {
-    const subject = await withClosedSides();
-    const { log } = subject;
-    const allowed = log.segments.allowSides();
-    await tick();
-    await subject.files.remove(subject.sides[0] as string);
-    await Promise.all([allowed, log.segments.checkFiles()]);
-    expect(subject.sides).toHaveLength(4);
-  });
-
-  // kills mutation: check-awaits-rewrite
-  it("a check does not end before the name of a segment that is written again is durable", async () => {
-    for (let delay = 0; delay < 12; delay++) {
-      const subject = await filled();
-      await subject.append(2);
-      await subject.delete(subject.active);
-      const { files } = subject;
-      vi.spyOn(files, "size").mockImplementationOnce((path) => turns(delay).then(() => files.size(path)));
-      vi.spyOn(files, "syncFolder").mockImplementationOnce(() => turns(20).then(() => files.syncFolder()));
-      const checked = subject.check();
-      await tick();
-      void subject.append();
-      await checked;
-      await subject.survive(SYNCED);
-    }
-  });
-
-  it("a check that waits for a side file delays no truncation", async () => {
-    const { log, files } = await withClosedSides();
-    vi.spyOn(files, "list").mockReturnValueOnce(new Promise(() => {}));
-    void log.segments.allowSides();
-    void log.segments.checkFiles();
-    await Promise.race([log.segments.truncate(log.segments.positionOf(9)), turns(200)]);
-    expect(log.segments.last.index).toBe(9);
-  });
-
-  it("a check that waits for a side file reports a lost segment before a later restart", async () => {
-    const subject = await withClosedSides();
-    const { segments } = subject.log;
-    await subject.delete(subject.segments[0] as string);
-    await Promise.all([segments.allowSides(), segments.checkFiles(), segments.planRestart(segments.last)]);
-    expect(subject.trims).toEqual([4]);
-  });
-
-  it("a sealed segment stays lost when the active one is saved at the second attempt", async () => {
-    const subject = await filled();
-    await subject.delete(subject.segments[1] as string, subject.active);
-    vi.spyOn(subject.files, "open").mockRejectedValueOnce(Object.assign(new Error("full"), { code: "ENOSPC" }));
-    await subject.check();
-    expect(subject.trims).toEqual([8]);
+    expect([subject.log.segments.last.index, subject.lost]).toEqual([12, []]);
+    await subject.appendAside();
     await subject.survive(SYNCED);
   });
 
@@ -326,19 +278,20 @@ describe("a log whose files vanish", () => {
     const subject = await filled();
     const { segments } = subject.log;
     const cut = segments.positionOf(4);
-    await subject.delete(...subject.segments.slice(0, 2));
+    subject.touch("delete", ...subject.segments.slice(0, 2));
     await segments.checkFiles();
     await segments.truncate(cut);
+    await segments.checkFiles();
     expect(segments.lostIndex).toBe(4);
   });
 
   // kills mutation: repair-pauses-writes
-  it.each(SEEDS)("no acknowledged entry is lost to deletions and later power cuts, seed %i", async (seed) => {
+  it.each(SEEDS)("no acknowledged entry is silently lost, with kills and power cuts, seed %i", async (seed) => {
     const chance = Chance.stream(seed, "housekeeping");
-    const subject = await filled();
     const pauses = Chance.stream(seed, "pauses");
     const turnsMax = pauses.one([2, 10, 50, 300]);
-    subject.pauseTurns = () => pauses.fraction() * turnsMax;
+    const pauseTurns = () => pauses.fraction() * turnsMax;
+    let subject = await filled(pauseTurns);
     for (let round = 0; round < 15; round++) {
       const { log } = subject;
       const appends: Promise<void>[] = [];
@@ -355,13 +308,24 @@ describe("a log whose files vanish", () => {
         await Promise.all([work.finally(() => (isOver = true)), writeFor(() => isOver)]);
       };
       const share = chance.one([0.2, 0.5, 1]);
+      const isEarly = chance.happens(0.2);
+      // A start cannot tell an outdated copy, or the first half of a file, from the original.
+      const touches = TOUCHES.slice(0, isEarly ? 3 : undefined);
       const renaming = chance.happens(0.2) ? log.segments.useWalSuffix() : undefined;
-      await beside(Promise.all([renaming, subject.delete(...subject.files.paths.filter(() => chance.happens(share)))]));
-      await beside(subject.check());
+      await beside(turns(chance.below(10)));
+      for (const path of subject.files.paths) if (chance.happens(share)) subject.touch(chance.one(touches), path);
+      await beside(Promise.resolve(renaming));
+      // What changes during one check is found by the next.
+      if (!isEarly) for (const _ of [1, 2]) await beside(subject.check());
       await writeFor(() => chance.happens(0.1));
-      if (chance.happens(0.5)) await Promise.all(appends);
+      if (!isEarly && chance.happens(0.5)) await Promise.all(appends);
       else {
-        await subject.survive(() => chance.fraction());
+        const outcome = chance.happens(0.3) ? NEWEST : () => chance.fraction();
+        if (!isEarly) await subject.survive(outcome);
+        else {
+          await subject.surviveOrReport(outcome);
+          subject = await filled(pauseTurns);
+        }
         // An engine completes the renaming when it opens.
         if (subject.files.paths.some((path) => path.endsWith(".wal"))) await subject.log.segments.useWalSuffix();
       }
@@ -423,7 +387,7 @@ describe("a recovery without a free inode", () => {
   /** Cuts the power. The spare is gone, and no file can be added. */
   async function withoutInodes(subject: Subject): Promise<void> {
     subject.files = subject.files.crash(SYNCED);
-    await subject.delete(...subject.segments.filter((path) => subject.files.bytesOf(path)[0] === 0));
+    subject.touch("delete", ...subject.segments.filter((path) => subject.files.bytesOf(path)[0] === 0));
     subject.files.namesMax = subject.files.paths.length;
   }
 
