@@ -31,19 +31,21 @@ export interface Abilities {
  */
 export function abilities(
   hasFaultVariable: boolean,
-  { realTime, slowNames, oldDisks }: Pick<Target, "realTime" | "slowNames" | "oldDisks">,
+  { realTime, slowNames, oldDisks, touchedFiles }: Pick<Target, "realTime" | "slowNames" | "oldDisks" | "touchedFiles">,
   voters: number,
 ): Abilities {
-  if (voters === 1) return { kinds: STANDALONE_KINDS, missing: [], fakeTime: undefined };
   const missing: string[] = [];
   const without = new Set<FaultKind>();
   const lack = (kinds: readonly FaultKind[], why: string) => {
     for (const kind of kinds) without.add(kind);
     missing.push(`${kinds.join(", ")}: ${why}`);
   };
-  if (!canMount()) lack(["full-disk", "full-disk-leader"], "need root, and the right to mount a small tmpfs");
+  if (touchedFiles !== undefined) lack(["touch-restart", "touch-kill", "touch-power-cut"], touchedFiles);
   if (!PoweredDisk.isPossible())
-    lack(["power-cut-all", "power-cut-leader"], "need root, loop devices, mkfs.ext4 and perl");
+    lack(["power-cut-all", "power-cut-leader", "touch-power-cut"], "need root, loop devices, mkfs.ext4 and perl");
+  if (voters === 1)
+    return { kinds: STANDALONE_KINDS.filter((kind) => !without.has(kind)), missing, fakeTime: undefined };
+  if (!canMount()) lack(["full-disk", "full-disk-leader"], "need root, and the right to mount a small tmpfs");
   if (!hasFaultVariable && !succeeds("strace", "-o", "/dev/null", "-e", "inject=fsync:delay_exit=1", "true")) {
     lack([...TRACED_KINDS], "need strace, and the right to trace");
   }

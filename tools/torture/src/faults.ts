@@ -13,7 +13,8 @@ import { abandonedLock, countedWrites, dyingCrowd, flood } from "./floods.ts";
 import { noisyNeighbours } from "./neighbours.ts";
 import type { PoweredDisk } from "./power.ts";
 import type { Fault } from "./schedule.ts";
-import { acknowledgesMore, newLeader, released, SERVES_TIMEOUT_MS, serves } from "./waits.ts";
+import { touchFiles } from "./touches.ts";
+import { acknowledgesMore, happens, newLeader, released, SERVES_TIMEOUT_MS, serves } from "./waits.ts";
 
 /** Large enough for what a run writes, and small enough to be filled at once. */
 export const SMALL_DISK = "1g";
@@ -98,9 +99,9 @@ export async function begin(fault: Fault, context: FaultContext): Promise<Active
     });
     awaited.catch(() => {}); // Thrown when the fault ends.
   };
-  const on = (detail: string, heal: () => Promise<void> | void): Active => ({
+  const on = (detail: string, heal: () => Promise<void> | void, ms = lastsMs): Active => ({
     detail: `${fault.kind} ${detail}`,
-    healed: sleep(lastsMs)
+    healed: sleep(ms)
       .then(() => awaited)
       .then(heal),
   });
@@ -260,6 +261,10 @@ export async function begin(fault: Fault, context: FaultContext): Promise<Active
     }
     case "old-disk":
       return putBackDisk(follower);
+    case "touch-restart":
+    case "touch-kill":
+    case "touch-power-cut":
+      return { detail: fault.kind, healed: touchAndEnd() };
     case "slow-disk":
       return trace(chance.one(all), "slow", [
         "-e",
@@ -300,7 +305,7 @@ export async function begin(fault: Fault, context: FaultContext): Promise<Active
    * Cuts the disk's power before it kills the server, so that flushes are in flight. A server may notice that, and exit
    * by itself.
    */
-  async function cutPower(servers: readonly number[]): Promise<Active> {
+  async function cutPower(servers: readonly number[], downMs = lastsMs): Promise<Active> {
     const expectCrashes = (isExpected: boolean) => {
       for (const server of servers) {
         context.expectCrash(server, isExpected);
@@ -315,10 +320,31 @@ export async function begin(fault: Fault, context: FaultContext): Promise<Active
       await disk.restore();
     });
     await Promise.all(cuts);
-    return on(servers.join(), () => {
-      expectCrashes(false);
-      for (const server of servers) ensemble.start(server);
+    return on(
+      servers.join(),
+      () => {
+        expectCrashes(false);
+        for (const server of servers) ensemble.start(server);
+      },
+      downMs,
+    );
+  }
+
+  /** A crash comes only after the repair, since a server may refuse to start otherwise. */
+  async function touchAndEnd(): Promise<void> {
+    for (const server of all) await serves(ensemble, server);
+    const isOrderly = fault.kind === "touch-restart";
+    const touches = ensemble.members.map(async (member) => {
+      const touched = await touchFiles(member, Chance.stream(fault.pick, `touch ${member.server}`));
+      if (isOrderly) await ensemble.shutDown(member.server);
+      else if (!(await sleep(lastsMs).then(() => happens(HAPPENS_MS_MAX, touched.isLeft))))
+        context.onIncident(`server ${member.server} still uses a segment that another program has touched`);
+      await touched.close();
     });
+    await Promise.all(touches);
+    if (fault.kind === "touch-power-cut") return (await cutPower(all, 0)).healed;
+    await Promise.all(all.map((server) => ensemble.kill(server)));
+    for (const server of all) ensemble.start(server);
   }
 
   function pause(server: number): Active {

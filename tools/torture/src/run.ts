@@ -93,7 +93,7 @@ export async function run(options: RunOptions): Promise<boolean> {
     : undefined;
   const has = (...some: readonly Fault["kind"][]) => faults.some(({ kind }) => some.includes(kind));
   const disks = new Map<number, PoweredDisk>();
-  if (has("power-cut-all", "power-cut-leader")) {
+  if (has("power-cut-all", "power-cut-leader", "touch-power-cut")) {
     for (let server = 1; server <= options.servers + Number(options.observer); server++) {
       const size = server === smallDisk ? SMALL_DISK : LARGE_DISK;
       disks.set(server, new PoweredDisk(join(directory, `server-${server}`, "data"), size, keep));

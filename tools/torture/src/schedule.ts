@@ -141,6 +141,24 @@ export const FAULT_KINDS = {
     majorityIsHealthy: true,
     alone: true,
   },
+  "touch-restart": {
+    about: "files of all logs are deleted, replaced, copied or truncated, and all servers get SIGTERM at once",
+    area: "disk",
+    lasts: [0.5, 1],
+    alone: true,
+  },
+  "touch-kill": {
+    about: "files of all logs are touched, and SIGKILL follows the repair",
+    area: "disk",
+    lasts: [3, 3.5],
+    alone: true,
+  },
+  "touch-power-cut": {
+    about: "files of all logs are touched, and a power cut follows the repair",
+    area: "disk",
+    lasts: [3, 3.5],
+    alone: true,
+  },
   "slow-disk": { about: "one server's disk takes 30 ms more a write", area: "disk", lasts: [4, 6] },
   "failing-disk": { about: "one server's disk fails to flush", area: "disk", lasts: [2, 3] },
   "wipe-majority": { about: "a majority loses its data, which no ensemble survives", area: "disk", lasts: [5, 8] },
@@ -184,6 +202,9 @@ export const STANDALONE_KINDS: readonly FaultKind[] = [
   "pause-all-short",
   "stutter",
   "rolling-restart",
+  "touch-restart",
+  "touch-kill",
+  "touch-power-cut",
 ];
 
 export interface Fault {

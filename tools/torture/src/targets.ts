@@ -15,6 +15,8 @@ export interface Target {
   readonly slowNames: string | undefined;
   /** Why the target accepts a disk that was restored from an old copy. Undefined if it does not. */
   readonly oldDisks: string | undefined;
+  /** Why the servers do not survive that another program touches their files. Undefined if they do. */
+  readonly touchedFiles: string | undefined;
   /** Why the target may lose the data of a server that empty ones join. Undefined if it does not. */
   readonly growth: string | undefined;
 }
@@ -37,6 +39,7 @@ function rookeryTarget(storageEngine: string | undefined): Target {
     realTime: undefined,
     slowNames: undefined,
     oldDisks: undefined,
+    touchedFiles: storageEngine === undefined ? undefined : "only the default engine watches its files",
     growth: undefined,
   };
 }
@@ -50,6 +53,7 @@ async function zookeeperTarget(): Promise<Target> {
     realTime: "libfaketime makes a JVM take eight times the CPU",
     slowNames: "a JVM looks names up by itself",
     oldDisks: "ZooKeeper takes a disk that was put back for one that is behind",
+    touchedFiles: "ZooKeeper does not watch its files",
     growth: "two empty servers of ZooKeeper's outvote the one that has the data",
   };
 }

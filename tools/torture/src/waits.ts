@@ -66,7 +66,7 @@ export async function released(
 }
 
 /** Polls until something has happened. @returns False if it has not after `limitMs`. */
-async function happens(limitMs: number, hasHappened: () => Promise<boolean>): Promise<boolean> {
+export async function happens(limitMs: number, hasHappened: () => Promise<boolean>): Promise<boolean> {
   const until = performance.now() + limitMs;
   for (;;) {
     if (await hasHappened()) return true;
