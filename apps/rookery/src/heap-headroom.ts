@@ -35,8 +35,8 @@ const LIMIT_SAMPLE_MS = 2000;
 
 /** Whatever the percentage, V8 starts a full collection before 64 MiB of buffers are new. This flag ends that rule. */
 const BUFFERS_FLAG = "external-memory-accounted-in-global-limit";
-/** Node 24's V8, which has that flag and leaves it off. Earlier ones lack it. */
-const HAS_BUFFERS_FLAG = process.versions.v8.startsWith("13.6.");
+/** V8 of Node 24 to 26 has that flag, and leaves it off. Earlier ones lack it, and later ones may. */
+const HAS_BUFFERS_FLAG = /^(13\.6|14\.[0-6])\./.test(process.versions.v8);
 const BUFFERS = { bytesMin: 64 * MIB, headroomBytesMax: 256 * MIB, share: 0.06, percentMin: 50, percentMax: 200 };
 /** How much of the buffers' peak is remembered from one sample to the next. */
 const PEAK_DECAY = 0.9;
