@@ -1,15 +1,17 @@
 import { describe, expect, it } from "vitest";
-import { controlGroupLimit } from "./memory-limit.ts";
+import { controlGroupLimit, groupGauge } from "./memory-limit.ts";
 
 const UNLIMITED_V1 = "9223372036854771712\n";
 const v1 = (root = "/", options = "rw,memory") =>
   `40 36 0:36 ${root} /sys/fs/cgroup/memory rw,relatime shared:9 - cgroup cgroup ${options}\n`;
 const v2 = (root = "/", directory = "/sys/fs/cgroup") => `46 36 0:42 ${root} ${directory} rw - cgroup2 cgroup2 rw\n`;
 
-function limitOf(groups: string, mounts: string, files: Record<string, string>): number {
+function readerOf(groups: string, mounts: string, files: Record<string, string>) {
   const all: Record<string, string> = { "/proc/self/cgroup": groups, "/proc/self/mountinfo": mounts };
-  return controlGroupLimit((path) => all[path] ?? files[path.replace("/sys/fs/cgroup/", "")] ?? "");
+  return (path: string) => all[path] ?? files[path.replace("/sys/fs/cgroup/", "")] ?? "";
 }
+
+const limitOf = (...system: Parameters<typeof readerOf>) => controlGroupLimit(readerOf(...system));
 
 describe("the memory limit under cgroup v2", () => {
   it.each([
@@ -49,6 +51,24 @@ describe("the memory limit under cgroup v1", () => {
       expect(limitOf(`4:memory:${group}\n`, v1("/ecs/task/container"), files)).toBe(100);
     },
   );
+});
+
+it.each([
+  ["0::/a/b\n", v2(), "", "memory.max", "anon 30\nfile 500\nshmem 4\n"],
+  [
+    "4:memory:/a/b\n",
+    v1(),
+    "memory/",
+    "memory.limit_in_bytes",
+    "rss 1\ntotal_cache 500\ntotal_rss 30\ntotal_shmem 4\n",
+  ],
+])("the usage of a limited group leaves out cached files, for %j", (groups, mounts, root, limit, stat) => {
+  const files = {
+    [`${root}a/b/${limit}`]: UNLIMITED_V1,
+    [`${root}a/${limit}`]: "100\n",
+    [`${root}a/memory.stat`]: stat,
+  };
+  expect(groupGauge(readerOf(groups, mounts, files))()).toEqual([{ limitBytes: 100, usedBytes: 34 }]);
 });
 
 it("a system without control groups has no memory limit", () => {

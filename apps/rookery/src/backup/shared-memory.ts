@@ -1,6 +1,7 @@
 /**
  * Stops a command before it exhausts a memory limit that it shares with a server, as under `docker exec`. The command
- * is also the kernel's first victim (`cli.ts`), but that gives no reason, and Kubernetes then kills the whole container.
+ * is also the kernel's first victim (`cli.ts`), but that gives no reason, and Kubernetes then kills the whole
+ * container.
  */
 import { anonymousBytes, type GroupMemory, groupGauge } from "@rookery/storage/internal";
 import { Refusal } from "./refusal.ts";
