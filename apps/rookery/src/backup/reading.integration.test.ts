@@ -3,7 +3,7 @@
  * of earlier releases for the same.
  */
 
-import { cp, lstat, readdir, readFile, rm } from "node:fs/promises";
+import { cp, lstat, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { connect } from "@rookery/client";
 import { type RunningServer, STATE_TABLES, startServer } from "@rookery/server";
@@ -11,7 +11,7 @@ import { openLmdbEngine } from "@rookery/storage-lmdb";
 import { ENSEMBLE_DEFAULTS } from "@rookery/testkit/ensemble-options";
 import { reservePorts } from "@rookery/testkit/ports";
 import { testDirectory } from "@rookery/testkit/vitest";
-import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
 import { exportData } from "./export.ts";
 import { log } from "./log.ts";
 import { verify } from "./restore.ts";
@@ -83,7 +83,10 @@ async function reconfigured(directory: string): Promise<void> {
   const member = (sid: number, port: number) =>
     ({ sid, host: "127.0.0.1", peerPort: port, electionPort: port, weight: 1, group: 0 }) as const;
   const engine = await openLmdbEngine({ directory, tables: STATE_TABLES, sid: 1, segmentBytes: 65_536 });
-  const useFormat = vi.spyOn(engine as Required<typeof engine>, "useFormat");
+  const useFormat = (engine as Required<typeof engine>).useFormat.bind(engine);
+  const hasNewFormat = new Promise<void>((resolve) => {
+    engine.useFormat = (format) => useFormat(format).then(resolve);
+  });
   running = await startServer(engine, {
     clientPort,
     tickTimeMs: 500,
@@ -102,8 +105,7 @@ async function reconfigured(directory: string): Promise<void> {
   await zk.reconfigure({ joining: `server.2=127.0.0.1:${otherPort}:${otherPort}:observer;127.0.0.1:1` });
   await zk.create("/after");
   // A new format renames the log's files in the background.
-  await expect.poll(() => useFormat, { timeout: 30_000 }).toHaveBeenCalled();
-  await Promise.all(useFormat.mock.results.map(({ value }) => value));
+  await hasNewFormat;
   // As if the machine had died now. A temporary file may be renamed during the copy.
   const filter = async (path: string) => !/\.(tmp|unused)$/.test(path) && !(await lstat(path)).isSocket();
   await cp(directory, join(work, "copy"), { recursive: true, filter });
@@ -127,4 +129,20 @@ it("reading a directory whose log ends in a reconfig uses the new members, and c
     const members = engine.state.get(STATE_TABLES.indexOf("meta"), Buffer.from("members"));
     expect(Buffer.from(members ?? []).toString("latin1")).toContain("server.2=");
   }
+});
+
+// kills mutation: verify-reports-repairs
+it.each([
+  ["state/data.mdb", "before", /the state in .* is corrupt. The log has every entry/],
+  ["meta", "acceptedEpoch", /one of the two copies in .*meta is corrupt/],
+])("verify reports a changed byte in %s, although a start would repair it", async (name, text, message) => {
+  const directory = join(work, "data");
+  await reconfigured(directory);
+  const bytes = await readFile(join(directory, name));
+  // LMDB also has outdated copies of a record. The meta record's second copy must stay intact.
+  for (let at = bytes.indexOf(text); at >= 0; at = name === "meta" ? -1 : bytes.indexOf(text))
+    bytes.write("x", at + text.length - 1);
+  await writeFile(join(directory, name), bytes);
+  await expect(verify(directory, () => {})).rejects.toThrow(message);
+  await COMMANDS.backup?.(directory);
 });
