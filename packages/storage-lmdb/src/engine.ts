@@ -16,13 +16,7 @@ import { checkSidesAfterCrash } from "./directory/file-watch.ts";
 import { type Files, realFiles, tryToCreate, unlessMissing, withoutLogFlushes } from "./directory/files.ts";
 import { type Lock, lockDirectory, lockForReading } from "./directory/lock.ts";
 import { filesToRead, placeLog } from "./directory/log-directory.ts";
-import {
-  FORMAT_WITH_CHECKSUMS,
-  FORMAT_WITH_SIDES,
-  FORMAT_WITH_WAL_SUFFIX,
-  MetaFile,
-  storedRecord,
-} from "./directory/meta.ts";
+import { FORMAT_WITH_CHECKSUMS, FORMAT_WITH_WAL_SUFFIX, MetaFile, storedRecord } from "./directory/meta.ts";
 import { NO_STATE, stateDirectory, statesBeside } from "./directory/state-directories.ts";
 import { isFull, type Recovered, recoverLog } from "./log/recovery.ts";
 import { recoverRemainder } from "./log/remainder.ts";
@@ -33,6 +27,7 @@ import { keepsCopySpace } from "./space/copy-space.ts";
 import { NEW_DIRECTORY_BYTES_MIN } from "./space/disk-space.ts";
 import { disksOf } from "./space/disks.ts";
 import { checkDataFile } from "./state/data-file.ts";
+import { hasDataFile } from "./state/environment.ts";
 import { LmdbState, type StateOptions } from "./state/state.ts";
 import { StateInMemory } from "./state/state-in-memory.ts";
 
@@ -89,8 +84,8 @@ export interface LmdbEngineOptions {
    */
   readonly lowBytes?: number;
   /**
-   * How often to measure the free space and to check for files that another program has touched, in milliseconds. Default 1000. With
-   * 0 the engine measures only when space is taken, and checks only when a read fails or it closes.
+   * How often to measure the free space and to check for files that another program has touched, in milliseconds.
+   * Default 1000. With 0 the engine measures only when space is taken, and checks only when a read fails or it closes.
    */
   readonly spaceIntervalMs?: number;
   /**
@@ -288,14 +283,11 @@ async function openLocked(
       clean: found?.clean,
       start: found?.start,
       newestSegment: found?.newestSegment,
-      isStrict: mustBeIntact,
       applied,
       logOffset: damage === undefined ? opened?.logOffset : undefined,
       hasWalSuffix: (metaFile?.format ?? 0) >= FORMAT_WITH_WAL_SUFFIX,
     };
-    const mayLackSides =
-      (metaFile?.format ?? 0) >= FORMAT_WITH_SIDES &&
-      (await checkSidesAfterCrash(files, logDirectory, found, mayLackLog, logger));
+    const mayLackSides = await checkSidesAfterCrash(files, logDirectory, found, { mayLackLog, mustBeIntact }, logger);
     let stateLost: string | undefined;
     const recover = mayLackLog && damage === undefined ? recoverRemainder : recoverLog;
     recovered = await recover(logInput).catch((error: Error) => {
@@ -307,7 +299,8 @@ async function openLocked(
       });
     });
     // mutation: verify-reports-repairs
-    if (mustBeIntact) refuseRepairs(directory, damage, metaFile);
+    if (mustBeIntact)
+      refuseRepairs(directory, hasDataFile(statePath) ? damage : "data.mdb is missing or empty", metaFile);
     if (damage !== undefined || opened === undefined) {
       // If the log holds every entry since the first, an empty state is enough, since the entries are replayed into it.
       // If not, the corrupt state stays until an installation replaces it.

@@ -297,7 +297,8 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     this.diskSpace.measureSoon();
     // mutation: no-renaming-before-format
     if (this.durableFormat >= FORMAT_WITH_WAL_SUFFIX) await this.log.useWalSuffix();
-    if (this.durableFormat >= FORMAT_WITH_SIDES && !this.#isOver) await this.log.allowSides();
+    const hasSideFiles = this.durableFormat >= FORMAT_WITH_SIDES && !this.#isOver && (await this.log.allowSides());
+    if (hasSideFiles && !this.#meta.record.hasSideFiles && !this.#isOver) await this.#meta.write({ hasSideFiles });
   }
 
   #allowRuns(): void {
@@ -603,7 +604,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     const readRest = async () => (await this.engine?.log.read(applied.index + 1, REST, true)) ?? [];
     const end = await this.log.close(this.#lacksState ? undefined : { applied, readRest });
     // mutation: check-meta-before-closing
-    await this.fileWatch?.checkMeta();
+    await this.fileWatch?.checkOwnFiles();
     await this.#state.close();
     for (const state of this.#leaving.keys()) state.closeSnapshots();
     await Promise.all(this.#leaving.values());

@@ -4,7 +4,7 @@
  */
 import { readlink } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { StorageError } from "@rookery/storage";
+import { type ReadOptions, StorageError } from "@rookery/storage";
 import type { LogFiles } from "../log/log.ts";
 import type { RepairHost } from "../log/repair.ts";
 import { brokenSides } from "../log/side-files.ts";
@@ -28,6 +28,7 @@ export class FileWatch implements RepairHost {
   #timer: NodeJS.Timeout | undefined;
   #checking: Promise<void> | undefined;
   #isStopped = false;
+  readonly #reported = new Set<string>();
 
   constructor(watched: Watched, statePath: string) {
     this.#watched = watched;
@@ -42,7 +43,7 @@ export class FileWatch implements RepairHost {
   start(log: Pick<LogFiles, "checkFiles">, intervalMs: number): void {
     if (this.#isStopped || intervalMs === 0) return;
     this.#timer = setTimeout(() => {
-      this.#checking = Promise.all([this.checkMeta(), log.checkFiles()]).then(() => this.start(log, intervalMs));
+      this.#checking = Promise.all([this.checkOwnFiles(), log.checkFiles()]).then(() => this.start(log, intervalMs));
     }, intervalMs).unref();
   }
 
@@ -52,11 +53,14 @@ export class FileWatch implements RepairHost {
     await this.#checking;
   }
 
-  /** Never rejects: a failed check is repeated by the next. */
-  async checkMeta(): Promise<void> {
+  /** Checks the state's file and the meta record. Never rejects: a failed check is repeated by the next. */
+  async checkOwnFiles(): Promise<void> {
     const { files, directory, meta, hasFailed } = this.#watched;
     const path = join(directory, "meta");
+    const state = this.#state;
     try {
+      // mutation: report-missing-state
+      if (!(await leadsTo(realFiles, await state)) && state === this.#state) this.onMisplaced((await state).path);
       if (hasFailed() || (await meta.isAt(files, path)) || !(await this.isInPlace())) return;
       // mutation: renew-meta-file
       if (await meta.renew(files, path)) this.onRepaired(path);
@@ -97,6 +101,16 @@ export class FileWatch implements RepairHost {
     );
   }
 
+  /** The engine goes on, since its open files may be the only copy of the data. */
+  onMisplaced(path: string): void {
+    if (this.#reported.has(path)) return;
+    this.#reported.add(path);
+    this.#watched.logger?.warn(
+      { code: "DATA_FILES_MISPLACED", path },
+      `another program has moved, removed or replaced ${path}; the next start may lack data, so take a backup before the server stops`,
+    );
+  }
+
   onTrimDue(index: number): void {
     this.#watched.onTrimDue(index);
   }
@@ -110,24 +124,24 @@ async function dataFileIn(statePath: string): Promise<KnownFile> {
 
 /**
  * After a crash, only side files may have the newest acknowledged entries. A truncated one is another program's work,
- * and is refused. A missing one may also not have been made yet, so it is only reported. So is a truncated one that an
- * earlier release has left, which never replaced it.
+ * and is refused. A start only reports a missing one, since the log itself gives one up when it has no other inode.
  *
- * @returns Whether `mayLackLog` has prevented a refusal.
+ * @returns Whether entries may be lost, which `mayLackLog` has accepted.
  * @throws {@link StorageError} `CORRUPT`
  */
 export async function checkSidesAfterCrash(
   files: Files,
   logDirectory: string,
-  record: MetaRecord | undefined,
-  mayLackLog: boolean,
+  record: Pick<MetaRecord, "clean" | "hasSideFiles"> | undefined,
+  { mayLackLog, mustBeIntact }: Pick<ReadOptions, "mayLackLog" | "mustBeIntact">,
   logger: Logger | undefined,
 ): Promise<boolean> {
-  if (record === undefined || record.clean !== undefined) return false;
+  if (record?.hasSideFiles !== true || record.clean !== undefined) return false;
   const { missing, truncated } = await brokenSides(files, logDirectory);
+  if (missing.length + truncated.length === 0) return false;
+  if (mayLackLog) return true;
   // mutation: refuse-truncated-side
-  if (truncated.length > 0 && record.newestSegment !== undefined) {
-    if (mayLackLog) return true;
+  if (truncated.length > 0) {
     throw new StorageError(
       "CORRUPT",
       `another program has replaced or truncated ${truncated.join(", ")}, and the server did not stop in order. The last ` +
@@ -135,11 +149,15 @@ export async function checkSidesAfterCrash(
         "without those writes. In an ensemble, replace this server's data instead. Nothing was changed.",
     );
   }
-  // mutation: report-missing-side
-  if (missing.length + truncated.length > 0)
-    logger?.warn(
-      { code: "LOG_SIDE_FILES_MISSING", folder: logDirectory },
-      `side files are missing in ${logDirectory} after a crash; if another program has removed them, the last acknowledged writes may be lost`,
+  if (mustBeIntact)
+    throw new StorageError(
+      "CORRUPT",
+      `side files are missing in ${logDirectory}, and the server did not stop in order. Its last acknowledged writes may be lost.`,
     );
+  // mutation: report-missing-side
+  logger?.warn(
+    { code: "LOG_SIDE_FILES_MISSING", folder: logDirectory },
+    `side files are missing in ${logDirectory} after a crash; the last acknowledged writes may be lost`,
+  );
   return false;
 }

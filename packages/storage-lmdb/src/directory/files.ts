@@ -18,7 +18,9 @@ export interface File {
   shorten(size: number): Promise<void>;
   /** The number of its hard links. Without this function, removed segments are freed at once, and not in steps. */
   linkCount?(): Promise<number>;
-  /** Without this function or {@link Files.stat}, a file that another program has replaced is known by its size alone. */
+  /**
+   * Without this function or {@link Files.stat}, a file that another program has replaced is known by its size alone.
+   */
   inode?(): Promise<bigint>;
   close(): Promise<void>;
 }

@@ -75,6 +75,8 @@ export interface MetaRecord {
    * tell a deleted newest segment from none. Earlier releases drop this field.
    */
   readonly newestSegment?: number | undefined;
+  /** True once the log has made its side files. Earlier releases drop this field. */
+  readonly hasSideFiles?: boolean | undefined;
   /** The first nonce, once `meta` has another. It is stored inside `meta`, where earlier releases keep it. */
   readonly logNonce?: number | undefined;
 }
@@ -279,10 +281,10 @@ function decode(slot: Buffer, path: string): { body: MetaRecord; sequence: numbe
   if (length > SLOT_BYTES - HEADER_BYTES || slot.readUInt32LE(24) !== checksum(slot, length)) return undefined;
   if (!isZero(slot, HEADER_BYTES + length, SLOT_BYTES)) return undefined;
   const stored = JSON.parse(slot.toString("utf8", HEADER_BYTES, HEADER_BYTES + length)) as Partial<MetaRecord>;
-  const { clean, state = 0, start, damage, keepsCopySpace, newestSegment } = stored;
+  const { clean, state = 0, start, damage, keepsCopySpace, newestSegment, hasSideFiles } = stored;
   const { logNonce, ...found } = stored.meta as Meta & Pick<MetaRecord, "logNonce">;
   const meta = { ...found, nonce: found.nonce ?? 0, founders: found.founders ?? [], belongs: found.belongs ?? false };
-  const body = { meta, clean, state, start, damage, keepsCopySpace, newestSegment, logNonce };
+  const body = { meta, clean, state, start, damage, keepsCopySpace, newestSegment, hasSideFiles, logNonce };
   return { body, sequence: Number(slot.readBigUInt64LE(16)), version };
 }
 

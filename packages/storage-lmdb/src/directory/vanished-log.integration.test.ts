@@ -177,12 +177,13 @@ describe("an engine whose log vanishes", () => {
     expect(again.meta.acceptedEpoch).toBe(7);
   });
 
-  it("an engine whose data directory was emptied leaves it empty", async () => {
+  // kills mutation: report-missing-state
+  it("an engine whose data directory was emptied reports that, and leaves it empty", async () => {
     const engine = await open();
     await logOf(engine).prepare();
     for (const name of readdirSync(directory)) rmSync(join(directory, name), { recursive: true });
     await engine.close();
-    expect(readdirSync(directory)).toEqual([]);
+    expect([readdirSync(directory), codes]).toEqual([[], Array(2).fill("DATA_FILES_MISPLACED")]);
   });
 
   // kills mutation: lost-segment-wants-commit
@@ -228,7 +229,7 @@ describe("an engine whose log vanishes", () => {
     await logOf(engine).checkFiles();
     await expect(append(engine, 4)).rejects.toThrow("ENOENT");
     await engine.close();
-    expect([names(), codes]).toEqual([before, ["STORAGE_FAILED"]]);
+    expect([names(), codes]).toEqual([before, ["DATA_FILES_MISPLACED", "STORAGE_FAILED"]]);
   });
 
   it("an engine does not make the directory of a log that was only moved", async () => {
@@ -250,6 +251,7 @@ describe("a stopped server whose log is missing", () => {
     await (how === "killed" ? kill(engine) : engine.close());
   }
 
+  const verify = () => readLmdbEngine({ folder: directory, tables, mustBeIntact: true });
   const read = (mayLackLog: boolean) => readLmdbEngine({ folder: directory, tables, mayLackLog });
 
   // kills mutation: record-newest-segment
@@ -276,15 +278,11 @@ describe("a stopped server whose log is missing", () => {
     expect(engine.recovery.logLost?.knownEnd?.index).toBe(how === "closed" ? 14 : undefined);
   });
 
-  it("an emptied segment prevents only a start that needs its entries, and no backup", async () => {
+  it("emptied segments prevent a start, and no backup of the entries before the gap", async () => {
     await stopped("killed");
     const [first, , , last] = segments() as [string, string, string, string];
-    const empty = (path: string) => writeFileSync(path, readFileSync(path).fill(0, 0, 8000));
-    empty(first);
-    await (await read(false)).close();
-    await expect(readLmdbEngine({ folder: directory, tables, mustBeIntact: true })).rejects.toThrow(first);
-    empty(last);
-    await expect(open()).rejects.toThrow("Segments of the log are missing");
+    for (const path of [first, last]) writeFileSync(path, readFileSync(path).fill(0, 0, 8000));
+    await expect(open()).rejects.toThrow(/zeros in the place of its header.*Segments of the log are missing/);
     await using engine = await read(true);
     expect([engine.log.last.index, engine.recovery.logLost]).toEqual([12, { knownEnd: undefined }]);
   });
@@ -298,15 +296,22 @@ describe("a stopped server whose log is missing", () => {
     const side = join(directory, "log", "side-2.wal");
     truncateSync(side);
     await expect(open()).rejects.toThrow(`replaced or truncated ${side}`);
+    rmSync(side);
+    await expect(verify()).rejects.toThrow("side files are missing");
     {
       await using saved = await read(true);
       expect(saved.recovery.logLost).toBeDefined();
     }
-    rmSync(side);
     await (await open()).close();
     truncateSync(side);
     await (await open()).close();
     expect([codes, readFileSync(side).length]).toEqual([["LOG_SIDE_FILES_MISSING"], 65_536]);
+  });
+
+  it("a state without its file is not intact, although the log can rebuild it", async () => {
+    await stopped("closed");
+    truncateSync(join(directory, "state", "data.mdb"));
+    await expect(verify()).rejects.toThrow("data.mdb is missing or empty");
   });
 
   it("a server that lacks only entries of its state has lost nothing", async () => {

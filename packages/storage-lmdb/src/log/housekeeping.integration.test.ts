@@ -6,7 +6,6 @@ import { describe, expect, it } from "vitest";
 import { MemoryFiles, TOUCHES, type Touch } from "../../test/memory-files.ts";
 import { type OpenedLog, openLog, turns } from "../../test/open-log.ts";
 import { checkSidesAfterCrash } from "../directory/file-watch.ts";
-import type { MetaRecord } from "../directory/meta.ts";
 import { recordBytes } from "./record.ts";
 import { isUnused, segmentNumberOf, sideNumberOf } from "./segment-names.ts";
 
@@ -32,6 +31,7 @@ class Subject {
     isInPlace: async () => true,
     remakeDirectory: async () => {},
     onRepaired: () => {},
+    onMisplaced: () => {},
     onLost: (path: string) => void this.lost.push(path),
     onTrimDue: (index: number) => void this.trims.push(index),
   };
@@ -103,7 +103,7 @@ class Subject {
       isReported = true;
     };
     const logger = { info: () => {}, warn: report };
-    await checkSidesAfterCrash(this.files, "log", this.record as MetaRecord, false, logger).catch(report);
+    await checkSidesAfterCrash(this.files, "log", { hasSideFiles: true, clean: undefined }, {}, logger).catch(report);
     if (!isReported)
       await this.verify().catch((error) => (error.code === "CORRUPT" ? report() : Promise.reject(error)));
     return !isReported;
@@ -198,6 +198,17 @@ describe("a log whose files another program touches", () => {
     await subject.append();
     await subject.check();
     expect(subject.lost).toEqual([active]);
+  });
+
+  // kills mutation: drop-empty-lost-segment
+  it("an idle log keeps no lost segment", async () => {
+    const subject = await new Subject().open(true);
+    for (const _ of [1, 2, 3]) {
+      subject.touch("copy", subject.active);
+      await subject.check();
+    }
+    await subject.log.close();
+    expect(subject.segments.filter((path) => subject.files.bytesOf(path)[0] !== 0)).toHaveLength(1);
   });
 
   // kills mutation: read-kept-file

@@ -127,11 +127,12 @@ export class LogFiles {
 
   /**
    * Lets appends go to side files from now on. The directory must have a format that programs refuse which do not read
-   * them.
+   * them. Resolves to whether they are open.
    */
-  allowSides(): Promise<void> {
+  async allowSides(): Promise<boolean> {
     this.#allowsSides = true;
-    return this.#writer.openSides();
+    await this.#writer.openSides();
+    return this.#writer.sideFiles.length > 0;
   }
 
   /** Gives all files their new suffix. The directory must have a format that programs refuse which do not know it. */
@@ -149,6 +150,9 @@ export class LogFiles {
       if (this.#isClosed || this.#isRestarting || this.#writer.failure) return;
       this.#isClosed = isLast;
       await this.#repair?.check(isLast).catch(() => {});
+      // No trim reaches a lost segment without entries at the log's beginning.
+      // mutation: drop-empty-lost-segment
+      if (this.#isSealed(0) && this.#segments[0]?.endIndex === this.base.index) this.dropTo(this.base.index);
     });
   }
 
@@ -273,7 +277,9 @@ export class LogFiles {
     return { sequence: this.#activeSegment().header.sequence, last: writer.last, offset: writer.offset };
   }
 
-  /** No commit follows the close. So lost entries that the state lacks are appended again, if they can still be read. */
+  /**
+   * No commit follows the close. So lost entries that the state lacks are appended again, if they can still be read.
+   */
   async #dropLost({ applied, readRest }: FinalState): Promise<void> {
     const { lostIndex } = this;
     const rest = lostIndex > applied.index ? await readRest().catch(() => []) : [];

@@ -83,13 +83,11 @@ export interface RecoveryInput {
   readonly hasWalSuffix?: boolean;
   /** The sequence number of a segment that was begun. The log must reach that far. */
   readonly newestSegment?: number | undefined;
-  /** Refuses a file with records and a header of zeros, even if the log is complete without it. */
-  readonly isStrict?: boolean | undefined;
 }
 
 /** Says that files of the log are missing. */
 interface Missing {
-  /** The segments that follow the gap. */
+  /** The segments that cannot be used: those that follow the gap, or one that was emptied. */
   readonly behind: readonly string[];
 }
 
@@ -98,7 +96,7 @@ export function missingOf(error: unknown): Missing | undefined {
   return (error as { readonly missing?: Missing }).missing;
 }
 
-export function asMissing({ message }: StorageError, behind: readonly Segment[] = []): StorageError {
+export function asMissing({ message }: StorageError, behind: readonly Pick<Segment, "path">[] = []): StorageError {
   const advice =
     "Segments of the log are missing. If they cannot be put back, rookery backup and rookery recover can use the state without them.";
   const missing: Missing = { behind: behind.map(({ path }) => path) };
@@ -256,9 +254,11 @@ async function inventory(input: RecoveryInput): Promise<Inventory> {
         if (spare === undefined && size <= segmentBytes && size >= Math.min(segmentBytes, SMALL_BYTES))
           spare = { path, size };
         else leftovers.push(path);
-      } else if (isZero(block, 0, block.length) && input.newestSegment !== undefined && !input.isStrict) {
-        // Another program has emptied the file while it was written. If its entries are needed, their absence shows.
-        leftovers.push(path);
+      } else if (isZero(block, 0, block.length)) {
+        // As when another program empties a file that is being written.
+        throw asMissing(corrupt(path, 0, 1, "the segment has records, and zeros in the place of its header"), [
+          { path },
+        ]);
       } else {
         // mutation: torn-header-of-reused-segment
         const zerosEnd = isReused(path) ? Math.min(size, SCAN_BYTES) : size;

@@ -15,20 +15,20 @@ export async function recoverRemainder(input: RecoveryInput): Promise<Recovered 
     return await recoverLog(input);
   } catch (error) {
     // mutation: corrupt-log-is-not-missing
-    const missing = missingOf(error);
-    if (missing === undefined) throw error;
+    if (missingOf(error) === undefined) throw error;
     const logLost = { knownEnd: clean?.last };
     const remove = async (isMeant: (name: string) => boolean): Promise<void> => {
       for (const name of await files.list(directory)) if (isMeant(name)) await files.remove(join(directory, name));
     };
-    await remove((name) => missing.behind.includes(join(directory, name)) || sideNumberOf(name) !== undefined);
-    const rest = await recoverLog({ ...input, clean: undefined, newestSegment: 0 }).catch(
-      async (cause: NodeJS.ErrnoException) => {
+    const recoverWithout = async (behind: readonly string[] = []): Promise<Recovered> => {
+      await remove((name) => behind.includes(join(directory, name)) || sideNumberOf(name) !== undefined);
+      return recoverLog({ ...input, clean: undefined, newestSegment: undefined }).catch(async (cause) => {
         if (cause.code !== "CORRUPT") throw cause;
+        if (missingOf(cause)?.behind.length) return recoverWithout(missingOf(cause)?.behind);
         await remove(isLogFile);
         return recoverLog({ ...input, start: { sequence: 1, generation: 1, position, begun: false } });
-      },
-    );
-    return { ...rest, logLost };
+      });
+    };
+    return { ...(await recoverWithout(missingOf(error)?.behind)), logLost };
   }
 }

@@ -21,6 +21,8 @@ export interface RepairHost {
   onRepaired(path: string): void;
   /** Called once, and only for the newest lost segment: the trim behind it covers the older ones. */
   onLost(path: string): void;
+  /** Called when a file is not the one that the log means, and nothing may be repaired. */
+  onMisplaced(path: string): void;
   /** Called after each check while the log has a lost segment, which ends with entry `index`. */
   onTrimDue(index: number): void;
 }
@@ -67,7 +69,7 @@ export class LogRepair {
     for (const file of writer.sideFiles) if (!(await leadsTo(files, file))) side = files.pathOf(file.path);
     const isSpareGone = spare !== undefined && !(await leadsTo(files, spare));
     const isBroken = lost !== undefined || side !== undefined || isSpareGone || this.#lost === active;
-    if (isBroken && !(await this.mayRepair())) return;
+    if (isBroken && !(await this.mayRepair())) return this.#host.onMisplaced(this.#log.directory);
     this.#checkedSequence = active.header.sequence;
     // mutation: notice-lost-segment
     if (lost !== undefined) this.lose(lost);
