@@ -2,7 +2,7 @@
  * Fails each write, flush, rename, removal and LMDB commit of a piece of work in turn. `IO_FAULT_SEEDS=20 SEED=7` tries
  * more errors and partial effects at each of them.
  */
-import { cpSync, readdirSync, rmSync } from "node:fs";
+import { cpSync, readdirSync, realpathSync, rmSync } from "node:fs";
 import { basename, join, relative, sep } from "node:path";
 import { GENESIS, type LogEntry, type StateChange, type StorageEngine, StorageError } from "@rookery/storage";
 import { entriesAfter } from "@rookery/storage/conformance";
@@ -21,7 +21,7 @@ vi.mock("lmdb", async (original) => {
   const open = (options: import("lmdb").RootDatabaseOptionsWithPath) => {
     // LMDB must not enlarge its mapping while its descriptors are broken.
     const root = lmdb.open({ ...options, mapSize: 2 ** 26 });
-    faults.intercept(root, options.path as string);
+    faults.intercept(root, realpathSync(join(options.path as string, "data.mdb")));
     return root;
   };
   return { ...lmdb, open };

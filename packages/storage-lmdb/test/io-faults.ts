@@ -10,7 +10,6 @@
  * being exchanged.
  */
 import * as fs from "node:fs";
-import { join } from "node:path";
 import type { Chance } from "@rookery/testkit/chance";
 import type { RootDatabase } from "lmdb";
 import type { File, Files } from "../src/directory/files.ts";
@@ -67,8 +66,7 @@ export class IoFaults {
   };
 
   /** Counts the transactions of an environment, too. */
-  intercept(root: RootDatabase, directory: string): void {
-    const path = join(directory, "data.mdb");
+  intercept(root: RootDatabase, path: string): void {
     const batch = root.batch.bind(root);
     root.batch = (act) => {
       const fault = this.#count("commit", path);

@@ -140,11 +140,6 @@ export function freeBytesOf({ type, bavail, bsize, frsize }: MediumStatus): numb
   return bavail * (frsize || (type === FUSE ? Math.min(bsize, USUAL_UNIT_BYTES) : bsize));
 }
 
-/** Whether overwriting a file's bytes takes new space. */
-export function copiesOnWrite({ type }: Pick<MediumStatus, "type">): boolean {
-  return COPYING.includes(type);
-}
-
 /** Whether directories of one device may have different amounts of free space. */
 export function hasProjectQuotas({ type }: Pick<MediumStatus, "type">): boolean {
   return type === XFS || type === EXT4;
@@ -198,7 +193,7 @@ export const realFiles: Files = {
     return (await statfs(path)).type === BTRFS;
   },
   async copiesOnWrite(path) {
-    return copiesOnWrite(await statfs(path));
+    return COPYING.includes((await statfs(path)).type);
   },
 };
 

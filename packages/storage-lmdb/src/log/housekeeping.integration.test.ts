@@ -227,7 +227,7 @@ describe("a log whose files another program touches", () => {
     const subject = await filled();
     await subject.commit();
     subject.touch(how, ...subject.files.paths);
-    await subject.append(9);
+    for (const count of [1, 8]) await subject.append(count);
     await subject.log.close();
     await subject.survive(SYNCED);
     expect(subject.log.firstIndex).toBe(11);
