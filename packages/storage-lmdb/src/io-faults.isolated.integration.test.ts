@@ -12,7 +12,8 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type Call, type Fault, IoFaults } from "../test/io-faults.ts";
 import { differences, keyOf } from "../test/small-disk.ts";
 import { FORMAT_WITH_RUNS, FORMAT_WITH_WAL_SUFFIX } from "./directory/meta.ts";
-import { openLmdbEngine } from "./index.ts";
+import { openLmdbEngine, readLmdbEngine } from "./index.ts";
+import { missingOf } from "./log/recovery.ts";
 import type { LmdbMedium } from "./medium.ts";
 
 const faults = new IoFaults();
@@ -60,6 +61,8 @@ class Subject {
   committed = PREPARED;
   /** True from the point at which an installation can no longer be given up. */
   isReplacing = false;
+  /** Entries up to here were in a segment that the work has deleted. Only the state has them. */
+  lostIndex = 0;
 
   constructor(
     readonly directory: string,
@@ -196,6 +199,7 @@ const WORK: Record<string, Work> = {
       await log.prepare();
       const directory = join(subject.directory, "log");
       rmSync(join(directory, readdirSync(directory).sort().at(-2) as string));
+      subject.lostIndex = PREPARED;
       await log.checkFiles();
     },
     isFatal: isEssential,
@@ -229,12 +233,18 @@ function copy(from: string, to: string): void {
 
 /** Opens the directory again, without faults. It must have everything that was acknowledged, and take more. */
 async function verify(subject: Subject): Promise<void> {
-  const { log, state } = await subject.open();
+  const engine = await subject.open().catch((error: Error) => {
+    // An engine that ended before it had left a lost segment is refused. Its state must still be there for a backup.
+    if (subject.lostIndex === 0 || subject.failure === undefined || !missingOf(error)) throw error;
+    return readLmdbEngine({ folder: subject.directory, tables: ["t"], mayLackLog: true });
+  });
+  const { log, state } = engine;
   expect(log.last.index).toBeGreaterThanOrEqual(subject.logged);
   expect(state.applied.index).toBeGreaterThanOrEqual(subject.committed);
   expect(differences(state, rowsAt(state.applied.index))).toEqual([]);
   expect(log.firstIndex).toBeLessThanOrEqual(state.applied.index + 1);
-  for (let index = log.firstIndex; index <= log.last.index; index++) {
+  if (engine !== subject.engine) return engine.close();
+  for (let index = Math.max(log.firstIndex, subject.lostIndex + 1); index <= log.last.index; index++) {
     const [entry] = await log.read(index, { entriesMax: 1, bytesMax: 1 });
     expect(payloadOf(index).equals((entry as LogEntry).payload)).toBe(true);
   }
