@@ -189,16 +189,19 @@ describe("a log whose files another program touches", () => {
   });
 
   // kills mutation: notice-refilled-segment
-  it("an emptied segment is lost although later writes have restored its size", async () => {
-    const subject = await filled();
-    const { active } = subject;
-    subject.touch("empty", active);
-    await subject.append(1, Buffer.alloc(subject.log.segments.usage.active.unusedBytes - recordBytes(0)));
-    expect(subject.files.bytesOf(active)).toHaveLength(16_384);
-    await subject.append();
-    await subject.check();
-    expect(subject.lost).toEqual([active]);
-  });
+  it.each([false, true])(
+    "an emptied segment is lost although writes restored its size; sealed: %s",
+    async (isSealed) => {
+      const subject = await filled();
+      const { active } = subject;
+      subject.touch("empty", active);
+      await subject.append(1, Buffer.alloc(subject.log.segments.usage.active.unusedBytes - recordBytes(0)));
+      expect(subject.files.bytesOf(active)).toHaveLength(16_384);
+      if (isSealed) await subject.append();
+      await subject.check();
+      expect(subject.lost).toEqual([active]);
+    },
+  );
 
   // kills mutation: drop-empty-lost-segment
   it("an idle log keeps no lost segment", async () => {
@@ -324,7 +327,12 @@ describe("a log whose files another program touches", () => {
       const touches = TOUCHES.slice(0, isEarly ? 3 : undefined);
       const renaming = chance.happens(0.2) ? log.segments.useWalSuffix() : undefined;
       await beside(turns(chance.below(10)));
-      for (const path of subject.files.paths) if (chance.happens(share)) subject.touch(chance.one(touches), path);
+      const { active } = subject;
+      for (const path of subject.files.paths) {
+        const how = chance.happens(share) ? chance.one(touches) : undefined;
+        // A halved segment that is filled before the next check has its header and its size. Only checksums notice it.
+        if (how !== undefined) subject.touch(how === "halve" && path === active ? "empty" : how, path);
+      }
       await beside(Promise.resolve(renaming));
       // What changes during one check is found by the next.
       if (!isEarly) for (const _ of [1, 2]) await beside(subject.check());

@@ -8,6 +8,7 @@
 import { leadsTo, unlessMissing, withFile } from "../directory/files.ts";
 import type { LogReader } from "./log-reader.ts";
 import type { LogWriter } from "./log-writer.ts";
+import { PADDING_BYTES_MAX } from "./record.ts";
 import type { RenamingFiles } from "./renaming-files.ts";
 import { readSegmentHeader, type Segment } from "./segment.ts";
 import type { SegmentPool } from "./segment-pool.ts";
@@ -60,9 +61,10 @@ export class LogRepair {
     const { files, segments, pool, writer, reader } = this.#log;
     const { spare } = pool;
     const active = segments.at(-1) as Segment;
+    const isFull = writer.offset + PADDING_BYTES_MAX >= active.size;
     let lost: Segment | undefined;
     for (const segment of segments.slice(segments.indexOf(this.#lost as Segment) + 1)) {
-      const isFinished = segment.header.sequence >= this.#checkedSequence && (segment !== active || isLast);
+      const isFinished = segment.header.sequence >= this.#checkedSequence && (segment !== active || isLast || isFull);
       if (!(await this.#isIntact(segment, isFinished))) lost = segment;
     }
     let side: string | undefined;
