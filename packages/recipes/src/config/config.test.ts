@@ -374,6 +374,19 @@ it("a Config takes a value that one read finds beside a refused one of another t
   expect(config.values).toEqual({ driver: "mysql", url: "new", pool: 6 });
 });
 
+// kills mutation: config-keeps-writes-apart
+it.each(["set", "delete"] as const)(
+  "a Config takes a separate %s between two writes of a refused value",
+  async (how) => {
+    const { zk, config } = await startDatabase();
+    await zk.transaction().set("/c/driver", "postgres").set("/c/pool", "6").commit();
+    await expect.poll(() => config.problems.size).toBe(2);
+    // Both writes are sent before the next read.
+    await Promise.all([how === "set" ? zk.set("/c/url", "new") : zk.delete("/c/url"), zk.set("/c/driver", "oracle")]);
+    await expect.poll(() => config.values).toEqual({ driver: "mysql", url: how === "set" ? "new" : "file", pool: 5 });
+  },
+);
+
 it("a new Config starts with the allowed values of a refused transaction", async () => {
   const { zk, open } = await startDatabase();
   await zk.transaction().set("/c/driver", "postgres").set("/c/url", "new").commit();

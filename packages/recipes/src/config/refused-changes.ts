@@ -17,9 +17,13 @@ interface Span {
 
 /** The writes of a value that are not in force. */
 interface Writes {
-  readonly all: Span;
+  /** The oldest first. Other transactions may lie between them. */
+  readonly all: readonly Span[];
   readonly last: Span;
 }
+
+/** So many writes of one value are told apart. Older ones become one span. */
+const SPANS_MAX = 1024;
 
 export class RefusedChanges {
   private readonly seen = new Map<string, Version | undefined>();
@@ -39,8 +43,8 @@ export class RefusedChanges {
       if (now?.mzxid !== before?.mzxid) {
         const last = now === undefined ? childChanges : { from: now.mzxid, to: now.mzxid };
         const isOnlyWrite = now === undefined || !this.seen.has(name) || isSuccessor(before, now);
-        const first = this.pending.get(name)?.all.from ?? (isOnlyWrite ? last.from : from);
-        this.pending.set(name, { all: { from: first, to: last.to }, last });
+        const span = isOnlyWrite ? last : { from, to: last.to };
+        this.pending.set(name, { all: append(this.pending.get(name)?.all ?? [], span), last });
       }
       this.seen.set(name, now);
       if (now !== undefined && now.mzxid > this.newest) this.newest = now.mzxid;
@@ -59,11 +63,20 @@ export class RefusedChanges {
     const causes = new Map([...refused].map((name) => [name, name]));
     // A value that waits holds back the rest of its own transactions. The loop visits the entries that it adds.
     for (const [blocked, cause] of causes)
-      for (const name of candidates)
-        if (!causes.has(name) && overlap(this.pending.get(name)?.last, this.pending.get(blocked)?.all))
+      for (const name of candidates) {
+        const last = this.pending.get(name)?.last;
+        if (!causes.has(name) && this.pending.get(blocked)?.all.some((span) => overlap(span, last)))
           causes.set(name, cause);
+      }
     return new Map([...causes].filter(([name, cause]) => name !== cause));
   }
+}
+
+function append(spans: readonly Span[], span: Span): Span[] {
+  const [oldest, second, ...rest] = spans;
+  // mutation: config-keeps-writes-apart
+  if (oldest === undefined || spans.length < SPANS_MAX) return [...spans, span];
+  return [{ from: oldest.from, to: (second ?? span).to }, ...rest, span];
 }
 
 function isSuccessor(before: Version | undefined, now: Version): boolean {
@@ -74,6 +87,6 @@ function next(version: number | undefined): number {
   return version === undefined ? Number.NaN : (version + 1) | 0;
 }
 
-function overlap(a: Span | undefined, b: Span | undefined): boolean {
-  return a !== undefined && b !== undefined && a.from <= b.to && b.from <= a.to;
+function overlap(a: Span, b: Span | undefined): boolean {
+  return b !== undefined && a.from <= b.to && b.from <= a.to;
 }
