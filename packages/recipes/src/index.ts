@@ -107,6 +107,7 @@ export {
   type Lock,
   type LockLease,
   type LockOptions,
+  Locks,
   type LossPolicy,
   type MultiLease,
   MultiLock,

@@ -66,6 +66,7 @@ const USES: Record<string, (path: string, own: string) => Promise<unknown>> = {
       latch.start(limits).then(() => latch.awaitLeadership(limits)),
     ),
   LeaderSelector: (path) => new recipes.LeaderSelector(zk, path, noop).run(limits),
+  Locks: (path, own) => new recipes.Locks(zk, path).withLock(own, noop, limits),
   Log: (path) => new recipes.Log(zk, path, text).append("a", limits),
   MultiLock: (path) => new recipes.MultiLock([new recipes.Mutex(zk, path)]).withLock(noop, limits),
   Mutex: (_, own) => new recipes.Mutex(zk, own, { reentrant: true }).withLock(noop, limits),

@@ -6,7 +6,7 @@ import type { Client } from "@rookery/client";
 import { describe, expect, it } from "vitest";
 import { LeaderLatch, LeaderSelector, MultiLock, Mutex, ReadWriteLock, Semaphore } from "../src/index.ts";
 import { bestRate, checkTidying, checkWinners, type Kind, offer, times } from "./lock-liveness.ts";
-import { inVirtualTime } from "./virtual-world.ts";
+import { inVirtualTime, type VirtualWorld } from "./virtual-world.ts";
 
 const SEED = Number(process.env.PROPERTY_SEED ?? 1);
 const IS_FULL = process.env.FAULT_PAIRS !== undefined;
@@ -70,30 +70,31 @@ describe("a path that somebody tidies", () => {
     }));
 });
 
-describe("ten times the load", () => {
+describe("overload", () => {
   const keepsItsRate = (kind: Kind) => async () => {
     for (const clients of CLIENT_COUNTS)
-      await inVirtualTime(SEED, async (world) => {
-        const best = await bestRate(world, kind, clients);
-        const { rate, longestWaitMs } = await offer(world, kind, { clients, rate: 10 * best, timeoutMs: TIMEOUT_MS });
-        expect(rate, `grants per second with ${clients} clients`).toBeGreaterThan(best / 2);
-        // The search for the holder's name comes on top.
-        expect(longestWaitMs).toBeLessThan(1.4 * TIMEOUT_MS + 50);
-      });
+      for (const factor of [4, 10])
+        await inVirtualTime(SEED, async (world) => {
+          const best = await bestRate(world, kind, clients);
+          const rate = await offer(world, kind, { clients, rate: factor * best, timeoutMs: TIMEOUT_MS });
+          expect(rate, `grants per second with ${clients} clients at ${factor} times the load`).toBeGreaterThan(
+            best / 2,
+          );
+        });
   };
   const triesWin = (kind: Kind) => async () => {
     for (const clients of CLIENT_COUNTS)
       await inVirtualTime(SEED, async (world) => {
         const best = await bestRate(world, kind, clients);
         const usual = await offer(world, kind, { clients, rate: best });
-        const { rate } = await offer(world, kind, { clients, rate: 10 * best });
-        expect(rate, `grants per second with ${clients} clients`).toBeGreaterThan(usual.rate / 3);
+        const rate = await offer(world, kind, { clients, rate: 10 * best });
+        expect(rate, `grants per second with ${clients} clients`).toBeGreaterThan(usual / 3);
       });
   };
 
-  // kills mutation: overtime
+  // kills mutation: overload-sheds
   it("an overloaded semaphore keeps most of its best rate", keepsItsRate(KINDS.semaphore));
-  // kills mutation: overtime-random
+  // kills mutation: overload-random
   it("an overloaded mutex keeps most of its best rate", keepsItsRate(KINDS.mutex));
   // kills mutation: lost-try-reads
   it("a stream of tries keeps winning a mutex", triesWin(KINDS.mutex));
@@ -103,20 +104,43 @@ describe("ten times the load", () => {
       it(`an overloaded ${name} keeps most of its best rate`, keepsItsRate(kind));
   }
 
-  it("a timeout is exact in a short queue, and a signal in any", () =>
-    inVirtualTime(SEED, async ({ client, sleep }) => {
-      const zk = await client(1, 0);
-      await new Mutex(zk, "/l").acquire();
-      const waitedMs = async (options: object) => {
-        const startMs = performance.now();
-        await new Mutex(zk, "/l").acquire(options).catch(() => {});
-        return Math.floor(performance.now() - startMs);
-      };
-      // The search for the holder's name takes two round trips.
-      expect(Math.max(...(await Promise.all(times(3, () => waitedMs({ timeoutMs: 400 })))))).toBeLessThan(403);
+  /** How long each of so many simultaneous callers waits for a lock that stays held. */
+  async function heldLock({ client }: VirtualWorld) {
+    const zk = await client(1, 0);
+    await new Mutex(zk, "/l").acquire();
+    const waitedMs = async (options: object) => {
+      const startMs = performance.now();
+      await new Mutex(zk, "/l").acquire(options).catch(() => {});
+      return Math.round(performance.now() - startMs);
+    };
+    return (callers: number, options: object) => Promise.all(times(callers, () => waitedMs(options)));
+  }
+
+  // kills mutation: overload-ends
+  it("waiters give up early only for a while after a timeout like theirs in a crowded queue", () =>
+    inVirtualTime(SEED, async (world) => {
+      const waits = await heldLock(world);
+      const expectExact = async (callers: number, timeoutMs: number) =>
+        expect(await waits(callers, { timeoutMs })).toEqual(times(callers, () => timeoutMs));
+      await expectExact(3, 400);
+      await expectExact(20, 100);
+      await expectExact(20, 400);
+      await expectExact(3, 400);
+      const [next, ...others] = await waits(20, { timeoutMs: 400 });
+      expect(next).toBe(400);
+      expect(Math.min(...others)).toBeGreaterThanOrEqual(240);
+      expect(others.filter((ms) => ms < 400).length).toBeGreaterThan(10);
+      await world.sleep(4000);
+      await expectExact(20, 400);
+    }));
+
+  it("a signal ends a wait at its time in an overloaded queue", () =>
+    inVirtualTime(SEED, async (world) => {
+      const waits = await heldLock(world);
+      await waits(20, { timeoutMs: 400 });
       const stop = new AbortController();
-      void sleep(400).then(() => stop.abort());
-      expect(Math.max(...(await Promise.all(times(20, () => waitedMs(stop)))))).toBeLessThan(401);
+      void world.sleep(400).then(() => stop.abort());
+      expect(await waits(20, stop)).toEqual(times(20, () => 400));
     }));
 });
 

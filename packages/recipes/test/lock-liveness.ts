@@ -79,26 +79,26 @@ export async function bestRate({ client }: VirtualWorld, kind: Kind, clientCount
   return meter.rate;
 }
 
-/** Callers arrive at random, whether or not earlier ones have ended. */
+/** Callers arrive at random, whether or not earlier ones have ended. None is granted or kept after its timeout. */
 export async function offer({ client, chance, sleep }: VirtualWorld, kind: Kind, load: Load) {
   const { rate, timeoutMs } = load;
   const clients = await Promise.all(times(load.clients, () => client(ROUND_TRIP_MS)));
   const path = `/load-${chance.below(1e6)}-key`;
   const meter = new Meter(kind);
-  let longestWaitMs = 0;
   const call = async (caller: number) => {
     const lock = kind.lock(chance.one(clients), path, caller);
     const startMs = performance.now();
     const lease = await (timeoutMs === undefined ? lock.tryAcquire() : lock.acquire({ timeoutMs })).catch((error) => {
       if (!isCoordinationError(error, "TIMEOUT")) throw error;
     });
-    longestWaitMs = Math.max(longestWaitMs, performance.now() - startMs);
+    // The sums of fractional times are rounded.
+    if (timeoutMs !== undefined) expect(performance.now() - startMs, "the wait").toBeLessThan(timeoutMs + 0.001);
     if (lease !== undefined) await meter.hold(lease);
   };
   const calls: Promise<void>[] = [];
   for (; !meter.isOver; await sleep(chance.between(0, 2000 / rate))) calls.push(call(calls.length));
   await Promise.all(calls);
-  return { rate: meter.rate, longestWaitMs };
+  return meter.rate;
 }
 
 /** Counts the grants after a warm-up, in which the queue fills. */

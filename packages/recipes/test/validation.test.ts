@@ -11,8 +11,9 @@ const schema = { size: recipes.setting.number({ default: 1 }) };
 /** For each recipe: the arguments between its path and its options, and the options that it needs. */
 const RECIPES: Readonly<Record<string, readonly [between: readonly unknown[], options?: object]>> = {
   ...Object.fromEntries(
-    `AtomicValue Barrier ChildrenCache Counter DelayQueue Group IdGenerator IdQueue JobQueue LeaderLatch Log Mutex NodeCache
-    PersistentNode PriorityQueue Queue ReadWriteLock ServiceDiscovery SharedCount TransactionCoordinator TreeCache`
+    `AtomicValue Barrier ChildrenCache Counter DelayQueue Group IdGenerator IdQueue JobQueue LeaderLatch Locks Log Mutex
+    NodeCache PersistentNode PriorityQueue Queue ReadWriteLock ServiceDiscovery SharedCount TransactionCoordinator
+    TreeCache`
       .split(/\s+/)
       .map((name) => [name, [[]]]),
   ),
@@ -59,8 +60,17 @@ const METHODS: Readonly<Record<string, Readonly<Record<string, readonly unknown[
     unschedule: ["s"],
     schedules: [],
   },
-  LeaderLatch: { start: [], awaitLeadership: [], changes: [], leader: [], participants: [], close: [] },
-  LeaderSelector: { run: [], leader: [], close: [] },
+  LeaderLatch: {
+    start: [],
+    awaitLeadership: [],
+    changes: [],
+    leader: [],
+    participants: [],
+    proclaim: ["a"],
+    close: [],
+  },
+  LeaderSelector: { run: [], proclaim: ["a"], leader: [], close: [] },
+  Locks: { withLock: ["key", noop] },
   Log: {
     append: [1],
     bounds: [],

@@ -19,6 +19,8 @@ export interface VirtualWorld {
   /** A client whose round trips take this long on average. Each direction varies by `jitter`, a share of that. */
   client(roundTripMs: number, jitter?: number): Promise<Client>;
   sleep(ms: number): Promise<void>;
+  /** Moves the clients' clock on without running a timer, as synchronous work does. */
+  block(ms: number): void;
 }
 
 /** A run that lasts longer has a call that never ends. */
@@ -38,11 +40,12 @@ export async function inVirtualTime<T>(seed: number, act: (world: VirtualWorld) 
   const network = Chance.stream(seed, "network");
   const random = Chance.stream(seed, "random");
   const delays: (() => number)[] = [];
+  let blockedMs = 0;
   let member: Member;
   const restore = replaceAll([
     [globalThis, "setTimeout", (task: () => void, ms = 0) => timerOf(after(Math.max(1, ms), task))],
     [globalThis, "clearTimeout", (timer?: { stop?(): void }) => timer?.stop?.()],
-    [performance, "now", runtime.monotonicMs],
+    [performance, "now", () => clock.now + blockedMs],
     [Date, "now", runtime.wallMs],
     [Math, "random", () => random.fraction()],
     // A client's port is the number of its link.
@@ -59,6 +62,9 @@ export async function inVirtualTime<T>(seed: number, act: (world: VirtualWorld) 
         return connect(`127.0.0.1:${port}`);
       },
       sleep: (ms) => new Promise((resolve) => clock.after(ms, resolve)),
+      block(ms) {
+        blockedMs += ms;
+      },
     });
   };
   let isOver = false;

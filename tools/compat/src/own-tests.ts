@@ -18,10 +18,11 @@ const SUBJECTS = {
 /** Tests that search for faults or leaks, or measure time. Their successors run in this checkout. */
 const SEARCHES = /\b(soak|leak|faults|promises|one-way|sleep|property|flood|overload)\.[\w.]*test\.ts$/;
 /**
- * Matches the names of all tests but those that compare a README with the exports, look for leaks in private fields, or
- * compile against the directories beside their own, which have no build here.
+ * Matches the names of all tests but those that compare a README or a table with the exports, look for leaks in private
+ * fields, or compile against the directories beside their own, which have no build here.
  */
-const WANTED_NAMES = "^(?!.*(README (names|has) every|memory is flat|a CommonJS project with module node16))";
+const WANTED_NAMES =
+  "^(?!.*(README (names|has) every|table has every recipe|memory is flat|a CommonJS project with module node16))";
 const THIRD_PARTY = ["node_modules", "apps/examples/node_modules"];
 const IMPORT = /^(?:import|export) (type )?(?:([\w*{}\s,]+?) from )?"([^"]+)";/gm;
 /** Fewer tests than this mean that the selection is broken. */

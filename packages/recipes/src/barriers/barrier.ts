@@ -3,6 +3,7 @@
 import { type Acl, type Client, isCoordinationError, type OptionRules, rules } from "@rookery/client";
 import { createIfMissing, expectedCodes, retryTransient } from "../support/calls.ts";
 import { checkRecipe } from "../support/checks.ts";
+import { checkDeadline } from "../support/deadline.ts";
 import { about, limit, type WaitOptions } from "../support/waiting.ts";
 import { whenGone } from "../support/when-gone.ts";
 
@@ -64,6 +65,9 @@ export class Barrier {
    */
   wait(options?: WaitOptions): Promise<void> {
     const { client, path } = this;
-    return limit(about(client, "waiting for the barrier", path), options, (signal) => whenGone(client, path, signal));
+    return limit(about(client, "waiting for the barrier", path), options, async (signal) => {
+      await whenGone(client, path, signal);
+      checkDeadline(signal);
+    });
   }
 }

@@ -15,6 +15,7 @@ import {
 import { Bell } from "../support/bell.ts";
 import { expectedCodes, ifExists, isInterruption, retryTransient, unwatch } from "../support/calls.ts";
 import { checkRecipe, POSITIVE_INTEGER } from "../support/checks.ts";
+import { checkDeadline } from "../support/deadline.ts";
 import type { AnyTransaction } from "../support/once.ts";
 import { noteWrite, withBackgroundWrite } from "../support/progress.ts";
 import { deleteGuaranteed } from "../support/protected-create.ts";
@@ -84,7 +85,10 @@ export class DoubleBarrier {
     const member: Member = { path: undefined, hasPassed: false, ready: undefined };
     this.member = member;
     try {
-      await limit(about(this.client, "entering", this.path), options, (signal) => this.whenReady(member, signal));
+      await limit(about(this.client, "entering", this.path), options, async (signal) => {
+        await this.whenReady(member, signal);
+        checkDeadline(signal);
+      });
       member.hasPassed = true;
     } catch (error) {
       this.member = undefined;
@@ -157,12 +161,12 @@ export class DoubleBarrier {
         if (own === undefined || own.ephemeralOwner !== client.sessionId) {
           // The znode belongs to a session that has expired, here or on the servers. For the others this member has
           // left.
-          if (own !== undefined) await deleteGuaranteed(client, path);
+          if (own !== undefined) await abortable(deleteGuaranteed(client, path), signal);
           member.path = undefined;
         } else if (ready !== undefined && ready.czxid < own.czxid) {
           // `ready` was created between the read and the create of `join`. Check again whether its members are still
           // in.
-          await deleteGuaranteed(client, path);
+          await abortable(deleteGuaranteed(client, path), signal);
           member.path = undefined;
         } else if (ready !== undefined || wasCreated) {
           // `ready` may have been created just after the read. Get its zxid: without that, nobody would recognise and
@@ -207,7 +211,8 @@ export class DoubleBarrier {
         member.ready = ready.czxid;
         return true;
       } catch (error) {
-        if (isCoordinationError(error) && error.outcome === "unknown") await deleteGuaranteed(client, path);
+        if (isCoordinationError(error) && error.outcome === "unknown")
+          await abortable(deleteGuaranteed(client, path), signal);
         if (!isCoordinationError(error, "NO_NODE") && (!isInterruption(error) || error === signal.reason)) throw error;
         signal.throwIfAborted();
       }

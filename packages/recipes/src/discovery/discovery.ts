@@ -34,7 +34,8 @@ import { messageOf } from "../support/describe-error.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { Leftovers } from "../support/leftovers.ts";
 import { notify, reportProblem } from "../support/notify.ts";
-import { checkWait, type WaitOptions } from "../support/waiting.ts";
+import { withBackgroundWrite } from "../support/progress.ts";
+import { checkWait, limit, type WaitOptions, within } from "../support/waiting.ts";
 import { type InstanceCodec, jsonInstances, type ServiceInstance } from "./instance.ts";
 import { roundRobin, type Strategy } from "./strategies.ts";
 
@@ -199,13 +200,17 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
    * The instances of a service as they are now, sorted by id. @throws the codec's error if it cannot read one of them.
    */
   async query(name: string, options: CallLimit = {}): Promise<ServiceInstance<Payload>[]> {
-    const ids = await this.childrenOf(this.pathOf(name), options);
-    const found: ServiceInstance<Payload>[] = [];
-    for (let at = 0; at < ids.length; at += READS) {
-      const part = await Promise.all(ids.slice(at, at + READS).map((id) => this.find(name, id, options)));
-      found.push(...part.filter((instance) => instance !== undefined));
-    }
-    return found;
+    const path = this.pathOf(name);
+    return limit(`reading ${path}`, options, async (signal) => {
+      const each = { signal, timeoutMs: options.timeoutMs };
+      const ids = await this.childrenOf(path, each);
+      const found: ServiceInstance<Payload>[] = [];
+      for (let at = 0; at < ids.length; at += READS) {
+        const part = await Promise.all(ids.slice(at, at + READS).map((id) => this.find(name, id, each)));
+        found.push(...part.filter((instance) => instance !== undefined));
+      }
+      return found;
+    });
   }
 
   /**
@@ -252,7 +257,8 @@ export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
     const nodes = [...this.registered.values()].map(({ node }) => node.close(options));
     this.registered.clear();
     const left = awaitCleanUp(this.client, `closing ${this.path}`, options, this.leftovers.allRemoved());
-    await Promise.all([...nodes, left, ...[...this.open].map((each) => each[Symbol.asyncDispose]())]);
+    const caches = Promise.all([...this.open].map((each) => each[Symbol.asyncDispose]()));
+    await Promise.all([...nodes, left, withBackgroundWrite(within(`closing ${this.path}`, options, caches))]);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -12,14 +12,16 @@ import {
 } from "../support/contender-options.ts";
 import { limitNamingHolder } from "../support/contenders.ts";
 import { Place } from "../support/create-sequencer.ts";
+import { checkDeadline } from "../support/deadline.ts";
 import { Hold } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
 import type { Leftovers } from "../support/leftovers.ts";
 import { problemsTo, throwLater, warn } from "../support/notify.ts";
 import { type ProblemEvents, Recovery, retryingLeftovers } from "../support/recovery.ts";
 import { type Queue, Ticket } from "../support/ticket.ts";
-import { aborted, about, checkWait, follow, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
+import { aborted, about, checkWait, follow, limit, WAIT_RULES, type WaitOptions, within } from "../support/waiting.ts";
 import { type Participant, participants } from "./participants.ts";
+import { proclaim } from "./proclaim.ts";
 import { ShortTerms } from "./short-terms.ts";
 
 /**
@@ -131,7 +133,8 @@ export class LeaderLatch implements AsyncDisposable {
   async start(options: WaitOptions = {}): Promise<void> {
     checkWait("start", options);
     if (this.closing.signal.aborted) throw this.closedError();
-    this.started ??= this.begin(options);
+    if (this.started !== undefined) return within(`starting ${this.path}`, options, this.started);
+    this.started = this.begin(options);
     return this.started;
   }
 
@@ -144,12 +147,12 @@ export class LeaderLatch implements AsyncDisposable {
   awaitLeadership(options: WaitOptions = {}): Promise<Lease> {
     return limitNamingHolder(about(this.client, "waiting to lead", this.path), this.queue, options, async (signal) => {
       for (;;) {
-        signal.throwIfAborted();
         const { lease } = this;
         if (lease !== undefined) return lease;
         if (this.isOver) throw this.failure?.error ?? this.closedError();
         if (this.started === undefined) throw badArgument(`The latch ${this.path} is not started: start it first.`);
         await this.nextChange(signal);
+        checkDeadline(signal);
       }
     });
   }
@@ -177,6 +180,17 @@ export class LeaderLatch implements AsyncDisposable {
         return;
       } else await this.nextChange(signal);
     }
+  }
+
+  /**
+   * Publishes a value while this participant leads. It replaces the `id` that {@link observeLeader}, `leader` and
+   * Curator show, until the participant queues again. Of several calls the last one wins.
+   *
+   * @throws CoordinationError `BAD_ARGUMENTS` if this participant does not lead; the reason of the lease's signal if it
+   *   is deposed meanwhile; `TIMEOUT`, `ABORTED` …
+   */
+  proclaim(value: string, options: WaitOptions = {}): Promise<void> {
+    return proclaim(this.client, this.path, this.lease, value, options);
   }
 
   /** All participants in order; the first one leads. */

@@ -19,6 +19,7 @@ import {
   type ContenderOptions,
   contenderOptions,
 } from "../support/contender-options.ts";
+import { checkDeadline } from "../support/deadline.ts";
 import { Hold } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
 import type { Leftovers } from "../support/leftovers.ts";
@@ -27,6 +28,7 @@ import { hasTemporaryCause, type ProblemEvents, Recovery, retryingLeftovers } fr
 import { contend, type Queue } from "../support/ticket.ts";
 import { checkWait, follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { type Participant, participants } from "./participants.ts";
+import { proclaim } from "./proclaim.ts";
 import { ShortTerms } from "./short-terms.ts";
 
 export interface LeaderSelectorOptions extends ContenderOptions {
@@ -137,6 +139,17 @@ export class LeaderSelector implements AsyncDisposable {
     return true;
   }
 
+  /**
+   * Publishes a value while this participant leads. It replaces the `id` that {@link observeLeader}, `leader` and
+   * Curator show, until the participant queues again. Of several calls the last one wins.
+   *
+   * @throws CoordinationError `BAD_ARGUMENTS` if this participant does not lead; the reason of the lease's signal if it
+   *   is deposed meanwhile; `TIMEOUT`, `ABORTED` …
+   */
+  proclaim(value: string, options: WaitOptions = {}): Promise<void> {
+    return proclaim(this.client, this.path, this.lease, value, options);
+  }
+
   /** All participants in order; the first one leads. */
   participants(options: WaitOptions = {}): Promise<readonly Participant[]> {
     return participants(this.client, this.path, options);
@@ -210,7 +223,7 @@ export class LeaderSelector implements AsyncDisposable {
     else onAbort(signal, end);
     this.hold = hold;
     try {
-      signal.throwIfAborted();
+      checkDeadline(signal);
       if (hold.signal.aborted) return false;
       await this.terms.measure(() => this.lead(hold));
     } catch (error) {
@@ -220,7 +233,9 @@ export class LeaderSelector implements AsyncDisposable {
       this.hold = undefined;
       this.leftovers.remove(() => hold.release(NO_TIMEOUT));
       // A refused release is retried in the background, so the selector can queue again.
-      await whileConnected(this.client, hold.release()).catch((error) => this.autoRequeue || Promise.reject(error));
+      await whileConnected(this.client, hold.release(), signal).catch(
+        (error) => this.autoRequeue || Promise.reject(error),
+      );
     }
     return true;
   }

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { watches } from "../../test/watches.ts";
-import { untilAborted, worldOfTest } from "../../test/world.ts";
+import { OPCODE, untilAborted, worldOfTest } from "../../test/world.ts";
+import { requestRevocation } from "../locks/index.ts";
 import { LeaderLatch, LeaderSelector, observeLeader } from "./index.ts";
 
 const NOBODY = { done: false, value: undefined };
@@ -51,6 +52,57 @@ it("an observer follows a selector, and watches nothing but the leader's znode",
     .poll(() => watches(world.server.port, world.server.chroot))
     .toEqual([expect.stringContaining(selector.lease?.path as string)]);
   await leaders.return();
+});
+
+it("an observer with followData yields each value that the leader proclaims, and no request for revocation", async () => {
+  const { zk, join } = await open();
+  const leaders = observeLeader(zk, "/e/leader", { followData: true });
+  const [a, b] = [await join("a"), await join("b")];
+  const { path, token } = await a.awaitLeadership();
+  expect((await leaders.next()).value?.id).toBe("a");
+  await a.proclaim("a:1");
+  expect((await leaders.next()).value).toMatchObject({ id: "a:1", token });
+  const next = leaders.next();
+  await a.proclaim("a:1");
+  await requestRevocation(zk, path);
+  // The observer's two reads come before the third reply.
+  for (let trips = 0; trips < 3; trips++) await zk.sync("/");
+  await a.proclaim("a:2");
+  expect((await next).value?.id).toBe("a:2");
+  expect([a.isLeader, (await b.leader())?.id]).toEqual([true, "a:2"]);
+  await a.close();
+  expect((await leaders.next()).value?.id).toBe("b");
+});
+
+it("only a leader proclaims, and its value ends with its znode", async () => {
+  const { join } = await open();
+  const [a, b] = [await join("a"), await join("b")];
+  const lease = await a.awaitLeadership();
+  await expect(b.proclaim("b:1")).rejects.toThrow("only the leader");
+  await expect(a.proclaim("__REVOKE__")).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
+  await a.proclaim("a:1");
+  const [late] = await Promise.allSettled([a.proclaim("a:2"), lease.release()]);
+  expect(late).toMatchObject({ reason: { code: "ABORTED" } });
+  await expect.poll(async () => (await b.participants()).map(({ id }) => id)).toEqual(["b", "a"]);
+});
+
+it("the last value that a selector proclaims wins although a reply is lost", async () => {
+  const { world, candidates } = await open();
+  const lead = async () => {
+    void world.server.loseNextReply({ opcode: OPCODE.setData, session: candidates.sessionId });
+    await Promise.all(["1", "2", "3"].map((value) => selector.proclaim(value)));
+    expect((await selector.leader())?.id).toBe("3");
+  };
+  const selector = new LeaderSelector(candidates, "/e/leader", lead, { lossPolicy: "session" });
+  await selector.run();
+});
+
+it("a leader that is deposed while it proclaims learns that the outcome is unknown", async () => {
+  const { world, candidates, join } = await open();
+  const a = await join("a");
+  await a.awaitLeadership();
+  void world.server.loseNextReply({ opcode: OPCODE.setData, session: candidates.sessionId });
+  await expect(a.proclaim("a:1")).rejects.toMatchObject({ code: "CONNECTION_LOSS", outcome: "unknown" });
 });
 
 it("an observer survives a broken connection and an expired session", async () => {

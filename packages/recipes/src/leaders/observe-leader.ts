@@ -6,6 +6,7 @@ import { checkRecipe, SIGNAL_RULES } from "../support/checks.ts";
 import { contender } from "../support/contenders.ts";
 import { throwLater, warn } from "../support/notify.ts";
 import { Recovery } from "../support/recovery.ts";
+import { REVOKE } from "../support/ticket.ts";
 import { childPath, inOrder } from "../support/ticket-names.ts";
 import { limit } from "../support/waiting.ts";
 import type { Participant } from "./participants.ts";
@@ -13,11 +14,17 @@ import type { Participant } from "./participants.ts";
 export interface ObserveLeaderOptions {
   /** Aborting it ends the iterator with `ABORTED`. */
   readonly signal?: AbortSignal | undefined;
+  /** Whether a leader is yielded again when it changes its `id` with `proclaim`. Its `token` stays. Default false. */
+  readonly followData?: boolean | undefined;
   /** Called when a server refuses a read, which is retried after a backoff. Default: the process warns. */
   readonly onProblem?: ((error: Error) => void) | undefined;
 }
 
-const OBSERVE_RULES: OptionRules<ObserveLeaderOptions> = { ...SIGNAL_RULES, onProblem: rules.function };
+const OBSERVE_RULES: OptionRules<ObserveLeaderOptions> = {
+  ...SIGNAL_RULES,
+  followData: rules.boolean,
+  onProblem: rules.function,
+};
 
 /**
  * Yields the current leader of the election at `path`, and then each new one. Undefined means that nobody leads. It
@@ -28,7 +35,7 @@ const OBSERVE_RULES: OptionRules<ObserveLeaderOptions> = { ...SIGNAL_RULES, onPr
  * ```
  *
  * - **It only reads**, and watches the leader's znode. Candidates that come and go behind the leader cost nothing.
- * - **A reader that is slow to ask** gets only the newest leader, so a short term may be missed.
+ * - **A reader that is slow to ask** gets only the newest leader and value, so a short term may be missed.
  * - **A connection breaks, the session expires:** nothing is yielded until the servers answer again. The last leader
  *   may be out of date meanwhile. A leader is the one that the servers see, which may not have noticed it yet.
  *
@@ -43,7 +50,7 @@ export function observeLeader(
   return leaders(client, path, options);
 }
 
-async function* leaders(client: Client, path: string, { signal, onProblem }: ObserveLeaderOptions) {
+async function* leaders(client: Client, path: string, { signal, followData, onProblem }: ObserveLeaderOptions) {
   const what = `observing the leader of ${path}`;
   const recovery = new Recovery(client, (error) => {
     try {
@@ -58,16 +65,21 @@ async function* leaders(client: Client, path: string, { signal, onProblem }: Obs
   try {
     let leader = await read();
     for (;;) {
-      const last = leader?.token;
+      const last = leader;
       yield leader;
       do {
         await limit(what, { signal }, (each) => watcher.bell.wait(each));
         leader = await read();
-      } while (leader?.token === last);
+      } while (leader?.token === last?.token && !(followData && isProclaimed(leader, last)));
     }
   } finally {
     watcher.unwatchAllBut(undefined);
   }
+}
+
+/** A request for revocation overwrites the leader's data too, but is not the leader's value. */
+function isProclaimed(leader: Participant | undefined, last: Participant | undefined): boolean {
+  return leader?.id !== last?.id && leader?.id !== REVOKE;
 }
 
 class LeaderWatcher {

@@ -2,6 +2,8 @@
  * Tells whether a function awaits the current code, or has only started it. AsyncLocalStorage sees no difference, but
  * V8's asynchronous stack trace lists the functions that await the current one.
  *
+ * This inference is deprecated, since it depends on the compiler and the runtime. Add no case to it.
+ *
  * **Invariant**: the answer errs only towards "no". The trace follows `await`, `then` and combinators such as
  * `Promise.all`. It ends at a callback, and at a promise with several handlers.
  */

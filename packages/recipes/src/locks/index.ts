@@ -1,9 +1,10 @@
-/** Locks: mutex, read-write lock, semaphore, multi-lock, and revocation. */
+/** Locks: mutex, locks by key, read-write lock, semaphore, multi-lock, and revocation. */
 export type { ContenderOptions } from "../support/contender-options.ts";
 export type { Contender } from "../support/contenders.ts";
 export type { LockLease } from "../support/hold.ts";
 export type { Lease, LossPolicy, Work } from "../support/lease.ts";
 export type { WaitOptions } from "../support/waiting.ts";
+export { Locks } from "./locks.ts";
 export { type MultiLease, MultiLock } from "./multi-lock.ts";
 export { Mutex, type MutexOptions } from "./mutex.ts";
 export { type Lock, type LockOptions, QueueLock, requestRevocation } from "./queue-lock.ts";

@@ -5,13 +5,14 @@ import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
 import { badArgument, withMethods } from "../support/checks.ts";
 import { describeOwnHold } from "../support/contenders.ts";
 import { keepPlace, Place, placeOf } from "../support/create-sequencer.ts";
+import { inTime } from "../support/deadline.ts";
 import type { LockLease } from "../support/hold.ts";
 import type { Lease, Work } from "../support/lease.ts";
 import { checkWait, follow, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import { partsOf } from "./parts.ts";
 import { type Lock, withLease } from "./queue-lock.ts";
 import type { Run } from "./reentry.ts";
-import type { DoubleFunction, LeaseFunction, UnionFunction, WorkFunction } from "./signatures.ts";
+import type { WorkFunction } from "./signatures.ts";
 
 /** The leases of all locks of a {@link MultiLock}. */
 export interface MultiLease extends Lease {
@@ -36,8 +37,9 @@ const LOCK = withMethods("a lock, such as a Mutex", "acquire", "tryAcquire");
  * await both.withLock(async ({ signal }) => transfer({ signal }));
  * ```
  *
- * It is as fair as its locks are: it waits in one queue at a time, and holds what it has. Code inside `withLock` gets
- * those of its locks again that are re-entrant, as through another object: see {@link Mutex}.
+ * It is as fair as its locks are: it waits in one queue at a time, and holds what it has. Re-entering one of its locks
+ * inside `withLock` is deprecated, as through another object: see {@link Mutex}. Pass the lease on instead, or nest the
+ * `withLock` of re-entrant locks in the order of their paths.
  */
 export class MultiLock implements Lock {
   /** The path of the first lock. */
@@ -69,9 +71,9 @@ export class MultiLock implements Lock {
       missing = lock;
       return lock.acquire({ signal });
     };
-    const take = (signal: AbortSignal) => this.take(signal, place, acquire);
+    const take = (signal: AbortSignal) => inTime(signal, this.take(signal, place, acquire));
     try {
-      return (await limit("acquiring several locks", options, take, WAIT_RULES, place.overtime)) as MultiLease;
+      return (await limit("acquiring several locks", options, take, WAIT_RULES, place.patience)) as MultiLease;
     } catch (error) {
       if (!isCoordinationError(error, "TIMEOUT")) throw error;
       const { code, message, outcome, path = missing.path, operation, cause } = error;
@@ -84,22 +86,19 @@ export class MultiLock implements Lock {
   /** Does not wait for other holders. Returns undefined if somebody else holds one of the locks. */
   tryAcquire(options: WaitOptions = {}): Promise<MultiLease | undefined> {
     const place = placeOf(options?.signal);
-    const take = (signal: AbortSignal) => this.take(signal, place, (lock, each) => lock.tryAcquire({ signal: each }));
-    return limit("acquiring several locks", options, take, WAIT_RULES, place.overtime);
+    const take = (signal: AbortSignal) =>
+      inTime(
+        signal,
+        this.take(signal, place, (lock, each) => lock.tryAcquire({ signal: each })),
+      );
+    return limit("acquiring several locks", options, take, WAIT_RULES, place.patience);
   }
 
   /** Acquires all locks, calls `act` and releases all locks. */
-  withLock<T>(act: WorkFunction<MultiLease, T>, options?: WaitOptions): Promise<T>;
-  /** For a union of locks. */
-  withLock<T>(act: UnionFunction<T>, options?: WaitOptions): Promise<T>;
-  /** Not callable: see {@link DoubleFunction}. */
-  withLock<T>(this: never, act: DoubleFunction, options?: WaitOptions): Promise<T>;
-  /** The signature of releases before `workSignal`. */
-  withLock<T>(act: LeaseFunction<MultiLease, T>, options?: WaitOptions): Promise<T>;
-  withLock<T>(act: (lease: MultiLease & Work) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
+  withLock<T>(act: WorkFunction<MultiLease, T>, options: WaitOptions = {}): Promise<T> {
     let runs: Run[] = [];
-    const acquire = async () => {
-      const lease = await this.acquire(options);
+    const acquire = async (left: WaitOptions) => {
+      const lease = await this.acquire(left);
       runs = [];
       return enterChains(lease, runs) as MultiLease;
     };
@@ -107,7 +106,13 @@ export class MultiLock implements Lock {
       const run = runs[at];
       return run === undefined ? act(lease) : run(() => inChains(lease, at + 1));
     };
-    return withLease(undefined, acquire, typeof act === "function" ? (lease) => inChains(lease, 0) : act, options);
+    return withLease(
+      undefined,
+      this.path,
+      acquire,
+      typeof act === "function" ? (lease) => inChains(lease, 0) : act,
+      options,
+    );
   }
 
   private async take(
@@ -125,7 +130,7 @@ export class MultiLock implements Lock {
       try {
         for (const lock of this.inOrder) {
           // The queue of the first lock decides the order of this object's callers, also after a loss.
-          keepPlace(attempt.signal, held.size === 0 ? place : new Place(place.overtime));
+          keepPlace(attempt.signal, held.size === 0 ? place : new Place(place.patience));
           const lease = await acquire(lock, attempt.signal);
           if (lease === undefined) return undefined;
           held.set(lock, lease);

@@ -18,10 +18,10 @@ export interface MutexOptions extends LockOptions {
   readonly reentrant?: boolean | undefined;
 }
 
-const MUTEX_RULES: OptionRules<MutexOptions> = { ...CONTENDER_RULES, reentrant: rules.boolean };
+export const MUTEX_RULES: OptionRules<MutexOptions> = { ...CONTENDER_RULES, reentrant: rules.boolean };
 
 /**
- * A lock with one holder at a time, in the order of the requests.
+ * A lock with one holder at a time, in the order of the requests. For a lock per key, use {@link Locks}.
  *
  * ```ts
  * const mutex = new Mutex(client, "/locks/report");
@@ -48,12 +48,12 @@ const MUTEX_RULES: OptionRules<MutexOptions> = { ...CONTENDER_RULES, reentrant: 
  * znode goes when all of these leases have been released. After a loss of the lock, such calls fail with its reason.
  * `acquire` begins no such chain, since nobody could tell where it ends.
  *
- * Another re-entrant instance with the same client and path gets the lock too, if the function awaits its call. Such
- * calls take turns, so parallel branches that make an instance each still exclude each other. A call that the function
- * only starts queues like any other. So does one that it awaits through a callback, a promise with several handlers or
- * code compiled for ES2016 or older, since V8's asynchronous stack trace ends there: such a call needs the same
- * instance. A call in `Promise.race`, `any` or `all` counts as awaited, and keeps its lease if the function goes on
- * without it.
+ * Deprecated: another re-entrant instance with the same client and path gets the lock too, if V8's asynchronous stack
+ * trace shows that the function awaits its call. The first such call gives a `DeprecationWarning`. Such calls take turns
+ * among themselves. A call in `Promise.race`, `any` or `all` counts as awaited, and keeps its lease if the function goes
+ * on without it. The trace ends at a callback, a promise with several handlers or code compiled for ES2016 or older, and
+ * Bun has none. The call then queues behind its caller like one that the function only starts, and the process gets the
+ * warning `ROOKERY_NESTED_LOCK`. Share one instance, or use {@link Locks}.
  *
  * Layout: `<path>/_c_<uuid>-lock-<digits>`, ephemeral, below containers, as in Curator's InterProcessMutex. Every
  * ephemeral child that ends in ten digits counts, so this lock also waits for kazoo's Lock and for go-zookeeper's Lock.

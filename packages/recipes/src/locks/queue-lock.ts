@@ -10,14 +10,16 @@ import { checkRecipe } from "../support/checks.ts";
 import { type CheckedContender, type ContenderOptions, contenderOptions } from "../support/contender-options.ts";
 import { type Contender, contenders, limitNamingHolder } from "../support/contenders.ts";
 import { placeOf } from "../support/create-sequencer.ts";
+import { endOf, inTime, timeoutError } from "../support/deadline.ts";
 import { Hold, type LockLease } from "../support/hold.ts";
 import type { Lease, Work } from "../support/lease.ts";
 import { contend, type Queue, REVOKE, type Ticket } from "../support/ticket.ts";
 import { about, checkWait, follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { tryUnlessBlocked } from "./lost-tries.ts";
+import { warningIfNested } from "./nesting.ts";
 import { partsOf } from "./parts.ts";
 import type { Reentry, Run } from "./reentry.ts";
-import type { DoubleFunction, LeaseFunction, UnionFunction, WorkFunction } from "./signatures.ts";
+import type { WorkFunction } from "./signatures.ts";
 
 /**
  * A lock with one holder, or with a limited number of holders: a mutex, half of a read-write lock, a semaphore, a
@@ -79,10 +81,11 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
     if (again !== undefined) return again;
     this.reentry?.checkMayWait();
     const place = placeOf(options.signal);
-    const wait = (signal: AbortSignal) =>
-      contend(this.queue, signal, (ticket) => this.leaseOf(ticket), undefined, place);
-    const take = (signal: AbortSignal) => (this.reentry?.take(signal, true, wait) ?? wait(signal)) as Promise<L>;
-    return limitNamingHolder(about(this.client, "acquiring", this.path), this.queue, options, take, place.overtime);
+    const stays = warningIfNested(this.client, this.path);
+    const wait = (signal: AbortSignal) => contend(this.queue, signal, (ticket) => this.leaseOf(ticket), stays, place);
+    const take = (signal: AbortSignal) =>
+      inTime(signal, this.reentry?.take(signal, true, wait) ?? wait(signal)) as Promise<L>;
+    return limitNamingHolder(about(this.client, "acquiring", this.path), this.queue, options, take, place.patience);
   }
 
   /**
@@ -98,7 +101,7 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
     const leaseOf = (ticket: Ticket) => this.leaseOf(ticket);
     const attempt = (signal: AbortSignal) =>
       tryUnlessBlocked(queue, signal, () => contend(queue, signal, leaseOf, async () => false, place));
-    const take = (signal: AbortSignal) => this.reentry?.take(signal, false, attempt) ?? attempt(signal);
+    const take = (signal: AbortSignal) => inTime(signal, this.reentry?.take(signal, false, attempt) ?? attempt(signal));
     return limit(about(this.client, "acquiring", this.path), options, take);
   }
 
@@ -107,27 +110,23 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
    * was lost meanwhile. So pass `lease.signal` on to the work, or `lease.workSignal`, which the caller's `signal`
    * aborts too. If the servers do not answer the release, it goes on in the background.
    */
-  withLock<T>(act: WorkFunction<L, T>, options?: WaitOptions): Promise<T>;
-  /** For a union of locks. */
-  withLock<T>(act: UnionFunction<T>, options?: WaitOptions): Promise<T>;
-  /** Not callable: see {@link DoubleFunction}. */
-  withLock<T>(this: never, act: DoubleFunction, options?: WaitOptions): Promise<T>;
-  /** The signature of releases before `workSignal`. */
-  withLock<T>(act: LeaseFunction<L, T>, options?: WaitOptions): Promise<T>;
-  async withLock<T>(act: (lease: L & Work) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
+  async withLock<T>(act: WorkFunction<L, T>, options: WaitOptions = {}): Promise<T> {
     checkArgument("The function of withLock", act, rules.function);
-    checkWait("withLock", options);
-    const { client, reentry } = this;
-    if (reentry === undefined) return withLease(client, () => this.acquire(options), act, options);
+    const { client, path, reentry } = this;
+    if (reentry === undefined) return withLease(client, path, (left) => this.acquire(left), act, options);
     let run: Run = (inner) => inner();
-    const acquire = async () => {
-      const again = reentry.again();
-      if (again !== undefined) return again;
-      const entered = reentry.enter(await this.acquire(options), true);
+    const enter = async (left: WaitOptions) => {
+      const entered = reentry.enter(await this.acquire(left), true);
       run = entered.run;
       return entered.lease;
     };
-    return withLease(client, acquire, (lease) => run(() => act(lease)), options);
+    return withLease(
+      client,
+      path,
+      (left) => reentry.again() ?? enter(left),
+      (lease) => run(() => act(lease)),
+      options,
+    );
   }
 
   /** All holders and waiters, in order. */
@@ -143,21 +142,37 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
 
 /**
  * Calls `act` under a lease, then releases the lease. A lease that was lost before `act` could begin is exchanged for
- * another.
+ * another, in the time that is left. `act` never begins after the timeout.
  *
  * @param client - The client of the lock; undefined if there are several.
+ * @param acquire - Returns the lease itself if there is nothing to wait for.
  */
 export async function withLease<L extends Lease, T>(
   client: Client | undefined,
-  acquire: () => L | Promise<L>,
+  path: string,
+  acquire: (options: WaitOptions) => L | Promise<L>,
   act: (lease: L & Work) => T | Promise<T>,
   options: WaitOptions,
 ): Promise<T> {
   checkArgument("The function of withLock", act, rules.function);
-  let lease = await acquire();
-  for (; lease.signal.aborted; lease = await acquire()) lease.release().catch(() => {});
-  const work = options?.signal === undefined ? undefined : new AbortController();
-  const unfollow = work && follow(work, [lease.signal, options.signal]);
+  checkWait("withLock", options);
+  const { signal, timeoutMs = Number.POSITIVE_INFINITY } = options ?? {};
+  const endMs = endOf(timeoutMs);
+  let lease: L;
+  for (let left = options; ; ) {
+    const acquiring = acquire(left);
+    lease = await acquiring;
+    // Other holders may have worked since the grant. So nothing is awaited between this check and `act`.
+    const leftMs = Math.ceil(endMs - performance.now());
+    // mutation: work-in-time
+    const isLate = leftMs <= 0 && acquiring !== lease;
+    if (!isLate && !lease.signal.aborted) break;
+    lease.release().catch(() => {});
+    if (leftMs <= 0) throw timeoutError(`acquiring ${path}`, timeoutMs, path);
+    if (Number.isFinite(leftMs)) left = { signal, timeoutMs: leftMs };
+  }
+  const work = signal === undefined ? undefined : new AbortController();
+  const unfollow = work && follow(work, [lease.signal, signal]);
   try {
     return await act(Object.assign(lease, { workSignal: work?.signal ?? lease.signal }));
   } finally {
@@ -165,7 +180,7 @@ export async function withLease<L extends Lease, T>(
     const released = lease.release();
     unfollow?.();
     if (lost) released.catch(() => {});
-    else await whileConnected(client, released);
+    else await whileConnected(client, released, signal);
   }
 }
 

@@ -12,12 +12,13 @@ import { retryTransient } from "../support/calls.ts";
 import { checkRecipe } from "../support/checks.ts";
 import { CONTENDER_RULES } from "../support/contender-options.ts";
 import { type Contender, contenders } from "../support/contenders.ts";
+import { inTime } from "../support/deadline.ts";
 import { Hold, isReliable, type LockLease } from "../support/hold.ts";
 import { noteWrite } from "../support/progress.ts";
 import { deleteGuaranteed } from "../support/protected-create.ts";
 import { type Queue, Ticket } from "../support/ticket.ts";
 import { isReader, READ, WRITE } from "../support/ticket-names.ts";
-import { about, checkWait, limit, type WaitOptions } from "../support/waiting.ts";
+import { about, checkWait, limit, type WaitOptions, within } from "../support/waiting.ts";
 import { holdOf, type LockOptions, QueueLock } from "./queue-lock.ts";
 import { Chains } from "./reentry.ts";
 
@@ -131,7 +132,8 @@ class WriteHold extends Hold implements WriteLease {
 
   async downgrade(options: WaitOptions = {}): Promise<LockLease> {
     checkWait("downgrade", options);
-    this.downgraded ??= limit(`downgrading ${this.path}`, options, (signal) => this.becomeReader(signal));
+    if (this.downgraded !== undefined) return within(`downgrading ${this.path}`, options, this.downgraded);
+    this.downgraded = limit(`downgrading ${this.path}`, options, (signal) => inTime(signal, this.becomeReader(signal)));
     return this.downgraded;
   }
 

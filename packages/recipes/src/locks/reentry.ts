@@ -2,13 +2,13 @@
  * Re-entrant locks: a chain of asynchronous calls that holds a lock gets further leases on the same znode.
  *
  * The object that began the chain gets them at once. Any other object of the same lock is a guest if the chain's
- * function awaits it, and would otherwise wait for itself. If not, it is a contender like any other.
+ * function awaits it, and would otherwise wait for itself. If not, it is a contender like any other. Guests are
+ * deprecated.
  *
  * **Invariant**: the guests of an exclusive chain hold one at a time. A guest's `withLock` begins a chain of its own,
  * whose guests take turns in the same way.
  */
 
-import { AsyncLocalStorage } from "node:async_hooks";
 import { type Client, CoordinationError, isCoordinationError, type SessionState, type Zxid } from "@rookery/client";
 import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
 import { Bell } from "../support/bell.ts";
@@ -18,9 +18,10 @@ import type { LockLease } from "../support/hold.ts";
 import type { LossPolicy } from "../support/lease.ts";
 import { errorOfCall } from "../support/progress.ts";
 import { backoffMs } from "../support/recovery.ts";
-import { childPath, queueKey } from "../support/ticket-names.ts";
-import { checkWait, follow, type WaitOptions } from "../support/waiting.ts";
+import { childPath } from "../support/ticket-names.ts";
+import { checkWait, follow, type WaitOptions, within } from "../support/waiting.ts";
 import { isAwaitedBy, markAwaiter } from "./awaiters.ts";
+import { type Holder, holdersAround, isHolderOf, runAsHolder, warnOfInference } from "./nesting.ts";
 import { Turns } from "./turns.ts";
 
 /** Calls `act` in a chain. The chain consists of what `act` calls and starts. */
@@ -53,7 +54,7 @@ interface Downgradable extends LockLease {
 }
 
 /** A chain, and the lease that it holds. A downgrade changes that. */
-interface Held {
+interface Held extends Holder {
   readonly chains: Chains;
   readonly isOwned: boolean;
   /** The mark of the chain's function, once that runs. */
@@ -64,26 +65,22 @@ interface Held {
   isExclusive: boolean;
 }
 
-/**
- * The chains that the current code is in, the innermost last. All locks share one AsyncLocalStorage: before Node 24,
- * each storage that was ever used slows every `await` of the process.
- */
-const storage = new AsyncLocalStorage<readonly Held[]>();
+/** The chains that the current code is in, the innermost last. */
+function chainsAround(): readonly Held[] {
+  return holdersAround().filter((holder): holder is Held => "chains" in holder);
+}
 
 /** The chains of one lock object. */
 export class Chains {
   private readonly client: Client;
   private readonly path: string;
   private readonly isMutex: boolean;
-  /** Equal for the objects of one lock within a session. */
-  private readonly key: string;
   private readonly lossPolicy: LossPolicy;
 
   constructor(client: Client, path: string, kind: "mutex" | "read-write", options: ContenderOptions) {
     this.client = client;
     this.path = path;
     this.isMutex = kind === "mutex";
-    this.key = `${kind} ${queueKey(client, path)}`;
     this.lossPolicy = contenderOptions(options).lossPolicy;
   }
 
@@ -121,6 +118,10 @@ export class Chains {
 
   private enter<L>(lease: LockLease, isExclusive: boolean, isOwned: boolean, share: (held: Held) => L) {
     const held: Held = {
+      client: this.client,
+      path: this.path,
+      isOver: () => held.shared.isOver,
+      isBlocking: () => !held.guests.isClosed && mayBlock(held.shared),
       chains: this,
       isOwned,
       mark: "",
@@ -129,10 +130,9 @@ export class Chains {
       isExclusive: isExclusive || exclusiveShares.has(lease),
     };
     const run: Run = (act) => {
-      const outer = (storage.getStore() ?? []).filter(({ shared }) => !shared.isOver);
       const awaiter = async () => {
         try {
-          return await storage.run([...outer, held], act);
+          return await runAsHolder(held, act);
         } finally {
           held.guests.close();
         }
@@ -163,8 +163,11 @@ export class Chains {
     if (endTurn === undefined) return this.take(call);
     try {
       // The chain may have released, lost or downgraded its lease meanwhile.
-      if (mayBlock(host.shared) && (host.isExclusive || !needsExclusive))
-        return share(stillHeld(host), this.guestOf(host, endTurn));
+      if (mayBlock(host.shared) && (host.isExclusive || !needsExclusive)) {
+        const lease = share(stillHeld(host), this.guestOf(host, endTurn));
+        warnOfInference(this.path);
+        return lease;
+      }
     } catch (error) {
       endTurn();
       throw error;
@@ -224,16 +227,14 @@ export class Chains {
 
   /** The chain that this object began, unless its lease has been released. */
   private owned(): Held | undefined {
-    return storage.getStore()?.findLast(({ chains, isOwned, shared }) => chains === this && isOwned && !shared.isOver);
+    return chainsAround().findLast(({ chains, isOwned, shared }) => chains === this && isOwned && !shared.isOver);
   }
 
   /** The innermost chain of this lock whose function still runs, and whose znode would block the caller. */
   private host(): Held | undefined {
-    // mutation: chain-by-path
-    const isSameLock = ({ client, key }: Chains) => key === this.key && client.events === this.client.events;
-    return storage
-      .getStore()
-      ?.findLast(({ chains, guests, shared }) => isSameLock(chains) && !guests.isClosed && mayBlock(shared));
+    return chainsAround().findLast(
+      (held) => held.chains.isMutex === this.isMutex && isHolderOf(held, this.client, this.path) && held.isBlocking(),
+    );
   }
 }
 
@@ -363,7 +364,7 @@ class WriteShare extends Share implements Downgradable {
   async downgrade(options?: WaitOptions): Promise<LockLease> {
     checkWait("downgrade", options);
     const { held, shared } = this;
-    if (this.downgraded !== undefined) return this.downgraded;
+    if (this.downgraded !== undefined) return within(`downgrading ${this.path}`, options, this.downgraded);
     this.signal.throwIfAborted();
     if (shared.count > 1 || !("downgrade" in shared.lease))
       throw badArgument(`${this.path} cannot be downgraded while other leases on it are held.`);

@@ -19,15 +19,15 @@ import {
 } from "../support/contender-options.ts";
 import { type Contender, contenders, limitNamingHolder } from "../support/contenders.ts";
 import { type Place, placeOf } from "../support/create-sequencer.ts";
+import { inTime } from "../support/deadline.ts";
 import { Hold, isReliable, type LockLease } from "../support/hold.ts";
-import type { Work } from "../support/lease.ts";
 import { errorOfCall } from "../support/progress.ts";
 import { contend, type Queue, Ticket } from "../support/ticket.ts";
 import { childPath, queueKey } from "../support/ticket-names.ts";
 import { aborted, about, follow, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import { partsOf } from "./parts.ts";
 import { type Lock, withLease } from "./queue-lock.ts";
-import type { DoubleFunction, LeaseFunction, UnionFunction, WorkFunction } from "./signatures.ts";
+import type { WorkFunction } from "./signatures.ts";
 import { type Capacity, superviseTry } from "./tries.ts";
 
 export interface SemaphoreOptions extends ContenderOptions {
@@ -122,9 +122,9 @@ export class Semaphore implements Lock {
     const place = placeOf(options?.signal);
     const take = async (signal: AbortSignal) => {
       this.checkCount(count);
-      return (await this.take(count, signal, place, true)) as readonly LockLease[];
+      return (await inTime(signal, this.take(count, signal, place, true))) as readonly LockLease[];
     };
-    return limitNamingHolder(about(this.client, "acquiring", this.path), this.leases, options, take, place.overtime);
+    return limitNamingHolder(about(this.client, "acquiring", this.path), this.leases, options, take, place.patience);
   }
 
   /** Takes `count` leases. Returns undefined if not as many are free, or if somebody waits already. */
@@ -132,21 +132,14 @@ export class Semaphore implements Lock {
     const place = placeOf(options?.signal);
     const take = (signal: AbortSignal) => {
       this.checkCount(count);
-      return this.take(count, signal, place, false);
+      return inTime(signal, this.take(count, signal, place, false));
     };
-    return limit(about(this.client, "acquiring", this.path), options, take, WAIT_RULES, place.overtime);
+    return limit(about(this.client, "acquiring", this.path), options, take, WAIT_RULES, place.patience);
   }
 
   /** Acquires a lease, acts and releases it. */
-  withLock<T>(act: WorkFunction<LockLease, T>, options?: WaitOptions): Promise<T>;
-  /** For a union of locks. */
-  withLock<T>(act: UnionFunction<T>, options?: WaitOptions): Promise<T>;
-  /** Not callable: see {@link DoubleFunction}. */
-  withLock<T>(this: never, act: DoubleFunction, options?: WaitOptions): Promise<T>;
-  /** The signature of releases before `workSignal`. */
-  withLock<T>(act: LeaseFunction<LockLease, T>, options?: WaitOptions): Promise<T>;
-  withLock<T>(act: (lease: LockLease & Work) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
-    return withLease(this.client, () => this.acquire(options), act, options);
+  withLock<T>(act: WorkFunction<LockLease, T>, options: WaitOptions = {}): Promise<T> {
+    return withLease(this.client, this.path, (left) => this.acquire(left), act, options);
   }
 
   /** The holders of the leases, the oldest first. The last one may still be waiting for its turn. */

@@ -13,11 +13,13 @@ import {
 import type { CacheOptions, CacheState } from "../caches/cache.ts";
 import { ChildrenCache } from "../caches/caches.ts";
 import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
-import { limitsOf } from "../support/calls.ts";
+import { ifExists, limitsOf } from "../support/calls.ts";
 import { checkRecipe, NAME, POSITIVE_INTEGER, WITHOUT_ACL } from "../support/checks.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { Leftovers } from "../support/leftovers.ts";
-import { checkWait, limit, type WaitOptions } from "../support/waiting.ts";
+import { withBackgroundWrite } from "../support/progress.ts";
+import { childPath } from "../support/ticket-names.ts";
+import { checkWait, limit, type WaitOptions, within } from "../support/waiting.ts";
 import { PersistentNode } from "./persistent-node.ts";
 
 export interface Member {
@@ -146,7 +148,11 @@ export class GroupMember implements AsyncDisposable {
   /** Leaves the group. If the call is given up, the removal goes on in the background. */
   async close(options: WaitOptions = {}): Promise<void> {
     checkWait("close", options);
-    await Promise.all([this.group.close(), this.node.close(options)]);
+    const unwatched = this.group.close();
+    await Promise.all([
+      this.node.close(options),
+      withBackgroundWrite(within(`closing ${this.group.path}`, options, unwatched)),
+    ]);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -216,19 +222,12 @@ export class Party implements AsyncDisposable {
 
   /** The identifiers of all participants at this moment, sorted. */
   async participants(options: { readonly signal?: AbortSignal | undefined } = {}): Promise<string[]> {
-    const found = await Promise.all(
-      (await this.names(options)).map(async (name) => {
-        try {
-          return (
-            await this.client.get(`${this.path === "/" ? "" : this.path}/${name}`, limitsOf(options))
-          ).data.toString();
-        } catch (error) {
-          if (isCoordinationError(error, "NO_NODE")) return undefined;
-          throw error;
-        }
-      }),
-    );
-    return found.filter((identifier) => identifier !== undefined).sort();
+    return limit(`reading ${this.path}`, options, async (signal) => {
+      const each = { ...limitsOf(options), signal };
+      const read = (name: string) => ifExists(this.client.get(childPath(this.path, name), each));
+      const found = await Promise.all((await this.names({ signal, timeoutMs: each.timeoutMs })).map(read));
+      return found.flatMap((one) => (one === undefined ? [] : [one.data.toString()])).sort();
+    });
   }
 
   /** How many participants there are at this moment. */
@@ -240,7 +239,7 @@ export class Party implements AsyncDisposable {
     return this.leave();
   }
 
-  private async names(options: { readonly signal?: AbortSignal | undefined }): Promise<string[]> {
+  private async names(options: WaitOptions): Promise<string[]> {
     checkWait(`reading ${this.path}`, options);
     try {
       const { children } = await this.client.getChildren(this.path, limitsOf(options));

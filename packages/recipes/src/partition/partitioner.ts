@@ -20,13 +20,14 @@ import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
 import { pause } from "../support/bell.ts";
 import { expectedCodes, unwatch } from "../support/calls.ts";
 import { checkRecipe, ITERABLE, POSITIVE_INTEGER, SIGNAL_RULES, WITHOUT_ACL } from "../support/checks.ts";
+import { checkDeadline } from "../support/deadline.ts";
 import { Deferred } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import type { Leftovers } from "../support/leftovers.ts";
 import { problemsTo } from "../support/notify.ts";
 import { deleteGuaranteed, protectedCreate } from "../support/protected-create.ts";
 import { type ProblemEvents, Recovery, retryingLeftovers } from "../support/recovery.ts";
-import { abortable, aborted, about, checkWait, follow, type WaitOptions, within } from "../support/waiting.ts";
+import { abortable, aborted, about, checkWait, follow, limit, type WaitOptions } from "../support/waiting.ts";
 
 /**
  * - `allocating`: the member waits until the members have settled and the items of its share are free. It owns nothing.
@@ -175,7 +176,12 @@ export class SetPartitioner implements AsyncDisposable {
     if (this.hasEnded) throw this.endError();
     const waiter = new Deferred<Share>();
     this.waiters.push(waiter);
-    return within(about(this.client, "partitioning", this.path), options, waiter.promise).finally(() => {
+    const wait = async (signal: AbortSignal) => {
+      const share = await abortable(waiter.promise, signal);
+      checkDeadline(signal);
+      return share;
+    };
+    return limit(about(this.client, "partitioning", this.path), options, wait).finally(() => {
       this.waiters = this.waiters.filter((each) => each !== waiter);
     });
   }

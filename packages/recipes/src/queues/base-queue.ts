@@ -170,7 +170,8 @@ export abstract class BaseQueue<T> {
 
   /**
    * Takes the first item that nobody is working on; undefined if there is none. Only one caller gets an item, and the
-   * item is taken once even if replies are lost.
+   * item is taken once even if replies are lost. No removal begins after the timeout. The reply to one that is under
+   * way is awaited for 250 ms more, since the item would be lost otherwise.
    *
    * @throws CoordinationError with outcome `unknown` if the item may have been taken and lost: the session expired
    *   before the reply came, or the call was given up. If an item cannot be decoded, the codec's error is thrown, and

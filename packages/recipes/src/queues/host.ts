@@ -23,10 +23,15 @@ export interface QueueHost<T = unknown> {
 export type Write = (transaction: AnyTransaction) => AnyTransaction;
 
 /** Commits exactly once, see `OnceWriter`. Creates the queue if the transaction needs it. */
-export async function commitOnce(host: QueueHost, write: Write, signal: AbortSignal): Promise<void> {
+export async function commitOnce(
+  host: QueueHost,
+  write: Write,
+  signal: AbortSignal,
+  isIrreplaceable = false,
+): Promise<void> {
   for (;;) {
     try {
-      return await onceWriter(host.client, host.locksPath, host.acl).commit(write, signal);
+      return await onceWriter(host.client, host.locksPath, host.acl).commit(write, signal, isIrreplaceable);
     } catch (error) {
       const { code, operation, path = "" } = error instanceof TransactionError ? error : ({} as TransactionError);
       if (code !== "NO_NODE" || operation !== "create" || !path.startsWith(`${host.path}/`)) throw error;

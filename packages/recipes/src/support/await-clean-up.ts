@@ -7,6 +7,7 @@
  */
 import type { Client } from "@rookery/client";
 import { pause } from "./bell.ts";
+import { msLeft } from "./deadline.ts";
 import { withBackgroundWrite } from "./progress.ts";
 import { TIMER_MS_MAX, type WaitOptions, within } from "./waiting.ts";
 
@@ -68,15 +69,25 @@ async function untilGivenUp(client: Client | undefined, removal: Promise<unknown
 /**
  * Waits for `removal` only while there is a connection. Without one the removal may take long, and the lease that it
  * removes is invalid anyway.
+ *
+ * @param signal - That of the surrounding call, whose deadline ends the wait too.
  */
-export async function whileConnected(client: Client | undefined, removal: Promise<unknown>): Promise<void> {
+export async function whileConnected(
+  client: Client | undefined,
+  removal: Promise<unknown>,
+  signal?: AbortSignal,
+): Promise<void> {
   if (client === undefined) {
     await removal;
     return;
   }
   removal.catch(() => {});
   let checkState = () => {};
+  let timer: NodeJS.Timeout | undefined;
+  const leftMs = msLeft(signal);
   const disconnected = new Promise<void>((resolve) => {
+    if (leftMs <= 0) resolve();
+    else if (leftMs <= TIMER_MS_MAX) timer = setTimeout(resolve, leftMs);
     checkState = () => {
       if (client.state !== "connected") resolve();
     };
@@ -86,6 +97,7 @@ export async function whileConnected(client: Client | undefined, removal: Promis
   try {
     await Promise.race([removal, disconnected]);
   } finally {
+    clearTimeout(timer);
     client.events.off("state", checkState);
   }
 }

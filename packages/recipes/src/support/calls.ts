@@ -12,6 +12,7 @@ import {
   type SessionState,
   type WatchListener,
 } from "@rookery/client";
+import { msLeft } from "./deadline.ts";
 import { noteWrite } from "./progress.ts";
 
 /** How long to wait for a reply that is on its way, in milliseconds. */
@@ -156,18 +157,25 @@ export async function ifExists<T>(call: Promise<T>): Promise<T | undefined> {
 
 /**
  * Runs a write, and gives its reply time to arrive. Without the reply the outcome is unknown, so `act` is aborted only
- * `GRACE_MS` after `signal`. Without a connection no reply can arrive, and `act` is aborted at once.
+ * `GRACE_MS` after `signal`, but not after the call's deadline. Without a connection no reply can arrive, and `act` is
+ * aborted at once.
+ *
+ * @param isIrreplaceable - Whether giving up would lose data. The grace period then outlasts the deadline.
  */
 export async function withGrace<T>(
   client: Client,
   signal: AbortSignal | undefined,
   act: (late: AbortSignal | undefined) => Promise<T>,
+  isIrreplaceable = false,
 ): Promise<T> {
   if (signal === undefined || signal.aborted || client.state !== "connected") return act(signal);
   const late = new AbortController();
   let timer: NodeJS.Timeout | undefined;
   const abort = () => {
-    timer = setTimeout(() => late.abort(signal.reason), GRACE_MS);
+    // mutation: grace-ends-at-deadline
+    const graceMs = isIrreplaceable ? GRACE_MS : Math.min(GRACE_MS, msLeft(signal));
+    if (graceMs > 0) timer = setTimeout(() => late.abort(signal.reason), graceMs);
+    else late.abort(signal.reason);
   };
   onAbort(signal, abort);
   try {

@@ -9,8 +9,8 @@ import {
   type Zxid,
 } from "@rookery/client";
 import { expectedCodes, ifExists, retryTransient } from "./calls.ts";
-import type { Overtime } from "./overtime.ts";
 import { isEphemeral } from "./owner.ts";
+import type { Patience } from "./patience.ts";
 import type { Queue } from "./ticket.ts";
 import { childPath, inOrder, isTicketName } from "./ticket-names.ts";
 import { TicketTracker } from "./ticket-tracker.ts";
@@ -27,7 +27,7 @@ export interface Contender {
   readonly session: SessionId;
 }
 
-/** How long the search for the holder's name may take, in milliseconds. */
+/** How long the search for the holder's name may take, in milliseconds. It begins so long before a call's timeout. */
 const HOLDER_LOOKUP_MS = 250;
 /** A search ends when so many tickets have gone meanwhile: the queue then moves faster than it can be read. */
 const GONE_MAX = 2;
@@ -36,7 +36,7 @@ const LONG_QUEUE = 64;
 const HOLDER_KEPT_MS = 1000;
 
 /** The searches for holders, by session and absolute path. Waiters that time out together share one. */
-const searches = new WeakMap<Client["events"], Map<string, Promise<string>>>();
+const searches = new WeakMap<Client["events"], Map<string, Promise<Contender | undefined>>>();
 
 /** All holders and waiters, in order. Those that go meanwhile are left out. */
 export async function contenders(client: Client, path: string, signal: AbortSignal): Promise<readonly Contender[]> {
@@ -48,24 +48,39 @@ export async function contenders(client: Client, path: string, signal: AbortSign
 }
 
 /**
- * Like {@link limit}, for a call that waits for a turn. A `TIMEOUT` names the first contender at `path`, if that can be
- * found out soon, and says if the caller's own client is a holder.
+ * Like {@link limit}, for a call that waits for a turn. A `TIMEOUT` names the first contender at `path`, if that was
+ * found out shortly before, and says if the caller's own client is a holder.
  */
 export async function limitNamingHolder<T>(
   what: CallDescription,
-  { client, path }: Pick<Queue, "client" | "path">,
+  queue: Pick<Queue, "client" | "path">,
   options: WaitOptions,
   act: (signal: AbortSignal) => Promise<T>,
-  overtime?: Overtime,
+  patience?: Patience,
 ): Promise<T> {
+  let holder: Contender | undefined;
+  let timer: NodeJS.Timeout | undefined;
+  const lookUp = async () => {
+    holder = await findHolder(queue);
+  };
+  const wait = (signal: AbortSignal) => {
+    const timeoutMs = options?.timeoutMs;
+    if (timeoutMs !== undefined) timer = setTimeout(lookUp, Math.max(timeoutMs / 2, timeoutMs - HOLDER_LOOKUP_MS));
+    return act(signal);
+  };
   try {
-    return await limit(what, options, act, WAIT_RULES, overtime);
+    return await limit(what, options, wait, WAIT_RULES, patience);
   } catch (error) {
     if (!isCoordinationError(error, "TIMEOUT")) throw error;
-    const { code, message, outcome, operation, cause } = error;
-    const own = describeOwnHold({ client, path });
-    const text = `${message}${await describeHolder(client, path)}${own}`;
-    throw new CoordinationError(code, text, { outcome, path: error.path ?? path, operation, cause });
+    const { code, message, outcome, path = queue.path, operation, cause } = error;
+    throw new CoordinationError(code, `${message}${describeHolder(queue, holder)}`, {
+      outcome,
+      path,
+      operation,
+      cause,
+    });
+  } finally {
+    clearTimeout(timer);
   }
 }
 
@@ -74,9 +89,19 @@ export function describeOwnHold({ client, path }: Pick<Queue, "client" | "path">
   return TicketTracker.of(client, path)?.isHeld === true ? "; the caller's own client holds it" : "";
 }
 
-function describeHolder(client: Client, path: string): string | Promise<string> {
-  if (client.state !== "connected") return `: the client is ${client.state}`;
-  const all = searches.get(client.events) ?? new Map<string, Promise<string>>();
+function describeHolder(queue: Pick<Queue, "client" | "path">, holder: Contender | undefined): string {
+  const { state, sessionId } = queue.client;
+  const own = describeOwnHold(queue);
+  if (state !== "connected") return `: the client is ${state}${own}`;
+  // A ticket of this session that does not hold the lock may be the caller's own.
+  if (holder === undefined || (holder.session === sessionId && own === "")) return own;
+  const who = holder.id === "" ? "" : `${JSON.stringify(holder.id)}, `;
+  return `: it is held by ${who}session ${formatSessionId(holder.session)}, ${holder.path}${own}`;
+}
+
+function findHolder({ client, path }: Pick<Queue, "client" | "path">): Promise<Contender | undefined> | undefined {
+  if (client.state !== "connected") return undefined;
+  const all = searches.get(client.events) ?? new Map<string, Promise<Contender | undefined>>();
   searches.set(client.events, all);
   const key = `${client.chroot}${path}`;
   let isLong = true;
@@ -86,22 +111,20 @@ function describeHolder(client: Client, path: string): string | Promise<string> 
     let gone = 0;
     for (const name of names) {
       const first = await contender(client, path, name, signal);
-      if (first === undefined && isTicketName(name) && ++gone === GONE_MAX) break;
-      if (first === undefined) continue;
-      const who = first.id === "" ? "" : `${JSON.stringify(first.id)}, `;
-      return `: it is held by ${who}session ${formatSessionId(first.session)}, ${first.path}`;
+      if (first !== undefined) return first;
+      if (isTicketName(name) && ++gone === GONE_MAX) break;
     }
-    return "";
+    return undefined;
   };
   const forget = () => all.delete(key);
-  const described =
+  const found =
     all.get(key) ??
     limit("naming the holder", { timeoutMs: HOLDER_LOOKUP_MS }, search)
       // The timeout matters more than the name.
-      .catch(() => "")
+      .catch(() => undefined)
       .finally(() => (isLong ? setTimeout(forget, HOLDER_KEPT_MS).unref() : forget()));
-  all.set(key, described);
-  return described;
+  all.set(key, found);
+  return found;
 }
 
 async function namesAt(client: Client, path: string, signal: AbortSignal): Promise<readonly string[]> {

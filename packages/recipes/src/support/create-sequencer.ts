@@ -13,7 +13,7 @@
 import { type Client, type CreateResult, isCoordinationError, offAbort, onAbort } from "@rookery/client";
 import { pause } from "./bell.ts";
 import { connected, hasEnded, isInterruption } from "./calls.ts";
-import { Overtime } from "./overtime.ts";
+import { Patience } from "./patience.ts";
 import { noteWrite } from "./progress.ts";
 import { backoffMs } from "./recovery.ts";
 import { queueKey } from "./ticket-names.ts";
@@ -24,11 +24,11 @@ export class Place {
   readonly rank = ++Place.count;
   /** Whether the call has had a znode before. */
   hasQueued = false;
-  readonly overtime: Overtime;
+  readonly patience: Patience;
 
-  /** @param overtime - That of the call, if it has a place in another queue already. */
-  constructor(overtime = new Overtime()) {
-    this.overtime = overtime;
+  /** @param patience - That of the call, if it has a place in another queue already. */
+  constructor(patience = new Patience()) {
+    this.patience = patience;
   }
 }
 

@@ -23,7 +23,7 @@ import {
 import { connected, expectedCodes, retryTransient, unwatchAfter } from "./calls.ts";
 import { enter, Place } from "./create-sequencer.ts";
 import { Leftovers } from "./leftovers.ts";
-import type { Standing } from "./overtime.ts";
+import type { Standing } from "./patience.ts";
 import { deleteGuaranteed, protectedCreate } from "./protected-create.ts";
 import { childPath, isReader } from "./ticket-names.ts";
 import { type OwnTicket, type Position, TicketTracker } from "./ticket-tracker.ts";
@@ -87,7 +87,7 @@ export class Ticket implements OwnTicket, Standing {
       discard: (created) => (leftovers ?? new Leftovers()).remove(() => deleteGuaranteed(client, created.path)),
       admit: (created) => {
         const ticket = new Ticket(queue, created, place.rank);
-        place.overtime.track(path, ticket);
+        place.patience.track(ticket);
         return ticket;
       },
     });

@@ -10,7 +10,8 @@ import {
   rules,
 } from "@rookery/client";
 import type { RuleTable } from "./checks.ts";
-import type { Overtime } from "./overtime.ts";
+import { type Deadline, deadlines, endOf, timeoutError } from "./deadline.ts";
+import type { Patience } from "./patience.ts";
 import { errorOfCall } from "./progress.ts";
 import { type WaitTrace, waits } from "./tracing.ts";
 
@@ -19,9 +20,11 @@ export interface WaitOptions {
   /** Aborting it ends the wait with `ABORTED`; `cause` is the signal's reason. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * How long to wait, in milliseconds from 0. After that the call fails with `TIMEOUT`. Default: no limit. Calls that
-   * release, leave or close have one of their own. A caller in a lock's crowded queue may wait up to 40% longer, and
-   * at most a second, which keeps an overloaded lock serving. A `signal` ends the wait at once, so it cannot do that.
+   * How long to wait, in milliseconds from 0. After that the call fails with `TIMEOUT`, and is granted nothing. Default:
+   * no limit. Calls that release, leave or close have one of their own.
+   *
+   * Once a caller has timed out in a lock's queue of five or more, the client's other waiters may fail up to 40%
+   * earlier, and at most a second, which keeps an overloaded lock serving. A `signal` has no such protection.
    */
   readonly timeoutMs?: number | undefined;
 }
@@ -56,7 +59,7 @@ export function checkWait(what: string, options: WaitOptions | undefined): void 
  *
  * @param what - What is being done, for messages: "acquiring /a". With an {@link CallDescription}, the call is traced.
  * @param table - The options that the call takes.
- * @param overtime - May extend the time.
+ * @param patience - May end the wait before its timeout.
  * @throws CoordinationError `ABORTED` with the signal's reason as `cause`, `TIMEOUT`; both with the outcome `unknown`
  *   if a write was under way or noted (`noteWrite`). `BAD_ARGUMENTS` for a misspelt or malformed option.
  */
@@ -65,11 +68,11 @@ export function limit<T>(
   options: WaitOptions | undefined,
   act: (signal: AbortSignal) => Promise<T>,
   table: RuleTable = WAIT_RULES,
-  overtime?: Overtime,
+  patience?: Patience,
 ): Promise<T> {
-  if (typeof what === "string") return limited(what, options, act, table, overtime);
+  if (typeof what === "string") return limited(what, options, act, table, patience);
   const { client, operation, path, text } = what;
-  return waits.trace(client, { operation, path }, () => limited(text, options, act, table, overtime));
+  return waits.trace(client, { operation, path }, () => limited(text, options, act, table, patience));
 }
 
 async function limited<T>(
@@ -77,30 +80,54 @@ async function limited<T>(
   options: WaitOptions | undefined,
   act: (signal: AbortSignal) => Promise<T>,
   table: RuleTable,
-  overtime: Overtime | undefined,
+  patience: Patience | undefined,
 ): Promise<T> {
   checkOptions(what, options, table);
   const { signal, timeoutMs } = options ?? {};
   const limits = new AbortController();
   const abort = () => limits.abort(new CoordinationError("ABORTED", `${what} was aborted`, { cause: signal?.reason }));
-  const extensions = timeoutMs === undefined ? undefined : overtime?.extensions(timeoutMs);
-  const onTime = () => {
-    const extraMs = extensions?.next().value;
-    if (extraMs !== undefined) timer = setTimeout(onTime, extraMs);
-    else limits.abort(new CoordinationError("TIMEOUT", `${what} took longer than ${timeoutMs} ms`));
-  };
   if (signal?.aborted === true) abort();
   limits.signal.throwIfAborted();
-  let timer = timeoutMs === undefined ? undefined : setTimeout(onTime, timeoutMs);
+  if (signal !== undefined) inheritDeadline(limits.signal, signal);
+  const stopClock = timeoutMs === undefined ? undefined : startClock(what, timeoutMs, limits, patience);
   if (signal !== undefined) onAbort(signal, abort);
   try {
     return await act(limits.signal);
   } catch (error) {
     throw errorOfCall(limits.signal, limits.signal.aborted ? withOutcome(limits.signal.reason, error) : error);
   } finally {
-    clearTimeout(timer);
+    stopClock?.();
     if (signal !== undefined) offAbort(signal, abort);
   }
+}
+
+/** Aborts `limits` when the time is over. The returned function ends that. */
+function startClock(what: string, timeoutMs: number, limits: AbortController, patience?: Patience): () => void {
+  const deadline: Deadline = {
+    endMs: endOf(timeoutMs),
+    expire() {
+      deadline.endMs = Number.NEGATIVE_INFINITY;
+      if (limits.signal.aborted) return;
+      patience?.onTimeout(timeoutMs);
+      limits.abort(timeoutError(what, timeoutMs));
+    },
+  };
+  deadlines.set(limits.signal, deadline);
+  const timer = setTimeout(deadline.expire, timeoutMs);
+  const unsupervise = patience?.supervise(timeoutMs, () => {
+    const text = `${what} would probably take longer than ${timeoutMs} ms, since the lock is overloaded`;
+    limits.abort(new CoordinationError("TIMEOUT", text));
+  });
+  return () => {
+    deadline.endMs = Number.POSITIVE_INFINITY;
+    clearTimeout(timer);
+    unsupervise?.();
+  };
+}
+
+function inheritDeadline(heir: AbortSignal, signal: AbortSignal): void {
+  const deadline = deadlines.get(signal);
+  if (deadline !== undefined) deadlines.set(heir, deadline);
 }
 
 /** Waits for `promise` with the same limits as {@link limit}. The underlying work continues in any case. */
@@ -155,9 +182,11 @@ export function follow(controller: AbortController, signals: readonly (AbortSign
   const followed = signals
     .filter((signal) => signal !== undefined)
     .map((signal) => ({ signal, abort: () => controller.abort(signal.reason) }));
-  for (const { signal, abort } of followed)
+  for (const { signal, abort } of followed) {
+    inheritDeadline(controller.signal, signal);
     if (signal.aborted) abort();
     else onAbort(signal, abort);
+  }
   return () => {
     for (const { signal, abort } of followed) offAbort(signal, abort);
   };

@@ -1,0 +1,109 @@
+/** The warnings are limited for the whole process, so each test loads the locks anew. */
+import { afterEach, expect, it, vi } from "vitest";
+import { worldOfTest } from "../../test/world.ts";
+import { Deferred } from "../support/deferred.ts";
+
+const NESTED = { type: "CoordinationWarning", code: "ROOKERY_NESTED_LOCK" };
+const reentrant = { reentrant: true };
+const noop = () => {};
+
+type Recipes = typeof import("./index.ts");
+type Hold = (act: () => unknown, options?: { signal: AbortSignal }) => Promise<unknown>;
+
+afterEach(() => void vi.restoreAllMocks());
+
+async function open() {
+  vi.resetModules();
+  const recipes: Recipes = await import("./index.ts");
+  const world = await worldOfTest();
+  const zk = await world.client();
+  const warnings = vi.spyOn(process, "emitWarning").mockImplementation(noop).mock.calls;
+  const rw = () => new recipes.ReadWriteLock(zk, "/l/a", reentrant);
+  const holds = {
+    mutex: (act, options?) => new recipes.Mutex(zk, "/l/a", reentrant).withLock(act, options),
+    "plain mutex": (act, options?) => new recipes.Mutex(zk, "/l/a").withLock(act, options),
+    "plain key": (act, options?) => new recipes.Locks(zk, "/l").withLock("a", act, options),
+    key: (act, options?) => new recipes.Locks(zk, "/l", reentrant).withLock("a", act, options),
+    reader: (act, options?) => rw().read.withLock(act, options),
+    writer: (act, options?) => rw().write.withLock(act, options),
+    MultiLock: (act, options?) =>
+      new recipes.MultiLock([new recipes.Mutex(zk, "/l/a", reentrant)]).withLock(act, options),
+  } satisfies Record<string, Hold>;
+  return { ...recipes, world, zk, warnings, holds };
+}
+
+/** No stack trace leads through this. */
+function throughCallback(act: () => Promise<unknown>): Promise<unknown> {
+  return new Promise((resolve, reject) => setImmediate(() => act().then(() => resolve(undefined), reject)));
+}
+
+// kills mutation: nested-call-warns
+it.each([
+  ["mutex", "mutex"],
+  ["mutex", "plain mutex"],
+  ["plain key", "plain key"],
+  ["writer", "reader"],
+  ["reader", "writer"],
+  ["MultiLock", "MultiLock"],
+] as const)("a %s that waits for a nested %s gets a warning with the path and the remedy", async (outer, inner) => {
+  const { holds, warnings } = await open();
+  const stop = new AbortController();
+  const ended = expect(holds[outer](() => throughCallback(() => holds[inner](noop, stop)))).rejects.toThrow("aborted");
+  await expect.poll(() => warnings).toEqual([[expect.stringMatching(/^\/l\/a: .*Locks.*reentrant: true/), NESTED]]);
+  stop.abort();
+  await ended;
+});
+
+it("calls that re-enter one object, need not wait or have outlived their holder get no warning", async () => {
+  const { Mutex, holds, warnings, world, zk } = await open();
+  await holds.key(() => throughCallback(() => holds.key(noop)));
+  await holds.reader(() => throughCallback(() => holds.reader(noop)));
+  await holds["plain key"](() => new Mutex(zk, "/l/a").tryAcquire());
+  await Promise.all([holds.mutex(noop), holds.mutex(noop)]);
+  for (const hold of [holds.mutex, holds["plain key"]]) {
+    const later = new Deferred<void>();
+    const tasks: Promise<unknown>[] = [];
+    await hold(() => tasks.push(later.promise.then(() => hold(noop))));
+    await hold(async () => {
+      later.resolve();
+      await expect.poll(() => world.children("/l/a")).toHaveLength(2);
+    });
+    await Promise.all(tasks);
+  }
+  expect(warnings).toEqual([]);
+});
+
+it("a program that queues behind itself on purpose gets five warnings an hour, each for another path", async () => {
+  const { Locks, warnings, world, zk } = await open();
+  const locks = new Locks(zk, "/l");
+  const queueBehind = async (key: string) => {
+    const tasks = await locks.withLock(key, async () => {
+      const started = [locks.withLock(key, noop), locks.withLock(key, noop)];
+      await expect.poll(() => world.children(`/l/${key}`), { interval: 1 }).toHaveLength(3);
+      // The first reply follows those to the creates, and the second those to the tickets' own reads.
+      for (let trips = 0; trips < 2; trips++) await zk.sync("/");
+      return started;
+    });
+    await Promise.all(tasks);
+  };
+  const paths = () => warnings.map(([text]) => String(text).split(":")[0]);
+  for (const key of "aabcdefg") await queueBehind(key);
+  expect(paths()).toEqual(["/l/a", "/l/b", "/l/c", "/l/d", "/l/e"]);
+  const now = performance.now.bind(performance);
+  vi.spyOn(performance, "now").mockImplementation(() => now() + 3_600_000);
+  const later = new Locks(await world.client(), "/l");
+  const stop = new AbortController();
+  const ended = expect(later.withLock("g", () => later.withLock("g", noop, stop))).rejects.toThrow("aborted");
+  await expect.poll(paths).toContain("/l/g");
+  stop.abort();
+  await ended;
+});
+
+it("re-entry through another object gives one DeprecationWarning, which names the remedy", async () => {
+  const { holds, warnings } = await open();
+  await holds.mutex(() => holds.mutex(() => holds.mutex(noop)));
+  await holds.writer(() => holds.reader(noop));
+  expect(warnings).toEqual([
+    [expect.stringMatching(/^\/l\/a: .*Locks/), { type: "DeprecationWarning", code: "ROOKERY_INFERRED_REENTRY" }],
+  ]);
+});

@@ -1,0 +1,76 @@
+/**
+ * Knows the holders from which the current code descends, and warns of calls that depend on more than that.
+ *
+ * Only the holders of re-entrant locks and of `Locks` are known. A program that uses neither pays nothing: before Node
+ * 24, an AsyncLocalStorage that was ever used slows every `await` of the process. So all locks share one, too.
+ */
+import { AsyncLocalStorage } from "node:async_hooks";
+import type { Client } from "@rookery/client";
+import { queueKey } from "../support/ticket-names.ts";
+
+export interface Holder {
+  readonly client: Client;
+  readonly path: string;
+  /** Whether its lease has been released. */
+  isOver(): boolean;
+  /** Whether its function still runs, and its znode may still exist. */
+  isBlocking(): boolean;
+}
+
+/** So many paths get a warning in `PERIOD_MS`, each of them once. A program may queue behind itself on purpose. */
+const WARNINGS_MAX = 5;
+const PERIOD_MS = 3_600_000;
+
+const storage = new AsyncLocalStorage<readonly Holder[]>();
+const warnedPaths = new Set<string>();
+let periodEndMs = 0;
+let hasWarnedOfInference = false;
+
+/** The holders from which the current code descends, the innermost last. */
+export function holdersAround(): readonly Holder[] {
+  return storage.getStore() ?? [];
+}
+
+/** Calls `act`. Everything that it calls or starts descends from `holder`. */
+export function runAsHolder<T>(holder: Holder, act: () => T): T {
+  return storage.run([...holdersAround().filter((each) => !each.isOver()), holder], act);
+}
+
+/** Whether the holder is in this session's queue at `path`. */
+export function isHolderOf(holder: Holder, client: Client, path: string): boolean {
+  // mutation: chain-by-path
+  return holder.client.events === client.events && queueKey(holder.client, holder.path) === queueKey(client, path);
+}
+
+/** The `stays` of a call that is made now. It warns if the call has to wait, and descends from a holder of its lock. */
+export function warningIfNested(client: Client, path: string): (() => Promise<boolean>) | undefined {
+  const holder = holdersAround().findLast((each) => isHolderOf(each, client, path) && each.isBlocking());
+  if (holder === undefined) return undefined;
+  return async () => {
+    // mutation: nested-call-warns
+    if (holder.isBlocking()) warnOfNesting(path);
+    return true;
+  };
+}
+
+function warnOfNesting(path: string): void {
+  const nowMs = performance.now();
+  if (nowMs >= periodEndMs) {
+    warnedPaths.clear();
+    periodEndMs = nowMs + PERIOD_MS;
+  }
+  if (warnedPaths.has(path) || warnedPaths.size >= WARNINGS_MAX) return;
+  warnedPaths.add(path);
+  const text = `${path}: a call waits for a lock that its own caller holds. If the caller awaits it, that is a deadlock.`;
+  const remedy = "To re-enter, make both calls through Locks or through one shared lock object, with reentrant: true.";
+  process.emitWarning(`${text} ${remedy}`, { type: "CoordinationWarning", code: "ROOKERY_NESTED_LOCK" });
+}
+
+/** Reports that a call has entered because the stack trace shows that the holder awaits it. */
+export function warnOfInference(path: string): void {
+  if (hasWarnedOfInference) return;
+  hasWarnedOfInference = true;
+  const text = `${path}: re-entering a lock through another object or inside a MultiLock is deprecated, since it depends on the compiler and the runtime.`;
+  const remedy = "Make both calls through Locks or through one shared lock object, with reentrant: true.";
+  process.emitWarning(`${text} ${remedy}`, { type: "DeprecationWarning", code: "ROOKERY_INFERRED_REENTRY" });
+}

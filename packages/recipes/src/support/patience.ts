@@ -1,0 +1,100 @@
+/**
+ * Decides whether a caller gives up before its timeout, so that an overloaded queue keeps serving.
+ *
+ * In an overloaded queue that is served in order, the first waiter is always about to time out. Waiters then leave
+ * faster than a handover takes, and nobody is served. So once a caller has timed out in a crowded queue, the other
+ * waiters of its session leave at a random time in the last part of their timeouts. The distribution is exponential,
+ * which has no memory: whoever is first can expect as much further time as anybody else, at any load. The order is
+ * unchanged, and clients need not agree on anything.
+ *
+ * **Invariant**: only a caller that has waited for its whole timeout counts as a sign of overload. So giving up early
+ * cannot sustain itself.
+ */
+import type { Client } from "@rookery/client";
+import { queueKey } from "./ticket-names.ts";
+
+/** A ticket, as far as its session knows its queue. */
+export interface Standing {
+  readonly queue: { readonly client: Client; readonly path: string };
+  /** How many tickets the queue has. */
+  readonly crowd: number;
+  /** Whether at most the holder is ahead. */
+  readonly isNext: boolean;
+}
+
+/** A timeout in a crowded queue. */
+interface Overload {
+  readonly timeoutMs: number;
+  readonly untilMs: number;
+}
+
+/** A timeout in a shorter queue is no sign of overload. */
+const CROWD_MIN = 5;
+/** The bounds of the last part of a timeout: a share of it, and milliseconds. */
+const SHARE_MAX = 0.4;
+const EARLY_MS_MAX = 1000;
+/** The share of the last part that is drawn from. The rest lets a waiter that is next finish its handover. */
+const DRAWN_SHARE = 0.6;
+/** A queue counts as overloaded for so many times the timeout that showed it. */
+const OVERLOAD_TIMEOUTS = 10;
+/** How many queues a session remembers. */
+const QUEUES_MAX = 1024;
+
+/** The overloaded queues of each session, by absolute path, the oldest first. */
+const overloads = new WeakMap<Client["events"], Map<string, Overload>>();
+
+export class Patience {
+  /** The call's newest ticket in each queue, by path. A MultiLock has several. */
+  private readonly tickets = new Map<string, Standing>();
+
+  track(ticket: Standing): void {
+    this.tickets.set(ticket.queue.path, ticket);
+  }
+
+  /** Calls `giveUp` if the call should leave its queue before its timeout. The returned function ends that. */
+  supervise(timeoutMs: number, giveUp: () => void): () => void {
+    const earlyMs = Math.min(timeoutMs * SHARE_MAX, EARLY_MS_MAX);
+    const soonestMs = timeoutMs - earlyMs;
+    const draw = () => {
+      const ticket = this.crowded();
+      if (ticket === undefined) return;
+      // About one waiter of the whole crowd draws the most.
+      // mutation: overload-random
+      const share = Math.min(1, -Math.log(1 - Math.random()) / Math.log(ticket.crowd));
+      timer = setTimeout(decide, share * DRAWN_SHARE * earlyMs);
+    };
+    const decide = () => {
+      const ticket = this.crowded();
+      // mutation: overload-sheds
+      if (ticket === undefined || ticket.isNext) return;
+      // A much shorter timeout says nothing about this call's chances.
+      if ((overloadOf(ticket)?.timeoutMs ?? -1) >= soonestMs) giveUp();
+      else draw();
+    };
+    let timer = setTimeout(draw, soonestMs);
+    return () => clearTimeout(timer);
+  }
+
+  /** Records that the call has waited for its whole timeout. */
+  onTimeout(timeoutMs: number): void {
+    const ticket = this.crowded();
+    if (ticket === undefined || timeoutMs < (overloadOf(ticket)?.timeoutMs ?? 0)) return;
+    const { client, path } = ticket.queue;
+    const all = overloads.get(client.events) ?? new Map<string, Overload>();
+    overloads.set(client.events, all);
+    const key = queueKey(client, path);
+    all.delete(key);
+    all.set(key, { timeoutMs, untilMs: performance.now() + OVERLOAD_TIMEOUTS * timeoutMs });
+    if (all.size > QUEUES_MAX) all.delete(all.keys().next().value as string);
+  }
+
+  private crowded(): Standing | undefined {
+    return [...this.tickets.values()].findLast(({ crowd }) => crowd >= CROWD_MIN);
+  }
+}
+
+function overloadOf({ queue: { client, path } }: Standing): Overload | undefined {
+  const overload = overloads.get(client.events)?.get(queueKey(client, path));
+  // mutation: overload-ends
+  return overload !== undefined && performance.now() < overload.untilMs ? overload : undefined;
+}
