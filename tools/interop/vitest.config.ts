@@ -13,7 +13,7 @@ export default defineConfig({
     setupFiles: ["recipes/src/world.ts"],
     // Two cores are soon busy with a server, a JVM and the rest.
     fileParallelism: false,
-    reporters: ["./recipes/src/reporter.ts"],
+    reporters: ["verbose"],
     // A hang is what this is for: a busy machine takes many times as long as a quiet one.
     testTimeout: 180_000,
     hookTimeout: 180_000,
