@@ -191,8 +191,9 @@ const BLOCKED: Record<string, Blocked> = {
   ],
 };
 
+// kills mutation: deadline-by-clock
+// kills mutation: late-lease
 describe("a busy process, in which a reply overtakes an overdue timer", () => {
-  // kills mutation: deadline-by-clock
   it.each(Object.entries(BLOCKED))("%s is not granted after the timeout, and nothing is left", (_, blocked) =>
     inVirtualTime(SEED, async ({ client, sleep, block }) => {
       const [zk, rival] = await Promise.all([client(1), client(1)]);

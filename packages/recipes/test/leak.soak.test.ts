@@ -22,6 +22,20 @@ it("memory is flat over thousands of locks, caches and waits, and nothing is lef
   expect(left).toEqual({ listeners: [], watches: [], ephemerals: [] });
 });
 
+/** `RECIPES_KEYS` sets another number, such as a million. */
+const KEYS = Number(process.env.RECIPES_KEYS ?? 30_000);
+
+it("keys that are locked one after another leave no memory and no znodes", { timeout: 7_200_000 }, async () => {
+  const { server } = await worldOfTest();
+  const program = await compile(new URL("keys-program.ts", import.meta.url));
+  const command = [process.execPath, "--expose-gc", program, server.connectString, `${KEYS}`] as const;
+  const { stdout, stderr } = await run(command, { timeoutMs: 7_200_000 });
+  expect(stderr).toBe("");
+  const { grown, left } = JSON.parse(stdout) as { grown: number; left: unknown };
+  expect(grown).toBeLessThan(GROWN_BYTES_MAX);
+  expect(left).toEqual({ listeners: [], znodes: 0 });
+});
+
 /** Enough for the planted leak to stand out. `RECIPES_CHURN` sets another number. */
 const ROUNDS = Number(process.env.RECIPES_CHURN ?? 400);
 /** Half of the planted leak, which takes 80 bytes a round. */

@@ -25,6 +25,11 @@ fi
 released=$repo/tools/compat/releases/5f04ab2/programs
 (cd "$repo/tools/stage" && pnpm exec esbuild "$released/client.ts" "$released/recipes.ts" "$interop/runtimes/platform.ts" \
   --bundle --packages=external --platform=node --format=esm --target=node20 --entry-names='[name]' --outdir="$work" --log-level=warning)
+# Code for ES2016 has generators in place of `await`, at which asynchronous stack traces end.
+for target in es2016 es2022; do
+  (cd "$repo/tools/stage" && pnpm exec esbuild "$interop/runtimes/keys.ts" \
+    --format=esm --target="$target" --outfile="$work/keys-$target.js" --log-level=warning)
+done
 
 export DENO_NO_UPDATE_CHECK=1 DENO_DIR=$work/deno-cache DO_NOT_TRACK=1
 status=0
@@ -38,7 +43,7 @@ for runtime in "$@"; do
       exit 2
       ;;
   esac
-  for program in client recipes platform; do
+  for program in client recipes platform keys-es2016 keys-es2022; do
     # platform.js must end by itself, which shows that unref works.
     if (cd "$work" && timeout 600 "${command[@]}" "$program.js" "$(free_ports 1)"); then
       echo "ok: $program on $runtime"

@@ -82,12 +82,11 @@ it("instances with other options keep their own", async () => {
 // kills mutation: keys-are-dropped
 it("keys leave no znodes, whether their work succeeds, fails or never begins", async () => {
   const { world, zk } = await open();
-  const locks = new Locks(zk, "/l");
+  const locks = new Locks(zk, "/a/b/l");
   for (let key = 0; key < 200; key++) await locks.withLock(`${key}`, () => {});
   await expect(locks.withLock("fails", () => Promise.reject(new Error("no")))).rejects.toThrow("no");
   await expect(locks.withLock("aborted", () => {}, { signal: AbortSignal.abort() })).rejects.toThrow("aborted");
-  await zk.sync("/");
-  await world.expectNothingLeft("/l");
+  await world.expectNothingLeft("/a/b/l");
 });
 
 // kills mutation: keys-tidy-own

@@ -88,17 +88,29 @@ export class Locks {
     }
   }
 
-  /**
-   * The key's znode is created ahead of the first ticket, in the same round trip. If that fails, the mutex creates the
-   * znode or reports the error.
-   */
   private open(path: string): Key {
     const { client, options } = this;
-    const how = { mode: "container", parents: "container", acl: options.acl, expectedCodes } as const;
     // Without a connection the creates would pile up, since no caller's timeout ends them.
-    const creating = client.state === "connected" ? client.create(path, undefined, how) : undefined;
-    const isCreated = Promise.resolve(creating).then(Boolean, () => false);
+    const isCreated = client.state === "connected" ? this.create(path) : Promise.resolve(false);
     return { mutex: new Mutex(client, path, options), isCreated, calls: 0 };
+  }
+
+  /**
+   * Creates the key's znode ahead of the first ticket, in the same round trip. If that fails, the mutex creates the
+   * znode or reports the error.
+   */
+  private async create(path: string): Promise<boolean> {
+    const how = { mode: "container", acl: this.options.acl, expectedCodes } as const;
+    try {
+      await this.client.create(path, undefined, how);
+      return true;
+    } catch (error) {
+      if (!isCoordinationError(error, "NO_NODE")) return false;
+    }
+    // With `parents` the creates would not be pipelined, and the mutex would come first.
+    const paths = [...path.matchAll(/\/[^/]+/g)].map((name) => path.slice(0, name.index + name[0].length));
+    const results = await Promise.allSettled(paths.map((each) => this.client.create(each, undefined, how)));
+    return results.at(-1)?.status === "fulfilled";
   }
 
   /**

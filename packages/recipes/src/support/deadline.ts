@@ -38,6 +38,7 @@ export async function inTime<Granted extends Releasable | readonly Releasable[] 
   granting: Promise<Granted>,
 ): Promise<Granted> {
   const granted = await granting;
+  // mutation: late-lease
   if (granted === undefined || msLeft(signal) > 0) return granted;
   for (const lease of [granted].flat() as Releasable[]) lease.release().catch(() => {});
   deadlines.get(signal)?.expire();

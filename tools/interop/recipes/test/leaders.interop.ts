@@ -51,6 +51,22 @@ function latchCases(): void {
     await last.close();
   });
 
+  it("theirs sees the value that ours proclaims as the leader's id, and goes on waiting", async () => {
+    const path = freshPath("leader");
+    await using ours = new LeaderLatch(world.zk, path, { id: "ours" });
+    await ours.start();
+    await ours.awaitLeadership({ timeoutMs: LONG_MS });
+    const theirs = await world.curator.open("latch", path, "Curator's");
+    await theirs.call("start");
+    await queued(path, 2);
+    await ours.proclaim("ours:8080");
+    expect(await theirs.call("leader")).toBe("ours:8080");
+    expect(await theirs.call("await", 250)).toBe("false");
+    await ours.close();
+    expect(await theirs.call("await", LONG_MS)).toBe("true");
+    await theirs.call("close");
+  });
+
   it("both see the same participants, in order, and the same leader", async () => {
     const path = freshPath("leader");
     const theirs = await world.curator.open("latch", path, "Curator's");

@@ -1,5 +1,5 @@
 /** Mutexes, read-write locks and semaphores. */
-import { Mutex, ReadWriteLock, Semaphore, SharedCount } from "@rookery/recipes";
+import { Locks, Mutex, ReadWriteLock, Semaphore, SharedCount } from "@rookery/recipes";
 import { describe, expect, it } from "vitest";
 import type { Handle } from "../src/helper.ts";
 import { CONTAINER_CHECK_MS } from "../src/server.ts";
@@ -24,11 +24,34 @@ const OTHERS = [
 for (const { name, open } of OTHERS) mutexCases(name, open);
 describe("Mutex beside several", severalCases);
 describe("Mutex and Curator's InterProcessMutex, the rest", curatorMutexCases);
+describe("Locks and Curator's InterProcessMutex", keyCases);
 describe("Mutex and kazoo's Lock, the rest", kazooLockCases);
 describe("ReadWriteLock and Curator's InterProcessReadWriteLock", readWriteCases);
 describe("ReadWriteLock and kazoo's ReadLock and WriteLock", kazooReadWriteCases);
 describe("Semaphore and Curator's InterProcessSemaphoreV2", semaphoreCases);
 leftOut("kazoo's Semaphore", "leases stand directly below its path, and its lock at <path>-__lock__: another layout");
+
+function keyCases(): void {
+  it("both exclude each other on the escaped key, also after ours has deleted its znode", async () => {
+    const path = freshPath("keys");
+    const [locks, keyPath] = [new Locks(world.zk, path), `${path}/a%2Fb`];
+    const theirs = lockOf(await world.curator.open("mutex", keyPath));
+    await locks.withLock("a/b", () => {});
+    await expect.poll(() => world.zk.exists(keyPath)).toBeUndefined();
+    const { acquired } = await locks.withLock("a/b", async () => {
+      const acquired = theirs.acquire();
+      await queued(keyPath, 2);
+      await expectWaits(acquired);
+      return { acquired };
+    });
+    await acquired;
+    const ours = locks.withLock("a/b", () => {});
+    await queued(keyPath, 2);
+    await expectWaits(ours);
+    await theirs.release();
+    await ours;
+  });
+}
 
 function mutexCases(name: string, open: (path: string) => Promise<Handle>): void {
   describe(`Mutex and ${name}`, () => {
