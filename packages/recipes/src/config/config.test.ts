@@ -387,6 +387,21 @@ it.each(["set", "delete"] as const)(
   },
 );
 
+it("a Config holds back a transaction whose refused value was deleted before the next read", async () => {
+  const { zk } = await startDatabase();
+  await using config = new Config(zk, "/c", { schema: { ...database, driver: string({ oneOf: ["mysql"] }) } });
+  config.events.on("problem", () => {});
+  await config.ready();
+  await zk.set("/c/driver", "postgres");
+  await expect.poll(() => config.problems.size).toBe(1);
+  await Promise.all([
+    zk.transaction().set("/c/driver", "oracle").set("/c/url", "new").commit(),
+    zk.delete("/c/driver"),
+  ]);
+  await config.set("pool", 6);
+  expect(config.values).toEqual({ driver: "mysql", url: "old", pool: 6 });
+});
+
 it("a new Config starts with the allowed values of a refused transaction", async () => {
   const { zk, open } = await startDatabase();
   await zk.transaction().set("/c/driver", "postgres").set("/c/url", "new").commit();

@@ -42,9 +42,12 @@ export class RefusedChanges {
       const before = this.seen.get(name);
       if (now?.mzxid !== before?.mzxid) {
         const last = now === undefined ? childChanges : { from: now.mzxid, to: now.mzxid };
+        const earlier = this.pending.get(name)?.all ?? [];
+        // A deletion hides the writes before it, which matters if an earlier one is still not in force.
+        const mayHideWrites = earlier.length > 0 && (before === undefined || now === undefined);
         const isOnlyWrite = now === undefined || !this.seen.has(name) || isSuccessor(before, now);
-        const span = isOnlyWrite ? last : { from, to: last.to };
-        this.pending.set(name, { all: append(this.pending.get(name)?.all ?? [], span), last });
+        const span = isOnlyWrite && !mayHideWrites ? last : { from, to: last.to };
+        this.pending.set(name, { all: append(earlier, span), last });
       }
       this.seen.set(name, now);
       if (now !== undefined && now.mzxid > this.newest) this.newest = now.mzxid;
