@@ -223,10 +223,13 @@ describe("a busy process, in which a reply overtakes an overdue timer", () => {
     }));
 
   it("a call that has nothing to wait for succeeds with a timeout of 0", () =>
-    inVirtualTime(SEED, async ({ client }) => {
+    inVirtualTime(SEED, async ({ client, block }) => {
       const zk = await client(1);
       const locks = new Locks(zk, "/a", { reentrant: true });
-      expect(await locks.withLock("a", () => locks.withLock("a", () => "in", { timeoutMs: 0 }))).toBe("in");
+      const nested = () => locks.withLock("a", () => "in", { timeoutMs: 0 });
+      const guest = () => new Mutex(zk, "/a/a", { reentrant: true }).withLock(() => "in", { timeoutMs: 0 });
+      for (const inner of [nested, guest])
+        expect(await locks.withLock("a", () => Promise.all([inner(), block(5)]))).toEqual(["in", undefined]);
       const latch = await leading(zk, "/b");
       expect(await latch.awaitLeadership({ timeoutMs: 0 })).toBe(latch.lease);
     }));

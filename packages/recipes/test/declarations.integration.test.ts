@@ -18,8 +18,6 @@ const withLockUsers = (lock: string, lease: string) => `
     }
     const double: Pick<${lock}, "withLock"> = { withLock: async (act) => act(lease) };
     const bare: Pick<${lock}, "withLock"> = { withLock: async (act) => act() };
-    const wrap = <A extends unknown[], R>(inner: (...args: A) => R) => (...args: A) => inner(...args);
-    const wrapped: Promise<bigint> = wrap(real.withLock.bind(real))(({ token }) => token).then((token) => token + 1n);
     const either = (lock: ${lock} | Timed): Promise<bigint> => lock.withLock(({ token }) => token);
     const mock = (...[act]: Parameters<${lock}["withLock"]>) => act(lease);
     mock(({ workSignal }) => workSignal.aborted);
@@ -41,7 +39,7 @@ const FILES = {
     lock(createClient("a"));
     // @ts-expect-error The same.
     startTestServer().then((server) => server.nothing);`,
-  // Overrides, wrappers and test doubles of `withLock`, with a plain lease and with `workSignal`.
+  // Overrides and test doubles of `withLock`, with a plain lease and with `workSignal`.
   "with-lock.mts": `
     import type { LockLease, MultiLease, WaitOptions, Work, WriteLease } from "@rookery/recipes";
     import { MultiLock, Mutex, Semaphore, WriteLock } from "@rookery/recipes";

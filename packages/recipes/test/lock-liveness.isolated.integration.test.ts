@@ -134,6 +134,18 @@ describe("overload", () => {
       await expectExact(20, 400);
     }));
 
+  // kills mutation: overload-relieved
+  it("a timeout does not affect a later batch, once the lock serves again", () =>
+    inVirtualTime(SEED, async ({ client, sleep }) => {
+      const mutex = new Mutex(await client(1, 0), "/l");
+      const batch = (callers: number) =>
+        Promise.allSettled(times(callers, () => mutex.withLock(() => sleep(20), { timeoutMs: 1000 })));
+      const stuck = await mutex.acquire();
+      await batch(5);
+      await stuck.release();
+      expect((await batch(40)).filter(({ status }) => status === "rejected")).toEqual([]);
+    }));
+
   it("a signal ends a wait at its time in an overloaded queue", () =>
     inVirtualTime(SEED, async (world) => {
       const waits = await heldLock(world);

@@ -80,13 +80,32 @@ it("instances with other options keep their own", async () => {
 });
 
 // kills mutation: keys-are-dropped
-it("keys leave no znodes, whether their work succeeds, fails or never begins", async () => {
+it("keys leave no znodes, whether their work succeeds or fails", async () => {
   const { world, zk } = await open();
   const locks = new Locks(zk, "/a/b/l");
   for (let key = 0; key < 200; key++) await locks.withLock(`${key}`, () => {});
   await expect(locks.withLock("fails", () => Promise.reject(new Error("no")))).rejects.toThrow("no");
-  await expect(locks.withLock("aborted", () => {}, { signal: AbortSignal.abort() })).rejects.toThrow("aborted");
   await world.expectNothingLeft("/a/b/l");
+});
+
+it("the last of several clients deletes a key's znode", async () => {
+  const { world, zk } = await open();
+  const other = new Locks(await world.client(), "/l");
+  const { waiting } = await new Locks(zk, "/l").withLock("key", async () => {
+    const waiting = other.withLock("key", () => zk.sync("/"));
+    await expect.poll(() => world.children("/l/key")).toHaveLength(2);
+    return { waiting };
+  });
+  await waiting;
+  await world.expectNothingLeft("/l");
+});
+
+it("a call that is aborted already creates nothing", async () => {
+  const { zk } = await open();
+  await expect(new Locks(zk, "/l").withLock("key", () => {}, { signal: AbortSignal.abort() })).rejects.toThrow(
+    "aborted",
+  );
+  for (let trips = 0; trips < 2; trips++) expect(await zk.exists("/l")).toBeUndefined();
 });
 
 // kills mutation: keys-tidy-own

@@ -14,10 +14,13 @@ import { runAsHolder } from "./nesting.ts";
 /** A key that has a holder or a waiter. */
 interface Key {
   readonly mutex: Mutex;
-  /** Resolves with whether this session has created the key's znode. */
-  readonly isCreated: Promise<boolean>;
+  /** Resolves with whether the key's znode has the {@link MARK}. */
+  readonly isMarked: Promise<boolean>;
   calls: number;
 }
+
+/** The data of a key's znode that this class has created, in any process. */
+const MARK = "rookery-locks";
 
 /** The keys in use in each session, by chroot, options and path. */
 const keysInUse = new WeakMap<Client["events"], Map<string, Key>>();
@@ -34,11 +37,11 @@ const keysInUse = new WeakMap<Client["events"], Map<string, Key>>();
  * - **Re-entrant** with `reentrant: true`: everything that the function calls or starts gets its key again at once, on
  *   every compiler and runtime. So a call that the function does not await to its end runs beside it. Instances with
  *   the same client, path and options count as one.
- * - **An unused key costs nothing.** Its object is dropped, and its znode is deleted if this client has created it. A
- *   znode that another process still uses then is left to the servers, which delete empty containers.
+ * - **An unused key costs nothing.** Its object is dropped, and its last user deletes its znode, if `Locks` has created
+ *   that. After a crash or a broken connection, the znode is left to the servers, which delete empty containers.
  * - **Async context.** It uses an AsyncLocalStorage, which slows the process's promises before Node 24.
  *
- * Layout: that of a {@link Mutex} at `<path>/<pathSegment(key)>`.
+ * Layout: that of a {@link Mutex} at `<path>/<pathSegment(key)>`, a container with the data `rookery-locks`.
  */
 export class Locks {
   readonly path: string;
@@ -74,7 +77,7 @@ export class Locks {
     const all = keysInUse.get(client.events) ?? new Map<string, Key>();
     keysInUse.set(client.events, all);
     // mutation: keys-share-object
-    const used = all.get(name) ?? this.open(path);
+    const used = all.get(name) ?? this.open(path, options?.signal);
     all.set(name, used);
     used.calls++;
     try {
@@ -88,11 +91,12 @@ export class Locks {
     }
   }
 
-  private open(path: string): Key {
+  private open(path: string, signal: AbortSignal | undefined): Key {
     const { client, options } = this;
-    // Without a connection the creates would pile up, since no caller's timeout ends them.
-    const isCreated = client.state === "connected" ? this.create(path) : Promise.resolve(false);
-    return { mutex: new Mutex(client, path, options), isCreated, calls: 0 };
+    // Servers keep a container that never had a child, so it is created only if a ticket follows at once.
+    const isQueuing = client.state === "connected" && signal?.aborted !== true;
+    const isMarked = isQueuing ? this.create(path).catch(() => false) : Promise.resolve(false);
+    return { mutex: new Mutex(client, path, options), isMarked, calls: 0 };
   }
 
   /**
@@ -100,26 +104,31 @@ export class Locks {
    * znode or reports the error.
    */
   private async create(path: string): Promise<boolean> {
+    const { client } = this;
     const how = { mode: "container", acl: this.options.acl, expectedCodes } as const;
+    const createKey = () => client.create(path, MARK, how);
     try {
-      await this.client.create(path, undefined, how);
+      await createKey().catch((error) => {
+        if (!isCoordinationError(error, "NO_NODE")) throw error;
+        // With `parents` the creates would not be pipelined, and the mutex would come first.
+        for (const { index } of path.matchAll(/(?!^)\//g))
+          client.create(path.slice(0, index), undefined, how).catch(() => {});
+        return createKey();
+      });
       return true;
     } catch (error) {
-      if (!isCoordinationError(error, "NO_NODE")) return false;
+      if (!isCoordinationError(error, "NODE_EXISTS")) throw error;
+      return (await client.get(path, { expectedCodes })).data.toString() === MARK;
     }
-    // With `parents` the creates would not be pipelined, and the mutex would come first.
-    const paths = [...path.matchAll(/\/[^/]+/g)].map((name) => path.slice(0, name.index + name[0].length));
-    const results = await Promise.allSettled(paths.map((each) => this.client.create(each, undefined, how)));
-    return results.at(-1)?.status === "fulfilled";
   }
 
   /**
    * Servers delete only 10,000 empty containers a minute by default, and one process can lock many more keys. A znode
-   * that existed before, or that somebody has written to, may be the program's own.
+   * without the mark, or that somebody has written to, may be the program's own.
    */
-  private async tidy(path: string, { isCreated }: Key): Promise<void> {
+  private async tidy(path: string, { isMarked }: Key): Promise<void> {
     // mutation: keys-tidy-own
-    if (await isCreated) await this.client.delete(path, { version: 0, expectedCodes });
+    if (await isMarked) await this.client.delete(path, { version: 0, expectedCodes });
   }
 }
 

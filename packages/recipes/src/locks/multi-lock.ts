@@ -12,7 +12,7 @@ import { checkWait, follow, limit, WAIT_RULES, type WaitOptions } from "../suppo
 import { partsOf } from "./parts.ts";
 import { type Lock, withLease } from "./queue-lock.ts";
 import type { Run } from "./reentry.ts";
-import type { WorkFunction } from "./signatures.ts";
+import type { DoubleFunction, LeaseFunction, UnionFunction, WorkFunction } from "./signatures.ts";
 
 /** The leases of all locks of a {@link MultiLock}. */
 export interface MultiLease extends Lease {
@@ -95,7 +95,14 @@ export class MultiLock implements Lock {
   }
 
   /** Acquires all locks, calls `act` and releases all locks. */
-  withLock<T>(act: WorkFunction<MultiLease, T>, options: WaitOptions = {}): Promise<T> {
+  withLock<T>(act: WorkFunction<MultiLease, T>, options?: WaitOptions): Promise<T>;
+  /** For a union of locks. */
+  withLock<T>(act: UnionFunction<T>, options?: WaitOptions): Promise<T>;
+  /** Not callable: see {@link DoubleFunction}. */
+  withLock<T>(this: never, act: DoubleFunction, options?: WaitOptions): Promise<T>;
+  /** The signature of releases before `workSignal`. */
+  withLock<T>(act: LeaseFunction<MultiLease, T>, options?: WaitOptions): Promise<T>;
+  withLock<T>(act: (lease: MultiLease & Work) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
     let runs: Run[] = [];
     const acquire = async (left: WaitOptions) => {
       const lease = await this.acquire(left);

@@ -31,7 +31,8 @@ export const MUTEX_RULES: OptionRules<MutexOptions> = { ...CONTENDER_RULES, reen
  * - **Fair.** Each waiter waits only for the one before it, and a release wakes one waiter.
  * - **Many callers** of one client have a znode each, and share their reads: a call costs the same however many wait.
  *   They keep their order under every fault: if one must queue again, the later ones follow it to the end.
- * - **Overload.** With `timeoutMs`, the lock keeps serving when more callers come than it can serve: see
+ * - **Overload.** With `timeoutMs`, the lock keeps serving when more callers come than it can serve, provided
+ *   that its clients call it repeatedly: see
  *   {@link WaitOptions.timeoutMs}.
  * - **Tries.** Of several tries for a free lock one wins, not always the first.
  * - **A connection breaks** while the lock is held: `lease.signal` is aborted, since the servers may give the lock to
@@ -49,11 +50,11 @@ export const MUTEX_RULES: OptionRules<MutexOptions> = { ...CONTENDER_RULES, reen
  * `acquire` begins no such chain, since nobody could tell where it ends.
  *
  * Deprecated: another re-entrant instance with the same client and path gets the lock too, if V8's asynchronous stack
- * trace shows that the function awaits its call. The first such call gives a `DeprecationWarning`. Such calls take turns
- * among themselves. A call in `Promise.race`, `any` or `all` counts as awaited, and keeps its lease if the function goes
- * on without it. The trace ends at a callback, a promise with several handlers or code compiled for ES2016 or older, and
- * Bun has none. The call then queues behind its caller like one that the function only starts, and the process gets the
- * warning `ROOKERY_NESTED_LOCK`. Share one instance, or use {@link Locks}.
+ * trace shows that the function awaits its call. The first such call gives a `DeprecationWarning`. Such calls take
+ * turns among themselves. A call in `Promise.race`, `any` or `all` counts as awaited, and keeps its lease if the
+ * function goes on without it. The trace ends at a callback, a promise with several handlers or code compiled for
+ * ES2016 or older, and Bun has none. The call then queues behind its caller like one that the function only starts, and
+ * the process gets the warning `ROOKERY_NESTED_LOCK`. Share one instance, or use {@link Locks}.
  *
  * Layout: `<path>/_c_<uuid>-lock-<digits>`, ephemeral, below containers, as in Curator's InterProcessMutex. Every
  * ephemeral child that ends in ten digits counts, so this lock also waits for kazoo's Lock and for go-zookeeper's Lock.

@@ -21,6 +21,9 @@ export interface Holder {
 const WARNINGS_MAX = 5;
 const PERIOD_MS = 3_600_000;
 
+const REMEDY =
+  "To re-enter, make both calls through Locks or through one shared lock object, with reentrant: true. In place of a MultiLock, nest such calls in the order of their paths.";
+
 const storage = new AsyncLocalStorage<readonly Holder[]>();
 const warnedPaths = new Set<string>();
 let periodEndMs = 0;
@@ -62,8 +65,7 @@ function warnOfNesting(path: string): void {
   if (warnedPaths.has(path) || warnedPaths.size >= WARNINGS_MAX) return;
   warnedPaths.add(path);
   const text = `${path}: a call waits for a lock that its own caller holds. If the caller awaits it, that is a deadlock.`;
-  const remedy = "To re-enter, make both calls through Locks or through one shared lock object, with reentrant: true.";
-  process.emitWarning(`${text} ${remedy}`, { type: "CoordinationWarning", code: "ROOKERY_NESTED_LOCK" });
+  process.emitWarning(`${text} ${REMEDY}`, { type: "CoordinationWarning", code: "ROOKERY_NESTED_LOCK" });
 }
 
 /** Reports that a call has entered because the stack trace shows that the holder awaits it. */
@@ -71,6 +73,5 @@ export function warnOfInference(path: string): void {
   if (hasWarnedOfInference) return;
   hasWarnedOfInference = true;
   const text = `${path}: re-entering a lock through another object or inside a MultiLock is deprecated, since it depends on the compiler and the runtime.`;
-  const remedy = "Make both calls through Locks or through one shared lock object, with reentrant: true.";
-  process.emitWarning(`${text} ${remedy}`, { type: "DeprecationWarning", code: "ROOKERY_INFERRED_REENTRY" });
+  process.emitWarning(`${text} ${REMEDY}`, { type: "DeprecationWarning", code: "ROOKERY_INFERRED_REENTRY" });
 }

@@ -19,7 +19,7 @@ import { tryUnlessBlocked } from "./lost-tries.ts";
 import { warningIfNested } from "./nesting.ts";
 import { partsOf } from "./parts.ts";
 import type { Reentry, Run } from "./reentry.ts";
-import type { WorkFunction } from "./signatures.ts";
+import type { DoubleFunction, LeaseFunction, UnionFunction, WorkFunction } from "./signatures.ts";
 
 /**
  * A lock with one holder, or with a limited number of holders: a mutex, half of a read-write lock, a semaphore, a
@@ -72,8 +72,8 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
    * Waits for the lock. The wait goes on through broken connections and expired sessions; after an expiry it begins
    * again at the end of the queue.
    *
-   * @throws CoordinationError `TIMEOUT`, with the holder in its message; `ABORTED`; `CLOSED` if the client is closed;
-   *   `NO_AUTH` …
+   * @throws CoordinationError `TIMEOUT`, which names the holder if it was seen in the last 250 ms; `ABORTED`; `CLOSED`
+   *   if the client is closed; `NO_AUTH` …
    */
   async acquire(options: WaitOptions = {}): Promise<L> {
     checkWait("acquire", options);
@@ -110,8 +110,16 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
    * was lost meanwhile. So pass `lease.signal` on to the work, or `lease.workSignal`, which the caller's `signal`
    * aborts too. If the servers do not answer the release, it goes on in the background.
    */
-  async withLock<T>(act: WorkFunction<L, T>, options: WaitOptions = {}): Promise<T> {
+  withLock<T>(act: WorkFunction<L, T>, options?: WaitOptions): Promise<T>;
+  /** For a union of locks. */
+  withLock<T>(act: UnionFunction<T>, options?: WaitOptions): Promise<T>;
+  /** Not callable: see {@link DoubleFunction}. */
+  withLock<T>(this: never, act: DoubleFunction, options?: WaitOptions): Promise<T>;
+  /** The signature of releases before `workSignal`. */
+  withLock<T>(act: LeaseFunction<L, T>, options?: WaitOptions): Promise<T>;
+  async withLock<T>(act: (lease: L & Work) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
     checkArgument("The function of withLock", act, rules.function);
+    checkWait("withLock", options);
     const { client, path, reentry } = this;
     if (reentry === undefined) return withLease(client, path, (left) => this.acquire(left), act, options);
     let run: Run = (inner) => inner();
@@ -145,7 +153,6 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
  * another, in the time that is left. `act` never begins after the timeout.
  *
  * @param client - The client of the lock; undefined if there are several.
- * @param acquire - Returns the lease itself if there is nothing to wait for.
  */
 export async function withLease<L extends Lease, T>(
   client: Client | undefined,
@@ -155,21 +162,19 @@ export async function withLease<L extends Lease, T>(
   options: WaitOptions,
 ): Promise<T> {
   checkArgument("The function of withLock", act, rules.function);
-  checkWait("withLock", options);
   const { signal, timeoutMs = Number.POSITIVE_INFINITY } = options ?? {};
   const endMs = endOf(timeoutMs);
   let lease: L;
   for (let left = options; ; ) {
-    const acquiring = acquire(left);
-    lease = await acquiring;
+    lease = await acquire(left);
     // Other holders may have worked since the grant. So nothing is awaited between this check and `act`.
     const leftMs = Math.ceil(endMs - performance.now());
     // mutation: work-in-time
-    const isLate = leftMs <= 0 && acquiring !== lease;
+    const isLate = leftMs <= 0;
     if (!isLate && !lease.signal.aborted) break;
     lease.release().catch(() => {});
-    if (leftMs <= 0) throw timeoutError(`acquiring ${path}`, timeoutMs, path);
-    if (Number.isFinite(leftMs)) left = { signal, timeoutMs: leftMs };
+    if (isLate) throw timeoutError(`acquiring ${path}`, timeoutMs, path);
+    if (Number.isFinite(leftMs)) left = { ...options, signal, timeoutMs: leftMs };
   }
   const work = signal === undefined ? undefined : new AbortController();
   const unfollow = work && follow(work, [lease.signal, signal]);

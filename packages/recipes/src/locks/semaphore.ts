@@ -21,13 +21,14 @@ import { type Contender, contenders, limitNamingHolder } from "../support/conten
 import { type Place, placeOf } from "../support/create-sequencer.ts";
 import { inTime } from "../support/deadline.ts";
 import { Hold, isReliable, type LockLease } from "../support/hold.ts";
+import type { Work } from "../support/lease.ts";
 import { errorOfCall } from "../support/progress.ts";
 import { contend, type Queue, Ticket } from "../support/ticket.ts";
 import { childPath, queueKey } from "../support/ticket-names.ts";
 import { aborted, about, follow, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import { partsOf } from "./parts.ts";
 import { type Lock, withLease } from "./queue-lock.ts";
-import type { WorkFunction } from "./signatures.ts";
+import type { DoubleFunction, LeaseFunction, UnionFunction, WorkFunction } from "./signatures.ts";
 import { type Capacity, superviseTry } from "./tries.ts";
 
 export interface SemaphoreOptions extends ContenderOptions {
@@ -138,7 +139,14 @@ export class Semaphore implements Lock {
   }
 
   /** Acquires a lease, acts and releases it. */
-  withLock<T>(act: WorkFunction<LockLease, T>, options: WaitOptions = {}): Promise<T> {
+  withLock<T>(act: WorkFunction<LockLease, T>, options?: WaitOptions): Promise<T>;
+  /** For a union of locks. */
+  withLock<T>(act: UnionFunction<T>, options?: WaitOptions): Promise<T>;
+  /** Not callable: see {@link DoubleFunction}. */
+  withLock<T>(this: never, act: DoubleFunction, options?: WaitOptions): Promise<T>;
+  /** The signature of releases before `workSignal`. */
+  withLock<T>(act: LeaseFunction<LockLease, T>, options?: WaitOptions): Promise<T>;
+  withLock<T>(act: (lease: LockLease & Work) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
     return withLease(this.client, this.path, (left) => this.acquire(left), act, options);
   }
 

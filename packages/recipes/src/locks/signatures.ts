@@ -1,26 +1,25 @@
-/** The type of the function that `withLock` calls. */
+/**
+ * The types of the function that `withLock` calls. Its lease has `workSignal`, but programs also override and imitate
+ * `withLock` with a plain lease. No single signature admits both, so each `withLock` has these four, in this order.
+ *
+ * The price is that a higher-order wrapper of `withLock` yields `unknown`, since the compiler carries type parameters
+ * over only from a single signature. Such a wrapper must declare its own: `<T>(act: () => Promise<T>) => …`.
+ */
 import type { Lease, Work } from "../support/lease.ts";
 
 /**
- * In effect `(lease: L & Work) => T | Promise<T>`. But programs also override and imitate `withLock` with a plain lease,
- * and overloads would make a generic wrapper of `withLock` yield `unknown`. So this one signature serves all of them:
- *
- * - A function that is passed in sees the second branch, since `Unused` is not known there.
- * - A test double that calls it gets the default of `Unused`, and may pass anything.
- * - It is a method, whose parameter the compiler compares in both directions, so an override may declare either lease.
+ * For callers. `& object` makes the compiler compare it like any other parameter of a method, in both directions, so
+ * that an override may declare either lease.
  */
-export type WorkFunction<L, T> = {
-  // biome-ignore lint/suspicious/noExplicitAny: the compiler ignores an undecided branch only if it is `any`.
-  act<Unused = never>(...args: [Unused] extends [never] ? any : [lease: L & Work]): T | Promise<T>;
-}["act"];
+export type WorkFunction<L, T> = ((lease: L & Work) => T | Promise<T>) & object;
 
-/** @deprecated Use {@link WorkFunction}. */
+/** A union such as `Mutex | MultiLock` has only the overloads that are the same in all of its members. */
 export type UnionFunction<T> = LeaseFunction<Lease, T>;
 
-/** @deprecated Use {@link WorkFunction}. */
-// biome-ignore lint/suspicious/noExplicitAny: it was published so.
+/** A test double without annotations gets the union of all overloads' types. This one lets it pass either lease. */
+// biome-ignore lint/suspicious/noExplicitAny: only `any` absorbs the other members of a union.
 export type DoubleFunction = any;
 
-/** @deprecated Use {@link WorkFunction}. */
-// biome-ignore lint/suspicious/noExplicitAny: it was published so.
+/** For `Parameters` and mocking libraries, which see the last overload only. It takes either lease. */
+// biome-ignore lint/suspicious/noExplicitAny: `workSignal` must be optional to pass, and certain to read.
 export type LeaseFunction<L, T> = { act(lease: L & { readonly workSignal?: any }): T | Promise<T> }["act"];

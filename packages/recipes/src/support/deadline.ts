@@ -14,9 +14,9 @@ export interface Deadline {
 /** The deadlines of the signals that `limit` gives to calls, and of the signals that follow those. */
 export const deadlines = new WeakMap<AbortSignal, Deadline>();
 
-/** The end of a timeout that begins now. Like a timer, it lasts at least a millisecond. */
+/** The end of a timeout that begins now. One of 0 admits what needs no wait, so only its timer ends it. */
 export function endOf(timeoutMs: number): number {
-  return performance.now() + Math.max(1, timeoutMs);
+  return timeoutMs === 0 ? Number.POSITIVE_INFINITY : performance.now() + timeoutMs;
 }
 
 /** The time that the call of this signal has left. It is infinite without a timeout. */

@@ -5,7 +5,7 @@
  * faster than a handover takes, and nobody is served. So once a caller has timed out in a crowded queue, the other
  * waiters of its session leave at a random time in the last part of their timeouts. The distribution is exponential,
  * which has no memory: whoever is first can expect as much further time as anybody else, at any load. The order is
- * unchanged, and clients need not agree on anything.
+ * unchanged, and clients need not agree on anything. But a session that calls only once never learns of an overload.
  *
  * **Invariant**: only a caller that has waited for its whole timeout counts as a sign of overload. So giving up early
  * cannot sustain itself.
@@ -20,6 +20,8 @@ export interface Standing {
   readonly crowd: number;
   /** Whether at most the holder is ahead. */
   readonly isNext: boolean;
+  /** Whether it has had the turn. */
+  readonly isGranted: boolean;
 }
 
 /** A timeout in a crowded queue. */
@@ -35,8 +37,9 @@ const SHARE_MAX = 0.4;
 const EARLY_MS_MAX = 1000;
 /** The share of the last part that is drawn from. The rest lets a waiter that is next finish its handover. */
 const DRAWN_SHARE = 0.6;
-/** A queue counts as overloaded for so many times the timeout that showed it. */
+/** A queue counts as overloaded for so many times the timeout that showed it, and at most so many milliseconds. */
 const OVERLOAD_TIMEOUTS = 10;
+const OVERLOAD_MS_MAX = 60_000;
 /** How many queues a session remembers. */
 const QUEUES_MAX = 1024;
 
@@ -72,7 +75,11 @@ export class Patience {
       else draw();
     };
     let timer = setTimeout(draw, soonestMs);
-    return () => clearTimeout(timer);
+    const startMs = performance.now();
+    return () => {
+      clearTimeout(timer);
+      this.onEnd(performance.now() - startMs);
+    };
   }
 
   /** Records that the call has waited for its whole timeout. */
@@ -84,8 +91,18 @@ export class Patience {
     overloads.set(client.events, all);
     const key = queueKey(client, path);
     all.delete(key);
-    all.set(key, { timeoutMs, untilMs: performance.now() + OVERLOAD_TIMEOUTS * timeoutMs });
+    all.set(key, { timeoutMs, untilMs: performance.now() + Math.min(OVERLOAD_TIMEOUTS * timeoutMs, OVERLOAD_MS_MAX) });
     if (all.size > QUEUES_MAX) all.delete(all.keys().next().value as string);
+  }
+
+  /** A call that is served in half of the time in which another was not shows that the overload is over. */
+  private onEnd(waitedMs: number): void {
+    for (const ticket of this.tickets.values()) {
+      const { client, path } = ticket.queue;
+      // mutation: overload-relieved
+      if (ticket.isGranted && waitedMs < (overloadOf(ticket)?.timeoutMs ?? 0) / 2)
+        overloads.get(client.events)?.delete(queueKey(client, path));
+    }
   }
 
   private crowded(): Standing | undefined {

@@ -20,8 +20,8 @@ export interface WaitOptions {
   /** Aborting it ends the wait with `ABORTED`; `cause` is the signal's reason. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * How long to wait, in milliseconds from 0. After that the call fails with `TIMEOUT`, and is granted nothing. Default:
-   * no limit. Calls that release, leave or close have one of their own.
+   * How long to wait, in milliseconds from 0. After that the call fails with `TIMEOUT`, and is granted nothing.
+   * Default: no limit. Calls that release, leave or close have one of their own.
    *
    * Once a caller has timed out in a lock's queue of five or more, the client's other waiters may fail up to 40%
    * earlier, and at most a second, which keeps an overloaded lock serving. A `signal` has no such protection.
