@@ -186,6 +186,9 @@ export class LeaderLatch implements AsyncDisposable {
    * Publishes a value while this participant leads. It replaces the `id` that {@link observeLeader}, `leader` and
    * Curator show, until the participant queues again. Of several calls the last one wins.
    *
+   * Do not call it in an election with Curator's LeaderLatch. That one loses its watch when the data of the znode ahead
+   * changes, and then never takes over. Curator's LeaderSelector is not affected.
+   *
    * @throws CoordinationError `BAD_ARGUMENTS` if this participant does not lead; the reason of the lease's signal if it
    *   is deposed meanwhile; `TIMEOUT`, `ABORTED` …
    */

@@ -1,7 +1,7 @@
 /** Elections. */
 import { LeaderLatch, LeaderSelector, type Lease, observeLeader } from "@rookery/recipes";
 import { describe, expect, it } from "vitest";
-import { eventually, expectWaits, freshPath, LONG_MS, queued, world } from "../src/world.ts";
+import { eventually, expectWaits, freshPath, LONG_MS, leftOut, queued, world } from "../src/world.ts";
 
 describe("LeaderLatch and Curator's LeaderLatch", latchCases);
 describe("LeaderSelector and Curator's LeaderSelector", selectorCases);
@@ -51,21 +51,7 @@ function latchCases(): void {
     await last.close();
   });
 
-  it("theirs sees the value that ours proclaims as the leader's id, and goes on waiting", async () => {
-    const path = freshPath("leader");
-    await using ours = new LeaderLatch(world.zk, path, { id: "ours" });
-    await ours.start();
-    await ours.awaitLeadership({ timeoutMs: LONG_MS });
-    const theirs = await world.curator.open("latch", path, "Curator's");
-    await theirs.call("start");
-    await queued(path, 2);
-    await ours.proclaim("ours:8080");
-    expect(await theirs.call("leader")).toBe("ours:8080");
-    expect(await theirs.call("await", 250)).toBe("false");
-    await ours.close();
-    expect(await theirs.call("await", LONG_MS)).toBe("true");
-    await theirs.call("close");
-  });
+  leftOut("proclaim", "Curator's latch does not set its watch again after a change of data, and never takes over");
 
   it("both see the same participants, in order, and the same leader", async () => {
     const path = freshPath("leader");
@@ -101,6 +87,23 @@ function latchCases(): void {
 }
 
 function selectorCases(): void {
+  it("theirs sees the value that ours proclaims as the leader's id, and takes over afterwards", async () => {
+    const path = freshPath("leader");
+    const ours = leaderOf(path, "ours");
+    await ours.leads;
+    const theirs = await world.curator.open("selector", path, "Curator's");
+    await theirs.call("start");
+    await queued(path, 2);
+    expect(await theirs.call("leader")).toBe("ours");
+    await ours.selector.proclaim("ours:8080");
+    expect(await theirs.call("leader")).toBe("ours:8080");
+    expect(await theirs.call("leads")).toBe("false");
+    await ours.stepDown();
+    await eventually(() => theirs.call("leads"), "true");
+    await theirs.call("step-down");
+    await theirs.call("close");
+  });
+
   it("they lead in turns, one at a time, in the order in which they queued", async () => {
     const path = freshPath("leader");
     const first = leaderOf(path, "ours 1");
