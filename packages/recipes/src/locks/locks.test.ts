@@ -52,7 +52,7 @@ it("a key is re-entered through a callback, also by an equal instance", async ()
   await locks().withLock("key", async ({ path }) => {
     setImmediate(() =>
       locks()
-        .withLock("key", (lease) => inner.resolve(lease.path), { timeoutMs: 1 })
+        .withLock("key", (lease) => inner.resolve(lease.path), { timeoutMs: 0 })
         .catch(inner.reject),
     );
     expect(await inner.promise).toBe(path);
