@@ -48,6 +48,32 @@ describe("the pump", () => {
     expect(served).toEqual(range(200));
   });
 
+  // kills mutation: clients-match-other-work
+  it.each([
+    [3, false, 3],
+    [3, true, 3],
+    [40, false, 5],
+  ])("beside %i ms of other work (accepting: %s), waiting clients get %i ms", async (otherMs, accepts, shareMs) => {
+    const { clients, send, member, runtime, iterations } = await fleet(200);
+    const took = await iterations((iteration) => {
+      if (iteration === 0) for (const client of clients) send(client, ask.get(1, "/"));
+      else runtime.stall(otherMs);
+      if (accepts) member.pump.accepted();
+    });
+    expect(took.slice(1, 4)).toEqual(Array(3).fill(otherMs + shareMs));
+  });
+
+  it("time in which no client waited earns no larger budget", async () => {
+    const { clients, send, runtime, iterations } = await fleet(100);
+    for (const xid of [1, 2]) {
+      runtime.stall(100);
+      const took = await iterations((iteration) => {
+        if (iteration === 0) for (const client of clients) send(client, ask.get(xid, "/"));
+      });
+      expect(Math.max(...took)).toBeLessThanOrEqual(1.5);
+    }
+  });
+
   // kills mutation: accepts-come-first
   it("clients get a smaller time budget while connections arrive", async () => {
     const { clients, send, member, iterations } = await fleet(100);

@@ -1,7 +1,8 @@
 /**
  * Takes the frames of clients, and dispatches each once all gates let it pass. It is the only loop that drains inboxes
  * and resumes sockets. All clients share one time budget per event-loop iteration, so peers, timers and accepts wait
- * for a millisecond of client work, however many clients there are.
+ * for a millisecond of client work, however many clients there are. If other work makes the iterations longer, waiting
+ * clients get as much time as that work took, so it cannot starve them.
  *
  * **Invariant**: a connection's requests are dispatched in the order received. Only a ping overtakes, so that a client
  * which waits keeps its connection.
@@ -26,6 +27,8 @@ const SLICE_MS_MIN = 0.1;
  */
 const ACCEPTING_MS = 0.1;
 const ACCEPTING_RUNS = 2;
+/** Waiting clients get as much time as the rest of the iteration took, up to so many milliseconds. */
+const SHARE_MS_MAX = 5;
 /** After how many requests the clock is read. A request that may take long reads it itself. */
 const REQUESTS_PER_CLOCK_READ = 8;
 /** A ping overtakes requests that only wait for their time slice or their write once they have waited this long. */
@@ -65,6 +68,8 @@ export class Pump {
   /** The first ping of a chunk has priority. Further ones are ordinary requests. */
   private hasPinged = false;
   private acceptingRuns = 0;
+  /** When the last run ended. Infinite if it left no client waiting, since the event loop may then have slept. */
+  private backlogSinceMs = Number.POSITIVE_INFINITY;
   private isScheduled = false;
 
   constructor(private readonly parts: PumpParts) {
@@ -181,6 +186,7 @@ export class Pump {
     const { base, connections } = this.parts;
     const { wakeups } = connections;
     if (wakeups.size > 0 && !base.isEnding) base.turn.run(this.serveReady);
+    this.backlogSinceMs = wakeups.size > 0 ? base.turn.clockMs : Number.POSITIVE_INFINITY;
     this.usedMs = 0;
     if (this.acceptingRuns > 0) this.acceptingRuns--;
     this.isScheduled = false;
@@ -192,7 +198,10 @@ export class Pump {
     const { turn } = base;
     const { wakeups } = connections;
     const budgetMs = this.budgetMs(true);
-    const endMs = turn.nowMs + Math.max(budgetMs - this.usedMs, budgetMs / 2);
+    const otherWorkMs = turn.nowMs - this.backlogSinceMs - this.usedMs;
+    // mutation: clients-match-other-work
+    const shareMs = Math.min(otherWorkMs, SHARE_MS_MAX);
+    const endMs = turn.nowMs + Math.max(budgetMs - this.usedMs, budgetMs / 2, shareMs);
     // mutation: run-ends
     while (wakeups.size > 0 && turn.clockMs < endMs) {
       this.deadlineMs = turn.clockMs + Math.max(SLICE_MS_MIN, (endMs - turn.clockMs) / wakeups.size);
