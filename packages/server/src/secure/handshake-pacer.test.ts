@@ -18,6 +18,8 @@ interface Storm {
   readonly roundTripMs: number;
   /** What the server's other work takes in each iteration. */
   readonly otherMs: number;
+  /** What the requests of a new client take. */
+  readonly requestsMs?: number;
   /** The network holds all replies back until then. */
   readonly stalledUntilMs?: number;
 }
@@ -25,7 +27,7 @@ interface Storm {
 /**
  * A storm in simulated time. Clients give up after 3 s and try again. Both steps of a handshake take {@link STEP_MS}.
  */
-async function simulate(seed: number, { clients, roundTripMs, otherMs, stalledUntilMs = 0 }: Storm) {
+async function simulate(seed: number, { clients, roundTripMs, otherMs, requestsMs = 0, stalledUntilMs = 0 }: Storm) {
   let nowMs = 0;
   let state = seed;
   const backOffMs = () => {
@@ -62,7 +64,7 @@ async function simulate(seed: number, { clients, roundTripMs, otherMs, stalledUn
         attempts.delete(attempt);
         attempts.add(attemptAt(polledMs + backOffMs()));
       } else if (attempt.replyMs <= polledMs && attempt.isReading) {
-        nowMs += STEP_MS;
+        nowMs += STEP_MS + requestsMs;
         pacer.completed(attempt);
         attempts.delete(attempt);
       } else if (attempt.helloMs <= polledMs && !attempt.isQueued) {
@@ -82,6 +84,11 @@ describe.each([1, 2])("a storm of handshakes, seed %i,", (seed) => {
     const { endedMs, longestIterationMs } = await simulate(seed, { clients: 300, roundTripMs: 300, otherMs: 1 });
     expect(endedMs).toBeLessThan(2300);
     expect(longestIterationMs).toBeLessThan(25);
+  });
+
+  it("a storm of handshakes does not lengthen its own time slices", async () => {
+    const { longestIterationMs } = await simulate(seed, { clients: 300, roundTripMs: 0, otherMs: 1, requestsMs: 3 });
+    expect(longestIterationMs).toBeLessThan(10);
   });
 
   // kills mutation: newest-handshake-first

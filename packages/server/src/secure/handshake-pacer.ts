@@ -8,7 +8,12 @@
  */
 import type { Runtime } from "../ports.ts";
 
-/** A time slice is half as long as the rest of the event-loop iteration, within these bounds in milliseconds. */
+/**
+ * A time slice's length relative to the rest of the event-loop iteration. That rest includes the checks of replies and
+ * the requests of the new clients, which take longer than the answers. So with a larger share, a storm
+ * would lengthen its own slices.
+ */
+const SLICE_SHARE = 0.25;
 const SLICE_MS = { least: 1, most: 10 };
 /**
  * Once the oldest hello has waited this long, the newest goes first. In the order of arrival, each client would be
@@ -83,7 +88,7 @@ export class HandshakePacer {
   private async slice(): Promise<void> {
     const { runtime } = this;
     const startedMs = runtime.monotonicMs();
-    const shareMs = Math.min(SLICE_MS.most, Math.max(SLICE_MS.least, (startedMs - this.sliceEndedMs) / 2));
+    const shareMs = Math.min(SLICE_MS.most, Math.max(SLICE_MS.least, SLICE_SHARE * (startedMs - this.sliceEndedMs)));
     // Handshakes that are half done go first, so only one more starts.
     const sliceMs = this.paused.size > 0 ? 0 : shareMs;
     this.repliesSinceMs = undefined;
