@@ -4,6 +4,7 @@
  */
 
 const PATHS_MAX = 512;
+const EVICTED_AT_ONCE = PATHS_MAX / 2;
 
 export interface PathLoad {
   readonly path: string;
@@ -18,8 +19,8 @@ interface Counted extends PathLoad {
 
 export class HotPaths {
   private readonly paths = new Map<string, Counted>();
-  /** No path has a lower rank. So the search for the lowest rank can end at a path that has this one. */
-  private rankMin = 0;
+  /** No path that is not tracked has had more requests. */
+  private evictedRank = 0;
 
   /**
    * @param weight - How many requests this sample represents. A path that is not tracked yet gets only 1, since the
@@ -34,11 +35,11 @@ export class HotPaths {
 
   clear(): void {
     this.paths.clear();
-    this.rankMin = 0;
+    this.evictedRank = 0;
   }
 
   halve(): void {
-    this.rankMin = 0;
+    this.evictedRank = Math.floor(this.evictedRank / 2);
     for (const counted of this.paths.values()) {
       for (const name of ["reads", "writes", "rank"] as const) counted[name] = Math.floor(counted[name] / 2);
       if (counted.reads + counted.writes === 0) this.paths.delete(counted.path);
@@ -51,22 +52,20 @@ export class HotPaths {
     return all.sort((a, b) => b.reads + b.writes - a.reads - a.writes);
   }
 
-  /** A new path replaces the one with the lowest rank, and inherits that rank. So no hot path is missed. */
+  /** A new path inherits the highest rank that was evicted, since it may be that path. So no hot path is missed. */
   private add(path: string): Counted {
-    const least = this.paths.size >= PATHS_MAX ? this.lowest() : undefined;
-    if (least !== undefined) this.paths.delete(least.path);
-    const fresh = { path, reads: 0, writes: 0, rank: least?.rank ?? 0 };
+    if (this.paths.size >= PATHS_MAX) this.evict();
+    const fresh = { path, reads: 0, writes: 0, rank: this.evictedRank };
     this.paths.set(path, fresh);
     return fresh;
   }
 
-  private lowest(): Counted | undefined {
-    let least: Counted | undefined;
-    for (const one of this.paths.values()) {
-      if (one.rank <= this.rankMin) return one;
-      if (least === undefined || one.rank < least.rank) least = one;
+  /** Evicts many paths at once, since the search for the lowest rank costs as much for one. */
+  private evict(): void {
+    const lowestFirst = [...this.paths.values()].sort((a, b) => a.rank - b.rank);
+    for (const { path, rank } of lowestFirst.slice(0, EVICTED_AT_ONCE)) {
+      this.paths.delete(path);
+      this.evictedRank = rank;
     }
-    this.rankMin = least?.rank ?? 0;
-    return least;
   }
 }
