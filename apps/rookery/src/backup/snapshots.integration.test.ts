@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { SILENT, STATE_TABLES, startServer } from "@rookery/server";
 import { MemoryDisk, type MemoryEngine, openMemoryEngine, type Space } from "@rookery/storage";
 import { testDirectory } from "@rookery/testkit/vitest";
-import { beforeEach, describe, expect, it, vi } from "vitest";
+import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { watchSnapshotSpace, writeState } from "./snapshots.ts";
 
 let directory: string;
@@ -49,10 +49,10 @@ describe("the server's own snapshots", () => {
     const engine: { space: Space } = { space: "ok" };
     const removed: unknown[] = [];
     const warn = (fields: object) => removed.push(fields);
-    const end = watchSnapshotSpace(directory, engine, { ...SILENT, warn });
+    await copy("snapshot.2", 20);
+    await copy("snapshot.1", HUGE);
+    const watch = watchSnapshotSpace(directory, engine, { ...SILENT, warn });
     try {
-      await copy("snapshot.2", 20);
-      await copy("snapshot.1", HUGE);
       await vi.waitFor(() => expect(removed).toHaveLength(1), 10_000);
       expect(removed).toEqual([
         { code: "SAVED_SNAPSHOT_REMOVED", removed: join(directory, "snapshots/snapshot.1"), bytes: HUGE },
@@ -61,7 +61,27 @@ describe("the server's own snapshots", () => {
       await vi.waitFor(() => expect(removed).toHaveLength(2), 10_000);
       expect(await readdir(join(directory, "snapshots"))).toEqual([]);
     } finally {
-      end();
+      watch.stop();
     }
+  });
+
+  it("the checks of disk space pause while there is no snapshot, and resume with the next", async () => {
+    const timers = vi.spyOn(globalThis, "setTimeout");
+    onTestFinished(() => timers.mockRestore());
+    const watch = watchSnapshotSpace(directory, { space: "low" }, SILENT);
+    onTestFinished(watch.stop);
+    /** Runs the planned check at once. Resolves to whether it has planned another. */
+    const check = async () => {
+      const [task] = timers.mock.lastCall ?? expect.fail("no check is planned");
+      clearTimeout(timers.mock.results.at(-1)?.value);
+      timers.mockClear();
+      await task();
+      return timers.mock.calls.length > 0;
+    };
+    expect(await check()).toBe(false);
+    await copy("snapshot.1", 20);
+    watch.resume();
+    expect([await check(), await check()]).toEqual([true, false]);
+    expect(await readdir(join(directory, "snapshots"))).toEqual([]);
   });
 });

@@ -59,22 +59,30 @@ export async function writeState(dataDirectory: string, engine: StorageEngine): 
   return { path, zxid, bytes: (await stat(path)).size };
 }
 
+export interface SnapshotSpaceWatch {
+  /** Must be called after a snapshot was written, since the checks pause while there is none. */
+  resume(): void;
+  stop(): void;
+}
+
 /**
  * Checks every second whether the copies still leave enough disk space, and removes the oldest if they do not. The data
  * grows, and so may whatever else is on that disk.
- * @returns A function that stops the checks.
  */
 export function watchSnapshotSpace(
   dataDirectory: string,
   engine: Pick<StorageEngine, "space">,
   logger: Logger,
-): () => void {
+): SnapshotSpaceWatch {
   const directory = join(dataDirectory, DIRECTORY);
-  let isChecking = false;
+  let timer: NodeJS.Timeout | undefined;
+  let isWanted = true;
+  let isStopped = false;
   const poll = async () => {
     const copies = await snapshotsIn(directory);
     const [oldest] = copies;
     if (oldest === undefined) return;
+    isWanted = true;
     const isShort = engine.space !== "ok" && (await stat(directory)).dev === (await stat(dataDirectory)).dev;
     if (!isShort && totalOf(copies) <= (await freeIn(directory))) return;
     await rm(oldest.path, { force: true });
@@ -83,22 +91,30 @@ export function watchSnapshotSpace(
       "removed an old snapshot to free disk space for the data",
     );
   };
-  const timer = setInterval(() => {
-    if (isChecking) return;
-    isChecking = true;
-    poll()
-      .catch((error: Error) =>
-        logger.warn(
-          { code: "SAVED_SNAPSHOTS_UNREADABLE", folder: directory, error: error.message },
-          "cannot check the snapshots directory",
-        ),
-      )
-      .finally(() => {
-        isChecking = false;
-      });
-  }, CHECK_MS);
-  timer.unref();
-  return () => clearInterval(timer);
+  const check = async () => {
+    isWanted = false;
+    await poll().catch((error: Error) => {
+      isWanted = true;
+      logger.warn(
+        { code: "SAVED_SNAPSHOTS_UNREADABLE", folder: directory, error: error.message },
+        "cannot check the snapshots directory",
+      );
+    });
+    timer = undefined;
+    if (isWanted) resume();
+  };
+  const resume = () => {
+    isWanted = true;
+    if (!isStopped) timer ??= setTimeout(check, CHECK_MS).unref();
+  };
+  resume();
+  return {
+    resume,
+    stop() {
+      isStopped = true;
+      clearTimeout(timer);
+    },
+  };
 }
 
 /**

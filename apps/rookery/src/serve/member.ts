@@ -180,11 +180,11 @@ async function runOnce(
       );
       return undefined;
     });
-    const endWatching = watchSnapshotSpace(directory, engine, logger);
-    server.stopped.then(endWatching, endWatching);
+    const snapshotSpace = watchSnapshotSpace(directory, engine, logger);
+    server.stopped.then(snapshotSpace.stop, snapshotSpace.stop);
     admin.attach(
       server.admin,
-      () => takeSnapshot(directory, backups),
+      () => takeSnapshot(directory, backups).finally(snapshotSpace.resume),
       ensemble === undefined && takeover === undefined ? (bytes) => restoreSnapshot(bytes, onWanted) : undefined,
     );
     if (ensemble !== undefined && sources?.file !== undefined)
