@@ -12,33 +12,35 @@ import type { Logger, RunningServer } from "@rookery/server";
 import { syncDirectory } from "@rookery/storage/internal";
 import { readIfThere } from "../read-settings.ts";
 
-const POLL_MS = 100;
+/** How often a server that does not serve is asked again, in milliseconds. */
+const RETRY_MS = 100;
 
 /** Runs until the server stops. @param sources - The sources of the settings that it has started with. */
 export function followReconfigs({ admin, stopped }: RunningServer, sources: ConfigurationInput, logger: Logger): void {
   let seen: string | undefined;
-  let isBusy = false;
-  const poll = async () => {
-    if (isBusy) return;
-    isBusy = true;
+  let isStopped = false;
+  const update = async () => {
+    if (isStopped) return;
+    // Until it serves, a server replays earlier reconfigs.
+    if (!admin.serving) return void setTimeout(update, RETRY_MS).unref();
+    const changed = admin.nextConfigChange?.();
     try {
-      // Until it serves, a server replays earlier reconfigs.
-      const config = admin.serving ? admin.configFileText?.() : undefined;
-      if (config === undefined || config === seen) return;
+      const [before, config] = [seen, admin.configFileText?.()];
       seen = config;
-      await writeConfigFiles(config, sources);
+      if (config !== undefined && config !== before) await writeConfigFiles(config, sources);
     } catch (error) {
       logger.warn(
         { code: "DYNAMIC_CONFIG_WRITE_FAILED", error: (error as Error).message },
         "cannot write the dynamic configuration file",
       );
-    } finally {
-      isBusy = false;
     }
+    void changed?.then(update);
   };
-  const timer = setInterval(poll, POLL_MS).unref();
-  const stop = () => clearInterval(timer);
+  const stop = () => {
+    isStopped = true;
+  };
   stopped.then(stop, stop);
+  void update();
 }
 
 /** Writes the files in an order that lets the server start after a crash at any step. */

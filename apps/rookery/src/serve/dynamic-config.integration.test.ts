@@ -20,6 +20,8 @@ it("a reconfig is written to the files, and the server starts from them", { time
   await expect.poll(named).toBeDefined();
   expect(readFileSync(`${named()}`, "utf8")).toBe(`${own}${added}\n`);
   expect([readFileSync(`${path}.bak`, "utf8"), statSync(path).mode & 0o777]).toEqual([original, 0o640]);
+  await zk.reconfigure({ leaving: "2" });
+  await expect.poll(() => readFileSync(`${named()}`, "utf8"), { timeout: 30_000 }).toBe(own);
   expect(first.problems()).toContain("forceSync=no: writes are acknowledged before they are on the disk");
   await zk.create("/kept");
   first.child.kill("SIGKILL");

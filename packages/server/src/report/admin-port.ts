@@ -186,6 +186,8 @@ export interface AdminPort {
   configText?(): string | undefined;
   /** The members for this server's configuration file: the addresses that its operator has given stay. */
   configFileText?(): string;
+  /** Resolves when `configFileText` may have changed. */
+  nextConfigChange?(): Promise<void>;
   environment(): readonly (readonly [key: string, value: string])[];
   metrics(): Iterable<Metric>;
   connections(): Iterable<ConnectionFacts>;
@@ -432,6 +434,10 @@ class ReportingPort implements AdminPort {
   configFileText(): string {
     const { located, version } = this.member.membership;
     return configText(located, version);
+  }
+
+  nextConfigChange(): Promise<void> {
+    return new Promise((resolve) => this.member.membership.awaitingChange.push(resolve));
   }
 
   lastSnapshot(): { readonly zxid: bigint; readonly atMs: number } {

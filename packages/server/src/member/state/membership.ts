@@ -26,6 +26,8 @@ export class Membership {
   version: string = FIRST_VERSION;
   /** Called when {@link ensemble} may have changed. */
   onChange: () => void = () => {};
+  /** Each is called once, when {@link located} or {@link version} may have changed. */
+  readonly awaitingChange: (() => void)[] = [];
   private readonly locations: Locations;
   /** The members in the state. Undefined while the settings define them. */
   private logged: readonly EnsembleMember[] | undefined;
@@ -135,6 +137,11 @@ export class Membership {
       this.locations.follow(membersOf(configuration), isNew ? recency : "history");
       if (isNew) this.followed = version;
     }
+    this.announceChange();
+  }
+
+  private announceChange(): void {
+    for (const call of this.awaitingChange.splice(0)) call();
   }
 
   private call(configurations: readonly Configuration[]): void {
@@ -187,6 +194,7 @@ export class Membership {
     this.ensemble = { ...options.ensemble, members: this.locations.publish(this.logged) };
     this.version = versionText(newest.version);
     this.onChange();
+    this.announceChange();
   }
 }
 
