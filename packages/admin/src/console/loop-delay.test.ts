@@ -6,7 +6,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-it("the event-loop monitor samples the more often the busier the loop is, and misses no long pause", () => {
+it("the event-loop monitor samples rarely when idle and often when busy, and misses no long pause", () => {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "Date"] });
   let pausedMs = 0;
   const now = vi.spyOn(performance, "now").mockImplementation(() => Date.now() + pausedMs);
@@ -21,12 +21,11 @@ it("the event-loop monitor samples the more often the busier the loop is, and mi
     Object.assign(totals, { active: totals.active + activeMs, idle: totals.idle + 1000 - activeMs });
     return [delay.take(), ticks];
   };
-  expect([second(1, 0), second(700, 700), second(100, 30), second(40, 0), second(0, 0), second(1, 0)]).toEqual([
+  expect([second(1, 0), second(700, 700), second(100, 30), second(1, 0), second(1, 0)]).toEqual([
     [0, 4],
     [700, 4],
     [30, 100],
-    [0, 20],
-    [0, 8],
+    [0, 100],
     [0, 4],
   ]);
   delay.stop();

@@ -1,18 +1,18 @@
 /**
- * Measures the longest delay of the event loop with a timer. A fine timer would be much of a quiet server's CPU time,
- * so the timer's rate follows the loop's utilisation. A delay is understated by up to the timer's period.
+ * Measures the longest delay of the event loop with a timer. A fine timer would be most of an idle server's CPU time,
+ * so a coarse one runs while the loop is nearly idle. A delay is understated by up to the timer's period.
  */
 import { performance as nodePerformance } from "node:perf_hooks";
 
-const PERIOD_MS = { least: 10, most: 250 };
-/** The timer runs once for so many milliseconds of the loop's work, to which it then adds about a hundredth. */
-const WORK_MS_PER_TICK = 5;
+const PERIOD_MS = { busy: 10, idle: 250 };
+/** From this utilisation on, the loop counts as busy. */
+const BUSY_SHARE = 0.03;
 
 /** The milliseconds for which the loop has been active and idle. */
 type Totals = { readonly active: number; readonly idle: number };
 
 export class LoopDelay {
-  private periodMs = PERIOD_MS.most;
+  private periodMs = PERIOD_MS.idle;
   private timer = this.start();
   private lastTickMs = performance.now();
   private longestMs = 0;
@@ -29,8 +29,8 @@ export class LoopDelay {
     this.longestMs = 0;
     this.totals = this.readTotals();
     const activeMs = this.totals.active - before.active;
-    const utilisation = activeMs / (activeMs + this.totals.idle - before.idle) || 0;
-    this.periodMs = Math.max(PERIOD_MS.least, Math.min(PERIOD_MS.most, Math.round(WORK_MS_PER_TICK / utilisation)));
+    const isBusy = activeMs > BUSY_SHARE * (activeMs + this.totals.idle - before.idle);
+    this.periodMs = isBusy ? PERIOD_MS.busy : PERIOD_MS.idle;
     this.stop();
     this.timer = this.start();
     return longestMs;
