@@ -20,8 +20,12 @@ it("a reconfig is written to the files, and the server starts from them", { time
   await expect.poll(named).toBeDefined();
   expect(readFileSync(`${named()}`, "utf8")).toBe(`${own}${added}\n`);
   expect([readFileSync(`${path}.bak`, "utf8"), statSync(path).mode & 0o777]).toEqual([original, 0o640]);
-  await zk.reconfigure({ leaving: "2" });
-  await expect.poll(() => readFileSync(`${named()}`, "utf8"), { timeout: 30_000 }).toBe(own);
+  const older = `${named()}`;
+  const moved = `server.2=127.0.0.1:${base + 6}:${base + 7}:observer;127.0.0.1:${base + 3}`;
+  await zk.reconfigure({ joining: moved });
+  await expect.poll(named, { timeout: 30_000 }).not.toBe(older);
+  const texts = [older, `${named()}`].map((file) => readFileSync(file, "utf8"));
+  expect(texts).toEqual([`${own}${added}\n`, `${own}${moved}\n`]);
   expect(first.problems()).toContain("forceSync=no: writes are acknowledged before they are on the disk");
   await zk.create("/kept");
   first.child.kill("SIGKILL");

@@ -186,7 +186,7 @@ export interface AdminPort {
   configText?(): string | undefined;
   /** The members for this server's configuration file: the addresses that its operator has given stay. */
   configFileText?(): string;
-  /** Resolves when `configFileText` may have changed. */
+  /** Resolves when this server has applied a reconfig, so that `configFileText` may have a new version. */
   nextConfigChange?(): Promise<void>;
   environment(): readonly (readonly [key: string, value: string])[];
   metrics(): Iterable<Metric>;

@@ -26,7 +26,7 @@ export class Membership {
   version: string = FIRST_VERSION;
   /** Called when {@link ensemble} may have changed. */
   onChange: () => void = () => {};
-  /** Each is called once, when {@link located} or {@link version} may have changed. */
+  /** Each is called once, when the next reconfig is applied or a snapshot replaces the members. */
   readonly awaitingChange: (() => void)[] = [];
   private readonly locations: Locations;
   /** The members in the state. Undefined while the settings define them. */
@@ -137,11 +137,6 @@ export class Membership {
       this.locations.follow(membersOf(configuration), isNew ? recency : "history");
       if (isNew) this.followed = version;
     }
-    this.announceChange();
-  }
-
-  private announceChange(): void {
-    for (const call of this.awaitingChange.splice(0)) call();
   }
 
   private call(configurations: readonly Configuration[]): void {
@@ -194,7 +189,7 @@ export class Membership {
     this.ensemble = { ...options.ensemble, members: this.locations.publish(this.logged) };
     this.version = versionText(newest.version);
     this.onChange();
-    this.announceChange();
+    for (const call of this.awaitingChange.splice(0)) call();
   }
 }
 
