@@ -1,6 +1,7 @@
 import { CREATOR_ALL_ACL, OpCode } from "@rookery/protocol/client";
 import { describe, expect, it } from "vitest";
 import { ask, type HandTransport, request, rig } from "../../../test/harness.ts";
+import { Turn } from "../base/turn.ts";
 
 const range = (length: number) => Array.from({ length }, (_, n) => n);
 const xids = (client: HandTransport) => client.take().map((waitList) => Number.parseInt(waitList, 10));
@@ -61,6 +62,17 @@ describe("the pump", () => {
       if (accepts) member.pump.accepted();
     });
     expect(took.slice(1, 4)).toEqual(Array(3).fill(otherMs + shareMs));
+  });
+
+  it("the clients of another member on the same event loop earn no larger budget", async () => {
+    const { clients, send, runtime, iterations } = await fleet(200);
+    const neighbour = new Turn(runtime);
+    const took = await iterations((iteration) => {
+      if (iteration === 0) for (const client of clients) send(client, ask.get(1, "/"));
+      neighbour.run(() => runtime.stall(3));
+      neighbour.chargeClients();
+    });
+    expect(took.slice(1, 4)).toEqual([4, 4, 4]);
   });
 
   it("time in which no client waited earns no larger budget", async () => {

@@ -68,7 +68,7 @@ export class Pump {
   /** The first ping of a chunk has priority. Further ones are ordinary requests. */
   private hasPinged = false;
   private acceptingRuns = 0;
-  /** When the last run ended. Infinite if it left no client waiting, since the event loop may then have slept. */
+  /** `Turn.otherWorkMs` after the last run. Infinite if no client was left waiting, since the loop may then sleep. */
   private backlogSinceMs = Number.POSITIVE_INFINITY;
   private isScheduled = false;
 
@@ -99,7 +99,7 @@ export class Pump {
     const { turn } = this.parts.base;
     turn.end(client.inbox);
     // mutation: one-budget
-    this.usedMs += turn.clockMs - turn.nowMs;
+    this.usedMs += turn.chargeClients();
     // Only a run shows where an iteration ends.
     if (2 * this.usedMs >= this.budgetMs(false)) this.schedule();
   }
@@ -185,8 +185,11 @@ export class Pump {
   private readonly run = (): void => {
     const { base, connections } = this.parts;
     const { wakeups } = connections;
-    if (wakeups.size > 0 && !base.isEnding) base.turn.run(this.serveReady);
-    this.backlogSinceMs = wakeups.size > 0 ? base.turn.clockMs : Number.POSITIVE_INFINITY;
+    if (wakeups.size > 0 && !base.isEnding) {
+      base.turn.run(this.serveReady);
+      base.turn.chargeClients();
+    }
+    this.backlogSinceMs = wakeups.size > 0 ? base.turn.otherWorkMs : Number.POSITIVE_INFINITY;
     this.usedMs = 0;
     if (this.acceptingRuns > 0) this.acceptingRuns--;
     this.isScheduled = false;
@@ -198,9 +201,8 @@ export class Pump {
     const { turn } = base;
     const { wakeups } = connections;
     const budgetMs = this.budgetMs(true);
-    const otherWorkMs = turn.nowMs - this.backlogSinceMs - this.usedMs;
     // mutation: clients-match-other-work
-    const shareMs = Math.min(otherWorkMs, SHARE_MS_MAX);
+    const shareMs = Math.min(turn.otherWorkMs - this.backlogSinceMs, SHARE_MS_MAX);
     const endMs = turn.nowMs + Math.max(budgetMs - this.usedMs, budgetMs / 2, shareMs);
     // mutation: run-ends
     while (wakeups.size > 0 && turn.clockMs < endMs) {

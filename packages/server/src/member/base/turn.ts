@@ -43,9 +43,11 @@ interface Pass {
   /** When the pass began. Infinite while it is not timed; `untimedMs` then sums the work since the last timed pass. */
   begunMs: number;
   untimedMs: number;
+  /** The time that all passes have spent on clients. */
+  clientsMs: number;
 }
 
-const UNTIMED: Readonly<Pass> = { begunMs: Number.POSITIVE_INFINITY, untimedMs: 0 };
+const UNTIMED = { begunMs: Number.POSITIVE_INFINITY, untimedMs: 0 };
 /** One runtime is one event loop, so all members and admin ports on it share a pass. */
 const passes = new WeakMap<Runtime, Pass>();
 
@@ -75,7 +77,7 @@ export class Turn {
   private readonly pass: Pass;
 
   constructor(private readonly runtime: Runtime) {
-    this.pass = passes.get(runtime) ?? { ...UNTIMED };
+    this.pass = passes.get(runtime) ?? { ...UNTIMED, clientsMs: 0 };
     passes.set(runtime, this.pass);
     this.clockMs = runtime.monotonicMs();
     this.nowMs = this.clockMs;
@@ -133,6 +135,18 @@ export class Turn {
    */
   clientBudgetMs(isContended: boolean): number {
     return isContended ? PASS_MS / this.speed : PASS_MS;
+  }
+
+  /** Counts the turn that has just ended as clients' time, and returns its length. */
+  chargeClients(): number {
+    const tookMs = this.clockMs - this.nowMs;
+    this.pass.clientsMs += tookMs;
+    return tookMs;
+  }
+
+  /** A clock that stands still while any member on this event loop serves clients. */
+  get otherWorkMs(): number {
+    return this.clockMs - this.pass.clientsMs;
   }
 
   /** Whether work that began at `sinceMs` must yield. This reads the clock, which costs more than most requests do. */
