@@ -15,7 +15,9 @@ const DELETES_PER_BATCH = 100;
 const COLLECT_PAUSE_MS = 100;
 
 export class ContainerCleanup {
-  private timers: Timer[];
+  private timer: Timer | undefined;
+  /** Runs while paths are left to delete. */
+  private pause: Timer | undefined;
   private collecting: string[] = [];
   /** How many deletions wait in the scheduler. */
   private collectsQueued = 0;
@@ -26,15 +28,13 @@ export class ContainerCleanup {
     private readonly proposer: Proposer,
     private readonly tasks: LeaderTasks,
   ) {
-    this.timers = [
-      base.runtime.every(base.options.containerCheckIntervalMs, () => this.collect()),
-      base.runtime.every(COLLECT_PAUSE_MS, () => this.collectSome()),
-    ];
+    this.timer = base.runtime.every(base.options.containerCheckIntervalMs, () => this.collect());
   }
 
   stop(): void {
-    for (const timer of this.timers) timer.stop();
-    this.timers = [];
+    this.pause?.stop();
+    this.timer?.stop();
+    this.timer = undefined;
   }
 
   /** Finds containers and TTL nodes that may be deleted. {@link collectSome} deletes them, a few at a time. */
@@ -51,11 +51,15 @@ export class ContainerCleanup {
     };
     const first = steps.next();
     if (first.done === true) found(first.value);
-    else longWork.start("keep", steps, found, () => this.timers.length > 0);
+    else longWork.start("keep", steps, found, () => this.timer !== undefined);
   }
 
   private collectSome(): void {
-    if (this.collecting.length === 0 || this.base.engine.space === "none") return;
+    this.pause?.stop();
+    if (this.collecting.length === 0) return;
+    // mutation: collect-next-batch
+    this.pause = this.base.runtime.after(COLLECT_PAUSE_MS, () => this.collectSome());
+    if (this.base.engine.space === "none") return;
     this.base.turn.begin();
     for (; this.collectsQueued < DELETES_PER_BATCH; this.collectsQueued++) {
       const path = this.collecting.pop();

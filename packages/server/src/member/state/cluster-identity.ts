@@ -61,6 +61,7 @@ export class ClusterIdentity implements EnsembleGuard {
   private readonly wasEmpty: boolean;
   private readonly listensUntilMs: number;
   private readonly canGrow: boolean;
+  private mayBootstrap = true;
 
   /** @throws {@link StorageError} `UNUSABLE` if the data belongs to another ensemble than the settings name. */
   constructor(
@@ -136,7 +137,8 @@ export class ClusterIdentity implements EnsembleGuard {
     this.readRecorded();
     if (replication.role.canServe) this.lastWrite.onServing();
     else if (base.runtime.wallMs() - base.startedMs > replication.timeouts.electionMs) void this.lastWrite.lookUp();
-    this.run({ type: "tick" });
+    // A tick only decides on the bootstrap, which is over for a member of an ensemble.
+    if (this.mayBootstrap || !replication.core.belongs) this.run({ type: "tick" });
   }
 
   rejectionReason(peer: PeerIdentity, dialled: boolean): string | undefined {
@@ -179,6 +181,7 @@ export class ClusterIdentity implements EnsembleGuard {
     for (const effect of effects) {
       if (effect.type === "allowBootstrap") {
         this.readRecorded();
+        this.mayBootstrap = effect.isAllowed;
         replication.setMayBootstrap(effect.isAllowed);
       } else if (effect.type === "join" && hail !== undefined) replication.joinAsNewcomer(hail.founders);
       else if (effect.type === "disconnect")
