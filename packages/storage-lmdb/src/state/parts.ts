@@ -10,7 +10,7 @@
 import { type StateChange, StorageError } from "@rookery/storage";
 import { CHECKSUM_BYTES, type Need, needOf, type TreeShape } from "../space/commit-space.ts";
 import { withChecksum, withoutChecksum } from "./checksums.ts";
-import { putChanges, type StoredChange } from "./environment.ts";
+import type { StoredChange } from "./environment.ts";
 import type { Tables } from "./tables.ts";
 
 /** A commit with more changes than this goes in parts. */
@@ -80,13 +80,11 @@ export async function makeNoted(tables: Tables, changes: StoredChange[], rows: n
  * @throws {@link StorageError} `CORRUPT` when the disk has changed the notes.
  */
 export function finishNoted(tables: Tables): void {
-  const { environment } = tables;
-  const write = (part: Iterable<StoredChange>) => environment.root.transactionSync(() => putChanges(environment, part));
   const removal = removalOfNotes(tables);
   // Without the commit marker the notes are incomplete, and none of their changes has been made. Then they are only
   // removed. Each part is a transaction, since the disk may have no space for copies of all pages at once.
-  for (const part of notedParts(tables)) write(part);
-  if (removal.length > 0) write(removal);
+  for (const part of notedParts(tables)) tables.writeSync(part);
+  if (removal.length > 0) tables.writeSync(removal);
 }
 
 /**

@@ -20,6 +20,7 @@ import {
   CHECKSUMS_KEY,
   decodePosition,
   type Environment,
+  putChanges,
   type StoredChange,
   type Table,
   writeChanges,
@@ -83,6 +84,7 @@ export class Tables implements ScanSource {
   readonly #options: TablesOptions;
   #transactions = 0;
   #counted: { readonly version: number | undefined; readonly stats: readonly Stats[] } | undefined;
+  #pages: { readonly version: number; readonly pages: Pages } | undefined;
 
   constructor(options: TablesOptions, environment: Environment, checksums: Checksums) {
     this.#options = options;
@@ -107,6 +109,12 @@ export class Tables implements ScanSource {
       throw this.failureOf(error as Error);
     }
     if (this.pinned === undefined) this.version = ++this.#transactions;
+  }
+
+  /** Like {@link write}, but blocks the event loop. */
+  writeSync(changes: Iterable<StoredChange>): void {
+    this.environment.root.transactionSync(() => putChanges(this.environment, changes));
+    this.version = ++this.#transactions;
   }
 
   /** Keeps reads on the newest transaction, until the returned function is called. */
@@ -198,6 +206,14 @@ export class Tables implements ScanSource {
   }
 
   get pages(): Pages {
+    // Transactions that end while reads are pinned leave the version as it was.
+    const version = this.pinned === undefined ? this.version : undefined;
+    if (version === undefined) return this.#countPages();
+    if (this.#pages?.version !== version) this.#pages = { version, pages: this.#countPages() };
+    return this.#pages.pages;
+  }
+
+  #countPages(): Pages {
     const { root, control, tables } = this.environment;
     const stats = root.getStats() as { root: Stats; free: Stats; lastPageNumber: number };
     // Count the two meta pages, and all pages of the trees.
