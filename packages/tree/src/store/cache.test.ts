@@ -54,6 +54,14 @@ describe("a cache that is past its open size", () => {
     expect(fresh.held(changed)?.data()?.toString()).toBe("new");
   });
 
+  it("drops a znode that was overwritten once", async () => {
+    const { member } = await written();
+    await member.restart();
+    for (const path of PATHS) member.do({ op: "setData", path, data: Buffer.from("new") });
+    await member.commit();
+    expect(PATHS.slice(0, 100).filter((path) => cacheOf(member).held(path) !== undefined)).toEqual([]);
+  });
+
   it("a queue whose znodes outlive a commit reads nothing back", async () => {
     const { member, cache } = await written();
     member.do({ op: "create", path: "/queue" });

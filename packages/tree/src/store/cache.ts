@@ -4,7 +4,7 @@
  *
  * The page cache holds the rows anyway, and each full garbage collection must mark every znode that is held here. So
  * the objects may have a bound of their own. With it, a znode stays beyond a small size only if it is used repeatedly,
- * or while it is in the window of the last written ones. Queues and logs delete what they have just created.
+ * or while it is in the window of the last created ones. Queues and logs delete what they have just created.
  *
  * - **Invariant**: a znode that changed since the last commit, or is in the commit in flight, is never evicted. So a
  *   lookup never sees an older state than the applied one.
@@ -314,7 +314,10 @@ export class ZnodeCache {
     node.isAdmitted ||= node === this.root || this.admits(node.parentId, node.name);
     if (this.isOpen) return;
     if (!node.isListed && !namesFitWindow(node)) this.dropNames(node);
-    if (!node.isAdmitted || (node.children !== undefined && !node.isListed)) this.enterWindow(node);
+    const hasNewNames = node.children !== undefined && !node.isListed;
+    // Only what was just created is likely to be deleted soon.
+    if (hasNewNames || (!node.isAdmitted && node.priorLength < 0)) this.enterWindow(node);
+    else if (!node.isAdmitted) this.forget(node);
   }
 
   private enterWindow(node: Znode): void {
