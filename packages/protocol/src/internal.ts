@@ -12,6 +12,6 @@ export {
   unknownName,
   valueProblem,
 } from "./option-rules.ts";
-export { readSetData, type SetDataTransaction } from "./peer/set-data-reader.ts";
+export { ProtoReader } from "./peer/proto-reader.ts";
 export { type SetData, writeSetData } from "./peer/transaction-writer.ts";
 export { closest } from "./spelling.ts";

@@ -57,11 +57,11 @@ export { type PrepareConfig, Preparer, type Requester, SEQUENCE_END } from "./wr
 export type { OnQuota } from "./writes/quotas.ts";
 export {
   type Change,
-  decodeTransaction,
   encodeTransaction,
   type FormatChange,
   type Operation,
   sessionIdOf,
   type Transaction,
 } from "./writes/transaction.ts";
+export { decodeTransaction } from "./writes/transaction-reader.ts";
 export { KIND, type Kind, STAT, type Znode } from "./znode.ts";

@@ -40,7 +40,8 @@ import type { LargeMap } from "../src/text-keys.ts";
 import { Tree, type TreeOptions, type TreeSession } from "../src/tree.ts";
 import { applyTransaction, type OperationResult } from "../src/writes/apply.ts";
 import { type PrepareConfig, Preparer, type Requester } from "../src/writes/prepare.ts";
-import { decodeTransaction, encodeTransaction, type Transaction } from "../src/writes/transaction.ts";
+import { encodeTransaction, type Transaction } from "../src/writes/transaction.ts";
+import { decodeTransaction } from "../src/writes/transaction-reader.ts";
 import { STAT, type Znode } from "../src/znode.ts";
 
 export const CONFIG: PrepareConfig = {

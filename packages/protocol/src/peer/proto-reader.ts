@@ -86,6 +86,20 @@ export class ProtoReader {
     return fail("an integer of more than 53 bits");
   }
 
+  /** Beyond 53 bits, the nearest number. */
+  uint64(): number {
+    let low = 0;
+    let high = 0;
+    for (let shift = 0; shift < 70 && this.at < this.end; shift += 7) {
+      const byte = this.bytes[this.at++] as number;
+      const bits = byte & 0x7f;
+      if (shift < 32) low |= bits << shift;
+      if (shift >= 28) high |= shift === 28 ? bits >>> 4 : bits << (shift - 32);
+      if (byte < 0x80) return (high >>> 0) * 2 ** 32 + (low >>> 0);
+    }
+    return fail("a varint is cut or too long");
+  }
+
   sint32(): number {
     const value = this.uint32();
     return (value >>> 1) ^ -(value & 1);

@@ -1,7 +1,7 @@
 /**
  * Writes a Transaction as protobuf, in a fraction of the time that the generated code takes. The schema
  * is `transaction.proto`. The result equals that of the generated code byte for byte, and the tests
- * compare the two. Reading is left to the generated code.
+ * compare the two.
  *
  * Measured on Node 20.20, generated code against this: setData of 128 bytes 575 and 193
  * ns, create 508 and 212, a multi of four 1079 and 566.
@@ -24,7 +24,6 @@ import {
   VARINT,
   written,
 } from "./proto-writer.ts";
-import type { SetDataTransaction } from "./set-data-reader.ts";
 
 /**
  * The bytes of the message, in memory that is never written again. They may share a slab of 64 KiB with other messages.
@@ -37,7 +36,7 @@ export function writeTransaction(message: rookery.Transaction.$Shape): Uint8Arra
 
 /** Like {@link writeTransaction}, for the most frequent transaction. It needs no message and no `Long`. */
 export function writeSetData(
-  { sessionHigh, sessionLow, xid, timeMs }: Omit<SetDataTransaction, keyof SetData>,
+  { sessionHigh, sessionLow, xid, timeMs }: Record<"sessionHigh" | "sessionLow" | "xid" | "timeMs", number>,
   change: SetData,
 ): Uint8Array {
   begin();

@@ -15,6 +15,7 @@ import {
   signedOf,
   unsignedOf,
 } from "./index.ts";
+import { writeSetData } from "./transaction-writer.ts";
 
 describe("encodeTransaction", () => {
   it("writes the same bytes as the generated code", () => {
@@ -22,6 +23,20 @@ describe("encodeTransaction", () => {
       fc.property(transactions, (transaction) => {
         const reference = rookery.Transaction.encode(transaction as rookery.Transaction.$Properties).finish();
         expect(Buffer.compare(encodeTransaction(transaction), reference)).toBe(0);
+      }),
+      { numRuns: 2000 },
+    );
+  });
+
+  it("writes the same bytes as writeSetData", () => {
+    const half = fc.nat(2 ** 32 - 1);
+    const head = fc.record({ sessionHigh: half, sessionLow: half, xid: fc.integer(), timeMs: fc.maxSafeNat() });
+    const path = fc.string({ unit: "grapheme", maxLength: 100 });
+    const change = fc.record({ path, data: fc.option(fc.uint8Array({ maxLength: 300 })), version: fc.integer() });
+    fc.assert(
+      fc.property(head, change, (given, setData) => {
+        const [session, timeMs] = [longOfParts(given.sessionHigh, given.sessionLow), longOfNumber(given.timeMs)];
+        expect(writeSetData(given, setData)).toEqual(encodeTransaction({ session, xid: given.xid, timeMs, setData }));
       }),
       { numRuns: 2000 },
     );

@@ -2,15 +2,9 @@
  * Transactions: changes that have been decided. Their encoding is in `transaction.proto`. This is the form that
  * deciding and applying share, so that a leader applies what it proposed without decoding it.
  */
-import { readSetData, writeSetData } from "@rookery/protocol/internal";
+import { writeSetData } from "@rookery/protocol/internal";
 import type * as Message from "@rookery/protocol/peer";
-import {
-  decodeTransaction as decode,
-  encodeTransaction as encode,
-  longOfNumber,
-  longOfParts,
-  numberOf,
-} from "@rookery/protocol/peer";
+import { encodeTransaction as encode, longOfNumber, longOfParts } from "@rookery/protocol/peer";
 import type { Kind } from "../znode.ts";
 
 export interface CreateChange {
@@ -128,23 +122,6 @@ export function encodeTransaction(transaction: Transaction): Uint8Array {
   return encode(message as Message.Transaction);
 }
 
-/** Byte fields of the result are views of `payload`. Throws `ProtocolError` for bytes that are no transaction. */
-export function decodeTransaction(payload: Uint8Array): Transaction {
-  const setData = readSetData(payload);
-  if (setData !== undefined) {
-    const { sessionHigh, sessionLow, xid, timeMs, path, data, version } = setData;
-    return { sessionHigh, sessionLow, xid, timeMs, change: { type: "setData", path, data, version } };
-  }
-  const message = decode(payload);
-  return {
-    sessionHigh: message.session.high >>> 0,
-    sessionLow: message.session.low >>> 0,
-    xid: message.xid,
-    timeMs: numberOf(message.timeMs),
-    change: changeOf(message),
-  };
-}
-
 function messageOf(change: CreateChange): Message.Create {
   const { path, data, acl, kind, ttlMs, parentCversion, withStat } = change;
   return { path, data, acl, kind, ttlMs: longOfNumber(ttlMs), parentCversion, withStat };
@@ -166,48 +143,3 @@ function operationMessage(operation: Operation): Message.Operation {
       return { check: true };
   }
 }
-
-function changeOf(message: Message.DecodedTransaction): Change {
-  if (message.createSession != null) return { type: "createSession", timeoutMs: message.createSession.timeoutMs ?? 0 };
-  if (message.closeSession != null) return { type: "closeSession", paths: message.closeSession.paths ?? [] };
-  if (message.multi != null) return { type: "multi", operations: (message.multi.operations ?? []).map(operationOf) };
-  if (message.format != null) {
-    const { number, fromMs } = message.format;
-    return { type: "format", format: number ?? 0, fromMs: (fromMs && numberOf(fromMs)) || undefined };
-  }
-  const operation = operationOf(message);
-  if (operation.type === "check") throw new Error("a transaction that is a lone check");
-  return operation;
-}
-
-/** The parts that a transaction and an operation of a multi have in common. */
-function operationOf(message: Message.Operation): Operation {
-  if (message.create != null) {
-    const { path, data, acl, kind, ttlMs, parentCversion, withStat } = message.create;
-    return {
-      type: "create",
-      path: path ?? "",
-      data: data ?? null,
-      acl: acl ?? NO_BYTES,
-      kind: (kind ?? 0) as Kind,
-      ttlMs: ttlMs == null ? 0 : numberOf(ttlMs),
-      parentCversion: parentCversion ?? 0,
-      withStat: withStat ?? false,
-    };
-  }
-  if (message.delete != null) return { type: "delete", path: message.delete.path ?? "" };
-  if (message.setData != null) {
-    const { path, data, version } = message.setData;
-    return { type: "setData", path: path ?? "", data: data ?? null, version: version ?? 0 };
-  }
-  if (message.setAcl != null) {
-    const { path, acl, aversion, unconfirmed } = message.setAcl;
-    const change = { type: "setAcl", path: path ?? "", acl: acl ?? NO_BYTES, aversion: aversion ?? 0 } as const;
-    return unconfirmed === true ? { ...change, unconfirmed } : change;
-  }
-  if (message.failure != null) return { type: "failure", code: message.failure };
-  if (message.check === true) return { type: "check" };
-  throw new Error("a transaction of a kind that this version does not know");
-}
-
-const NO_BYTES = new Uint8Array(0);
