@@ -170,6 +170,11 @@ export class TextMap<V> {
     this.long.set(longKey(text), [text, value]);
   }
 
+  delete(text: string): void {
+    if (text.length <= HASHED_CHARS_MAX) this.short.delete(text);
+    else this.long?.delete(longKey(text));
+  }
+
   get size(): number {
     return this.short.size + (this.long?.size ?? 0);
   }

@@ -251,6 +251,7 @@ describe("memory", () => {
   it("the tree evicts cold znodes down to its memory limit", async () => {
     const member = new Member({ tree: { cacheBytesMax: 100_000 } });
     for (let n = 0; n < 1000; n++) member.do({ op: "create", path: `/n${n}`, data: Buffer.alloc(1000) });
+    for (let n = 0; n < 1000; n++) member.do({ op: "setData", path: `/n${n}`, data: Buffer.alloc(1000) });
     expect(cacheOf(member.tree).size).toBeGreaterThan(1000);
     await member.commit();
     expect(member.tree.cacheBytes).toBeLessThanOrEqual(200_000);

@@ -15,6 +15,7 @@ import { Tallies } from "./reads/tallies.ts";
 import { measure, type Size, type Weight, weigh } from "./reads/weights.ts";
 import { endOf, Pace } from "./steps.ts";
 import { AclRegister } from "./store/acl-register.ts";
+import { BufferedStore } from "./store/buffered-store.ts";
 import { ZnodeCache } from "./store/cache.ts";
 import { Commits } from "./store/commits.ts";
 import { decodeFormats, encodeFormats, type Formats } from "./store/formats.ts";
@@ -38,8 +39,19 @@ import { type RecordedDigest, StateDigest } from "./store/state-digest.ts";
 import { TextSet } from "./text-keys.ts";
 import { type WatchLimits, WatchManager } from "./watches.ts";
 import { Collector } from "./writes/collector.ts";
-import { Quotas } from "./writes/quotas.ts";
-import { decodeRecord, KIND, type Kind, newWire, STAT, TOUCHED, Znode } from "./znode.ts";
+import { countedBy, Quotas } from "./writes/quotas.ts";
+import {
+  decodeRecord,
+  KIND,
+  type Kind,
+  newWire,
+  newWireIn,
+  recordBytesOf,
+  STAT,
+  TOUCHED,
+  writeHeader,
+  Znode,
+} from "./znode.ts";
 
 /** A session in the state. It lives until a transaction closes it. */
 export interface TreeSession {
@@ -52,6 +64,9 @@ export interface TreeSession {
 
 /** How often a request may wait for the disk before it is answered over several time slices. */
 const STALLS_AT_ONCE = 3;
+
+/** A new znode with more data gets an object. Its bytes then cost more than the object does. */
+const ROW_DATA_BYTES_MAX = 1024;
 
 /** Orders of children by creation may take this share of `cacheBytesMax`. */
 const ORDERS_SHARE = 1 / 8;
@@ -122,7 +137,7 @@ export class Tree {
   readonly creationOrders: CreationOrders;
   /** @internal */
   readonly listings: Listings;
-  private readonly store: StateStore;
+  private readonly store: BufferedStore;
   private readonly acls: AclRegister;
   private readonly cache: ZnodeCache;
   private readonly commits: Commits;
@@ -145,22 +160,27 @@ export class Tree {
   private readonly digests = new StateDigest();
 
   constructor(store: StateStore, options: TreeOptions) {
-    this.store = store;
+    this.store = new BufferedStore(store);
     this.applied = store.applied;
     this.at = this.applied;
     this.step = options.step ?? STEP;
     this.watches = new WatchManager(options.watches);
-    this.acls = new AclRegister(store, this.digests.sum);
+    this.acls = new AclRegister(this.store, this.digests.sum);
     this.openAcl = this.acls.open;
-    this.cache = new ZnodeCache(store, this.acls, this, options.cacheBytesMax);
+    this.cache = new ZnodeCache(this.store, this.acls, this, options.cacheBytesMax);
     this.cache.heapBytesMax = options.cacheHeapBytesMax ?? Number.POSITIVE_INFINITY;
     if (options.clock !== undefined) this.cache.clock = options.clock;
-    this.commits = new Commits(this.acls, this.cache, this.step, this.applied.index);
-    this.listings = new Listings(store, this.cache, this.step, options.replyCacheBytesMax ?? REPLY_CACHE_BYTES_MAX);
+    this.commits = new Commits(this.store, this.acls, this.cache, this.step);
+    this.listings = new Listings(
+      this.store,
+      this.cache,
+      this.step,
+      options.replyCacheBytesMax ?? REPLY_CACHE_BYTES_MAX,
+    );
     const heldMax = options.childrenHeldMax ?? CHILDREN_HELD_MAX;
-    this.children = new Children(store, this.cache, this.commits, this.listings, heldMax);
+    this.children = new Children(this.store, this.cache, this.commits, this.listings, heldMax);
     this.creationOrders = new CreationOrders(this, this.cache, options.cacheBytesMax * ORDERS_SHARE);
-    this.collector = new Collector(store, this.cache, this.commits);
+    this.collector = new Collector(this.store, this.cache, this.commits);
     this.quotas = new Quotas(this);
     this.tallies = new Tallies(
       store,
@@ -325,12 +345,12 @@ export class Tree {
    * snapshot would be exact, but would pin pages just when the disk is full.
    */
   heaviest(count: number): Generator<undefined, readonly Weight[]> {
-    return weigh(this.store, this.scanner(), count);
+    return weigh(this.store.committed, this.scanner(), count);
   }
 
   /** The znodes with the most data, at most `count` of them. It walks as {@link heaviest} does. */
   largest(count: number): Generator<undefined, readonly Size[]> {
-    return measure(this.store, this.scanner(), count);
+    return measure(this.store.committed, this.scanner(), count);
   }
 
   /** Paths of containers and TTL nodes that may be removed at `nowMs`, at most `limit` of them. */
@@ -404,12 +424,12 @@ export class Tree {
 
   /** Whether reads of the store have lately blocked on a slow disk. Callers should {@link prefetch} then. */
   get isCold(): boolean {
-    return this.store.isCold === true;
+    return this.store.committed.isCold === true;
   }
 
   /** Whether these znodes can be read without the store. */
   holds(wanted: readonly Wanted[]): boolean {
-    return holds(this.cache, wanted);
+    return holds(this.store, this.cache, wanted);
   }
 
   /** Resolves when these znodes can be read without waiting for the disk. */
@@ -473,6 +493,10 @@ export class Tree {
     return this.at !== this.applied;
   }
 
+  /**
+   * A small persistent znode becomes a row of the store at once, and gets an object in the cache only when it is read
+   * or changed. So the znode that is returned is to be read at once, and not kept.
+   */
   createNode(
     path: string,
     data: Uint8Array | null | undefined,
@@ -485,11 +509,76 @@ export class Tree {
   ): Znode {
     const { epoch, counter } = this.at;
     const parent = this.existing(parentOf(path));
+    const name = path.slice(path.lastIndexOf("/") + 1);
+    const { key, longName } = nodeKey(parent.id, name);
     const held = this.cache.held(path);
-    if (held?.exists === true) throw new Error(`create of ${path}, which exists`);
+    if (held?.exists ?? this.store.buffered(key) != null) throw new Error(`create of ${path}, which exists`);
     const session = kind === KIND.ephemeral ? this.sessions.get(owner) : undefined;
     if (kind === KIND.ephemeral && session === undefined)
       throw new Error(`create of ${path} by session ${owner}, which is absent at index ${this.at.index}`);
+    const dataBytes = data?.length ?? 0;
+    // The znode that shows a quota's usage gets other data at once, and a row never changes.
+    // mutation: usage-is-no-row
+    const fitsRow = dataBytes <= ROW_DATA_BYTES_MAX && longName === undefined && countedBy(path) === undefined;
+    const isRow = fitsRow && this.mayBeRow(kind, held);
+    const record = isRow ? this.store.rows.create(key, recordBytesOf(dataBytes)) : undefined;
+    const node = isRow ? new Znode(path, name, parent.id, acl) : this.slotFor(path, parent, held);
+    this.touch(parent);
+    node.exists = true;
+    node.id = this.nextNodeId++;
+    node.wire = record === undefined ? newWire(data) : newWireIn(record, data);
+    node.dataHash = undefined;
+    this.cache.setAcl(node, acl);
+    node.kind = kind;
+    node.owner = kind === KIND.ephemeral ? owner : 0n;
+    node.ttlMs = kind === KIND.ttl ? ttlMs : 0;
+    node.storedCversion = 0;
+    node.children = undefined;
+    node.writeZxid(STAT.czxid, epoch, counter);
+    node.writeZxid(STAT.mzxid, epoch, counter);
+    node.writeZxid(STAT.pzxid, epoch, counter);
+    node.writeTime(STAT.ctime, timeMs);
+    node.writeTime(STAT.mtime, timeMs);
+    if (session !== undefined) {
+      node.wire.writeBigInt64BE(owner, node.stat + STAT.ephemeralOwner);
+      session.ephemerals.add(path);
+      this.ephemeralCount++;
+    }
+    this.acls.use(acl, 1);
+    this.nodeCount++;
+    this.dataBytes += path.length + dataBytes;
+    if (this.tallies.inUse) this.tallies.charge(path, 1, dataBytes);
+    if (record === undefined) {
+      this.commits.grow(node, node.wire.length);
+      this.commits.mark(node);
+      this.cache.recost(node);
+    } else {
+      writeHeader(record, node, acl.id, 0, 0);
+      this.digests.countRow(node, 1);
+      this.commits.markRow(parent, 1, dataBytes);
+      if (held !== undefined) this.cache.forget(held);
+    }
+
+    parent.storedCversion = parentCversion;
+    this.children.onChanged(parent, name, true, isRow);
+    parent.writeZxid(STAT.pzxid, epoch, counter);
+    this.quotas.onCreated(node, parent);
+    this.watches.onCreated(path, parent.path, acl, parent.acl, epoch, counter);
+    return node;
+  }
+
+  /**
+   * Whether a create or delete may go straight to the memtable. Other kinds of znodes have rows in other tables too. An
+   * object must stay while it has an uncommitted change, or carries a later proposal.
+   */
+  private mayBeRow(kind: Kind, held: Znode | undefined): boolean {
+    if (kind !== KIND.persistent || this.store.rows.isFull) return false;
+    // mutation: row-needs-settled-znode
+    return held === undefined || (held.flags === 0 && (held.speculation?.index ?? 0) <= this.at.index);
+  }
+
+  /** The cached object for a znode that is about to be created. */
+  private slotFor(path: string, parent: Znode, held: Znode | undefined): Znode {
     let slot = held ?? this.placeholder(path, parent);
     if (slot.parentId !== parent.id) {
       // The placeholder was made before its present parent existed. With the old parent's id, its key would be wrong.
@@ -499,51 +588,26 @@ export class Tree {
       slot.speculation = speculation;
     }
     this.touch(slot);
-    this.touch(parent);
-    slot.exists = true;
-    slot.id = this.nextNodeId++;
-    slot.wire = newWire(data);
-    slot.dataHash = undefined;
-    this.cache.setAcl(slot, acl);
-    slot.kind = kind;
-    slot.owner = kind === KIND.ephemeral ? owner : 0n;
-    slot.ttlMs = kind === KIND.ttl ? ttlMs : 0;
-    slot.storedCversion = 0;
-    slot.children = undefined;
-    slot.writeZxid(STAT.czxid, epoch, counter);
-    slot.writeZxid(STAT.mzxid, epoch, counter);
-    slot.writeZxid(STAT.pzxid, epoch, counter);
-    slot.writeTime(STAT.ctime, timeMs);
-    slot.writeTime(STAT.mtime, timeMs);
-    if (session !== undefined) {
-      slot.wire.writeBigInt64BE(owner, slot.stat + STAT.ephemeralOwner);
-      session.ephemerals.add(path);
-      this.ephemeralCount++;
-    }
-    this.acls.use(acl, 1);
-    this.nodeCount++;
-    this.dataBytes += path.length + slot.dataLength;
-    if (this.tallies.inUse) this.tallies.charge(path, 1, slot.dataLength);
-    this.commits.grow(slot, slot.wire.length);
-    this.commits.mark(slot);
-    this.cache.recost(slot);
-
-    parent.storedCversion = parentCversion;
-    this.children.onCreated(parent, slot.name);
-    parent.writeZxid(STAT.pzxid, epoch, counter);
-    this.quotas.onCreated(slot, parent);
-    this.watches.onCreated(path, parent.path, acl, parent.acl, epoch, counter);
     return slot;
   }
 
   deleteNode(path: string): void {
     const { epoch, counter } = this.at;
-    const node = this.existing(path);
+    const node = this.existing(path, true);
     const parent = this.existing(parentOf(path));
     const acl = node.acl;
     if (node.numChildren !== 0) throw new Error(`delete of ${path}, which has children`);
     this.quotas.onDeleting(node);
-    this.touch(node);
+    const isRow = this.mayBeRow(node.kind, node);
+    if (isRow) {
+      this.digests.countRow(node, -1);
+      this.commits.markRow(parent, -1, node.dataLength);
+      this.store.rows.delete(nodeKey(parent.id, node.name).key);
+      this.cache.forget(node);
+    } else {
+      this.touch(node);
+      this.commits.mark(node);
+    }
     this.touch(parent);
     node.exists = false;
     node.children = undefined;
@@ -557,8 +621,7 @@ export class Tree {
       this.ephemeralCount--;
     }
     this.acls.use(acl, -1);
-    this.commits.mark(node);
-    this.children.onDeleted(parent, node.name);
+    this.children.onChanged(parent, node.name, false, isRow);
     parent.writeZxid(STAT.pzxid, epoch, counter);
     this.watches.onDeleted(path, parent.path, acl, parent.acl, epoch, counter);
   }
@@ -858,7 +921,7 @@ export class Tree {
     if (parent !== undefined) {
       this.cache.remember(node);
       this.commits.mark(node);
-      this.children.onCreated(parent, node.name);
+      this.children.onChanged(parent, node.name, true, false);
     }
     this.commits.mark(node);
     this.cache.recost(node);

@@ -117,7 +117,7 @@ export class Znode {
   storedCversion = 0;
   /** The names of all children, if they are held in memory. */
   children: TextSet | undefined;
-  /** Children that were created (true) or deleted (false) since the store's last commit, if `children` is not held. */
+  /** Children that were created (true) or deleted (false) without the store knowing, if `children` is not held. */
   childChanges: TextMap<boolean> | undefined;
   childChangesCommitting: TextMap<boolean> | undefined;
   speculation: Speculation | undefined;
@@ -127,10 +127,6 @@ export class Znode {
   hot = true;
   /** The znode stays in the cache after a commit has written it. */
   isAdmitted = false;
-  /** @internal A client has asked for the names in `children`, so they stay too. */
-  isListed = false;
-  /** @internal How often the cache's window of the last written znodes has this one. */
-  timesInWindow = 0;
   /** The id under which the store holds a record at this key, or 0. A deleted and re-created path changes its id. */
   storedId = 0;
   /** The due time that the store holds for `storedId`, or 0. */
@@ -251,12 +247,25 @@ const EMPTY_WIRE = Buffer.alloc(4 + STAT.bytes);
 
 /** The bytes of a new znode: its data, and a Stat in which everything but dataLength is 0. */
 export function newWire(data: Uint8Array | null | undefined): Buffer {
-  const length = data === null || data === undefined ? 0 : data.length;
-  const wire = allocateWire(4 + length + STAT.bytes);
-  wire.fill(0, 4 + length);
-  wire.writeInt32BE(data === null || data === undefined ? -1 : length, 0);
+  return fillWire(allocateWire(4 + (data?.length ?? 0) + STAT.bytes), data);
+}
+
+/** The length of the record of a znode whose key holds its name. */
+export function recordBytesOf(dataBytes: number): number {
+  return HEADER_BYTES + 4 + dataBytes + STAT.bytes;
+}
+
+/** Like {@link newWire}, within a record of {@link recordBytesOf}. {@link writeHeader} completes the record. */
+export function newWireIn(record: Buffer, data: Uint8Array | null | undefined): Buffer {
+  return fillWire(record.subarray(HEADER_BYTES), data);
+}
+
+function fillWire(wire: Buffer, data: Uint8Array | null | undefined): Buffer {
+  const length = data?.length ?? 0;
+  for (let at = 4 + length; at < wire.length; at++) wire[at] = 0;
+  putInt(wire, 0, data === null || data === undefined ? -1 : length);
   if (length > 0) wire.set(data as Uint8Array, 4);
-  wire.writeInt32BE(length, 4 + length + STAT.dataLength);
+  putInt(wire, 4 + length + STAT.dataLength, length);
   return wire;
 }
 
@@ -273,6 +282,14 @@ export function encodeRecord(node: Znode, aclId: number, dueMs: number, longName
   const mayLend = node.dataLength >= SHARED_BYTES_MIN && longName === undefined && !node.isWireLent;
   const lent = mayLend ? withHeadroom(node.wire) : undefined;
   const out = lent ?? Buffer.allocUnsafe(HEADER_BYTES + nameBytes + node.wire.length);
+  writeHeader(out, node, aclId, dueMs, nameBytes);
+  if (longName !== undefined) longName.copy(out, HEADER_BYTES);
+  if (lent === undefined) node.wire.copy(out, HEADER_BYTES + nameBytes);
+  else node.isWireLent = true;
+  return out;
+}
+
+export function writeHeader(out: Buffer, node: Znode, aclId: number, dueMs: number, nameBytes: number): void {
   out[0] = RECORD_LAYOUT;
   out[1] = node.kind;
   writeId(out, node.id, 2);
@@ -284,14 +301,11 @@ export function encodeRecord(node: Znode, aclId: number, dueMs: number, longName
   } else if (node.kind === KIND.ephemeral) {
     out.writeBigInt64BE(node.owner, 18);
   } else {
-    out.fill(0, 18, 26);
+    putInt(out, 18, 0);
+    putInt(out, 22, 0);
   }
   writeId(out, dueMs, 26);
   out.writeUInt32BE(nameBytes, 32);
-  if (longName !== undefined) longName.copy(out, HEADER_BYTES);
-  if (lent === undefined) node.wire.copy(out, HEADER_BYTES + nameBytes);
-  else node.isWireLent = true;
-  return out;
 }
 
 export interface DecodedRecord {

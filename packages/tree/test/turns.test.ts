@@ -264,7 +264,7 @@ describe("a read that takes several turns", () => {
   it("a sliced read lists the few children that are left of many", async () => {
     const follower = new Follower({ step: 1, childrenHeldMax: 0 });
     follower.create("/p0");
-    for (let child = 0; child < 40; child++) follower.create(`/p0/${child}`);
+    for (let child = 0; child < 40; child++) follower.create(`/p0/${child}`, "", 1);
     await follower.store(follower.tree.takeCommit());
     for (let child = 0; child < 38; child++) follower.apply({ type: "delete", path: `/p0/${child}` });
     const input = new JuteReader(request("/p0"));
@@ -277,6 +277,18 @@ describe("a read that takes several turns", () => {
     expect(Array.from({ length: names.int() }, () => names.text()).sort()).toEqual(["38", "39"]);
     // One for each name in the store, and for each deleted one: to note it, to find it and to remove it.
     expect(turns).toBeGreaterThan(40 + 3 * 38 - 1);
+  });
+
+  it("a list crosses the tombstones of the memtable in steps", async () => {
+    const follower = new Follower({ step: 1000 });
+    follower.create("/p0");
+    for (let child = 0; child <= 9000; child++) follower.create(`/p0/${child}`);
+    await follower.store(follower.tree.takeCommit());
+    for (let child = 0; child < 9000; child++) follower.apply({ type: "delete", path: `/p0/${child}` });
+    const input = new JuteReader(request("/p0"));
+    expect(answerRead(OpCode.getChildren, input, new JuteWriter(), follower.tree, READER, CONFIG, true)).toBe(LATER);
+    const names = answer(follower, OpCode.getChildren, "/p0", () => {});
+    expect([names.int(), names.text()]).toEqual([1, "9000"]);
   });
 });
 

@@ -1,8 +1,8 @@
 /**
- * The names of a znode's children. Memory holds all of them, or only those that were created or deleted since the
- * store's last commit. It depends on how many they are, and on whether a client has listed them.
+ * The names of a znode's children. Memory holds all of them, if they are few and a client has listed them.
+ * Otherwise it holds only the changes that the store lacks.
  */
-import type { StateStore } from "@rookery/storage";
+import type { StateReader } from "@rookery/storage";
 import type { ZnodeCache } from "../store/cache.ts";
 import type { Commits } from "../store/commits.ts";
 import { childRange, nameInKey, TABLE } from "../store/schema.ts";
@@ -11,14 +11,14 @@ import { longNameOf, type Znode } from "../znode.ts";
 import type { Listings } from "./listings.ts";
 
 export class Children {
-  private readonly store: StateStore;
+  private readonly store: StateReader;
   private readonly cache: ZnodeCache;
   private readonly commits: Commits;
   private readonly listings: Listings;
   private readonly heldMax: number;
 
   /** @param heldMax - How many names are held in memory per znode. */
-  constructor(store: StateStore, cache: ZnodeCache, commits: Commits, listings: Listings, heldMax: number) {
+  constructor(store: StateReader, cache: ZnodeCache, commits: Commits, listings: Listings, heldMax: number) {
     this.store = store;
     this.cache = cache;
     this.commits = commits;
@@ -29,7 +29,6 @@ export class Children {
   /** The names of the children, in no order. The set is the tree's own, so it must not be changed. */
   of(node: Znode): ReadonlySet<string> {
     node.isAdmitted = true;
-    node.isListed = true;
     if (node.children !== undefined) return node.children;
     const names = new TextSet();
     if (node.numChildren === 0) return names;
@@ -62,37 +61,30 @@ export class Children {
     return names;
   }
 
-  /** A child has been created below `parent`. */
-  onCreated(parent: Znode, name: string): void {
-    this.listings.note(parent, name, true);
-    const count = parent.numChildren;
+  /**
+   * A child of `parent` has been created or deleted.
+   * @param isRow - The store has the change already.
+   */
+  onChanged(parent: Znode, name: string, exists: boolean, isRow: boolean): void {
+    const by = exists ? 1 : -1;
     if (parent.children !== undefined) {
-      parent.children.add(name);
+      if (exists) parent.children.add(name);
+      else parent.children.delete(name);
+      this.cache.countChild(parent, by);
       if (parent.children.size > this.heldMax) this.release(parent);
-    } else if (count === 0 && parent.childChanges === undefined && parent.childChangesCommitting === undefined) {
-      parent.children = new TextSet();
-      parent.children.add(name);
+    } else if (isRow) {
+      // A commit ends in steps, so the parent may still have an older change of this name.
+      parent.childChanges?.delete(name);
+      // mutation: row-outdates-change
+      parent.childChangesCommitting?.delete(name);
     } else {
       parent.childChanges ??= new TextMap();
-      parent.childChanges.set(name, true);
+      parent.childChanges.set(name, exists);
     }
-    parent.writeChildren(count + 1);
+    parent.writeChildren(parent.numChildren + by);
     this.commits.mark(parent);
-    if (parent.children !== undefined) this.cache.countChild(parent, 1);
-  }
-
-  /** A child of `parent` has been deleted. */
-  onDeleted(parent: Znode, name: string): void {
-    this.listings.note(parent, name, false);
-    if (parent.children !== undefined) {
-      parent.children.delete(name);
-      this.cache.countChild(parent, -1);
-    } else {
-      parent.childChanges ??= new TextMap();
-      parent.childChanges.set(name, false);
-    }
-    parent.writeChildren(parent.numChildren - 1);
-    this.commits.mark(parent);
+    // Listeners look the child up, and a lookup asks the parent first.
+    this.listings.note(parent, name, exists);
   }
 
   /** Stops holding all names of the children, and holds the changes that the store lacks instead. */

@@ -5,7 +5,7 @@
  * that takes steps of its own.
  */
 import { JuteReader, JuteWriter } from "@rookery/protocol/client";
-import type { KeyRange, StateStore } from "@rookery/storage";
+import type { KeyRange, StateReader } from "@rookery/storage";
 import type { Scanner } from "../store/scanner.ts";
 import { childRange, ID_BYTES, isHashed, keyAfter, nodeKey, TABLE } from "../store/schema.ts";
 import { TextMap, TextSet } from "../text-keys.ts";
@@ -41,7 +41,7 @@ export function namesToRead({ numChildren, children, childChanges, childChangesC
  */
 export function* fetchingNames(
   scanner: Scanner,
-  store: StateStore,
+  store: StateReader,
   range: KeyRange,
   wantsMore = () => true,
 ): Generator<undefined, void> {
@@ -57,7 +57,7 @@ export class Listing {
   readonly parent: Znode;
   /** The parent's id. By now another znode may exist at the parent's path. */
   readonly id: number;
-  private readonly store: StateStore;
+  private readonly store: StateReader;
   private readonly namesPerStep: number;
   private readonly chunks: Chunk[] = [];
   /**
@@ -74,7 +74,7 @@ export class Listing {
   /** What {@link finish} has returned, until the next change. */
   private listed: Listed | undefined;
 
-  constructor(store: StateStore, parent: Znode, namesPerStep: number) {
+  constructor(store: StateReader, parent: Znode, namesPerStep: number) {
     this.store = store;
     this.namesPerStep = namesPerStep;
     this.parent = parent;

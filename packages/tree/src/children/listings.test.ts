@@ -65,9 +65,9 @@ describe("long lists", () => {
     const [first, second] = [listing(member, "/0"), listing(member, "/0")];
     for (let left = 5; left > 0; left--) for (const reader of [first, second]) reader.next();
     first.return(undefined);
-    member.do({ op: "create", path: "/0/z" });
+    member.do({ op: "create", path: "/0/a" });
     const { steps, value } = finish(second);
-    expect([steps, namesOf(value)]).toEqual([alone - 10, [...NAMES, "z"]]);
+    expect([steps, namesOf(value)]).toEqual([alone - 10, ["a", ...NAMES]]);
   });
 
   it("long child lists are not kept if their last reader leaves early", async () => {

@@ -5,7 +5,7 @@
  */
 
 import type { JuteWriter } from "@rookery/protocol/client";
-import type { StateStore } from "@rookery/storage";
+import type { StateReader } from "@rookery/storage";
 import { Pace } from "../steps.ts";
 import type { ZnodeCache } from "../store/cache.ts";
 import { Scanner } from "../store/scanner.ts";
@@ -38,7 +38,7 @@ interface Shared extends CachedList {
 }
 
 export class Listings {
-  private readonly store: StateStore;
+  private readonly store: StateReader;
   private readonly cache: Pick<ZnodeCache, "find" | "clock">;
   private readonly step: number;
   /** The lists to notify of created and deleted children, by their parent's id. New readers join the last one. */
@@ -51,7 +51,7 @@ export class Listings {
   private readonly followers = new Map<string, Set<(name: string) => void>>();
 
   /** @param step - How many names are read per step. */
-  constructor(store: StateStore, cache: Pick<ZnodeCache, "find" | "clock">, step: number, bytesMax: number) {
+  constructor(store: StateReader, cache: Pick<ZnodeCache, "find" | "clock">, step: number, bytesMax: number) {
     this.kept = new ListCache(bytesMax);
     this.store = store;
     this.cache = cache;

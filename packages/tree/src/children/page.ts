@@ -3,7 +3,7 @@
  * same whether there are ten children or ten million.
  */
 import { pageOrder } from "@rookery/protocol/client";
-import type { KeyRange, StateStore } from "@rookery/storage";
+import type { KeyRange, StateReader } from "@rookery/storage";
 import { childRange, isHashed, keyAfter, nameInKey, nodeKey, TABLE } from "../store/schema.ts";
 import { longNameOf, type Znode } from "../znode.ts";
 
@@ -11,7 +11,7 @@ import { longNameOf, type Znode } from "../znode.ts";
 export type PageStart = { readonly after: string } | { readonly from: string };
 
 /** At most `limit` names from `start` on, in the order of their bytes. Names whose key is a hash come first. */
-export function pageOf(store: StateStore, node: Znode, start: PageStart, limit: number): string[] {
+export function pageOf(store: StateReader, node: Znode, start: PageStart, limit: number): string[] {
   if (node.children !== undefined) return firstOf(node.children, start, limit);
   const created: string[] = [];
   const deleted = new Set<string>();

@@ -17,7 +17,7 @@ export interface Tally {
   bytes: number;
 }
 
-/** What the znodes in memory add to what a snapshot of the store holds below a path. */
+/** What the uncommitted changes add to what a snapshot of the store holds below a path. */
 export type Unstored = (path: string, snapshot: StateSnapshot) => Pick<Tally, "count" | "bytes">;
 
 /** How many tallies are kept. Each makes writes a little slower. */

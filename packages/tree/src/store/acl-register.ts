@@ -2,7 +2,7 @@
  * The register of ACL lists. It gives each distinct list an id, counts the znodes that use it, and holds a list in
  * memory as long as znodes there have it or a commit needs it. The store holds the rest.
  */
-import type { StateChange, StateStore } from "@rookery/storage";
+import type { StateChange, StateReader } from "@rookery/storage";
 import { AclList, OPEN_ACL_BYTES } from "../acl.ts";
 import type { Digest } from "./digest.ts";
 import { aclBytesKey, aclIdKey, TABLE } from "./schema.ts";
@@ -17,7 +17,7 @@ export class AclRegister {
   heldBytes = 0;
   /** Bytes of the lists that no commit holds or is writing. */
   dirtyBytes = 0;
-  private readonly store: StateStore;
+  private readonly store: StateReader;
   private readonly sum: Digest;
   private readonly byId = new Map<number, AclList>();
   private readonly byBytes = new Map<string, AclList>();
@@ -37,7 +37,7 @@ export class AclRegister {
   private removed: StateChange[] = [];
 
   /** @param sum - The state's digest. The register counts the lists in use there. */
-  constructor(store: StateStore, sum: Digest) {
+  constructor(store: StateReader, sum: Digest) {
     this.store = store;
     this.sum = sum;
     this.byId.set(1, this.open);

@@ -1,5 +1,6 @@
+import { CreateFlag } from "@rookery/protocol/client";
 import { describe, expect, it } from "vitest";
-import { Member } from "../../test/member.ts";
+import { Member, cacheOf as nodesOf } from "../../test/member.ts";
 import { CHANGED_EVEN, type Znode } from "../znode.ts";
 import type { ZnodeCache } from "./cache.ts";
 
@@ -19,24 +20,23 @@ describe("a cache that is past its open size", () => {
   const PATHS = Array.from({ length: 1000 }, (_, at) => `/n${at}`);
   const cacheOf = ({ tree }: Member) => Reflect.get(tree, "cache") as ZnodeCache;
 
-  /** The znodes would fit, and take more than a quarter of the limit. */
+  /** The znodes would fit, and take more than a quarter of the limit. As ephemerals, they begin as objects. */
   async function written(bounds: { cacheHeapBytesMax?: number } = { cacheHeapBytesMax: HEAP_BYTES_MAX }) {
     const member = new Member({ tree: { cacheBytesMax: 1 << 20, ...bounds } });
     member.createSession(1n);
-    for (const path of PATHS) member.do({ op: "create", path });
+    for (const path of PATHS) member.do({ op: "create", path, flags: CreateFlag.EPHEMERAL });
     await member.commit();
     return { member, cache: cacheOf(member) };
   }
 
-  it("drops znodes that were written once, except the last, and forgets what was proposed for the others", async () => {
+  it("drops znodes that were written once, and forgets what was proposed for the others", async () => {
     const { member, cache } = await written();
-    for (let round = 0; round < 5; round++) {
-      for (const path of PATHS) member.do({ op: "create", path: `${path}.${round}` });
+    for (let round = 0; round < 3; round++) {
+      for (const path of PATHS) member.do({ op: "create", path: `${path}.${round}`, flags: CreateFlag.EPHEMERAL });
       await member.commit();
-      expect(cache.bytes).toBeLessThanOrEqual(1 << 19);
-      expect([cache.held(`/n0.${round}`), cache.held(`/n999.${round}`)?.exists]).toEqual([undefined, true]);
+      expect(cache.bytes).toBeLessThanOrEqual(1 << 18);
     }
-    const held = PATHS.flatMap((path) => cache.held(`${path}.4`) ?? []);
+    const held = [...nodesOf(member.tree).values()];
     expect(new Set(held.map(({ speculation }) => speculation))).toEqual(new Set([undefined]));
   });
 
@@ -62,41 +62,15 @@ describe("a cache that is past its open size", () => {
     expect(PATHS.slice(0, 100).filter((path) => cacheOf(member).held(path) !== undefined)).toEqual([]);
   });
 
-  it("a queue whose znodes outlive a commit reads nothing back", async () => {
-    const { member, cache } = await written();
-    member.do({ op: "create", path: "/queue" });
-    const before = cache.fetchedBytes;
-    for (let at = 0; at < 1000; at++) {
-      member.do({ op: "create", path: `/queue/${at}` });
-      if (at >= 50) member.do({ op: "delete", path: `/queue/${at - 50}` });
-      if (at % 20 === 0) await member.commit();
-    }
-    expect(cache.fetchedBytes).toBe(before);
-  });
-
-  it("holds the names of new children only while they are recent, unless they were listed", async () => {
+  it("holds the names of children only if they were listed", async () => {
     const { member, cache } = await written();
     for (const path of ["/listed", "/unlisted", "/listed/a", "/unlisted/a"]) member.do({ op: "create", path });
     const [listed, unlisted] = [cache.read("/listed"), cache.read("/unlisted")] as [Znode, Znode];
     member.tree.childrenOf(listed);
-    for (const path of PATHS) member.do({ op: "create", path: `${path}.more` });
     await member.commit();
-    expect([listed.children?.size, unlisted.children]).toEqual([1, undefined]);
-    member.do({ op: "create", path: "/unlisted/b" });
+    for (const path of ["/listed/b", "/unlisted/b"]) member.do({ op: "create", path });
+    expect([listed.children?.size, unlisted.children]).toEqual([2, undefined]);
     expect([...member.tree.childrenOf(unlisted)].sort()).toEqual(["a", "b"]);
-  });
-
-  it("holds no more text in the names of new children than its limit", async () => {
-    const { member, cache } = await written();
-    const parents = PATHS.slice(0, 10);
-    const name = (round: number) => `${round}`.padEnd(2000, "x");
-    for (let round = 0; round < 100; round++) {
-      for (const parent of parents) member.do({ op: "create", path: `${parent}/${name(round)}` });
-      await member.commit();
-    }
-    const names = parents.flatMap((path) => [...(cache.held(path)?.children ?? [])]);
-    expect(names.join("").length).toBeLessThan(cache.bytesMax);
-    expect(member.children("/n0")).toHaveLength(100);
   });
 
   it("fills its limit if its objects have no bound", async () => {

@@ -3,19 +3,17 @@
  * read for a while leave again.
  *
  * The page cache holds the rows anyway, and each full garbage collection must mark every znode that is held here. So
- * the objects may have a bound of their own. With it, a znode stays beyond a small size only if it is used repeatedly,
- * or while it is in the window of the last created ones. Queues and logs delete what they have just created.
+ * the objects may have a bound of their own. With it, a znode stays beyond a small size only if it is used repeatedly.
  *
  * - **Invariant**: a znode that changed since the last commit, or is in the commit in flight, is never evicted. So a
  *   lookup never sees an older state than the applied one.
  * - **Invariant**: any other znode has no child change that the store lacks.
  * - **Invariant**: nothing is evicted in the middle of an operation, only by {@link ZnodeCache.shed} and
  *   {@link ZnodeCache.unpin}. So a znode that an operation has looked up is still in the cache when the operation
- *   changes it.
+ *   changes it. An operation that writes a row calls {@link ZnodeCache.forget} for that path.
  */
 
-import { Fifo } from "@rookery/protocol/internal";
-import type { LogPosition, StateStore } from "@rookery/storage";
+import type { LogPosition, StateReader } from "@rookery/storage";
 import type { AclList } from "../acl.ts";
 import { FETCH_BYTES, STALL_BYTES, STALL_MS } from "../steps.ts";
 import { keyOf, LargeMap } from "../text-keys.ts";
@@ -31,13 +29,6 @@ const CHILD_COST = 80;
 const OPEN = { bytes: 32 << 20, share: 1 / 4 };
 /** Any other cache does so until it is nearly full. */
 const OPEN_SHARE_UNBOUNDED = 15 / 16;
-/** The window of the last written znodes has at most this size, and this share of the limit. */
-const WINDOW = { bytes: 16 << 20, share: 1 / 4 };
-/**
- * A znode in the window keeps so many names of its children, which answer for the store whether a name is new. A name
- * is a slice of its path and keeps that alive, which {@link CHILD_COST} does not count. So the paths must be short.
- */
-const WINDOW_NAMES = { max: 128, pathCharsMax: 256 };
 /**
  * How many entries the CLOCK hand visits for each insertion, and how many at most at a
  * time. So no operation stalls for what others brought in.
@@ -63,7 +54,7 @@ export class ZnodeCache {
   stalls = 0;
   /** Milliseconds. It only decides where long work pauses. */
   clock: () => number = () => 0;
-  private readonly store: StateStore;
+  private readonly store: StateReader;
   private readonly acls: AclRegister;
   private readonly progress: Progress;
   bytesMax: number;
@@ -79,8 +70,6 @@ export class ZnodeCache {
   private heapBytes = 0;
   private pinnedBytes = 0;
   private readonly recent = new RecentUses();
-  /** The paths in the window, oldest first, and the cost with which each came. A znode could grow, or be evicted. */
-  private readonly window = { paths: new Fifo<string>(), costs: new Fifo<number>(), bytes: 0 };
   private hand: IterableIterator<Znode> = this.nodes.values();
   /** How many steps the CLOCK hand has earned by insertions since it last moved. */
   private sweepSteps = 0;
@@ -88,7 +77,7 @@ export class ZnodeCache {
   private sweptInVain = 0;
 
   /** @param bytesMax - How much memory znodes may take that could be dropped, in estimated bytes. */
-  constructor(store: StateStore, acls: AclRegister, progress: Progress, bytesMax: number) {
+  constructor(store: StateReader, acls: AclRegister, progress: Progress, bytesMax: number) {
     this.store = store;
     this.acls = acls;
     this.progress = progress;
@@ -302,7 +291,7 @@ export class ZnodeCache {
     this.pinnedBytes += objectCostOf(node);
   }
 
-  /** The store has the znode as it is. It stays if it is admitted or recent, or something is proposed for its path. */
+  /** The store has the znode as it is. It stays if it is admitted, or something is proposed for its path. */
   unpin(node: Znode): void {
     this.pinnedBytes -= objectCostOf(node);
     if (this.isProposed(node)) return;
@@ -312,43 +301,15 @@ export class ZnodeCache {
       return;
     }
     node.isAdmitted ||= node === this.root || this.admits(node.parentId, node.name);
-    if (this.isOpen) return;
-    if (!node.isListed && !namesFitWindow(node)) this.dropNames(node);
-    const hasNewNames = node.children !== undefined && !node.isListed;
-    // Only what was just created is likely to be deleted soon.
-    if (hasNewNames || (!node.isAdmitted && node.priorLength < 0)) this.enterWindow(node);
-    else if (!node.isAdmitted) this.forget(node);
-  }
-
-  private enterWindow(node: Znode): void {
-    const { window } = this;
-    node.timesInWindow++;
-    window.paths.push(node.path);
-    window.costs.push(node.cost);
-    window.bytes += node.cost;
-    while (window.bytes > Math.min(WINDOW.bytes, WINDOW.share * this.bytesMax)) {
-      window.bytes -= window.costs.shift() as number;
-      const oldest = this.held(window.paths.shift() as string);
-      // One that is being changed comes back with its commit.
-      if (oldest === undefined || oldest.timesInWindow === 0 || --oldest.timesInWindow > 0) continue;
-      if (oldest.flags !== 0 || this.isProposed(oldest)) continue;
-      if (oldest.isAdmitted) this.dropNames(oldest);
-      else this.forget(oldest);
-    }
-  }
-
-  /** Unless they were listed, the names are left from their creates. A million of them would be most of the heap. */
-  private dropNames(node: Znode): void {
-    if (node.children === undefined || node.isListed) return;
-    node.children = undefined;
-    this.recost(node);
+    if (!node.isAdmitted) this.forget(node);
   }
 
   private isProposed({ speculation }: Znode): boolean {
     return speculation !== undefined && speculation.index > this.progress.applied.index;
   }
 
-  private forget(node: Znode): void {
+  /** Drops a znode that has no uncommitted change, and for which nothing more is proposed. */
+  forget(node: Znode): void {
     if (this.nodes.get(keyOf(node.path)) !== node) return;
     this.nodes.delete(keyOf(node.path));
     this.uncache(node);
@@ -409,13 +370,6 @@ export class ZnodeCache {
     this.sweptInVain = 0;
     this.sweepSteps = 0;
   }
-}
-
-function namesFitWindow({ path, children }: Znode): boolean {
-  if (children === undefined) return true;
-  if (children.size > WINDOW_NAMES.max) return false;
-  for (const name of children) if (path.length + name.length > WINDOW_NAMES.pathCharsMax) return false;
-  return true;
 }
 
 function objectCostOf(node: Znode): number {

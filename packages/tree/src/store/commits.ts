@@ -8,13 +8,17 @@ import { TextMap } from "../text-keys.ts";
 import { dueOf } from "../writes/due.ts";
 import { CHANGED_EVEN, CHANGED_ODD, encodeRecord, KIND, RECORDED, type Znode } from "../znode.ts";
 import type { AclRegister } from "./acl-register.ts";
+import type { BufferedStore } from "./buffered-store.ts";
 import { ZNODE_COST, type ZnodeCache } from "./cache.ts";
 import { dueKey, ephemeralKey, nodeKey, sessionKey, TABLE } from "./schema.ts";
 import { withSpareBytes } from "./znode-memory.ts";
 
 const BOTH = CHANGED_EVEN | CHANGED_ODD;
 
+type Growth = Pick<Tally, "count" | "bytes">;
+
 export class Commits {
+  private readonly store: BufferedStore;
   private readonly acls: AclRegister;
   private readonly cache: ZnodeCache;
   private readonly step: number;
@@ -29,27 +33,30 @@ export class Commits {
   private recording: StateChange[] | undefined;
   private dirtyNodes: Znode[] = [];
   private committingNodes: Znode[] = [];
+  /** What the rows in each memtable add below their parents. A row does not know its path. */
+  private dirtyRows = new Map<Znode, Growth>();
+  private committingRows = new Map<Znode, Growth>();
   /** Estimated bytes of the records and paths that no commit holds or is writing. */
   private nodeBytes = 0;
   /** The timeouts of the sessions that changed. Undefined for those that ended. */
   private dirtySessions = new Map<bigint, number | undefined>();
 
-  /** @param index - Up to which entry the store has the state. */
-  constructor(acls: AclRegister, cache: ZnodeCache, step: number, index: number) {
+  constructor(store: BufferedStore, acls: AclRegister, cache: ZnodeCache, step: number) {
+    this.store = store;
     this.acls = acls;
     this.cache = cache;
     this.step = step;
-    this.index = index;
+    this.index = store.committed.applied.index;
   }
 
   /** How many changed znodes no commit holds or is writing. */
   get dirtyCount(): number {
-    return this.dirtyNodes.length;
+    return this.dirtyNodes.length + this.store.rows.count;
   }
 
   /** Estimated bytes of the records, paths and ACL lists that no commit holds or is writing. */
   get dirtyBytes(): number {
-    return this.nodeBytes + this.acls.dirtyBytes;
+    return this.nodeBytes + this.store.rows.usedBytes + this.acls.dirtyBytes;
   }
 
   /**
@@ -81,6 +88,17 @@ export class Commits {
     if ((node.flags & this.changed) !== 0) this.nodeBytes += bytes;
   }
 
+  /** A child of `parent` with so many bytes of data has been created (1) or deleted (−1) as a row. */
+  markRow(parent: Znode, sign: 1 | -1, dataBytes: number): void {
+    let growth = this.dirtyRows.get(parent);
+    if (growth === undefined) {
+      growth = { count: 0, bytes: 0 };
+      this.dirtyRows.set(parent, growth);
+    }
+    growth.count += sign;
+    growth.bytes += sign * dataBytes;
+  }
+
   /** @param timeoutMs - Undefined for a session that has ended. */
   markSession(id: bigint, timeoutMs: number | undefined): void {
     this.dirtySessions.set(id, timeoutMs);
@@ -94,6 +112,9 @@ export class Commits {
     parent.childChanges = new TextMap();
     parent.childChangesCommitting = new TextMap();
     for (const node of this.committingNodes) {
+      // Once the commit has ended for a znode, a newer row may have taken its place.
+      // mutation: ended-znode-is-no-change
+      if ((node.flags & this.committing) === 0) continue;
       if (node.parentId === parent.id && node.path !== "/") parent.childChangesCommitting.set(node.name, node.exists);
     }
     for (const node of this.dirtyNodes) {
@@ -102,7 +123,7 @@ export class Commits {
   }
 
   /** What the changes that a snapshot lacks add to the count and the bytes below a path. */
-  unstored(path: string, { applied }: StateSnapshot): Pick<Tally, "count" | "bytes"> {
+  unstored(path: string, { applied }: StateSnapshot): Growth {
     const hasCommit = applied.index === this.index;
     const prefix = path === "/" ? path : `${path}/`;
     let count = 0;
@@ -118,9 +139,19 @@ export class Commits {
       count++;
       bytes += node.dataLength;
     };
-    // A znode that has changed again since the commit in flight began is in both lists.
-    for (const node of this.committingNodes) if ((node.flags & this.changed) === 0) add(node);
+    // A znode that has changed again since the commit in flight began is in both lists. One for which the commit has
+    // ended is in the store, or a row has replaced it there.
+    for (const node of this.committingNodes) if ((node.flags & BOTH) === this.committing) add(node);
     for (const node of this.dirtyNodes) add(node);
+    // mutation: count-has-rows
+    const unstoredRows = hasCommit ? [this.dirtyRows] : [this.dirtyRows, this.committingRows];
+    for (const rows of unstoredRows) {
+      for (const [parent, growth] of rows) {
+        if (parent.path !== path && !parent.path.startsWith(prefix)) continue;
+        count += growth.count;
+        bytes += growth.bytes;
+      }
+    }
     return { count, bytes };
   }
 
@@ -143,10 +174,13 @@ export class Commits {
     const { dirtyNodes: nodes, dirtySessions: sessions } = this;
     this.committingNodes = nodes;
     this.dirtyNodes = [];
+    this.committingRows = this.dirtyRows;
+    this.dirtyRows = new Map();
     this.dirtySessions = new Map();
     this.nodeBytes = 0;
     this.changed ^= BOTH;
     this.acls.beginCommit(changes);
+    const rows = yield* this.store.taking(this.step);
     let left = this.step;
     for (const node of nodes) {
       if (this.isUnrecorded(node)) this.recordNode(node, changes);
@@ -170,14 +204,16 @@ export class Commits {
     }
     changes.push(...meta);
     this.recording = undefined;
-    const removed = this.acls.takeRemoved();
-    return removed.length === 0 ? changes : removed.concat(changes);
+    // The rows go first, since a changed znode is newer than its row.
+    return this.acls.takeRemoved().concat(rows, changes);
   }
 
   /** The commit is durable and visible in the store. Its znodes may leave the cache, one part per step. */
   *ending(): Generator<undefined, void> {
     const nodes = this.committingNodes;
     const { committing } = this;
+    this.store.endCommit();
+    this.committingRows.clear();
     this.cache.release(nodes.length);
     let left = this.step;
     for (const node of nodes) {

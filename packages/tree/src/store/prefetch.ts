@@ -2,8 +2,9 @@
  * Has the store fetch the rows that a request is going to read, while the event loop continues. It changes nothing in
  * the tree, so transactions may be applied meanwhile. A row that it misses is only read more slowly.
  */
-import type { PrefetchOptions, StateStore } from "@rookery/storage";
+import type { PrefetchOptions } from "@rookery/storage";
 import { headOfRecord } from "../znode.ts";
+import type { BufferedStore } from "./buffered-store.ts";
 import type { ZnodeCache } from "./cache.ts";
 import { aclIdKey, childRange, keyAfter, nodeKey, TABLE } from "./schema.ts";
 
@@ -29,19 +30,24 @@ const OPEN_ACL_ID = 1;
 const AT_ONCE = 1000;
 
 /** Whether all that is wanted can be read without the store. False for more znodes than one time slice can check. */
-export function holds(cache: ZnodeCache, wanted: readonly Wanted[]): boolean {
-  return wanted.length <= AT_ONCE && wanted.every((one) => isInMemory(cache, one));
+export function holds(store: BufferedStore, cache: ZnodeCache, wanted: readonly Wanted[]): boolean {
+  return wanted.length <= AT_ONCE && wanted.every((one) => isInMemory(store, cache, one));
 }
 
-function isInMemory(cache: ZnodeCache, { path, withChildren }: Wanted): boolean {
+function isInMemory(store: BufferedStore, cache: ZnodeCache, { path, withChildren }: Wanted): boolean {
   const node = cache.held(path);
-  if (node === undefined) return cache.firstMissing(path) === undefined;
-  return withChildren !== true || node.children !== undefined || !node.exists || node.numChildren === 0;
+  if (node !== undefined)
+    return withChildren !== true || node.children !== undefined || !node.exists || node.numChildren === 0;
+  const missing = cache.firstMissing(path);
+  if (missing === undefined) return true;
+  // A znode that is only a row of a memtable has no children.
+  const [name = ""] = path.slice(missing.start).split("/", 1);
+  return store.buffered(nodeKey(missing.parentId, name).key) !== undefined;
 }
 
 /** Rejects if the store is corrupt. */
 export async function prefetch(
-  store: StateStore,
+  store: BufferedStore,
   cache: ZnodeCache,
   wanted: readonly Wanted[],
   job: Prefetch,
@@ -49,7 +55,7 @@ export async function prefetch(
   const fetchRange = async (table: number, from: Uint8Array, to: Uint8Array, withValues: boolean) => {
     for (let next: Uint8Array | undefined = from; next !== undefined && job.isWanted(); ) {
       const options: PrefetchOptions = { withValues, isUrgent: job.isUrgent };
-      next = await store.prefetch?.(table, { from: next, to }, options);
+      next = await store.prefetch(table, { from: next, to }, options);
       job.onProgress?.();
     }
   };
@@ -74,7 +80,7 @@ export async function prefetch(
   for (const [at, one] of wanted.entries()) {
     if (at % AT_ONCE === AT_ONCE - 1) await fetchRange(TABLE.meta, NO_KEY, NO_KEY, false);
     if (!job.isWanted()) return;
-    if (isInMemory(cache, one)) continue;
+    if (isInMemory(store, cache, one)) continue;
     const id = await fetchPath(one.path);
     if (id === undefined || one.withChildren !== true) continue;
     const { from, to } = childRange(id);

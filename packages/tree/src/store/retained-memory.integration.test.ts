@@ -1,9 +1,9 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { ErrorCode } from "@rookery/protocol/client";
+import { CreateFlag, ErrorCode } from "@rookery/protocol/client";
 import { expect, it } from "vitest";
-import { Member, OPEN } from "../../test/member.ts";
+import { Member, OPEN, requester } from "../../test/member.ts";
 import type { Tree } from "../tree.ts";
 import type { Znode } from "../znode.ts";
 
@@ -52,7 +52,7 @@ it("the tree frees deleted znodes while the cache is below its bound", async () 
 
 it("the tree frees a deleted znode after the cache's Map has been divided", async () => {
   const member = memberWithSession();
-  for (let n = 0; n < 17_000; n++) member.do({ op: "create", path: `/${n}` });
+  for (let n = 0; n < 17_000; n++) member.do({ op: "create", path: `/${n}`, flags: CreateFlag.EPHEMERAL });
   const deleted = new WeakRef(member.tree.find("/9000") as Znode);
   for (const path of ["/9000", "/9001"]) member.do({ op: "delete", path });
   await member.commit();
@@ -84,8 +84,9 @@ it("the tree shares the text of a deep path among its levels", async () => {
 
 it("the tree keeps only the bytes of a proposed ACL", () => {
   const member = memberWithSession();
-  member.do({ op: "create", path: "/a", acl: [...OPEN, { perms: 1, scheme: "digest", id: "user:hash" }] });
-  expect(member.tree.find("/a")?.speculation?.acl.bytes.buffer.byteLength).toBeLessThan(100);
+  const acl = [...OPEN, { perms: 1, scheme: "digest", id: "user:hash" }];
+  member.propose({ op: "create", path: "/a", acl }, requester(1n));
+  expect(member.tree.peek("/a")?.speculation?.acl.bytes.buffer.byteLength).toBeLessThan(100);
 });
 
 it("the tree keeps no ACL of a multi that failed", async () => {

@@ -57,6 +57,12 @@ export class StateDigest {
     if (node.hashHigh === UNHASHED) hashNode(node, node.acl.id);
   }
 
+  /** Counts a znode that is created (1) or deleted (−1) as a row. It cannot change again, so it is counted at once. */
+  countRow(node: Znode, sign: 1 | -1): void {
+    if (sign > 0 || node.hashHigh === UNHASHED) hashNode(node, node.acl.id);
+    this.sum.countNode(node, sign);
+  }
+
   /** Called between transactions. Counts every changed znode as it is now, and remembers the result. */
   settle({ index, epoch, counter }: LogPosition): void {
     const { touched, sum } = this;

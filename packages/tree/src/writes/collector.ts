@@ -2,7 +2,7 @@
  * Finds the containers and TTL nodes that may be removed, without a walk over the tree: the store lists them by the
  * time they are due.
  */
-import type { StateStore } from "@rookery/storage";
+import type { StateReader } from "@rookery/storage";
 import { Pace } from "../steps.ts";
 import type { ZnodeCache } from "../store/cache.ts";
 import type { Commits } from "../store/commits.ts";
@@ -15,14 +15,14 @@ import { isCollectable } from "./due.ts";
 const VISITS_PER_ZNODE = 16;
 
 export class Collector {
-  private readonly store: StateStore;
+  private readonly store: StateReader;
   private readonly cache: Pick<ZnodeCache, "find" | "fetchedBytes" | "clock">;
   private readonly commits: Pick<Commits, "unsettled">;
   /** The value that was used last, for {@link mayCollect}. */
   private containerNeverUsedMs = 0;
 
   constructor(
-    store: StateStore,
+    store: StateReader,
     cache: Pick<ZnodeCache, "find" | "fetchedBytes" | "clock">,
     commits: Pick<Commits, "unsettled">,
   ) {

@@ -41,6 +41,8 @@ describe("long work", () => {
   it("a session with many ephemerals ends over many turns, and every read sees all of them or none", async () => {
     const made = await small();
     const [holder, other, writer] = [await made.connect(), await made.connect(), await made.connect()];
+    // Names that were listed stay in memory, so that each later list is answered at once.
+    made.send(other, ask.children(4, "/"));
     await createAll(made, holder, EPHEMERAL);
     for (const client of [holder, other, writer]) client.take();
     made.send(holder, ask.close(999));
