@@ -9,20 +9,22 @@ import { range } from "./writer.ts";
 interface Operation {
   readonly request: Uint8Array;
   readonly onApplied?: () => void;
+  readonly onAnswered?: () => void;
 }
 
 export interface Traffic {
   /** The znodes that it needs below its root, one level of the tree after the other. */
   readonly levels: readonly (readonly Write[])[];
-  next(): Operation;
+  next(client?: Client): Operation;
 }
 
 const SMALL = Buffer.alloc(100);
+const ENTRY = Buffer.alloc(200);
 const TABLES = 200;
 /** A table's oldest part is removed when it has more. */
 const PARTS_MAX = 20;
 
-export function trafficOf({ requests, size = 0 }: Load, root: string): Traffic {
+export function trafficOf({ requests, clients, depth, size = 0 }: Load, root: string): Traffic {
   const target = `${root}/target`;
   const repeat = (request: Uint8Array): Traffic => ({ levels: [[creation(target, SMALL)]], next: () => ({ request }) });
   switch (requests) {
@@ -38,6 +40,8 @@ export function trafficOf({ requests, size = 0 }: Load, root: string): Traffic {
       return lists(root, size);
     case "inserts":
       return inserts(root);
+    case "replicas":
+      return replicas(root, clients * depth);
     case "keeper-bench":
       return keeperBench(root);
   }
@@ -66,13 +70,14 @@ export class Sender {
 
   #fill(): void {
     for (; this.#inFlight < this.#depth && this.client.isConnected; this.#inFlight++) {
-      const { request, onApplied } = this.#traffic.next();
+      const { request, onApplied, onAnswered } = this.#traffic.next(this.client);
       this.client.send(request, (code) => {
         this.#inFlight--;
         if (code === ErrorCode.OK) {
           this.answered++;
           onApplied?.();
         }
+        onAnswered?.();
         this.#fill();
       });
     }
@@ -96,7 +101,6 @@ function lists(root: string, children: number): Traffic {
 /** ClickHouse commits a part with one multi: the block's hash, a log entry, the part and the log pointer. */
 function inserts(root: string): Traffic {
   const tables = range(TABLES).map((i) => ({ path: `${root}/table-${i}`, parts: [] as string[][] }));
-  const entry = Buffer.alloc(200);
   let number = 0;
   return {
     levels: [
@@ -109,13 +113,61 @@ function inserts(root: string): Traffic {
       const oldest = (parts.length > PARTS_MAX ? parts.shift() : undefined) ?? [];
       const request = multi([
         ...part.map((path) => creation(path, SMALL)),
-        creation(`${path}/log/log-`, entry, CreateFlag.PERSISTENT_SEQUENTIAL),
+        creation(`${path}/log/log-`, ENTRY, CreateFlag.PERSISTENT_SEQUENTIAL),
         update(`${path}/pointer`, Buffer.from(`${number}`)),
         ...oldest.map(deletion),
       ]);
       return { request, onApplied: () => parts.push(part) };
     },
   };
+}
+
+/** Replicated tables, each with one request in flight. A table stays with its client, which reads what it wrote. */
+function replicas(root: string, count: number): Traffic {
+  const tables = range(count).map((i) => `${root}/${`${i}`.padStart(36, "0")}`);
+  const unused = tables.map(insertsInto);
+  const idle = new Map<Client | undefined, typeof unused>();
+  const levels = [
+    [""],
+    ["/blocks", "/log", "/block_numbers", "/replicas"],
+    ["/block_numbers/202601", "/replicas/r1", "/replicas/r2"],
+    ["r1", "r2"].flatMap((replica) => ["parts", "queue", "log_pointer"].map((name) => `/replicas/${replica}/${name}`)),
+  ];
+  return {
+    levels: levels.map((ends) => tables.flatMap((table) => ends.map((end) => creation(table + end)))),
+    next(client) {
+      const own = idle.get(client) ?? [];
+      idle.set(client, own);
+      const table = (own.pop() ?? unused.pop()) as (typeof unused)[number];
+      return { request: table.next().value, onAnswered: () => own.push(table) };
+    },
+  };
+}
+
+/**
+ * An insert locks a block number and commits its part. A second replica pulls the log entry, and adds the part. Old
+ * znodes go in batches. It predicts the sequence numbers, so it does not survive a lost request.
+ */
+function* insertsInto(table: string, seed: number): Generator<Uint8Array, never> {
+  const chance = Chance.stream(seed, "replicas");
+  const [r1, r2, lock] = [`${table}/replicas/r1`, `${table}/replicas/r2`, `${table}/block_numbers/202601/block-`];
+  const queued = (prefix: string) => creation(prefix, ENTRY, CreateFlag.PERSISTENT_SEQUENTIAL);
+  const old: string[][] = [];
+  for (let n = 0; ; n++) {
+    const suffix = `${n}`.padStart(10, "0");
+    const block = `${table}/blocks/202601_${`${chance.fraction()}`.slice(2).padEnd(31, "0")}${suffix}`;
+    const [part, entry] = [`parts/202601_${n}_${n}_0`, `${table}/log/log-${suffix}`];
+    yield multi([creation(block), deletion(block), creation(lock, undefined, CreateFlag.EPHEMERAL_SEQUENTIAL)]);
+    const committed = [creation(block, Buffer.from(part)), creation(`${r1}/${part}`, SMALL)];
+    yield multi([queued(`${table}/log/log-`), deletion(lock + suffix), ...committed]);
+    yield* [getData(`${r2}/log_pointer`, false), getChildren(`${table}/log`, false), getData(entry, false)];
+    yield multi([queued(`${r2}/queue/queue-`), update(`${r2}/log_pointer`, Buffer.from(`${n + 1}`))]);
+    yield getData(`${r1}/${part}`, false);
+    yield multi([creation(`${r2}/${part}`, SMALL)]);
+    yield single(deletion(`${r2}/queue/queue-${suffix}`));
+    if (old.push([block, entry, `${r1}/${part}`, `${r2}/${part}`]) > 20 + (seed % 80))
+      yield multi(old.splice(0, 10).flat().map(deletion));
+  }
 }
 
 /** 70 % multis of two writes, 20 % lists and 10 % single writes. Half of the writes create a znode. */

@@ -50,6 +50,14 @@ const APPLICATIONS: readonly Scenario[] = [
   },
   {
     ...DEFAULTS,
+    name: "clickhouse-replicas",
+    about: "ClickHouse's replicated tables lock, commit, replicate and clean up their parts",
+    loads: [{ requests: "replicas", clients: 40, depth: 5 }],
+    warmSeconds: 12,
+    steps: [{ type: "hold", seconds: 10 }],
+  },
+  {
+    ...DEFAULTS,
     name: "tls-storm",
     about: "distant clients with mutual TLS all reconnect at once",
     link: { megabits: 1000, roundTripMs: 150 },
