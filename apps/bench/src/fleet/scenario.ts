@@ -64,7 +64,7 @@ export interface ListTopic {
 
 /** Clients that keep `depth` requests in flight each. */
 export interface Load {
-  readonly requests: "reads" | "writes" | "large" | "multis" | "lists" | "inserts" | "keeper-bench";
+  readonly requests: "reads" | "writes" | "large" | "multis" | "lists" | "inserts" | "replicas" | "keeper-bench";
   readonly clients: number;
   readonly depth: number;
   /** The children of a listed znode, the bytes of a large write, or the writes of a multi. */
