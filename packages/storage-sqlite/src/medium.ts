@@ -2,6 +2,7 @@
  * A medium in one SQLite file: the log and each table of the state are tables there, and every write is a transaction.
  * Rows and entries carry a checksum, since SQLite has none.
  */
+
 import { statfsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
@@ -19,6 +20,7 @@ import {
   StorageError,
   type Write,
 } from "@rookery/storage";
+import { positionOf } from "@rookery/storage/internal";
 import { CommitCount, corruptError, RECORD_TABLES, Records } from "./integrity.ts";
 import { type Database, findSqlite, type Statement } from "./sqlite.ts";
 
@@ -330,8 +332,4 @@ function change(database: Database, tables: "state" | "staged", changes: readonl
     }
     put.run(key, value, crc32(value, crc32(key)));
   }
-}
-
-function positionOf({ index, epoch, counter, chain }: LogPosition): LogPosition {
-  return { index, epoch, counter, chain };
 }

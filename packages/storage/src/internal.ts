@@ -10,7 +10,7 @@ export { EngineOn } from "./engine-on.ts";
 export type { SpaceBudget } from "./free-space.ts";
 export { checkIdentity, newMeta } from "./identity.ts";
 export { invariant, name } from "./invariant.ts";
-export { LogOn } from "./log-on.ts";
+export { LogOn, positionOf } from "./log-on.ts";
 export { anonymousBytes, type GroupMemory, groupGauge, memoryLimit } from "./memory-limit.ts";
 export { FREE_BYTES, MemoryMedium } from "./memory-medium.ts";
 export { mountOf, mountsIn } from "./mounts.ts";

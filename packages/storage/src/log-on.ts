@@ -277,6 +277,6 @@ export class LogOn implements TransactionLog {
   }
 }
 
-function positionOf({ index, epoch, counter, chain }: LogPosition): LogPosition {
+export function positionOf({ index, epoch, counter, chain }: LogPosition): LogPosition {
   return { index, epoch, counter, chain };
 }

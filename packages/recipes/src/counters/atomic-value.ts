@@ -3,7 +3,6 @@
 import {
   type Acl,
   type Client,
-  CoordinationError,
   checkArgument,
   isCoordinationError,
   type OptionRules,
@@ -13,7 +12,7 @@ import {
 import { Mutex } from "../locks/mutex.ts";
 import { pause } from "../support/bell.ts";
 import { expectedCodes, ifExists, retryTransient } from "../support/calls.ts";
-import { CODEC, checkRecipe, INFINITY, OWN_PATH, PATH, syncResult } from "../support/checks.ts";
+import { badArgument, CODEC, checkRecipe, INFINITY, OWN_PATH, PATH, syncResult } from "../support/checks.ts";
 import { bytesCodec, type Codec, encodeWith } from "../support/codec.ts";
 import { type AnyTransaction, onceWriter } from "../support/once.ts";
 import { noteWrite } from "../support/progress.ts";
@@ -296,8 +295,4 @@ export class AtomicValue<T = Buffer> {
       }
     }
   }
-}
-
-function badArgument(message: string): CoordinationError {
-  return new CoordinationError("BAD_ARGUMENTS", message);
 }

@@ -4,7 +4,6 @@ import type { EventEmitter } from "node:events";
 import {
   type Acl,
   type Client,
-  CoordinationError,
   checkedEmitter,
   checkOptions,
   type OptionRules,
@@ -15,7 +14,7 @@ import {
 } from "@rookery/client";
 import { Bell } from "../support/bell.ts";
 import { createIfMissing, expectedCodes, ifExists, retryTransient, unwatch } from "../support/calls.ts";
-import { CODEC, checkRecipe, OWN_PATH, SIGNAL_RULES, WITHOUT_CODEC } from "../support/checks.ts";
+import { badArgument, CODEC, checkRecipe, OWN_PATH, SIGNAL_RULES, WITHOUT_CODEC } from "../support/checks.ts";
 import { type Codec, encodeWith, int32Codec } from "../support/codec.ts";
 import { problemsTo } from "../support/notify.ts";
 import { noteWrite } from "../support/progress.ts";
@@ -258,8 +257,4 @@ export class SharedCount extends SharedValue<number> {
     checkOptions("SharedCount", options, { ...COUNT_RULES, ...WITHOUT_CODEC });
     super(client, path, { ...options, initial: options.initial ?? 0, codec: int32Codec });
   }
-}
-
-function badArgument(message: string): CoordinationError {
-  return new CoordinationError("BAD_ARGUMENTS", message);
 }

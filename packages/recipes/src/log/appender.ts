@@ -9,6 +9,7 @@ import {
   type Zxid,
 } from "@rookery/client";
 import { expectedCodes, hasEnded, ifExists, isInterruption } from "../support/calls.ts";
+import { messageOf } from "../support/describe-error.ts";
 import { LogFencedError } from "./errors.ts";
 import { conflictPause, type HeadStore } from "./head.ts";
 import {
@@ -306,10 +307,6 @@ function isConflict(error: unknown, { sequence }: Append): boolean {
   if (!(error instanceof TransactionError)) return false;
   if (error.code === "BAD_VERSION") return true;
   return sequence !== undefined && error.code === "NODE_EXISTS" && error.index === WRITER_INDEX;
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
 
 function checkFence(path: string, head: Head, token: Zxid | undefined): void {

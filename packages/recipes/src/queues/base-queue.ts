@@ -7,7 +7,6 @@ import type { EventEmitter } from "node:events";
 import {
   type Acl,
   type Client,
-  CoordinationError,
   checkArgument,
   checkedEmitter,
   checkOptions,
@@ -17,6 +16,7 @@ import {
 import { Bell } from "../support/bell.ts";
 import { retryTransient, unwatch } from "../support/calls.ts";
 import {
+  badArgument,
   CODEC,
   checkRecipe,
   INFINITY,
@@ -359,8 +359,4 @@ export abstract class BaseQueue<T> {
     unwatch(this.client, this.path, bell.ring);
     unwatch(this.client, this.locksPath, bell.ring);
   }
-}
-
-export function badArgument(message: string, path: string): CoordinationError {
-  return new CoordinationError("BAD_ARGUMENTS", message, { path });
 }

@@ -1,9 +1,10 @@
 /** A queue whose items can be removed while they wait. */
 
 import type { Client } from "@rookery/client";
+import { badArgument } from "../support/checks.ts";
 import { noteWrite } from "../support/progress.ts";
 import { limit, type WaitOptions } from "../support/waiting.ts";
-import { BaseQueue, badArgument, type Putable, type QueueOptions } from "./base-queue.ts";
+import { BaseQueue, type Putable, type QueueOptions } from "./base-queue.ts";
 import { IDS } from "./layout.ts";
 
 /**

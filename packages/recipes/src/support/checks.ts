@@ -97,6 +97,6 @@ export function syncResult<T>(name: string, result: T): T {
   throw badArgument(`${name} is a promise: it must be the value itself, since it is not awaited.`);
 }
 
-export function badArgument(message: string): CoordinationError {
-  return new CoordinationError("BAD_ARGUMENTS", message);
+export function badArgument(message: string, path?: string): CoordinationError {
+  return new CoordinationError("BAD_ARGUMENTS", message, { path });
 }

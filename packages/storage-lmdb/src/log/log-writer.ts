@@ -5,12 +5,13 @@
  * `side-files.ts`, or waits.
  */
 import type { LogEntry, LogPosition } from "@rookery/storage";
+import { positionOf } from "@rookery/storage/internal";
 import { type File, type Files, isMissing, type KnownFile } from "../directory/files.ts";
 import type { LogStart } from "../directory/meta.ts";
 import { PendingEntries } from "./pending-entries.ts";
 import { PADDING_BYTES_MAX, paddingAfter, recordBytes, SEGMENT_HEADER_BYTES, type SegmentHeader } from "./record.ts";
 import { isFull, newSalt, type Recovered } from "./recovery.ts";
-import { mark, positionOf, type Segment, segmentOf, writeSegmentHeader } from "./segment.ts";
+import { mark, type Segment, segmentOf, writeSegmentHeader } from "./segment.ts";
 import { isReused } from "./segment-names.ts";
 import type { SegmentPool } from "./segment-pool.ts";
 import { SIDE_BYTES, SideFiles } from "./side-files.ts";

@@ -6,7 +6,7 @@
  * change at a time, except for appends that {@link LogFiles.overlaps} allows.
  */
 import type { LogEntry, LogPosition } from "@rookery/storage";
-import { checksumOf } from "@rookery/storage/internal";
+import { checksumOf, positionOf } from "@rookery/storage/internal";
 import type { CleanEnd, LogStart } from "../directory/meta.ts";
 import type { SegmentFill } from "../space/budget.ts";
 import { LogReader } from "./log-reader.ts";
@@ -15,7 +15,7 @@ import { SEGMENT_HEADER_BYTES } from "./record.ts";
 import { type LogOffset, missingOf, type Recovered } from "./recovery.ts";
 import { RenamingFiles } from "./renaming-files.ts";
 import { LogRepair, type RepairHost } from "./repair.ts";
-import { markFor, positionOf, type Segment } from "./segment.ts";
+import { markFor, type Segment } from "./segment.ts";
 import { type PoolOptions, type PoolOwner, type PoolUsage, SegmentPool } from "./segment-pool.ts";
 
 /** Segments are shortened by whole blocks. */

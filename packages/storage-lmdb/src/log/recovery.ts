@@ -9,7 +9,7 @@ import { randomInt } from "node:crypto";
 import { constants } from "node:os";
 import { join } from "node:path";
 import { GENESIS, type LogEntry, type LogPosition, type Meta, StorageError } from "@rookery/storage";
-import { checksumOf, name } from "@rookery/storage/internal";
+import { checksumOf, name, positionOf } from "@rookery/storage/internal";
 import { type File, type Files, tryToCreate, withFile } from "../directory/files.ts";
 import type { CleanEnd, LogStart } from "../directory/meta.ts";
 import { type Behind, continuation, endOf, lastByte, SCAN_BYTES, scanBehind } from "./ends.ts";
@@ -27,7 +27,6 @@ import {
   type Mark,
   mark,
   markFor,
-  positionOf,
   readSegmentHeader,
   type Segment,
   segmentOf,

@@ -3,6 +3,7 @@
  */
 
 import { type LogPosition, StorageError } from "@rookery/storage";
+import { positionOf } from "@rookery/storage/internal";
 import type { File } from "../directory/files.ts";
 import { firstIndexWhere } from "../runs/order.ts";
 import {
@@ -56,11 +57,6 @@ export function mark(segment: Segment, offset: number, previous: LogPosition): v
   const last = segment.marks.at(-1) as Mark;
   if (offset < last.offset + MARK_BYTES) return;
   segment.marks.push({ offset, previous: positionOf(previous) });
-}
-
-/** The position alone, so that it keeps no entry's payload in memory. */
-export function positionOf({ index, epoch, counter, chain }: LogPosition): LogPosition {
-  return { index, epoch, counter, chain };
 }
 
 /** The last mark at or before the record of `index`. */
