@@ -6,6 +6,7 @@ const read = (name: string) => readFileSync(join(import.meta.dirname, name), "ut
 const idsIn = (text: string, pattern: RegExp) => new Set([...text.matchAll(pattern)].map(([, id]) => id));
 
 test("DIFFERENCES.md has an id for exactly the differences that the tests state", () => {
-  const tested = idsIn(readdirSync(import.meta.dirname).map(read).join(""), /\bdiffers\(\s*"([\w-]+)"/g);
+  const sources = readdirSync(import.meta.dirname).map(read);
+  const tested = idsIn(sources.join(""), /\bdiffers\(\s*"([\w-]+)"/g);
   expect(idsIn(read("../DIFFERENCES.md"), /^\| \*\*[^|]+\*\* \(([\w-]+)\) \|/gm)).toEqual(tested);
 });

@@ -31,10 +31,6 @@ export function create(path: string, data = payload(0), flags = 0): MultiOperati
   return { type: OpCode.create, request: { path, data, acl: OPEN_ACL, flags } };
 }
 
-export function remove(path: string): MultiOperation {
-  return { type: OpCode.delete, request: { path, version: -1 } };
-}
-
 export function multi(out: JuteWriter, operations: readonly MultiOperation[]): void {
   requestHeader.encode(out, { xid: 1, type: OpCode.multi });
   multiRequest.encode(out, { operations });
