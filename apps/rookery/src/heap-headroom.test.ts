@@ -1,56 +1,35 @@
 import { expect, test } from "vitest";
-import { boundedGrowthPercent, bufferGrowthPercent, growthPercent } from "./heap-headroom.ts";
+import { growthOf } from "./heap-headroom.ts";
 
 const MIB = 2 ** 20;
+const growthIn = (process: number, used: number, old: number, buffers: number) =>
+  growthOf({ processBytes: process * MIB, usedBytes: used * MIB, oldBytes: old * MIB, bufferBytes: buffers * MIB });
 
-test("a small heap on a large machine may grow severalfold", () => {
-  expect(growthPercent(20 * MIB, 8192 * MIB)).toBe(450);
+test.each([
+  ["a small heap on a large machine grows severalfold", 8192, 100, 20, 10, 480, false],
+  ["a large heap only doubles", 65_536, 900, 500, 50, 100, false],
+  ["a container's free memory is used", 512, 208, 40, 20, 200, false],
+  ["a container that is nearly full leaves little garbage", 512, 440, 150, 100, 30, false],
+  ["large values may leave more garbage than V8 allows", 8192, 300, 20, 140, 200, true],
+  ["V8's rule for buffers stays in a small container", 1024, 300, 20, 140, 480, false],
+  ["V8's rule for buffers stays while they are few", 8192, 200, 20, 90, 480, false],
+  ["V8's rule for buffers stays for small values", 8192, 400, 48, 140, 200, false],
+  ["V8's rule for buffers stays for a large cache", 65_536, 1200, 20, 1000, 480, false],
+])("%s", (_, process, used, old, buffers, percent, countsBuffers) => {
+  expect(growthIn(process, used, old, buffers)).toEqual({ percent, countsBuffers });
 });
 
-test("V8 decides in a small container, and for a large heap", () => {
-  expect(growthPercent(20 * MIB, 256 * MIB)).toBe(0);
-  expect(growthPercent(20 * MIB, 1024 * MIB)).toBe(0);
-  expect(growthPercent(500 * MIB, 65_536 * MIB)).toBe(0);
-});
-
-test("the garbage allowed is at most a twentieth of the memory, and at most 96 MiB", () => {
-  for (let processBytes = 64 * MIB; processBytes < 2 ** 40; processBytes *= 1.3)
-    for (let oldBytes = MIB; oldBytes < processBytes; oldBytes *= 1.3)
-      expect((oldBytes * growthPercent(oldBytes, processBytes)) / 100).toBeLessThanOrEqual(
-        Math.min(96 * MIB, processBytes / 20),
-      );
-});
-
-test("a heap of medium size on a large machine only doubles", () => {
-  expect(boundedGrowthPercent(200 * MIB, 8192 * MIB, false)).toBe(100);
-  expect(boundedGrowthPercent(500 * MIB, 8192 * MIB, false)).toBe(0);
-  expect(boundedGrowthPercent(200 * MIB, 2048 * MIB, false)).toBe(0);
-  expect(boundedGrowthPercent(200 * MIB, 8192 * MIB, true)).toBe(30);
-});
-
-test("large values may leave more garbage than V8 allows", () => {
-  expect(bufferGrowthPercent(20 * MIB, 100 * MIB, 8192 * MIB)).toBe(200);
-  expect(bufferGrowthPercent(20 * MIB, 492 * MIB, 8192 * MIB)).toBe(100);
-  expect(bufferGrowthPercent(20 * MIB, 140 * MIB, 1536 * MIB)).toBe(106);
-});
-
-test("V8's rule for buffers stays in a small container, for small values, and for a large cache", () => {
-  expect(bufferGrowthPercent(20 * MIB, 70 * MIB, 1024 * MIB)).toBe(0);
-  expect(bufferGrowthPercent(20 * MIB, 50 * MIB, 8192 * MIB)).toBe(0);
-  expect(bufferGrowthPercent(100 * MIB, 150 * MIB, 8192 * MIB)).toBe(0);
-  expect(bufferGrowthPercent(20 * MIB, 1000 * MIB, 65_536 * MIB)).toBe(0);
-});
-
-test("the garbage allowed with buffers is at most a sixteenth of the memory, and at most 256 MiB", () => {
-  let excessMax = Number.NEGATIVE_INFINITY;
-  for (let processBytes = 64 * MIB; processBytes < 2 ** 40; processBytes *= 1.3)
-    for (let oldBytes = MIB; oldBytes < processBytes; oldBytes *= 2)
-      for (let bufferBytes = MIB; bufferBytes < processBytes; bufferBytes *= 1.3) {
-        const bytesMax = Math.min(256 * MIB, processBytes / 16);
-        // The buffers peak at what is live and the garbage, which in turn follows from the peak.
-        const garbageAt = (peakBytes: number) =>
-          ((oldBytes + bufferBytes) * bufferGrowthPercent(oldBytes, peakBytes, processBytes)) / 100;
-        excessMax = Math.max(excessMax, garbageAt(bufferBytes + bytesMax) - bytesMax);
+test("beyond V8's least growth, garbage takes at most a third of what a command leaves free", () => {
+  let shareMax = 0;
+  for (let process = 128; process < 2 ** 20; process *= 1.3)
+    for (let old = 8; old < process; old *= 1.5)
+      for (let buffers = 1; old + buffers < process; buffers *= 1.5) {
+        const used = 60 + old + buffers;
+        const { percent, countsBuffers } = growthIn(process, used, old, buffers);
+        if (percent <= 30 && !countsBuffers) continue;
+        const garbage = ((countsBuffers ? old + buffers : old) * percent) / 100;
+        shareMax = Math.max(shareMax, garbage / Math.max(0, process - used - 64));
       }
-  expect(excessMax).toBeLessThanOrEqual(0);
+  expect(shareMax).toBeGreaterThan(0.3);
+  expect(shareMax).toBeLessThanOrEqual(0.334);
 });

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { heapFlags, isRepeatable } from "./heap-limit.ts";
+import { heapEnvironment, heapFlags, isRepeatable } from "./heap-limit.ts";
 
 const flagsFor = (processMib: number, heapMib: number, given = "") =>
   heapFlags({ processBytes: processMib * 2 ** 20, heapBytes: heapMib * 2 ** 20 }, given);
@@ -14,7 +14,6 @@ it("lowers the limits of both generations under a memory limit that Node has mis
 });
 
 it.each([
-  [256, 259],
   [1024, 560],
   [8192, 4288],
 ])("leaves the heap limit that Node chooses for %i MiB", (processMib, heapMib) => {
@@ -27,16 +26,25 @@ it.each(["--max-old-space-size=100", "--max_old_space_size=100", "--max-old-spac
 );
 
 it.each([
-  [300, 259, "", []],
-  [384, 259, "", ["--max-semi-space-size=4"]],
-  [512, 259, "", ["--max-semi-space-size=8"]],
-  [512, 4288, "", ["--max-old-space-size=256", "--max-semi-space-size=8"]],
+  [256, 259, "", ["--max-semi-space-size=1"]],
+  [256, 259, "--max-semi-space-size=1", []],
+  [384, 259, "", ["--max-semi-space-size=8"]],
+  [512, 259, "", ["--max-semi-space-size=16"]],
+  [512, 4288, "", ["--max-old-space-size=256", "--max-semi-space-size=16"]],
   [2048, 4288, "", ["--max-old-space-size=1024", "--max-semi-space-size=16"]],
   [512, 280, "--max-semi-space-size=8", []],
   [512, 259, "--require=./agent.cjs", []],
   [512, 259, "--inspect -r agent", []],
 ])("sizes the young generation for %i MiB, with a heap of %i MiB and the flags %j", (mib, heapMib, given, flags) => {
   expect(flagsFor(mib, heapMib, given)).toEqual(flags);
+});
+
+it.each([
+  [256, { TZ: "UTC" }, { TZ: "UTC", MALLOC_MMAP_THRESHOLD_: "131072" }],
+  [256, { MALLOC_MMAP_THRESHOLD_: "1" }, { MALLOC_MMAP_THRESHOLD_: "1" }],
+  [384, { TZ: "UTC" }, { TZ: "UTC" }],
+])("only a small server returns large buffers to the system: %i MiB, with %j", (mib, given, environment) => {
+  expect(heapEnvironment({ processBytes: mib * 2 ** 20, heapBytes: 0 }, given)).toEqual(environment);
 });
 
 it.each([

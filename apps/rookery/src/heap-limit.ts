@@ -15,10 +15,15 @@ const HEAP_BYTES_MIN = 256 * MIB;
 const TOLERANCE = 1.5;
 /**
  * A semi-space gets this share of the memory above {@link HEAP_BYTES_MIN}, up to its largest size on Node 20, in MiB.
- * Up to `smallBytes`, V8 chooses 1 MiB, which requests in flight outlive. In 512 MiB, ClickHouse's writes take 13 %
- * less CPU time with 8 MiB. In 256 MiB, a larger one gains nothing.
+ * Up to `smallBytes`, V8 chooses 1 MiB, which requests in flight outlive. In 512 MiB, ClickHouse's writes take 20 %
+ * less CPU time with 16 MiB. In 256 MiB, a larger one gains nothing.
  */
-const SEMI_SPACE = { share: 1 / 32, mebibytesMax: 16, smallBytes: 512 * MIB };
+const SEMI_SPACE = { share: 1 / 16, mebibytesMax: 16, smallBytes: 512 * MIB };
+/**
+ * glibc keeps the memory of large buffers that were freed, unless it has a fixed size from which it maps them singly.
+ * That costs CPU time. In 256 MiB it frees 45 MiB, without which no command fits beside the server.
+ */
+const MAPPED_BUFFERS = { belowBytes: 384 * MIB, variables: { MALLOC_MMAP_THRESHOLD_: "131072" } };
 const HEAP_FLAG = /--max[-_](old[-_]space|heap)[-_]size/;
 const SEMI_SPACE_FLAG = /--max[-_]semi[-_]space[-_]size/;
 /** A second start would run that module again, which only a wrong heap limit is worth. */
@@ -46,7 +51,12 @@ export function heapFlags(memory: Memory, given: string): readonly string[] {
   const young = SEMI_SPACE_FLAG.test(given) ? [] : [`--max-semi-space-size=${semiSpace}`];
   if (isHeapTooLarge(memory)) return [old, ...young];
   if (TOLERANCE * memory.heapBytes < bytes) return [old];
-  return memory.processBytes <= SEMI_SPACE.smallBytes && semiSpace > 1 && !PRELOAD_FLAG.test(given) ? young : [];
+  return memory.processBytes <= SEMI_SPACE.smallBytes && !PRELOAD_FLAG.test(given) ? young : [];
+}
+
+/** The environment for a second start. The operator's own variables stay in force. */
+export function heapEnvironment({ processBytes }: Memory, given: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  return processBytes < MAPPED_BUFFERS.belowBytes ? { ...MAPPED_BUFFERS.variables, ...given } : given;
 }
 
 /** Does not return if it replaces the process. Nothing may have been opened or written before. */
@@ -56,13 +66,15 @@ export async function fitHeapLimit(): Promise<void> {
   // After a restart, V8 has sized this thread. The flag would also override the smaller limit of each I/O thread.
   if (SEMI_SPACE_FLAG.test(process.execArgv.join(" "))) setFlagsFromString("--max-semi-space-size=0");
   const given = [...process.execArgv, process.env.NODE_OPTIONS].join(" ");
-  const flags = heapFlags(memoryOfProcess(), given);
+  const memory = memoryOfProcess();
+  const flags = heapFlags(memory, given);
   if (flags.length === 0 || hasInheritedFiles() || !isRepeatable(process, commandLine())) return;
   // A signal that came while the modules were loading would be lost. The loop polls for signals between these two.
   await nextIteration();
   await nextIteration();
   try {
-    execve(process.execPath, [process.argv0, ...flags, ...process.execArgv, ...process.argv.slice(1)], process.env);
+    const words = [process.argv0, ...flags, ...process.execArgv, ...process.argv.slice(1)];
+    execve(process.execPath, words, heapEnvironment(memory, process.env));
   } catch {
     // Node's permission model can forbid it. The memory budget then keeps within the limit as it is.
   }
