@@ -75,7 +75,7 @@ export function budgetOf(
   };
   const stage = Math.floor(WRITE_SHARE * shared);
   const within = (usual: number, stages = 1) => Math.min(usual, Math.floor(stages * stage));
-  const dirtyBytesMax = Math.min(within(DEFAULT_BOUNDS.dirtyBytesMax), Math.floor(0.1 * heap));
+  const dirtyBytesMax = Math.min(within(DEFAULT_BOUNDS.dirtyBytesMax, 2), Math.floor(0.1 * heap));
   return {
     options,
     bounds: {
@@ -88,7 +88,7 @@ export function budgetOf(
       // An operator who sets the cache's size gets all of it, and accepts longer garbage collections.
       ...(given.cacheBytesMax !== undefined && { cacheHeapBytesMax: Number.POSITIVE_INFINITY }),
     },
-    limits: { tailBytes: within(DEFAULT_LIMITS.tailBytes, 2) },
+    limits: { tailBytes: within(DEFAULT_LIMITS.tailBytes) },
     replyCacheBytesMax,
     largeFrameBytesMax: MIB * Math.max(2, Math.floor((2 * stage) / MIB)),
     excess:

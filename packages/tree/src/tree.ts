@@ -829,6 +829,11 @@ export class Tree {
     return this.commits.dirtyCount;
   }
 
+  /** How many of them a replay of the log may have to read from the store. That leaves out small new znodes. */
+  get dirtyStoredCount(): number {
+    return this.commits.dirtyStoredCount;
+  }
+
   /** @deprecated The same as {@link dirtyCount}. The engine decides which changes share a page. */
   get dirtyPlaces(): number {
     return this.commits.dirtyCount;

@@ -6,12 +6,12 @@ const COMMIT_DELAY_MS = 5000;
 const RETRY_MS = 1000;
 /**
  * The estimated CPU time of replaying the log after a crash, in microseconds: for each entry, each operation of a
- * multi, each byte, and each znode that changes, which the empty cache must read. A commit is due at `max`. A crash may
- * lose the commit in flight too, and so replay twice as much.
+ * multi, each byte, and each stored znode that changes, which the empty cache must read. A commit is due at `max`. A crash may
+ * lose the commit in flight too, and so replay up to twice as much.
  */
-const REPLAY_MICROS = { entry: 12, operation: 4, byte: 0.002, znode: 36, max: 300_000 };
-/** While a commit is under way, this many more znodes may change in each millisecond. */
-const ZNODES_PER_MS = 6;
+const REPLAY_MICROS = { entry: 12, operation: 4, byte: 0.002, znode: 36, max: 900_000 };
+/** While a commit is under way, this many znodes may change at once, and this many more in each millisecond. */
+const ZNODES_MEANWHILE = { atOnce: 6250, perMs: 6 };
 /** A commit is expected to take at least this many milliseconds. */
 const EXPECTED_MS_MIN = 500;
 
@@ -23,6 +23,8 @@ export interface CommitFacts {
   readonly isStuck: boolean;
   readonly znodes: number;
   readonly znodesMax: number;
+  /** Those of `znodes` that a replay must read. */
+  readonly storedZnodes: number;
   readonly bytes: number;
   readonly bytesMax: number;
   /** The sum of {@link replayMicrosOf} over the entries. */
@@ -43,7 +45,7 @@ export function replayMicrosOf(operations: number, bytes: number): number {
 export function commitReasonOf(facts: CommitFacts): CommitReason | undefined {
   if (facts.isStuck) return facts.waitedMs >= RETRY_MS ? "retry" : undefined;
   if (facts.znodes >= facts.znodesMax || facts.bytes >= facts.bytesMax) return "memory";
-  const replayMicros = facts.isReplaying ? 0 : facts.replayMicros + REPLAY_MICROS.znode * facts.znodes;
+  const replayMicros = facts.isReplaying ? 0 : facts.replayMicros + REPLAY_MICROS.znode * facts.storedZnodes;
   // mutation: replay-is-bounded
   if (replayMicros >= REPLAY_MICROS.max) return "replay time";
   if (facts.isDiskShort) return "disk space";
@@ -51,12 +53,12 @@ export function commitReasonOf(facts: CommitFacts): CommitReason | undefined {
 }
 
 /**
- * How many znodes may have changed since a commit began: at first as many as make the next one due. So commits stay
- * short when writes outrun them, and so does the replay after a crash. A slow commit holds back only heavy loads.
+ * How many znodes may have changed since a commit began. So commits do not grow when writes outrun them, and neither
+ * does the replay after a crash. A slow commit holds back only heavy loads.
  */
 export function replayZnodesAt(committingMs: number): number {
   // mutation: replay-is-bounded-in-commits
-  return REPLAY_MICROS.max / (REPLAY_MICROS.entry + REPLAY_MICROS.znode) + ZNODES_PER_MS * committingMs;
+  return ZNODES_MEANWHILE.atOnce + ZNODES_MEANWHILE.perMs * committingMs;
 }
 
 /**

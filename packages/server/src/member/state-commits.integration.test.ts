@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from "vitest";
 import { Cluster, requests } from "../../test/cluster.ts";
-import type { Bounds } from "./base/bounds.ts";
+import { type Bounds, DEFAULT_BOUNDS } from "./base/bounds.ts";
 
 /** A server whose state holds these znodes. */
 async function serverWith(paths: readonly string[], bounds: Partial<Bounds> = {}) {
@@ -52,9 +52,10 @@ describe("state commits", () => {
   });
 
   // kills mutation: replay-is-bounded-in-commits
-  it("state commits stay short under a flood that outruns a disk of 20,000 rows a second, so that a restart replays little", async () => {
-    const { durations } = await flood(200, (rows) => 0.05 * rows, 10);
-    expect(Math.max(...durations)).toBeLessThan(550);
+  it("state commits do not grow under a flood that outruns a disk of 20,000 rows a second, so that a restart replays little", async () => {
+    const { durations } = await flood(300, (rows) => 0.05 * rows, 10);
+    expect(durations.length).toBeGreaterThan(3);
+    expect(Math.max(...durations)).toBeLessThan(1.02 * 0.05 * DEFAULT_BOUNDS.dirtyCommit);
   });
 
   // kills mutation: resume-after-take
@@ -76,11 +77,11 @@ describe("state commits", () => {
     const before = engine.state.applied.index;
     const operations = Array.from({ length: 5000 }, () => ({ type: "set", path: "/p0" }) as const);
     const commits = new Set<number>();
-    for (let xid = 100; xid < 120; xid++) {
+    for (let xid = 100; xid < 150; xid++) {
       await cluster.ask(client, requests.multi(xid, ...operations));
       await cluster.advance(10);
       commits.add(engine.state.applied.index - before);
     }
-    expect([...commits]).toEqual([0, 15]);
+    expect([...commits]).toEqual([0, 45]);
   });
 });

@@ -164,6 +164,7 @@ export class StateCommits {
       isStuck: this.commitAwaitingSpace !== undefined,
       znodes: tree.dirtyCount,
       znodesMax: Math.min(bounds.dirtyCommit, this.base.dirtyMax),
+      storedZnodes: tree.dirtyStoredCount,
       bytes: tree.dirtyBytes,
       bytesMax: bounds.dirtyBytesCommit,
       replayMicros: this.replayMicros,

@@ -54,6 +54,11 @@ export class Commits {
     return this.dirtyNodes.length + this.store.rows.count;
   }
 
+  /** How many of them a replay of the log may have to read from the store. */
+  get dirtyStoredCount(): number {
+    return this.dirtyNodes.length + this.store.rows.hidingCount;
+  }
+
   /** Estimated bytes of the records, paths and ACL lists that no commit holds or is writing. */
   get dirtyBytes(): number {
     return this.nodeBytes + this.store.rows.usedBytes + this.acls.dirtyBytes;

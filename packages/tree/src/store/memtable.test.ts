@@ -91,6 +91,16 @@ describe("a small persistent znode", () => {
     expect([member.data("/p/kept"), get.mock.calls]).toEqual(["data", []]);
   });
 
+  it("counts as a read of a replay only if the store has it", async () => {
+    const member = new Member();
+    for (const path of ["/p", "/p/stored"]) member.do({ op: "create", path });
+    await member.commit();
+    for (const path of ["/p/a", "/p/b"]) member.do({ op: "create", path });
+    expect(member.tree.dirtyStoredCount).toBe(1);
+    for (const op of ["delete", "create", "delete"] as const) member.do({ op, path: "/p/stored" });
+    expect(member.tree.dirtyStoredCount).toBe(2);
+  });
+
   it("needs no prefetch, and neither does its absence after a delete", async () => {
     const member = new Member();
     for (const path of ["/old", "/gone"]) member.do({ op: "create", path });

@@ -22,6 +22,8 @@ const wordsOfProbe = new DataView(probe.buffer);
 export class Memtable {
   /** How many keys have a row. Their positions are 0 to `count` − 1. */
   count = 0;
+  /** How many of them hide an older row. */
+  hidingCount = 0;
   /** Includes the rows that were replaced. */
   usedBytes = 0;
   private bytes: Buffer = Buffer.alloc(0);
@@ -119,6 +121,7 @@ export class Memtable {
     this.bytes[row + HEAD.hides] = hides ? 1 : 0;
     this.bytes.set(key, row + HEAD.bytes);
     if (found < 0) this.openPosition(~found);
+    if (found < 0 && hides) this.hidingCount++;
     this.offsets[found < 0 ? ~found : found] = row;
   }
 
