@@ -71,7 +71,10 @@ export type ServerMessage =
        * send nor read this.
        */
       readonly ages?: Uint8Array;
-      /** The time on the sender's clock from which the ages count. Releases up to 1.5 neither send nor read it. */
+      /**
+       * The time on the sender's clock from which the ages count. A server that sends it reports at least once per
+       * election timeout. Releases up to 1.5 neither send nor read it.
+       */
       readonly sentAt?: number;
       /** The report names every recent session, and may overtake earlier messages. Releases up to 1.5 never send it. */
       readonly overtakes?: true;

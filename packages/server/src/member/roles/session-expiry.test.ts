@@ -380,6 +380,40 @@ describe("a server's lease", () => {
   });
 });
 
+describe("followers of release 1.5 with a far longer tick than their leader", () => {
+  async function mixed() {
+    const started = await start(10_000);
+    const { cluster, leader, follower, other } = started;
+    const reportedMs = new Map<number, number>();
+    cluster.network.pass = (message, from) => {
+      if (message.type !== "touch" || from === leader) return message;
+      const { sentAt: _, overtakes, ...known } = message;
+      if (known.coveredAt === undefined) return known;
+      if (overtakes || cluster.runtime.ms - (reportedMs.get(from) ?? 0) < 15_000) return undefined;
+      reportedMs.set(from, cluster.runtime.ms);
+      return known;
+    };
+    for (const sid of [follower, other]) {
+      cluster.crash(sid);
+      await cluster.restart(sid);
+      await cluster.untilAllServe();
+    }
+    return started;
+  }
+
+  // kills mutation: only-punctual-is-late
+  it("keep their leases and their leader", async () => {
+    const { cluster, leader, follower } = await mixed();
+    const { epoch } = cluster.member(leader).replication.role;
+    const client = await cluster.open(follower, { timeoutMs: 20_000 });
+    for (let ms = 0; ms < 45_000; ms += 250) {
+      await cluster.advance(250);
+      expect(await cluster.ask(client, requests.ping())).toEqual(["-2: ok"]);
+    }
+    expect(cluster.member(leader).replication.role).toMatchObject({ role: "leading", epoch });
+  });
+});
+
 describe("a follower of release 1.4", () => {
   async function mixed(timeoutMs: number) {
     const started = await start(timeoutMs, { ensemble: { electionTimeoutMs: 4500 } });

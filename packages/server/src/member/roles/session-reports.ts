@@ -127,7 +127,8 @@ export class SessionReports {
     replication.send(to, {
       type: "touch",
       sessions,
-      ...(heard.length > 0 && { ages, sentAt: Math.ceil(base.turn.nowMs) }),
+      sentAt: Math.max(1, Math.ceil(base.turn.nowMs)),
+      ...(heard.length > 0 && { ages }),
       ...end,
       ...(canServe && to === leader && { earlierEpochAgoMs }),
     });

@@ -4,7 +4,7 @@
  *
  * - A leader has one from each message that a quorum acknowledges.
  * - Any other server asks its leader in its acknowledgements and reports. The leader echoes the request while it has a
- *   lease itself, and that server's reports over the present connection are recent.
+ *   lease itself, and that server's reports over the present connection are recent (`PeerLease.isPunctual`).
  *
  * **Invariant**: no lease outlasts the leader's last contact with a quorum by more than two election timeouts.
  *
@@ -132,7 +132,7 @@ export class Leases {
     if (peer?.bootId === undefined || peer.connection.asked === 0) return undefined;
     const electionMs = Math.max(this.timeouts.electionMs, peer.electionMs ?? 0);
     // mutation: lease-needs-reports
-    if (nowMs > peer.connection.reportDueMs + LATE_TIMEOUTS * electionMs) return undefined;
+    if (peer.isPunctual && nowMs > peer.connection.reportDueMs + LATE_TIMEOUTS * electionMs) return undefined;
     if (this.core.learners.get(sid)?.active !== true || !this.leads(nowMs)) return undefined;
     peer.renew(peer.connection.askedMs);
     return peer.connection.asked;
@@ -153,8 +153,11 @@ export class Leases {
     if (type !== "append" && type !== "appendAck" && type !== "heartbeat" && type !== "touch") return;
     const peer = this.identify(from, message.type === "touch" ? message.bootId : undefined);
     const { connection } = peer;
-    if (message.type === "touch") peer.electionMs = message.electionTimeoutMs ?? peer.electionMs;
-    else if (message.type === "appendAck") this.onAck(peer, message, nowMs);
+    if (message.type === "touch") {
+      peer.electionMs = message.electionTimeoutMs ?? peer.electionMs;
+      // mutation: only-punctual-is-late
+      peer.isPunctual ||= message.sentAt !== undefined;
+    } else if (message.type === "appendAck") this.onAck(peer, message, nowMs);
     else if (message.sentAt >= connection.sentAt) {
       connection.sentAt = message.sentAt;
       connection.arrivedMs = nowMs;
@@ -178,7 +181,7 @@ export class Leases {
     if (peer?.bootId !== undefined && coveredAt !== undefined) {
       peer.coveredMs = Math.max(peer.coveredMs, coveredAt);
       peer.connection.reportDueMs = peer.coveredMs + lateMs;
-      if (overtakes !== true) this.core.setReceivedUntil(from, Math.floor(coveredAt + lateMs));
+      if (peer.isPunctual && overtakes !== true) this.core.setReceivedUntil(from, Math.floor(coveredAt + lateMs));
     } else if (peer !== undefined && peer.bootId === undefined && electionTimeoutMs !== undefined)
       if (this.core.learners.get(from)?.active === true) this.onUndatedReport(from, peer, nowMs, lateMs);
   }

@@ -32,6 +32,11 @@ interface Connection {
 export class PeerLease implements Reporter {
   /** Undefined until the peer has named it, which releases up to 1.3 never do. */
   electionMs: number | undefined;
+  /**
+   * Whether the peer reports at least once per election timeout, also past its writes, so that a report can be overdue.
+   * Such a peer sends `sentAt`. Releases up to 1.5 report at an interval that they do not name.
+   */
+  isPunctual = false;
   coveredMs = NEVER;
   /** The peer's lease from this member began no later than this. */
   grantedMs = NEVER;
