@@ -361,6 +361,7 @@ async function openLocked(
     if (stateLost === undefined && openState === inDirectory) void medium.scrub(check ?? opened.checking());
     return engine;
   } catch (error) {
+    await medium?.fileWatch?.close();
     await recovered?.active.close();
     await state?.close();
     await metaFile?.close();

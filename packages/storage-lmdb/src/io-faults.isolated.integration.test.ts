@@ -205,6 +205,27 @@ const WORK: Record<string, Work> = {
     isFatal: isEssential,
     calls: ["create", "flush", "remove", "rename", "write"],
   },
+  "the compaction of a state whose data file was deleted": {
+    async run(subject, engine) {
+      await loseState(subject, mediumOf(subject).statePath);
+      // A fault that does not end the engine leaves the second attempt alone.
+      if ((await engine.compact?.()) !== undefined && subject.failure === undefined) await engine.compact?.();
+      await regainState(subject);
+    },
+    isFatal: isEssential,
+    calls: ["commit", "flush", "mkdir", "remove", "write"],
+  },
+  "the sweep of a deleted run": {
+    hasRuns: true,
+    async run(subject) {
+      const { state } = mediumOf(subject);
+      await loseState(subject, state.runSet.list.at(-1)?.path as string);
+      await state.sweep();
+      await regainState(subject);
+    },
+    isFatal: isEssential,
+    calls: ["commit", "remove"],
+  },
   "a recovery": {
     /** A copy of an open directory is what a kill leaves. */
     async prepare(subject) {
@@ -221,6 +242,21 @@ const WORK: Record<string, Work> = {
     calls: ["create", "flush", "remove", "write"],
   },
 };
+
+/** Deletes a file of the state. A start would now have to rebuild the state from the log. */
+async function loseState(subject: Subject, path: string): Promise<void> {
+  rmSync(path);
+  subject.committed = 0;
+  await mediumOf(subject).fileWatch?.checkOwnFiles();
+  await expect(subject.append()).rejects.toMatchObject({ code: "FULL" });
+}
+
+async function regainState(subject: Subject): Promise<void> {
+  if (subject.failure !== undefined) return;
+  await mediumOf(subject).fileWatch?.checkOwnFiles();
+  expect(subject.engine?.space).toBe("ok");
+  subject.committed = PREPARED;
+}
 
 function mediumOf({ engine }: Subject): LmdbMedium {
   return (engine as unknown as { readonly medium: LmdbMedium }).medium;
@@ -282,6 +318,8 @@ async function failCall(
 describe.runIf(process.platform === "linux").each(SEEDS)("a fault at every I/O call, seed %i,", (seed) => {
   // kills mutation: draft-awaits-appends
   // kills mutation: staging-fails-alone
+  // kills mutation: lost-state-refuses-entries
+  // kills mutation: notice-lost-run
   it.each(Object.entries(WORK))(
     "a fault at any I/O call of %s loses nothing, and stops no more than it must",
     { timeout: 600_000 },

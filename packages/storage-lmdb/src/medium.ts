@@ -128,6 +128,9 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
       ...parts,
       hasFailed: () => this.#failure !== undefined,
       onTrimDue: (index: number) => this.#askForTrim(index),
+      runs: () => this.#state.runSet.list,
+      onLostFileChanged: () => this.diskSpace.lostFileChanged(),
+      onCorruption: (error: StorageError) => this.onCorruption(error),
     };
     this.fileWatch = parts.isReadOnly ? undefined : new FileWatch(watched, state.path);
     this.log = new LogFiles(
@@ -186,6 +189,10 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
 
   get statePath(): string {
     return join(this.#stateDirectory(0), "data.mdb");
+  }
+
+  get lostFile(): string | undefined {
+    return this.fileWatch?.lostFile;
   }
 
   /** The directory of the active state (0), or of a later one. */
@@ -307,7 +314,8 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     this.#state.allowRuns({
       limits: this.#parts.runLimits,
       keptBytes: floorOf(this.#parts),
-      runBytesMax: () => spaceForRun(this.diskSpace.meter.usage, this.#parts),
+      // The sweep reads a deleted run through its open file, so draining the runs makes the state complete again.
+      runBytesMax: () => (this.lostFile === undefined ? spaceForRun(this.diskSpace.meter.usage, this.#parts) : -1),
       isCompacting: () => this.compactor.isRunning,
       onStep: () => this.diskSpace.committed(),
       onFailure: (error) => this.engine?.fail(error),
@@ -605,6 +613,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     const end = await this.log.close(this.#lacksState ? undefined : { applied, readRest });
     // mutation: check-meta-before-closing
     await this.fileWatch?.checkOwnFiles();
+    await this.fileWatch?.close();
     await this.#state.close();
     for (const state of this.#leaving.keys()) state.closeSnapshots();
     await Promise.all(this.#leaving.values());

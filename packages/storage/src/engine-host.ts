@@ -44,6 +44,8 @@ export interface EngineMedium
   keepsLog?(position: LogPosition): Promise<boolean>;
   snapshot(expiry?: Expiry): MediumSnapshot;
   sizes(): Sizes;
+  /** See {@link StorageEngine.lostFile}. */
+  readonly lostFile?: string | undefined;
   /** See {@link StorageEngine.wantsCommit}. */
   readonly wantsCommit?: boolean;
   /** See {@link StorageEngine.commitRowsMax}. */

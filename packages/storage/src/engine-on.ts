@@ -141,6 +141,10 @@ export class EngineOn implements StorageEngine {
     return this.#space;
   }
 
+  get lostFile(): string | undefined {
+    return this.medium.lostFile;
+  }
+
   async writeMeta(meta: Meta): Promise<void> {
     this.assertOpen();
     const write = { type: "meta", meta } as const;

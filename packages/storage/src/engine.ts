@@ -145,6 +145,11 @@ export interface StorageEngine extends AsyncDisposable {
   /** Allows this format, and those before it. Resolves when programs that do not know it refuse the data. */
   useFormat?(format: number): Promise<void>;
   readonly space: Space;
+  /**
+   * The path of a file of the state that another program has deleted or replaced. The next start would lack it, so
+   * `space` is `none` meanwhile, whatever is free on the disk.
+   */
+  readonly lostFile?: string | undefined;
   /** Called on each change of `space`. */
   onSpace: ((space: Space) => void) | undefined;
   /**

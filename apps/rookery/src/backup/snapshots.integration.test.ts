@@ -65,10 +65,11 @@ describe("the server's own snapshots", () => {
     }
   });
 
-  it("the checks of disk space pause while there is no snapshot, and resume with the next", async () => {
+  it("the checks of disk space pause while there is no snapshot, and remove none while the state is lost", async () => {
     const timers = vi.spyOn(globalThis, "setTimeout");
     onTestFinished(() => timers.mockRestore());
-    const watch = watchSnapshotSpace(directory, { space: "low" }, SILENT);
+    const engine: { space: Space; lostFile?: string | undefined } = { space: "low" };
+    const watch = watchSnapshotSpace(directory, engine, SILENT);
     onTestFinished(watch.stop);
     /** Runs the planned check at once. Resolves to whether it has planned another. */
     const check = async () => {
@@ -81,6 +82,9 @@ describe("the server's own snapshots", () => {
     expect(await check()).toBe(false);
     await copy("snapshot.1", 20);
     watch.resume();
+    engine.lostFile = "data.mdb";
+    expect([await check(), await readdir(join(directory, "snapshots"))]).toEqual([true, ["snapshot.1"]]);
+    engine.lostFile = undefined;
     expect([await check(), await check()]).toEqual([true, false]);
     expect(await readdir(join(directory, "snapshots"))).toEqual([]);
   });

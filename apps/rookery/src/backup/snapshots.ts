@@ -71,7 +71,7 @@ export interface SnapshotSpaceWatch {
  */
 export function watchSnapshotSpace(
   dataDirectory: string,
-  engine: Pick<StorageEngine, "space">,
+  engine: Pick<StorageEngine, "space" | "lostFile">,
   logger: Logger,
 ): SnapshotSpaceWatch {
   const directory = join(dataDirectory, DIRECTORY);
@@ -83,7 +83,9 @@ export function watchSnapshotSpace(
     const [oldest] = copies;
     if (oldest === undefined) return;
     isWanted = true;
-    const isShort = engine.space !== "ok" && (await stat(directory)).dev === (await stat(dataDirectory)).dev;
+    // Without its state, the engine refuses writes although it has space, and these copies may be all that is left.
+    const lacksSpace = engine.space !== "ok" && engine.lostFile === undefined;
+    const isShort = lacksSpace && (await stat(directory)).dev === (await stat(dataDirectory)).dev;
     if (!isShort && totalOf(copies) <= (await freeIn(directory))) return;
     await rm(oldest.path, { force: true });
     logger.warn(

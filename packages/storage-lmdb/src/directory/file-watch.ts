@@ -1,6 +1,9 @@
 /**
  * Applies the rule of `log/repair.ts` to the log and the meta record of an open data directory, and reports what other
  * programs have done to their files.
+ *
+ * **Rule** for the state: it is lost while its `data.mdb` has no name, or while a run beside that file is missing or
+ * short. The log then takes no entry, since the next start could not use it.
  */
 import { readlink } from "node:fs/promises";
 import { join, resolve } from "node:path";
@@ -9,7 +12,8 @@ import type { LogFiles } from "../log/log.ts";
 import type { RepairHost } from "../log/repair.ts";
 import { brokenSides } from "../log/side-files.ts";
 import type { Logger } from "../logger.ts";
-import { type Files, type KnownFile, leadsTo, realFiles } from "./files.ts";
+import type { Run } from "../runs/run.ts";
+import { type File, type Files, type KnownFile, leadsTo, realFiles } from "./files.ts";
 import { checkLogOwner, writeOwner } from "./log-owner.ts";
 import type { MetaFile, MetaRecord } from "./meta.ts";
 
@@ -19,12 +23,23 @@ interface Watched extends Pick<RepairHost, "onTrimDue"> {
   readonly meta: MetaFile;
   readonly logger: Logger | undefined;
   hasFailed(): boolean;
+  /** The runs of the active state. */
+  runs(): readonly Run[];
+  onLostFileChanged(): void;
+  onCorruption(error: StorageError): void;
+}
+
+interface DataFile extends KnownFile {
+  /** Only an open file can tell a move from a deletion. */
+  opened?: File;
 }
 
 export class FileWatch implements RepairHost {
+  /** A file for which the state is lost, as of the last check. */
+  lostFile: string | undefined;
   readonly #watched: Watched;
   /** LMDB keeps this file open, so no other file gets its inode. */
-  #state: Promise<KnownFile>;
+  #state: Promise<DataFile>;
   #timer: NodeJS.Timeout | undefined;
   #checking: Promise<void> | undefined;
   #isStopped = false;
@@ -37,6 +52,7 @@ export class FileWatch implements RepairHost {
 
   /** Called when another state has become the active one. */
   followState(statePath: string): void {
+    void this.close();
     this.#state = dataFileIn(statePath);
   }
 
@@ -53,20 +69,50 @@ export class FileWatch implements RepairHost {
     await this.#checking;
   }
 
-  /** Checks the state's file and the meta record. Never rejects: a failed check is repeated by the next. */
+  /** Never rejects. */
+  async close(): Promise<void> {
+    await (await this.#state).opened?.close().catch(() => {});
+  }
+
+  /** Checks the state's files and the meta record. Never rejects: a failed check is repeated by the next. */
   async checkOwnFiles(): Promise<void> {
     const { files, directory, meta, hasFailed } = this.#watched;
     const path = join(directory, "meta");
-    const state = this.#state;
     try {
-      // mutation: report-missing-state
-      if (!(await leadsTo(realFiles, await state)) && state === this.#state) this.onMisplaced((await state).path);
+      await this.#checkState();
       if (hasFailed() || (await meta.isAt(files, path)) || !(await this.isInPlace())) return;
       // mutation: renew-meta-file
       if (await meta.renew(files, path)) this.onRepaired(path);
     } catch {
       // If a flush has failed, so does the record's next write.
     }
+  }
+
+  async #checkState(): Promise<void> {
+    const { runs, onLostFileChanged, onCorruption } = this.#watched;
+    const state = this.#state;
+    const data = await state;
+    let lost: string | undefined;
+    for (const run of runs()) {
+      // A run never changes, so a copy is as good as the file. The sweep may have removed it meanwhile.
+      if ((await leadsTo(realFiles, { path: run.path, size: run.fileBytes })) || !runs().includes(run)) continue;
+      // mutation: notice-lost-run
+      lost = run.path;
+      // If the open file was truncated, its rows are gone, and the sweep would hide that.
+      const index = await run.read(Buffer.allocUnsafe(run.head.indexBytes), run.head.valueBytes);
+      if (!index.equals(run.index.bytes) && runs().includes(run))
+        return onCorruption(new StorageError("CORRUPT", `${run.path} is corrupt: its index is not what was written`));
+    }
+    // This comes last, so that runs which have moved with their directory do not count as lost.
+    const isMisplaced = !(await leadsTo(realFiles, data));
+    if (state !== this.#state) return;
+    // mutation: moved-state-is-not-lost
+    if (isMisplaced) lost = (await data.opened?.linkCount?.().catch(() => 0)) ? undefined : data.path;
+    // mutation: report-missing-state
+    if (isMisplaced) this.onMisplaced(data.path);
+    if (state !== this.#state || lost === this.lostFile) return;
+    this.lostFile = lost;
+    onLostFileChanged();
   }
 
   /** Without its state, the directory is no longer this engine's: it was moved, emptied, or filled from a copy. */
@@ -116,8 +162,13 @@ export class FileWatch implements RepairHost {
   }
 }
 
-async function dataFileIn(statePath: string): Promise<KnownFile> {
-  const file = { path: join(statePath, "data.mdb"), size: 0 };
+async function dataFileIn(statePath: string): Promise<DataFile> {
+  const file: DataFile = { path: join(statePath, "data.mdb"), size: 0 };
+  try {
+    file.opened = realFiles.openSync(file.path);
+  } catch {
+    // A move then counts as a deletion.
+  }
   await leadsTo(realFiles, file).catch(() => {});
   return file;
 }

@@ -14,6 +14,7 @@ import type { StorageEngine } from "@rookery/storage";
 import { entriesAfter } from "@rookery/storage/conformance";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { beforeEach, describe, expect, it } from "vitest";
+import { IDLE_SWEEP, RunRig } from "../../test/run-rig.ts";
 import { openLmdbEngine, readLmdbEngine, removeLmdbData } from "../index.ts";
 import { segmentNumberOf } from "../log/segment-names.ts";
 import type { LmdbMedium } from "../medium.ts";
@@ -239,6 +240,91 @@ describe("an engine whose log vanishes", () => {
     await logOf(engine).checkFiles();
     expect(existsSync(join(root, "logs"))).toBe(false);
   });
+});
+
+describe("an engine whose state is touched", () => {
+  const check = (engine: StorageEngine) => mediumOf(engine).fileWatch?.checkOwnFiles();
+  const dataFile = () => join(directory, "state", "data.mdb");
+
+  // kills mutation: lost-state-has-no-space
+  it.each([
+    ["data file was deleted", () => rmSync(dataFile())],
+    ["data file was replaced by a copy", () => TOUCHES["replaced by a copy"]?.(dataFile())],
+    ["data directory was deleted", () => rmSync(directory, { recursive: true })],
+  ])("an engine whose %s only reads, until a compaction has written the state again", async (_, touch) => {
+    const engine = await open();
+    const spaces: string[] = [];
+    engine.onSpace = (space) => spaces.push(space);
+    await engine.useFormat?.(FORMAT_WITH_WAL_SUFFIX);
+    await append(engine, 6);
+    await commit(engine);
+    await engine.log.trim(6);
+    await logOf(engine).prepare();
+    touch();
+    await check(engine);
+    expect([spaces, engine.lostFile, engine.log.appendableBytes]).toEqual([["none"], dataFile(), 0]);
+    await expect(append(engine, 1)).rejects.toMatchObject({ code: "FULL" });
+    const installation = await engine.install({ index: 9, epoch: 9, counter: 9, chain: 9 });
+    await expect(installation.finish()).rejects.toMatchObject({ code: "FULL" });
+    await installation.abort();
+    expect(String(engine.state.get(0, Buffer.from("key")))).toBe("value");
+    mkdirSync(directory, { recursive: true });
+    expect(await engine.compact?.()).toBeUndefined();
+    await check(engine);
+    await logOf(engine).checkFiles();
+    await append(engine, 1);
+    expect([spaces, engine.lostFile]).toEqual([["none", "ok"], undefined]);
+    await engine.close();
+    await using again = await open();
+    expect([again.log.last.index, String(again.state.get(0, Buffer.from("key")))]).toEqual([7, "value"]);
+  });
+
+  // kills mutation: moved-state-is-not-lost
+  it("an engine whose data directory was moved still takes entries", async () => {
+    const rig = await new RunRig(directory, { runLimits: IDLE_SWEEP }).open();
+    await using engine = rig.engine;
+    await writeRun(rig);
+    renameSync(directory, join(root, "moved"));
+    await check(engine);
+    await append(engine, 1);
+    expect([engine.space, engine.lostFile]).toEqual(["ok", undefined]);
+  });
+
+  it.each([
+    ["a copy", TOUCHES["replaced by a copy"], ["ok", "ok"]],
+    ["an empty file", (path: string) => [rmSync(path), writeFileSync(path, "")], ["none", "ok"]],
+  ])("an engine whose run was replaced by %s keeps its rows", async (_, touch, spaces) => {
+    const rig = await new RunRig(directory, { runLimits: IDLE_SWEEP }).open();
+    touch?.(await writeRun(rig));
+    for (const space of spaces) {
+      await check(rig.engine);
+      expect(rig.engine.space).toBe(space);
+      await rig.medium.state.sweep();
+    }
+    await rig.engine.close();
+    await using again = (await rig.open()).engine;
+    expect([again.state.applied.index, again.state.get(0, Buffer.of(10))?.[0]]).toEqual([2, 1]);
+  });
+
+  it("an engine whose run was truncated ends, since the run's rows are gone", async () => {
+    const rig = await new RunRig(directory, { runLimits: IDLE_SWEEP }).open();
+    await using engine = rig.engine;
+    truncateSync(await writeRun(rig));
+    await check(engine);
+    await expect.poll(() => rig.failure).toMatchObject({ code: "CORRUPT" });
+  });
+
+  /** Resolves to the path of the run. */
+  async function writeRun({ engine, medium }: RunRig): Promise<string> {
+    const rows = Array.from({ length: 200 }, (_, at) => ({ table: 0, key: Buffer.of(at), value: Buffer.alloc(1000) }));
+    const scattered = rows.filter((_, at) => at % 10 === 0).map((row) => ({ ...row, value: Buffer.alloc(1000, 1) }));
+    for (const changes of [rows, scattered]) {
+      await append(engine, 1);
+      await engine.state.commit(changes, engine.log.last);
+    }
+    await medium.log.prepare();
+    return medium.state.runSet.list.at(-1)?.path ?? expect.fail("no run was written");
+  }
 });
 
 describe("a stopped server whose log is missing", () => {

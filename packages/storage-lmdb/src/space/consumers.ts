@@ -31,6 +31,8 @@ export interface SpaceConsumers {
   readonly compactor: Compactor;
   /** The file with the state. */
   readonly statePath: string;
+  /** While a file of the state is lost, the log does not change, and nothing is installed. */
+  readonly lostFile: string | undefined;
   /** Throws when the meta record would be too large. */
   assertMetaFits(meta: Meta): void;
   /** Plans the commit that the next write makes. Resolves to the bytes of disk space that are missing for it. */

@@ -31,7 +31,6 @@ const PAGES_PER_CHANGED_ROW = 4;
 const WHILE_COMPACTING = { rowsMax: 4096, copiedBytesMin: 128 << 20 };
 
 export class DiskSpace implements SpaceBudget {
-  space: Space = "ok";
   /** As of the last measurement, since the owner asks for each request. */
   commitRowsMax = Number.POSITIVE_INFINITY;
   readonly meter: Meter;
@@ -39,6 +38,7 @@ export class DiskSpace implements SpaceBudget {
   readonly compactions: CompactionPolicy;
   readonly #medium: SpaceConsumers;
   readonly #options: SpaceOptions;
+  #measured: Space = "ok";
   #onChange = (): void => {};
   #timer: NodeJS.Timeout | undefined;
   #polling: Promise<void> | undefined;
@@ -51,6 +51,11 @@ export class DiskSpace implements SpaceBudget {
     this.meter = new Meter(medium, options);
     this.reclaimer = new Reclaimer(medium, options, this.meter);
     this.compactions = new CompactionPolicy(medium, options, this);
+  }
+
+  get space(): Space {
+    // mutation: lost-state-has-no-space
+    return this.#medium.lostFile === undefined ? this.#measured : "none";
   }
 
   get freeBytes(): number {
@@ -100,6 +105,11 @@ export class DiskSpace implements SpaceBudget {
     if (bytes >= 0) this.measureSoon();
   }
 
+  /** Called when a file of the state is lost, and when none is any more. */
+  lostFileChanged(): void {
+    if (!this.reclaimer.isStopped) this.#onChange();
+  }
+
   /** Called after each commit, and each step of the sweep. */
   committed(): void {
     this.meter.noteCommit();
@@ -137,7 +147,7 @@ export class DiskSpace implements SpaceBudget {
    * without any state.
    */
   async fitsInPlaceOfState(bytes: number): Promise<boolean> {
-    if (!(await this.meter.measure())) return false;
+    if (this.#medium.lostFile !== undefined || !(await this.meter.measure())) return false;
     // The last rows need this much, and the log begins a new segment.
     const spareBytes = this.#spaceToStage(INSTALL_BYTES_MAX) + smallSegmentOf(this.#options);
     // Removing the state frees nothing on a disk that only the log is on.
@@ -146,6 +156,7 @@ export class DiskSpace implements SpaceBudget {
   }
 
   get appendableBytes(): number {
+    if (this.#medium.lostFile !== undefined) return 0;
     const bytes = Math.max(0, this.#medium.log.usage.preallocatedBytes, this.#growthBytes);
     return this.#options.logCopiesOnWrite
       ? Math.min(bytes, Math.max(0, this.logFreeBytes - floorOf(this.#options)))
@@ -153,7 +164,9 @@ export class DiskSpace implements SpaceBudget {
   }
 
   logRefusal(write: Write): StorageError | undefined {
-    const { log } = this.#medium;
+    const { log, lostFile } = this.#medium;
+    // mutation: lost-state-refuses-entries
+    if (lostFile !== undefined) return refusalFor(lostFile);
     if (write.type !== "append") {
       const isPossible = expectsSpare(log.usage) || this.nextSegmentBytes(true) > 0;
       return isPossible ? undefined : this.#full("a new segment; nothing was cut", this.meter.logPath);
@@ -171,6 +184,9 @@ export class DiskSpace implements SpaceBudget {
   }
 
   refusal(write: EngineWrite): StorageError | undefined | Promise<StorageError | undefined> {
+    const { lostFile } = this.#medium;
+    // An installation would end the engine if the log's files are gone too.
+    if (lostFile !== undefined && (write.type === "stage" || write.type === "replace")) return refusalFor(lostFile);
     switch (write.type) {
       case "commit":
         return this.#refusalOfCommit(write.changes);
@@ -287,8 +303,8 @@ export class DiskSpace implements SpaceBudget {
     const space = this.#classify();
     if (log.usage.pool.spareBytes === 0 && !this.reclaimer.isStopped && this.nextSegmentBytes(false) > 0)
       void log.prepare();
-    if (space !== this.space) {
-      this.space = space;
+    if (space !== this.#measured) {
+      this.#measured = space;
       this.#options.logger?.warn(
         { code: "DISK_SPACE_CHANGED", space, freeBytes: this.freeBytes, logFreeBytes: this.logFreeBytes },
         `disk space in ${name}: ${space}`,
@@ -310,6 +326,10 @@ export class DiskSpace implements SpaceBudget {
     const hasSpace = takesNewData(this.meter.usage, this.#options) && takesNewData(this.meter.logUsage, this.#options);
     return mayGrow && hasSpace ? "ok" : "low";
   }
+}
+
+function refusalFor(lostFile: string): StorageError {
+  return new StorageError("FULL", `another program has deleted or replaced ${lostFile}; nothing was written`);
 }
 
 /** Whether the log has a spare, or is preallocating one. */

@@ -14,10 +14,15 @@ export class SpaceReports {
   constructor(private readonly base: MemberContext) {}
 
   report(space: Space): void {
-    const { options, logger } = this.base;
+    const { options, logger, engine } = this.base;
     const fields = { space, folder: options.dataFolder };
     if (space === "ok")
       logger.warn({ code: "WRITES_RESUMED", ...fields }, "disk space is available again; accepting writes");
+    else if (engine.lostFile !== undefined)
+      logger.error(
+        { code: "STATE_FILE_LOST", path: engine.lostFile },
+        `another program has deleted or replaced ${engine.lostFile}; rejecting writes. Run "rookery backup" before the server stops. Then run "rookery compact" on a standalone server, or replace this server's data in an ensemble`,
+      );
     else {
       logger.error({ code: "WRITES_SUSPENDED", ...fields }, "out of disk space; rejecting writes until space is freed");
       this.logHeaviest();
