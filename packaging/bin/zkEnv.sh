@@ -14,13 +14,21 @@ ZOOBIN=$ZOOBINDIR ZOOKEEPER_PREFIX=$ZOOBINDIR/..
 
 zoo_find_config() { [[ ${ZOOCFG:=zoo.cfg} == /* || $ZOOCFG == "$ZOOCFGDIR"/* ]] || ZOOCFG=$ZOOCFGDIR/$ZOOCFG; }
 zoo_is_strangers() { [[ $(stat -Lc %A "${1%/*}/") == *w? && " 0 $EUID $(zoo_find_config && stat -Lc %u "$ZOOCFG" 2>&1) " != *" $(stat -c %u "$1") "* ]]; }
+zoo_has_strangers_link() { # on the path $1, from the directory $2
+  local rest=$1/ at=$2
+  [[ $1 != /* ]] || at=
+  while [ -n "$rest" ]; do
+    at=$at/${rest%%/*} rest=${rest#*/}
+    [ -L "$at" ] && { zoo_is_strangers "$at" || zoo_has_strangers_link "$(readlink "$at")" "${at%/*}"; } && return
+  done
+}
 
 # This tells the server not to run these scripts again. Without it, the server decides whether it may start.
 export ZOOENVDIR=$ZOOCFGDIR
 for zoo_file in "$ZOOCFGDIR"/{zookeeper-env.sh,java.env}; do
   [[ $zoo_file != */java.env ]] || zoo_find_config
   [ -f "$zoo_file" ] || continue
-  if zoo_is_strangers "$zoo_file" || zoo_is_strangers "$(readlink -f "$zoo_file")"; then
+  if zoo_has_strangers_link "${zoo_file##*/}" "${zoo_file%/*}" || zoo_is_strangers "$(readlink -f "$zoo_file")"; then
     echo "$zoo_file is not run: it belongs to another user, in a directory that everybody can write to." >&2
     unset ZOOENVDIR
   elif LC_ALL=C grep -qsE $'^\xEF\xBB\xBF|\r$' "$zoo_file"; then

@@ -17,6 +17,7 @@ export interface SettingsRequest {
   readonly numberedFlags: ConfigurationInput["numberedFlags"];
   readonly configPath: string | undefined;
   readonly isOutsider?: ConfigurationInput["isOutsider"];
+  readonly isServer?: ConfigurationInput["isServer"];
   readonly isMyidOptional?: ConfigurationInput["isMyidOptional"];
 }
 
@@ -61,7 +62,7 @@ export async function valuesOf<Key extends SettingKey>(
 
 /** All sources of settings, unchecked. Undefined if the file cannot be read; the reason has then been printed. */
 export async function sourcesOf(request: SettingsRequest): Promise<ConfigurationInput | undefined> {
-  const { flags, numberedFlags = {}, isOutsider, isMyidOptional } = request;
+  const { flags, numberedFlags = {}, isOutsider, isServer, isMyidOptional } = request;
   const configPath = unquoted(request.configPath ?? process.env[CONFIG_VARIABLE] ?? "") || undefined;
   let file: ConfigurationInput["file"];
   if (configPath !== undefined) {
@@ -79,6 +80,7 @@ export async function sourcesOf(request: SettingsRequest): Promise<Configuration
     list: REAL_FILES.list,
     holdsData,
     isOutsider,
+    isServer,
     isMyidOptional,
   };
 }

@@ -18,7 +18,8 @@ export interface ServeRequest extends SettingsRequest {
 }
 
 /** Resolves to the exit code when the server has stopped. */
-export async function serve(request: ServeRequest): Promise<number> {
+export async function serve(asked: ServeRequest): Promise<number> {
+  const request = { ...asked, isServer: !asked.showConfig };
   const configuration = await configurationOrExitCode(request);
   if (typeof configuration === "number") return configuration;
   if (request.showConfig) {

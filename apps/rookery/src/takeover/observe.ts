@@ -36,7 +36,8 @@ const MARKER = "observer.lock";
 /** Resolves to the exit code. */
 export async function observeZooKeeper(options: ObserveFlags): Promise<number> {
   const flags = options.logLevel === undefined ? {} : { logLevel: options.logLevel };
-  const theirs = await configurationOf({ flags, numberedFlags: {}, configPath: options.config, isOutsider: true });
+  const request = { flags, numberedFlags: {}, configPath: options.config, isOutsider: true, isServer: true };
+  const theirs = await configurationOf(request);
   if (theirs === undefined) return INVALID_INVOCATION;
   const { ensemble } = theirs;
   if (ensemble === undefined) {

@@ -225,7 +225,7 @@ describe("the scripts beside zoo.cfg", () => {
     expect(read(input.at("runs")).text).toBe("run\n");
   });
 
-  it.runIf(IS_ROOT)("a script runs with its owner's permissions if root starts the server", () => {
+  it.runIf(IS_ROOT)("a script runs with its owner's permissions for root's command that starts no server", () => {
     const script = 'JVMFLAGS="-Dzookeeper.superUser=$(id -u):$(id -G)"\n. "$ZOOCFGDIR/more"';
     const input = inputOf(script, {}, { "zookeeper-env.sh": "", more: "" });
     chownSync(input.at("java.env"), 54_321, 0);
@@ -241,34 +241,36 @@ describe("the scripts beside zoo.cfg", () => {
     for (const input of [linked, moved]) expect(started(input).values.superUser).toEqual(["54321"]);
   });
 
-  it.runIf(IS_ROOT)("root does not run scripts of two users in one shell", () => {
+  it.runIf(IS_ROOT)("root runs scripts of two users only for a server", () => {
     const input = inputOf(WHO, {}, { "zookeeper-env.sh": "" });
     chownSync(input.at("java.env"), 54_321, 0);
     chownSync(input.at("zookeeper-env.sh"), 54_322, 0);
     expect(() => started(input)).toThrow("users 54322 and 54321");
+    expect(started({ ...input, isServer: true }).values.superUser).toEqual(["0"]);
   });
 
   it.runIf(IS_ROOT).each([
     ["an include", '. "$ZOOCFGDIR/secret dir/env"'],
     ["an include if it exists", 'if [ -f "$ZOOCFGDIR/secret dir/env" ]; then . "$ZOOCFGDIR/secret dir/env"; fi'],
     ["a loop", 'for file in "$ZOOCFGDIR/secret dir"/*; do [[ -f $file ]] && . "$file"; done 2>/dev/null'],
+    ["a loop with nullglob", 'shopt -s nullglob; for file in "$ZOOCFGDIR/secret dir"/*; do . "$file"; done'],
+    ["a search", 'eval "$(find "$ZOOCFGDIR/secret dir" -type f -exec cat {} + 2>/dev/null)"'],
+    ["a test of the user", 'if [ "$(id -u)" = 0 ]; then . "$ZOOCFGDIR/link"; fi'],
     ["a script that hides its commands", 'set +x; if [ -f "$ZOOCFGDIR/link" ]; then . "$ZOOCFGDIR/link"; fi'],
     ["a relative path", 'cd "$ZOOCFGDIR"; test -r link && . ./link'],
     ["a command", 'eval "$(cat "$ZOOCFGDIR/link" 2>/dev/null)"'],
     ["a redirection", 'read -r line <"$ZOOCFGDIR/link"; eval "$line"'],
-  ])("root's start never loses a protection that is closed to the script's owner: %s", (_, script) => {
+  ])("root's server never loses a protection that is closed to the script's owner: %s", (_, script) => {
     const input = inputOf(script);
     mkdirSync(input.at("secret dir"), { mode: 0o700 });
     writeFileSync(input.at("secret dir/env"), `JVMFLAGS=${DEMAND}=eu\n`, { mode: 0o644 });
     symlinkSync("secret dir/env", input.at("link"));
     chownSync(input.at("java.env"), 54_321, 0);
     expect(started(throughZkEnv(input)).values).toEqual({ ensembleAuthName: ["eu"] });
-    expect(() => started(input)).toThrow("cannot read");
-    chmodSync(input.at("secret dir"), 0o755);
-    expect([started(input).values, codesOf(input)]).toEqual([
-      { ensembleAuthName: ["eu"] },
-      ["JVM_SCRIPT_RUN_AS_OWNER"],
-    ]);
+    expect(started({ ...input, isServer: true })).toMatchObject({ values: { ensembleAuthName: ["eu"] }, warnings: [] });
+    const other = configure(input);
+    const reports = other.ok ? other.configuration.notices : other.problems;
+    expect(JSON.stringify(reports)).toMatch(/JVM_SCRIPT_RUN_AS_OWNER|cannot read/);
   });
 
   it.runIf(IS_ROOT).each([
@@ -316,6 +318,23 @@ describe("the scripts beside zoo.cfg", () => {
     expect(existsSync(input.at("ran"))).toBe(false);
     chownSync(input.at("zoo.cfg"), 54_321, 0);
     expect(started(input).values).toEqual({ maxCnxns: 7 });
+  });
+
+  it.runIf(IS_ROOT).each([
+    ["a link", "../open/link", "../conf/more"],
+    ["a link to a directory", "../open/link/more", "../conf"],
+    ["a link behind an absolute one", "absolute", "../conf/more"],
+  ])("a script is not run if the way to it leads through %s of a stranger", (_, first, second) => {
+    const input = inputOf(undefined);
+    mkdirSync(input.at("../open"));
+    chmodSync(input.at("../open"), 0o777);
+    symlinkSync(first, input.at("java.env"));
+    symlinkSync(input.at("../open/link"), input.at("absolute"));
+    symlinkSync(second, input.at("../open/link"));
+    const starts = () => [{ ...input, isServer: true }, throughZkEnv(input)];
+    for (const each of starts()) expect([started(each).values, codesOf(each)]).toEqual([{ maxCnxns: 7 }, []]);
+    lchownSync(input.at("../open/link"), 54_321, 0);
+    for (const each of starts()) expect([started(each).values, codesOf(each)]).toEqual([{}, ["JVM_SCRIPT_UNTRUSTED"]]);
   });
 
   it.each([

@@ -1,8 +1,7 @@
-/** Runs start scripts in bash, under root as their owner. Their output may contain passwords, and is never shown. */
+/** Runs start scripts in bash. Their output may contain passwords, and is never shown. */
 import { existsSync, lstatSync, readFileSync, statSync } from "node:fs";
-import { resolve } from "node:path";
 
-export type Script = { readonly path: string; readonly text: string; readonly includes?: readonly Script[] };
+export type Script = { readonly path: string; readonly text: string };
 export type Variables = Readonly<Record<string, string | undefined>>;
 /** The variables after each script, unless the line at `obstacle` hides them. If `isExact`, bash would agree. */
 export type Values = { readonly stages: readonly Variables[]; readonly isExact: boolean; readonly obstacle?: string };
@@ -17,23 +16,19 @@ type Finished = Values & { cut?: undefined };
 const RELAY = String.raw`
 exec 3< <("$BASH" --norc -c 'IFS= read -r -d "" zoo_program; eval "$zoo_program"' "$0" start 97>&1 2>&1 >/dev/null; printf '\0zoo.\0')
 while IFS= read -r -d '' zoo_record <&3; do printf '%s\0' "$zoo_record"; [ "$zoo_record" != zoo. ] || break; done`;
-/** A traced test of a file, or `cat`, with the working directory. The trace of `[[` has no quotes. */
-const FILE_TEST = /^\++zoo (.*?)\t(?:(?:'\['|\[\[|test)(?: '?!'?)? -([defrs])|cat) (?:'(.*?)'|(.*(?= \]\]$)|\S+))/gm;
 const READS = /(^|[\s;&|\\])(\.|source)\s|(?<!<)<(?!<)/;
-const FIRST_FAILING = 'while [ "$1" ]; do test "$1" "$2" || { printf %s "$2"; break; }; shift 2; done';
 
-export function runInBash(scripts: readonly Script[], given: Variables, names: string[], timeout: number): Run {
+export function runInBash(scripts: Script[], given: Variables, names: string[], timeout: number, asOwner = false): Run {
   const files = scripts.flatMap(({ path }) => (existsSync(path) ? [statSync(path), lstatSync(path)] : []));
-  const [uid, other] = process.geteuid?.() === 0 ? new Set(files.map((file) => file.uid).filter(Boolean)) : [];
+  const [uid, other] = asOwner ? new Set(files.map((file) => file.uid).filter(Boolean)) : [];
   if (other !== undefined) return { cut: `would share a shell with scripts of the users ${uid} and ${other}` };
   const groups = uid ? `${spawn("id", ["-G", `${uid}`], { timeout }).stdout}`.match(/\d+/g)?.map(Number) : undefined;
   const gid = groups?.find((group) => files.some((file) => file.gid === group)) ?? groups?.[0] ?? 65_534;
   // In a session of its own, bash has no terminal to read from, and can be killed with its children.
   const options = { env: { ...given, LANGUAGE: "en" }, detached: true, timeout, ...(uid && { uid, gid }) };
   const bash = (words: string[], input = "") => spawn("bash", ["--norc", "-c", ...words], { ...options, input });
-  const start = `exec </dev/null${uid ? "; BASH_XTRACEFD=97 PS4='+zoo $PWD\t'; set -x" : ""}`;
   const report = `builtin printf '\\0zoo=%s\\0' ${names.map((name) => `"\${${name}-}"`).join(" ")} >&97`;
-  const program = [start, ...scripts.flatMap((script) => [sourcing(script), report])].join("\n");
+  const program = ["exec </dev/null", ...scripts.flatMap((script) => [sourcing(script), report])].join("\n");
   const { pid, stdout, error } = bash([RELAY, `${given.ZOOBINDIR}/zkServer.sh`], program);
   const { code } = (error ?? {}) as NodeJS.ErrnoException;
   if (code && pid > 0) bash([`kill -KILL -- -${pid}`]);
@@ -44,10 +39,6 @@ export function runInBash(scripts: readonly Script[], given: Variables, names: s
   const values = [...`${stdout}`.matchAll(/\0zoo=([^\0]*)\0/g)].map(([, value]) => value);
   const output = `${stdout}`.replace(/\0zoo[=.][^\0]*\0/g, "\n");
   if (values.length !== scripts.length * names.length) return { cut: "ended the shell, as exit, exec and set -e do" };
-  // A test such as `[ -f FILE ]` may hold for root, and silently fail for the owner.
-  const includes = scripts.flatMap((script) => script.includes ?? []).flatMap(({ path }) => ["-r", path]);
-  const closed = uid ? `${bash([FIRST_FAILING, "", ...includes, ...testsIn(output)]).stdout ?? "a file"}` : "";
-  if (closed) return { cut: `needs ${closed}, which its owner cannot read` };
   const stages = scripts.map(() => Object.fromEntries(names.map((name) => [name, values.shift()])));
   return checked(output, scripts, { stages, isExact: true, uid });
 }
@@ -61,18 +52,10 @@ function sourcing({ path, text }: Script): string {
   return `${config} zoo_file=${quote(path)}; . ${source}`;
 }
 
-/** The traced tests that hold for root, each as an option and a path. A pattern needs a readable directory. */
-function testsIn(trace: string): readonly string[] {
-  return [...trace.matchAll(FILE_TEST)].flatMap(([, cwd = "", option = "r", quoted, operand = quoted ?? ""]) => {
-    const path = resolve(cwd, operand.replace(/[^/]*[*?].*/, ""));
-    return operand && existsSync(path) ? [option === "r" || /[*?]/.test(operand) ? "-r" : "-e", path] : [];
-  });
-}
-
 /** Bash continues after a file that it cannot read or parse, and the flags in that file would be lost. */
 function checked(output: string, scripts: readonly Script[], values: Run): Run {
   const failed = new Set<string>();
-  for (const [, file = "", line, message = ""] of output.matchAll(/^(?!\++zoo )(?:(.+?): line (\d+)|.+?): (.*)/gm)) {
+  for (const [, file = "", line, message = ""] of output.matchAll(/^(?:(.+?): line (\d+)|.+?): (.*)/gm)) {
     const isFile = line && existsSync(file) && statSync(file).isFile() && !file.endsWith("/zkServer.sh");
     const place = isFile ? `${file}:${line}` : `${scripts.map(({ path }) => path)}`;
     const texts = isFile ? [readFileSync(file, "utf8")] : scripts.map(({ text }) => text);

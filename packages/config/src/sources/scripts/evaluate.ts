@@ -2,9 +2,9 @@
  * The JVM flags that the start scripts beside zoo.cfg set. Bash runs them, except a stranger's. If it does not reach
  * their end, plain assignments count, and any other line that touches the flags stops the start.
  */
-import { existsSync, lstatSync, realpathSync, statSync } from "node:fs";
+import { existsSync, lstatSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { hostname } from "node:os";
-import { basename, dirname, join, resolve } from "node:path";
+import { basename, dirname, isAbsolute, join, resolve, sep } from "node:path";
 import { type ConfigurationInput, type Finding, type NamedFile, problem, warning } from "../../input.ts";
 import { DISABLES_ACLS } from "../../system-properties.ts";
 import { propertyOf } from "../../text/jvm-flags.ts";
@@ -26,8 +26,10 @@ export interface Evaluation {
   readonly timeoutMs: number;
 }
 
-export function evaluateScripts(file: NamedFile, { variables, read }: ConfigurationInput, evaluation: Evaluation) {
-  const { settings, flagsIn, timeoutMs } = evaluation;
+export function evaluateScripts(file: NamedFile, input: ConfigurationInput, evaluation: Evaluation) {
+  const [{ variables, read }, { settings, flagsIn, timeoutMs }] = [input, evaluation];
+  // As their owner, scripts may silently lose flags. That would not even guard a server, whose modules they can name.
+  const asOwner = process.geteuid?.() === 0 && !input.isServer;
   const directory = resolve(dirname(file.path));
   // The installation is taken to be the parent of the configuration directory, which need not have a bin/ any more.
   const bin = variables.ZOOBINDIR || ([join(directory, "../bin")].find(existsSync) ?? directory);
@@ -46,12 +48,10 @@ export function evaluateScripts(file: NamedFile, { variables, read }: Configurat
 
   /** The files that a script includes by a literal path, or from its own directory. */
   function includedBy(path: string, text: string): Script[] {
-    return [...text.replace(/^\s*#.*/gm, "").matchAll(INCLUDE)].flatMap(([, word = ""]) => {
-      const at = resolve(dirname(path), word.replace(/["';]/g, "").replace(/^\$\{?ZOOCFGDIR\}?/, "."));
-      return existsSync(at) && statSync(at).isFile() && statSync(at).size > 0
-        ? { path: at, text: read(at).text ?? "" }
-        : [];
-    });
+    return [...text.replace(/^\s*#.*/gm, "").matchAll(INCLUDE)]
+      .map(([, word = ""]) => resolve(dirname(path), word.replace(/["';]/g, "").replace(/^\$\{?ZOOCFGDIR\}?/, ".")))
+      .filter((at) => existsSync(at) && statSync(at).isFile() && statSync(at).size > 0)
+      .map((at) => ({ path: at, text: read(at).text ?? "" }));
   }
 
   function skipped(finding: Finding): Script[] {
@@ -65,10 +65,10 @@ export function evaluateScripts(file: NamedFile, { variables, read }: Configurat
     const found = stats?.isFile() === false ? undefined : read(path);
     if (found === undefined || (found.text === undefined && found.missing)) return [];
     const text = found.text?.replace(/^\uFEFF|\r$|\0/gm, "") ?? "";
-    const script = { path, text, includes: includedBy(path, text) };
+    const script = { path, text };
     // Other programs have files with the name `environment` too, and only root needs to read that of a systemd unit.
     if (isDebians && found.text !== undefined && !/JAVA_OPTS|-Dzookeeper\./.test(script.text)) return [];
-    seen.push(script, ...script.includes);
+    seen.push(script, ...includedBy(path, text));
     if (!isDebians && variables.ZOOENVDIR && resolve(variables.ZOOENVDIR) === directory) return [];
 
     if (evaluation.isIgnored)
@@ -95,7 +95,7 @@ export function evaluateScripts(file: NamedFile, { variables, read }: Configurat
   /** The command line after scripts that share a shell. `moved` is the java.env in a ZOOCFGDIR that the first sets. */
   function flagsAfter(scripts: Script[], names: readonly string[], before: readonly Flag[], moved?: Script): Flag[] {
     if (scripts.length === 0) return [...before];
-    const run = runInBash(scripts, given, [...names, "ZOOCFGDIR", "PWD"], timeoutMs);
+    const run = runInBash(scripts, given, [...names, "ZOOCFGDIR", "PWD"], timeoutMs, asOwner);
     const { stages, isExact, obstacle } = run.cut === undefined ? run : plainValues(scripts, given, names);
     const next = resolve(stages[0]?.PWD ?? "", stages[0]?.ZOOCFGDIR ?? directory);
     const isMoved = ![given.ZOOCFGDIR, directory].map(realOf).includes(realOf(next));
@@ -134,5 +134,13 @@ function realOf(path: string): string {
 function isStrangers(script: string, config: string): boolean {
   const trusted = [0, process.geteuid?.(), existsSync(config) && statSync(config).uid];
   const isOpen = (path: string) => (statSync(dirname(path)).mode & 0o002) !== 0;
-  return [script, realOf(script)].some((path) => isOpen(path) && !trusted.includes(lstatSync(path).uid));
+  const entries = [...linksOn(basename(script), dirname(script)), realOf(script)];
+  return entries.some((path) => isOpen(path) && !trusted.includes(lstatSync(path).uid));
+}
+
+/** Every link that the system follows for a path, which must exist. */
+function linksOn(path: string, directory: string): string[] {
+  const names = isAbsolute(path) ? path.split(sep) : [directory, ...path.split(sep)];
+  const steps = names.map((_, last) => names.slice(0, last + 1).join(sep)).slice(1);
+  return steps.flatMap((at) => (lstatSync(at).isSymbolicLink() ? [at, ...linksOn(readlinkSync(at), dirname(at))] : []));
 }
