@@ -12,7 +12,7 @@ const COMMAND_BYTES = 64 * MIB;
 /** The rest is for a load that rises between two samples, and for what is allocated while V8 marks. */
 const GARBAGE_SHARE = 1 / 3;
 /** More garbage saves little CPU time. A larger old generation may double, since it takes longer to mark. */
-const AMPLE = { oldBytes: 96 * MIB, bufferBytes: 320 * MIB };
+const AMPLE = { oldBytes: 64 * MIB, bufferBytes: 320 * MIB };
 /** What V8 itself chooses for its smallest heap. */
 const PERCENT_MIN = 30;
 /**

@@ -9,7 +9,7 @@ const RETRY_MS = 1000;
  * multi, each byte, and each stored znode that changes, which the empty cache must read. A commit is due at `max`. A crash may
  * lose the commit in flight too, and so replay up to twice as much.
  */
-const REPLAY_MICROS = { entry: 12, operation: 4, byte: 0.002, znode: 36, max: 900_000 };
+const REPLAY_MICROS = { entry: 12, operation: 4, byte: 0.002, znode: 36, max: 750_000 };
 /** While a commit is under way, this many znodes may change at once, and this many more in each millisecond. */
 const ZNODES_MEANWHILE = { atOnce: 6250, perMs: 6 };
 /** A commit is expected to take at least this many milliseconds. */

@@ -82,6 +82,6 @@ describe("state commits", () => {
       await cluster.advance(10);
       commits.add(engine.state.applied.index - before);
     }
-    expect([...commits]).toEqual([0, 45]);
+    expect([...commits]).toEqual([0, 38]);
   });
 });
