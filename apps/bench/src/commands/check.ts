@@ -4,8 +4,9 @@ import { git } from "@rookery/testkit/history";
 import { NotRun } from "@rookery/testkit/process";
 import { measureCases, nameOf } from "../load/cases.ts";
 import { checkCounts } from "../measure/count-check.ts";
+import { alwaysWorse, figuresOf, type Reading, STARTS } from "../measure/figures.ts";
 import { needStrace } from "../measure/meters.ts";
-import { CPU, fromFreshStarts, PAIR_FLAGS, RATE } from "../measure/pairs.ts";
+import { CPU, PAIR_FLAGS, RATE } from "../measure/pairs.ts";
 import { peersOf } from "../peers/peers.ts";
 import { acceptedSlower, revisionToCompare } from "../peers/revision.ts";
 import type { Subject } from "../peers/servers.ts";
@@ -16,7 +17,7 @@ import { DISK_FLAGS, FULL_SPEED, measureDisk } from "./disk.ts";
 
 const STANDALONE = ["writes", "single", "mixed", "reads"];
 /** The name of each timed case's figures, by the word that a commit's `Slower:` has for it. */
-const TIMED = {
+const TIMED: Readonly<Record<string, string>> = {
   ...Object.fromEntries(STANDALONE.map((key) => [key, nameOf(1, key)])),
   ensemble: nameOf(3, "writes"),
   disk: FULL_SPEED.name,
@@ -44,19 +45,24 @@ export async function check(words: readonly string[]): Promise<number> {
 
   const peers = await peersOf([commit, "rookery"]);
   const options = { ...readFlags([], PAIR_FLAGS), seconds, data };
-  const standalone = STANDALONE.filter((key) => cases.includes(key));
-  const figures = await fromFreshStarts(
-    options.starts,
-    async () => [
+  const measure = async (keys: readonly string[]) => {
+    const standalone = STANDALONE.filter((key) => keys.includes(key));
+    return [
       ...(standalone.length > 0 ? await measureCases(peers, 1, standalone, options) : []),
-      ...(cases.includes("ensemble") ? await measureCases(peers, 3, ["writes"], options) : []),
-      ...(cases.includes("disk") ? await measureDisk(peers, [FULL_SPEED], { ...readFlags([], DISK_FLAGS), data }) : []),
-    ],
-    MARGIN,
-  );
-  if (figures.length > 0) printFigures(peers, figures, false);
-  const worse = figures.filter(({ unit, verdict }) => verdict === "worse" && [RATE.unit, CPU.unit].includes(unit));
-  const slower = Object.entries(TIMED).flatMap(([key, name]) => (worse.some((one) => one.name === name) ? key : []));
+      ...(keys.includes("ensemble") ? await measureCases(peers, 3, ["writes"], options) : []),
+      ...(keys.includes("disk") ? await measureDisk(peers, [FULL_SPEED], { ...readFlags([], DISK_FLAGS), data }) : []),
+    ];
+  };
+  // A case fails only if it is worse in every start, so one that is not needs no further start.
+  const starts: Reading[][] = [];
+  let slower = Object.keys(TIMED).filter((key) => cases.includes(key));
+  while (slower.length > 0 && starts.length < STARTS) {
+    progress(`start ${starts.length + 1}: ${slower.join(", ")}`);
+    starts.push(await measure(slower));
+    const worse = alwaysWorse(starts, MARGIN).filter(({ unit }) => [RATE.unit, CPU.unit].includes(unit));
+    slower = slower.filter((key) => worse.some(({ name }) => name === TIMED[key]));
+    printFigures(peers, figuresOf(starts, MARGIN), false);
+  }
 
   if (cases.includes("counts")) {
     const { before, after, risen } = await checkCounts(peers[0] as Subject, peers[1] as Subject, data);

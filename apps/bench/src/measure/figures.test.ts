@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { figuresOf, type Reading } from "./figures.ts";
+import { alwaysWorse, figuresOf, type Reading } from "./figures.ts";
 
 const round = (reference: number, judged: number, better: Reading["better"] = "more"): Reading => {
   return { name: "a", unit: "b", better, values: [reference, judged] };
@@ -27,6 +27,16 @@ describe("a verdict", () => {
     const start = [round(reference, judged, "less")];
     expect(figuresOf([start, start, start])[0]?.verdict).toBe(verdict);
   });
+});
+
+it.each([
+  [[94], 1],
+  [[96], 0],
+  [[94, 96], 0],
+  [[94, 50, 94], 1],
+])("starts with %j against 100 leave %i figures that may end as worse", (values, count) => {
+  const starts = values.map((value) => [round(100, value)]);
+  expect(alwaysWorse(starts, 1.05)).toHaveLength(count);
 });
 
 describe("a ratio", () => {

@@ -42,7 +42,7 @@ export function readingsOf<Result>(
 }
 
 /** A figure for each quantity that every start has. @param starts - The readings of each. */
-export function figuresOf(starts: readonly (readonly Reading[])[], margin = MARGIN): Figure[] {
+export function figuresOf(starts: readonly (readonly Reading[])[], margin = MARGIN, startsMin = STARTS): Figure[] {
   const keyOf = ({ name, unit }: Reading) => `${name}\n${unit}`;
   const quantities = new Map(starts.flat().map((reading) => [keyOf(reading), reading]));
   return [...quantities].flatMap(([key, { name, unit, better, values }]) => {
@@ -59,10 +59,15 @@ export function figuresOf(starts: readonly (readonly Reading[])[], margin = MARG
       better,
       values: values.map((_, system) => median(rounds.map((round) => round.values[system] as number))),
       ...(ratios.every(Number.isFinite) && { ratio: [median(ratios), Math.min(...ends), Math.max(...ends)] as const }),
-      ...(starts.length >= STARTS && { verdict: verdictOf(ratioByStart, better, margin) }),
+      ...(starts.length >= startsMin && { verdict: verdictOf(ratioByStart, better, margin) }),
       ...(rounds.some(({ isCold }) => isCold) && { isCold: true }),
     };
   });
+}
+
+/** The figures that can still be worse when all starts are done. */
+export function alwaysWorse(starts: readonly (readonly Reading[])[], margin: number): Figure[] {
+  return figuresOf(starts, margin, 1).filter(({ verdict }) => verdict === "worse");
 }
 
 function median(samples: readonly number[]): number {

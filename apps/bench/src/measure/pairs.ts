@@ -63,17 +63,13 @@ const WARM_UP_MS = 4000;
 const P99_SAMPLES_MIN = 10_000;
 
 /** @param measure - Starts all systems, measures, and stops them. */
-export async function fromFreshStarts(
-  starts: number,
-  measure: () => Promise<readonly Reading[]>,
-  margin?: number,
-): Promise<Figure[]> {
+export async function fromFreshStarts(starts: number, measure: () => Promise<readonly Reading[]>): Promise<Figure[]> {
   const readings: (readonly Reading[])[] = [];
   while (readings.length < starts) {
     progress(`start ${readings.length + 1} of ${starts}`);
     readings.push(await measure());
   }
-  return figuresOf(readings, margin);
+  return figuresOf(readings);
 }
 
 /** One after the other. The results are in the order of the items. */

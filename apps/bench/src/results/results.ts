@@ -10,7 +10,7 @@ export const PARTS = {
   tls: ["requests --servers 1 --tls --cases writes,single", 5],
   disk: ["disk", 12],
   failover: ["failover", 4],
-  fleet: ["fleet --starts 3 --scenarios solr,clickhouse,tls-storm,flood-large --warm 10 --steady 90", 28],
+  fleet: ["fleet --starts 3 --scenarios solr,clickhouse-replicas,tls-storm,flood-large --warm 10 --steady 90", 28],
   memory: ["memory", 4],
   locks: ["locks --etcd --steady 60", 8],
   node: ["locks --node --steady 30", 4],
