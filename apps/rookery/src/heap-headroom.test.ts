@@ -6,15 +6,16 @@ const growthIn = (process: number, used: number, old: number, buffers: number) =
   growthOf({ processBytes: process * MIB, usedBytes: used * MIB, oldBytes: old * MIB, bufferBytes: buffers * MIB });
 
 test.each([
-  ["a small heap on a large machine grows severalfold", 8192, 100, 20, 10, 320, false],
+  ["a small heap on a large machine grows severalfold", 8192, 100, 20, 10, 266, false],
+  ["a heap that is still loading grows no faster", 8192, 40, 4, 1, 266, false],
   ["a large heap only doubles", 65_536, 900, 500, 50, 100, false],
   ["a container's free memory is used", 512, 208, 40, 20, 160, false],
   ["a container that is nearly full leaves little garbage", 512, 440, 150, 100, 30, false],
   ["large values may leave more garbage than V8 allows", 8192, 300, 20, 140, 200, true],
-  ["V8's rule for buffers stays in a small container", 1024, 300, 20, 140, 320, false],
-  ["V8's rule for buffers stays while they are few", 8192, 200, 20, 90, 320, false],
+  ["V8's rule for buffers stays in a small container", 1024, 300, 20, 140, 266, false],
+  ["V8's rule for buffers stays while they are few", 8192, 200, 20, 90, 266, false],
   ["V8's rule for buffers stays for small values", 8192, 400, 40, 140, 160, false],
-  ["V8's rule for buffers stays for a large cache", 65_536, 1200, 20, 1000, 320, false],
+  ["V8's rule for buffers stays for a large cache", 65_536, 1200, 20, 1000, 266, false],
 ])("%s", (_, process, used, old, buffers, percent, countsBuffers) => {
   expect(growthIn(process, used, old, buffers)).toEqual({ percent, countsBuffers });
 });

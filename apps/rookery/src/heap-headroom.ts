@@ -13,6 +13,8 @@ const COMMAND_BYTES = 64 * MIB;
 const GARBAGE_SHARE = 1 / 3;
 /** More garbage saves little CPU time. A larger old generation may double, since it takes longer to mark. */
 const AMPLE = { oldBytes: 64 * MIB, bufferBytes: 320 * MIB };
+/** A server that is still loading has less, and will soon have this much. */
+const OLD_BYTES_MIN = 24 * MIB;
 /** What V8 itself chooses for its smallest heap. */
 const PERCENT_MIN = 30;
 /**
@@ -51,7 +53,8 @@ export interface Growth {
 
 export function growthOf({ processBytes, usedBytes, oldBytes, bufferBytes }: MemoryUse): Growth {
   const garbageBytes = GARBAGE_SHARE * (processBytes - COMMAND_BYTES - usedBytes);
-  const ofOld = Math.max(PERCENT_MIN, (100 * Math.min(garbageBytes, Math.max(AMPLE.oldBytes, oldBytes))) / oldBytes);
+  const oldGarbageBytes = Math.min(garbageBytes, Math.max(AMPLE.oldBytes, oldBytes));
+  const ofOld = Math.max(PERCENT_MIN, (100 * oldGarbageBytes) / Math.max(OLD_BYTES_MIN, oldBytes));
   const countsBuffers =
     garbageBytes >= AMPLE.bufferBytes &&
     bufferBytes >= Math.max(COUNTED_BUFFERS.bytesMin, COUNTED_BUFFERS.perOldByte * oldBytes) &&
@@ -68,15 +71,15 @@ export function keepHeapHeadroom(): void {
   const adjust = () => {
     const memory = memoryOfProcess();
     const { processBytes } = memory;
-    // V8's limits could not be fitted to this memory.
-    if (isHeapTooLarge(memory) && processBytes < FULL_YOUNG_BYTES_MIN)
-      setFlagsFromString("--semi-space-growth-factor=1");
+    // No limit of V8's would stop a heap that grows between two samples, so both generations stay small.
+    const isUnfitted = isHeapTooLarge(memory) && processBytes < FULL_YOUNG_BYTES_MIN;
+    if (isUnfitted) setFlagsFromString("--semi-space-growth-factor=1");
     let oldBytes = 0;
     for (const { space_name: name, space_used_size: bytes } of getHeapSpaceStatistics())
       if (!name.startsWith("new_")) oldBytes += bytes;
     const bufferBytes = mayCountBuffers ? getHeapStatistics().external_memory : 0;
     const { percent, countsBuffers } = growthOf({ processBytes, usedBytes: anonymousBytes(), oldBytes, bufferBytes });
-    setFlagsFromString(`--heap-growing-percent=${percent}`);
+    setFlagsFromString(`--heap-growing-percent=${isUnfitted ? PERCENT_MIN : percent}`);
     if (mayCountBuffers) setFlagsFromString(`--${countsBuffers ? "" : "no-"}${BUFFERS_FLAG}`);
   };
   adjust();

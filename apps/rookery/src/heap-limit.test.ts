@@ -40,10 +40,10 @@ it.each([
 });
 
 it.each([
-  [256, { TZ: "UTC" }, { TZ: "UTC", MALLOC_MMAP_THRESHOLD_: "131072" }],
-  [256, { MALLOC_MMAP_THRESHOLD_: "1" }, { MALLOC_MMAP_THRESHOLD_: "1" }],
-  [384, { TZ: "UTC" }, { TZ: "UTC" }],
-])("only a small server returns large buffers to the system: %i MiB, with %j", (mib, given, environment) => {
+  [512, { TZ: "UTC" }, { TZ: "UTC", MALLOC_ARENA_MAX: "1" }],
+  [256, { MALLOC_ARENA_MAX: "4" }, { MALLOC_ARENA_MAX: "4" }],
+  [1024, { TZ: "UTC" }, { TZ: "UTC" }],
+])("only a small server has one arena: %i MiB, with %j", (mib, given, environment) => {
   expect(heapEnvironment({ processBytes: mib * 2 ** 20, heapBytes: 0 }, given)).toEqual(environment);
 });
 

@@ -11,19 +11,21 @@ import { type Memory, memoryOfProcess } from "@rookery/storage/internal";
 const MIB = 2 ** 20;
 /** Node's own limit is never lower, either. */
 const HEAP_BYTES_MIN = 256 * MIB;
+/** Up to this much memory, the defaults of V8 and glibc are worth a second start. */
+const SMALL_BYTES = 512 * MIB;
 /** A limit that is off by less than this factor is not worth a second start. */
 const TOLERANCE = 1.5;
 /**
  * A semi-space gets this share of the memory above {@link HEAP_BYTES_MIN}, up to its largest size on Node 20, in MiB.
- * Up to `smallBytes`, V8 chooses 1 MiB, which requests in flight outlive. In 512 MiB, ClickHouse's writes take 20 %
+ * In a small container, V8 chooses 1 MiB, which requests in flight outlive. In 512 MiB, ClickHouse's writes take 20 %
  * less CPU time with 16 MiB. In 256 MiB, a larger one gains nothing.
  */
-const SEMI_SPACE = { share: 1 / 16, mebibytesMax: 16, smallBytes: 512 * MIB };
+const SEMI_SPACE = { share: 1 / 16, mebibytesMax: 16 };
 /**
- * glibc keeps the memory of large buffers that were freed, unless it has a fixed size from which it maps them singly.
- * That costs CPU time. In 256 MiB it frees 45 MiB, without which no command fits beside the server.
+ * glibc gives each thread an arena, which keeps what that thread has freed, such as the pages of its largest commit.
+ * With large values, one arena for all saves 45 of 256 MiB, and 85 of 512 MiB.
  */
-const MAPPED_BUFFERS = { belowBytes: 384 * MIB, variables: { MALLOC_MMAP_THRESHOLD_: "131072" } };
+const ONE_ARENA = { MALLOC_ARENA_MAX: "1" };
 const HEAP_FLAG = /--max[-_](old[-_]space|heap)[-_]size/;
 const SEMI_SPACE_FLAG = /--max[-_]semi[-_]space[-_]size/;
 /** A second start would run that module again, which only a wrong heap limit is worth. */
@@ -51,12 +53,12 @@ export function heapFlags(memory: Memory, given: string): readonly string[] {
   const young = SEMI_SPACE_FLAG.test(given) ? [] : [`--max-semi-space-size=${semiSpace}`];
   if (isHeapTooLarge(memory)) return [old, ...young];
   if (TOLERANCE * memory.heapBytes < bytes) return [old];
-  return memory.processBytes <= SEMI_SPACE.smallBytes && !PRELOAD_FLAG.test(given) ? young : [];
+  return memory.processBytes <= SMALL_BYTES && !PRELOAD_FLAG.test(given) ? young : [];
 }
 
 /** The environment for a second start. The operator's own variables stay in force. */
 export function heapEnvironment({ processBytes }: Memory, given: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  return processBytes < MAPPED_BUFFERS.belowBytes ? { ...MAPPED_BUFFERS.variables, ...given } : given;
+  return processBytes <= SMALL_BYTES ? { ...ONE_ARENA, ...given } : given;
 }
 
 /** Does not return if it replaces the process. Nothing may have been opened or written before. */
