@@ -412,6 +412,25 @@ describe("followers of release 1.5 with a far longer tick than their leader", ()
     }
     expect(cluster.member(leader).replication.role).toMatchObject({ role: "leading", epoch });
   });
+
+  // kills mutation: lease-needs-a-report
+  it("get no lease before a complete report has arrived", async () => {
+    const { cluster, leader, follower } = await mixed();
+    const { pass } = cluster.network;
+    const seen = { heartbeats: 0, grants: 0 };
+    cluster.crash(follower);
+    cluster.network.pass = (message, from, to) => {
+      if (message.type === "touch" && from === follower && message.coveredAt !== undefined) return undefined;
+      if (message.type === "heartbeat" && from === leader && to === follower) {
+        seen.heartbeats++;
+        if (message.leaseGranted) seen.grants++;
+      }
+      return pass(message, from, to);
+    };
+    await cluster.restart(follower);
+    await cluster.until(() => seen.heartbeats > 20);
+    expect(seen.grants).toBe(0);
+  });
 });
 
 describe("a follower of release 1.4", () => {

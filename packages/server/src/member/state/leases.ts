@@ -130,6 +130,8 @@ export class Leases {
   grant(sid: number, nowMs: number): number | undefined {
     const peer = this.peers.get(sid);
     if (peer?.bootId === undefined || peer.connection.asked === 0) return undefined;
+    // mutation: lease-needs-a-report
+    if (peer.connection.reportDueMs === Number.NEGATIVE_INFINITY) return undefined;
     const electionMs = Math.max(this.timeouts.electionMs, peer.electionMs ?? 0);
     // mutation: lease-needs-reports
     if (peer.isPunctual && nowMs > peer.connection.reportDueMs + LATE_TIMEOUTS * electionMs) return undefined;
