@@ -2,8 +2,8 @@
  * Applies the rule of `log/repair.ts` to the log and the meta record of an open data directory, and reports what other
  * programs have done to their files.
  *
- * **Rule** for the state: it is lost while its `data.mdb` has no name, or while a run beside that file is missing or
- * short. The log then takes no entry, since the next start could not use it.
+ * **Rule** for the state: it is lost while its `data.mdb` is not in the data directory, wherever that has moved, or
+ * while a run beside that file is missing or short. The log then takes no entry, since the next start could not use it.
  */
 import { readlink } from "node:fs/promises";
 import { join, resolve } from "node:path";
@@ -107,12 +107,19 @@ export class FileWatch implements RepairHost {
     const isMisplaced = !(await leadsTo(realFiles, data));
     if (state !== this.#state) return;
     // mutation: moved-state-is-not-lost
-    if (isMisplaced) lost = (await data.opened?.linkCount?.().catch(() => 0)) ? undefined : data.path;
+    if (isMisplaced) lost = (await this.#hasMoved(data)) ? undefined : data.path;
     // mutation: report-missing-state
     if (isMisplaced) this.onMisplaced(data.path);
     if (state !== this.#state || lost === this.lostFile) return;
     this.lostFile = lost;
     onLostFileChanged();
+  }
+
+  /** Whether a misplaced file has left together with its directory, and still has a name. */
+  async #hasMoved({ opened }: DataFile): Promise<boolean> {
+    const { files, directory, meta } = this.#watched;
+    if (await meta.isAt(files, join(directory, "meta"))) return false;
+    return ((await opened?.linkCount?.().catch(() => 0)) ?? 0) > 0;
   }
 
   /** Without its state, the directory is no longer this engine's: it was moved, emptied, or filled from a copy. */

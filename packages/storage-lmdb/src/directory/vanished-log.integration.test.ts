@@ -249,6 +249,7 @@ describe("an engine whose state is touched", () => {
   // kills mutation: lost-state-has-no-space
   it.each([
     ["data file was deleted", () => rmSync(dataFile())],
+    ["data file was renamed", () => renameSync(dataFile(), join(root, "rotated"))],
     ["data file was replaced by a copy", () => TOUCHES["replaced by a copy"]?.(dataFile())],
     ["data directory was deleted", () => rmSync(directory, { recursive: true })],
   ])("an engine whose %s only reads, until a compaction has written the state again", async (_, touch) => {
