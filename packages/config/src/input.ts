@@ -21,7 +21,7 @@ export interface ConfigurationInput {
   readonly holdsData?: (directory: string) => boolean;
   /** The settings describe other servers, not this process, so `myid` is not read. */
   readonly isOutsider?: boolean | undefined;
-  /** This process starts a server, so root runs the start scripts itself, and not as their owner. */
+  /** This process starts or previews a server, so root runs the start scripts itself, and not as their owner. */
   readonly isServer?: boolean | undefined;
   /** The command can do without the server's id, so the file `myid` is not looked for. */
   readonly isMyidOptional?: boolean | undefined;

@@ -19,7 +19,7 @@ export interface ServeRequest extends SettingsRequest {
 
 /** Resolves to the exit code when the server has stopped. */
 export async function serve(asked: ServeRequest): Promise<number> {
-  const request = { ...asked, isServer: !asked.showConfig };
+  const request = { ...asked, isServer: true };
   const configuration = await configurationOrExitCode(request);
   if (typeof configuration === "number") return configuration;
   if (request.showConfig) {

@@ -5,7 +5,7 @@ import { useRookery } from "../../test/processes.ts";
 
 const rookery = useRookery();
 
-it.runIf(process.geteuid?.() === 0)("root runs another user's script as root only to start a server", async () => {
+it.runIf(process.geteuid?.() === 0)("root runs another user's script as root, also to preview a server", async () => {
   const at = (name: string) => join(rookery.directory, name);
   chmodSync(at(""), 0o755);
   writeFileSync(at("zoo.cfg"), "dataDir=data\nclientPort=0\n");
@@ -14,5 +14,5 @@ it.runIf(process.geteuid?.() === 0)("root runs another user's script as root onl
   for (const name of ["java.env", "users"]) chownSync(at(name), 54_321, 0);
   rookery.run("serve", "--config=zoo.cfg", "--show-config");
   await rookery.start("--config=zoo.cfg");
-  expect(readFileSync(at("users"), "utf8")).toBe("54321\n0\n");
+  expect(readFileSync(at("users"), "utf8")).toBe("0\n0\n");
 });
