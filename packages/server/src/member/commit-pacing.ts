@@ -6,8 +6,8 @@ const COMMIT_DELAY_MS = 5000;
 const RETRY_MS = 1000;
 /**
  * The estimated CPU time of replaying the log after a crash, in microseconds: for each entry, each operation of a
- * multi, each byte, and each stored znode that changes, which the empty cache must read. A commit is due at `max`. A crash may
- * lose the commit in flight too, and so replay up to twice as much.
+ * multi, each byte, and each stored znode that changes, which the empty cache must read. A commit is due at `max`. A
+ * crash may lose the commit in flight too, and so replay up to twice as much.
  */
 const REPLAY_MICROS = { entry: 12, operation: 4, byte: 0.002, znode: 36, max: 750_000 };
 /** While a commit is under way, this many znodes may change at once, and this many more in each millisecond. */
