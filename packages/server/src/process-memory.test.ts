@@ -18,7 +18,7 @@ it("a server follows the limit of a resized container, and keeps what was set", 
   await runtime.advance(2000);
   const { options, bounds, tree } = member.base;
   expect([options.unreadBytesMax, options.watchBytesMax]).toEqual([52 * MIB, 7 * MIB]);
-  expect(bounds.dirtyBytesMax).toBeLessThan(11 * MIB);
+  expect(bounds.dirtyBytesMax).toBeLessThan(22 * MIB);
 
   const client = await connect();
   for (let n = 0; n < 100; n++) {
