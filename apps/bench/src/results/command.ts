@@ -37,7 +37,9 @@ export async function results(words: readonly string[]): Promise<number> {
 /** Records each part when it ends, so that an interrupted run resumes. Resolves to the parts that failed. */
 async function measureAll(chosen: readonly PartName[]): Promise<readonly PartName[]> {
   const build = (await outputOf(rookeryCommand(["--version"]))).trim();
-  const names = chosen.length > 0 ? chosen : NAMES.filter((name) => recorded()[name]?.build !== build);
+  const isRecorded = (name: PartName) =>
+    recorded()[name]?.build === build && recorded()[name]?.command === PARTS[name][0];
+  const names = chosen.length > 0 ? chosen : NAMES.filter((name) => !isRecorded(name));
   const failed: PartName[] = [];
   for (const [at, name] of names.entries()) {
     const minutes = names.slice(at).reduce((sum, later) => sum + PARTS[later][1], 0);
