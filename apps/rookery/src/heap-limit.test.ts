@@ -41,7 +41,7 @@ it.each([
 
 it.each([
   [512, { TZ: "UTC" }, { TZ: "UTC", MALLOC_ARENA_MAX: "1" }],
-  [256, { MALLOC_ARENA_MAX: "4" }, { MALLOC_ARENA_MAX: "4" }],
+  [256, { MALLOC_ARENA_MAX: "4" }, { MALLOC_ARENA_MAX: "4", MALLOC_MMAP_THRESHOLD_: "131072" }],
   [1024, { TZ: "UTC" }, { TZ: "UTC" }],
 ])("only a small server has one arena: %i MiB, with %j", (mib, given, environment) => {
   expect(heapEnvironment({ processBytes: mib * 2 ** 20, heapBytes: 0 }, given)).toEqual(environment);

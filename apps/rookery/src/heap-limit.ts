@@ -26,6 +26,8 @@ const SEMI_SPACE = { share: 1 / 16, mebibytesMax: 16 };
  * With large values, one arena for all saves 45 of 256 MiB, and 85 of 512 MiB.
  */
 const ONE_ARENA = { MALLOC_ARENA_MAX: "1" };
+/** With a fixed threshold, glibc returns each large buffer. That costs CPU time, but a command then fits in 256 MiB. */
+const MAPPED_BUFFERS = { belowBytes: 384 * MIB, variables: { MALLOC_MMAP_THRESHOLD_: "131072" } };
 const HEAP_FLAG = /--max[-_](old[-_]space|heap)[-_]size/;
 const SEMI_SPACE_FLAG = /--max[-_]semi[-_]space[-_]size/;
 /** A second start would run that module again, which only a wrong heap limit is worth. */
@@ -58,7 +60,8 @@ export function heapFlags(memory: Memory, given: string): readonly string[] {
 
 /** The environment for a second start. The operator's own variables stay in force. */
 export function heapEnvironment({ processBytes }: Memory, given: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  return processBytes <= SMALL_BYTES ? { ...ONE_ARENA, ...given } : given;
+  const mapped = processBytes < MAPPED_BUFFERS.belowBytes && MAPPED_BUFFERS.variables;
+  return processBytes <= SMALL_BYTES ? { ...ONE_ARENA, ...mapped, ...given } : given;
 }
 
 /** Does not return if it replaces the process. Nothing may have been opened or written before. */
