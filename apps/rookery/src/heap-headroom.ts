@@ -1,5 +1,5 @@
 /**
- * Keeps V8's full collections rare, by one rule: garbage may take a third of the memory that is free. Left alone, V8
+ * Keeps V8's full collections rare: garbage may take up to a third of the memory that is free. Left alone, V8
  * collects a small heap after about 15 MiB, and lets a large one grow fourfold, whatever else the process holds.
  */
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from "node:v8";

@@ -17,8 +17,8 @@ const SMALL_BYTES = 512 * MIB;
 const TOLERANCE = 1.5;
 /**
  * A semi-space gets this share of the memory above {@link HEAP_BYTES_MIN}, up to its largest size on Node 20, in MiB.
- * In a small container, V8 chooses 1 MiB, which requests in flight outlive. In 512 MiB, ClickHouse's writes take 20 %
- * less CPU time with 16 MiB. In 256 MiB, a larger one gains nothing.
+ * In a small container, V8 chooses 1 MiB, which requests in flight outlive. In 512 MiB, ClickHouse's writes take 13 %
+ * less CPU time with 8 MiB, and a further 8 % with 16. In 256 MiB, a larger one gains nothing.
  */
 const SEMI_SPACE = { share: 1 / 16, mebibytesMax: 16 };
 /**
