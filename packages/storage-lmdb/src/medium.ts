@@ -317,6 +317,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
       // The sweep reads a deleted run through its open file, so draining the runs makes the state complete again.
       runBytesMax: () => (this.lostFile === undefined ? spaceForRun(this.diskSpace.meter.usage, this.#parts) : -1),
       isCompacting: () => this.compactor.isRunning,
+      isInPlace: async () => (await this.fileWatch?.isInPlace()) === true,
       onStep: () => this.diskSpace.committed(),
       onFailure: (error) => this.engine?.fail(error),
     });

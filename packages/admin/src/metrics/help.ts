@@ -20,7 +20,7 @@ export const HELP: Readonly<Record<string, string>> = {
     "On the leader: the highest sequence counter of the parents in use. At 2147483647, sequential creates are refused.",
   disk_free_bytes: "Free space on the data directory's disk.",
   log_disk_free_bytes: "Free space on the transaction log's disk. Without dataLogDir, the same as disk_free_bytes.",
-  disk_low: "1 while writes are refused for lack of disk space.",
+  disk_low: "1 while writes are refused for lack of disk space, or after STATE_FILE_LOST.",
   ephemerals_count: "Ephemeral znodes.",
   failure_tolerance:
     "How many voters may fail now, as this server sees it. Absent while it depends on servers of 1.4 or earlier.",

@@ -307,6 +307,18 @@ describe("an engine whose state is touched", () => {
     expect([again.state.applied.index, again.state.get(0, Buffer.of(10))?.[0]]).toEqual([2, 1]);
   });
 
+  // kills mutation: runs-of-a-copy-stay
+  it("an engine whose data file was replaced by a copy leaves the runs that the copy needs", async () => {
+    const rig = await new RunRig(directory, { runLimits: IDLE_SWEEP }).open();
+    await writeRun(rig);
+    TOUCHES["replaced by a copy"]?.(dataFile());
+    await check(rig.engine);
+    await rig.medium.state.sweep();
+    await rig.engine.close();
+    await using again = (await rig.open()).engine;
+    expect([again.state.applied.index, again.state.get(0, Buffer.of(10))?.[0]]).toEqual([2, 1]);
+  });
+
   it("an engine whose run was truncated ends, since the run's rows are gone", async () => {
     const rig = await new RunRig(directory, { runLimits: IDLE_SWEEP }).open();
     await using engine = rig.engine;

@@ -144,11 +144,15 @@ export class RunSet {
     return withChecksum(MANIFEST_KEY, Buffer.from(JSON.stringify(manifest)));
   }
 
-  /** Removes runs that the manifest has dropped. Open snapshots still read them. Never rejects. */
-  async discard(runs: readonly Run[]): Promise<void> {
+  /**
+   * Removes runs that the manifest has dropped. Open snapshots still read them. Never rejects.
+   * @param isInPlace - If false, the files stay: the next start may find a copy of the state that still names them.
+   */
+  async discard(runs: readonly Run[], isInPlace: boolean): Promise<void> {
     for (const run of runs) {
       if (run === this.#written) this.#written = undefined;
-      await this.#remove(run.path);
+      // mutation: runs-of-a-copy-stay
+      if (isInPlace) await this.#remove(run.path);
       await run.done();
     }
   }

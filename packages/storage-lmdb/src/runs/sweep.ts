@@ -30,6 +30,8 @@ export interface SweepHost {
   /** The size of the largest run for which the disk has ample space. If it is negative, the runs are drained. */
   runBytesMax(): number;
   isCompacting(): boolean;
+  /** Whether the state's path still leads to the file that the sweep writes. */
+  isInPlace(): Promise<boolean>;
   onStep(): void;
   onFailure(error: Error): void;
 }
@@ -148,7 +150,7 @@ export class Sweep {
     runs.list = kept;
     runs.cursor = step.cursor;
     this.#isCold = diskReads() > readsBefore;
-    await runs.discard(dropped);
+    if (dropped.length > 0) await runs.discard(dropped, await this.host.isInPlace());
     this.host.onStep();
     return rows;
   }
