@@ -107,6 +107,8 @@ describe("the scripts beside zoo.cfg", () => {
     ["set -u", "set -u\nJVMFLAGS=$SECURITY", "java.env:2"],
     ["set -e and a command", "set -e\nJVMFLAGS=$(cat /none)", "java.env:2"],
     ["a missing file of options", "[ -r /none ] || exit 1\nJVMFLAGS=@/none", "/none cannot be read"],
+    ["exit before it drops a protection", `JVMFLAGS=${DEMAND}=hunter2\nexit\nJVMFLAGS=-Xmx1g`, "java.env:1"],
+    ["set -e before it overwrites a variable", `set -e\nA=${DEMAND}=eu\nfalse\nA=-Da\nJVMFLAGS=$A`, "java.env:2"],
     ["a syntax error in an include", `. "$(echo $ZOOCFGDIR)/bro"ken\n${SET}`, "broken:1"],
     ["a syntax error in the flags", `${SET}\nJVMFLAGS="-Da=hunter2`, "java.env:2"],
   ])("a script that fails by %s stops the start for good, whichever script it is", (_, script, place) => {
@@ -120,6 +122,12 @@ describe("the scripts beside zoo.cfg", () => {
   it("a script that is cut short weakens no protection", () => {
     const script = `[ "$STAGE" = test ] || exit\nJVMFLAGS="-Dzookeeper.skipACL=yes ${DEMAND}=eu"`;
     expect(started(inputOf(script)).values).toEqual({ ensembleAuthName: ["eu"] });
+  });
+
+  it("a flag may switch off the protection of a script that is cut short", () => {
+    const input = inputOf("JVMFLAGS=-Dzookeeper.sessionRequireClientSASLAuth=true; exit");
+    const flags = { sessionRequireClientSASLAuth: "false" };
+    expect(codesOf({ ...input, flags })).toEqual(["JVM_SCRIPT_INCOMPLETE", "JVM_SCRIPT_PROTECTION_OFF"]);
   });
 
   it("an unreadable script or file of options stops the start", () => {

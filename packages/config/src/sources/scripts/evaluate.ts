@@ -41,7 +41,7 @@ export function evaluateScripts(file: NamedFile, input: ConfigurationInput, eval
   const debian = flagsAfter(admitted(join(directory, "environment"), ["JAVA_OPTS"]), ["JAVA_OPTS"], []);
   const own = ["zookeeper-env.sh", "java.env"].flatMap((name) => admitted(join(directory, name)));
   const flags = [...debian, ...flagsAfter(own, evaluation.names, evaluation.inherited)];
-  const off = seen.flatMap((script) => [...protectionsOff(script, flags, settings)]).join(", ");
+  const off = seen.flatMap((script) => [...protectionsOff(script, flags, settings)].map(({ text }) => text)).join(", ");
   if (off)
     findings.push(warning("JVM_SCRIPT_PROTECTION_OFF", `a script names a protection that is not in force: ${off}`));
   return { flags, findings };
@@ -117,7 +117,12 @@ export function evaluateScripts(file: NamedFile, input: ConfigurationInput, eval
     const all = [...kept, ...(lists.at(-1) ?? [])].map((flag) => origins.get(flag.word) ?? flag);
     // The commands that were left out may be the condition for weakening a protection.
     const counts = (flag: Flag) => isExact || before.includes(flag) || effectOf(...propertyIn(flag)) !== "weakens";
-    return all.filter((flag, at) => counts(flag) && all.lastIndexOf(flag) === at);
+    const result = all.filter((flag, at) => counts(flag) && all.lastIndexOf(flag) === at);
+    // They may also be the condition for an assignment that drops a protection.
+    const off = isExact || obstacle ? [] : scripts.flatMap((script) => [...protectionsOff(script, result, settings)]);
+    const lost = off.find(({ isOverridden }) => !isOverridden);
+    if (lost) findings.push(refusal(`${paths}`, `${run.cut}, and ${lost.text} is not in force`, run.isTransient));
+    return result;
   }
 }
 
