@@ -86,18 +86,8 @@ const CALLS: Record<string, Prepare> = {
   "set of a barrier": call((zk, path) => new Barrier(zk, path), "set"),
   enter: call((zk, path) => new DoubleBarrier(zk, path, 1), "enter"),
   leave: call((zk, path) => after(new DoubleBarrier(zk, path, 1), (each) => each.enter()), "leave"),
-  offer: call((zk, path) => new Queue(zk, path), "offer", "a"),
   "take of an empty queue": call((zk, path) => new Queue(zk, path), "take"),
-  "add of a job": call(jobs, "add", "b"),
-  "remove of a job": call(jobs, "remove", "a"),
-  increment: call((zk, path) => new recipes.Counter(zk, path), "increment"),
-  "an update under its lock": call(
-    (zk, path) => new recipes.AtomicValue(zk, path, { ...text, optimisticTries: 0 }),
-    "update",
-    () => "a",
-  ),
   "next of an IdGenerator": call((zk, path) => new recipes.IdGenerator(zk, path), "next"),
-  "set of a SharedCount": call((zk, path) => new recipes.SharedCount(zk, path).start(), "set", 1),
   "ready of a member": call(member, "ready"),
   "close of a member": call((zk, path) => after(member(zk, path), (each) => each.ready()), "close"),
   "participants of a party": call(
@@ -114,13 +104,26 @@ const CALLS: Record<string, Prepare> = {
   "acquired of a partitioner": call(partitioner, "acquired"),
   "close of a partitioner": call((zk, path) => after(partitioner(zk, path), (each) => each.acquired()), "close"),
   "update of a Config": call(config, "update", "a", () => 2),
-  "begin of a transaction": call((zk, path) => new recipes.TransactionCoordinator(zk, path), "begin", ["a"]),
   append: call((zk, path) => new recipes.Log(zk, path, text), "append", "a"),
+};
+
+/** These must not be repeated, so their callers need the outcome. */
+const WRITES: Record<string, Prepare> = {
+  offer: call((zk, path) => new Queue(zk, path), "offer", "a"),
+  "add of a job": call(jobs, "add", "b"),
+  "remove of a job": call(jobs, "remove", "a"),
+  increment: call((zk, path) => new recipes.Counter(zk, path), "increment"),
+  "an update under its lock": call(
+    (zk, path) => new recipes.AtomicValue(zk, path, { ...text, optimisticTries: 0 }),
+    "update",
+    () => "a",
+  ),
+  "set of a SharedCount": call((zk, path) => new recipes.SharedCount(zk, path).start(), "set", 1),
+  "begin of a transaction": call((zk, path) => new recipes.TransactionCoordinator(zk, path), "begin", ["a"]),
 };
 
 const onlyTimeout = (error: unknown) => (isCoordinationError(error, "TIMEOUT") ? "TIMEOUT" : Promise.reject(error));
 
-// kills mutation: grace-ends-at-deadline
 describe("a timeout that ends in any round trip of a call", () => {
   it.each(Object.entries(CALLS))("%s does not wait beyond it", (_, prepare) =>
     inVirtualTime(SEED, async ({ client }) => {
@@ -134,6 +137,29 @@ describe("a timeout that ends in any round trip of a call", () => {
       }
     }),
   );
+
+  it.each(Object.entries(WRITES))("%s waits only for a write that it has sent in time", (_, prepare) =>
+    inVirtualTime(SEED, async ({ client }) => {
+      const [zk, rival] = await Promise.all([client(ROUND_TRIP_MS, 0), client(1)]);
+      let result: unknown = "TIMEOUT";
+      for (let trips = 0.3; result === "TIMEOUT"; trips++) {
+        const act = await prepare(zk, `/${trips}`, rival);
+        const [startMs, timeoutMs] = [performance.now(), Math.round(trips * ROUND_TRIP_MS)];
+        result = await act({ timeoutMs }).catch(onlyTimeout);
+        expect(performance.now() - startMs).toBeLessThan(timeoutMs + ROUND_TRIP_MS);
+      }
+    }),
+  );
+
+  // kills mutation: write-grace
+  it("of a backlog of offers, exactly those that succeed are applied", () =>
+    inVirtualTime(SEED, async ({ client }) => {
+      const queue = await after(new Queue(await client(ROUND_TRIP_MS, 0), "/q", text), (each) => each.offer("first"));
+      const offers = [0, 1.5, 1.5].map((trips) => queue.offer("item", { timeoutMs: trips * ROUND_TRIP_MS }));
+      const results = await Promise.allSettled(offers);
+      expect(results.map(({ status }) => status)).toEqual(["fulfilled", "fulfilled", "rejected"]);
+      expect(await queue.size()).toBe(3);
+    }));
 
   it("take waits only for a removal that it has sent in time, and loses no item", () =>
     inVirtualTime(SEED, async ({ client }) => {

@@ -76,7 +76,7 @@ describe("overload", () => {
       for (const factor of [4, 10])
         await inVirtualTime(SEED, async (world) => {
           const best = await bestRate(world, kind, clients);
-          const rate = await offer(world, kind, { clients, rate: factor * best, timeoutMs: TIMEOUT_MS });
+          const rate = await offer(world, kind, { clients, rate: factor * best, timeoutMs: () => TIMEOUT_MS });
           expect(rate, `grants per second with ${clients} clients at ${factor} times the load`).toBeGreaterThan(
             best / 2,
           );
@@ -103,6 +103,14 @@ describe("overload", () => {
     if (kind !== KINDS.mutex && kind !== KINDS.semaphore)
       it(`an overloaded ${name} keeps most of its best rate`, keepsItsRate(kind));
   }
+
+  it("clients that each call once keep an overloaded mutex serving with the README's jitter", () =>
+    inVirtualTime(SEED, async (world) => {
+      const best = await bestRate(world, KINDS.mutex, 6);
+      const timeoutMs = () => TIMEOUT_MS * world.chance.between(0.5, 1);
+      const rate = await offer(world, KINDS.mutex, { clients: Number.POSITIVE_INFINITY, rate: 4 * best, timeoutMs });
+      expect(rate).toBeGreaterThan(best / 2);
+    }));
 
   /** How long each of so many simultaneous callers waits for a lock that stays held. */
   async function heldLock({ client }: VirtualWorld) {

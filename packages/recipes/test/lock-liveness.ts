@@ -17,11 +17,12 @@ export interface Kind {
 }
 
 export interface Load {
+  /** With Infinity, each call has a new client. */
   readonly clients: number;
   /** Calls per second. */
   readonly rate: number;
   /** Without it, the callers use `tryAcquire`. */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: () => number;
 }
 
 const ROUND_TRIP_MS = 10;
@@ -81,12 +82,15 @@ export async function bestRate({ client }: VirtualWorld, kind: Kind, clientCount
 
 /** Callers arrive at random, whether or not earlier ones have ended. None is granted or kept after its timeout. */
 export async function offer({ client, chance, sleep }: VirtualWorld, kind: Kind, load: Load) {
-  const { rate, timeoutMs } = load;
-  const clients = await Promise.all(times(load.clients, () => client(ROUND_TRIP_MS)));
+  const { rate } = load;
+  const clients = await Promise.all(
+    times(Number.isFinite(load.clients) ? load.clients : 0, () => client(ROUND_TRIP_MS)),
+  );
   const path = `/load-${chance.below(1e6)}-key`;
   const meter = new Meter(kind);
   const call = async (caller: number) => {
-    const lock = kind.lock(chance.one(clients), path, caller);
+    const lock = kind.lock(clients.length > 0 ? chance.one(clients) : await client(ROUND_TRIP_MS), path, caller);
+    const timeoutMs = load.timeoutMs?.();
     const startMs = performance.now();
     const lease = await (timeoutMs === undefined ? lock.tryAcquire() : lock.acquire({ timeoutMs })).catch((error) => {
       if (!isCoordinationError(error, "TIMEOUT")) throw error;

@@ -31,9 +31,8 @@ export const MUTEX_RULES: OptionRules<MutexOptions> = { ...CONTENDER_RULES, reen
  * - **Fair.** Each waiter waits only for the one before it, and a release wakes one waiter.
  * - **Many callers** of one client have a znode each, and share their reads: a call costs the same however many wait.
  *   They keep their order under every fault: if one must queue again, the later ones follow it to the end.
- * - **Overload.** With `timeoutMs`, the lock keeps serving when more callers come than it can serve, provided
- *   that its clients call it repeatedly: see
- *   {@link WaitOptions.timeoutMs}.
+ * - **Overload.** With `timeoutMs`, the lock keeps serving when more callers come than it can serve: see
+ *   {@link WaitOptions.timeoutMs}. Clients that call it only once need jitter in their timeouts.
  * - **Tries.** Of several tries for a free lock one wins, not always the first.
  * - **A connection breaks** while the lock is held: `lease.signal` is aborted, since the servers may give the lock to
  *   another client when the session's time is over (see {@link LossPolicy}). A waiter keeps its place.

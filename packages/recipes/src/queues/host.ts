@@ -23,15 +23,10 @@ export interface QueueHost<T = unknown> {
 export type Write = (transaction: AnyTransaction) => AnyTransaction;
 
 /** Commits exactly once, see `OnceWriter`. Creates the queue if the transaction needs it. */
-export async function commitOnce(
-  host: QueueHost,
-  write: Write,
-  signal: AbortSignal,
-  isIrreplaceable = false,
-): Promise<void> {
+export async function commitOnce(host: QueueHost, write: Write, signal: AbortSignal): Promise<void> {
   for (;;) {
     try {
-      return await onceWriter(host.client, host.locksPath, host.acl).commit(write, signal, isIrreplaceable);
+      return await onceWriter(host.client, host.locksPath, host.acl).commit(write, signal);
     } catch (error) {
       const { code, operation, path = "" } = error instanceof TransactionError ? error : ({} as TransactionError);
       if (code !== "NO_NODE" || operation !== "create" || !path.startsWith(`${host.path}/`)) throw error;

@@ -85,7 +85,7 @@ export class Taker<T> {
   /** Deletes an item that nobody is working on. Returns false if somebody is, or if the item has gone. */
   async remove(name: string, signal: AbortSignal): Promise<boolean> {
     const found = await this.read(name, signal);
-    return found !== undefined && this.replace(found, undefined, signal, false);
+    return found !== undefined && this.replace(found, undefined, signal);
   }
 
   /** The names of the queue's children. With a bell, it rings at their next change. */
@@ -115,7 +115,7 @@ export class Taker<T> {
       if (found === undefined) continue;
       const [payload, ...rest] = layout.unframe(found.data);
       const item = payload === undefined ? undefined : { value: codec.decode(payload) };
-      const isDone = await this.replace(found, rest.length === 0 ? undefined : frameAll(rest), signal, true);
+      const isDone = await this.replace(found, rest.length === 0 ? undefined : frameAll(rest), signal);
       // If the znode held several items, the rest of them is next.
       if (rest.length > 0) this.items.add(found.name);
       if (isDone && item !== undefined) return { item, hasLost, refusals };
@@ -198,15 +198,8 @@ export class Taker<T> {
 
   /**
    * Deletes an item, or replaces its data with `rest`. Returns false if another client holds its lock or took it first.
-   *
-   * @param isTaken - Whether the caller gets the item, which is lost if the reply is not awaited.
    */
-  private async replace(
-    found: Found,
-    rest: Uint8Array | undefined,
-    signal: AbortSignal,
-    isTaken: boolean,
-  ): Promise<boolean> {
+  private async replace(found: Found, rest: Uint8Array | undefined, signal: AbortSignal): Promise<boolean> {
     const { host } = this;
     const { name, version, state } = found;
     const [item, lock, idPath] = [`${host.path}/${name}`, `${host.locksPath}/${name}`, idPathOf(host, name)];
@@ -224,7 +217,6 @@ export class Taker<T> {
           return rest === undefined ? all.delete(item, { version }) : all.set(item, rest, { version });
         },
         signal,
-        isTaken,
       );
       return true;
     } catch (error) {

@@ -12,7 +12,6 @@ import {
   type SessionState,
   type WatchListener,
 } from "@rookery/client";
-import { msLeft } from "./deadline.ts";
 import { noteWrite } from "./progress.ts";
 
 /** How long to wait for a reply that is on its way, in milliseconds. */
@@ -157,25 +156,19 @@ export async function ifExists<T>(call: Promise<T>): Promise<T | undefined> {
 
 /**
  * Runs a write, and gives its reply time to arrive. Without the reply the outcome is unknown, so `act` is aborted only
- * `GRACE_MS` after `signal`, but not after the call's deadline. Without a connection no reply can arrive, and `act` is
- * aborted at once.
- *
- * @param isIrreplaceable - Whether giving up would lose data. The grace period then outlasts the deadline.
+ * `GRACE_MS` after `signal`. Without a connection no reply can arrive, and `act` is aborted at once.
  */
 export async function withGrace<T>(
   client: Client,
   signal: AbortSignal | undefined,
   act: (late: AbortSignal | undefined) => Promise<T>,
-  isIrreplaceable = false,
 ): Promise<T> {
+  // mutation: write-grace
   if (signal === undefined || signal.aborted || client.state !== "connected") return act(signal);
   const late = new AbortController();
   let timer: NodeJS.Timeout | undefined;
   const abort = () => {
-    // mutation: grace-ends-at-deadline
-    const graceMs = isIrreplaceable ? GRACE_MS : Math.min(GRACE_MS, msLeft(signal));
-    if (graceMs > 0) timer = setTimeout(() => late.abort(signal.reason), graceMs);
-    else late.abort(signal.reason);
+    timer = setTimeout(() => late.abort(signal.reason), GRACE_MS);
   };
   onAbort(signal, abort);
   try {

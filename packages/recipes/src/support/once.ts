@@ -110,20 +110,15 @@ export class OnceWriter {
    * Commits what `write` adds to the transaction, exactly once. Calls run one after the other. The mark is operation 0,
    * so the indices in errors begin at 1.
    *
-   * @param isIrreplaceable - See {@link withGrace}.
    * @throws TransactionError if nothing was applied. CoordinationError with outcome `unknown` if the session expired
    *   before the outcome was known, or if the call was given up.
    */
-  async commit(
-    write: (transaction: AnyTransaction) => AnyTransaction,
-    signal: AbortSignal | undefined,
-    isIrreplaceable = false,
-  ): Promise<void> {
+  async commit(write: (transaction: AnyTransaction) => AnyTransaction, signal: AbortSignal | undefined): Promise<void> {
     const turn = this.last;
     const act = async () => {
       await turn;
       checkDeadline(signal);
-      await this.commitNow(write, signal, isIrreplaceable);
+      await this.commitNow(write, signal);
     };
     if (this.calls++ === 0) this.onTurn(false);
     const done = act();
@@ -145,7 +140,6 @@ export class OnceWriter {
   private async commitNow(
     write: (transaction: AnyTransaction) => AnyTransaction,
     signal: AbortSignal | undefined,
-    isIrreplaceable: boolean,
   ): Promise<void> {
     const { client } = this;
     // The session in which an earlier try was sent whose reply was lost.
@@ -162,7 +156,7 @@ export class OnceWriter {
         // Nothing is awaited between reading the session id and the call. So the request is sent in that session or not
         // at all.
         const transaction = write(this.begin(mark));
-        await withGrace(client, signal, (late) => transaction.commit({ signal: late }), isIrreplaceable);
+        await withGrace(client, signal, (late) => transaction.commit({ signal: late }));
         this.moved(mark);
         return;
       } catch (error) {
