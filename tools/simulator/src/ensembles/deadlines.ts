@@ -121,7 +121,8 @@ function isQuorum(servers: readonly Process[]): boolean {
   const isLost = (sid: number) => cores.some(({ lostDisks }) => lostDisks.some((lost) => lost.sid === sid));
   const ballots = servers
     .map((process) => ({ ...ballotOf(process), sid: (process.serving as Member).base.sid, first: true }))
-    .filter(({ sid }) => !isLost(sid));
+    // A server whose own lines give it no vote casts none, whatever the lines of the others say.
+    .filter(({ sid }, at) => !isLost(sid) && isVoter(cores[at]?.configurations ?? [], sid));
   if (servers.every(({ serving }) => hasOnlyJoinedRestore(serving as Member))) return false;
   return cores.every(({ last, outgoing, configurations }) => {
     // If its lines take away a vote that the logged quorum needs, a server asks for the old lines (DESIGN.md, §13.7).
