@@ -682,7 +682,7 @@ export class Leader {
     // mutation: write-age
     const ageMs = Math.max(stall.count(commit, log.last.index, isReplaceable), now - until);
     if (this.established) stall.onHeartbeat(ageMs);
-    this.giveWay(whyGiveWay("a commit", ageMs, stall.limitMs, isReplaceable));
+    this.giveWay(whyGiveWay("a commit", ageMs, stall.writeLimitMs, isReplaceable));
   }
 
   private isHealthyVoter(sid: number, at: number): boolean {

@@ -4,8 +4,8 @@ import { Cluster, ensembleOf } from "../test/cluster.ts";
 import { TIMEOUTS } from "../test/lone.ts";
 
 /** Server 3 leads. */
-function started(limits = {}): Cluster {
-  const cluster = new Cluster({ members: ensembleOf(3), limits });
+function started(limits = {}, timeouts = TIMEOUTS): Cluster {
+  const cluster = new Cluster({ members: ensembleOf(3), limits, timeouts });
   cluster.start();
   cluster.elect();
   cluster.advance(1000);
@@ -66,6 +66,19 @@ describe("a leader whose heartbeats arrive", () => {
       cluster.advance(250);
     }
     expect(cluster.core(3).role.role).not.toBe("leading");
+  });
+
+  // kills mutation: write-limit
+  it.each([
+    ["stays through a burst that ends within", 15, true],
+    ["gives way in a burst that outlasts", 25, false],
+  ])("§6.3 %s syncLimit", (_, seconds, stays) => {
+    const cluster = started({ appendEntries: 1, windowEntries: 1 }, { ...TIMEOUTS, commitMs: 20_000 });
+    const { epoch } = cluster.core(3).role;
+    for (const sid of [1, 2]) cluster.setDisk(sid, 1000);
+    for (let n = 0; n < seconds; n++) cluster.propose(3, "a");
+    cluster.advance(40_000);
+    expect(cluster.core(3).role.epoch === epoch).toBe(stays);
   });
 
   // kills mutation: stall-needs-able-quorum

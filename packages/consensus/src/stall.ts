@@ -36,6 +36,12 @@ export class Stall {
     return TIMEOUTS * this.timeouts.electionMs * 2 ** this.doublings;
   }
 
+  /** T for a write. It is never below ZooKeeper's limit on a proposal's age. */
+  get writeLimitMs(): number {
+    // mutation: write-limit
+    return Math.max(this.limitMs, (this.timeouts.commitMs ?? 0) * 2 ** this.doublings);
+  }
+
   /** The age of the oldest uncommitted entry, in heartbeats at which the leader could be replaced. */
   count(commit: number, last: number, isReplaceable: boolean): number {
     if (isReplaceable) this.ends.push(last);
@@ -52,7 +58,7 @@ export class Stall {
 
   /** T is also reset after as long without leading as eight others may take to fail. */
   onLead(now: number): void {
-    if (now - this.ledAt > 8 * this.limitMs) this.doublings = 0;
+    if (now - this.ledAt > 8 * this.writeLimitMs) this.doublings = 0;
   }
 
   onFailure(awaited: Awaited): void {

@@ -101,6 +101,10 @@ export interface Timeouts {
   readonly electionMs: number;
   /** How long synchronisation may go on without progress (`initLimit` ticks). */
   readonly syncMs: number;
+  /**
+   * How long a write may wait before its leader gives way (`syncLimit` ticks). At least four election timeouts apply.
+   */
+  readonly commitMs?: number;
   /** How long a voter waits for a better vote when a quorum agrees but not everybody does (E3). */
   readonly finalizeMs: number;
   /**

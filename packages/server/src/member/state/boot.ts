@@ -34,13 +34,14 @@ const TAIL_ENTRIES = { standalone: 1024, ensemble: 4096 };
 
 export function coreConfigOf(options: ServerOptions, sid: number, logger: Logger): CoreConfig {
   const { ensemble, tickTimeMs, frameBytesMax } = options;
+  const { initLimit = 10, syncLimit = 5, electionTimeoutMs } = ensemble ?? {};
   const configuration = configurationOf(ensemble?.members ?? [{ sid, role: "participant", weight: 1, group: 0 }]);
   return {
     sid,
     configuration: ensemble === undefined ? configuration : { ...configuration, data: dataOf(ensemble.members) },
     guests: options.reconfigEnabled || options.autoJoin === true,
     replacesDisks: options.replaceDisks !== false,
-    timeouts: timeoutsOf(tickTimeMs, ensemble?.initLimit ?? 10, ensemble?.syncLimit ?? 5, ensemble?.electionTimeoutMs),
+    timeouts: { ...timeoutsOf(tickTimeMs, initLimit, syncLimit, electionTimeoutMs), commitMs: syncLimit * tickTimeMs },
     limits: {
       ...DEFAULT_LIMITS,
       uncommittedEntries: 16_384,
