@@ -22,7 +22,7 @@ vi.mock("lmdb", async (original) => {
   const open = (options: import("lmdb").RootDatabaseOptionsWithPath) => {
     // LMDB must not enlarge its mapping while its descriptors are broken.
     const root = lmdb.open({ ...options, mapSize: 2 ** 26 });
-    faults.intercept(root, realpathSync(join(options.path as string, "data.mdb")));
+    if (!options.readOnly) faults.intercept(root, realpathSync(join(options.path as string, "data.mdb")));
     return root;
   };
   return { ...lmdb, open };
