@@ -38,6 +38,14 @@ describe("the memory budget", () => {
     },
   );
 
+  it("the memory budget allows larger commits only above 256 MiB", () => {
+    const stages = [192, 256, 512, 1024].map((mebibytes) => {
+      const { dirtyBytesMax = 0, uncommittedBytesMax = 0 } = budgetOf(container(mebibytes), {}).bounds;
+      return Math.round(dirtyBytesMax / uncommittedBytesMax);
+    });
+    expect(stages).toEqual([1, 1, 2, 2]);
+  });
+
   it("the memory budget gives containers what the manual says", () => {
     const manual = readFileSync(new URL("../../../apps/docs/pages/capacity.md", import.meta.url), "utf8");
     const budgets = [256, 512, 1024, 8192].map((mebibytes) => {

@@ -32,6 +32,8 @@ const REPLY_CACHE = { share: 1 / 16, bytesMin: 8 * MIB, bytesMax: 512 * MIB };
  * stages do not grow beyond their usual bounds: a longer queue would add latency, and no throughput.
  */
 const WRITE_SHARE = 0.03;
+/** Larger commits save CPU time. In this much memory, they would take the 20 MiB that a backup needs beside them. */
+const SMALL_BYTES = 256 * MIB;
 
 type Shared = keyof typeof SHARES;
 
@@ -75,7 +77,8 @@ export function budgetOf(
   };
   const stage = Math.floor(WRITE_SHARE * shared);
   const within = (usual: number, stages = 1) => Math.min(usual, Math.floor(stages * stage));
-  const dirtyBytesMax = Math.min(within(DEFAULT_BOUNDS.dirtyBytesMax, 2), Math.floor(0.1 * heap));
+  const dirtyStages = Math.min(2, Math.max(1, processBytes / SMALL_BYTES));
+  const dirtyBytesMax = Math.min(within(DEFAULT_BOUNDS.dirtyBytesMax, dirtyStages), Math.floor(0.1 * heap));
   return {
     options,
     bounds: {
