@@ -203,6 +203,18 @@ describe("a stalled reader", () => {
     expect(disk.logged.filter((line) => line.startsWith("disk space in"))).toEqual([]);
   });
 
+  // kills mutation: growth-is-not-harmless
+  it("a stalled reader leaves the reserve alone when it is opened right after a large delete", async () => {
+    await using disk = await diskOf(40).open({ lowBytes: 8 * MIB });
+    await disk.fill(3000);
+    await disk.write([...disk.rows.keys()].slice(-2500).map((key) => [key, undefined]));
+    const { stateBytes } = disk.engine.sizes();
+    disk.engine.state.snapshot({ onExpired: () => {} });
+    const chance = new Chance(1);
+    for (let round = 0; round < 60; round++) await scatter(disk, chance, 200);
+    expect(disk.engine.sizes().stateBytes - stateBytes).toBeLessThan(2 * MIB);
+  });
+
   it("a stalled reader expires when it is opened during a commit that needs the pages it holds", async () => {
     await using disk = await diskOf(24).open({ lowBytes: 8 * MIB });
     await disk.fill(400);

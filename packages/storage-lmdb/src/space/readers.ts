@@ -65,10 +65,12 @@ export class Readers {
         if (headroomBytes < 0) reader.expire();
         continue;
       }
-      if (reader.harmlessBytes > -step) continue;
       const { usedBytes, freeBytes } = reader.pagesAtStart;
       const { pages } = state;
       const heldBytes = Math.max(0, pages.freeBytes - freeBytes - Math.max(0, usedBytes - pages.usedBytes));
+      // The reader also pins what the last commits before it have freed, and only the file's growth shows that.
+      // mutation: growth-is-not-harmless
+      if (reader.harmlessBytes > -step && heldBytes < step) continue;
       // A copy must begin while it still fits, with space for what commits write meanwhile.
       const spareBytes = headroomBytes - usedBytes - Math.max(step, usedBytes / 4);
       const isDue = heldBytes > Math.min(Math.max(usedBytes, 4 * step), spareBytes / 2);
