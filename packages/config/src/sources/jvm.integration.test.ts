@@ -107,8 +107,9 @@ describe("the scripts beside zoo.cfg", () => {
     ["set -u", "set -u\nJVMFLAGS=$SECURITY", "java.env:2"],
     ["set -e and a command", "set -e\nJVMFLAGS=$(cat /none)", "java.env:2"],
     ["a missing file of options", "[ -r /none ] || exit 1\nJVMFLAGS=@/none", "/none cannot be read"],
-    ["exit before it drops a protection", `JVMFLAGS=${DEMAND}=hunter2\nexit\nJVMFLAGS=-Xmx1g`, "java.env:1"],
-    ["set -e before it overwrites a variable", `set -e\nA=${DEMAND}=eu\nfalse\nA=-Da\nJVMFLAGS=$A`, "java.env:2"],
+    ["exit before it drops a protection", `JVMFLAGS=${DEMAND}=hunter2\nexit\nJVMFLAGS=-Xmx1g`, "java.env:3"],
+    ["exit before it drops a file of options", "JVMFLAGS=@$ZOOCFGDIR/options\nexit\nJVMFLAGS=-Xmx1g", "java.env:3"],
+    ["set -e before it overwrites a variable", `set -e\nA=${DEMAND}=eu\nfalse\nA=-Da\nJVMFLAGS=$A`, "java.env:5"],
     ["a syntax error in an include", `. "$(echo $ZOOCFGDIR)/bro"ken\n${SET}`, "broken:1"],
     ["a syntax error in the flags", `${SET}\nJVMFLAGS="-Da=hunter2`, "java.env:2"],
   ])("a script that fails by %s stops the start for good, whichever script it is", (_, script, place) => {

@@ -41,13 +41,13 @@ export function evaluateScripts(file: NamedFile, input: ConfigurationInput, eval
   const debian = flagsAfter(admitted(join(directory, "environment"), ["JAVA_OPTS"]), ["JAVA_OPTS"], []);
   const own = ["zookeeper-env.sh", "java.env"].flatMap((name) => admitted(join(directory, name)));
   const flags = [...debian, ...flagsAfter(own, evaluation.names, evaluation.inherited)];
-  const off = seen.flatMap((script) => [...protectionsOff(script, flags, settings)].map(({ text }) => text)).join(", ");
+  const off = seen.flatMap((script) => [...protectionsOff(script, flags, settings)]).join(", ");
   if (off)
     findings.push(warning("JVM_SCRIPT_PROTECTION_OFF", `a script names a protection that is not in force: ${off}`));
   return { flags, findings };
 
   /** The files that a script includes by a literal path, or from its own directory. */
-  function includedBy(path: string, text: string): Script[] {
+  function includedBy({ path, text }: Script): Script[] {
     return [...text.replace(/^\s*#.*/gm, "").matchAll(INCLUDE)]
       .map(([, word = ""]) => resolve(dirname(path), word.replace(/["';]/g, "").replace(/^\$\{?ZOOCFGDIR\}?/, ".")))
       .filter((at) => existsSync(at) && statSync(at).isFile() && statSync(at).size > 0)
@@ -64,11 +64,10 @@ export function evaluateScripts(file: NamedFile, input: ConfigurationInput, eval
     const [isDebians, stats] = [basename(path) === "environment", existsSync(path) ? statSync(path) : undefined];
     const found = stats?.isFile() === false ? undefined : read(path);
     if (found === undefined || (found.text === undefined && found.missing)) return [];
-    const text = found.text?.replace(/^\uFEFF|\r$|\0/gm, "") ?? "";
-    const script = { path, text };
+    const script = { path, text: found.text?.replace(/^\uFEFF|\r$|\0/gm, "") ?? "" };
     // Other programs have files with the name `environment` too, and only root needs to read that of a systemd unit.
     if (isDebians && found.text !== undefined && !/JAVA_OPTS|-Dzookeeper\./.test(script.text)) return [];
-    seen.push(script, ...includedBy(path, text));
+    seen.push(script, ...includedBy(script));
     if (!isDebians && variables.ZOOENVDIR && resolve(variables.ZOOENVDIR) === directory) return [];
 
     if (evaluation.isIgnored)
@@ -117,12 +116,7 @@ export function evaluateScripts(file: NamedFile, input: ConfigurationInput, eval
     const all = [...kept, ...(lists.at(-1) ?? [])].map((flag) => origins.get(flag.word) ?? flag);
     // The commands that were left out may be the condition for weakening a protection.
     const counts = (flag: Flag) => isExact || before.includes(flag) || effectOf(...propertyIn(flag)) !== "weakens";
-    const result = all.filter((flag, at) => counts(flag) && all.lastIndexOf(flag) === at);
-    // They may also be the condition for an assignment that drops a protection.
-    const off = isExact || obstacle ? [] : scripts.flatMap((script) => [...protectionsOff(script, result, settings)]);
-    const lost = off.find(({ isOverridden }) => !isOverridden);
-    if (lost) findings.push(refusal(`${paths}`, `${run.cut}, and ${lost.text} is not in force`, run.isTransient));
-    return result;
+    return all.filter((flag, at) => counts(flag) && all.lastIndexOf(flag) === at);
   }
 }
 
@@ -131,9 +125,7 @@ function refusal(place: string, why: string, isTransient = false): Finding {
   return problem({ key: "", value: "", place, source: "file", ...(isTransient && { isTransient }) }, message);
 }
 
-function realOf(path: string): string {
-  return existsSync(path) ? realpathSync(path) : path;
-}
+const realOf = (path: string): string => (existsSync(path) ? realpathSync(path) : path);
 
 /** zkEnv.sh has the same rule. */
 function isStrangers(script: string, config: string): boolean {

@@ -30,7 +30,7 @@ export function plainValues(scripts: readonly Script[], given: Variables, names:
     name in given && !/^ZOO/.test(name) ? ` ${name} ` : " ";
   const touched = new Set(others.flatMap(({ text }) => text.replace(/\$(\w+)|\$\{(\w+)\}/g, ifGiven).split(/\W/)));
   const values = new Map(Object.entries<string | undefined>({ UID: `${process.getuid?.()}`, ...given }));
-  const [stages, isExact] = [[] as Variables[], others.length === 0];
+  const [stages, earlier, isExact] = [[] as Variables[], new Map<string, string | undefined>(), others.length === 0];
   const expand = (_: string, escaped?: string, bare?: string, name = bare ?? "", fallback?: string) => {
     // A script may have ended just because this variable is missing.
     const missing = fallback ?? (isExact || names.includes(name) ? "" : UNKNOWN);
@@ -40,8 +40,12 @@ export function plainValues(scripts: readonly Script[], given: Variables, names:
     literal ?? bare.replace(EXPANDED, expand);
   for (const commands of parsed) {
     for (const { place, text, isOpaque, assignments } of commands) {
-      for (const [, name = "", appends, value = ""] of assignments ?? [])
-        values.set(name, ((appends && values.get(name)) ?? "") + value.replace(PART, unquote));
+      // Any other command may have ended the shell, so no later assignment may drop what the scripts had set by then.
+      if (!assignments) for (const [name, value] of values) if (value !== given[name]) earlier.set(name, value);
+      for (const [, name = "", appends, value = ""] of assignments ?? []) {
+        const next = ((appends && values.get(name)) ?? "") + value.replace(PART, unquote);
+        values.set(name, next.includes(earlier.get(name) ?? "") ? next : UNKNOWN);
+      }
       // ZOOCFGDIR decides which java.env runs.
       const wanted = /\bZOOCFGDIR:?=/.test(text) ? [...names, "ZOOCFGDIR"] : names;
       const isLost = (name: string) => !assignments || values.get(name)?.includes(UNKNOWN);

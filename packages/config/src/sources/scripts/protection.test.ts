@@ -34,6 +34,5 @@ it.each<[string, text: string, flag: string, setting: string | undefined, isOff:
   ["for the client", `export CLIENT_JVMFLAGS="-Da ${SASL}=true"`, "", undefined, false],
 ])("only a protection that is off is reported: one %s", (_, text, word, setting, isOff) => {
   const settings = new Map(setting === undefined ? [] : [["sessionRequireClientSASLAuth", setting]]);
-  const off = [...protectionsOff({ path: "env", text }, [{ word }], settings)];
-  expect(off.map((each) => each.text)).toEqual(isOff ? [`${SASL} (env:1)`] : []);
+  expect([...protectionsOff({ path: "env", text }, [{ word }], settings)]).toEqual(isOff ? [`${SASL} (env:1)`] : []);
 });

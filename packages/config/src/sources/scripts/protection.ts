@@ -41,7 +41,7 @@ export function* protectionsOff({ path, text }: Script, flags: Words, settings: 
       const fallback = isSetting(key) && valueForOn(key) !== undefined ? SETTINGS[key].fallback : undefined;
       const effective = settings.get(key) ?? properties.get(name) ?? fallback ?? "";
       if (effectOf(name, value) === "protects" && effectOf(name, effective) !== "protects")
-        yield { text: `-D${name} (${path}:${at + 1})`, isOverridden: settings.has(key) };
+        yield `-D${name} (${path}:${at + 1})`;
     }
 }
 
