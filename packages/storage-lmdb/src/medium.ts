@@ -542,7 +542,10 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     const wasPlaceholder = this.#lacksState;
     await state.retire();
     if (wasPlaceholder) await this.#removeState(join(this.name, NO_STATE));
-    await this.#removeState(stateDirectory(this.name, number));
+    // Any other meta record at that path may still name this state.
+    const isInPlace = await this.#meta.isAt(this.#parts.files, join(this.name, "meta")).catch(() => false);
+    // mutation: state-of-a-copy-stays
+    if (isInPlace) await this.#removeState(stateDirectory(this.name, number));
     this.#leaving.delete(state);
     this.diskSpace.measureSoon();
   }

@@ -319,6 +319,16 @@ describe("an engine whose state is touched", () => {
     expect([again.state.applied.index, again.state.get(0, Buffer.of(10))?.[0]]).toEqual([2, 1]);
   });
 
+  // kills mutation: state-of-a-copy-stays
+  it("a compaction leaves the state that a copy of the meta record names", async () => {
+    await using engine = await open();
+    await append(engine, 6);
+    await commit(engine);
+    TOUCHES["replaced by a copy"]?.(join(directory, "meta"));
+    expect(await engine.compact?.()).toBeUndefined();
+    expect(readdirSync(directory).filter((name) => name.startsWith("state"))).toEqual(["state", "state.1"]);
+  });
+
   it("an engine whose run was truncated ends, since the run's rows are gone", async () => {
     const rig = await new RunRig(directory, { runLimits: IDLE_SWEEP }).open();
     await using engine = rig.engine;
