@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { Cluster, ensembleOf } from "../test/cluster.ts";
 import { TIMEOUTS } from "../test/lone.ts";
+import { Stall } from "./stall.ts";
 
 /** Server 3 leads. */
 function started(limits = {}, timeouts = TIMEOUTS): Cluster {
@@ -56,6 +57,16 @@ describe("a leader whose heartbeats arrive", () => {
       return timeouts;
     });
     expect(waited).toEqual([4, 8, 4, 4]);
+  });
+
+  it("§6.3 keeps a doubled syncLimit until commits have been timely for that long", () => {
+    const stall = new Stall({ ...TIMEOUTS, commitMs: 60_000 });
+    stall.onFailure("a commit");
+    const limits = [119_000, 2000].map((forMs) => {
+      for (let ms = 0; ms < forMs; ms += TIMEOUTS.heartbeatMs) stall.onHeartbeat(59_000);
+      return stall.writeLimitMs;
+    });
+    expect(limits).toEqual([120_000, 60_000]);
   });
 
   it("§6.3 gives way if entries are committed all the time, but ever later", () => {

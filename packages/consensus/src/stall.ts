@@ -51,9 +51,9 @@ export class Stall {
 
   /** T is reset once the first T has sufficed for T. */
   onHeartbeat(ageMs: number): void {
-    this.timelyMs = ageMs > TIMEOUTS * this.timeouts.electionMs ? 0 : this.timelyMs + this.timeouts.heartbeatMs;
+    this.timelyMs = ageMs > this.writeLimitMs / 2 ** this.doublings ? 0 : this.timelyMs + this.timeouts.heartbeatMs;
     // mutation: limit-resets
-    if (this.timelyMs > this.limitMs) this.doublings = 0;
+    if (this.timelyMs > this.writeLimitMs) this.doublings = 0;
   }
 
   /** T is also reset after as long without leading as eight others may take to fail. */

@@ -1,4 +1,4 @@
-/** `timeoutMs` is a contract of every recipe: nothing is granted after it, and no call waits beyond it. */
+/** `timeoutMs` is a contract of every recipe: nothing is granted after it, and only a write in flight outlasts it. */
 import { type Client, isCoordinationError } from "@rookery/client";
 import { describe, expect, it, vi } from "vitest";
 import * as recipes from "../src/index.ts";

@@ -53,7 +53,9 @@ export interface EnsembleOptions {
   readonly multiAddress?: boolean;
   /** How many ticks a follower may synchronise without progress. */
   readonly initLimit: number;
-  /** After how many ticks a silent peer is given up. This also bounds `electionTimeoutMs`. */
+  /**
+   * After how many ticks a silent peer, or a leader whose write waits, is given up. This bounds `electionTimeoutMs`.
+   */
   readonly syncLimit: number;
   /**
    * How long a leader may be silent before it is considered dead, in milliseconds. Undefined means 2000, or less when

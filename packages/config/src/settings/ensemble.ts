@@ -123,7 +123,7 @@ export const ENSEMBLE = {
     group: "Ensemble",
     to: "ensemble.syncLimit",
     fallback: `${ENSEMBLE_DEFAULTS.syncLimit}`,
-    help: "Ticks for which a server may be unresponsive before it is disconnected. electionTimeout is shorter.",
+    help: "Ticks for which a server may be unresponsive before it is disconnected, and a write may wait before its leader gives way. electionTimeout is shorter.",
   }),
   electionTimeout: setting(wholeNumber("ms", ELECTION_TIMEOUT_MIN_MS), {
     group: "Ensemble",

@@ -21,7 +21,8 @@ export interface WaitOptions {
   readonly signal?: AbortSignal | undefined;
   /**
    * How long to wait, in milliseconds from 0. After that the call fails with `TIMEOUT`, and is granted nothing.
-   * Default: no limit. Calls that release, leave or close have one of their own.
+   * Default: no limit. Calls that release, leave or close have one of their own. A write in flight that must not be
+   * repeated, as of `offer`, gets 250 ms more for its reply.
    *
    * Once a caller has timed out in a lock's queue of five or more, the client's other waiters may fail up to 40%
    * earlier, and at most a second, which keeps an overloaded lock serving. A `signal` has no such protection.

@@ -9,6 +9,10 @@ import { DEFAULT_OPTIONS } from "../../options.ts";
 import { bootOf, coreConfigOf } from "./boot.ts";
 import { Replication, type ReplicationEvents, type StateMachine } from "./replication.ts";
 
+it("the core lets a write wait for syncLimit ticks", () => {
+  expect(coreConfigOf({ ...DEFAULT_OPTIONS, tickTimeMs: 7000 }, 1, SILENT).timeouts.commitMs).toBe(35_000);
+});
+
 describe("entries", () => {
   it("entries are applied in order, each once, and only when they are durable", async () => {
     const { replication, machine, engine, settle } = await alone();
