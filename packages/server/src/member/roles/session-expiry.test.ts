@@ -289,6 +289,14 @@ describe("a server's lease", () => {
   });
 
   // kills mutation: lease-needs-reports
+  it("a server whose reports stop arriving loses its lease, so a dead client's session ends", async () => {
+    const { cluster, leader, follower, livesAt } = await start(4000);
+    await cluster.advance(1000);
+    cluster.network.pass = (message, from) => (from === follower && "coveredAt" in message ? undefined : message);
+    // The manual's limit for a stalled connection.
+    expect(await cluster.until(() => !livesAt(leader))).toBeLessThan(2 * 4000 + 2 * 2000 + 6000);
+  });
+
   it("a server whose reports never arrive gets no lease, so a dead client's session ends", async () => {
     const { cluster, leader, follower, livesAt } = await start(4000);
     cluster.network.pass = (message) => ("coveredAt" in message ? undefined : message);
