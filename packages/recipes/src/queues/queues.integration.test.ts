@@ -199,7 +199,7 @@ describe("a queue", () => {
     const queue = textQueue(client);
     await queue.offer("a");
     server.pause();
-    await expect(queue.offer("b", { timeoutMs: 10 })).rejects.toMatchObject({ code: "TIMEOUT", outcome: "unknown" });
+    await expect(queue.offer("b", { timeoutMs: 0 })).rejects.toMatchObject({ code: "TIMEOUT", outcome: "unknown" });
     server.resume();
     await queue.offer("c");
     expect([await queue.poll(), await queue.poll(), await queue.poll(), await queue.poll()]).toEqual([
