@@ -53,11 +53,12 @@ const COLUMNS: readonly Column<Result>[] = [
   ["slowest quiet request, ms", "less", (result) => Math.max(result.slowestReadMs, result.slowestWriteMs)],
 ];
 
-/** None unless both systems have a result. */
+/** None unless both systems have a result. A run that stalled has skipped steps, so only its incidents compare. */
 export function readingsOfScenario({ scenario, zookeeper, rookery }: Comparison): Reading[] {
   if (typeof zookeeper !== "object" || typeof rookery !== "object") return [];
   const isCold = zookeeper.cpu.compilerShare > COLD_SHARE;
-  return readingsOf(scenario.name, [zookeeper, rookery], COLUMNS).map((reading) => ({ ...reading, isCold }));
+  const columns = zookeeper.incidents.stalls + rookery.incidents.stalls > 0 ? COLUMNS.slice(0, 1) : COLUMNS;
+  return readingsOf(scenario.name, [zookeeper, rookery], columns).map((reading) => ({ ...reading, isCold }));
 }
 
 export function summary(comparisons: readonly Comparison[]): string {
