@@ -109,6 +109,9 @@ describe("the scripts beside zoo.cfg", () => {
     ["a missing file of options", "[ -r /none ] || exit 1\nJVMFLAGS=@/none", "/none cannot be read"],
     ["exit before it drops a protection", `JVMFLAGS=${DEMAND}=hunter2\nexit\nJVMFLAGS=-Xmx1g`, "java.env:3"],
     ["exit before it drops a file of options", "JVMFLAGS=@$ZOOCFGDIR/options\nexit\nJVMFLAGS=-Xmx1g", "java.env:3"],
+    ["exit before it extends a word", "JVMFLAGS=@$ZOOCFGDIR/options\nexit\nJVMFLAGS+=.dev", "java.env:3"],
+    ["exit before it changes a protection", `JVMFLAGS=${DEMAND}=hunter2; exit; JVMFLAGS+=" ${DEMAND}=b"`, "two values"],
+    ["exit before another variable does", `JVMFLAGS=${DEMAND}=a; exit; SERVER_JVMFLAGS=${DEMAND}=b`, "two values"],
     ["set -e before it overwrites a variable", `set -e\nA=${DEMAND}=eu\nfalse\nA=-Da\nJVMFLAGS=$A`, "java.env:5"],
     ["a syntax error in an include", `. "$(echo $ZOOCFGDIR)/bro"ken\n${SET}`, "broken:1"],
     ["a syntax error in the flags", `${SET}\nJVMFLAGS="-Da=hunter2`, "java.env:2"],
@@ -123,6 +126,11 @@ describe("the scripts beside zoo.cfg", () => {
   it("a script that is cut short weakens no protection", () => {
     const script = `[ "$STAGE" = test ] || exit\nJVMFLAGS="-Dzookeeper.skipACL=yes ${DEMAND}=eu"`;
     expect(started(inputOf(script)).values).toEqual({ ensembleAuthName: ["eu"] });
+  });
+
+  it("a script that is cut short may repeat a protection, and override another flag", () => {
+    const script = `JVMFLAGS="${DEMAND}=eu -Dzookeeper.maxCnxns=1"; exit; JVMFLAGS+=" ${DEMAND}=eu -Dzookeeper.maxCnxns=7"`;
+    expect(started(inputOf(script)).values).toEqual({ ensembleAuthName: ["eu"], maxCnxns: 7 });
   });
 
   it("a flag may switch off the protection of a script that is cut short", () => {

@@ -114,7 +114,11 @@ export function evaluateScripts(file: NamedFile, input: ConfigurationInput, eval
     // A script that overwrites a variable removes only those flags of another origin that would disable ACLs.
     const kept = [...before, ...((moved && lists[1]) ?? [])].filter((flag) => !DISABLES_ACLS.test(propertyIn(flag)[0]));
     const all = [...kept, ...(lists.at(-1) ?? [])].map((flag) => origins.get(flag.word) ?? flag);
-    // The commands that were left out may be the condition for weakening a protection.
+    // The commands that were left out may be the condition for changing a protection, or for weakening one.
+    const protections = isExact ? [] : all.map(propertyIn).filter((property) => effectOf(...property) === "protects");
+    const last = new Map(protections);
+    const [changed] = protections.find(([name, value]) => last.get(name) !== value) ?? [];
+    if (changed) findings.push(refusal(`${paths}`, `${run.cut}, and -D${changed} has two values`, run.isTransient));
     const counts = (flag: Flag) => isExact || before.includes(flag) || effectOf(...propertyIn(flag)) !== "weakens";
     return all.filter((flag, at) => counts(flag) && all.lastIndexOf(flag) === at);
   }

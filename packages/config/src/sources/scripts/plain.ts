@@ -40,11 +40,11 @@ export function plainValues(scripts: readonly Script[], given: Variables, names:
     literal ?? bare.replace(EXPANDED, expand);
   for (const commands of parsed) {
     for (const { place, text, isOpaque, assignments } of commands) {
-      // Any other command may have ended the shell, so no later assignment may drop what the scripts had set by then.
+      // Any other command may have ended the shell, so no later assignment may drop a word that was set by then.
       if (!assignments) for (const [name, value] of values) if (value !== given[name]) earlier.set(name, value);
       for (const [, name = "", appends, value = ""] of assignments ?? []) {
         const next = ((appends && values.get(name)) ?? "") + value.replace(PART, unquote);
-        values.set(name, next.includes(earlier.get(name) ?? "") ? next : UNKNOWN);
+        values.set(name, wordsOf(earlier.get(name)).every((word) => wordsOf(next).includes(word)) ? next : UNKNOWN);
       }
       // ZOOCFGDIR decides which java.env runs.
       const wanted = /\bZOOCFGDIR:?=/.test(text) ? [...names, "ZOOCFGDIR"] : names;
@@ -56,6 +56,8 @@ export function plainValues(scripts: readonly Script[], given: Variables, names:
   }
   return { stages, isExact };
 }
+
+const wordsOf = (value = ""): string[] => value.match(/\S+/g) ?? [];
 
 function* commandsOf({ path, text: script }: Script) {
   const code = script.replace(COMMENT, "$1");
