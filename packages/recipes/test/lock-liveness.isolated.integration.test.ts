@@ -186,6 +186,17 @@ describe("the round trips of an uncontended lock on a new key, with its release"
   );
 });
 
+it("a handover of a mutex takes two round trips, also in a long queue of many clients", () =>
+  inVirtualTime(SEED, async ({ client, sleep }) => {
+    const clients = await Promise.all(times(40, () => client(100, 0)));
+    const lease = await new Mutex(await client(100, 0), "/l").acquire();
+    const granted = clients.map((zk) => new Mutex(zk, "/l").withLock(() => performance.now()));
+    await sleep(1000);
+    const startMs = performance.now();
+    await lease.release();
+    expect(Math.round((Math.max(...(await Promise.all(granted))) - startMs) / 100)).toBe(2 * clients.length);
+  }));
+
 // kills mutation: short-terms
 describe("terms of leadership", () => {
   type Candidate = (zk: Client, lead: () => Promise<void>) => { close(): Promise<void> };

@@ -126,21 +126,21 @@ export class TicketTracker {
   }
 
   /** Asks the server for the nearest ticket that blocks this one. */
-  async position(ticket: OwnTicket): Promise<Position> {
-    let position = await this.byEarlierListing(ticket);
+  async position(ticket: OwnTicket, deleted?: string): Promise<Position> {
+    let position = await this.byEarlierListing(ticket, deleted);
     while (position === undefined) position = await this.byNewListing(ticket);
     return position;
   }
 
-  /** Undefined if a new listing is cheaper, or necessary. */
-  private async byEarlierListing(ticket: OwnTicket): Promise<Position | undefined> {
+  /** Undefined if a new listing is cheaper, or necessary. `deleted` is the znode whose deletion woke the ticket. */
+  private async byEarlierListing(ticket: OwnTicket, deleted: string | undefined): Promise<Position | undefined> {
     const { listing, own } = this;
     listing?.extend(ticket.name, (name) => own[indexOf(own, name)]?.name === name);
     if (listing === undefined || listing.size <= SHORT_QUEUE || !listing.has(ticket.name)) return undefined;
     const blockers = listing.blockersOf(ticket.name, ticket.isShared);
     if (blockers.length > SHORT_QUEUE) {
       const nearest = blockers.at(-1) as string;
-      if (await this.isTicket(nearest)) return { behind: nearest, isOnlyBlocker: false };
+      if (nearest !== deleted && (await this.isTicket(nearest))) return { behind: nearest, isOnlyBlocker: false };
       if (blockers.length > listing.size / NAMES_PER_CHECK) return undefined;
     }
     return this.byChecks(ticket, listing, blockers);

@@ -135,15 +135,15 @@ export class Ticket implements OwnTicket, Standing {
     const { client, path } = this.queue;
     const { signal } = this;
     try {
-      for (;;) {
+      for (let deleted: string | undefined; ; ) {
         const ahead = this.tracker.ownBlocker(this);
-        const [position] = await Promise.all([ahead === undefined ? this.position() : undefined, this.watching]);
+        const [position] = await Promise.all([ahead === undefined ? this.position(deleted) : undefined, this.watching]);
         if (signal.aborted) return "over";
         this.isNext = position === "first" || (position?.isOnlyBlocker ?? ahead?.isGranted === true);
         if (position === "first") return "first";
         if (!(await stays())) return "behind";
-        if (position !== undefined) await changed(client, childPath(path, position.behind), signal);
-        else await eitherAborted(signal, (ahead as OwnTicket).signal);
+        if (position === undefined) await eitherAborted(signal, (ahead as OwnTicket).signal);
+        else if (await changed(client, childPath(path, position.behind), signal)) deleted = position.behind;
       }
     } catch (error) {
       if (signal.aborted) return "over";
@@ -203,12 +203,12 @@ export class Ticket implements OwnTicket, Standing {
     (this.queue.leftovers ?? new Leftovers()).remove(() => this.leave());
   }
 
-  private async position(): Promise<Exclude<Position, "gone">> {
+  private async position(deleted: string | undefined): Promise<Exclude<Position, "gone">> {
     const { signal } = this;
     const position = await retryTransient(this.queue.client, signal, async () => {
       // A read-only server's list of tickets may be stale.
       await connected(this.queue.client, signal);
-      return abortable(this.tracker.position(this), signal);
+      return abortable(this.tracker.position(this, deleted), signal);
     });
     if (position === "gone") throw this.onGone();
     return position;
@@ -273,17 +273,17 @@ export async function contend<T extends object>(
   }
 }
 
-/** Resolves when the znode changes or goes, or if there is none. Also resolves when the signal is aborted. */
-async function changed(client: Client, path: string, signal: AbortSignal): Promise<void> {
+/** Waits until the znode changes or is gone, or the signal is aborted. Resolves to whether it is gone. */
+async function changed(client: Client, path: string, signal: AbortSignal): Promise<boolean> {
   const woken = new AbortController();
-  const watch = () => woken.abort();
+  const watch = ({ type }: WatchEvent) => woken.abort(type);
   const unfollow = follow(woken, [signal]);
-  const change = aborted(woken.signal);
+  const change = aborted(woken.signal).then(() => woken.signal.reason === "deleted");
   // This call is not aborted once it was sent. The watch can only be removed after the reply, and a watch on a missing
   // znode would otherwise stay.
   const reading = retryTransient(client, signal, () => client.exists(path, { watch }));
   try {
-    await Promise.race([reading.then((stat) => (stat === undefined ? undefined : change)), change]);
+    return await Promise.race([reading.then((stat) => stat === undefined || change), change]);
   } finally {
     unfollow();
     unwatchAfter(reading, client, path, watch);
