@@ -112,6 +112,7 @@ describe("the scripts beside zoo.cfg", () => {
     ["exit before it extends a word", "JVMFLAGS=@$ZOOCFGDIR/options\nexit\nJVMFLAGS+=.dev", "java.env:3"],
     ["exit before it changes a protection", `JVMFLAGS=${DEMAND}=hunter2; exit; JVMFLAGS+=" ${DEMAND}=b"`, "two values"],
     ["exit before another variable does", `JVMFLAGS=${DEMAND}=a; exit; SERVER_JVMFLAGS=${DEMAND}=b`, "two values"],
+    ["exit before it changes a variable of JAAS", 'JVMFLAGS=-Dpw=hunter2; exit; JVMFLAGS+=" -Dpw=b"', "two values"],
     ["set -e before it overwrites a variable", `set -e\nA=${DEMAND}=eu\nfalse\nA=-Da\nJVMFLAGS=$A`, "java.env:5"],
     ["a syntax error in an include", `. "$(echo $ZOOCFGDIR)/bro"ken\n${SET}`, "broken:1"],
     ["a syntax error in the flags", `${SET}\nJVMFLAGS="-Da=hunter2`, "java.env:2"],
@@ -126,6 +127,11 @@ describe("the scripts beside zoo.cfg", () => {
   it("a script that is cut short weakens no protection", () => {
     const script = `[ "$STAGE" = test ] || exit\nJVMFLAGS="-Dzookeeper.skipACL=yes ${DEMAND}=eu"`;
     expect(started(inputOf(script)).values).toEqual({ ensembleAuthName: ["eu"] });
+  });
+
+  it("a script that is cut short changes no protection of Debian's script", () => {
+    const input = inputOf(`exit\nJVMFLAGS=${DEMAND}=b`, {}, { environment: `JAVA_OPTS=${DEMAND}=a` });
+    expect(() => started(input)).toThrow(`${DEMAND} has two values`);
   });
 
   it("a script that is cut short may repeat a protection, and override another flag", () => {

@@ -10,7 +10,7 @@ import { DISABLES_ACLS } from "../../system-properties.ts";
 import { propertyOf } from "../../text/jvm-flags.ts";
 import { runInBash, type Script } from "./bash.ts";
 import { INCLUDE, plainValues } from "./plain.ts";
-import { effectOf, protectionsOff } from "./protection.ts";
+import { changedProperty, effectOf, protectionsOff } from "./protection.ts";
 
 /** A word of a JVM's command line. `fault` says why the file of options that it names cannot be read. */
 export type Flag = { readonly word: string; readonly place: string; readonly fault?: string };
@@ -36,11 +36,15 @@ export function evaluateScripts(file: NamedFile, input: ConfigurationInput, eval
   const fixed = { ZOOBINDIR: bin, ZOOBIN: bin, ZOOKEEPER_PREFIX: `${bin}/..`, JAVA_OPTS: undefined };
   const given = { ZOOCFGDIR: directory, ZOOCFG: basename(file.path), HOSTNAME: hostname(), ...variables, ...fixed };
   const [findings, seen]: [Finding[], Script[]] = [[], []];
+  const unfinished: { place: string; why: string; isTransient: boolean }[] = [];
 
   // Debian's script has a shell of its own, so that its ZOOCFGDIR does not reach ZooKeeper's scripts.
   const debian = flagsAfter(admitted(join(directory, "environment"), ["JAVA_OPTS"]), ["JAVA_OPTS"], []);
   const own = ["zookeeper-env.sh", "java.env"].flatMap((name) => admitted(join(directory, name)));
   const flags = [...debian, ...flagsAfter(own, evaluation.names, evaluation.inherited)];
+  const changed = changedProperty(flags);
+  for (const { place, why, isTransient } of changed ? unfinished : [])
+    findings.push(refusal(place, `${why}, and -D${changed} has two values`, isTransient));
   const off = seen.flatMap((script) => [...protectionsOff(script, flags, settings)]).join(", ");
   if (off)
     findings.push(warning("JVM_SCRIPT_PROTECTION_OFF", `a script names a protection that is not in force: ${off}`));
@@ -114,11 +118,8 @@ export function evaluateScripts(file: NamedFile, input: ConfigurationInput, eval
     // A script that overwrites a variable removes only those flags of another origin that would disable ACLs.
     const kept = [...before, ...((moved && lists[1]) ?? [])].filter((flag) => !DISABLES_ACLS.test(propertyIn(flag)[0]));
     const all = [...kept, ...(lists.at(-1) ?? [])].map((flag) => origins.get(flag.word) ?? flag);
-    // The commands that were left out may be the condition for changing a protection, or for weakening one.
-    const protections = isExact ? [] : all.map(propertyIn).filter((property) => effectOf(...property) === "protects");
-    const last = new Map(protections);
-    const [changed] = protections.find(([name, value]) => last.get(name) !== value) ?? [];
-    if (changed) findings.push(refusal(`${paths}`, `${run.cut}, and -D${changed} has two values`, run.isTransient));
+    // The commands that were left out may be the condition for weakening a protection, or for changing one.
+    if (!isExact) unfinished.push({ place: `${paths}`, why: `${run.cut}`, isTransient: run.isTransient === true });
     const counts = (flag: Flag) => isExact || before.includes(flag) || effectOf(...propertyIn(flag)) !== "weakens";
     return all.filter((flag, at) => counts(flag) && all.lastIndexOf(flag) === at);
   }

@@ -45,6 +45,14 @@ export function* protectionsOff({ path, text }: Script, flags: Words, settings: 
     }
 }
 
+/** A property with two values that may bear on security. Any unknown one may, because a JAAS file can refer to it. */
+export function changedProperty(flags: Words): string | undefined {
+  const properties = flags.map(({ word }) => propertyOf(word)).filter((property) => property !== undefined);
+  const last = new Map(properties);
+  const isHarmless = (key: string) => isSetting(key) && securityOf(key) === undefined;
+  return properties.find(([name, value]) => last.get(name) !== value && !isHarmless(keyOf(name)))?.[0];
+}
+
 function keyOf(name: string): string {
   const key = name.replace(/^zookeeper\./, "");
   return listOfKey(key) ?? key;
