@@ -71,13 +71,15 @@ describe("the server's own snapshots", () => {
     const engine: { space: Space; lostFile?: string | undefined } = { space: "low" };
     const watch = watchSnapshotSpace(directory, engine, SILENT);
     onTestFinished(watch.stop);
+    const [task] = timers.mock.lastCall ?? expect.fail("no check is planned");
+    // Other code in this process sets timers too.
+    const planned = () => timers.mock.results.findLast((_, at) => timers.mock.calls[at]?.[0] === task);
     /** Runs the planned check at once. Resolves to whether it has planned another. */
     const check = async () => {
-      const [task] = timers.mock.lastCall ?? expect.fail("no check is planned");
-      clearTimeout(timers.mock.results.at(-1)?.value);
+      clearTimeout((planned() ?? expect.fail("no check is planned")).value);
       timers.mockClear();
       await task();
-      return timers.mock.calls.length > 0;
+      return planned() !== undefined;
     };
     expect(await check()).toBe(false);
     await copy("snapshot.1", 20);
