@@ -2,13 +2,14 @@ import { expect, it } from "vitest";
 import { Histogram } from "./histogram.ts";
 import { CPU, type Loaded, measurePairs, RATE } from "./pairs.ts";
 
-/** It answers so many requests a millisecond on one core, and compiles on another during its first milliseconds. */
-function system(perMs: number, compilingMs = 0) {
+/** It answers so many requests a millisecond on one core, and compiles on another for `compilingMs` after `fromMs`. */
+function system(perMs: number, compilingMs = 0, fromMs = 0) {
   const slices: number[] = [];
   let runMs = 0;
   const thread = (name: string, runMs: number) => [name, { name, runMs, waitMs: 0 }] as const;
+  const compiledMs = () => Math.min(Math.max(runMs - fromMs, 0), compilingMs);
   const loaded: Loaded = {
-    usage: { sample: () => new Map([thread("main", runMs), thread("C2 CompilerThre", Math.min(runMs, compilingMs))]) },
+    usage: { sample: () => new Map([thread("main", runMs), thread("C2 CompilerThre", compiledMs())]) },
     async slice(ms) {
       slices.push(ms);
       runMs += ms;
@@ -29,6 +30,16 @@ it("gives each system one slice a round, after the JVM has stopped compiling", a
   expect(node.slices).toEqual([4000, 200, 200, 200, 200]);
   const [rate, cpu] = [{ values: [1000, 2000], isCold: false }, { values: [1000, 500] }];
   expect(readings).toMatchObject([rate, rate, cpu, cpu]);
+});
+
+it.each([
+  { steady: 60, rounds: 7, isCold: false, cpu: 1000 },
+  { steady: 4.4, rounds: 4, isCold: true, cpu: 2000 },
+])("replaces the rounds in which the JVM compiles again, within $steady s", async ({ steady, rounds, isCold, cpu }) => {
+  const jvm = system(1, 1000, 4000);
+  const readings = await measurePairs({ name: "a", quantities: [CPU] }, [jvm, system(2)], { seconds: 0.4, steady });
+  expect(jvm.slices).toHaveLength(1 + rounds);
+  expect(readings).toMatchObject(Array(2).fill({ isCold, values: [cpu, 500] }));
 });
 
 it("says so if the JVM still compiles when the warm-up's time is over", async () => {

@@ -88,23 +88,30 @@ export async function measurePairs(
   systems: readonly Loaded[],
   { seconds, steady }: Pick<PairOptions, "seconds" | "steady">,
 ): Promise<Reading[]> {
-  await warmUp(name, systems, steady);
+  const warmUpMs = await warmUp(name, systems, steady);
   const rounds: (Slice & Cpu)[][] = [];
-  while (rounds.length * sliceMs < seconds * 1000) rounds.push(await measureRound(systems, () => sliceMs, isQuiet));
+  const addRound = async () => rounds.push(await measureRound(systems, () => sliceMs, isQuiet));
+  const bySystem = () => systems.map((_, at) => rounds.map((round) => round[at] as Slice & Cpu));
+  const compiles = () => bySystem().some((slices) => compilerShareOf(slices) > COLD_SHARE);
+  while (rounds.length * sliceMs < seconds * 1000) await addRound();
+  // A JVM compiles in bursts, so it may have begun again. The oldest rounds then count as warm-up.
+  for (let ms = warmUpMs; compiles() && ms < steady * 1000; ms += sliceMs) {
+    rounds.shift();
+    await addRound();
+  }
 
-  const bySystem = systems.map((_, at) => rounds.map((round) => round[at] as Slice & Cpu));
-  const isCold = bySystem.some((slices) => compilerShareOf(slices) > COLD_SHARE);
+  const isCold = compiles();
   const readings = quantities.flatMap(({ unit, better, of }) =>
     rounds.map((round): Reading => ({ name, unit, better, values: round.map(of), isCold })),
   );
-  const totals = bySystem.map((slices) => Histogram.sum(slices.map(({ latencies }) => latencies)));
+  const totals = bySystem().map((slices) => Histogram.sum(slices.map(({ latencies }) => latencies)));
   if (totals.some(({ count }) => count < P99_SAMPLES_MIN)) return readings;
   const values = totals.map((latencies) => latencies.percentileUs(0.99) / 1000);
   return [...readings, { name, unit: "p99, ms", better: "less", values, isCold }];
 }
 
-/** Until no JVM compiles any more. The other systems get short slices meanwhile, which keep their sessions. */
-async function warmUp(name: string, systems: readonly Loaded[], secondsMax: number): Promise<void> {
+/** Resolves to the milliseconds until no JVM compiled. Warm systems get short slices, which keep their sessions. */
+async function warmUp(name: string, systems: readonly Loaded[], secondsMax: number): Promise<number> {
   progress(`${name}: warming up`);
   let cold = systems;
   let ms = 0;
@@ -114,6 +121,7 @@ async function warmUp(name: string, systems: readonly Loaded[], secondsMax: numb
     ms += WARM_UP_MS;
   } while (cold.length > 0 && ms < secondsMax * 1000);
   progress(`${name}: measuring after ${ms / 1000} s${cold.length > 0 ? ", although a JVM still compiles" : ""}`);
+  return ms;
 }
 
 /** A system's CPU time is that of the whole round, so work that it defers into another's slice counts. */
