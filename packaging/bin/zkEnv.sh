@@ -23,25 +23,42 @@ zoo_has_strangers_link() { # on the path $1, from the directory $2
   done
 }
 
-# This tells the server not to run these scripts again. Without it, the server decides whether it may start.
-export ZOOENVDIR=$ZOOCFGDIR
+unset ZOOENVDIR
+zoo_directory=$ZOOCFGDIR
+# The scripts that have run or do not exist.
+zoo_done=()
 for zoo_file in "$ZOOCFGDIR"/{zookeeper-env.sh,java.env}; do
   [[ $zoo_file != */java.env ]] || zoo_find_config
-  [ -f "$zoo_file" ] || continue
-  if zoo_has_strangers_link "${zoo_file##*/}" "${zoo_file%/*}" || zoo_is_strangers "$(readlink -f "$zoo_file")"; then
+  if [ ! -f "$zoo_file" ]; then
+    true
+  elif zoo_has_strangers_link "${zoo_file##*/}" "${zoo_file%/*}" || zoo_is_strangers "$(readlink -f "$zoo_file")"; then
     echo "$zoo_file is not run: it belongs to another user, in a directory that everybody can write to." >&2
-    unset ZOOENVDIR
+    continue
   elif LC_ALL=C grep -qsE $'^\xEF\xBB\xBF|\r$' "$zoo_file"; then
     # Bash would take a line with a BOM for an unknown command, and print it with its passwords.
-    . <(LC_ALL=C sed $'s/^\xEF\xBB\xBF//; s/\r$//; s/BASH_SOURCE/zoo_file/g' "$zoo_file")
+    zoo_text=$(LC_ALL=C sed $'s/^\xEF\xBB\xBF//; s/\r$//; s/BASH_SOURCE/zoo_file/g' "$zoo_file") || continue
+    # Called as sh, bash is in POSIX mode, and before 5.1 it cannot even parse <(...) there. The script gets that mode
+    # back, since it may rely on it: a missing include then ends the shell.
+    if [[ -o posix ]]; then zoo_text="set -o posix; $zoo_text"; fi
+    set +o posix
+    eval '. <(printf "%s\n" "$zoo_text")'
   else
     . "$zoo_file"
   fi
   # shellcheck disable=SC2181 # bash continues after a file that it cannot read or parse
-  [ $? = 0 ] || { [ -r "$zoo_file" ] && tr -d '\r' <"$zoo_file" | bash -n -O extglob 2>/dev/null; } || unset ZOOENVDIR
+  [ $? = 0 ] || { [ -r "$zoo_file" ] && tr -d '\r' <"$zoo_file" | bash -n -O extglob 2>/dev/null; } || continue
+  zoo_done+=("$zoo_file")
 done
-# If a script has changed ZOOCFGDIR, the server runs the scripts of both directories.
-[ "$ZOOCFGDIR" -ef "${ZOOENVDIR:-$ZOOCFGDIR}" ] || export -n ZOOENVDIR ZOOCFGDIR
+unset zoo_text
 export JVMFLAGS SERVER_JVMFLAGS CLIENT_JVMFLAGS
 zoo_find_config
 : "${ZOO_LOG_DIR:=${ZOOBINDIR%/*}/logs}"
+
+# ZOOENVDIR tells the server not to run the scripts again. It is set last, so that after any failure above the server
+# runs them itself, and decides whether it may start.
+if [ ! "$ZOOCFGDIR" -ef "$zoo_directory" ]; then
+  # A script has changed ZOOCFGDIR, so the server runs the scripts of both directories.
+  export -n ZOOCFGDIR
+elif [ "${#zoo_done[@]}" = 2 ]; then
+  export ZOOENVDIR=$zoo_directory
+fi

@@ -2,6 +2,11 @@
 # Starts, stops and queries a server, with the commands, environment variables and output that scripts expect of ZooKeeper's zkServer.sh.
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname "$(readlink -f "$0")")/zkEnv.sh"
+# Without a configuration, the server would start with its defaults, which admit everybody.
+# shellcheck disable=SC2181 # with || on the line above, set -e would have no effect in the operator's scripts
+[ $? = 0 ] || exit 1
+# The operator's scripts may have set these options, for which the commands below are not written.
+set +o errexit +o nounset +o noclobber +o pipefail
 
 rookery=$ZOOBINDIR/rookery
 case ${2:-} in

@@ -8,6 +8,9 @@ need_java
 need_target
 need_kdc
 fetch_jars
+# The bash of RHEL 8. The subshell keeps it off the PATH.
+(fetch_by_conda old-bash bash=4.4) || exit
+export OLD_BASH=$cache/old-bash/bin/bash
 [ -n "${ZOOKEEPER_SCRIPTS:-}" ] || fetch_source
 cd "$interop"
 exec node_modules/.bin/vitest run --config authentication/vitest.config.ts "$@"

@@ -1,16 +1,17 @@
 /** For each pair of `zookeeper-env.sh` and `java.env`: which settings does the server get? */
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are texts for a shell
-import { chmodSync, cpSync, mkdirSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { run } from "@rookery/testkit/process";
 import { rookeryCommand } from "@rookery/testkit/server";
 import { testDirectory } from "@rookery/testkit/vitest";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 
 /** Settings that take any text, and a number. */
 const [A, B, N] = ["-Dzookeeper.letAnySaslUserDoX", "-Dzookeeper.ensembleAuthName", "-Djute.maxbuffer"];
 
 const SCRIPTS = process.env.ZOOKEEPER_SCRIPTS ?? `${process.env.ZOOKEEPER_SOURCE}/bin`;
+const OUR_SCRIPTS = join(import.meta.dirname, "../../../packaging/bin");
 
 /** The files of every installation, beside the scripts of a row. */
 const FILES = {
@@ -70,24 +71,70 @@ const ROWS: Readonly<Record<string, Row>> = {
   "a file of VM options in an argument file": ["JVMFLAGS=@conf/nested.options"],
 };
 
-it.each(Object.entries(ROWS))("script: %s", async (_, [javaEnv, zookeeperEnv = "", variables = {}]) => {
+/** As `sh`, bash is in POSIX mode. run.sh installs the old one. */
+const BASHES = { "this machine's bash": "/bin/bash", "bash 4.4": `${process.env.OLD_BASH}` };
+const SHELLS = Object.entries(BASHES).flatMap(([bash, path]) => ["bash", "sh"].map((name) => ({ bash, name, path })));
+
+/** An installation in which `bin` has ZooKeeper's scripts, and `shells` has the shell under both names. */
+function install([javaEnv, zookeeperEnv = "", variables = {}]: Row, shell = "/bin/bash") {
   const root = testDirectory();
-  for (const [name, text] of Object.entries({
-    ...FILES,
-    "conf/java.env": javaEnv,
-    "conf/zookeeper-env.sh": zookeeperEnv,
-  })) {
+  const write = (name: string, text: string): void => {
     mkdirSync(dirname(join(root, name)), { recursive: true });
-    writeFileSync(join(root, name), text);
-  }
-  chmodSync(join(root, "jdk/bin/java"), 0o755);
+    writeFileSync(join(root, name), text, { mode: 0o755 });
+  };
+  const files = { ...FILES, "conf/java.env": javaEnv, "conf/zookeeper-env.sh": zookeeperEnv };
+  for (const [name, text] of Object.entries(files)) write(name, text);
   cpSync(SCRIPTS, join(root, "bin"), { recursive: true });
-  const options = { cwd: root, env: { ...variables, JAVA_HOME: join(root, "jdk"), JMXDISABLE: "true" } };
-  const java = await run(["bash", `${root}/bin/zkServer.sh`, "--config", `${root}/conf`, "start-foreground"], options);
-  const shown = await run(rookeryCommand(["serve", "--show-config", "--config", `${root}/conf/zoo.cfg`]), options);
-  const entriesOf = (text: string, pattern: RegExp) =>
-    Object.fromEntries([...text.matchAll(pattern)].map(([, key, value]) => [key, value]));
-  const zookeeper = entriesOf(java.stderr, /^ {4}(?:zookeeper\.(?!log\.)|(?=jute\.))(\S+) = (.*)/gm);
-  expect(zookeeper, java.stderr).not.toEqual({});
-  expect(entriesOf(shown.stdout, /^(?!dataDir)([\w.]+)=(.*)/gm), shown.stderr).toEqual(zookeeper);
+  mkdirSync(join(root, "shells"));
+  for (const name of ["bash", "sh"]) symlinkSync(shell, join(root, "shells", name));
+  const PATH = `${root}/shells:${process.env.PATH}`;
+  const options = { cwd: root, env: { ...variables, PATH, JAVA_HOME: join(root, "jdk"), JMXDISABLE: "true" } };
+  const show = rookeryCommand(["serve", "--show-config"]);
+  return {
+    write,
+    zkServer: (name: string) =>
+      run([name, `${root}/bin/zkServer.sh`, "--config", `${root}/conf`, "start-foreground"], options),
+    serve: () => run([...show, "--config", `${root}/conf/zoo.cfg`], options),
+    /** Puts our scripts in the place of ZooKeeper's. The server shows its settings instead of serving. */
+    migrate(): void {
+      cpSync(OUR_SCRIPTS, join(root, "bin"), { recursive: true });
+      write("bin/rookery", `#!/bin/sh\nshift\nexec ${show.map((word) => `'${word}'`).join(" ")} "$@"\n`);
+    },
+  };
+}
+
+const entriesOf = (text: string, pattern: RegExp) =>
+  Object.fromEntries([...text.matchAll(pattern)].map(([, key, value]) => [key, value]));
+const propertiesIn = (stderr: string) => entriesOf(stderr, /^ {4}(?:zookeeper\.(?!log\.)|(?=jute\.))(\S+) = (.*)/gm);
+const settingsIn = (stdout: string) => entriesOf(stdout, /^(?!dataDir)([\w.]+)=(.*)/gm);
+
+it.each(Object.entries(ROWS))("script: %s", async (_, row) => {
+  const { zkServer, serve } = install(row);
+  const java = await zkServer("bash");
+  const shown = await serve();
+  expect(propertiesIn(java.stderr), java.stderr).not.toEqual({});
+  expect(settingsIn(shown.stdout), shown.stderr).toEqual(propertiesIn(java.stderr));
+});
+
+describe.each(SHELLS)("our zkServer.sh in $bash, called $name", ({ name, path }) => {
+  it.each(Object.entries(ROWS))("script: %s", async (_, row) => {
+    const { zkServer, migrate } = install(row, path);
+    const java = await zkServer(name);
+    migrate();
+    const shown = await zkServer(name);
+    // In POSIX mode some errors end the shell, and then neither server starts.
+    const hasStarted = java.stderr.includes("Property settings:");
+    expect(shown.stdout.includes("dataDir="), java.stderr + shown.stderr).toBe(hasStarted);
+    expect(settingsIn(shown.stdout), shown.stderr).toEqual(propertiesIn(java.stderr));
+  });
+
+  it.each(["an assignment", "an early return", "failing lines"])("script with a BOM and CRLF: %s", async (title) => {
+    const row = ROWS[title] as Row;
+    const { zkServer, migrate, write } = install(row, path);
+    const java = await zkServer(name);
+    migrate();
+    write("conf/java.env", `\uFEFF${row[0]}\n`.replaceAll("\n", "\r\n"));
+    const shown = await zkServer(name);
+    expect(settingsIn(shown.stdout), shown.stderr).toEqual(propertiesIn(java.stderr));
+  });
 });
