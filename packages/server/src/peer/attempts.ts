@@ -24,10 +24,10 @@ export class Attempts {
     return this.failed.get(sid)?.attempt;
   }
 
-  /** A control connection that this server dialled has ended before its handshake was complete. */
+  /** A control connection has ended before it has carried a message. */
   onFailed(connection: PeerConnection, target: Endpoint, reason: string): void {
     const { sid, address, triedAddress } = connection;
-    if (this.peers.get(sid)?.connections.control !== undefined) return;
+    if (this.peers.get(sid)?.connections.control?.isProven === true) return;
     const attempt = {
       ...target,
       address: address || (isIP(target.host) === 0 ? triedAddress : target.host),

@@ -102,9 +102,10 @@ export class Links {
     this.track(socket, undefined);
   }
 
-  /** The address that was called. Undefined if the other side has called. */
+  /** The address that was called, or else that of the member whose call has passed the handshake. */
   targetOf(connection: PeerConnection): Endpoint | undefined {
-    return this.targets.get(connection);
+    const caller = connection.established ? this.peers.get(connection.sid)?.member : undefined;
+    return this.targets.get(connection) ?? (caller && { host: caller.host, port: caller.peerPort });
   }
 
   private socketTo(endpoint: Endpoint): Socket {

@@ -2,8 +2,10 @@
  * One connection to another member: the handshake, and then messages in both directions. The connection notices when it
  * has died. Its owner decides what that means, who may connect, and which of two connections stays.
  *
- * The handshake and some pings of a control connection are padded beyond one packet, as the hellos of IS-IS are. So a
- * link that drops large packets is a dead link, and not one on which everything works except writes.
+ * The first message of a control connection, and some later pings, are padded beyond one packet, as the hellos of IS-IS
+ * are. So a link that drops large packets is a dead link, and not one on which everything works except writes. The
+ * handshake itself is not padded: with `tcp_mtu_probing=1`, Linux repairs such a link, but needs just over the
+ * handshake's timeout for that.
  */
 import { isIP, type Socket } from "node:net";
 import {
@@ -30,7 +32,7 @@ export type Plane = Hello["plane"];
 
 /** The default of {@link PeerBounds.congestedBytes}. */
 const CONGESTED_BYTES = 1 << 20;
-/** The default of {@link PeerBounds.paddingBytes}. Every release accepts such a frame during the handshake. */
+/** The default of {@link PeerBounds.paddingBytes}. */
 const PADDING_BYTES = 9216;
 /** At every so many checks, a padded ping is sent, also if the connection carries small messages. */
 const PADDED_EVERY_CHECKS = 8;
@@ -65,6 +67,8 @@ export interface ConnectionOwner {
   /** Why this member cannot talk to the other one; undefined when it can. */
   check(hello: Hello, connection: PeerConnection): Rejection | undefined;
   onEstablished(connection: PeerConnection, hello: Hello): void;
+  /** The connection has become {@link PeerConnection.isProven}. */
+  onProven(connection: PeerConnection): void;
   onMessage(connection: PeerConnection, message: PeerMessage): void;
   /** Called after `onEstablished`, and after all `onMessage` calls that came from the same bytes. */
   onTurnEnd(): void;
@@ -90,6 +94,8 @@ export class PeerConnection {
   /** The other side's handshake message. */
   hello: Hello | undefined;
   established = false;
+  /** A message has arrived behind the handshake, so the other side's padding has passed the link. */
+  isProven = false;
   /** When it was established, by the monotonic clock. */
   establishedMs = Number.POSITIVE_INFINITY;
   /** Why one of the two sides has refused the other, if one has. */
@@ -268,7 +274,7 @@ export class PeerConnection {
   check(): void {
     if (!this.established || this.ended) return;
     if (++this.silentChecks > SILENT_CHECKS_MAX) {
-      this.destroy("silent for too long");
+      this.destroy(this.isProven ? "silent for too long" : NOTHING_AFTER_HANDSHAKE);
       return;
     }
     // mutation: padded-pings
@@ -279,7 +285,11 @@ export class PeerConnection {
 
   private sendPadding(): void {
     const { paddingBytes = PADDING_BYTES } = this.owner.bounds;
-    if (this.plane === "control" && paddingBytes > 0) this.write({ type: "ping", paddingBytes });
+    if (this.plane !== "control" || paddingBytes <= 0) return;
+    // The end of the handshake must not share a packet with the padding.
+    // mutation: handshake-ahead-of-padding
+    this.output?.flush();
+    this.write({ type: "ping", paddingBytes });
   }
 
   /** Closes the connection at once. What waits to be sent is lost. */
@@ -315,6 +325,10 @@ export class PeerConnection {
   }
 
   private readonly onWireMessage = (message: WireMessage): boolean => {
+    if (this.established && !this.isProven) {
+      this.isProven = true;
+      this.owner.onProven(this);
+    }
     switch (message.type) {
       case "hello":
         this.onHello(message);
@@ -364,8 +378,6 @@ export class PeerConnection {
       this.write(this.owner.helloTo(hello.fromSid, hello.plane, this));
     }
     this.proto = Math.min(hello.protoMax, PEER_PROTO.max);
-    // mutation: padded-handshake
-    this.sendPadding();
     this.write({ type: "helloAck", proto: this.proto });
   }
 
@@ -375,6 +387,8 @@ export class PeerConnection {
       return;
     }
     this.deadline?.stop();
+    // mutation: padding-first
+    this.sendPadding();
     this.established = true;
     this.establishedMs = this.owner.runtime.monotonicMs();
     this.splitter.frameBytesMax = this.owner.bounds.frameBytesMax;
@@ -411,5 +425,8 @@ export class PeerConnection {
 }
 
 const ABSENT_CODES: readonly string[] = ["ENOTFOUND", "ECONNREFUSED"];
-const NO_HANDSHAKE = "no handshake in time: the server hangs, or the link drops large packets (check the MTU)";
+const HANGS_OR_MTU = "the server hangs, or the link drops large packets (check the MTU)";
+/** Certificates need large packets too, and so does the handshake of release 1.6. */
+const NO_HANDSHAKE = `no handshake in time: ${HANGS_OR_MTU}`;
+const NOTHING_AFTER_HANDSHAKE = `silent since the handshake: ${HANGS_OR_MTU}`;
 const PING = encodePeerMessage({ type: "ping" });

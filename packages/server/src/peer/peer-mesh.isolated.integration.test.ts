@@ -1,6 +1,7 @@
 import { lookup } from "node:dns";
 import { EventEmitter, once } from "node:events";
 import { connect, type Socket } from "node:net";
+import { Duplex } from "node:stream";
 import {
   encodePeerMessage,
   type Hello,
@@ -264,18 +265,49 @@ describe("members that are connected", () => {
 describe("a link that drops large packets", () => {
   const JUMBO_BYTES = 9000;
 
-  it("passes no handshake, and no connection that carries only small messages lasts on it", async () => {
+  it("passes the handshake and no message behind it, and no connection that carries only small messages lasts on it", async () => {
     const second = station(2, [member(1, 1), member(2, 0)], { runtime: BRISK });
     await started(second);
     const wire = await shakenHands(second.mesh.port);
-    expect(wire.received.slice(0, 3).map(({ type }) => type)).toEqual(["hello", "ping", "helloAck"]);
     expect((await wire.reads("ping")).paddingBytes).toBeGreaterThan(JUMBO_BYTES);
+    expect(wire.received.slice(0, 3).map(({ type }) => type)).toEqual(["hello", "helloAck", "ping"]);
     let paddingBytes: number | undefined;
     for (let nth = 2; paddingBytes === undefined && nth < 20; nth++) {
       wire.write({ type: "ping" });
       ({ paddingBytes } = await wire.reads("ping", nth));
     }
     expect(paddingBytes).toBeGreaterThan(JUMBO_BYTES);
+  });
+
+  // kills mutation: handshake-ahead-of-padding
+  it("gets the caller's end of the handshake in a write of its own, so that TCP has time to repair the link", async () => {
+    const writes: number[] = [];
+    const stream = new Duplex({
+      read: () => {},
+      writev: (chunks, done) => {
+        writes.push(chunks.reduce((sum, { chunk }) => sum + chunk.length, 0));
+        done();
+      },
+    });
+    const socket = Object.assign(stream, { setNoDelay: () => {}, setKeepAlive: () => {} }) as unknown as Socket;
+    const ports = { port: 0, loopback: undefined, open: async () => {}, follow: () => {}, close: async () => {} };
+    const first = station(1, [member(1, 1), member(2, 2)], { sockets: { connect: () => socket, listen: () => ports } });
+    await started(first);
+    socket.emit("connect");
+    await expect.poll(() => writes.length, { timeout: PATIENCE_MS }).toBe(1);
+    socket.push(Buffer.concat([encodePeerMessage(hello(2, 1)), encodePeerMessage({ type: "helloAck", proto: 1 })]));
+    const areLarge = () => writes.slice(0, 3).map((bytes) => bytes > JUMBO_BYTES);
+    await expect.poll(areLarge, { timeout: PATIENCE_MS }).toEqual([false, false, true]);
+  });
+
+  it("counts as no connection, with a hint at the MTU, until a message has passed", async () => {
+    const second = station(2, [member(1, 1), member(2, 0)], { runtime: BRISK });
+    await started(second);
+    await shakenHands(second.mesh.port);
+    await second.hears("up 1");
+    expect(second.mesh.stateOf(1)).toBe("disconnected");
+    await second.hears("down 1");
+    expect(second.mesh.failedAttemptOf(1)?.error).toMatch(/silent since the handshake.*MTU/);
   });
 });
 

@@ -214,6 +214,7 @@ export class PeerMesh implements PeerNetwork {
       }),
       check: (hello, connection) => this.check(hello, connection),
       onEstablished: (connection, hello) => this.onEstablished(connection, hello),
+      onProven: (connection) => this.onProven(connection),
       onMessage: (connection, message) => this.links.onMessage(connection, message),
       onTurnEnd: () => this.handlers.onTurnEnd(),
       onDrained: ({ sid, plane }) => {
@@ -266,7 +267,6 @@ export class PeerMesh implements PeerNetwork {
   private onControlUp({ sid, address }: PeerConnection, { configHash, bootId }: Hello): void {
     const { logger } = this.options;
     this.checks.onConnected(sid);
-    this.attempts.onConnected(sid);
     this.interruptions.onConnected(sid, address);
     logger.info({ code: "PEER_CONNECTED", sid, address, bootId }, "connected to a peer");
     // A server that is about to join has other lines, which is no mismatch.
@@ -279,6 +279,12 @@ export class PeerMesh implements PeerNetwork {
     this.handlers.onLinkUp(sid);
     this.links.dialPulse(sid);
     this.discovery.onConnected();
+    this.reports.onConnected();
+  }
+
+  private onProven({ sid, plane }: PeerConnection): void {
+    if (plane !== "control") return;
+    this.attempts.onConnected(sid);
     this.reports.onConnected();
   }
 
@@ -307,7 +313,7 @@ export class PeerMesh implements PeerNetwork {
   private onClosed(connection: PeerConnection, reason: string): void {
     this.links.connections.delete(connection);
     if (this.closing !== undefined || this.discovery.isAnnouncement(connection)) return;
-    const { sid, plane, established, malformed } = connection;
+    const { sid, plane, established, isProven, malformed } = connection;
     const { logger } = this.options;
     if (malformed && !established) this.checks.log(0, `${connection.address} speaks something else: ${reason}`);
     else if (malformed)
@@ -318,7 +324,7 @@ export class PeerMesh implements PeerNetwork {
     else if (established) logger.info({ code: "PEER_DISCONNECTED", sid, plane, reason }, "a peer connection closed");
     else logger.debug({ sid, plane, reason }, "cannot establish a peer connection");
     const target = this.links.targetOf(connection);
-    if (target !== undefined && plane === "control" && !established) this.attempts.onFailed(connection, target, reason);
+    if (target !== undefined && plane === "control" && !isProven) this.attempts.onFailed(connection, target, reason);
     this.links.onClosed(connection);
   }
 }

@@ -45,7 +45,7 @@ describe("the last failed attempt", () => {
     const closed = { host: "zk2", port: b, address: "127.0.0.1", cause: "closed" };
     await eventually(() => one.mesh.failedAttemptOf(2)).toMatchObject(closed);
     await station(2, lines).mesh.start();
-    await one.hears("up 2");
+    await eventually(() => one.mesh.stateOf(2)).not.toBe("disconnected");
     expect(one.mesh.failedAttemptOf(2)).toBeUndefined();
   });
 

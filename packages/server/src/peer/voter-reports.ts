@@ -18,7 +18,7 @@ export class VoterReports {
   /** Sends this server's report to the peers that do not have it. */
   publish(problem: string | undefined): void {
     const controls = [...this.peers.all()].flatMap(({ connections }) => connections.control ?? []);
-    const connected = controls.map(({ sid }) => sid);
+    const connected = controls.filter(({ isProven }) => isProven).map(({ sid }) => sid);
     const before = this.own;
     const isSame = before !== undefined && before.problem === problem && before.connected.join() === connected.join();
     const report = isSame ? before : { connected, problem };
@@ -42,6 +42,6 @@ export class VoterReports {
 
   stateOf(sid: number): VoterState {
     const control = this.peers.get(sid)?.connections.control;
-    return control === undefined ? "disconnected" : (this.received.get(control) ?? "silent");
+    return control?.isProven === true ? (this.received.get(control) ?? "silent") : "disconnected";
   }
 }
