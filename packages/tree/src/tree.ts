@@ -259,6 +259,11 @@ export class Tree {
     return this.listings.follow(path, changed);
   }
 
+  /** @internal Holds the names of a short list in memory, where {@link pageOf} finds them fastest. */
+  holdShortList(node: Znode): void {
+    this.children.holdWhileShort(node, this.step);
+  }
+
   /** Some of the children's names, in a lasting order (see {@link pageOf}). */
   pageOf(node: Znode, start: PageStart, limit: number): readonly string[] {
     return pageOf(this.store, node, start, limit);

@@ -4,6 +4,7 @@ import {
   createRequest,
   deleteRequest,
   empty,
+  encodeNamePage,
   existsRequest,
   getChildren2Request,
   getDataRequest,
@@ -45,6 +46,15 @@ export function getData(path: string, watch: boolean): Uint8Array {
 
 export function getChildren(path: string, watch: boolean): Uint8Array {
   return request(OpCode.getChildren2, getChildren2Request, { path, watch });
+}
+
+/** Rookery's own request, with which the queues of the recipes list children. */
+export function firstPage(path: string, limit: number): Uint8Array {
+  return frame((out) => {
+    requestHeader.encode(out, { xid: 0, type: OpCode.getChildren2 });
+    getChildren2Request.encode(out, { path, watch: false });
+    encodeNamePage(out, { after: "", limit });
+  });
 }
 
 export function creation(path: string, data: Uint8Array = NO_DATA, flags = 0) {

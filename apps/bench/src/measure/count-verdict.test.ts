@@ -9,6 +9,7 @@ const BEFORE: Counts = {
   heapBytes: 20_000,
   externalBytes: 0,
   multiBytes: 10_000,
+  queueBytes: 10_000,
 };
 
 const pair = (change: Partial<Counts>): CountPair => ({
@@ -25,6 +26,7 @@ describe("a count has risen", () => {
     ["promises", { promises: 12 }],
     ["heap bytes", { heapBytes: 24_000 }],
     ["heap bytes of a multi", { multiBytes: 11_500 }],
+    ["heap bytes of a queue's claim", { queueBytes: 12_500 }],
     ["external bytes", { externalBytes: 512 }],
   ])("when each write takes more %s on one server", (name, change) => {
     expect(risenCounts([pair(change), pair(change)])).toEqual([`leader: ${name}`]);

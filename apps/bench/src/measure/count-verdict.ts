@@ -12,6 +12,8 @@ export interface Counts {
   readonly externalBytes: number;
   /** The heap bytes for one of ClickHouse's inserts, a multi of six operations. */
   readonly multiBytes: number;
+  /** The heap bytes for one claim in a busy queue: a create, a page of the few claims, and a delete. */
+  readonly queueBytes: number;
 }
 
 /** By the server's role. */
@@ -41,6 +43,7 @@ export const METRICS: readonly Metric[] = [
   { name: "heap bytes", of: (counts) => counts.heapBytes, share: 0.15, slack: 200 },
   { name: "external bytes", of: (counts) => counts.externalBytes, share: 0.1, slack: 400 },
   { name: "heap bytes of a multi", of: (counts) => counts.multiBytes, share: 0.1, slack: 200 },
+  { name: "heap bytes of a queue's claim", of: (counts) => counts.queueBytes, share: 0.2, slack: 400 },
 ];
 
 /** Without the calls in which threads wait, the sum is steady enough to show one more call per write. */

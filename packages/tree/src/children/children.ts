@@ -5,7 +5,7 @@
 import type { StateReader } from "@rookery/storage";
 import type { ZnodeCache } from "../store/cache.ts";
 import type { Commits } from "../store/commits.ts";
-import { childRange, nameInKey, TABLE } from "../store/schema.ts";
+import { childRange, isHashed, nameInKey, TABLE } from "../store/schema.ts";
 import { TextMap, TextSet } from "../text-keys.ts";
 import { longNameOf, type Znode } from "../znode.ts";
 import type { Listings } from "./listings.ts";
@@ -16,6 +16,8 @@ export class Children {
   private readonly commits: Commits;
   private readonly listings: Listings;
   private readonly heldMax: number;
+  /** The znodes whose names are held only because a page was read. */
+  private readonly paged = new WeakSet<Znode>();
 
   /** @param heldMax - How many names are held in memory per znode. */
   constructor(store: StateReader, cache: ZnodeCache, commits: Commits, listings: Listings, heldMax: number) {
@@ -59,6 +61,32 @@ export class Children {
       this.cache.recost(node);
     }
     return names;
+  }
+
+  /**
+   * Prepares for the next page. A page from the store passes every child that has come and gone lately, which
+   * in a busy queue are thousands. A page from memory passes every present child. So a list of up to `namesMax` is
+   * held, until it has grown to twice that.
+   */
+  holdWhileShort(node: Znode, namesMax: number): void {
+    const { numChildren, children } = node;
+    if (children !== undefined) {
+      if (numChildren > 2 * namesMax && this.paged.delete(node)) this.release(node);
+      return;
+    }
+    if (numChildren === 0 || numChildren > Math.min(namesMax, this.heldMax)) return;
+    if (this.listings.isSlow(node) || this.hasLongNames(node)) return;
+    this.of(node);
+    this.paged.add(node);
+  }
+
+  /** A name that is too long for a key may have a megabyte. Such names come first in the store. */
+  private hasLongNames(node: Znode): boolean {
+    let isLong = false;
+    this.store.scanKeys(TABLE.node, { ...childRange(node.id), limit: 1 }, (key) => {
+      isLong = isHashed(key);
+    });
+    return isLong;
   }
 
   /**

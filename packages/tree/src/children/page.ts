@@ -12,6 +12,7 @@ export type PageStart = { readonly after: string } | { readonly from: string };
 
 /** At most `limit` names from `start` on, in the order of their bytes. Names whose key is a hash come first. */
 export function pageOf(store: StateReader, node: Znode, start: PageStart, limit: number): string[] {
+  if (node.numChildren === 0) return [];
   if (node.children !== undefined) return firstOf(node.children, start, limit);
   const created: string[] = [];
   const deleted = new Set<string>();

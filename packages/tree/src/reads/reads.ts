@@ -316,6 +316,8 @@ function getChildren(
   }
   if (page !== undefined) {
     writePage(out, tree, node, { after: page.after, limit: fetched?.value ?? page.limit });
+    // A list whose page had to wait for the disk is too slow to be read at once.
+    if (mayWait) tree.holdShortList(node);
     return ErrorCode.OK;
   }
   writeList(out, tree, node, parts);
