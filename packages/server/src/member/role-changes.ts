@@ -69,8 +69,13 @@ export class RoleChanges {
     base.turn.begin();
     const leads = state.canServe && state.role === "leading";
     const follows = state.canServe && state.role !== "leading";
+    // A server that has found a leader may take long to catch up, and its readers should go to the others meanwhile.
+    // mutation: read-only-ends-with-search
+    const endsReadOnly = role.isReadOnly && state.role !== "looking";
     const changed =
-      (role.leading !== undefined) !== leads || role.forwarding?.leader !== (follows ? state.leader : undefined);
+      endsReadOnly ||
+      (role.leading !== undefined) !== leads ||
+      role.forwarding?.leader !== (follows ? state.leader : undefined);
     if (changed) {
       const { phase, epoch, leader } = state;
       base.logger.info({ code: "ROLE_CHANGED", role: state.role, phase, epoch, leader }, "role changed");

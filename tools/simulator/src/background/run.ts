@@ -6,11 +6,22 @@ import { discardedState } from "./discarded-state.ts";
 import { fullLogs } from "./full-logs.ts";
 import { localSessions } from "./local-sessions.ts";
 import { readOnlyMode } from "./read-only-mode.ts";
+import { slowCatchUp } from "./slow-catch-up.ts";
 
 /** A seed selects its story by its remainder. */
-const STORIES: readonly ((world: World) => Story)[] = [cleanup, readOnlyMode, localSessions, discardedState, fullLogs];
-/** Seeds up to 1000 choose among so many stories, so that a new story does not change what they do. */
-const FIRST_STORIES = 4;
+const STORIES: readonly ((world: World) => Story)[] = [
+  cleanup,
+  readOnlyMode,
+  localSessions,
+  discardedState,
+  fullLogs,
+  slowCatchUp,
+];
+/** Low seeds choose among fewer stories, so that a new story does not change what they do. */
+const EARLIER = [
+  { seedMax: 1000, stories: 4 },
+  { seedMax: 10_000, stories: 5 },
+];
 
 /** Runs the story of a seed to its end or to the first violation. Never rejects. */
 export function runBackground(
@@ -21,5 +32,6 @@ export function runBackground(
 }
 
 export function backgroundStoryOf(seed: number): (typeof STORIES)[number] {
-  return STORIES[seed % (seed > 1000 ? STORIES.length : FIRST_STORIES)] as (typeof STORIES)[number];
+  const stories = EARLIER.find(({ seedMax }) => seed <= seedMax)?.stories ?? STORIES.length;
+  return STORIES[seed % stories] as (typeof STORIES)[number];
 }

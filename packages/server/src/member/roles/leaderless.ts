@@ -19,6 +19,9 @@ export class Leaderless {
   private explainedMs = Number.NEGATIVE_INFINITY;
   /** When the member began to look for a leader; 0 while it has one. */
   private searchingSinceMs = 0;
+  /** When the member last knew a leader, although it could not serve yet. */
+  private joiningMs = Number.NEGATIVE_INFINITY;
+  private readonly startedEmpty: boolean;
 
   constructor(
     private readonly base: MemberContext,
@@ -26,6 +29,7 @@ export class Leaderless {
     private readonly replication: Replication,
     private readonly identity: ClusterIdentity | undefined,
   ) {
+    this.startedEmpty = base.engine.log.last.index === 0;
     if (base.options.ensemble === undefined) return;
     // A member of an ensemble starts in an election.
     base.stats.metrics.looking_count = 1;
@@ -88,10 +92,28 @@ export class Leaderless {
     this.explainWhenDue();
   }
 
+  /**
+   * A disk that began empty holds only the beginning of the history until it has caught up once. A log alone does not
+   * count, since only a leader can say how much of it is committed.
+   */
+  private get hasData(): boolean {
+    return this.startedEmpty ? Number.isFinite(this.role.servesFromMs) : this.base.tree.applied.index > 0;
+  }
+
+  /**
+   * As in ZooKeeper, only the time in which a server looks for a leader counts. One that catches up has a quorum, whose
+   * servers can give its clients current data.
+   */
   private readOnlyWhenDue(): void {
     const { options, logger, turn } = this.base;
+    if (this.role.isReadOnly) return;
+    // mutation: read-only-while-looking
+    if (this.replication.role.role !== "looking") this.joiningMs = turn.nowMs;
+    const lookingMs = turn.nowMs - Math.max(this.role.leaderlessSinceMs, this.joiningMs);
     // mutation: read-only-delay
-    if (this.role.isReadOnly || turn.nowMs - this.role.leaderlessSinceMs < Math.max(2000, options.tickTimeMs)) return;
+    if (lookingMs < Math.max(2000, options.tickTimeMs)) return;
+    // mutation: read-only-needs-data
+    if (!this.hasData) return;
     this.role.isReadOnly = true;
     logger.warn({ code: "READ_ONLY_MODE" }, "no quorum: serving reads only, to clients that allow read-only mode");
   }
