@@ -107,6 +107,17 @@ eventually systemctl --quiet is-active rookery
 systemctl stop rookery
 right "the unit keeps restarting until the cause of a failure is gone"
 
+# Without its myid, as on a disk that is not mounted yet, a member's settings are invalid.
+install -d -o rookery /srv/late
+cp /etc/rookery/zoo.cfg /run/zoo.cfg
+printf '%s\n' dataDir=/srv/late clientPort=2181 server.1=127.0.0.1:2888:3888 server.2=127.0.0.1:2889:3889 >/etc/rookery/zoo.cfg
+fails systemctl start rookery 2>/dev/null
+echo 1 >/srv/late/myid
+eventually systemctl --quiet is-active rookery
+systemctl stop rookery
+cp /run/zoo.cfg /etc/rookery/zoo.cfg
+right "the unit starts a member whose myid appears late"
+
 # The address is for documentation (RFC 5737), and this machine has no network.
 ip address add 203.0.113.5/32 dev lo
 printf '%s\n' ROOKERY_MYID=1 ROOKERY_STANDALONE_ENABLED=false ROOKERY_QUORUM_LISTEN_ON_ALL_IPS=true \
