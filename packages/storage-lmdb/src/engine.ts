@@ -12,6 +12,7 @@ import {
   StorageError,
 } from "@rookery/storage";
 import { checkIdentity, EngineOn, invariant, memoryLimit, newMeta } from "@rookery/storage/internal";
+import { unlessCovered } from "./directory/covered.ts";
 import { checkSidesAfterCrash } from "./directory/file-watch.ts";
 import { type Files, realFiles, tryToCreate, unlessMissing, withoutLogFlushes } from "./directory/files.ts";
 import { type Lock, lockDirectory, lockForReading } from "./directory/lock.ts";
@@ -185,7 +186,7 @@ async function filesFor(
 
 async function openLocked(
   options: LmdbEngineOptions,
-  files: Files,
+  allFiles: Files,
   lock: Lock,
   began: number,
   openState = inDirectory,
@@ -201,11 +202,12 @@ async function openLocked(
   invariant(segmentBytes % 4096 === 0 && segmentBytes >= SEGMENT_BYTES_MIN, () => `segments of ${segmentBytes} bytes`);
   const logDirectory = join(directory, "log");
   const metaPath = join(directory, "meta");
+  let medium: LmdbMedium | undefined;
+  const files = unlessCovered(allFiles, () => medium?.fileWatch?.isCovered());
   let metaFile = await MetaFile.read(files, metaPath);
   const found = metaFile?.record;
   let state: LmdbState | undefined;
   let recovered: (Recovered & Pick<Recovery, "logLost">) | undefined;
-  let medium: LmdbMedium | undefined;
   try {
     let number = found?.state ?? 0;
     const statePath = stateDirectory(directory, number);

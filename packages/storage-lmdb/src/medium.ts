@@ -617,10 +617,10 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     const end = await this.log.close(this.#lacksState ? undefined : { applied, readRest });
     // mutation: check-meta-before-closing
     await this.fileWatch?.checkOwnFiles();
-    await this.fileWatch?.close();
     await this.#state.close();
     for (const state of this.#leaving.keys()) state.closeSnapshots();
     await Promise.all(this.#leaving.values());
+    await this.fileWatch?.close();
     // Write the clean-shutdown marker. Only with it may the next start continue in the same segment.
     if (this.#failure === undefined) await this.#meta.write({ clean: end }).catch(() => {});
     await this.#meta.close();

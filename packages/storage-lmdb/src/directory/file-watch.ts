@@ -3,7 +3,7 @@
  * programs have done to their files.
  *
  * **Rule** for the state: it is lost while its `data.mdb` is not in the data directory, wherever that has moved, or
- * while a run beside that file is missing or short. The log then takes no entry, since the next start could not use it.
+ * while a run beside that file is missing or short, or another data directory covers this one. The log then takes no entry, since the next start could not use it.
  */
 import { readlink } from "node:fs/promises";
 import { join, resolve } from "node:path";
@@ -115,11 +115,29 @@ export class FileWatch implements RepairHost {
     onLostFileChanged();
   }
 
-  /** Whether a misplaced file has left together with its directory, and still has a name. */
-  async #hasMoved({ opened }: DataFile): Promise<boolean> {
+  /** Whether a misplaced file has left together with its directory, and no other directory has taken the path. */
+  async #hasMoved(data: DataFile): Promise<boolean> {
+    // mutation: covered-state-is-lost
+    if (await this.#hasAnyMeta()) return false;
+    return hasName(data);
+  }
+
+  /** Whether the state still exists elsewhere, and the path has another meta record. False if that cannot be read. */
+  async isCovered(): Promise<boolean> {
     const { files, directory, meta } = this.#watched;
-    if (await meta.isAt(files, join(directory, "meta"))) return false;
-    return ((await opened?.linkCount?.().catch(() => 0)) ?? 0) > 0;
+    const data = await this.#state;
+    try {
+      if ((await leadsTo(realFiles, data)) || !(await hasName(data))) return false;
+      return (await this.#hasAnyMeta()) && !(await meta.isAt(files, join(directory, "meta")));
+    } catch {
+      // The caller meets the same error at its own path.
+      return false;
+    }
+  }
+
+  #hasAnyMeta(): Promise<boolean> {
+    const { files, directory } = this.#watched;
+    return leadsTo(files, { path: join(directory, "meta"), size: 0 });
   }
 
   /** Without its state, the directory is no longer this engine's: it was moved, emptied, or filled from a copy. */
@@ -167,6 +185,10 @@ export class FileWatch implements RepairHost {
   onTrimDue(index: number): void {
     this.#watched.onTrimDue(index);
   }
+}
+
+async function hasName({ opened }: DataFile): Promise<boolean> {
+  return ((await opened?.linkCount?.().catch(() => 0)) ?? 0) > 0;
 }
 
 async function dataFileIn(statePath: string): Promise<DataFile> {

@@ -1,3 +1,4 @@
+import { hash } from "node:crypto";
 import {
   cpSync,
   existsSync,
@@ -289,6 +290,41 @@ describe("an engine whose state is touched", () => {
     await check(engine);
     await append(engine, 1);
     expect([engine.space, engine.lostFile]).toEqual(["ok", undefined]);
+  });
+
+  // kills mutation: covered-directory-stays
+  // kills mutation: covered-state-is-lost
+  it.each(["before", "after"])("a disk that covers an engine stays as it is, %s the next check", async (when) => {
+    async function filled(): Promise<StorageEngine> {
+      const engine = await open();
+      await engine.useFormat?.(FORMAT_WITH_WAL_SUFFIX);
+      await append(engine, 14);
+      await logOf(engine).prepare();
+      return engine;
+    }
+    const contents = () =>
+      readdirSync(directory, { recursive: true, withFileTypes: true })
+        .filter((entry) => entry.isFile())
+        .map(({ parentPath, name }) => [parentPath, name, hash("sha1", readFileSync(join(parentPath, name)))]);
+    await (await filled()).close();
+    renameSync(directory, join(root, "disk"));
+    const engine = await filled();
+    renameSync(directory, join(root, "covered"));
+    renameSync(join(root, "disk"), directory);
+    const before = contents();
+    if (when === "after") await check(engine);
+    await commit(engine);
+    await engine.log.trim(14);
+    expect(await engine.compact?.()).toContain("another data directory");
+    await check(engine);
+    await logOf(engine).checkFiles();
+    expect([engine.space, engine.lostFile]).toEqual(["none", dataFile()]);
+    await expect(append(engine, 1)).rejects.toMatchObject({ code: "FULL" });
+    await engine.close();
+    expect(contents()).toEqual(before);
+    directory = join(root, "covered");
+    await using covered = await open();
+    expect(covered.state.applied.index).toBe(14);
   });
 
   it.each([
