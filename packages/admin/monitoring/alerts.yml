@@ -56,8 +56,8 @@ groups:
         expr: disk_low{job="rookery"} == 1
         labels: { severity: critical }
         annotations:
-          summary: "The disk of {{ $labels.instance }} is nearly full: it refuses writes, but for deletes"
-          action: "Free disk space, or delete znodes. The server's log names the largest subtrees."
+          summary: "{{ $labels.instance }} refuses writes: its disk is nearly full, or a file of its state is lost"
+          action: "rookery status says which. After STATE_FILE_LOST, take a backup first, since a restart can lose the data. Otherwise free disk space, or delete znodes: the server's log names the largest subtrees."
 
       # The log grows up to its limit and gives way when the disk fills, so its space counts as free.
       - alert: RookeryDiskFilling

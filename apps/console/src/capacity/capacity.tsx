@@ -25,7 +25,8 @@ export function CapacityScreen() {
       <h1>Capacity of this server</h1>
       {gauges.disk_low === 1 && (
         <p role="alert">
-          <span class="broken">■ The disk is full.</span> Delete znodes, or add disk space.
+          <span class="broken">■ This server refuses writes.</span> If the disk is full, delete znodes or add disk
+          space. If the log has STATE_FILE_LOST, take a backup before the server stops.
         </p>
       )}
       {gauges.disk_free_bytes !== undefined && (

@@ -29,12 +29,15 @@ it("a server whose state is deleted rejects writes, and its data can be read, ba
   await expect(client.call(OpCode.create, request)).rejects.toThrow("SYSTEMERROR");
   await expect(client.call(OpCode.delete, { path: "/before", version: -1 })).rejects.toThrow("SYSTEMERROR");
   expect(String((await client.call(OpCode.getData, { path: "/before", watch: false })).data)).toBe("kept");
+  await expect.poll(server.problems, EVENTUALLY).toContain("SERVER_UNHEALTHY");
+  expect(run("status", `127.0.0.1:${server.port}`).out).toMatch(/Not fit: .*STATE_FILE_LOST.*\nMode: standalone\n$/);
   expect(run("backup", "saved.backup", "--data-dir=data")).toMatchObject({ code: 0 });
   expect(run("restore", "saved.backup", "--data-dir=restored")).toMatchObject({ code: 0 });
   expect(await readZnode((await start("--client-port=0", "--data-dir=restored")).port, "/before")).toBe("kept");
 
   expect(run("compact", `127.0.0.1:${admin}`)).toMatchObject({ code: 0 });
   await expect.poll(server.problems, EVENTUALLY).toContain("WRITES_RESUMED");
+  expect(server.problems()).not.toMatch(/disk space|little space/);
   await createZnode(server.port, "/after", "too");
   server.child.kill();
   await server.ended;
@@ -62,6 +65,7 @@ it("an ensemble goes on when its leader's state is deleted, and that server stay
   let attempt = 0;
   await expect.poll(() => createZnode(other.port, `/after${++attempt}`, "too"), EVENTUALLY).toBeTruthy();
   await expect.poll(victim.problems, EVENTUALLY).toContain("SNAPSHOT_NO_DISK_SPACE");
+  expect(victim.problems()).not.toMatch(/disk space|little space/);
   expect(run("backup", "saved.backup", `--data-dir=${at + 1}`).out).toContain("Backed up");
   expect([victim.child.exitCode, await createZnode(other.port, "/later", "")]).toEqual([null, "/later"]);
 });

@@ -20,6 +20,7 @@ export function checkHealth(
   const { health, isBehind: wasBehind } = role;
   const changed = health.sample(turn.nowMs, {
     space: engine.space,
+    hasLostFile: engine.lostFile !== undefined,
     last: core.last.index,
     durable: core.durable,
     flushingBytes: core.flushingBytes,

@@ -8,6 +8,8 @@ import type { Space } from "@rookery/storage";
 /** One sample of a member's disk and replication progress. */
 export interface Condition {
   readonly space: Space;
+  /** The engine has lost a file of its state. It then reports no space, whatever the disk has. */
+  readonly hasLostFile?: boolean;
   /** Two log indexes: the last entry, and the last entry that is durable here. */
   readonly last: number;
   readonly durable: number;
@@ -146,8 +148,9 @@ export class Health {
     return changed;
   }
 
-  private faultOf({ space, committingMs, flushingBytes }: Condition): string | undefined {
+  private faultOf({ space, hasLostFile, committingMs, flushingBytes }: Condition): string | undefined {
     const { flushMs, syncMs } = this.limits;
+    if (hasLostFile === true) return "a file of its state was deleted or replaced (see STATE_FILE_LOST in its log)";
     if (space !== "ok") return "there is too little space on its disk";
     const flushesLate = this.flush.ms > flushMs + flushingBytes / SLOWEST_BYTES_PER_MS;
     if (flushesLate || committingMs > syncMs) return "its disk does not take writes in time";

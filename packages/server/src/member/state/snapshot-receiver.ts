@@ -215,7 +215,9 @@ export class SnapshotReceiver {
     if (await engine.discardState?.(bytes)) throw new StateDiscarded();
     logger.error(
       { code: "SNAPSHOT_NO_DISK_SPACE", error: message },
-      "no room on the disk for the leader's snapshot; free disk space",
+      engine.lostFile === undefined
+        ? "no room on the disk for the leader's snapshot; free disk space"
+        : "cannot install the leader's snapshot after STATE_FILE_LOST; replace this server's data",
     );
     const { freeBytes } = engine.sizes();
     if (freeBytes !== undefined) this.tooLarge = { bytes, freeBytes, untilMs: runtime.monotonicMs() + TOO_LARGE_MS };

@@ -11,17 +11,23 @@ const HEAVIEST_LOGGED = 5;
 const SCAN_PAUSE_MS = 5;
 
 export class SpaceReports {
+  private hadLostFile = false;
+
   constructor(private readonly base: MemberContext) {}
 
   report(space: Space): void {
     const { options, logger, engine } = this.base;
     const fields = { space, folder: options.dataFolder };
-    if (space === "ok")
+    const { hadLostFile } = this;
+    this.hadLostFile = engine.lostFile !== undefined;
+    if (space === "ok" && hadLostFile)
+      logger.warn({ code: "WRITES_RESUMED", ...fields }, "the state's files are complete again; accepting writes");
+    else if (space === "ok")
       logger.warn({ code: "WRITES_RESUMED", ...fields }, "disk space is available again; accepting writes");
     else if (engine.lostFile !== undefined)
       logger.error(
         { code: "STATE_FILE_LOST", path: engine.lostFile },
-        `another program has deleted or replaced ${engine.lostFile}; rejecting writes. Run "rookery backup" before the server stops. Then run "rookery compact" on a standalone server, or replace this server's data in an ensemble`,
+        `another program has deleted or replaced ${engine.lostFile}; rejecting writes. Run "rookery backup" before the server stops. Then run "rookery compact" on a standalone server, or replace this server's data in an ensemble. If a disk was mounted over the data directory, a restart serves that disk's data instead, without the writes since the last start`,
       );
     else {
       logger.error({ code: "WRITES_SUSPENDED", ...fields }, "out of disk space; rejecting writes until space is freed");
