@@ -99,6 +99,16 @@ describe("isro (specification §2.6)", () => {
   });
 });
 
+it("a voter whose connection carries no message counts as missing, with the cause", async () => {
+  const { cluster, alone } = await withoutQuorum({});
+  const { base, replication, leaderless } = cluster.member(alone);
+  const attempt = { host: "zk", port: 2888, cause: "network", error: "check the MTU" };
+  Object.assign(base.peers ?? {}, { failedAttemptOf: (sid: number) => (sid === alone ? undefined : attempt) });
+  for (const sid of replication.core.missing) base.peers?.handlers.onLinkUp(sid);
+  expect(replication.core.missing).toEqual([]);
+  expect(leaderless.why).toMatch(/There is no connection to server.*check the MTU/);
+});
+
 describe("a member that is unhealthy", () => {
   it("an unhealthy member reports why to people and dashboards, and still passes liveness probes", async () => {
     const { cluster, leader, follower } = await ensemble();

@@ -2,7 +2,7 @@
  * What a member does while it has no leader: it records election metrics, logs why no client is served, and enters
  * read-only mode if that is enabled.
  */
-import type { RoleState } from "@rookery/consensus";
+import { Membership, type RoleState } from "@rookery/consensus";
 import { whyNoLeader } from "../../ensemble/no-leader.ts";
 import { type Diagnosis, textOf } from "../../ensemble/remedy.ts";
 import type { MemberContext } from "../base/context.ts";
@@ -44,7 +44,7 @@ export class Leaderless {
   /** {@link why} as data. */
   get diagnosis(): Diagnosis {
     const { problem, remedies } = this.diagnose();
-    const { missing } = this.replication.core;
+    const { missing } = this;
     const attemptOf = (id: number) => {
       const sid = missing.find((each) => this.identity?.idOf(each) === id);
       return sid === undefined ? undefined : this.base.peers?.failedAttemptOf?.(sid);
@@ -57,6 +57,13 @@ export class Leaderless {
     };
   }
 
+  /** Voters without a connection, or with one that has carried no message since an attempt failed. */
+  private get missing(): readonly number[] {
+    const { missing, configurations } = this.replication.core;
+    const hasFailed = (sid: number) => this.base.peers?.failedAttemptOf?.(sid) !== undefined;
+    return [...new Set([...missing, ...new Membership(configurations).voters.filter(hasFailed)])];
+  }
+
   private diagnose(): Diagnosis {
     const { core, disconnectedAt } = this.replication;
     const { identity } = this;
@@ -64,7 +71,9 @@ export class Leaderless {
     const waiting = core.lostDisks.length === 0 ? identity?.whyNoBootstrap : undefined;
     const { startedMs, sid } = this.base;
     const times = { startedMs, disconnectedAt, sid, writes: identity?.writes, idOf: identity?.idOf };
-    return identity?.whyRefused ?? waiting ?? identity?.whyMissing ?? whyNoLeader(core, times, this.role.isReadOnly);
+    const { belongs, configurations, last, isNewcomer, lostDisks, outgoing } = core;
+    const facts = { belongs, configurations, last, isNewcomer, lostDisks, outgoing, missing: this.missing };
+    return identity?.whyRefused ?? waiting ?? identity?.whyMissing ?? whyNoLeader(facts, times, this.role.isReadOnly);
   }
 
   /** Counts elections, and how long they take. */
@@ -123,6 +132,6 @@ export class Leaderless {
     const { nowMs } = this.base.turn;
     if (nowMs < Math.max(this.role.leaderlessSinceMs + EXPLAIN_AFTER_MS, this.explainedMs + EXPLAIN_EVERY_MS)) return;
     this.explainedMs = nowMs;
-    this.base.logger.warn({ code: "NO_LEADER", missing: this.replication.core.missing }, this.why);
+    this.base.logger.warn({ code: "NO_LEADER", missing: this.missing }, this.why);
   }
 }
