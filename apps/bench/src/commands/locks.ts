@@ -4,9 +4,10 @@
  */
 import { connect } from "@rookery/client";
 import { readFlags, UsageError, whether } from "@rookery/testkit/flags";
+import type { Command } from "@rookery/testkit/process";
 import { curator, startLockClient } from "../load/lock-client.ts";
 import { FREEZE, measureFreeze } from "../load/lock-freeze.ts";
-import { lockSlice, RATE_CASES } from "../load/lock-rates.ts";
+import { lockSlices, RATE_CASES } from "../load/lock-rates.ts";
 import { type Reading, readingsOf } from "../measure/figures.ts";
 import {
   fromFreshStarts,
@@ -22,6 +23,7 @@ import type { Peer } from "../peers/peer.ts";
 import { peersFlag, peersOf, withStarted } from "../peers/peers.ts";
 import type { Server } from "../peers/servers.ts";
 import { printFigures } from "../report/table.ts";
+import { DELAY_FLAG, withPeerDelay } from "../system/peer-delay.ts";
 
 const SESSIONS = 16;
 const HANDOVERS = [{ ...RATE, unit: "handovers/s" }];
@@ -35,8 +37,9 @@ const CASES = [
 export const LOCKS_FLAGS = {
   peers: peersFlag(),
   etcd: whether("also measure etcd, with its own client"),
+  delay: DELAY_FLAG,
   freeze: whether("instead: how soon read locks of our client recover after a server was frozen"),
-  node: whether("instead: locks on new keys and semaphore leases per second, from one Node process"),
+  node: whether("instead: calls of Locks and semaphore leases per second, from one Node process"),
   ...PAIR_FLAGS,
 };
 
@@ -44,16 +47,20 @@ export async function locks(words: readonly string[]): Promise<number> {
   const options = readFlags(words, LOCKS_FLAGS);
   if ([options.etcd, options.freeze, options.node].filter(Boolean).length > 1)
     throw new UsageError("give only one of --etcd, --freeze and --node");
+  if (options.delay > 0 && (options.freeze || options.node))
+    throw new UsageError("--delay needs three servers, and --freeze and --node use one");
   const peers: Peer[] = await peersOf(options.peers);
   if (options.etcd) peers.splice(-1, 0, await etcd());
   if (options.freeze) return freeze(peers, options);
-  const measure = options.node ? measureNode : measureHandovers;
-  printFigures(peers, await fromFreshStarts(options.starts, () => measure(peers, options)), options.json);
-  return 0;
+  const java = options.node ? undefined : await curator();
+  return withPeerDelay(options.delay, async (delayed) => {
+    const measure = () => (java ? measureHandovers(peers.map(delayed), java, options) : measureNode(peers, options));
+    printFigures(peers, await fromFreshStarts(options.starts, measure), options.json);
+    return 0;
+  });
 }
 
-async function measureHandovers(peers: readonly Peer[], options: PairOptions): Promise<Reading[]> {
-  const java = await curator();
+function measureHandovers(peers: readonly Peer[], java: Command, options: PairOptions): Promise<Reading[]> {
   return withStarted(peers, 3, options.data, async (systems) => {
     const clients = await inRandomOrder([...systems.entries()], async ([at, { hosts, usage }]) => {
       return { usage, ...(await startLockClient(peers[at]?.lockClient ?? java, hosts, SESSIONS)) };
@@ -75,8 +82,9 @@ function measureNode(peers: readonly Peer[], options: PairOptions): Promise<Read
     });
     const readings: Reading[] = [];
     for (const what of RATE_CASES) {
-      const loaded = clients.map(({ usage, zk }) => ({ usage, slice: (ms: number) => lockSlice(zk, what, ms) }));
-      readings.push(...(await measurePairs({ name: what.name, quantities: [RATE], sliceMs: 1000 }, loaded, options)));
+      const loaded = clients.map(({ usage, zk }) => ({ usage, slice: lockSlices(zk, what) }));
+      // Locks deletes a key a second after its use, so most of that work must fall into the system's own slice.
+      readings.push(...(await measurePairs({ name: what.name, quantities: [RATE], sliceMs: 6000 }, loaded, options)));
     }
     await Promise.all(clients.map(({ zk }) => zk.close()));
     return readings;

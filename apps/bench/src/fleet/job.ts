@@ -27,6 +27,8 @@ export interface Job {
   readonly patienceMs: number;
   /** What the loads have sent to the other system. The same numbers give this one the same tree. */
   readonly requests: { readonly beforeSteps: number; readonly hold: number } | undefined;
+  /** How many steps the other system has rehearsed. As many make this one as warm. */
+  readonly rehearsedSteps: number | undefined;
 }
 
 export interface ReaderCost {
@@ -53,6 +55,7 @@ export interface Result extends Assessment {
   /** How many of the incidents came before the steps. A longer warm-up gives more occasions for them. */
   readonly warmUpIncidents: number;
   readonly requestsBeforeSteps: number;
+  readonly rehearsedSteps?: number;
   /** Of the step `hold`. Undefined without it. */
   readonly steady: Steady | undefined;
   /** The rest covers the steps only. */

@@ -94,6 +94,7 @@ export class Launcher {
         curator: scenario.caches && (await curatorCaches()),
         patienceMs: patience * 1000,
         requests: other && { beforeSteps: other.requestsBeforeSteps, hold: other.steady?.requests ?? 0 },
+        rehearsedSteps: other?.rehearsedSteps,
       };
       const main = fileURLToPath(new URL("fleet-run.js", import.meta.url));
       const options = { input: JSON.stringify(job), timeoutMs: RUN_TIMEOUT_MS };

@@ -27,7 +27,7 @@ const PROGRESS_POLL_MS = 500;
 const WARM_ROUND_MS = 100;
 /** A cost is measured again while the JVM is still compiling, for at most this share of the patience. */
 const COST_PATIENCE = 0.5;
-/** A round of the rehearsal lasts at least this long. There are at least two, so that Rookery warms up too. */
+/** A round of the rehearsal lasts at least this long. */
 const REHEARSAL = { roundMs: 5000, roundsMin: 2 };
 
 export async function run(job: Job): Promise<Result> {
@@ -50,6 +50,7 @@ class Run {
   readonly #readerCosts: ReaderCost[] = [];
   /** In the last round of the rehearsal. */
   #compilerShare = 1;
+  #rehearsedSteps = 0;
   #steady: Steady | undefined;
 
   constructor(job: Job, ensemble: Ensemble) {
@@ -114,6 +115,7 @@ class Run {
       // Any JVM that takes over as leader or starts again must compile, so the rehearsal shows whether it was warm.
       cpu: { ...cpu, compilerShare: Math.min(cpu.compilerShare, this.#compilerShare) },
       readerCosts: this.#readerCosts,
+      rehearsedSteps: this.#rehearsedSteps,
       anonymousMib: this.#usage.anonymousMib,
       residentMib: this.#usage.residentMib,
       generator: starvation(fleet.caches?.lateness),
@@ -142,14 +144,17 @@ class Run {
     }
   }
 
-  /** Repeats the steps that leave the servers running. */
+  /** Repeats the steps that leave the servers running: until a JVM is warm, and as often as for the other system. */
   async #rehearse(msMax: number): Promise<void> {
     const steps = this.#job.scenario.steps.filter(({ type }) => type !== "kill" && type !== "cost");
     const endAt = now() + msMax;
-    for (let round = 0; now() < endAt && (round < REHEARSAL.roundsMin || this.#compilerShare > COLD_SHARE); round++) {
+    const isCold = () => this.#compilerShare > COLD_SHARE || this.#rehearsedSteps < (this.#job.rehearsedSteps ?? 0);
+    for (let round = 0; now() < endAt && (round < REHEARSAL.roundsMin || isCold()); round++) {
       const before = { at: now(), threads: this.#usage.sample() };
       while (now() < before.at + REHEARSAL.roundMs) {
         for (const step of steps) await this.#take(step);
+        // Loads are matched by their requests instead, so that both systems have the same tree.
+        if (this.#fleet.answered === 0) this.#rehearsedSteps += steps.length;
         await sleep(WARM_ROUND_MS);
       }
       this.#compilerShare = cpuBetween(before.threads, this.#usage.sample()).compilerShare;

@@ -1,6 +1,6 @@
-/** How many locks one process takes and releases per second, with our Node client and a new object for each call. */
+/** How many locks one process takes and releases per second, with our Node client, as the manual recommends. */
 import type { Client } from "@rookery/client";
-import { Mutex, Semaphore } from "@rookery/recipes";
+import { Locks, Semaphore } from "@rookery/recipes";
 import { Histogram } from "../measure/histogram.ts";
 import type { Slice } from "../measure/pairs.ts";
 
@@ -8,31 +8,44 @@ interface RateCase {
   readonly name: string;
   /** Each caller is followed by the next at once. */
   readonly callers: number;
-  lock(zk: Client, call: number): Mutex | Semaphore;
+  /** @returns A function that takes a lock, and releases it. */
+  prepare(zk: Client): () => Promise<void>;
 }
 
-const onNewKey: RateCase["lock"] = (zk, call) => new Mutex(zk, `/keys/${call}-key`);
+let keys = 0;
+
+function onKey(keyOf: () => string): RateCase["prepare"] {
+  return (zk) => {
+    const locks = new Locks(zk, "/keys");
+    return () => locks.withLock(keyOf(), () => {});
+  };
+}
+
+const onNewKey = onKey(() => `${keys++}-key`);
 
 export const RATE_CASES: readonly RateCase[] = [
-  { name: "a mutex on a new key, 64 callers", callers: 64, lock: onNewKey },
+  { name: "Locks, a new key, 64 callers", callers: 64, prepare: onNewKey },
   {
     name: "one semaphore of 50, 64 callers",
     callers: 64,
-    lock: (zk) => new Semaphore(zk, "/semaphore", { limit: 50 }),
+    prepare: (zk) => () => new Semaphore(zk, "/semaphore", { limit: 50 }).withLock(() => {}),
   },
-  { name: "a mutex on a new key, 1 caller", callers: 1, lock: onNewKey },
+  { name: "Locks, a new key, 1 caller", callers: 1, prepare: onNewKey },
+  { name: "Locks, the same key, 1 caller", callers: 1, prepare: onKey(() => "same") },
 ];
 
-let calls = 0;
-
-export async function lockSlice(zk: Client, { callers, lock }: RateCase, ms: number): Promise<Slice> {
-  const [latencies, fromMs] = [new Histogram(), performance.now()];
-  const caller = async () => {
-    for (let beganMs = fromMs; beganMs < fromMs + ms; beganMs = performance.now()) {
-      await lock(zk, calls++).withLock(() => {});
-      latencies.record(performance.now() - beganMs);
-    }
+export function lockSlices(zk: Client, { callers, prepare }: RateCase): (ms: number) => Promise<Slice> {
+  const lock = prepare(zk);
+  return async (ms) => {
+    const latencies = new Histogram();
+    const fromMs = performance.now();
+    const caller = async () => {
+      for (let beganMs = fromMs; beganMs < fromMs + ms; beganMs = performance.now()) {
+        await lock();
+        latencies.record(performance.now() - beganMs);
+      }
+    };
+    await Promise.all(Array.from({ length: callers }, caller));
+    return { ms: performance.now() - fromMs, latencies };
   };
-  await Promise.all(Array.from({ length: callers }, caller));
-  return { ms: performance.now() - fromMs, latencies };
 }

@@ -11,9 +11,11 @@ describe("a verdict", () => {
     [[111, 120, 300], "less", "worse"],
     [[90, 80, 10], "more", "worse"],
     [[90, 80, 10], "less", "better"],
-    [[109, 200, 300], "more", "level"],
-    [[91, 50, 50], "more", "level"],
-    [[50, 200, 200], "more", "level"],
+    [[109, 200, 300], "more", "unclear"],
+    [[91, 50, 50], "more", "unclear"],
+    [[50, 200, 200], "more", "unclear"],
+    [[100, 100, 111], "more", "unclear"],
+    [[91, 100, 109], "more", "level"],
     [[200, 200], "more", undefined],
   ] as const)("on starts with %j against 100, where %s is better, is %s", (values, better, verdict) => {
     expect(figuresOf(values.map((value) => [round(100, value, better)]))[0]?.verdict).toBe(verdict);

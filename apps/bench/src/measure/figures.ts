@@ -14,8 +14,8 @@ export interface Reading {
 export interface Figure extends Reading {
   /** The median of the rounds' ratios, and its interval. Absent if a reference was 0. */
   readonly ratio?: readonly [median: number, low: number, high: number];
-  /** Absent with fewer than {@link STARTS} starts. */
-  readonly verdict?: "better" | "worse" | "level";
+  /** Absent with fewer than {@link STARTS} starts. "Level" needs the whole interval within the margin. */
+  readonly verdict?: "better" | "worse" | "level" | "unclear";
 }
 
 /** No two processes of one build are quite as fast, so a verdict needs several. */
@@ -59,7 +59,7 @@ export function figuresOf(starts: readonly (readonly Reading[])[], margin = MARG
       better,
       values: values.map((_, system) => median(rounds.map((round) => round.values[system] as number))),
       ...(ratios.every(Number.isFinite) && { ratio: [median(ratios), Math.min(...ends), Math.max(...ends)] as const }),
-      ...(starts.length >= startsMin && { verdict: verdictOf(ratioByStart, better, margin) }),
+      ...(starts.length >= startsMin && { verdict: verdictOf(ratioByStart, ends, better, margin) }),
       ...(rounds.some(({ isCold }) => isCold) && { isCold: true }),
     };
   });
@@ -83,12 +83,13 @@ function ratioOf({ values }: Reading): number {
 
 function verdictOf(
   ratios: readonly number[],
+  intervalEnds: readonly number[],
   better: Reading["better"],
   margin: number,
 ): NonNullable<Figure["verdict"]> {
   if (ratios.every((ratio) => ratio > margin)) return better === "more" ? "better" : "worse";
   if (ratios.every((ratio) => ratio < 1 / margin)) return better === "more" ? "worse" : "better";
-  return "level";
+  return intervalEnds.every((ratio) => ratio <= margin && ratio >= 1 / margin) ? "level" : "unclear";
 }
 
 /** The 95 % interval of the median, by the sign test. Fewer than six samples have none, and give their range. */

@@ -58,7 +58,7 @@ export interface Comparison {
 const SLICE_MS = 200;
 /** Within a long slice, a thread may begin and end, as ZooKeeper's for a snapshot does. */
 const SAMPLE_MS = 500;
-/** Every system warms up this long at least, which is enough for V8. */
+/** One turn of the warm-up. */
 const WARM_UP_MS = 4000;
 const P99_SAMPLES_MIN = 10_000;
 
@@ -90,12 +90,13 @@ export async function measurePairs(
 ): Promise<Reading[]> {
   const warmUpMs = await warmUp(name, systems, steady);
   const rounds: (Slice & Cpu)[][] = [];
-  const addRound = async () => rounds.push(await measureRound(systems, () => sliceMs, isQuiet));
+  const addRound = async () => rounds.push(await measureRound(systems, sliceMs, isQuiet));
   const bySystem = () => systems.map((_, at) => rounds.map((round) => round[at] as Slice & Cpu));
   const compiles = () => bySystem().some((slices) => compilerShareOf(slices) > COLD_SHARE);
   while (rounds.length * sliceMs < seconds * 1000) await addRound();
   // A JVM compiles in bursts, so it may have begun again. The oldest rounds then count as warm-up.
   for (let ms = warmUpMs; compiles() && ms < steady * 1000; ms += sliceMs) {
+    if (ms === warmUpMs) progress(`${name}: measuring on, since a JVM compiles again`);
     rounds.shift();
     await addRound();
   }
@@ -110,13 +111,16 @@ export async function measurePairs(
   return [...readings, { name, unit: "p99, ms", better: "less", values, isCold }];
 }
 
-/** Resolves to the milliseconds until no JVM compiled. Warm systems get short slices, which keep their sessions. */
+/**
+ * Resolves to the milliseconds until no JVM compiled. Every system gets that time, since V8 and each system's clients
+ * warm up too.
+ */
 async function warmUp(name: string, systems: readonly Loaded[], secondsMax: number): Promise<number> {
   progress(`${name}: warming up`);
   let cold = systems;
   let ms = 0;
   do {
-    const slices = await measureRound(systems, (one) => (cold.includes(one) ? WARM_UP_MS : SLICE_MS));
+    const slices = await measureRound(systems, WARM_UP_MS);
     cold = systems.filter((one, at) => cold.includes(one) && (slices[at] as Cpu).compilerShare > COLD_SHARE);
     ms += WARM_UP_MS;
   } while (cold.length > 0 && ms < secondsMax * 1000);
@@ -125,10 +129,10 @@ async function warmUp(name: string, systems: readonly Loaded[], secondsMax: numb
 }
 
 /** A system's CPU time is that of the whole round, so work that it defers into another's slice counts. */
-async function measureRound(systems: readonly Loaded[], msOf: (system: Loaded) => number, isQuiet = false) {
+async function measureRound(systems: readonly Loaded[], ms: number, isQuiet = false) {
   const run = (system: Loaded) => {
     const sampler = setInterval(() => system.usage.sample(), SAMPLE_MS);
-    return system.slice(msOf(system)).finally(() => clearInterval(sampler));
+    return system.slice(ms).finally(() => clearInterval(sampler));
   };
   const before = systems.map(({ usage }) => usage.sample());
   const slices = await (isQuiet ? Promise.all(systems.map(run)) : inRandomOrder(systems, run));

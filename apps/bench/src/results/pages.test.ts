@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import type { Figure } from "../measure/figures.ts";
+import { chartOf } from "./chart.ts";
 import { pagesOf, RESULTS_FILE, withResults } from "./pages.ts";
 import { type Measurement, PARTS, type Results, serialize } from "./results.ts";
 
@@ -29,6 +30,26 @@ describe("the published results", () => {
     expect(read("README.md")).toContain("<!-- results: summary -->");
   });
 
+  it("have the losses for which the README's sentence below its table was written; change both together", () => {
+    const losses = Object.entries(recorded).flatMap(([part, { figures }]) =>
+      figures.filter(({ verdict }) => verdict === "worse").map(({ name, unit }) => `${part}: ${name}: ${unit}`),
+    );
+    expect(losses).toEqual([
+      "ensemble: three servers, one writer: p50, ms",
+      "ensemble: three servers, one writer: CPU time, µs",
+      "ensemble: three servers, 100 writes a second: CPU time per second, ms",
+      "ensemble: three servers, idle: CPU time per second, ms",
+      "zones: three servers, unpipelined writes: CPU time, µs",
+      "zones: three servers, one writer: CPU time, µs",
+      "fleet: solr: busiest thread, s",
+      "fleet: tls-storm: busiest thread, s",
+      "fleet: flood-large: CPU time per request, µs",
+      "locks: 16 contenders: handovers/s",
+      "locks: 2 contenders: handovers/s",
+      "locks: write to watch event: p50, ms",
+    ]);
+  });
+
   it("are read back as they were written", () => {
     expect(JSON.parse(serialize(recorded))).toEqual(recorded);
   });
@@ -53,13 +74,22 @@ describe("the summary", () => {
     const text = section("summary", { zones: measured({ ...headline, isCold: true }) });
     expect(text).toContain("| One write, across availability zones | 1.50 ms | 3.00 ms | **worse** † |\n");
     expect(text).toContain("| One write, on a local network |  |  | not measured yet |\n");
-    expect(text).toContain("the method and all results.");
+  });
+});
+
+describe("the chart", () => {
+  const labelsOf = (results: Results) => [...chartOf(results).matchAll(/>([^<]+)<\/text>/g)].map(([, text]) => text);
+
+  it("shows a longer latency as a speed below 1, and says if a result is unclear", () => {
+    const zones = measured(figure("a", "p50, ms", "worse"), figure("b", "p50, ms", "unclear"));
+    expect(labelsOf({ zones }).slice(-4)).toEqual(["a", "0.50", "b", "0.50, unclear"]);
   });
 
-  it("names every other loss in one sentence", () => {
-    const tls = measured(figure("a", "p99, ms", "worse"), figure("b", "p99, ms", "level"));
-    const ensemble = measured(headline, figure("c", "p99, ms", "worse"), figure("c", "CPU time, µs", "worse"));
-    expect(section("summary", { tls, ensemble })).toContain("the other losses: p99 (a with TLS; c) and CPU time (c).");
+  it("has a bar for each published loss of a rate or a median latency", () => {
+    const figures = Object.values(recorded).flatMap((part) => part.figures);
+    const losses = figures.filter(({ unit, verdict }) => verdict === "worse" && /\/s$|^p50/.test(unit));
+    const labels = labelsOf(recorded).join("\n");
+    for (const { name } of losses) expect(labels).toContain(`${name}\n0.`);
   });
 });
 

@@ -1,5 +1,4 @@
 /** The generated parts of the benchmarks page and of the README. */
-import type { Figure } from "../measure/figures.ts";
 import { amount, rowsOf, verdictText } from "../report/table.ts";
 import { chartOf } from "./chart.ts";
 import { PARTS, type PartName, type Results } from "./results.ts";
@@ -38,38 +37,22 @@ export function withResults(page: string, results: Results): string {
 const HEADLINES: readonly (readonly [text: string, part: PartName, name: string, unit: string])[] = [
   ["One write, across availability zones", "zones", "three servers, one writer", "p50, ms"],
   ["One write, on a local network", "ensemble", "three servers, one writer", "p50, ms"],
-  ["Many writers on three servers", "ensemble", "three servers, pipelined writes", "operations/s"],
-  ["Mostly reads, on one server", "standalone", "one server, 90 % reads", "operations/s"],
+  ["Pipelined writes, on three servers", "ensemble", "three servers, pipelined writes", "operations/s"],
+  ["Pipelined requests, mostly reads, on one server", "standalone", "one server, 90 % reads", "operations/s"],
   ["ClickHouse's writes", "fleet", "clickhouse-replicas", "requests/s"],
-  ["Writes to a large tree on a slow disk", "disk", "slow disk, full speed", "operations/s"],
+  ["Pipelined writes to a large tree on a slow disk", "disk", "slow disk, full speed", "operations/s"],
   ["Pause when the leader is killed", "failover", "leader killed", "first write, ms"],
   ["Restart with a million znodes", "memory", "restart", "first reply, s"],
   ["A client's slowest request while 1,200 TLS clients reconnect", "fleet", "tls-storm", "slowest quiet request, ms"],
 ];
 
-/** What tells a part's loads from those of the same name in another part. */
-const CONDITIONS: Readonly<Record<string, string>> = { tls: " with TLS", zones: " across availability zones" };
-
-/** The headlines, and one sentence that names every other loss. */
 function summary(results: Results): string {
-  const shown = new Set<Figure>();
   const rows = HEADLINES.map(([text, part, name, unit]) => {
     const figure = results[part]?.figures.find((one) => one.name === name && one.unit === unit);
     if (figure === undefined) return [text, "", "", "not measured yet"];
-    shown.add(figure);
     return [text, ...figure.values.map((value) => `${amount(value)} ${unit.split(", ").at(-1)}`), verdictText(figure)];
   });
-  const losses = Object.entries(results).flatMap(([part, { figures }]) =>
-    figures
-      .filter((figure) => figure.verdict === "worse" && !shown.has(figure))
-      .map(({ name, unit }) => ({ what: unit.replace(/, [^,]+$/, ""), where: name + (CONDITIONS[part] ?? "") })),
-  );
-  const named = unique(losses.map(({ what }) => what)).map(
-    (what) => `${what} (${losses.flatMap((loss) => (loss.what === what ? loss.where : [])).join("; ")})`,
-  );
-  const others = named.length === 0 ? "" : `, with the other losses: ${new Intl.ListFormat("en").format(named)}`;
-  const sentence = `[The benchmarks](apps/docs/pages/benchmarks.md) have the method and all results${others}.`;
-  return `${table(["Situation", "ZooKeeper", "Rookery", "Rookery is"], rows, 1)}\n\n${sentence}`;
+  return table(["Situation", "ZooKeeper", "Rookery", "Rookery is"], rows, 1);
 }
 
 /** One line for each combination of build and machine, so results of different runs never pass for one set. */
