@@ -12,29 +12,68 @@ fi
 # shellcheck disable=SC2034 # the operator's files read these
 ZOOBIN=$ZOOBINDIR ZOOKEEPER_PREFIX=$ZOOBINDIR/..
 
-zoo_find_config() { [[ ${ZOOCFG:=zoo.cfg} == /* || $ZOOCFG == "$ZOOCFGDIR"/* ]] || ZOOCFG=$ZOOCFGDIR/$ZOOCFG; }
-zoo_is_strangers() { [[ $(stat -Lc %A "${1%/*}/") == *w? && " 0 $EUID $(zoo_find_config && stat -Lc %u "$ZOOCFG" 2>&1) " != *" $(stat -c %u "$1") "* ]]; }
-zoo_has_strangers_link() { # on the path $1, from the directory $2
-  local rest=$1/ at=$2
-  [[ $1 != /* ]] || at=
-  while [ -n "$rest" ]; do
-    at=$at/${rest%%/*} rest=${rest#*/}
-    [ -L "$at" ] && { zoo_is_strangers "$at" || zoo_has_strangers_link "$(readlink "$at")" "${at%/*}"; } && return
-  done
+# Makes ZOOCFG a path. It may be unset, a name in ZOOCFGDIR, or a path already.
+zoo_find_config() {
+  : "${ZOOCFG:=zoo.cfg}"
+  if [[ $ZOOCFG != /* && $ZOOCFG != "$ZOOCFGDIR"/* ]]; then
+    ZOOCFG=$ZOOCFGDIR/$ZOOCFG
+  fi
 }
 
+# Whether a stranger may have planted the file or link $1: everybody can write to its directory, as to /tmp, and it
+# belongs neither to root, nor to the caller, nor to the owner of zoo.cfg. The server has the same rule.
+zoo_is_strangers() {
+  local directory_mode config_owner owner
+  directory_mode=$(stat -Lc %A "${1%/*}/")
+  # As in drwxrwxrwt.
+  [[ $directory_mode == *w? ]] || return 1
+  config_owner=$(zoo_find_config && stat -Lc %u "$ZOOCFG" 2>&1)
+  owner=$(stat -c %u "$1")
+  [[ " 0 $EUID $config_owner " != *" $owner "* ]]
+}
+
+# Whether the path $1, from the directory $2, leads through a stranger's link. Such a link chooses which file runs.
+zoo_has_strangers_link() {
+  local rest=$1/
+  local at=$2
+  if [[ $1 == /* ]]; then at=; fi
+  while [ -n "$rest" ]; do
+    at=$at/${rest%%/*}
+    rest=${rest#*/}
+    [ -L "$at" ] || continue
+    if zoo_is_strangers "$at"; then return 0; fi
+    if zoo_has_strangers_link "$(readlink "$at")" "${at%/*}"; then return 0; fi
+  done
+  return 1
+}
+
+zoo_is_untrusted() {
+  zoo_has_strangers_link "${1##*/}" "${1%/*}" || zoo_is_strangers "$(readlink -f "$1")"
+}
+
+zoo_has_bom_or_crlf() {
+  LC_ALL=C grep -qsE $'^\xEF\xBB\xBF|\r$' "$1"
+}
+
+zoo_can_be_parsed() {
+  [ -r "$1" ] && tr -d '\r' <"$1" | bash -n -O extglob 2>/dev/null
+}
+
+# The scripts are sourced outside any function or condition. In a function, declare would make their variables local,
+# and in a condition, set -e would have no effect.
 unset ZOOENVDIR
 zoo_directory=$ZOOCFGDIR
 # The scripts that have run or do not exist.
 zoo_done=()
 for zoo_file in "$ZOOCFGDIR"/{zookeeper-env.sh,java.env}; do
-  [[ $zoo_file != */java.env ]] || zoo_find_config
+  # As in ZooKeeper, zookeeper-env.sh may set ZOOCFG, and java.env finds the whole path there.
+  if [[ $zoo_file == */java.env ]]; then zoo_find_config; fi
   if [ ! -f "$zoo_file" ]; then
     true
-  elif zoo_has_strangers_link "${zoo_file##*/}" "${zoo_file%/*}" || zoo_is_strangers "$(readlink -f "$zoo_file")"; then
+  elif zoo_is_untrusted "$zoo_file"; then
     echo "$zoo_file is not run: it belongs to another user, in a directory that everybody can write to." >&2
     continue
-  elif LC_ALL=C grep -qsE $'^\xEF\xBB\xBF|\r$' "$zoo_file"; then
+  elif zoo_has_bom_or_crlf "$zoo_file"; then
     # Bash would take a line with a BOM for an unknown command, and print it with its passwords.
     zoo_text=$(LC_ALL=C sed $'s/^\xEF\xBB\xBF//; s/\r$//; s/BASH_SOURCE/zoo_file/g' "$zoo_file") || continue
     # Called as sh, bash is in POSIX mode, and before 5.1 it cannot even parse <(...) there. The script gets that mode
@@ -45,9 +84,12 @@ for zoo_file in "$ZOOCFGDIR"/{zookeeper-env.sh,java.env}; do
   else
     . "$zoo_file"
   fi
-  # shellcheck disable=SC2181 # bash continues after a file that it cannot read or parse
-  [ $? = 0 ] || { [ -r "$zoo_file" ] && tr -d '\r' <"$zoo_file" | bash -n -O extglob 2>/dev/null; } || continue
-  zoo_done+=("$zoo_file")
+  zoo_status=$?
+  # Bash continues after a file that it cannot read or parse. A script whose last command has failed has the same
+  # status, but has run.
+  if [ "$zoo_status" = 0 ] || zoo_can_be_parsed "$zoo_file"; then
+    zoo_done+=("$zoo_file")
+  fi
 done
 unset zoo_text
 export JVMFLAGS SERVER_JVMFLAGS CLIENT_JVMFLAGS
