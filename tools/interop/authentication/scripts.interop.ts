@@ -106,7 +106,8 @@ function install([javaEnv, zookeeperEnv = "", variables = {}]: Row, shell = "/bi
 const entriesOf = (text: string, pattern: RegExp) =>
   Object.fromEntries([...text.matchAll(pattern)].map(([, key, value]) => [key, value]));
 const propertiesIn = (stderr: string) => entriesOf(stderr, /^ {4}(?:zookeeper\.(?!log\.)|(?=jute\.))(\S+) = (.*)/gm);
-const settingsIn = (stdout: string) => entriesOf(stdout, /^(?!dataDir)([\w.]+)=(.*)/gm);
+/** zkServer.sh also passes on what a script prints. */
+const settingsIn = (stdout: string) => entriesOf(stdout, /^(?!dataDir|JVMFLAGS)([\w.]+)=(.*)/gm);
 
 it.each(Object.entries(ROWS))("script: %s", async (_, row) => {
   const { zkServer, serve } = install(row);
