@@ -28,8 +28,8 @@ const COUNTED_BUFFERS = { perOldByte: 4, bytesMin: 96 * MIB, bytesMax: 640 * MIB
  */
 const FULL_YOUNG_BYTES_MIN = 1024 * MIB;
 const SAMPLE_MS = 1000;
-/** Reading the limit takes a dozen files, and an idle server does little else. */
-const SAMPLES_PER_LIMIT = 2;
+/** A running server reads the limit every two seconds, so this module reads it only until that has started. */
+const LIMIT_AGE_MS = 2500;
 
 /** Without this flag, V8 also starts a full collection before 64 MiB of buffers are new. */
 const BUFFERS_FLAG = "external-memory-accounted-in-global-limit";
@@ -70,10 +70,8 @@ export function keepHeapHeadroom(): void {
   const given = process.execArgv.join(" ").replaceAll("_", "-");
   if (given.includes("--heap-growing-percent")) return;
   const mayCountBuffers = HAS_BUFFERS_FLAG && !given.includes(BUFFERS_FLAG);
-  let memory = memoryOfProcess();
-  let samples = 0;
   const adjust = () => {
-    if (++samples % SAMPLES_PER_LIMIT === 0) memory = memoryOfProcess();
+    const memory = memoryOfProcess(LIMIT_AGE_MS);
     const { processBytes } = memory;
     // No limit of V8's would stop a heap that grows between two samples, so both generations stay small.
     const isUnfitted = isHeapTooLarge(memory) && processBytes < FULL_YOUNG_BYTES_MIN;

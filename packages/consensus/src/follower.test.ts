@@ -34,6 +34,14 @@ describe("a follower's promise", () => {
     expect(lone.taken("ackEpoch")).toMatchObject([{ to: 2, message: { epoch: 5, leaderBoot: 5, last: { index: 3 } } }]);
   });
 
+  it("a follower wakes to repeat its promise only until the leader has answered", () => {
+    lone.hear(2, newEpoch(2, at(4)));
+    lone.persist();
+    expect(lone.core.nextWakeup).toBeLessThan(lone.now + 2 * TIMEOUTS.heartbeatMs);
+    lone.hear(2, append(2, at(3), [at(4)]));
+    expect(lone.core.nextWakeup).toBe(lone.now + TIMEOUTS.electionMs);
+  });
+
   it("§5.3 a promise is not acknowledged before it is durable", () => {
     lone.hear(2, newEpoch(5, at(4)));
     lone.hear(2, newEpoch(5, at(4)));

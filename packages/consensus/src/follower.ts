@@ -73,8 +73,10 @@ export class Follower {
   }
 
   get nextWakeup(): number {
+    // Once the leader has answered the promise, nothing is left to repeat, and an idle server need not wake for it.
+    const retryAt = this.stage === "led" && this.heardInEpoch ? Number.POSITIVE_INFINITY : this.retryAt;
     // mutation: leader-timeout-timer
-    return Math.min(this.retryAt, this.contactAt + this.context.config.timeouts.electionMs);
+    return Math.min(retryAt, this.contactAt + this.context.config.timeouts.electionMs);
   }
 
   tick(): void {

@@ -16,8 +16,14 @@ export interface Memory {
   readonly youngBytes?: number;
 }
 
-export function memoryOfProcess(): Memory {
-  const processBytes = memoryLimit();
+/** The limit is the same for everybody in this process, and reading it takes a dozen files. */
+let lastLimit = { bytes: 0, atMs: Number.NEGATIVE_INFINITY };
+
+/** @param ageMsMax - A limit that any caller has read more recently is not read again. */
+export function memoryOfProcess(ageMsMax = 0): Memory {
+  const atMs = performance.now();
+  if (ageMsMax === 0 || atMs - lastLimit.atMs >= ageMsMax) lastLimit = { bytes: memoryLimit(), atMs };
+  const processBytes = lastLimit.bytes;
   const heapBytes = getHeapStatistics().heap_size_limit;
   // The command line overrides the environment variable.
   const flags = [process.env.NODE_OPTIONS, ...process.execArgv].join(" ");
