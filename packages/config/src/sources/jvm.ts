@@ -13,7 +13,8 @@ import { checkIgnoredName, DISABLES_ACLS, isPropertyName } from "../system-prope
 import { argumentsOf, jaasFilePath, propertyOf, quotedWordsOf, wordsOf } from "../text/jvm-flags.ts";
 import { classifyZookeeperKey } from "../zookeeper-keys.ts";
 import { mergeNumberedLists } from "./file.ts";
-import { evaluateScripts, type Flag } from "./scripts/evaluate.ts";
+import type { Flag } from "./scripts/context.ts";
+import { evaluateScripts } from "./scripts/evaluate.ts";
 
 /** In the order of the JVM's command line, where the last one wins. */
 const VARIABLES = [

@@ -1,76 +1,153 @@
-/** Runs start scripts in bash. Their output may contain passwords, and is never shown. */
-import { existsSync, lstatSync, readFileSync, statSync } from "node:fs";
+/**
+ * Runs start scripts in bash, and decides whether it has run them to their end. The scripts' output is never shown,
+ * because it may contain passwords.
+ */
+import type { SpawnSyncOptions } from "node:child_process";
+import { existsSync, lstatSync, readFileSync, type Stats, statSync } from "node:fs";
+import { errorsIn } from "./bash-errors.ts";
+import type { Script, ScriptContext, Variables } from "./context.ts";
 
-export type Script = { readonly path: string; readonly text: string };
-export type Variables = Readonly<Record<string, string | undefined>>;
-/** The variables after each script, unless the line at `obstacle` hides them. If `isExact`, bash would agree. */
-export type Values = { readonly stages: readonly Variables[]; readonly isExact: boolean; readonly obstacle?: string };
-/** `cut` says why bash has no result, as the rest of a sentence. `failed` has the places of commands that failed. */
-type Run = { isTransient?: boolean; failed?: string; uid?: number | undefined } & ({ cut: string } | Finished);
-type Finished = Values & { cut?: undefined };
+export interface Finished {
+  readonly type: "finished";
+  /** The wanted variables after each script. */
+  readonly stages: readonly Variables[];
+  /** The places of commands that failed. */
+  readonly failedAt: readonly string[];
+  /** Root has run the scripts as another user. */
+  readonly ranAsOwner: boolean;
+}
+
+/** Bash has no result for any script of the shell. `unfinished.ts` decides what follows from that. */
+export interface Unfinished {
+  readonly type: "unfinished";
+  /** The rest of a sentence that begins with "The script". */
+  readonly why: string;
+  /** Another attempt may get further. */
+  readonly isTransient: boolean;
+}
+
+type Run = Finished | Unfinished;
+type User = { readonly uid: number; readonly gid: number };
 
 /**
  * Runs the program from stdin and relays its output, so that a background process of a script holds none of our pipes.
  * The program has a shell of its own, because an error in arithmetic ends a subshell.
+ *
+ * The output has the program's error messages, the values that it writes to descriptor 97, and the end marker `zoo.`.
+ * Zero bytes separate them, since no variable can hold one.
  */
 const RELAY = String.raw`
 exec 3< <("$BASH" --norc -c 'IFS= read -r -d "" zoo_program; eval "$zoo_program"' "$0" start 97>&1 2>&1 >/dev/null; printf '\0zoo.\0')
 while IFS= read -r -d '' zoo_record <&3; do printf '%s\0' "$zoo_record"; [ "$zoo_record" != zoo. ] || break; done`;
-const READS = /(^|[\s;&|\\])(\.|source)\s|(?<!<)<(?!<)/;
+/** Matches `\0zoo=-Xmx1g\0`, and captures the value. */
+const VALUE_RECORD = /\0zoo=([^\0]*)\0/g;
+/** Matches `\0zoo=-Xmx1g\0` and `\0zoo.\0`. */
+const ANY_RECORD = /\0zoo[=.][^\0]*\0/g;
+/** Matches each number in `1000 27`, as `id -G` prints them. */
+const GROUP_ID = /\d+/g;
+const GROUP_OF_NOBODY = 65_534;
+const OUTPUT_BYTES_MAX = 16 << 20;
 
-export function runInBash(scripts: Script[], given: Variables, names: string[], timeout: number, asOwner = false): Run {
-  const files = scripts.flatMap(({ path }) => (existsSync(path) ? [statSync(path), lstatSync(path)] : []));
-  const [uid, other] = asOwner ? new Set(files.map((file) => file.uid).filter(Boolean)) : [];
-  if (other !== undefined) return { cut: `would share a shell with scripts of the users ${uid} and ${other}` };
-  const groups = uid ? `${spawn("id", ["-G", `${uid}`], { timeout }).stdout}`.match(/\d+/g)?.map(Number) : undefined;
-  const gid = groups?.find((group) => files.some((file) => file.gid === group)) ?? groups?.[0] ?? 65_534;
-  // In a session of its own, bash has no terminal to read from, and can be killed with its children.
-  const options = { env: { ...given, LANGUAGE: "en" }, detached: true, timeout, ...(uid && { uid, gid }) };
-  const bash = (words: string[], input = "") => spawn("bash", ["--norc", "-c", ...words], { ...options, input });
-  const report = `builtin printf '\\0zoo=%s\\0' ${names.map((name) => `"\${${name}-}"`).join(" ")} >&97`;
-  const program = ["exec </dev/null", ...scripts.flatMap((script) => [sourcing(script), report])].join("\n");
-  const { pid, stdout, error } = bash([RELAY, `${given.ZOOBINDIR}/zkServer.sh`], program);
-  const { code } = (error ?? {}) as NodeJS.ErrnoException;
-  if (code && pid > 0) bash([`kill -KILL -- -${pid}`]);
-  if (code === "ETIMEDOUT") return { cut: `did not finish within ${timeout / 1000} s`, isTransient: true };
-  if (code === "ENOENT") return { cut: "needs bash, which is not installed" };
-  if (code) return { cut: `cannot be run in bash (${code})`, isTransient: code === "EAGAIN" || code === "ENOMEM" };
+/** @param names - The variables whose values are wanted. */
+export function runInBash(scripts: readonly Script[], names: readonly string[], context: ScriptContext): Run {
+  const files = filesOf(scripts);
+  const [owner, otherOwner] = context.runsAsOwner ? ownersBesideRoot(files) : [];
+  // A shell has one user, and neither of two may get the rights of the other.
+  if (otherOwner !== undefined)
+    return unfinished(`would share a shell with scripts of the users ${owner} and ${otherOwner}`);
+  const user = owner === undefined ? undefined : userOf(owner, files, context.timeoutMs);
 
-  const values = [...`${stdout}`.matchAll(/\0zoo=([^\0]*)\0/g)].map(([, value]) => value);
-  const output = `${stdout}`.replace(/\0zoo[=.][^\0]*\0/g, "\n");
-  if (values.length !== scripts.length * names.length) return { cut: "ended the shell, as exit, exec and set -e do" };
-  const stages = scripts.map(() => Object.fromEntries(names.map((name) => [name, values.shift()])));
-  return checked(output, scripts, { stages, isExact: true, uid });
+  const { output, errorCode } = execute(programOf(scripts, names), user, context);
+  if (errorCode !== undefined) return unfinishedBy(errorCode, context.timeoutMs);
+
+  const stages = stagesIn(output, scripts, names);
+  if (stages === undefined) return unfinished("ended the shell, as exit, exec and set -e do");
+
+  const { whyUnfinished, failedAt } = errorsIn(output.replace(ANY_RECORD, "\n"), scripts);
+  if (whyUnfinished !== undefined) return unfinished(whyUnfinished);
+  return { type: "finished", stages, failedAt, ranAsOwner: user !== undefined };
 }
 
-/** Bash cannot take the file itself if it has a BOM, CRLF or another encoding. */
+function unfinished(why: string, { isTransient = false } = {}): Unfinished {
+  return { type: "unfinished", why, isTransient };
+}
+
+function unfinishedBy(errorCode: string, timeoutMs: number): Unfinished {
+  if (errorCode === "ETIMEDOUT")
+    return unfinished(`did not finish within ${timeoutMs / 1000} s`, { isTransient: true });
+  if (errorCode === "ENOENT") return unfinished("needs bash, which is not installed");
+  const lacksResources = errorCode === "EAGAIN" || errorCode === "ENOMEM";
+  return unfinished(`cannot be run in bash (${errorCode})`, { isTransient: lacksResources });
+}
+
+/** A link counts like its target, because its owner has chosen what runs. */
+function filesOf(scripts: readonly Script[]): Stats[] {
+  return scripts.filter(({ path }) => existsSync(path)).flatMap(({ path }) => [statSync(path), lstatSync(path)]);
+}
+
+function ownersBesideRoot(files: readonly Stats[]): Set<number> {
+  return new Set(files.map(({ uid }) => uid).filter((uid) => uid !== 0));
+}
+
+/** The shell gets one group: a script's if the user is in it, and otherwise the user's primary group, or nobody's. */
+function userOf(uid: number, files: readonly Stats[], timeoutMs: number): User {
+  const { stdout } = spawn("id", ["-G", `${uid}`], { timeout: timeoutMs });
+  const groups = `${stdout}`.match(GROUP_ID)?.map(Number) ?? [];
+  const groupOfScript = groups.find((group) => files.some(({ gid }) => gid === group));
+  return { uid, gid: groupOfScript ?? groups[0] ?? GROUP_OF_NOBODY };
+}
+
+/** Sources each script, and prints the variables after it. */
+function programOf(scripts: readonly Script[], names: readonly string[]): string {
+  // A script may have turned on `set -u`, or defined a function with the name printf.
+  const values = names.map((name) => `"\${${name}-}"`).join(" ");
+  const report = `builtin printf '\\0zoo=%s\\0' ${values} >&97`;
+  return ["exec </dev/null", ...scripts.flatMap((script) => [sourcing(script), report])].join("\n");
+}
+
 function sourcing({ path, text }: Script): string {
-  const quote = (word: string) => `'${word.replaceAll("'", "'\\''")}'`;
+  // Bash cannot take the file itself if it has a BOM, CRLF or another encoding. It then reads the text from a pipe.
   const isUsable = existsSync(path) && readFileSync(path, "utf8") === text;
-  const source = isUsable ? quote(path) : `<(builtin printf %s ${quote(text.replaceAll("BASH_SOURCE", "zoo_file"))})`;
+  // BASH_SOURCE would name that pipe, so zoo_file stands in for it.
+  const pipe = `<(builtin printf %s ${quote(text.replaceAll("BASH_SOURCE", "zoo_file"))})`;
+  const source = isUsable ? quote(path) : pipe;
+  // ZooKeeper's zkEnv.sh turns ZOOCFG from a name into a path before it runs java.env.
   const config = path.endsWith("/java.env") ? `ZOOCFG=$ZOOCFGDIR/\${ZOOCFG##*/}` : "";
   return `${config} zoo_file=${quote(path)}; . ${source}`;
 }
 
-/** Bash continues after a file that it cannot read or parse, and the flags in that file would be lost. */
-function checked(output: string, scripts: readonly Script[], values: Run): Run {
-  const failed = new Set<string>();
-  for (const [, file = "", line, message = ""] of output.matchAll(/^(?:(.+?): line (\d+)|.+?): (.*)/gm)) {
-    const isFile = line && existsSync(file) && statSync(file).isFile() && !file.endsWith("/zkServer.sh");
-    const place = isFile ? `${file}:${line}` : `${scripts.map(({ path }) => path)}`;
-    const texts = isFile ? [readFileSync(file, "utf8")] : scripts.map(({ text }) => text);
-    const isRead =
-      file.endsWith("/zkServer.sh") || texts.some((text) => READS.test(`${text.split("\n")[Number(line) - 1]}`));
-    const isSyntax = /^(syntax error(?! at)|unexpected EOF)/.test(message) && !/: (eval|-c)$/.test(file);
-    if (line && isSyntax) return { cut: `has a syntax error at ${place}` };
-    if (line && isRead && message.endsWith("Permission denied")) return { cut: `cannot read a file at ${place}` };
-    if (line || /Permission denied|No such file/.test(message)) failed.add(place);
-  }
-  return { ...values, failed: [...failed].join(", ") };
+function quote(word: string): string {
+  return `'${word.replaceAll("'", "'\\''")}'`;
+}
+
+function execute(program: string, user: User | undefined, { given, timeoutMs }: ScriptContext) {
+  const options = {
+    // `bash-errors.ts` knows the messages only in English.
+    env: { ...given, LANGUAGE: "en" },
+    // In a session of its own, bash has no terminal to read from, and can be killed with its children.
+    detached: true,
+    timeout: timeoutMs,
+    ...user,
+  };
+  const bash = (words: readonly string[], input = "") =>
+    spawn("bash", ["--norc", "-c", ...words], { ...options, input });
+  // The scripts see `$0` and `$1` as under `zkServer.sh start`.
+  const { pid, stdout, error } = bash([RELAY, `${given.ZOOBINDIR}/zkServer.sh`], program);
+  const errorCode = (error as NodeJS.ErrnoException | undefined)?.code;
+  const mayHaveLeftChildren = errorCode !== undefined && pid > 0;
+  if (mayHaveLeftChildren) bash([`kill -KILL -- -${pid}`]);
+  return { output: `${stdout}`, errorCode };
+}
+
+/** Undefined if the shell did not get to report the variables after each script. */
+function stagesIn(output: string, scripts: readonly Script[], names: readonly string[]): Variables[] | undefined {
+  const values = [...output.matchAll(VALUE_RECORD)].map(([, value]) => value);
+  if (values.length !== scripts.length * names.length) return undefined;
+  return scripts.map(() => Object.fromEntries(names.map((name) => [name, values.shift()])));
 }
 
 /** A start without scripts does not load the module for child processes. */
-function spawn(command: string, words: readonly string[], options: object) {
+function spawn(command: string, words: readonly string[], options: SpawnSyncOptions) {
   const { spawnSync } = process.getBuiltinModule("node:child_process");
-  return spawnSync(command, words, { maxBuffer: 16 << 20, killSignal: "SIGKILL", ...options });
+  return spawnSync(command, words, { maxBuffer: OUTPUT_BYTES_MAX, killSignal: "SIGKILL", ...options });
 }

@@ -1,79 +1,155 @@
 /**
- * The variables after start scripts that bash has not run to their end. Only unconditional assignments of text and
- * known variables count. This is no interpreter: where another command may decide a flag, there is no result.
+ * The variables after start scripts, as far as their text shows them. `unfinished.ts` states the rules, whose numbers
+ * are cited here. This is no interpreter: where a command may decide a flag, there is no result.
  */
-import type { Script, Values, Variables } from "./bash.ts";
+import { type Assignment, type Command, commandsOf, VARIABLE } from "./commands.ts";
+import type { Script, Variables } from "./context.ts";
 
-const QUOTED = String.raw`(?<!<)<<-?\s*['"\\]?(?<end>\w+)\b[^]*?\n\t*\k<end>$|'[^']*'|"(?:\\[^]|[^"\\])*"|\x60[^\x60]*\x60|\\[^]`;
-const COMMENT = new RegExp(String.raw`(${QUOTED})|(?<![^\s;])#.*`, "gm");
-const COMMAND = new RegExp(String.raw`(?=\S)(?:${QUOTED}|(?:&&|\|)\s*|[^\n;])+`, "gm");
-const WORD = new RegExp(String.raw`(?:${QUOTED}|\S)+`, "gm");
-const VARIABLE = String.raw`\$([a-zA-Z]\w*)\b|\$\{([a-zA-Z]\w*)(?::-([^"'\x60$\\}]*))?\}`;
-const VALUE = String.raw`(?:'[^']*'|"(?:[^"$\x60\\]|\\[^]|${VARIABLE})*"|[\w./:,=+@%*-]|${VARIABLE})*`;
-const ASSIGNMENT = new RegExp(String.raw`^([a-zA-Z_]\w*)(\+?)=(${VALUE})$`);
-const PART = /'([^']*)'|"((?:\\.|[^"\\])*)"|([^'"]+)/gs;
-const EXPANDED = new RegExp(String.raw`\\([$\x60"\\])|${VARIABLE}`, "g");
-/** Commands that can set any variable. Quotations have been replaced with `$`. */
-const OPAQUE =
-  /(?<![^\s&|()])(\.|source|eval|exec(?! +[\d&]*[<>])|(export|declare|typeset|readonly|read|printf -v)( +\S+)*? +\$\S*)(\s|$)/;
-/** An include at the start of a command. It is looked for in the raw text, in case a quotation was misread. */
-export const INCLUDE = /(?:^|[;&|({]|\b(?:then|do|else))[ \t]*["'\\]?(?:\.|source|eval)["']?[ \t]+(\S+)/gm;
-const KEYWORD = /(?<=(?:^|[&|(){!]|\b(?:then|do|else))\s*)(?:(if|case|for|while|until|select)|fi|esac|done)(?![\w=-])/g;
+export interface PlainValues {
+  /** The variables after each script that ends before the obstacle. */
+  readonly stages: readonly Variables[];
+  /** No command was left out, so bash would agree. */
+  readonly isExact: boolean;
+  /** The file and line of the first command that leaves the flags unknown. */
+  readonly obstacle?: string;
+}
+
 /** Stands for a value that only bash could know. No variable can hold this character. */
 const UNKNOWN = "\0";
 
-export function plainValues(scripts: readonly Script[], given: Variables, names: readonly string[]): Values {
-  const parsed = scripts.map((script) => [...commandsOf(script)]);
-  const others = parsed.flat().filter(({ assignments }) => assignments === undefined);
-  // Reading a variable does not change it, but a script may have ended because the environment has the wrong value.
-  const ifGiven = (_: string, bare?: string, name = `${bare}`) =>
-    name in given && !/^ZOO/.test(name) ? ` ${name} ` : " ";
-  const touched = new Set(others.flatMap(({ text }) => text.replace(/\$(\w+)|\$\{(\w+)\}/g, ifGiven).split(/\W/)));
-  const values = new Map(Object.entries<string | undefined>({ UID: `${process.getuid?.()}`, ...given }));
-  const [stages, earlier, isExact] = [[] as Variables[], new Map<string, string | undefined>(), others.length === 0];
-  const expand = (_: string, escaped?: string, bare?: string, name = bare ?? "", fallback?: string) => {
-    // A script may have ended just because this variable is missing.
-    const missing = fallback ?? (isExact || names.includes(name) ? "" : UNKNOWN);
-    return escaped ?? (touched.has(name) ? UNKNOWN : values.get(name) || missing);
-  };
-  const unquote = (_: string, literal?: string, quoted?: string, bare = quoted ?? "") =>
-    literal ?? bare.replace(EXPANDED, expand);
-  for (const commands of parsed) {
-    for (const { place, text, isOpaque, assignments } of commands) {
-      // Any other command may have ended the shell, so no later assignment may drop a word that was set by then.
-      if (!assignments) for (const [name, value] of values) if (value !== given[name]) earlier.set(name, value);
-      for (const [, name = "", appends, value = ""] of assignments ?? []) {
-        const next = ((appends && values.get(name)) ?? "") + value.replace(PART, unquote);
-        values.set(name, wordsOf(earlier.get(name)).every((word) => wordsOf(next).includes(word)) ? next : UNKNOWN);
-      }
-      // ZOOCFGDIR decides which java.env runs.
-      const wanted = /\bZOOCFGDIR:?=/.test(text) ? [...names, "ZOOCFGDIR"] : names;
-      const isLost = (name: string) => !assignments || values.get(name)?.includes(UNKNOWN);
-      if (isOpaque || text.split(/\W/).some((word) => wanted.includes(word) && isLost(word)))
-        return { stages, isExact, obstacle: place };
+/** Matches the three parts of `'a'"b"c`. It captures each kind without its quotes. */
+const PART = /'([^']*)'|"((?:\\.|[^"\\])*)"|([^'"]+)/gs;
+/** Matches `\$` and `$A`. It captures the escaped character, and then what {@link VARIABLE} captures. */
+const EXPANSION = new RegExp(String.raw`\\([$\x60"\\])|${VARIABLE}`, "g");
+/** Matches `$A` and `${A}`, but not `${A:=b}`, which also assigns. */
+const READ_OF_VARIABLE = /\$(\w+)|\$\{(\w+)\}/g;
+/** Matches in `ZOOCFGDIR=/a` and in `${ZOOCFGDIR:=/a}`. */
+const SETS_CONFIG_DIRECTORY = /\bZOOCFGDIR:?=/;
+
+/** @param names - The variables of flags. */
+export function plainValues(scripts: readonly Script[], given: Variables, names: readonly string[]): PlainValues {
+  const commandsByScript = scripts.map(commandsOf);
+  const leftOut = commandsByScript.flat().filter(({ isPlain }) => !isPlain);
+  const variables = new KnownVariables(given, names, leftOut);
+  const { isExact } = variables;
+  const stages: Variables[] = [];
+  for (const commands of commandsByScript) {
+    for (const command of commands) {
+      variables.follow(command);
+      if (leavesFlagsUnknown(command, names, variables)) return { stages, isExact, obstacle: command.place };
     }
-    stages.push(Object.fromEntries(values));
+    stages.push(variables.snapshot());
   }
   return { stages, isExact };
 }
 
-const wordsOf = (value = ""): string[] => value.match(/\S+/g) ?? [];
+/** Rule 2. The variables must have followed the command. */
+function leavesFlagsUnknown(command: Command, names: readonly string[], variables: KnownVariables): boolean {
+  if (command.isOpaque) return true;
+  // ZOOCFGDIR decides which java.env runs.
+  const decisive = SETS_CONFIG_DIRECTORY.test(command.text) ? [...names, "ZOOCFGDIR"] : names;
+  const named = namesIn(command.text).filter((name) => decisive.includes(name));
+  if (!command.isPlain) return named.length > 0;
+  return named.some((name) => variables.isUnknown(name));
+}
 
-function* commandsOf({ path, text: script }: Script) {
-  const code = script.replace(COMMENT, "$1");
-  let [blocks, brackets] = [0, 0];
-  for (const { 0: lines, index } of code.matchAll(COMMAND)) {
-    const text = lines.replaceAll("\\\n", "");
-    const words = text.match(WORD) ?? [];
-    const rest = words[0] === "export" ? words.slice(1).filter((word) => !/^\w+$/.test(word)) : words;
-    const assignments = rest.map((word) => ASSIGNMENT.exec(word)).filter((match) => match !== null);
-    const isPlain = blocks + brackets === 0 && assignments.length === rest.length;
-    const bare = text.replace(new RegExp(QUOTED, "gm"), "$");
-    for (const [, opens] of bare.matchAll(KEYWORD)) blocks = Math.max(0, blocks + (opens ? 1 : -1));
-    for (const [, opens] of bare.matchAll(/([({])|[)}]/g)) brackets = Math.max(0, brackets + (opens ? 1 : -1));
-    if (/\breturn\b/.test(bare)) blocks = Number.POSITIVE_INFINITY;
-    const isOpaque = OPAQUE.test(bare) || text.search(INCLUDE) >= 0;
-    const place = `${path}:${code.slice(0, index).split("\n").length}`;
-    yield { place, text, isOpaque, assignments: isPlain ? assignments : undefined };
+/** Follows the plain assignments (rule 1), and marks the values that are unknown (rule 3). */
+class KnownVariables {
+  readonly isExact: boolean;
+  private readonly values: Map<string, string | undefined>;
+  /** The variables that a command which is left out may set or reject, wherever in the scripts it stands. */
+  private readonly doubtful: ReadonlySet<string>;
+  /** What the scripts had set before the latest command that was left out. The shell may have ended there. */
+  private readonly atPossibleEnd = new Map<string, string | undefined>();
+
+  constructor(
+    private readonly given: Variables,
+    private readonly flagVariables: readonly string[],
+    leftOut: readonly Command[],
+  ) {
+    this.isExact = leftOut.length === 0;
+    // Bash sets UID itself.
+    this.values = new Map(Object.entries({ UID: `${process.getuid?.()}`, ...given }));
+    this.doubtful = new Set(leftOut.flatMap((command) => doubtfulNamesIn(command, given)));
   }
+
+  follow(command: Command): void {
+    if (!command.isPlain) this.markPossibleEnd();
+    for (const assignment of command.assignments) this.assign(assignment);
+  }
+
+  isUnknown(name: string): boolean {
+    return this.textOf(name).includes(UNKNOWN);
+  }
+
+  snapshot(): Variables {
+    return Object.fromEntries(this.values);
+  }
+
+  private markPossibleEnd(): void {
+    for (const [name, value] of this.values) {
+      if (value !== this.given[name]) this.atPossibleEnd.set(name, value);
+    }
+  }
+
+  private assign({ name, appends, value }: Assignment): void {
+    const prefix = appends ? this.textOf(name) : "";
+    const next = prefix + this.unquote(value);
+    // Complete words are compared, so that `@options.dev` does not pass for `@options`.
+    const nextWords = wordsOf(next);
+    const dropsWord = wordsOf(this.atPossibleEnd.get(name)).some((word) => !nextWords.includes(word));
+    this.values.set(name, dropsWord ? UNKNOWN : next);
+  }
+
+  private unquote(value: string): string {
+    return value.replace(PART, (_, singleQuoted?: string, doubleQuoted?: string, unquoted = "") => {
+      if (singleQuoted !== undefined) return singleQuoted;
+      return this.expand(doubleQuoted ?? unquoted);
+    });
+  }
+
+  private expand(text: string): string {
+    return text.replace(EXPANSION, (_, escaped?: string, bareName?: string, bracedName = "", fallback?: string) => {
+      if (escaped !== undefined) return escaped;
+      return this.expandVariable(bareName ?? bracedName, fallback);
+    });
+  }
+
+  private expandVariable(name: string, fallback: string | undefined): string {
+    if (this.doubtful.has(name)) return UNKNOWN;
+    const text = this.textOf(name);
+    if (text !== "") return text;
+    if (fallback !== undefined) return fallback;
+    // A script may have ended just because this variable is missing. But `JVMFLAGS="$JVMFLAGS …"` usually begins so.
+    const mayBeEmpty = this.isExact || this.flagVariables.includes(name);
+    return mayBeEmpty ? "" : UNKNOWN;
+  }
+
+  private textOf(name: string): string {
+    return this.values.get(name) ?? "";
+  }
+}
+
+/**
+ * A command may set any variable that it names, as `read SITE` does. Reading a variable does not change it. But a
+ * script may have ended because the environment has the wrong value, as in `[ "$SITE" = eu ] || exit`. So the read of
+ * an environment variable counts too, unless it is one of ZooKeeper's own, such as ZOOCFGDIR.
+ */
+function doubtfulNamesIn(command: Command, given: Variables): string[] {
+  const withoutHarmlessReads = command.text.replace(READ_OF_VARIABLE, (_, bareName?: string, bracedName = "") => {
+    const name: string = bareName ?? bracedName;
+    const mayBeRejected = name in given && !name.startsWith("ZOO");
+    return mayBeRejected ? ` ${name} ` : " ";
+  });
+  return namesIn(withoutHarmlessReads);
+}
+
+/** Whatever could be a variable's name: `unset`, `v` and `A` in `unset -v A`. */
+function namesIn(text: string): string[] {
+  return text.match(/\w+/g) ?? [];
+}
+
+/** Finds `-Da=b` and `@options` in `-Da=b @options`. */
+function wordsOf(value = ""): string[] {
+  return value.match(/\S+/g) ?? [];
 }

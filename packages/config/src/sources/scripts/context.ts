@@ -1,0 +1,65 @@
+/** What all steps of an evaluation of start scripts are given. None of them changes it. */
+import { existsSync } from "node:fs";
+import { hostname } from "node:os";
+import { basename, dirname, join, resolve } from "node:path";
+import type { ConfigurationInput, NamedFile } from "../../input.ts";
+
+export type Script = { readonly path: string; readonly text: string };
+export type Variables = Readonly<Record<string, string | undefined>>;
+/** A word of a JVM's command line. `fault` says why the file of options that it names cannot be read. */
+export type Flag = { readonly word: string; readonly place: string; readonly fault?: string };
+
+export interface Evaluation {
+  /** The variables in which ZooKeeper's scripts leave flags, such as SERVER_JVMFLAGS. */
+  readonly names: readonly string[];
+  /** The flags that those variables have in this process. */
+  readonly inherited: readonly Flag[];
+  /** The values from the sources that override JVM flags, by key. */
+  readonly settings: ReadonlyMap<string, string>;
+  /** The setting `ignoreEnvScripts`. */
+  readonly isIgnored: boolean;
+  readonly flagsIn: (variable: string, value: string, place: string) => readonly Flag[];
+  readonly timeoutMs: number;
+}
+
+export interface ScriptContext extends Evaluation {
+  /** The path of zoo.cfg. */
+  readonly configPath: string;
+  /** The absolute path of its directory. */
+  readonly directory: string;
+  readonly read: ConfigurationInput["read"];
+  /** The environment variables with which a shell begins. */
+  readonly given: Variables;
+  /** Our zkEnv.sh has run ZooKeeper's scripts, so their flags are among the inherited ones. */
+  readonly isSourced: boolean;
+  /** Root runs another user's scripts as that user. */
+  readonly runsAsOwner: boolean;
+}
+
+export function contextOf(file: NamedFile, input: ConfigurationInput, evaluation: Evaluation): ScriptContext {
+  const directory = resolve(dirname(file.path));
+  const sourcedDirectory = input.variables.ZOOENVDIR;
+  const isRoot = process.geteuid?.() === 0;
+  return {
+    ...evaluation,
+    configPath: file.path,
+    directory,
+    read: input.read,
+    given: shellVariables(directory, basename(file.path), input.variables),
+    isSourced: sourcedDirectory ? resolve(sourcedDirectory) === directory : false,
+    // A server keeps its rights, because the owner may see fewer files, and a script would then silently lose flags.
+    // A change of user would not guard a server anyway, since a script can name a module for it to load.
+    runsAsOwner: isRoot && !input.isServer,
+  };
+}
+
+/** This process's environment variables, and those that ZooKeeper's zkServer.sh and zkEnv.sh set for the scripts. */
+function shellVariables(directory: string, configName: string, variables: Variables): Variables {
+  // The installation is taken to be the parent of the configuration directory, which need not have a bin/ any more.
+  const usualBin = join(directory, "../bin");
+  const bin = variables.ZOOBINDIR || (existsSync(usualBin) ? usualBin : directory);
+  const defaults = { ZOOCFGDIR: directory, ZOOCFG: configName, HOSTNAME: hostname() };
+  const installation = { ZOOBINDIR: bin, ZOOBIN: bin, ZOOKEEPER_PREFIX: `${bin}/..` };
+  // JAVA_OPTS count only if Debian's script sets them.
+  return { ...defaults, ...variables, ...installation, JAVA_OPTS: undefined };
+}

@@ -1,0 +1,123 @@
+/** Finds the flags that admitted scripts set, when they run one after the other in the same shell. */
+import { join, resolve } from "node:path";
+import { type Finding, warning } from "../../input.ts";
+import { DISABLES_ACLS } from "../../system-properties.ts";
+import { propertyOf } from "../../text/jvm-flags.ts";
+import { type Admission, admit, NO_SCRIPT } from "./admission.ts";
+import { type Finished, runInBash } from "./bash.ts";
+import { hasInclude } from "./commands.ts";
+import type { Flag, Script, ScriptContext, Variables } from "./context.ts";
+import { realPathOf } from "./ownership.ts";
+import { type Inexact, readUnfinished, withoutWeakening } from "./unfinished.ts";
+
+export interface Shell {
+  /** The variables in which its scripts leave flags. */
+  readonly names: readonly string[];
+  /** The flags in those variables before the first script. */
+  readonly inherited: readonly Flag[];
+}
+
+export interface ShellResult {
+  readonly flags: readonly Flag[];
+  readonly findings: readonly Finding[];
+  /** See {@link Admission.seen}. */
+  readonly seen: readonly Script[];
+  readonly inexact?: Inexact | undefined;
+}
+
+interface Outcome extends Pick<ShellResult, "findings" | "inexact"> {
+  /** The variables after each script. */
+  readonly stages: readonly Variables[];
+}
+
+/** Among the scripts of a shell, a redirected java.env comes directly after zookeeper-env.sh. */
+const REDIRECTED_AT = 1;
+
+export function runShell(admitted: readonly Script[], shell: Shell, context: ScriptContext): ShellResult {
+  const [first] = admitted;
+  if (first === undefined) return { flags: shell.inherited, findings: [], seen: [] };
+
+  let scripts = admitted;
+  let outcome = outcomeOf(scripts, shell, context);
+  // Only a run shows whether there is a further script. The shell then starts over, and the first run is forgotten.
+  const redirected = admitRedirected(first, outcome.stages[0], shell, context);
+  if (redirected.script !== undefined) {
+    scripts = admitted.toSpliced(REDIRECTED_AT, 0, redirected.script);
+    outcome = outcomeOf(scripts, shell, context);
+  }
+
+  const { stages, inexact } = outcome;
+  const flagsByStage = stages.map((stage, at) => flagsOf(stage, scripts[at] as Script, shell, context));
+  const redirectedFlags = redirected.script === undefined ? [] : flagsByStage[REDIRECTED_AT];
+  const flags = commandLineOf(shell.inherited, flagsByStage, redirectedFlags);
+  return {
+    flags: inexact === undefined ? flags : withoutWeakening(flags, shell.inherited),
+    findings: [...redirected.findings, ...outcome.findings],
+    seen: redirected.seen,
+    inexact,
+  };
+}
+
+/** What bash reports, or else what the scripts' text shows. */
+function outcomeOf(scripts: readonly Script[], shell: Shell, context: ScriptContext): Outcome {
+  const run = runInBash(scripts, [...shell.names, "ZOOCFGDIR", "PWD"], context);
+  if (run.type === "unfinished") return readUnfinished(run, scripts, context.given, shell.names);
+  return { stages: run.stages, findings: warningsOf(run, scripts) };
+}
+
+function warningsOf(run: Finished, scripts: readonly Script[]): Finding[] {
+  const warnings: Finding[] = [];
+  // The owner may not see a file that root would have included.
+  const mayMissInclude = run.ranAsOwner && scripts.some(({ text }) => hasInclude(text));
+  if (mayMissInclude) {
+    const paths = scripts.map(({ path }) => path).join();
+    warnings.push(warning("JVM_SCRIPT_RUN_AS_OWNER", `root runs a script with includes as its owner: ${paths}`));
+  }
+  if (run.failedAt.length > 0)
+    warnings.push(warning("JVM_SCRIPT_COMMAND_FAILED", `a command of a script failed: ${run.failedAt.join(", ")}`));
+  return warnings;
+}
+
+/**
+ * If zookeeper-env.sh sets ZOOCFGDIR to another directory, ZooKeeper runs the java.env there.
+ * @param after - The variables after the first script, if they are known.
+ */
+function admitRedirected(first: Script, after: Variables | undefined, shell: Shell, context: ScriptContext): Admission {
+  if (!first.path.endsWith("zookeeper-env.sh")) return NO_SCRIPT;
+  const directory = resolve(after?.PWD ?? "", after?.ZOOCFGDIR ?? context.directory);
+  const original = [context.directory, context.given.ZOOCFGDIR ?? context.directory];
+  const isUnchanged = original.map(realPathOf).includes(realPathOf(directory));
+  return isUnchanged ? NO_SCRIPT : admit(join(directory, "java.env"), shell.names, context);
+}
+
+function flagsOf(stage: Variables, script: Script, shell: Shell, { flagsIn }: ScriptContext): Flag[] {
+  return shell.names.flatMap((name) => flagsIn(name, stage[name] ?? "", script.path));
+}
+
+/**
+ * The flags after the last script, preceded by those of the environment and of a redirected java.env. So a script that
+ * overwrites a variable can override a protection of those two origins, but cannot drop it by accident. It does drop
+ * their flags that would disable ACLs.
+ */
+function commandLineOf(
+  inherited: readonly Flag[],
+  flagsByStage: readonly (readonly Flag[])[],
+  redirected: readonly Flag[] = [],
+): Flag[] {
+  const kept = [...inherited, ...redirected].filter((flag) => !disablesAcls(flag));
+  const final = flagsByStage.at(-1) ?? [];
+
+  // A variable carries a flag through all later scripts. Messages must name the place that set it first.
+  const origins = new Map<string, Flag>();
+  for (const flag of [...inherited, ...flagsByStage.flat()]) {
+    if (!origins.has(flag.word)) origins.set(flag.word, flag);
+  }
+  const flags = [...kept, ...final].map((flag) => origins.get(flag.word) ?? flag);
+  // The last value of a property wins, so a repeated flag keeps its last position.
+  return flags.filter((flag, at) => flags.lastIndexOf(flag) === at);
+}
+
+function disablesAcls({ word }: Flag): boolean {
+  const [name = ""] = propertyOf(word) ?? [];
+  return DISABLES_ACLS.test(name);
+}
