@@ -11,7 +11,7 @@ import { Progress } from "./progress.ts";
 import { quorumSystemOf } from "./quorum.ts";
 import { Reconfiguring } from "./reconfiguring.ts";
 import { Sending } from "./sending.ts";
-import { type Awaited, whyGiveWay } from "./stall.ts";
+import { type Awaited, isOverdue } from "./stall.ts";
 import { Transfer } from "./transfer.ts";
 import type {
   AckEpoch,
@@ -669,20 +669,25 @@ export class Leader {
     const { membership, stall, config, now, sid: self } = this.context;
     const waits = (sid: number) => (this.joins.has(sid) || this.learners.get(sid)?.active) && !this.withdrawn.has(sid);
     this.phase.until = now + config.timeouts.heartbeatMs;
+    const awaited = claim?.durable ? "promises" : "its own promise";
     // mutation: claim-outlasts-timeout
     if (!claim || !membership.isQuorum((sid) => sid === self || waits(sid) === true)) this.leave("no quorum waits");
-    else this.giveWay(whyGiveWay(claim.durable ? "promises" : "its own promise", now - claim.claimedAt, stall.limitMs));
+    else if (isOverdue(awaited, now - claim.claimedAt, stall.limitMs)) this.giveWay(awaited);
   }
 
+  /** Applies the rule of `stall.ts`, once for each heartbeat. */
   private checkWrites(): void {
     const { membership, stall, commit, log, now, sid: self } = this.context;
     // mutation: others-are-quorum
     const isReplaceable = membership.isQuorum((sid, at) => sid !== self && this.isHealthyVoter(sid, at));
+    stall.ageEntries(commit, log.last.index, isReplaceable);
+    // A write may also wait on its way here, so a quorum's messages must not be older than the limit either. One late
+    // follower does not count, since it may itself be at fault.
     const until = membership.quorumIndex((sid, at) => (sid === self ? now : (this.voter(sid, at)?.receivedUntil ?? 0)));
     // mutation: write-age
-    const ageMs = Math.max(stall.count(commit, log.last.index, isReplaceable), now - until);
+    const ageMs = Math.max(stall.oldestEntryAgeMs, now - until);
     if (this.established) stall.onHeartbeat(ageMs);
-    this.giveWay(whyGiveWay("a commit", ageMs, stall.writeLimitMs, isReplaceable));
+    if (isReplaceable && isOverdue("a commit", ageMs, stall.writeLimitMs)) this.giveWay("a commit");
   }
 
   private isHealthyVoter(sid: number, at: number): boolean {
@@ -695,10 +700,10 @@ export class Leader {
     return one.votes[at] === true && !one.needsSnapshot && one.installing === 0 && one.isHealthy;
   }
 
-  private giveWay(awaited: Awaited | undefined): void {
-    if (awaited === undefined) return;
+  private giveWay(awaited: Awaited): void {
     const { stall, out, now } = this.context;
     stall.onFailure(awaited);
+    // The driver drops the backlogs of these connections, behind which the votes would wait.
     const backlogged = [...this.learners.values()].filter((one) => one.outstanding || one.receivedUntil < now);
     out.backlogged = backlogged.map(({ sid }) => sid);
     this.leave(`it has waited too long for ${awaited}`);
