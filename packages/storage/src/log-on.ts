@@ -277,6 +277,7 @@ export class LogOn implements TransactionLog {
   }
 }
 
+/** The position alone, so that it keeps no entry's payload in memory. */
 export function positionOf({ index, epoch, counter, chain }: LogPosition): LogPosition {
   return { index, epoch, counter, chain };
 }
