@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from "vitest";
 import { Cluster, requests } from "../../test/cluster.ts";
-import { type Bounds, DEFAULT_BOUNDS } from "./base/bounds.ts";
+import type { Bounds } from "./base/bounds.ts";
 
 /** A server whose state holds these znodes. */
 async function serverWith(paths: readonly string[], bounds: Partial<Bounds> = {}) {
@@ -55,7 +55,10 @@ describe("state commits", () => {
   it("state commits do not grow under a flood that outruns a disk of 20,000 rows a second, so that a restart replays little", async () => {
     const { durations } = await flood(300, (rows) => 0.05 * rows, 10);
     expect(durations.length).toBeGreaterThan(3);
-    expect(Math.max(...durations)).toBeLessThan(1.02 * 0.05 * DEFAULT_BOUNDS.dirtyCommit);
+    // After a crash under this flood, the replay should add less than a second to the restart. In 1,670 ms this disk
+    // commits 33,400 creates. A crash loses at most that commit and the next, and 66,800 creates replay in 0.8 s at
+    // the estimated 12 µs for an entry. Larger commits need a new decision on that time.
+    expect(Math.max(...durations)).toBeLessThan(1670);
   });
 
   // kills mutation: resume-after-take
