@@ -4,7 +4,31 @@ import { describe, expect, it, vi } from "vitest";
 import { bytes, cacheOf, Member } from "../../test/member.ts";
 import { endOf } from "../steps.ts";
 import { BufferedStore } from "./buffered-store.ts";
+import { Memtable } from "./memtable.ts";
 import { STATE_TABLES, TABLE } from "./schema.ts";
+
+describe("a memtable", () => {
+  it.each([1, 65_535])("holds a value of %i bytes", (length) => {
+    const rows = new Memtable();
+    rows.create(bytes("a"), length);
+    expect(rows.get(bytes("a"))?.length).toBe(length);
+  });
+
+  it.each<[string, (rows: Memtable) => unknown, string]>([
+    ["an empty value", (rows) => rows.create(bytes("new"), 0), "a value of 0 bytes"],
+    ["a value whose length exceeds 16 bits", (rows) => rows.create(bytes("new"), 65_536), "a value of 65536 bytes"],
+    ["a key that it could not compare", (rows) => rows.create(Buffer.alloc(3600), 1), "a key of 3600 bytes"],
+    ["a second create", (rows) => rows.create(bytes("live"), 1), "a row that exists"],
+    ["a second delete", (rows) => rows.delete(bytes("gone")), "a row that is deleted"],
+  ])("refuses %s, and stays as it was", (_, change, message) => {
+    const rows = new Memtable();
+    rows.create(bytes("live"), 1);
+    rows.delete(bytes("gone"));
+    const { usedBytes } = rows;
+    expect(() => change(rows)).toThrow(message);
+    expect([rows.count, rows.usedBytes]).toEqual([2, usedBytes]);
+  });
+});
 
 describe("the store with its memtables", () => {
   // Few keys, which are prefixes of each other and differ before and behind a word's end.

@@ -14,6 +14,7 @@ const FIRST = { rows: 64, bytes: 4096 };
 
 /** A row: bytes of the key u16, bytes of the value u16, whether it hides an older row u8, the key, the value. */
 const HEAD = { keyBytes: 0, valueBytes: 2, hides: 4, bytes: 5 };
+const VALUE_BYTES_MAX = 0xffff;
 
 /** The key that is being compared, so that it can be read in words. It is longer than any key of a row. */
 const probe = new Uint8Array(2 * NAME_KEY_BYTES_MAX);
@@ -45,8 +46,11 @@ export class Memtable {
 
   /** Adds the row of a key that has no value, here or below. The caller fills the value that is returned. */
   create(key: Uint8Array, valueBytes: number): Buffer {
+    // An empty value would read as a tombstone, and the length of a longer one would wrap around.
+    if (valueBytes < 1 || valueBytes > VALUE_BYTES_MAX) throw new Error(`a row with a value of ${valueBytes} bytes`);
     const position = this.search(key);
-    // It can only replace a tombstone.
+    if (position >= 0 && !this.isTombstoneAt(position)) throw new Error("create of a row that exists");
+    // A row that replaces a tombstone hides what that has hidden.
     this.put(position, key, valueBytes, position >= 0);
     return this.bytes.subarray(this.usedBytes - valueBytes, this.usedBytes);
   }
@@ -54,6 +58,7 @@ export class Memtable {
   /** Deletes a key that has a value, here or below. A row that hides nothing leaves no tombstone. */
   delete(key: Uint8Array): void {
     const position = this.search(key);
+    if (position >= 0 && this.isTombstoneAt(position)) throw new Error("delete of a row that is deleted");
     // mutation: tombstone-hides-older-row
     if (position < 0 || this.bytes[(this.offsets[position] as number) + HEAD.hides] === 1)
       this.put(position, key, 0, true);
@@ -82,6 +87,10 @@ export class Memtable {
   /** Negative if the row's key is below `key`, and 0 if they are equal. */
   compareAt(position: number, key: Uint8Array): number {
     return this.compareToProbe(position, setProbe(key));
+  }
+
+  private isTombstoneAt(position: number): boolean {
+    return this.words.getUint16((this.offsets[position] as number) + HEAD.valueBytes) === 0;
   }
 
   /** The key's position, or the complement of the position that it would get. */
@@ -115,6 +124,8 @@ export class Memtable {
 
   /** @param found - What {@link search} has returned for the key. */
   private put(found: number, key: Uint8Array, valueBytes: number, hides: boolean): void {
+    // A search cuts a key at the probe's length, and would take a longer one for this row's.
+    if (key.length >= probe.length) throw new Error(`a row with a key of ${key.length} bytes`);
     const row = this.reserve(HEAD.bytes + key.length + valueBytes);
     this.words.setUint16(row + HEAD.keyBytes, key.length);
     this.words.setUint16(row + HEAD.valueBytes, valueBytes);
