@@ -9,7 +9,6 @@ const READ_ONLY = { perms: 1, scheme: "world", id: "anyone" };
 /** Name, data, flags and ACL. */
 const ZNODES: readonly (Parameters<typeof create> extends [unknown, ...infer Rest] ? Rest : never)[] = [
   ["null", null],
-  ["large", Buffer.alloc(900_000, "Every byte of a large znode must be there again. ")],
   ["binary", Buffer.from(Array.from({ length: 256 }, (_, byte) => byte))],
   ["grüße, 世界, \u00a0 и так далее", "äöü 🐦"],
   ["n".repeat(2500), "a name longer than a key of the store"],
@@ -29,11 +28,16 @@ const ZNODES: readonly (Parameters<typeof create> extends [unknown, ...infer Res
   ["quota", "12345"],
 ];
 
-/** Makes every kind of znode and of change below `root`. @returns The session that owns the ephemerals. */
-export async function fill(context: Context, port: number, root: string): Promise<RawClient> {
+/**
+ * Makes every kind of znode and of change below `root`.
+ * @param largeBytes - The size of the one large value.
+ * @returns The session that owns the ephemerals.
+ */
+export async function fill(context: Context, port: number, root: string, largeBytes = 900_000): Promise<RawClient> {
   const client = await context.client(port);
   const at = (name: string) => `${root}/${name}`;
   await create(client, root);
+  await create(client, at("large"), Buffer.alloc(largeBytes, "Every byte of a large znode must be there again. "));
   for (const [name, ...rest] of ZNODES) await create(client, at(name), ...rest);
   for (const name of ["queue", "emptied", "emptied"])
     await client.call(OpCode.delete, { path: await create(client, at(`${name}/job-`), "", SEQUENTIAL), version: -1 });

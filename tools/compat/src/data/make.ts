@@ -24,6 +24,11 @@ interface Made extends Header {
 /** Below the ports that the test kit hands out, so that a stored ensemble never waits for a test's ports. */
 const ENSEMBLE_PORTS = 26_340;
 const TAKEOVER_PORTS = 26_350;
+/**
+ * Encrypted bytes do not compress, and each release's archive stays in the repository. This is just enough for the full
+ * backup to span two of age's chunks of 64 KiB.
+ */
+const ENCRYPTED_LARGE_BYTES = 64 * 1024;
 
 const MAKERS: Record<string, (context: Context, base: string) => Promise<Made>> = {
   stopped: (context) => standalone(context, {}, (server) => server.stop()),
@@ -79,7 +84,8 @@ const MAKERS: Record<string, (context: Context, base: string) => Promise<Made>> 
   async encrypted(context, base) {
     const identity = await generateIdentity();
     writeFileSync(`${base}.key`, `# Made for encrypted.tar.xz. It protects nothing else.\n${identity}\n`);
-    return { ...(await backups(context, ["--encrypt-to", await identityToRecipient(identity)])), kind: "encrypted" };
+    const flags = ["--encrypt-to", await identityToRecipient(identity)];
+    return { ...(await backups(context, flags, ENCRYPTED_LARGE_BYTES)), kind: "encrypted" };
   },
 
   async tree(context, base) {
@@ -191,18 +197,18 @@ async function standalone(context: Context, header: Header, end: (server: Server
 }
 
 /** A full backup, an incremental one, and a compressed incremental one. */
-async function backups(context: Context, flags: readonly string[]): Promise<Made> {
+async function backups(context: Context, flags: readonly string[], largeBytes?: number): Promise<Made> {
   const { port } = await context.standalone("1");
   const directory = `${context.mkdir("backups")}/`;
   const backUp = (...more: string[]) => context.output(["backup", directory, "--data-dir", "1", ...flags, ...more]);
   const client = await context.client(port);
-  const owners = [await fill(context, port, "/full")];
+  const owners = [await fill(context, port, "/full", largeBytes)];
   await backUp();
   await create(client, "/later");
   const until = { zxid: `0x${client.zxid.toString(16)}`, count: (await dump(client)).length };
   await backUp("--incremental");
   await create(client, "/last");
-  owners.push(await fill(context, port, "/incremental"));
+  owners.push(await fill(context, port, "/incremental", largeBytes));
   await backUp("--incremental", "--compress");
   return { ...(await observe(context, port, owners)), kind: "backups", paths: ["backups"], until };
 }
