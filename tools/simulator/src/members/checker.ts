@@ -19,8 +19,8 @@ interface Applied {
   readonly by: number;
   /** When a member first applied the entry, in microseconds. */
   readonly atUs: number;
-  /** When its leader was last seen not to know that a follower has committed it (B4). */
-  unknownUs?: number;
+  /** Until when reads may miss the entry: see {@link Checker.onLeaderCommit}. */
+  excusedUs?: number;
   /** The number of its request in its session. 0 if it has none. */
   xid: number;
 }
@@ -349,16 +349,25 @@ export class Checker {
     }
   }
 
-  /** A leader that nobody can replace may stay without learning of a local commit. Reads are stale meanwhile (§6.3). */
-  onLeaderCommit(epoch: number, commit: number): void {
-    for (const applied of this.log.slice(commit + 1)) if (applied?.entry.epoch === epoch) applied.unknownUs = this.now;
+  /**
+   * A leader that nobody can replace may stay without learning what a follower has committed by itself (B4, §6.3).
+   * Reads that miss those entries are excused meanwhile. A leader that can be replaced must learn of them or give way,
+   * so their excuse ends after `graceUs`.
+   * @param replaceableSinceUs - Infinite while nobody can replace this leader.
+   */
+  onLeaderCommit(epoch: number, commit: number, replaceableSinceUs: number, graceUs: number): void {
+    for (const applied of this.log.slice(commit + 1)) {
+      if (applied?.entry.epoch !== epoch) continue;
+      const endUs = Math.max(applied.atUs, replaceableSinceUs) + graceUs;
+      if (this.now <= endUs) applied.excusedUs = this.now;
+    }
   }
 
   /** How long the data in a reply had been out of date when the client asked, in microseconds. */
   ageOf({ zxid, invokedUs }: Operation): number {
     const index = this.zxids.get(zxid);
     const next = index === undefined ? undefined : this.log[index + 1];
-    return next === undefined ? 0 : invokedUs - (next.unknownUs ?? next.atUs);
+    return next === undefined ? 0 : invokedUs - (next.excusedUs ?? next.atUs);
   }
 
   private wrote(operation: Operation): void {

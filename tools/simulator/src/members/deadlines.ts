@@ -33,6 +33,14 @@ function holdBoundMs({ electionMs }: MembersPlan): number {
   return 1.5 * electionMs + 100;
 }
 
+/**
+ * A leader gives way after `syncLimit`, or after four election timeouts if that is longer (§6.3). The bound on stale
+ * reads allows for the former, and this is the rest.
+ */
+function givingWayGraceMs({ electionMs, tickMs }: MembersPlan): number {
+  return Math.max(0, 4 * electionMs - SYNC_LIMIT * tickMs);
+}
+
 export class Deadlines {
   private readonly quorums: WorkingQuorums;
   /** The newest configurations that any server has had, and the end of that server's log. */
@@ -77,12 +85,26 @@ export class Deadlines {
       if ((last.epoch - this.newest.epoch || last.index - this.newest.index) > 0)
         this.newest = { epoch: last.epoch, index: last.index, lists: configurations };
     }
-    const leader = world.leader()?.serving;
-    if (leader) world.checker.onLeaderCommit(leader.replication.role.epoch, leader.replication.core.commit);
-    const role = leader?.role.leading;
+    const leader = world.leader();
+    if (leader?.serving !== undefined) {
+      const { role, core } = leader.serving.replication;
+      const graceUs = 1000 * givingWayGraceMs(world.plan);
+      world.checker.onLeaderCommit(role.epoch, core.commit, this.replaceableSinceUs(leader), graceUs);
+    }
+    const role = leader?.serving?.role.leading;
     if (role !== this.reign.role) this.reign = { role, sinceUs: now };
     const count = world.checker.counts.commits;
     if (count !== this.committed.count) this.committed = { count, atUs: now };
+  }
+
+  /**
+   * Since when a quorum has worked without the leader, and has had the time to reconnect. This follows from the faults,
+   * because the leader's own opinion is what is being checked.
+   */
+  private replaceableSinceUs(leader: Process): number {
+    const { links, plan } = this.world;
+    const others = this.quorums.longestWithout(leader);
+    return others === undefined ? NEVER : links.recoveredUs(others.sinceUs, plan.peers.secondMs);
   }
 
   private isQuorum(servers: readonly Process[]): boolean {

@@ -32,8 +32,17 @@ export class WorkingQuorums {
 
   /** The quorum that has worked for the longest time, among those with this server. */
   longest(required?: Process): WorkingQuorum | undefined {
+    return this.longestAmong([...this.sound.keys()], required);
+  }
+
+  /** The quorum that has worked for the longest time, among those without this server. */
+  longestWithout(excluded: Process): WorkingQuorum | undefined {
+    return this.longestAmong([...this.sound.keys()].filter((process) => process !== excluded));
+  }
+
+  private longestAmong(sound: readonly Process[], required?: Process): WorkingQuorum | undefined {
     // The bootstrap needs every voter.
-    const candidates = [...this.sound.keys()].filter(({ belongs }) => belongs);
+    const candidates = sound.filter(({ belongs }) => belongs);
     let best: WorkingQuorum | undefined;
     const extend = (servers: readonly Process[], sinceUs: number, from: number): void => {
       if (sinceUs > this.links.now || sinceUs >= (best?.sinceUs ?? NEVER)) return;
