@@ -1,6 +1,7 @@
 /**
  * Keeps V8's full collections rare: garbage may take up to a third of the memory that is free. Left alone, V8
- * collects a small heap after about 15 MiB, and lets a large one grow fourfold, whatever else the process holds.
+ * collects a small heap after about 15 MiB, and lets a large one grow fourfold, whatever else the process holds. It
+ * counts new buffers against those 15 MiB, so a server that takes large writes would collect ten times a second.
  */
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from "node:v8";
 import { anonymousBytes, memoryOfProcess } from "@rookery/storage/internal";
