@@ -46,7 +46,7 @@ import { Watches, type WatchKind, type WatchLists } from "../watches/watches.ts"
 import type { Connection } from "./connection.ts";
 import { Heartbeat } from "./heartbeat.ts";
 import { KeepAlive } from "./keep-alive.ts";
-import { type SessionEvents, States } from "./states.ts";
+import { CLOSING, type SessionEvents, States } from "./states.ts";
 import { Zxids } from "./zxids.ts";
 
 /** How many bytes of paths go into one setWatches request. Every server accepts longer frames than that. */
@@ -648,6 +648,7 @@ export class Session implements SearchHost {
     const { phase, calls, search, active } = this;
     if (phase.at === "closing") return phase.done;
     if (phase.at === "over") return Promise.resolve();
+    if (active !== undefined) (this.events as EventEmitter).emit(CLOSING);
     const error = closedError("close");
     const last =
       active === undefined

@@ -9,6 +9,12 @@ export interface SessionEvents {
   state: [state: SessionState, previous: SessionState];
 }
 
+/**
+ * An event for the recipes, which is no part of the API. It is emitted just before a connected client closes its
+ * session. The calls that a listener makes at once precede that.
+ */
+export const CLOSING = Symbol.for("rookery.client.closing");
+
 export class States {
   readonly events = checkedEmitter<SessionEvents>("The client", { state: true });
   current: SessionState = "connecting";
