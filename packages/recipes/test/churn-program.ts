@@ -7,7 +7,7 @@ import { getEventListeners } from "node:events";
 import { connect } from "@rookery/client";
 import { growth } from "@rookery/stage/heap";
 import * as recipes from "../src/index.ts";
-import { listeners } from "./listeners.ts";
+import { keysDropped, listeners } from "./listeners.ts";
 import { watches } from "./watches.ts";
 
 const [port = "", chroot = "", count = "", bytesMax = ""] = process.argv.slice(2);
@@ -119,6 +119,7 @@ const measure = (name: string, use: (path: string, own: string) => Promise<unkno
   growth(100, Number(count), async () => void (await use(`/${name}`, `/own/${serial++}`)), {
     suspectBytes: Number(bytesMax),
     measurementsMax: 5,
+    settle: () => keysDropped(zk),
   });
 for (const [name, use] of Object.entries(USES)) grown[name] = await measure(name, use);
 /** The planted leak: a table with a small record for each path. */

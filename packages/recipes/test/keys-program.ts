@@ -2,7 +2,7 @@
 import { connect } from "@rookery/client";
 import { growth } from "@rookery/stage/heap";
 import { Locks } from "../src/index.ts";
-import { listeners } from "./listeners.ts";
+import { keysDropped, listeners } from "./listeners.ts";
 
 const [servers = "", count = ""] = process.argv.slice(2);
 const zk = await connect(servers);
@@ -10,7 +10,7 @@ const both = [false, true].map((reentrant) => new Locks(zk, "/keys", { reentrant
 const limits = { signal: new AbortController().signal, timeoutMs: 600_000 };
 let key = 0;
 const lockNext = () => (both[key % 2] as Locks).withLock(`order/${key++}`, () => {}, limits);
-const grown = await growth(3000, Number(count), lockNext);
+const grown = await growth(3000, Number(count), lockNext, { settle: () => keysDropped(zk) });
 const left = { listeners: listeners(zk), znodes: (await zk.exists("/keys"))?.numChildren ?? 0 };
 await zk.close();
 console.log(JSON.stringify({ grown, left }));

@@ -4,7 +4,8 @@
  */
 import type { Client } from "@rookery/client";
 import { describe, expect, it } from "vitest";
-import { LeaderLatch, LeaderSelector, MultiLock, Mutex, ReadWriteLock, Semaphore } from "../src/index.ts";
+import { LeaderLatch, LeaderSelector, Locks, MultiLock, Mutex, ReadWriteLock, Semaphore } from "../src/index.ts";
+import { lookUpAfterMs } from "../src/support/patience.ts";
 import { bestRate, checkTidying, checkWinners, type Kind, offer, times } from "./lock-liveness.ts";
 import { inVirtualTime, type VirtualWorld } from "./virtual-world.ts";
 
@@ -13,8 +14,14 @@ const IS_FULL = process.env.FAULT_PAIRS !== undefined;
 const CLIENT_COUNTS = IS_FULL ? [1, 3, 40] : [8];
 const TIMEOUT_MS = 600;
 
+function keyAt(zk: Client, path: string) {
+  const slash = path.lastIndexOf("/");
+  return new Locks(zk, path.slice(0, slash) || "/").get(path.slice(slash + 1));
+}
+
 const KINDS = {
   mutex: { lock: (zk, path) => new Mutex(zk, path), holdersMax: 1, znodes: [""] },
+  key: { lock: keyAt, holdersMax: 1, znodes: [""] },
   "write lock": { lock: (zk, path) => new ReadWriteLock(zk, path).write, holdersMax: 1, znodes: [""] },
   "lock of readers and writers": {
     lock: (zk, path, caller) => new ReadWriteLock(zk, path)[caller % 2 === 0 ? "read" : "write"],
@@ -112,29 +119,43 @@ describe("overload", () => {
       expect(rate).toBeGreaterThan(best / 2);
     }));
 
-  /** How long each of so many simultaneous callers waits for a lock that stays held. */
-  async function heldLock({ client }: VirtualWorld) {
+  /** `waits` returns how long each of so many simultaneous callers waits for a lock that moves, but not far enough. */
+  async function movingQueue({ client, sleep }: VirtualWorld) {
     const zk = await client(1, 0);
-    await new Mutex(zk, "/l").acquire();
+    const rival = new Mutex(await client(1, 0), "/l");
     const waitedMs = async (options: object) => {
       const startMs = performance.now();
       await new Mutex(zk, "/l").acquire(options).catch(() => {});
       return Math.round(performance.now() - startMs);
     };
-    return (callers: number, options: object) => Promise.all(times(callers, () => waitedMs(options)));
+    const waits = async (callers: number, timeoutMs: number, { bySignal = false, moves = true } = {}) => {
+      const first = await rival.acquire();
+      const second = rival.acquire();
+      if (!moves) await first.release();
+      await sleep(5);
+      const stop = new AbortController();
+      void sleep(timeoutMs).then(() => stop.abort());
+      const waiting = Promise.all(times(callers, () => waitedMs(bySignal ? stop : { timeoutMs })));
+      await sleep(lookUpAfterMs(timeoutMs) + 10);
+      await first.release();
+      const result = await waiting;
+      await (await second).release();
+      return result;
+    };
+    return { zk, waits };
   }
 
   // kills mutation: overload-ends
   it("waiters give up early only for a while after a timeout like theirs in a crowded queue", () =>
     inVirtualTime(SEED, async (world) => {
-      const waits = await heldLock(world);
+      const { waits } = await movingQueue(world);
       const expectExact = async (callers: number, timeoutMs: number) =>
-        expect(await waits(callers, { timeoutMs })).toEqual(times(callers, () => timeoutMs));
-      await expectExact(3, 400);
+        expect(await waits(callers, timeoutMs)).toEqual(times(callers, () => timeoutMs));
+      await expectExact(2, 400);
       await expectExact(20, 100);
       await expectExact(20, 400);
-      await expectExact(3, 400);
-      const [next, ...others] = await waits(20, { timeoutMs: 400 });
+      await expectExact(2, 400);
+      const [next, ...others] = await waits(20, 400, { moves: false });
       expect(next).toBe(400);
       expect(Math.min(...others)).toBeGreaterThanOrEqual(240);
       expect(others.filter((ms) => ms < 400).length).toBeGreaterThan(10);
@@ -144,24 +165,68 @@ describe("overload", () => {
 
   // kills mutation: overload-relieved
   it("a timeout does not affect a later batch, once the lock serves again", () =>
-    inVirtualTime(SEED, async ({ client, sleep }) => {
-      const mutex = new Mutex(await client(1, 0), "/l");
+    inVirtualTime(SEED, async (world) => {
+      const { sleep } = world;
+      const { zk, waits } = await movingQueue(world);
+      const mutex = new Mutex(zk, "/l");
       const batch = (callers: number) =>
         Promise.allSettled(times(callers, () => mutex.withLock(() => sleep(20), { timeoutMs: 1000 })));
-      const stuck = await mutex.acquire();
-      await batch(5);
-      await stuck.release();
+      await waits(5, 1000);
       expect((await batch(40)).filter(({ status }) => status === "rejected")).toEqual([]);
     }));
 
   it("a signal ends a wait at its time in an overloaded queue", () =>
     inVirtualTime(SEED, async (world) => {
-      const waits = await heldLock(world);
-      await waits(20, { timeoutMs: 400 });
-      const stop = new AbortController();
-      void world.sleep(400).then(() => stop.abort());
-      expect(await waits(20, stop)).toEqual(times(20, () => 400));
+      const { waits } = await movingQueue(world);
+      await waits(20, 400);
+      expect(await waits(20, 400, { bySignal: true })).toEqual(times(20, () => 400));
     }));
+});
+
+describe("one slow holder", () => {
+  const [WAIT_MS, HOLD_MS] = [2500, 4000];
+
+  /**
+   * Groups of callers arrive while the lock is held. Returns how long those have waited that failed early meanwhile.
+   */
+  const earlyFailures = (lock: Kind["lock"], clientCount: number, group: number, roundTripMs = 10) =>
+    inVirtualTime(SEED, async ({ client, sleep }) => {
+      const clients = await Promise.all(times(clientCount, () => client(roundTripMs)));
+      const lease = await lock(await client(roundTripMs), "/l", 1).acquire();
+      const failures: number[] = [];
+      const call = async (zk: Client) => {
+        const startMs = performance.now();
+        const granted = await lock(zk, "/l", 1)
+          .acquire({ timeoutMs: WAIT_MS })
+          .catch(() => undefined);
+        // The callers that are left after the release may overload a distant lock.
+        if (granted === undefined && !lease.signal.aborted) failures.push(Math.round(performance.now() - startMs));
+        await granted?.release();
+      };
+      const calls: Promise<void>[] = [];
+      for (const endMs = performance.now() + HOLD_MS; performance.now() < endMs; await sleep(200))
+        times(group, () => calls.push(call(clients[calls.length % clientCount] as Client)));
+      await lease.release();
+      await Promise.all(calls);
+      expect(failures.length).toBeGreaterThan(5);
+      return failures.filter((ms) => ms < WAIT_MS);
+    });
+
+  // kills mutation: overload-not-holder
+  it("a slow holder makes nobody give up early, although callers time out together", async () => {
+    for (const { lock } of [KINDS.mutex, KINDS.key, KINDS["write lock"], KINDS.MultiLock])
+      for (const clients of [1, 4]) expect(await earlyFailures(lock, clients, 3)).toEqual([]);
+  });
+
+  // kills mutation: overload-not-distant
+  it("a slow holder makes nobody give up early, although the server is distant", async () => {
+    expect(await earlyFailures(KINDS.mutex.lock, 1, 3, 140)).toEqual([]);
+  });
+
+  // kills mutation: overload-not-next
+  it("the timeout of a semaphore's next caller makes nobody give up early", async () => {
+    expect(await earlyFailures((zk, path) => new Semaphore(zk, path, { limit: 1 }), 1, 1, 2)).toEqual([]);
+  });
 });
 
 describe("the round trips of an uncontended lock on a new key, with its release", () => {
@@ -170,6 +235,7 @@ describe("the round trips of an uncontended lock on a new key, with its release"
   // parent's create, the create again, a listing and a delete. Its semaphore does the same for its queue and its lease,
   // and also creates their parent.
   it.each([
+    ["key", 2, 6],
     ["mutex", 5, 6],
     ["write lock", 5, 6],
     ["semaphore", 11, 13],

@@ -3,11 +3,12 @@
  * `FAULT_PAIRS` in the environment, every lock meets every fault, and the sample runs with 1,000 callers.
  */
 import { describe, it } from "vitest";
-import { MultiLock, Mutex, ReadWriteLock, Semaphore } from "../src/index.ts";
+import { Locks, MultiLock, Mutex, ReadWriteLock, Semaphore } from "../src/index.ts";
 import { checkLock, LOCK_FAULTS, type Subject } from "./lock-faults.ts";
 
 const LOCKS = {
   mutex: { lock: (zk) => new Mutex(zk, "/a/l"), queue: "/a/l" },
+  key: { lock: (zk) => new Locks(zk, "/a").get("l"), queue: "/a/l" },
   "write lock": { lock: (zk) => new ReadWriteLock(zk, "/a/l").write, queue: "/a/l" },
   "read lock": {
     lock: (zk) => new ReadWriteLock(zk, "/a/l").read,
@@ -62,6 +63,10 @@ describe("callers keep their order, cost linear bytes and end their tries", { ti
   it(
     "callers keep their order and linear cost, and tries end, on a read lock whose server pauses",
     sample("read lock", "callers that give up during a pause"),
+  );
+  it(
+    "callers keep their order and linear cost, and tries end, on a key whose path is missing",
+    sample("key", "a missing path"),
   );
 
   if (IS_FULL)

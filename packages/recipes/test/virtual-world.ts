@@ -27,7 +27,11 @@ export interface VirtualWorld {
 const RUN_MS_MAX = 600_000;
 
 /** Runs `act`, and moves the clock on whenever nothing else is left to do. */
-export async function inVirtualTime<T>(seed: number, act: (world: VirtualWorld) => Promise<T>): Promise<T> {
+export async function inVirtualTime<T>(
+  seed: number,
+  act: (world: VirtualWorld) => Promise<T>,
+  options: Partial<typeof DEFAULT_OPTIONS> = {},
+): Promise<T> {
   const clock = new Clock();
   const { after, every } = timersOn((ms, call) => clock.after(ms, call));
   const runtime: Runtime = {
@@ -54,7 +58,7 @@ export async function inVirtualTime<T>(seed: number, act: (world: VirtualWorld) 
   onTestFinished(restore);
   const run = async () => {
     const ports = { engine: openMemoryEngine({ tables: STATE_TABLES }), runtime, logger: SILENT };
-    member = await Member.open(DEFAULT_OPTIONS, { ...ports, bootId: 1, jitterSeed: seed });
+    member = await Member.open({ ...DEFAULT_OPTIONS, ...options }, { ...ports, bootId: 1, jitterSeed: seed });
     return act({
       chance: Chance.stream(seed, "load"),
       client(roundTripMs, jitter = 0.2) {

@@ -29,6 +29,8 @@ async function main(): Promise<void> {
       holders--;
     });
   await Promise.all([caller(), caller(), caller()]);
+  // The key's znode goes a second after its last use.
+  await new Promise((watch) => zk.exists("/orders/a%2Fb", { watch }).then((stat) => stat ?? watch(undefined)));
   assert.deepEqual((await zk.getChildren("/orders")).children, []);
   assert.deepEqual(warnings, []);
 

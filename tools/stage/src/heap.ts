@@ -6,6 +6,8 @@ export interface GrowthOptions {
   readonly suspectBytes?: number;
   /** How often it is measured at most. Default 2. */
   readonly measurementsMax?: number;
+  /** Awaited before each look at the heap, for what is kept a short while on purpose. */
+  readonly settle?: () => Promise<void>;
 }
 
 /**
@@ -16,18 +18,20 @@ export async function growth(
   warm: number,
   count: number,
   act: () => Promise<void>,
-  { suspectBytes = 300_000, measurementsMax = 2 }: GrowthOptions = {},
+  { suspectBytes = 300_000, measurementsMax = 2, settle }: GrowthOptions = {},
 ): Promise<number> {
   for (let at = 0; at < warm; at++) await act();
   let least = Number.POSITIVE_INFINITY;
   for (let at = 0; at < measurementsMax && least >= suspectBytes; at++)
-    least = Math.min(least, await grownBy(count, act));
+    least = Math.min(least, await grownBy(count, act, settle));
   return least;
 }
 
-async function grownBy(count: number, act: () => Promise<void>): Promise<number> {
+async function grownBy(count: number, act: () => Promise<void>, settle: GrowthOptions["settle"]): Promise<number> {
+  await settle?.();
   const before = await settledHeap();
   for (let at = 0; at < count; at++) await act();
+  await settle?.();
   return (await settledHeap()) - before;
 }
 

@@ -1,8 +1,8 @@
 import { pathSegment } from "@rookery/client";
 import { expect, it } from "vitest";
-import { worldOfTest } from "../../test/world.ts";
+import { canRestart, OPCODE, untilAborted, worldOfTest } from "../../test/world.ts";
 import { Deferred } from "../support/deferred.ts";
-import { Locks, Mutex } from "./index.ts";
+import { Locks, MultiLock, Mutex } from "./index.ts";
 
 async function open() {
   const world = await worldOfTest();
@@ -79,7 +79,6 @@ it("instances with other options keep their own", async () => {
   expect(await Promise.all([first.withLock("key", holder), second.withLock("key", holder)])).toEqual(["a", "b"]);
 });
 
-// kills mutation: keys-are-dropped
 it("keys leave no znodes, whether their work succeeds or fails", async () => {
   const { world, zk } = await open();
   const locks = new Locks(zk, "/a/b/l");
@@ -108,13 +107,75 @@ it("a call that is aborted already creates nothing", async () => {
   for (let trips = 0; trips < 2; trips++) expect(await zk.exists("/l")).toBeUndefined();
 });
 
-// kills mutation: keys-tidy-own
-it("a key's znode stays if it existed before, or if somebody has written to it", async () => {
+it("the lock of a key is tried without waiting, and excludes withLock", async () => {
   const { world, zk } = await open();
-  await zk.ensurePath("/l/old");
-  const locks = new Locks(zk, "/l");
-  await locks.withLock("old", () => {});
-  await locks.withLock("written", () => zk.set("/l/written", "data"));
-  await zk.sync("/");
-  expect(await world.children("/l")).toEqual(["old", "written"]);
+  const [ours, theirs] = [new Locks(zk, "/l"), new Locks(await world.client(), "/l")];
+  const lock = ours.get("a/b");
+  expect(lock.path).toBe("/l/a%2Fb");
+  expect(await zk.exists("/l")).toBeUndefined();
+  expect(await theirs.withLock("a/b", () => lock.tryAcquire())).toBeUndefined();
+  const lease = await lock.tryAcquire();
+  await expect(theirs.withLock("a/b", () => {}, { timeoutMs: 20 })).rejects.toMatchObject({ code: "TIMEOUT" });
+  await lease?.release();
+  await world.expectNothingLeft("/l");
+  expect(() => ours.get(7 as never)).toThrow("The key of get");
+});
+
+it.each([false, true])("MultiLocks of two keys in opposite orders take turns (reentrant: %s)", async (reentrant) => {
+  const { world } = await open();
+  let holders = 0;
+  const caller = async (...keys: string[]) => {
+    const zk = await world.client();
+    const both = new MultiLock(keys.map((key) => new Locks(zk, "/l", { reentrant }).get(key)));
+    for (let round = 0; round < 10; round++)
+      await both.withLock(async () => {
+        expect(++holders).toBe(1);
+        await zk.sync("/");
+        holders--;
+      });
+  };
+  await Promise.all([caller("a", "b"), caller("b", "a")]);
+  await world.expectNothingLeft("/l");
+});
+
+it("a key is re-entered inside a MultiLock, and fails there after its loss", async () => {
+  const { world, zk } = await open();
+  const locks = new Locks(zk, "/l", { reentrant: true });
+  const again = () => new Promise((resolve) => setImmediate(() => resolve(locks.withLock("a", ({ path }) => path))));
+  await new MultiLock([locks.get("a"), locks.get("b")]).withLock(async ({ leases, signal }) => {
+    expect(await again()).toBe(leases[0]?.path);
+    await using inner = await locks.get("b").tryAcquire();
+    expect(inner?.path).toBe(leases[1]?.path);
+    await world.server.dropConnections();
+    await untilAborted(signal);
+    await expect(again()).rejects.toMatchObject({ code: "CONNECTION_LOSS" });
+  });
+  await world.expectNothingLeft("/l/a", "/l/b");
+});
+
+// The test could not remove its znodes from an external server.
+it.runIf(canRestart)(
+  "a key whose path may not be created fails with the reason, and works once an operator has created it",
+  async () => {
+    const { zk } = await open();
+    await zk.ensurePath("/l/made");
+    await zk.setAcl("/l", [{ perms: 1, scheme: "world", id: "anyone" }]);
+    for (const path of ["/l", "/l/missing/too"])
+      await expect(new Locks(zk, path).withLock("key", () => {})).rejects.toMatchObject({ code: "NO_AUTH" });
+    expect(await new Locks(zk, "/l").withLock("made", () => "in")).toBe("in");
+  },
+);
+
+// kills mutation: keys-tidy-again
+it("a key that never got a ticket is deleted, although replies are lost", async () => {
+  const { world, zk } = await open();
+  const stop = new AbortController();
+  // The parent is missing, so the key is created a round trip after the ticket has failed.
+  const lost = world.server.loseNextReply({ opcode: OPCODE.multiRead });
+  const call = new Locks(zk, "/l").withLock("key", () => {}, stop);
+  stop.abort();
+  await expect(call).rejects.toMatchObject({ code: "ABORTED" });
+  await lost;
+  await world.expectNothingLeft("/l");
+  expect(await zk.exists("/l")).toMatchObject({ cversion: 2 });
 });

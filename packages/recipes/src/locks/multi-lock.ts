@@ -39,7 +39,7 @@ const LOCK = withMethods("a lock, such as a Mutex", "acquire", "tryAcquire");
  *
  * It is as fair as its locks are: it waits in one queue at a time, and holds what it has. Re-entering one of its locks
  * inside `withLock` is deprecated, as through another object: see {@link Mutex}. Pass the lease on instead, or nest the
- * `withLock` of re-entrant locks in the order of their paths.
+ * `withLock` of re-entrant locks in the order of their paths. The keys of a re-entrant {@link Locks} can be re-entered.
  */
 export class MultiLock implements Lock {
   /** The path of the first lock. */

@@ -234,7 +234,8 @@ describe("giving up waiting for a mutex", () => {
     const stop = new AbortController();
     world.server.pause("replies");
     const acquiring = mutex.acquire({ signal: stop.signal });
-    await expect.poll(() => client.stats.inFlight).toBe(1);
+    // The create, and the read of the lock's path behind it.
+    await expect.poll(() => client.stats.inFlight).toBe(2);
     stop.abort();
     await expect(acquiring).rejects.toMatchObject({ code: "ABORTED" });
     world.server.resume();
@@ -250,15 +251,16 @@ describe("giving up waiting for a mutex", () => {
     const exists = client.exists.bind(client);
     // The waiter has listed the holder, and now sets its watch. The holder goes first, and the abort precedes the
     // reply.
-    const watching = vi.spyOn(client, "exists").mockImplementationOnce(async (path, options) => {
+    const watching = vi.spyOn(client, "exists").mockImplementation(async (path, options) => {
+      if (path === PATH) return exists(path, options);
       await lease.release();
       const reply = exists(path, options);
       stop.abort();
       return reply;
     });
     await expect(new Mutex(client, PATH).acquire({ signal: stop.signal })).rejects.toMatchObject({ code: "ABORTED" });
-    expect(watching.mock.calls[0]).toEqual([lease.path, { watch: expect.any(Function) }]);
-    await expect(watching.mock.results[0]?.value).resolves.toBeUndefined();
+    expect(watching.mock.calls[1]).toEqual([lease.path, { watch: expect.any(Function) }]);
+    await expect(watching.mock.results[1]?.value).resolves.toBeUndefined();
     await world.expectNothingLeft(PATH);
   });
 

@@ -29,6 +29,8 @@ export const MUTEX_RULES: OptionRules<MutexOptions> = { ...CONTENDER_RULES, reen
  * ```
  *
  * - **Fair.** Each waiter waits only for the one before it, and a release wakes one waiter.
+ * - **One round trip** grants a free lock whose path exists. It takes two if the client's last call had to wait for
+ *   another client.
  * - **Many callers** of one client have a znode each, and share their reads: a call costs the same however many wait.
  *   They keep their order under every fault: if one must queue again, the later ones follow it to the end.
  * - **Overload.** With `timeoutMs`, the lock keeps serving when more callers come than it can serve: see
@@ -54,6 +56,8 @@ export const MUTEX_RULES: OptionRules<MutexOptions> = { ...CONTENDER_RULES, reen
  * function goes on without it. The trace ends at a callback, a promise with several handlers or code compiled for
  * ES2016 or older, and Bun has none. The call then queues behind its caller like one that the function only starts, and
  * the process gets the warning `ROOKERY_NESTED_LOCK`. Share one instance, or use {@link Locks}.
+ *
+ * Store no data at the path. A missing path is created as a container, which the servers delete when it is empty.
  *
  * Layout: `<path>/_c_<uuid>-lock-<digits>`, ephemeral, below containers, as in Curator's InterProcessMutex. Every
  * ephemeral child that ends in ten digits counts, so this lock also waits for kazoo's Lock and for go-zookeeper's Lock.

@@ -11,8 +11,6 @@ import { queueKey } from "../support/ticket-names.ts";
 export interface Holder {
   readonly client: Client;
   readonly path: string;
-  /** Whether its lease has been released. */
-  isOver(): boolean;
   /** Whether its function still runs, and its znode may still exist. */
   isBlocking(): boolean;
 }
@@ -24,19 +22,37 @@ const PERIOD_MS = 3_600_000;
 const REMEDY =
   "To re-enter, make both calls through Locks or through one shared lock object, with reentrant: true. In place of a MultiLock, nest such calls in the order of their paths.";
 
-const storage = new AsyncLocalStorage<readonly Holder[]>();
+/**
+ * An async context has its holders only through slots, which are emptied at their ends. Before Node 24, each promise of
+ * a holder keeps the context in which it was made. A job that schedules its next run would so keep all its past runs.
+ */
+interface Slot {
+  holder: Holder | undefined;
+}
+
+const storage = new AsyncLocalStorage<readonly Slot[]>();
+const slots = new WeakMap<Holder, Slot>();
 const warnedPaths = new Set<string>();
 let periodEndMs = 0;
 let hasWarnedOfInference = false;
 
 /** The holders from which the current code descends, the innermost last. */
 export function holdersAround(): readonly Holder[] {
-  return storage.getStore() ?? [];
+  return storage.getStore()?.flatMap(({ holder }) => holder ?? []) ?? [];
 }
 
-/** Calls `act`. Everything that it calls or starts descends from `holder`. */
+/** Calls `act`. Everything that it calls or starts descends from `holder`, until {@link endHolder}. */
 export function runAsHolder<T>(holder: Holder, act: () => T): T {
-  return storage.run([...holdersAround().filter((each) => !each.isOver()), holder], act);
+  const slot = { holder };
+  slots.set(holder, slot);
+  const around = storage.getStore()?.filter((each) => each.holder !== undefined) ?? [];
+  return storage.run([...around, slot], act);
+}
+
+/** Must be called when the holder's lease is released. */
+export function endHolder(holder: Holder): void {
+  const slot = slots.get(holder);
+  if (slot !== undefined) slot.holder = undefined;
 }
 
 /** Whether the holder is in this session's queue at `path`. */

@@ -5,8 +5,8 @@ import type { Reentry } from "./reentry.ts";
 
 export interface Parts {
   /** The queue that has the holders' znodes. */
-  readonly holders: Queue;
-  readonly reentry?: Reentry<LockLease> | undefined;
+  readonly holders: Pick<Queue, "client" | "path">;
+  readonly reentry?: Pick<Reentry<LockLease>, "enter"> | undefined;
 }
 
 export const partsOf = new WeakMap<object, Parts>();

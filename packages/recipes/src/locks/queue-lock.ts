@@ -58,13 +58,14 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
     name: string,
     options: ContenderOptions,
     reentry: Reentry<L> | undefined,
+    createPath?: Queue["createPath"],
   ) {
     this.reentry = reentry;
     this.client = client;
     this.path = path;
     this.options = contenderOptions(options);
     const { id, acl } = this.options;
-    this.queue = { client, path, name, id, acl };
+    this.queue = { client, path, name, id, acl, hasFastPath: true, createPath };
     partsOf.set(this, { holders: this.queue, reentry });
   }
 

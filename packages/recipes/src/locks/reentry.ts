@@ -21,7 +21,7 @@ import { backoffMs } from "../support/recovery.ts";
 import { childPath } from "../support/ticket-names.ts";
 import { checkWait, follow, type WaitOptions, within } from "../support/waiting.ts";
 import { isAwaitedBy, markAwaiter } from "./awaiters.ts";
-import { type Holder, holdersAround, isHolderOf, runAsHolder, warnOfInference } from "./nesting.ts";
+import { endHolder, type Holder, holdersAround, isHolderOf, runAsHolder, warnOfInference } from "./nesting.ts";
 import { Turns } from "./turns.ts";
 
 /** Calls `act` in a chain. The chain consists of what `act` calls and starts. */
@@ -120,7 +120,6 @@ export class Chains {
     const held: Held = {
       client: this.client,
       path: this.path,
-      isOver: () => held.shared.isOver,
       isBlocking: () => !held.guests.isClosed && mayBlock(held.shared),
       chains: this,
       isOwned,
@@ -303,10 +302,13 @@ class Share implements LockLease {
   private readonly ended = new AbortController();
   private readonly unfollow: () => void;
   private readonly guest: Guest | undefined;
+  protected readonly held: Held;
   protected readonly shared: Shared;
   private released: Promise<void> | undefined;
 
-  constructor({ shared, isExclusive }: Held, guest?: Guest) {
+  constructor(held: Held, guest?: Guest) {
+    const { shared, isExclusive } = held;
+    this.held = held;
     shared.count++;
     if (isExclusive) exclusiveShares.add(this);
     this.guest = guest;
@@ -336,6 +338,8 @@ class Share implements LockLease {
     checkWait("release", options);
     if (this.released === undefined) {
       this.released = this.shared.onRelease();
+      // After a downgrade, the chain goes on with another lease than this one.
+      if (this.held.shared.isOver) endHolder(this.held);
       this.unfollow();
       this.ended.abort(new CoordinationError("ABORTED", `${this.path} was released`, { path: this.path }));
       this.guest?.leave();
@@ -353,13 +357,7 @@ class Share implements LockLease {
 }
 
 class WriteShare extends Share implements Downgradable {
-  private readonly held: Held;
   private downgraded: Promise<LockLease> | undefined;
-
-  constructor(held: Held, guest?: Guest) {
-    super(held, guest);
-    this.held = held;
-  }
 
   async downgrade(options?: WaitOptions): Promise<LockLease> {
     checkWait("downgrade", options);

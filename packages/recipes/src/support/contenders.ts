@@ -10,8 +10,7 @@ import {
 } from "@rookery/client";
 import { expectedCodes, ifExists, retryTransient } from "./calls.ts";
 import { isEphemeral } from "./owner.ts";
-import type { Patience } from "./patience.ts";
-import type { Queue } from "./ticket.ts";
+import { HOLDER_LOOKUP_MS, lookUpAfterMs, type Patience } from "./patience.ts";
 import { childPath, inOrder, isTicketName } from "./ticket-names.ts";
 import { TicketTracker } from "./ticket-tracker.ts";
 import { type CallDescription, limit, WAIT_RULES, type WaitOptions } from "./waiting.ts";
@@ -27,8 +26,11 @@ export interface Contender {
   readonly session: SessionId;
 }
 
-/** How long the search for the holder's name may take, in milliseconds. It begins so long before a call's timeout. */
-const HOLDER_LOOKUP_MS = 250;
+export interface QueuePath {
+  readonly client: Client;
+  readonly path: string;
+}
+
 /** A search ends when so many tickets have gone meanwhile: the queue then moves faster than it can be read. */
 const GONE_MAX = 2;
 /** The holder of a queue with more tickets than this is looked up only once in `HOLDER_KEPT_MS`. */
@@ -53,7 +55,7 @@ export async function contenders(client: Client, path: string, signal: AbortSign
  */
 export async function limitNamingHolder<T>(
   what: CallDescription,
-  queue: Pick<Queue, "client" | "path">,
+  queue: QueuePath,
   options: WaitOptions,
   act: (signal: AbortSignal) => Promise<T>,
   patience?: Patience,
@@ -65,7 +67,7 @@ export async function limitNamingHolder<T>(
   };
   const wait = (signal: AbortSignal) => {
     const timeoutMs = options?.timeoutMs;
-    if (timeoutMs !== undefined) timer = setTimeout(lookUp, Math.max(timeoutMs / 2, timeoutMs - HOLDER_LOOKUP_MS));
+    if (timeoutMs !== undefined) timer = setTimeout(lookUp, lookUpAfterMs(timeoutMs));
     return act(signal);
   };
   try {
@@ -85,11 +87,11 @@ export async function limitNamingHolder<T>(
 }
 
 /** The end of a timeout's message if this session holds the lock, since the caller may then wait for itself. */
-export function describeOwnHold({ client, path }: Pick<Queue, "client" | "path">): string {
+export function describeOwnHold({ client, path }: QueuePath): string {
   return TicketTracker.of(client, path)?.isHeld === true ? "; the caller's own client holds it" : "";
 }
 
-function describeHolder(queue: Pick<Queue, "client" | "path">, holder: Contender | undefined): string {
+function describeHolder(queue: QueuePath, holder: Contender | undefined): string {
   const { state, sessionId } = queue.client;
   const own = describeOwnHold(queue);
   if (state !== "connected") return `: the client is ${state}${own}`;
@@ -99,7 +101,8 @@ function describeHolder(queue: Pick<Queue, "client" | "path">, holder: Contender
   return `: it is held by ${who}session ${formatSessionId(holder.session)}, ${holder.path}${own}`;
 }
 
-function findHolder({ client, path }: Pick<Queue, "client" | "path">): Promise<Contender | undefined> | undefined {
+/** The first contender; undefined if it cannot be found quickly. */
+export function findHolder({ client, path }: QueuePath): Promise<Contender | undefined> | undefined {
   if (client.state !== "connected") return undefined;
   const all = searches.get(client.events) ?? new Map<string, Promise<Contender | undefined>>();
   searches.set(client.events, all);

@@ -49,8 +49,8 @@ export interface QueuedCreate<T> {
   /** Whether the caller gives up if somebody is ahead. */
   readonly isTry: boolean;
   readonly signal: AbortSignal;
-  /** One protected create, which the signal aborts. */
-  create(): Promise<CreateResult>;
+  /** One protected create, which the signal aborts. `isAlone` says that no other of this queue is in flight. */
+  create(isAlone: boolean): Promise<CreateResult>;
   /** Removes a znode that is out of order, in the background. */
   discard(created: CreateResult): void;
   /** Called synchronously, in the order of admission. */
@@ -183,7 +183,7 @@ class CreateSequencer {
         this.inFlight--;
         this.advance();
       };
-    entry.request.create().then(
+    entry.request.create(this.inFlight === 1).then(
       after((created) => this.onCreated(entry, created)),
       after((error) => this.onFailed(entry, error, isLastTry)),
     );

@@ -30,6 +30,10 @@ export class Listing {
     return this.all.size;
   }
 
+  get first(): string | undefined {
+    return this.all.values().next().value;
+  }
+
   has(name: string): boolean {
     return this.all.has(name);
   }

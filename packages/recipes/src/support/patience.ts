@@ -7,6 +7,10 @@
  * which has no memory: whoever is first can expect as much further time as anybody else, at any load. The order is
  * unchanged, and clients need not agree on anything. But a session that calls only once never learns of an overload.
  *
+ * One slow holder also makes callers time out. But leaving early gains nothing then, and fails callers whom its release
+ * would have served. So a timeout does not count if the caller was next, or if the ticket that was first shortly before
+ * is still there. In an overloaded queue, no ticket is first for that long.
+ *
  * **Invariant**: only a caller that has waited for its whole timeout counts as a sign of overload. So giving up early
  * cannot sustain itself.
  */
@@ -22,6 +26,12 @@ export interface Standing {
   readonly isNext: boolean;
   /** Whether it has had the turn. */
   readonly isGranted: boolean;
+  /** The name of the queue's first ticket in the session's last listing, which may be old. */
+  readonly listedFirst: string | undefined;
+  /** Asks the server for that name. Undefined if it cannot be found quickly. */
+  findFirst(): Promise<string | undefined>;
+  /** Asks the server whether a ticket is in the queue. */
+  isQueued(name: string): Promise<boolean>;
 }
 
 /** A timeout in a crowded queue. */
@@ -40,15 +50,24 @@ const DRAWN_SHARE = 0.6;
 /** A queue counts as overloaded for so many times the timeout that showed it, and at most so many milliseconds. */
 const OVERLOAD_TIMEOUTS = 10;
 const OVERLOAD_MS_MAX = 60_000;
+/** How long the search for the holder may take, in milliseconds. It begins so long before a call's timeout. */
+export const HOLDER_LOOKUP_MS = 250;
 /** How many queues a session remembers. */
 const QUEUES_MAX = 1024;
 
 /** The overloaded queues of each session, by absolute path, the oldest first. */
 const overloads = new WeakMap<Client["events"], Map<string, Overload>>();
 
+/** When a call with this timeout looks for the holder. Searches at the same time share their requests. */
+export function lookUpAfterMs(timeoutMs: number): number {
+  return Math.max(timeoutMs / 2, timeoutMs - HOLDER_LOOKUP_MS);
+}
+
 export class Patience {
   /** The call's newest ticket in each queue, by path. A MultiLock has several. */
   private readonly tickets = new Map<string, Standing>();
+  /** Who was first in the crowded queue shortly before the timeout. */
+  private holder: string | undefined;
 
   track(ticket: Standing): void {
     this.tickets.set(ticket.queue.path, ticket);
@@ -74,10 +93,19 @@ export class Patience {
       if ((overloadOf(ticket)?.timeoutMs ?? -1) >= soonestMs) giveUp();
       else draw();
     };
+    const lookUp = async () => {
+      const ticket = this.crowded();
+      // A distant or busy server does not answer before the timeout.
+      // mutation: overload-not-distant
+      this.holder = ticket?.listedFirst;
+      this.holder = (await ticket?.findFirst()) ?? this.holder;
+    };
     let timer = setTimeout(draw, soonestMs);
+    const lookUpTimer = setTimeout(lookUp, lookUpAfterMs(timeoutMs));
     const startMs = performance.now();
     return () => {
       clearTimeout(timer);
+      clearTimeout(lookUpTimer);
       this.onEnd(performance.now() - startMs);
     };
   }
@@ -85,14 +113,13 @@ export class Patience {
   /** Records that the call has waited for its whole timeout. */
   onTimeout(timeoutMs: number): void {
     const ticket = this.crowded();
-    if (ticket === undefined || timeoutMs < (overloadOf(ticket)?.timeoutMs ?? 0)) return;
-    const { client, path } = ticket.queue;
-    const all = overloads.get(client.events) ?? new Map<string, Overload>();
-    overloads.set(client.events, all);
-    const key = queueKey(client, path);
-    all.delete(key);
-    all.set(key, { timeoutMs, untilMs: performance.now() + Math.min(OVERLOAD_TIMEOUTS * timeoutMs, OVERLOAD_MS_MAX) });
-    if (all.size > QUEUES_MAX) all.delete(all.keys().next().value as string);
+    // mutation: overload-not-next
+    if (ticket === undefined || ticket.isNext) return;
+    const { holder } = this;
+    const note = () => noteOverload(ticket, timeoutMs);
+    // mutation: overload-not-holder
+    if (holder === undefined) note();
+    else ticket.isQueued(holder).then((isSlow) => isSlow || note(), note);
   }
 
   /** A call that is served in half of the time in which another was not shows that the overload is over. */
@@ -108,6 +135,17 @@ export class Patience {
   private crowded(): Standing | undefined {
     return [...this.tickets.values()].findLast(({ crowd }) => crowd >= CROWD_MIN);
   }
+}
+
+function noteOverload(ticket: Standing, timeoutMs: number): void {
+  if (timeoutMs < (overloadOf(ticket)?.timeoutMs ?? 0)) return;
+  const { client, path } = ticket.queue;
+  const all = overloads.get(client.events) ?? new Map<string, Overload>();
+  overloads.set(client.events, all);
+  const key = queueKey(client, path);
+  all.delete(key);
+  all.set(key, { timeoutMs, untilMs: performance.now() + Math.min(OVERLOAD_TIMEOUTS * timeoutMs, OVERLOAD_MS_MAX) });
+  if (all.size > QUEUES_MAX) all.delete(all.keys().next().value as string);
 }
 
 function overloadOf({ queue: { client, path } }: Standing): Overload | undefined {

@@ -86,6 +86,11 @@ export class TicketTracker {
     return Math.max(this.own.length, this.listing?.size ?? 0);
   }
 
+  /** The first ticket of the last listing, or else of this session. */
+  get listedFirst(): string | undefined {
+    return this.listing?.first ?? this.own[0]?.name;
+  }
+
   /** Whether a ticket of this session has the turn. */
   get isHeld(): boolean {
     return this.own[0]?.isGranted === true;
@@ -230,7 +235,7 @@ export class TicketTracker {
   }
 
   /** Like {@link check}. Readers that wake together share the request. */
-  private isTicket(name: string): Promise<boolean> {
+  isTicket(name: string): Promise<boolean> {
     const checking = this.checksInFlight.get(name) ?? this.check(name).finally(() => this.checksInFlight.delete(name));
     this.checksInFlight.set(name, checking);
     return checking;

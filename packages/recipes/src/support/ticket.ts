@@ -4,8 +4,9 @@
  * which tickets block.
  *
  * **Invariant**: a waiting ticket watches at most one other znode, so that a change wakes one waiter.
- * **Invariant**: a ticket gets the turn only from a server's reply that came after its own znode was created and
- * watched.
+ * **Invariant**: a ticket gets the turn only from a server's reply that came after its own znode was created.
+ * **Invariant**: the read that watches a ticket's own znode is requested before its turn. Only on the fast path may
+ * the reply follow the turn. It then reports a deletion that came first, as the watch reports a later one.
  */
 
 import {
@@ -17,11 +18,14 @@ import {
   offAbort,
   onAbort,
   type SessionState,
+  type Stat,
   type WatchEvent,
   type Zxid,
 } from "@rookery/client";
 import { connected, expectedCodes, retryTransient, unwatchAfter } from "./calls.ts";
+import { findHolder } from "./contenders.ts";
 import { enter, Place } from "./create-sequencer.ts";
+import { provesTurn, readParent, skipFastPathOnce } from "./fast-path.ts";
 import { Leftovers } from "./leftovers.ts";
 import type { Standing } from "./patience.ts";
 import { deleteGuaranteed, protectedCreate } from "./protected-create.ts";
@@ -45,6 +49,10 @@ export interface Queue {
   readonly leftovers?: Leftovers | undefined;
   /** Whether the contender gives up if somebody is ahead. */
   readonly isTry?: boolean | undefined;
+  /** Whether a ticket may get the turn in the round trip of its create: see `fast-path.ts`. */
+  readonly hasFastPath?: boolean | undefined;
+  /** Creates the path when a ticket finds it missing. By default it becomes a container without data. */
+  readonly createPath?: (() => Promise<void>) | undefined;
 }
 
 /** Curator writes this over a holder's data to request revocation. */
@@ -67,6 +75,8 @@ export class Ticket implements OwnTicket, Standing {
   /** Resolves when the znode is being watched. Before that, the ticket may be lost without notice. */
   readonly watching: Promise<void>;
   private left: Promise<void> | undefined;
+  /** The verdict of the fast path. Only the first wait for the turn uses it, since the znode may go later. */
+  private wasAlone: Promise<boolean> | undefined;
 
   /**
    * Takes a ticket at the end of the queue, however often the connection breaks.
@@ -75,18 +85,36 @@ export class Ticket implements OwnTicket, Standing {
    * @throws The signal's reason once it is aborted.
    */
   static take(queue: Queue, signal: AbortSignal, place = new Place()): Promise<Ticket> {
-    const { client, path, name, id, acl, leftovers, isTry = false } = queue;
-    const options = { mode: "ephemeral", sequential: true, acl, signal, leftovers } as const;
+    const { client, path, name, id, acl, leftovers, isTry = false, hasFastPath = false, createPath } = queue;
+    const parents = createPath === undefined;
+    const options = { mode: "ephemeral", sequential: true, acl, parents, signal, leftovers } as const;
+    let parent: Promise<Stat | undefined> | undefined;
+    const send = (isAlone: boolean) => {
+      const creating = protectedCreate(client, path, name, id, options);
+      const mayBeFree = hasFastPath && isAlone && TicketTracker.of(client, path) === undefined;
+      parent = mayBeFree ? readParent(queue, signal) : undefined;
+      return creating;
+    };
     // mutation: later-callers-follow
     if (place.hasQueued && !signal.aborted) TicketTracker.of(client, path)?.evictAfter(place.rank);
     return enter(client, path, {
       place,
       isTry,
       signal,
-      create: async () => protectedCreate(client, path, name, id, options),
+      create: async (isAlone) => {
+        try {
+          return await send(isAlone);
+        } catch (error) {
+          if (createPath === undefined || !isCoordinationError(error, "NO_NODE")) throw error;
+        }
+        signal.throwIfAborted();
+        await abortable(createPath(), signal);
+        return send(isAlone);
+      },
       discard: (created) => (leftovers ?? new Leftovers()).remove(() => deleteGuaranteed(client, created.path)),
       admit: (created) => {
         const ticket = new Ticket(queue, created, place.rank);
+        ticket.wasAlone = parent?.then((stat) => stat !== undefined && provesTurn(stat, created.stat));
         place.patience.track(ticket);
         return ticket;
       },
@@ -120,6 +148,18 @@ export class Ticket implements OwnTicket, Standing {
     return this.tracker.crowd;
   }
 
+  get listedFirst(): string | undefined {
+    return this.tracker.listedFirst;
+  }
+
+  async findFirst(): Promise<string | undefined> {
+    return (await findHolder(this.queue))?.path.split("/").at(-1);
+  }
+
+  isQueued(name: string): Promise<boolean> {
+    return this.tracker.isTicket(name);
+  }
+
   /** Aborted when somebody requests this contender's revocation. */
   get revocation(): AbortSignal {
     return this.asked.signal;
@@ -135,6 +175,7 @@ export class Ticket implements OwnTicket, Standing {
     const { client, path } = this.queue;
     const { signal } = this;
     try {
+      if (this.wasAlone !== undefined && (await this.takeFastPath())) return "first";
       for (let deleted: string | undefined; ; ) {
         const ahead = this.tracker.ownBlocker(this);
         const [position] = await Promise.all([ahead === undefined ? this.position(deleted) : undefined, this.watching]);
@@ -142,6 +183,8 @@ export class Ticket implements OwnTicket, Standing {
         this.isNext = position === "first" || (position?.isOnlyBlocker ?? ahead?.isGranted === true);
         if (position === "first") return "first";
         if (!(await stays())) return "behind";
+        // While other sessions contend, the read of the fast path would only add a request to each call.
+        if (position !== undefined && this.queue.hasFastPath === true) skipFastPathOnce(this.queue);
         if (position === undefined) await eitherAborted(signal, (ahead as OwnTicket).signal);
         else if (await changed(client, childPath(path, position.behind), signal)) deleted = position.behind;
       }
@@ -203,6 +246,27 @@ export class Ticket implements OwnTicket, Standing {
     (this.queue.leftovers ?? new Leftovers()).remove(() => this.leave());
   }
 
+  /** Whether the ticket has the turn without a further reply. @throws The error of a watch that has failed already. */
+  private async takeFastPath(): Promise<boolean> {
+    const { wasAlone, watching, queue, signal } = this;
+    this.wasAlone = undefined;
+    if (!(await wasAlone)) return false;
+    // A closing client still counts as connected, but it refuses the watch before the next tick.
+    // mutation: fast-path-closing
+    await Promise.race([watching, new Promise((resolve) => process.nextTick(resolve))]);
+    // A read-only server's Stat may be stale.
+    if (signal.aborted || queue.client.state !== "connected") return false;
+    // mutation: fast-path-unwatched
+    watching.catch((error) => {
+      if (signal.aborted) return;
+      // This holder would not notice a deletion. A caller that tries again gets the error in place of a lease.
+      skipFastPathOnce(queue);
+      this.end(error);
+    });
+    this.isNext = true;
+    return true;
+  }
+
   private async position(deleted: string | undefined): Promise<Exclude<Position, "gone">> {
     const { signal } = this;
     const position = await retryTransient(this.queue.client, signal, async () => {
@@ -217,8 +281,10 @@ export class Ticket implements OwnTicket, Standing {
   /** Watches the ticket's own znode for deletion, and for a revocation request in its data. */
   private async watchOwnZnode(): Promise<void> {
     const { signal, path } = this;
-    const read = () => this.queue.client.get(path, { watch: this.onEvent, signal, expectedCodes });
-    const { data } = await retryTransient(this.queue.client, signal, read).catch(this.onNoNode);
+    const { client } = this.queue;
+    // The watch ends with the znode. If the call itself were aborted, the client would spend a request on removing it.
+    const read = () => abortable(client.get(path, { watch: this.onEvent, expectedCodes }), signal);
+    const { data } = await retryTransient(client, signal, read).catch(this.onNoNode);
     if (data.equals(REVOKE_BYTES))
       this.asked.abort(new CoordinationError("ABORTED", `${path} was asked to release its lease`, { path }));
   }

@@ -24,8 +24,8 @@ export interface WaitOptions {
    * Default: no limit. Calls that release, leave or close have one of their own. A write in flight that must not be
    * repeated, as of `offer`, gets 250 ms more for its reply.
    *
-   * Once a caller has timed out in a lock's queue of five or more, the client's other waiters may fail up to 40%
-   * earlier, and at most a second, which keeps an overloaded lock serving. A `signal` has no such protection.
+   * When more callers come than a lock can serve, some fail early, which keeps the lock serving: a call with 5 s may
+   * fail after 4 s. It loses at most a second, and at most 40% of its time. A `signal` has no such protection.
    */
   readonly timeoutMs?: number | undefined;
 }

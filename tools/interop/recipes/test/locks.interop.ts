@@ -37,7 +37,7 @@ function keyCases(): void {
     const [locks, keyPath] = [new Locks(world.zk, path), `${path}/a%2Fb`];
     const theirs = lockOf(await world.curator.open("mutex", keyPath));
     await locks.withLock("a/b", () => {});
-    await expect.poll(() => world.zk.exists(keyPath)).toBeUndefined();
+    await eventually(() => world.zk.exists(keyPath), undefined);
     const { acquired } = await locks.withLock("a/b", async () => {
       const acquired = theirs.acquire();
       await queued(keyPath, 2);
