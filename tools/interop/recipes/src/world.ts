@@ -42,8 +42,15 @@ export const world = {} as { -readonly [Name in keyof World]: World[Name] };
 let server: Server | undefined;
 const ends: (() => Promise<void>)[] = [];
 
+let containerCheckMs: number | undefined;
+
+/** Call it at the top of a file whose server must not delete empty containers. */
+export function keepContainers(): void {
+  containerCheckMs = 3_600_000;
+}
+
 beforeAll(async () => {
-  server = await startTarget(variable("INTEROP_SERVE"));
+  server = await startTarget(variable("INTEROP_SERVE"), containerCheckMs);
   world.anotherClient = client;
   world.anotherCurator = () => curator(SHORT_SESSION_MS);
   world.anotherKazoo = () => kazoo(SHORT_SESSION_MS);
