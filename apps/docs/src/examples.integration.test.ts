@@ -1,0 +1,95 @@
+/** The examples of lock-in-node.md. */
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { connect } from "@rookery/client";
+import { Locks, MultiLock } from "@rookery/recipes";
+import { startTestServer } from "@rookery/server/testing";
+import { start } from "@rookery/testkit/process";
+import { expect, it, onTestFinished, vi } from "vitest";
+
+const page = readFileSync(new URL("../pages/lock-in-node.md", import.meta.url), "utf8");
+const examples = [...page.matchAll(/```js\n([\s\S]*?)```/g)].map(([, code]) => code);
+const [first = "", lost = "", fenced = "", tried = "", several = "", reentrant = "", ...untested] = examples;
+
+/** `run` gives an example the names of the first program, and the functions that stand for the reader's own. */
+async function open() {
+  const server = await startTestServer();
+  const zk = await connect(server.connectString);
+  onTestFinished(() => zk.close().then(() => server.stop()));
+  const locks = new Locks(zk, "/locks/invoices");
+  const run = (code: string, own: Record<string, unknown>): Promise<void> => {
+    const names = { zk, locks, Locks, MultiLock, ...own };
+    const body = `return (async () => {${code.replace(/^import .*/gm, "")}})()`;
+    return new Function(...Object.keys(names), body)(...Object.values(names));
+  };
+  return { server, zk, locks, run };
+}
+
+it("every example of lock-in-node.md has a test", () => {
+  expect(untested).toEqual([]);
+});
+
+it("two processes that run the first program wait for the key, get a token each, and exit", async () => {
+  const { server, zk, locks } = await open();
+  // The workspace has the packages under their own names.
+  const input = first.replace("127.0.0.1:2181", server.connectString).replaceAll('"rookery/', '"@rookery/');
+  const key = locks.get("order 17");
+  const lease = await key.acquire();
+  const queued = async (tickets: number) => {
+    const child = start([process.execPath, "--input-type=module"], { input, cwd: import.meta.dirname });
+    await expect.poll(async () => (await zk.exists(key.path))?.numChildren).toBe(tickets);
+    return child;
+  };
+  const children = [await queued(2), await queued(3)];
+  await lease.release();
+  let last: bigint = lease.token;
+  for (const child of children) {
+    const { status, stdout, stderr } = await child.exit();
+    expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
+    const [, token = "0"] = /^waiting for order 17\nwriting the invoice, with token (\d+)\ndone\n$/.exec(stdout) ?? [];
+    expect(BigInt(token)).toBeGreaterThan(last);
+    last = BigInt(token);
+  }
+  expect(await zk.exists(key.path)).toBeUndefined();
+});
+
+it("the check of the signal stops the work after a lost lock, and withLock resolves without it", async () => {
+  const { server, zk, run } = await open();
+  const renderInvoice = () => Promise.all([once(zk.events, "state"), server.dropConnections()]);
+  const sendInvoice = vi.fn();
+  await expect(run(lost, { renderInvoice, sendInvoice })).rejects.toMatchObject({ code: "CONNECTION_LOSS" });
+  expect(sendInvoice).not.toHaveBeenCalled();
+  await run(lost.replace("signal.throwIfAborted();", ""), { renderInvoice, sendInvoice });
+  expect(sendInvoice).toHaveBeenCalledOnce();
+});
+
+it("the example of fencing sends growing tokens that fit into JSON", async () => {
+  const { run } = await open();
+  const tokens: bigint[] = [];
+  const saveInvoice = (body: object) => tokens.push(BigInt(JSON.parse(JSON.stringify(body)).token));
+  await Promise.all([run(fenced, { saveInvoice }), run(fenced, { saveInvoice })]);
+  expect(tokens[1]).toBeGreaterThan(tokens[0] as bigint);
+});
+
+it("the example of tryAcquire works on a free key, and skips a held one", async () => {
+  const { locks, run } = await open();
+  const sendReminder = vi.fn();
+  await run(tried, { sendReminder });
+  expect(sendReminder).toHaveBeenCalledOnce();
+  await locks.withLock("order 17", () => run(tried, { sendReminder }));
+  expect(sendReminder).toHaveBeenCalledOnce();
+});
+
+it("the example of MultiLock holds both keys", async () => {
+  const { locks, run } = await open();
+  const mergeInvoices = vi.fn(() => Promise.all(["order 17", "order 18"].map((key) => locks.get(key).tryAcquire())));
+  await run(several, { mergeInvoices });
+  expect(mergeInvoices).toHaveResolvedWith([undefined, undefined]);
+});
+
+it("the re-entrant example enters its key twice", async () => {
+  const { run } = await open();
+  const writeEntry = vi.fn();
+  await run(reentrant, { writeEntry });
+  expect(writeEntry.mock.calls).toEqual([["7"]]);
+});
