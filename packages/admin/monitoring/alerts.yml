@@ -57,7 +57,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} refuses writes: its disk is nearly full, or a file of its state is lost"
-          action: "rookery status says which. After STATE_FILE_LOST, take a backup first, since a restart can lose the data. Otherwise free disk space, or delete znodes: the server's log names the largest subtrees."
+          action: "rookery status reports which. After STATE_FILE_LOST, follow the advice in the log, since a restart can lose the data. Otherwise free disk space, or delete znodes: the server's log names the largest subtrees."
 
       # The log grows up to its limit and gives way when the disk fills, so its space counts as free.
       - alert: RookeryDiskFilling

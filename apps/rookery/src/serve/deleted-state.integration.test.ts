@@ -30,7 +30,7 @@ it("a server whose state is deleted rejects writes, and its data can be read, ba
   await expect(client.call(OpCode.delete, { path: "/before", version: -1 })).rejects.toThrow("SYSTEMERROR");
   expect(String((await client.call(OpCode.getData, { path: "/before", watch: false })).data)).toBe("kept");
   await expect.poll(server.problems, EVENTUALLY).toContain("SERVER_UNHEALTHY");
-  expect(run("status", `127.0.0.1:${server.port}`).out).toMatch(/Not fit: .*STATE_FILE_LOST.*\nMode: standalone\n$/);
+  expect(run("status", `127.0.0.1:${server.port}`).out).toMatch(/Unhealthy: .*STATE_FILE_LOST.*\nMode: standalone\n$/);
   expect(run("backup", "saved.backup", "--data-dir=data")).toMatchObject({ code: 0 });
   expect(run("restore", "saved.backup", "--data-dir=restored")).toMatchObject({ code: 0 });
   expect(await readZnode((await start("--client-port=0", "--data-dir=restored")).port, "/before")).toBe("kept");

@@ -139,7 +139,7 @@ export class Handshakes {
     if (this.role.isReadOnly || (this.role.leading !== undefined && this.base.engine.space === "none")) {
       this.connections.drop(
         client,
-        this.role.isReadOnly ? "there is no quorum for a session" : "the storage takes no writes, and so no session",
+        this.role.isReadOnly ? "there is no quorum for a session" : "storage rejects writes; cannot create a session",
       );
       return;
     }

@@ -3,7 +3,7 @@
  * programs have done to their files.
  *
  * **Rule** for the state: it is lost while its `data.mdb` is not in the data directory, wherever that has moved, or
- * while a run beside that file is missing or short, or another data directory covers this one. The log then takes no entry, since the next start could not use it.
+ * while a run beside that file is missing or short, or another directory has taken the place of this one or of its log. The log then takes no entry, since the next start could not use it.
  */
 import { readlink } from "node:fs/promises";
 import { join, resolve } from "node:path";
@@ -40,6 +40,7 @@ export class FileWatch implements RepairHost {
   readonly #watched: Watched;
   /** LMDB keeps this file open, so no other file gets its inode. */
   #state: Promise<DataFile>;
+  readonly #logDirectory: Promise<KnownFile>;
   #timer: NodeJS.Timeout | undefined;
   #checking: Promise<void> | undefined;
   #isStopped = false;
@@ -47,6 +48,7 @@ export class FileWatch implements RepairHost {
 
   constructor(watched: Watched, statePath: string) {
     this.#watched = watched;
+    this.#logDirectory = withInode({ path: join(watched.directory, "log"), size: 0 });
     this.#state = dataFileIn(statePath);
   }
 
@@ -110,34 +112,45 @@ export class FileWatch implements RepairHost {
     if (isMisplaced) lost = (await this.#hasMoved(data)) ? undefined : data.path;
     // mutation: report-missing-state
     if (isMisplaced) this.onMisplaced(data.path);
+    if (lost === undefined && (await this.#isLogCovered())) lost = (await this.#logDirectory).path;
     if (state !== this.#state || lost === this.lostFile) return;
     this.lostFile = lost;
     onLostFileChanged();
   }
 
-  /** Whether a misplaced file has left together with its directory, and no other directory has taken the path. */
+  /** Whether a misplaced file has left together with its directory, and nothing has taken that directory's path. */
   async #hasMoved(data: DataFile): Promise<boolean> {
     // mutation: covered-state-is-lost
-    if (await this.#hasAnyMeta()) return false;
+    if (await exists(this.#watched.directory)) return false;
     return hasName(data);
   }
 
-  /** Whether the state still exists elsewhere, and the path has another meta record. False if that cannot be read. */
+  /** Whether the engine's paths lead to the files of another data directory. False if that cannot be read. */
   async isCovered(): Promise<boolean> {
-    const { files, directory, meta } = this.#watched;
-    const data = await this.#state;
     try {
-      if ((await leadsTo(realFiles, data)) || !(await hasName(data))) return false;
-      return (await this.#hasAnyMeta()) && !(await meta.isAt(files, join(directory, "meta")));
+      return (await Promise.all([this.#isStateCovered(), this.#isLogCovered()])).includes(true);
     } catch {
       // The caller meets the same error at its own path.
       return false;
     }
   }
 
-  #hasAnyMeta(): Promise<boolean> {
-    const { files, directory } = this.#watched;
-    return leadsTo(files, { path: join(directory, "meta"), size: 0 });
+  /** A state that was deleted does not count: a compaction must be able to save it, whatever is at its path. */
+  async #isStateCovered(): Promise<boolean> {
+    const { files, directory, meta } = this.#watched;
+    const data = await this.#state;
+    if ((await leadsTo(realFiles, data)) || !(await hasName(data))) return false;
+    const path = join(directory, "meta");
+    return (await exists(path)) && !(await meta.isAt(files, path));
+  }
+
+  /** A `dataLogDir` has its own disk, which may be mounted late too. */
+  async #isLogCovered(): Promise<boolean> {
+    if (await leadsTo(realFiles, await this.#logDirectory)) return false;
+    return checkLogOwner(this.#watched.directory).then(
+      () => false,
+      (error) => error instanceof StorageError,
+    );
   }
 
   /** Without its state, the directory is no longer this engine's: it was moved, emptied, or filled from a copy. */
@@ -187,6 +200,10 @@ export class FileWatch implements RepairHost {
   }
 }
 
+function exists(path: string): Promise<boolean> {
+  return leadsTo(realFiles, { path, size: 0 });
+}
+
 async function hasName({ opened }: DataFile): Promise<boolean> {
   return ((await opened?.linkCount?.().catch(() => 0)) ?? 0) > 0;
 }
@@ -198,6 +215,10 @@ async function dataFileIn(statePath: string): Promise<DataFile> {
   } catch {
     // A move then counts as a deletion.
   }
+  return withInode(file);
+}
+
+async function withInode<Known extends KnownFile>(file: Known): Promise<Known> {
   await leadsTo(realFiles, file).catch(() => {});
   return file;
 }

@@ -229,9 +229,27 @@ describe("an engine whose log vanishes", () => {
     for (const name of names().slice(1)) if (name !== "owner") rmSync(join(directory, "log", name));
     const before = names();
     await logOf(engine).checkFiles();
-    await expect(append(engine, 4)).rejects.toThrow("ENOENT");
+    await expect(append(engine, 4)).rejects.toThrow("another data directory");
     await engine.close();
     expect([names(), codes]).toEqual([before, ["DATA_FILES_MISPLACED", "STORAGE_FAILED"]]);
+  });
+
+  it("an engine whose log is covered by another's removes none of its segments, and takes no entries", async () => {
+    const logDirectory = join(root, "logs");
+    const engine = await open({ logDirectory });
+    await append(engine, 10);
+    await logOf(engine).prepare();
+    renameSync(logDirectory, join(root, "covered"));
+    const other = await openLmdbEngine({ directory: join(root, "other"), logDirectory, tables, segmentBytes: 16_384 });
+    await append(other, 10);
+    await other.close();
+    const before = names();
+    await commit(engine);
+    await engine.log.trim(10);
+    await mediumOf(engine).fileWatch?.checkOwnFiles();
+    await expect(append(engine, 1)).rejects.toMatchObject({ code: "FULL" });
+    await engine.close();
+    expect(names()).toEqual(before);
   });
 
   it("an engine does not make the directory of a log that was only moved", async () => {
@@ -290,6 +308,18 @@ describe("an engine whose state is touched", () => {
     await check(engine);
     await append(engine, 1);
     expect([engine.space, engine.lostFile]).toEqual(["ok", undefined]);
+  });
+
+  it("an engine that an empty disk covers takes no entries, until that is gone", async () => {
+    await using engine = await open();
+    await logOf(engine).prepare();
+    renameSync(directory, join(root, "covered"));
+    mkdirSync(directory);
+    await check(engine);
+    await expect(append(engine, 1)).rejects.toMatchObject({ code: "FULL" });
+    renameSync(join(root, "covered"), directory);
+    await check(engine);
+    await append(engine, 1);
   });
 
   // kills mutation: covered-directory-stays
