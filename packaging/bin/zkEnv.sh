@@ -55,8 +55,11 @@ zoo_has_bom_or_crlf() {
   LC_ALL=C grep -qsE $'^\xEF\xBB\xBF|\r$' "$1"
 }
 
+# Patterns such as @(a|b) are a syntax error, unless the script has turned them on.
 zoo_can_be_parsed() {
-  [ -r "$1" ] && tr -d '\r' <"$1" | bash -n -O extglob 2>/dev/null
+  local switch=+O
+  if shopt -q extglob; then switch=-O; fi
+  [ -r "$1" ] && tr -d '\r' <"$1" | bash -n "$switch" extglob 2>/dev/null
 }
 
 # The scripts are sourced outside any function or condition. In a function, declare would make their variables local,

@@ -37,6 +37,12 @@ describe.each(["bash", "sh"])("zkServer.sh in a bash that is called %s", (shell)
     expect(install("JVMFLAGS=-Da", "set -a; break").run().stdout).toBe("flags= sourced= listens\n");
   });
 
+  it("does not mark a script that has failed at an extended pattern", () => {
+    const script = "case a in @(a|b)) ;; esac\nJVMFLAGS=-Da\nfalse";
+    expect(install(script).run().stdout).not.toContain("sourced=yes");
+    expect(install(`shopt -s extglob\n${script}`).run().stdout).toBe("flags=-Da sourced=yes listens\n");
+  });
+
   it("starts no server if the shell cannot parse zkEnv.sh", () => {
     const { at, run } = install("JVMFLAGS=-Da");
     writeFileSync(at("bin/zkEnv.sh"), readFileSync(at("bin/zkEnv.sh"), "utf8").replace(/^for /m, "fi; for "));
