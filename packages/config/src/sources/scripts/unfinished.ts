@@ -15,9 +15,10 @@
  * If no command is left out, the result is *exact*: bash would agree. Otherwise three more rules apply, because each of
  * those commands may have ended the shell, or may be the condition for what follows it:
  *
- * 3. **A value is unknown if such a command may bear on it.** That is so if it uses a variable that the command may set
- *    or reject; if it uses one that is missing, has no default and is no variable of flags; or if it drops a word that
- *    the scripts had given its variable before the command.
+ * 3. **A value is unknown if such a command may bear on it.** There are three ways:
+ *    - The value uses a variable that the command may set or reject.
+ *    - It uses a variable that is missing, has no default, and is no variable of flags.
+ *    - It replaces a value that the scripts had assigned before the command, and lacks a word of that.
  * 4. **The scripts' flags that weaken a protection are dropped.** The start goes on without them.
  * 5. **Two values of one property stop the start**, unless it is a setting without a bearing on security. Bash may
  *    never have reached the second.
