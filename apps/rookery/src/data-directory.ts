@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { access, constants, readdir, stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-import { makeDirectory } from "@rookery/storage/internal";
+import { isFileManagerMetadata, makeDirectory } from "@rookery/storage/internal";
 import { codeOf, REASONS } from "./errors.ts";
 
 /**
@@ -61,7 +61,7 @@ export async function prepareDirectory(
       ["log", "log.moved"].some((name) => names.includes(name)) &&
       ["meta", "state", "taken-over"].some((name) => names.includes(name));
     if (names.includes("version-2") && !isOurs) {
-      if (hasFile && (await readdir(join(directory, "version-2"))).length > 0) return TAKEOVER;
+      if (hasFile && !(await readdir(join(directory, "version-2"))).every(isFileManagerMetadata)) return TAKEOVER;
       return `The data directory ${directory} contains ZooKeeper's data (version-2), which this server cannot serve directly.\nTo take that server over, start with its zoo.cfg: rookery serve --config zoo.cfg.\nOr import it into a new directory: rookery import ${directory} --data-dir NEW, with --log-dir if it has a dataLogDir. Then start with --data-dir NEW.`;
     }
     return undefined;

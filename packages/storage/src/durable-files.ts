@@ -4,16 +4,16 @@
  */
 import { mkdir, open, readdir, rename, rm } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-
-/** Makes the names in a directory durable. */
-export async function syncDirectory(path: string): Promise<void> {
-  if (process.platform === "win32") return; // Windows cannot open directories, and NTFS journals names.
-  await sync(path, "r");
-}
+import { syncDirectory } from "./platform.ts";
 
 /** Makes the content of a file durable, whoever has written it. */
-export function syncFile(path: string): Promise<void> {
-  return sync(path, "r+");
+export async function syncFile(path: string): Promise<void> {
+  const handle = await open(path, "r+");
+  try {
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
 }
 
 /** Makes a directory durable, with everything below it. */
@@ -53,13 +53,4 @@ export async function replaceFile(path: string, content: string | Uint8Array, mo
   }
   await rename(draft, path);
   await syncDirectory(dirname(path));
-}
-
-async function sync(path: string, flags: string): Promise<void> {
-  const handle = await open(path, flags);
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
 }

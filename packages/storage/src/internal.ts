@@ -4,7 +4,7 @@
  */
 export { chainOfFinal, chainWith, checksumOf, word } from "./chain.ts";
 export { DESCRIPTORS_LEFT_FREE, descriptorLimit, hasSpareDescriptors, nextDescriptor } from "./descriptors.ts";
-export { makeDirectory, replaceFile, syncDirectory, syncFile, syncTree } from "./durable-files.ts";
+export { makeDirectory, replaceFile, syncFile, syncTree } from "./durable-files.ts";
 export type { EngineHost, EngineMedium, EngineWrite } from "./engine-host.ts";
 export { EngineOn } from "./engine-on.ts";
 export type { SpaceBudget } from "./free-space.ts";
@@ -15,5 +15,14 @@ export { anonymousBytes, type GroupMemory, groupGauge, memoryLimit } from "./mem
 export { FREE_BYTES, MemoryMedium } from "./memory-medium.ts";
 export { mountOf, mountsIn } from "./mounts.ts";
 export { Overlay } from "./overlay.ts";
+export {
+  durableFlag,
+  hasSocketFiles,
+  isFileManagerMetadata,
+  lockAddresses,
+  openSocketAddress,
+  syncDirectory,
+  withSocketAddress,
+} from "./platform.ts";
 export { type Memory, memoryOfProcess } from "./process-memory.ts";
 export { StagingError, WriteQueue } from "./write-queue.ts";

@@ -1,6 +1,7 @@
 /** The changes that a takeover makes to files. Each is durable when it resolves, and atomic. */
 import { mkdir, open, rename, rm, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
+import { syncDirectory } from "@rookery/storage/internal";
 
 export interface Files {
   /**
@@ -53,15 +54,4 @@ export const REAL_FILES: Files = {
 
 async function makeDirectory(directory: string): Promise<void> {
   if ((await mkdir(directory, { recursive: true })) !== undefined) await syncDirectory(dirname(directory));
-}
-
-async function syncDirectory(directory: string): Promise<void> {
-  // Windows cannot open a directory.
-  if (process.platform === "win32") return;
-  const handle = await open(directory, "r");
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
 }

@@ -3,7 +3,7 @@
  * may enter the directory may read the data anyway, so there is no authentication. The protocol is HTTP, which gives
  * errors a standard form.
  */
-import { constants, promises as fs } from "node:fs";
+import { rm } from "node:fs/promises";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { connect } from "node:net";
 import { join } from "node:path";
@@ -12,6 +12,7 @@ import { pipeline } from "node:stream/promises";
 import { BackupError, type BackupErrorCode, takeFull, takeIncremental, writeSnapshot, zxidOf } from "@rookery/backup";
 import { DescriptorBudget } from "@rookery/server/internal";
 import { type LogPosition, type StorageEngine, StorageError } from "@rookery/storage";
+import { openSocketAddress, withSocketAddress } from "@rookery/storage/internal";
 import { Refusal } from "./refusal.ts";
 
 // An import would read all exports of the module, and so load the WebSocket client at each start.
@@ -129,20 +130,24 @@ export async function openControl(directory: string, backups: BackupService): Pr
   });
   const descriptors = new DescriptorBudget();
   server.on("connection", (socket) => descriptors.admits("operator", socket) || socket.destroy());
-  await withSocketPath(directory, async (path) => {
-    if (process.platform !== "win32") await fs.rm(join(directory, SOCKET), { force: true });
+  await rm(join(directory, SOCKET), { force: true });
+  const address = await openSocketAddress(directory, SOCKET);
+  try {
     await new Promise<void>((resolve, reject) => {
       server.once("error", reject);
-      server.listen(path, resolve);
+      server.listen(address.path, resolve);
     });
-  });
+  } catch (error) {
+    await address.close();
+    throw error;
+  }
   server.unref();
   return {
     async close() {
       server.close();
       server.closeAllConnections();
       await Promise.all(underWay);
-      if (process.platform !== "win32") await fs.rm(join(directory, SOCKET), { force: true });
+      await address.close();
     },
   };
 }
@@ -271,7 +276,7 @@ export async function isServed(directory: string): Promise<boolean> {
       const socket = connect(path, () => resolve(true)).on("error", () => resolve(false));
       socket.on("connect", () => socket.destroy());
     });
-  return withSocketPath(directory, connected);
+  return withSocketAddress(directory, SOCKET, connected);
 }
 
 async function ask(
@@ -282,8 +287,9 @@ async function ask(
 ): Promise<IncomingMessage | undefined> {
   let answer: IncomingMessage;
   try {
-    answer = await withSocketPath(
+    answer = await withSocketAddress(
       directory,
+      SOCKET,
       (socketPath) =>
         new Promise<IncomingMessage>((resolve, reject) => {
           let begun: IncomingMessage | undefined;
@@ -320,22 +326,4 @@ function positionIn(query: URLSearchParams): LogPosition | undefined {
     Number(query.get(name)),
   );
   return { index, epoch, counter, chain };
-}
-
-/**
- * The path of a socket is limited to 107 bytes, and the directory's path may be longer. On Linux the path of its
- * descriptor never is.
- */
-async function withSocketPath<T>(directory: string, act: (path: string) => Promise<T>): Promise<T> {
-  if (process.platform === "win32") {
-    const { dev, ino } = await fs.stat(directory, { bigint: true });
-    return act(`\\\\.\\pipe\\rookery-control-${dev}-${ino}`);
-  }
-  if (process.platform !== "linux") return act(join(directory, SOCKET));
-  const handle = await fs.open(directory, constants.O_RDONLY | constants.O_DIRECTORY);
-  try {
-    return await act(`/proc/self/fd/${handle.fd}/${SOCKET}`);
-  } finally {
-    await handle.close();
-  }
 }

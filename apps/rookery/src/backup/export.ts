@@ -5,7 +5,7 @@ import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { firstEpoch, readSnapshot, readZooKeeper, writeSnapshot, writeTree, zxidOf } from "@rookery/backup";
-import { makeDirectory, syncDirectory } from "@rookery/storage/internal";
+import { isFileManagerMetadata, makeDirectory, syncDirectory } from "@rookery/storage/internal";
 import { engineNameIn } from "../engine.ts";
 import { askForSnapshot, type ZooKeeperSnapshot } from "./control.ts";
 import { writeNewFile } from "./new-file.ts";
@@ -27,7 +27,8 @@ export interface ExportRequest {
 export async function exportData({ directory, logDirectory, target, signal }: ExportRequest): Promise<string> {
   const version = join(target, "version-2");
   await makeDirectory(version, 0o750);
-  if ((await readdir(version)).length > 0) throw new Refusal(`${version} is not empty: choose another directory.`);
+  if (!(await readdir(version)).every(isFileManagerMetadata))
+    throw new Refusal(`${version} is not empty: choose another directory.`);
   const progress = new Progress("exporting");
   const isZooKeepers = engineNameIn(directory) === undefined && existsSync(join(directory, "version-2"));
   const { bytes, zxid, epoch, warnings, close }: Exported = isZooKeepers

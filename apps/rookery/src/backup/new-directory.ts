@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { STATE_TABLES } from "@rookery/server";
 import { sidOf } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
-import { makeDirectory, replaceFile, syncDirectory } from "@rookery/storage/internal";
+import { isFileManagerMetadata, makeDirectory, replaceFile, syncDirectory } from "@rookery/storage/internal";
 import { lockDirectory } from "@rookery/storage-lmdb";
 import { STAGING_DIRECTORY } from "../data-directory.ts";
 import { openEngine } from "../engine.ts";
@@ -69,7 +69,9 @@ async function fill<T>(
   for (const name of moved.split("\n").filter((one) => one !== "")) {
     await rm(join(directory, name), { recursive: true, force: true });
   }
-  const others = (await readdir(directory)).filter((name) => !IGNORED_NAMES.includes(name));
+  const others = (await readdir(directory)).filter(
+    (name) => !IGNORED_NAMES.includes(name) && !isFileManagerMetadata(name),
+  );
   if (mustBeEmpty && others.length > 0) {
     throw new Refusal(
       `${directory} is not empty: it contains ${others.slice(0, 5).join(", ")}. Choose a new directory with --data-dir, or move the old data away, together with its log in dataLogDir (if set).`,

@@ -9,7 +9,7 @@ import { basename, join } from "node:path";
 import { DEFAULT_ENGINE, type EnsembleOptions } from "@rookery/config/internal";
 import { countsAsEmpty, othersIn } from "@rookery/server/internal";
 import { type StorageEngine, StorageError } from "@rookery/storage";
-import { replaceFile, syncDirectory } from "@rookery/storage/internal";
+import { isFileManagerMetadata, replaceFile, syncDirectory } from "@rookery/storage/internal";
 import type { Logger } from "pino";
 import { EMPTYING_FILE, STAGING_DIRECTORY } from "../data-directory.ts";
 import { engineNameIn, openEngine, readEngine } from "../engine.ts";
@@ -106,7 +106,7 @@ async function filesOf(
     const engine = await openEngine(storageEngine, { folder: sample, tables });
     const known = await readdir(sample).finally(() => engine.close());
     known.push(...(await readdir(sample)));
-    const names = (await readdir(directory)).filter((name) => !NOT_DATA.test(name));
+    const names = (await readdir(directory)).filter((name) => !NOT_DATA.test(name) && !isFileManagerMetadata(name));
     return names.every((name) => known.includes(name)) ? names : undefined;
   } finally {
     await rm(sample, { recursive: true, force: true });

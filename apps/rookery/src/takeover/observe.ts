@@ -8,6 +8,7 @@ import { basename, dirname, join, resolve, sep } from "node:path";
 import { toOptions, type Values } from "@rookery/config";
 import { DEFAULT_OPTIONS, STATE_TABLES } from "@rookery/server";
 import { addressesOf } from "@rookery/server/internal";
+import { isFileManagerMetadata } from "@rookery/storage/internal";
 import { lockDirectory, removeLmdbData } from "@rookery/storage-lmdb";
 import { type ObserverHost, observe } from "@rookery/takeover";
 import { openEngine } from "../engine.ts";
@@ -159,7 +160,7 @@ async function claimDirectory(directory: string, { dataDir, dataLogDir }: Values
   if (theirs.some((path) => path.startsWith(own))) throw new Error("it contains a directory of ZooKeeper's");
   // Only the owner may enter, since the copy has all data regardless of its ACLs.
   await mkdir(directory, { recursive: true, mode: 0o700 });
-  const names = (await readdir(directory)).filter((name) => name !== "lost+found");
+  const names = (await readdir(directory)).filter((name) => name !== "lost+found" && !isFileManagerMetadata(name));
   if (names.length > 0 && !names.includes(MARKER)) throw new Error("it is not empty, and no observer has made it");
   await mkdir(join(directory, MARKER), { recursive: true });
   return lockDirectory(join(directory, MARKER));

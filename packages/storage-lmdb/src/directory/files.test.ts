@@ -1,9 +1,8 @@
-import { constants } from "node:fs";
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it } from "vitest";
-import { durableFlag, freeBytesOf, realFiles } from "./files.ts";
+import { freeBytesOf, realFiles } from "./files.ts";
 
 const FUSE = 0x65735546;
 const EXT4 = 0xef53;
@@ -21,13 +20,6 @@ describe("free space", () => {
   it("free space is counted in the file system's blocks elsewhere", () => {
     expect(freeBytesOf({ type: EXT4, bavail: 10, bsize: 65_536 })).toBe(655_360);
     expect(freeBytesOf({ type: EXT4, bavail: 10, bsize: 4096, frsize: 0 })).toBe(40_960);
-  });
-});
-
-describe("a write", () => {
-  it("a write is flushed by itself where the flag for durable writes leaves it in the drive's cache", () => {
-    expect(durableFlag("darwin")).toBe(0);
-    expect(durableFlag("linux")).toBe(constants.O_DSYNC);
   });
 });
 

@@ -5,7 +5,7 @@ import * as fs from "node:fs";
 import { statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { makeDirectory, syncDirectory, syncFile } from "@rookery/storage/internal";
+import { durableFlag, makeDirectory, syncDirectory, syncFile } from "@rookery/storage/internal";
 
 export interface File {
   /** Reads from `position` until `into` is full or the file ends. Resolves to the number of bytes read. */
@@ -106,16 +106,6 @@ export function unlessMissing<T>(call: Promise<T>): Promise<T | undefined> {
   return call.catch((error: unknown) => (isMissing(error) ? undefined : Promise.reject(error)));
 }
 
-/**
- * O_DSYNC, on systems where a write with this flag is durable when it returns. Such a write takes one trip to the
- * thread pool. A write and a separate flush take two, and 0.05 ms longer. 0 on systems where each write must
- * be followed by a flush. Windows has no such flag. On macOS the flag leaves the bytes in the drive's cache, which only
- * F_FULLFSYNC empties. libuv's fsync does that.
- */
-export function durableFlag(platform: NodeJS.Platform): number {
-  return platform === "darwin" ? 0 : ((fs.constants.O_DSYNC as number | undefined) ?? 0);
-}
-
 /** The fields of statfs(2) that are needed here. Only some versions of Node have `frsize`. */
 interface MediumStatus {
   readonly type: number;
@@ -166,7 +156,7 @@ async function speculativeBytesIn(directory: string): Promise<number> {
 /** The real file system. */
 export const realFiles: Files = {
   async open(path, mode) {
-    const durable = durableFlag(process.platform);
+    const durable = durableFlag();
     return new RealFile(await openDescriptor(path, mode, durable), durable === 0);
   },
   openSync: (path) => new RealFile(fs.openSync(path, "r"), false),

@@ -3,14 +3,10 @@
  * The kernel gives the socket's name to one holder, and takes it back however that holder ends. So an operator never
  * has to remove a stale lock.
  *
- * - Linux: a socket in the abstract namespace. Its name contains the directory's device and inode, so that two paths to
- *   one directory are one lock. This lock is exact within a network namespace. Node 20 pads such a name with zeros to
- *   the length of the address, and later versions do not. The kernel takes the two forms for different names, so a
- *   process holds both.
- * - Linux, in addition: a socket file `lock` in the directory. Containers that share the directory but not the network
- *   see each other by this file.
- * - Windows: a named pipe.
- * - Elsewhere: the socket file alone.
+ * - On Linux and Windows, the holder listens on the directory's {@link lockAddresses}. That lock is exact within a
+ *   network namespace.
+ * - Except on Windows, it also listens on a socket file `lock` in the directory. Containers that share the directory
+ *   but not the network see each other by this file, and macOS has nothing else.
  *
  * A file with a process id is no alternative. The system uses ids again, so the start time would have to be compared,
  * and an id means nothing in another container. The holder of the lock answers each connection with its process id.
@@ -22,10 +18,11 @@
  * own socket is no longer there.
  */
 import { randomBytes } from "node:crypto";
-import { constants, promises as fs } from "node:fs";
+import { promises as fs } from "node:fs";
 import { connect, createServer, type Server } from "node:net";
 import { join } from "node:path";
 import { StorageError } from "@rookery/storage";
+import { hasSocketFiles, lockAddresses, openSocketAddress, withSocketAddress } from "@rookery/storage/internal";
 
 export interface Lock {
   release(): Promise<void>;
@@ -33,8 +30,8 @@ export interface Lock {
 
 /** @throws {@link StorageError} `LOCKED` while another process, or this one, has the directory open. */
 export function lockDirectory(directory: string): Promise<Lock> {
-  return lockByName(directory, (prefix) =>
-    lockFile(directory, prefix).catch((error: NodeJS.ErrnoException) => {
+  return lockByName(directory, () =>
+    lockFile(directory).catch((error: NodeJS.ErrnoException) => {
       // mutation: lock-needs-no-inode
       if (error.code !== "ENOSPC" && error.code !== "EDQUOT") throw error;
       return lockFileInPlace(directory);
@@ -47,17 +44,15 @@ export function lockDirectory(directory: string): Promise<Lock> {
  * do not see this lock. A process that writes there is found in any case.
  */
 export function lockForReading(directory: string): Promise<Lock> {
-  return lockByName(directory, async (prefix) => {
-    const holder = await ask(`${prefix}lock`);
+  return lockByName(directory, async () => {
+    const holder = await withSocketAddress(directory, "lock", ask);
     if (holder !== undefined) throw lockedBy(holder, directory);
     return undefined;
   });
 }
 
-/** @param useFile - Takes or checks the socket file, where there is one. Its path begins with `prefix`. */
-async function lockByName(directory: string, useFile: (prefix: string) => Promise<Lock | undefined>): Promise<Lock> {
-  const { dev, ino } = await fs.stat(directory, { bigint: true });
-  const name = `rookery-${dev}-${ino}`;
+/** @param useFile - Takes or checks the socket file, where there is one. */
+async function lockByName(directory: string, useFile: () => Promise<Lock | undefined>): Promise<Lock> {
   const servers: Server[] = [];
   let file: Lock | undefined;
   const release = async (): Promise<void> => {
@@ -65,16 +60,8 @@ async function lockByName(directory: string, useFile: (prefix: string) => Promis
     for (const server of servers) await close(server);
   };
   try {
-    if (process.platform === "win32") servers.push(await take(`\\\\.\\pipe\\${name}`, directory));
-    else if (process.platform !== "linux") file = await useFile(`${directory}/`);
-    else {
-      servers.push(await take(`\0${name}`, directory));
-      if (await hasSecondForm()) servers.push(await take(padded(name), directory));
-      // A socket's path has space for 107 bytes. The directory's path may be longer, but the path of its open
-      // descriptor is always short.
-      const handle = await fs.open(directory, constants.O_RDONLY | constants.O_DIRECTORY);
-      file = await useFile(`/proc/self/fd/${handle.fd}/`).finally(() => handle.close());
-    }
+    for (const address of await lockAddresses(directory)) servers.push(await take(address, directory));
+    if (hasSocketFiles()) file = await useFile();
   } catch (error) {
     await release();
     throw error;
@@ -82,36 +69,11 @@ async function lockByName(directory: string, useFile: (prefix: string) => Promis
   return { release };
 }
 
-/** Length of a socket's name on Linux, in bytes: `sun_path` of unix(7). */
-const SOCKET_NAME_BYTES = 108;
-
-/**
- * Whether the padded form is another address that can be taken. Node 20 pads every name, and Bun refuses a name of the
- * full length.
- */
-async function hasSecondForm(): Promise<boolean> {
-  const name = `rookery-probe-${randomBytes(8).toString("hex")}`;
-  const short = await listen(`\0${name}`);
-  try {
-    await close(await listen(padded(name)));
-    return true;
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code !== "EADDRINUSE" && code !== "EINVAL") throw error;
-    return false;
-  } finally {
-    await close(short);
-  }
-}
-
-function padded(name: string): string {
-  return `\0${name}`.padEnd(SOCKET_NAME_BYTES, "\0");
-}
-
-async function lockFile(directory: string, prefix: string): Promise<Lock> {
+async function lockFile(directory: string): Promise<Lock> {
   const path = join(directory, "lock");
   const draft = draftName();
-  const server = await listen(`${prefix}${draft}`);
+  // The address need not outlast the socket, since the draft's name is removed below.
+  const server = await withSocketAddress(directory, draft, listen);
   const { ino } = await fs.stat(join(directory, draft), { bigint: true });
   const isOurs = async (): Promise<boolean> => (await inode(path)) === ino;
   try {
@@ -122,7 +84,7 @@ async function lockFile(directory: string, prefix: string): Promise<Lock> {
       } catch (error) {
         if ((error as NodeJS.ErrnoException).code !== "EEXIST" || attempt === 10) throw error;
       }
-      await removeStale(directory, prefix, draft);
+      await removeStale(directory, draft);
     }
     if (!(await isOurs())) throw lockedBy("unknown", directory);
   } catch (error) {
@@ -144,15 +106,13 @@ async function lockFile(directory: string, prefix: string): Promise<Lock> {
  * under its final name, which also fails if another process was faster.
  */
 async function lockFileInPlace(directory: string): Promise<Lock> {
-  // Closing the socket removes its file by this path, so the descriptor must stay open until then.
-  const handle = await fs.open(directory, constants.O_RDONLY | constants.O_DIRECTORY);
-  const prefix = process.platform === "linux" ? `/proc/self/fd/${handle.fd}/` : `${directory}/`;
+  const address = await openSocketAddress(directory, "lock");
   try {
-    await removeStale(directory, prefix, draftName());
-    const server = await take(`${prefix}lock`, directory);
-    return { release: () => close(server).then(() => handle.close()) };
+    await removeStale(directory, draftName());
+    const server = await take(address.path, directory);
+    return { release: () => close(server).then(() => address.close()) };
   } catch (error) {
-    await handle.close();
+    await address.close();
     throw error;
   }
 }
@@ -162,10 +122,10 @@ function draftName(): string {
 }
 
 /** @throws {@link StorageError} `LOCKED` if the socket file has a holder. */
-async function removeStale(directory: string, prefix: string, draft: string): Promise<void> {
+async function removeStale(directory: string, draft: string): Promise<void> {
   const path = join(directory, "lock");
   const stale = await inode(path);
-  const holder = await ask(`${prefix}lock`);
+  const holder = await withSocketAddress(directory, "lock", ask);
   if (holder !== undefined) throw lockedBy(holder, directory);
   const aside = join(directory, `${draft}.stale`);
   await fs.rename(path, aside).catch(() => {});

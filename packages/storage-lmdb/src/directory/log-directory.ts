@@ -14,7 +14,7 @@
 import { constants, promises as fs } from "node:fs";
 import { basename, dirname, join, resolve, sep } from "node:path";
 import { StorageError } from "@rookery/storage";
-import { replaceFile } from "@rookery/storage/internal";
+import { isFileManagerMetadata, replaceFile } from "@rookery/storage/internal";
 import { isLogFile } from "../log/segment-names.ts";
 import type { Logger } from "../logger.ts";
 import { realFiles, unlessMissing } from "./files.ts";
@@ -136,7 +136,7 @@ async function freeNameBeside(path: string): Promise<string> {
 
 /** @param isHome - Whether `target` is the path of the link itself. */
 async function move(directory: string, from: string, link: string, place: string, isHome: boolean): Promise<void> {
-  const foreign = (await fs.readdir(from)).find((name) => !OWN_NAME.test(name));
+  const foreign = (await namesIn(from)).find((name) => !OWN_NAME.test(name));
   if (foreign !== undefined) throw new Error(`${join(from, foreign)} is no part of the log, so move it away first`);
   const target = isHome ? join(directory, BACK) : place;
   await clear(directory, target);
@@ -193,7 +193,8 @@ async function realPathOf(path: string): Promise<string> {
 }
 
 async function namesIn(directory: string): Promise<string[]> {
-  return (await unlessMissing(fs.readdir(directory))) ?? [];
+  const names = (await unlessMissing(fs.readdir(directory))) ?? [];
+  return names.filter((name) => !isFileManagerMetadata(name));
 }
 
 /** Whether the name exists. A link exists even if it leads nowhere. */

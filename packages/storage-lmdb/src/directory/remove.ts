@@ -2,6 +2,7 @@
 import { promises as fs } from "node:fs";
 import { join } from "node:path";
 import { StorageError } from "@rookery/storage";
+import { isFileManagerMetadata } from "@rookery/storage/internal";
 import { realFiles } from "./files.ts";
 import { lockDirectory } from "./lock.ts";
 import { OWN_NAME } from "./log-directory.ts";
@@ -43,7 +44,7 @@ export async function removeLmdbData(
 async function removeLog(path: string, keepsDirectory: boolean): Promise<void> {
   const place = await fs.realpath(path);
   const names = await fs.readdir(place);
-  const own = names.filter((name) => OWN_NAME.test(name));
+  const own = names.filter((name) => OWN_NAME.test(name) || isFileManagerMetadata(name));
   for (const name of own) await fs.rm(join(place, name));
   await realFiles.syncFolder(place);
   if (keepsDirectory || own.length < names.length) return;
