@@ -182,7 +182,7 @@ export class SegmentPool {
     const { files, directory, onSpaceChanged } = this.#options;
     const draft = unusedPath(path);
     let unwritten = size;
-    const isHurried = () => !isPaced || this.#isHurried;
+    const isHurried = () => !isPaced || this.#isHurried || this.#isClosed;
     // The spare must be complete before the active segment is full, or every append would wait for the rest of it.
     const lagBytes = () => Math.round(SPARE_LEAD * size * this.#owner.activeShare()) - (size - unwritten);
     const pace: Pace = {
@@ -190,7 +190,7 @@ export class SegmentPool {
       pause: (writtenBytes) => {
         unwritten -= writtenBytes;
         this.#usage.unwrittenBytes -= writtenBytes;
-        if (isHurried() || this.#isClosed || lagBytes() > 0) return undefined;
+        if (isHurried() || lagBytes() > 0) return undefined;
         return this.#pause();
       },
     };
@@ -256,7 +256,7 @@ export class SegmentPool {
     return this.#freed();
   }
 
-  /** Starts no further spare, and finishes the current one without pauses. */
+  /** Starts no further spare, and finishes the current one in large writes. A start on a full disk needs it. */
   stop(): void {
     this.#isClosed = true;
   }

@@ -59,3 +59,13 @@ it("the log preallocates its next segment ahead of large entries, so that none w
   expect(files.pieces.length).toBeLessThan(16);
   await log.close();
 });
+
+it("a log that is closed finishes its spare segment in a few large writes", async () => {
+  const files = new PieceFiles();
+  const { log } = await openLog({ files, created: true, segmentBytes: 16 * MB });
+  files.pieces.length = 0;
+  void log.prepare();
+  await log.close();
+  expect(files.pieces.reduce((sum, bytes) => sum + bytes)).toBe(16 * MB);
+  expect(files.pieces.length).toBeLessThanOrEqual(5);
+});
