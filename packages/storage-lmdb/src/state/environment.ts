@@ -66,6 +66,10 @@ export function openEnvironment(
       // lmdb does not expose the promise of an implicit batch, so its failure would be an unhandled rejection.
       // lmdb's typings leave this option out.
       ...{ eventTurnBatching: false },
+      // By default, lmdb's thread begins to read a batch after 1,000 writes, while JavaScript still adds to it. It
+      // reads without a memory barrier (DoWrites in lmdb's src/writer.cpp), which is safe only on x86. For the same
+      // reason, callers await each batch before they begin the next.
+      ...{ batchStartThreshold: Number.POSITIVE_INFINITY },
       pageSize: pageBytes,
       maxDbs: names.length + 4,
     }),
