@@ -13,6 +13,12 @@ it("passes the flags of pnpm start on, to a process that has replaced the shell"
     join(cwd, "tools/release/src/start.mjs"),
     "console.log(JSON.stringify([process.pid, ...process.argv.slice(2)]))",
   );
-  const { pid, stdout } = spawnSync("sh", ["-c", `${scripts.start} --data-dir 'a b'`], { cwd, encoding: "utf8" });
-  expect(JSON.parse(stdout)).toEqual([pid, "--data-dir", "a b"]);
+  const { pid, stdout, stderr } = spawnSync(`${scripts.start} --data-dir "a b"`, {
+    cwd,
+    encoding: "utf8",
+    shell: true,
+  });
+  expect(stderr).toBe("");
+  // Windows cannot replace a process.
+  expect(JSON.parse(stdout)).toEqual([process.platform === "win32" ? expect.any(Number) : pid, "--data-dir", "a b"]);
 });

@@ -1,7 +1,10 @@
 /**
  * `pnpm start`: builds what has changed, and serves. The build prints one line, unless it fails. package.json runs this
- * by `exec`, since Ctrl+C would kill the shell and pnpm would report a failure. Windows has no `exec`, hence the `||`.
- * pnpm appends the user's flags to the script, so on every system the last command must be the one that runs.
+ * by `exec`, since Ctrl+C would kill the shell and pnpm would report a failure.
+ *
+ * Windows has no `exec`, hence the `prompt=` before the script's first command. To a POSIX shell that is an assignment.
+ * To cmd.exe it is the command `prompt`, which sets a prompt that is never shown. pnpm appends the user's flags to the
+ * script, so on every system the last command must be the one that runs.
  */
 import { spawnSync } from "node:child_process";
 import { createRequire } from "node:module";

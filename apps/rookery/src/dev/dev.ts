@@ -6,6 +6,7 @@
 import { once } from "node:events";
 import { readdir, rm } from "node:fs/promises";
 import { createServer } from "node:net";
+import { constants } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { makeDirectory } from "@rookery/storage/internal";
@@ -271,6 +272,8 @@ class LocalEnsemble {
     } else if (state === "paused") {
       server.resume();
       this.#print(`server ${sid} goes on`);
+    } else if (!("SIGSTOP" in constants.signals)) {
+      this.#print(`This system cannot pause a process: k ${sid} kills server ${sid} instead`);
     } else {
       server.pause();
       this.#printedRoles.delete(server);

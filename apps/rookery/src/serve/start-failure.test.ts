@@ -24,6 +24,20 @@ describe("why a server did not start", () => {
     expect(why(error("EACCES")).message).toContain("may not listen on port 2181");
   });
 
+  it("a port above 1023 that the system refuses is reported as reserved", () => {
+    expect(why(error("EACCES")).message).toContain("The system reserves it. Choose another with --client-port.");
+    expect(whyNotStarted(error("EACCES"), { ...attempt, port: 1023 }).message).toContain("Choose one above 1023");
+  });
+
+  it.each(["EINVAL", "EACCES", "EADDRINUSE"])("%s of a file or a local socket is not blamed on an address", (code) => {
+    expect(why(error(code, "no", "open")).message).toBeUndefined();
+    expect(why(Object.assign(error(code), { address: "/data/lock", port: -1 })).message).toBeUndefined();
+  });
+
+  it("a host name that does not resolve is reported as an address of another machine", () => {
+    expect(why(error("ENOTFOUND", "no", "getaddrinfo")).message).toContain("is not an address of this machine");
+  });
+
   it("an unusable data directory is reported with the storage error and ZooKeeper's exit code", () => {
     expect(why(error("LOCKED", "another process holds it"))).toEqual({
       code: 3,
@@ -31,7 +45,8 @@ describe("why a server did not start", () => {
     });
   });
 
-  it("a directory that is closed to the server is reported with the remedy", () => {
+  it("a directory that is closed to the server is reported with the remedy", ({ skip }) => {
+    skip(process.geteuid === undefined, "Windows has neither user ids nor chown");
     const closed = (code: string) => Object.assign(error("UNUSABLE"), { cause: error(code) });
     expect(whyNotStarted(closed("EACCES"), { ...attempt, logDirectory: "/ann's log" }).message).toContain(
       `chown -R ${process.geteuid?.()} '/data' '/ann'\\''s log'`,

@@ -25,38 +25,12 @@ export interface StartAttempt {
  */
 export function whyNotStarted(
   error: unknown,
-  { directory, logDirectory, host, port, own, corruptionAdvice = "" }: StartAttempt,
+  attempt: StartAttempt,
 ): { readonly code: number; readonly message: string | undefined } {
-  const peer = own !== undefined && portOf(error) === own.peerPort && own.peerPort !== port ? own : undefined;
-  const tried = portOf(error) ?? port;
-  const flag = tried === port ? "--client-port" : "--secure-client-port";
+  const { directory, logDirectory, own, corruptionAdvice = "" } = attempt;
+  const notListening = whyNotListening(error, attempt);
+  if (notListening !== undefined) return failed(notListening);
   switch (codeOf(error)) {
-    case "EADDRINUSE":
-      return failed(
-        peer === undefined
-          ? `Port ${tried} on ${host} is already in use, perhaps by another server.\nStop that process, or choose another port: rookery serve ${flag} ${tried < 65_535 ? tried + 1 : tried - 1}`
-          : `Peer port ${peer.peerPort} on ${peer.host} is already in use.\nStop that process, or change the first port in server.${idOf(peer)} on every server of the ensemble.`,
-      );
-    case "EACCES":
-      if ((error as NodeJS.ErrnoException).syscall !== "listen") break;
-      return failed(
-        peer === undefined
-          ? `This user may not listen on port ${tried}. Choose one above 1023 with ${flag}.`
-          : `This user may not listen on port ${peer.peerPort}. Choose one above 1023 in server.${idOf(peer)}, on every server.`,
-      );
-    case "EADDRNOTAVAIL":
-    case "ENOTFOUND":
-    case "EAI_AGAIN":
-    case "EINVAL":
-      return failed(
-        peer === undefined
-          ? `${host} is not an address of this machine, so the server cannot listen on it.\n${
-              own?.clientHost === host
-                ? `Change the address after the semicolon of server.${idOf(own)}, on every server; 0.0.0.0 binds all interfaces.`
-                : "Choose another with --client-port-address; 0.0.0.0 binds all interfaces."
-            }`
-          : `${peer.host} is not an address of this machine, so server.${idOf(peer)} cannot bind its peer port.\nCheck myid. To wait for a name that DNS publishes later, use --election-port-bind-retry=0.\nBehind NAT, use --quorum-listen-on-all-ips.`,
-      );
     case "EMFILE":
       return failed(
         "This process may open too few files. Raise the limit: ulimit -n 1024, or LimitNOFILE= of the systemd unit.",
@@ -100,6 +74,43 @@ export function whyNotStarted(
     const { origin } = error as Partial<OtherIdError>;
     if (origin === "restore") return `\n${restoredAdvice(idOf(own))}`;
     return origin === "standalone" ? `${wrong}\n${standaloneAdvice(owner, idOf(own))}` : wrong;
+  }
+}
+
+/**
+ * Undefined unless the error came from listening on a TCP address. Files and local sockets fail with the same codes.
+ */
+function whyNotListening(error: unknown, { host, port, own }: StartAttempt): string | undefined {
+  const syscall = error instanceof Error && "syscall" in error ? error.syscall : undefined;
+  // Node gives a socket file or a named pipe the port -1.
+  if ((syscall !== "listen" && syscall !== "getaddrinfo") || portOf(error) === -1) return undefined;
+  const peer = own !== undefined && portOf(error) === own.peerPort && own.peerPort !== port ? own : undefined;
+  const tried = portOf(error) ?? port;
+  const flag = tried === port ? "--client-port" : "--secure-client-port";
+  // Windows reserves ranges of ports for Hyper-V, WSL and Docker Desktop.
+  const otherPort = tried > 1023 ? "The system reserves it. Choose another" : "Choose one above 1023";
+  switch (codeOf(error)) {
+    case "EADDRINUSE":
+      return peer === undefined
+        ? `Port ${tried} on ${host} is already in use, perhaps by another server.\nStop that process, or choose another port: rookery serve ${flag} ${tried < 65_535 ? tried + 1 : tried - 1}`
+        : `Peer port ${peer.peerPort} on ${peer.host} is already in use.\nStop that process, or change the first port in server.${idOf(peer)} on every server of the ensemble.`;
+    case "EACCES":
+      return peer === undefined
+        ? `This user may not listen on port ${tried}. ${otherPort} with ${flag}.`
+        : `This user may not listen on port ${peer.peerPort}. ${otherPort} in server.${idOf(peer)}, on every server.`;
+    case "EADDRNOTAVAIL":
+    case "ENOTFOUND":
+    case "EAI_AGAIN":
+    case "EINVAL":
+      return peer === undefined
+        ? `${host} is not an address of this machine, so the server cannot listen on it.\n${
+            own?.clientHost === host
+              ? `Change the address after the semicolon of server.${idOf(own)}, on every server; 0.0.0.0 binds all interfaces.`
+              : "Choose another with --client-port-address; 0.0.0.0 binds all interfaces."
+          }`
+        : `${peer.host} is not an address of this machine, so server.${idOf(peer)} cannot bind its peer port.\nCheck myid. To wait for a name that DNS publishes later, use --election-port-bind-retry=0.\nBehind NAT, use --quorum-listen-on-all-ips.`;
+    default:
+      return undefined;
   }
 }
 

@@ -1,5 +1,5 @@
 /** Reads krb5.conf with the files that it includes, for servers and clients alike. */
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 import { SaslError } from "../logins/exchange.ts";
 import type { Files } from "../logins/files.ts";
 
@@ -12,7 +12,7 @@ export type Krb5Conf = ReadonlyMap<string, readonly string[]>;
 
 /**
  * Throws {@link SaslError}.
- * @param paths - Files with colons between, as in KRB5_CONFIG. Those that do not exist are passed over.
+ * @param paths - As in KRB5_CONFIG: files separated by colons, or by semicolons on Windows. Missing ones are skipped.
  * @param onMissing - Is called for each include that does not exist. With it, an included directory must be readable.
  */
 export function readKrb5Conf(paths: string, files: Files, onMissing?: (path: string) => void): Krb5Conf {
@@ -49,7 +49,7 @@ export function readKrb5Conf(paths: string, files: Files, onMissing?: (path: str
       }
     }
   };
-  for (const path of paths.split(":")) take(path, false);
+  for (const path of paths.split(delimiter)) take(path, false);
   return values;
 }
 

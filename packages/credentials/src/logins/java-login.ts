@@ -3,7 +3,7 @@
  * sections through this. Source: the JDK's Krb5LoginModule, KeyTab and Config.
  */
 import { homedir, tmpdir, userInfo } from "node:os";
-import { join, resolve, sep } from "node:path";
+import { delimiter, join, resolve, sep } from "node:path";
 import { type Krb5Conf, readKrb5Conf } from "../kerberos/krb5-conf.ts";
 import { type KerberosPolicy, policyOf } from "../kerberos/policy.ts";
 import type { Files } from "./files.ts";
@@ -63,7 +63,7 @@ export class JavaLogins {
     // An included file may be for another program, and readable only by that one's user.
     const read = (path: string) => {
       const file = files.read(resolve(path));
-      return this.confPaths.split(":").includes(path) ? file : { text: file.text };
+      return this.confPaths.split(delimiter).includes(path) ? file : { text: file.text };
     };
     this.read ??= readKrb5Conf(this.confPaths, { ...files, read });
     return this.read;
