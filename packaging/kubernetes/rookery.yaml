@@ -44,6 +44,8 @@ spec:
         - name: rookery
           image: rookery:1
           args: [serve]
+          # Without a limit, a server sizes its caches and its heap for the whole node.
+          # resources: { limits: { memory: 1Gi } }
           ports: [{ name: clients, containerPort: 2181 }, { name: peers, containerPort: 2888 }, { name: admin, containerPort: 8080 }]
           env:
             - { name: ROOKERY_MYID, valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } } }

@@ -88,6 +88,7 @@ monitoring:
   # Creates a dashboard ConfigMap for Grafana's sidecar.
   dashboard: false
 
+# Set limits.memory, and request as much. Without a limit, a server sizes its caches and its heap for the whole node.
 resources:
   requests: { cpu: 100m, memory: 256Mi }
 # On OpenShift, set runAsUser and fsGroup to null.

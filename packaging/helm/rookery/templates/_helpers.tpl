@@ -9,7 +9,7 @@ from its section was set to null, and stays removed.
 {{- define "rookery.addDefaults" -}}
 {{- $passedThrough := list "resources" "podSecurityContext" }}
 {{- $removable := list "networkPolicy.enabled" "image.pullPolicy" }}
-{{- range $name, $defaults := .Files.Get "files/defaults.yaml" | fromYaml }}
+{{- range $name, $defaults := include "rookery.linkedFile" (list . "files/defaults.yaml") | fromYaml }}
 {{- if and (kindIs "map" $defaults) (not (has $name $passedThrough)) }}
 {{- $given := get $.Values $name | default dict }}
 {{- $missing := dict }}
@@ -25,6 +25,15 @@ from its section was set to null, and stays removed.
 {{- $_ := set $.Values $name $defaults }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{/* The content of a file that is a symbolic link. Where git cannot make links, as on Windows, it writes the target's path instead. */}}
+{{- define "rookery.linkedFile" -}}
+{{- $content := (first .).Files.Get (last .) }}
+{{- if hasPrefix "../" $content }}
+{{- fail (printf "%s must be a symbolic link, but git has written it as text. Use the packaged chart, or clone in WSL or with `git clone -c core.symlinks=true`" (last .)) }}
+{{- end }}
+{{- $content }}
 {{- end }}
 
 {{- define "rookery.name" -}}

@@ -28,7 +28,7 @@ metadata:
   {{- include "rookery.metadata" . }}
   {{- with .Values.monitoring.labels }}{{ include "rookery.texts" . | fromJson | toYaml | nindent 4 }}{{ end }}
 spec:
-  {{- $rules := .Files.Get "files/alerts.yml" | replace "job=\"rookery\"" (printf "job=%q" $job) | fromYaml }}
+  {{- $rules := include "rookery.linkedFile" (list . "files/alerts.yml") | replace "job=\"rookery\"" (printf "job=%q" $job) | fromYaml }}
   {{- if include "rookery.backupTarget" . }}
   {{- /* With scheduled backups, the limit is the chart's, and no backup at all counts as too old. */}}
   {{- range (first $rules.groups).rules }}
@@ -48,5 +48,5 @@ metadata:
   {{- include "rookery.metadata" . }}
     grafana_dashboard: "1"
 data:
-  rookery.json: {{ .Files.Get "files/dashboard.json" | toJson }}
+  rookery.json: {{ include "rookery.linkedFile" (list . "files/dashboard.json") | toJson }}
 {{- end }}

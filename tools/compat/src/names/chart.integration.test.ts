@@ -1,5 +1,5 @@
 /** What Helm renders from values whose type YAML has changed, and from those for backups. */
-import { readFileSync, writeFileSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, readlinkSync, realpathSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { outputOf } from "@rookery/testkit/process";
 import { testDirectory } from "@rookery/testkit/vitest";
@@ -7,12 +7,22 @@ import { describe, expect, it } from "vitest";
 import { REPOSITORY } from "../releases.ts";
 import { fetchHelm } from "./chart.ts";
 
-async function rendered(values: string): Promise<string> {
+const CHART = join(REPOSITORY, "packaging/helm/rookery");
+
+async function rendered(values: string, chart = CHART): Promise<string> {
   const directory = testDirectory();
   writeFileSync(join(directory, "values.yaml"), values);
   const flags = ["--kube-version=1.31.0", "--set=image.repository=r", `--values=${join(directory, "values.yaml")}`];
-  const chart = join(REPOSITORY, "packaging/helm/rookery");
   return outputOf([await fetchHelm(), "template", "zk", chart, ...flags], { env: { HOME: directory } });
+}
+
+/** A copy of the chart with one file replaced or added. */
+function chartWith(path: string, text: string): string {
+  const chart = testDirectory();
+  for (const name of readdirSync(CHART, { recursive: true, encoding: "utf8" }))
+    if (statSync(join(CHART, name)).isFile()) cpSync(realpathSync(join(CHART, name)), join(chart, name));
+  writeFileSync(join(chart, path), text);
+  return chart;
 }
 
 describe("the chart", { timeout: 700_000 }, () => {
@@ -59,6 +69,23 @@ describe("the chart", { timeout: 700_000 }, () => {
       "{ backup: { bucket: s3://b/zk/, resources: null }, resources: null, podSecurityContext: { runAsUser: null } }",
     );
     expect(text).not.toMatch(/"requests"|runAsUser/);
+  });
+
+  const files = readdirSync(join(CHART, "files"), { withFileTypes: true });
+  const links = files.filter((file) => file.isSymbolicLink()).map(({ name }) => `files/${name}`);
+  it.each(links)("refuses a clone in which git has written the link %s as text", async (path) => {
+    const values = "monitoring: { serviceMonitor: true, alerts: true, dashboard: true }";
+    const chart = chartWith(path, readlinkSync(join(CHART, path)));
+    await expect(rendered(values, chart)).rejects.toThrow(`${path} must be a symbolic link`);
+  });
+
+  it("warns in its notes unless the servers have a memory limit", async () => {
+    // `helm template` prints no notes of its own accord.
+    const chart = chartWith("templates/notes.yaml", 'notes: {{ include "rookery/templates/NOTES.txt" . | toJson }}');
+    const warning = "resources.limits.memory is not set";
+    for (const values of ["{}", "resources: null", "resources: { limits: { cpu: 1 } }"])
+      expect(await rendered(values, chart)).toContain(warning);
+    expect(await rendered("resources: { limits: { memory: 1Gi } }", chart)).not.toContain(warning);
   });
 
   it("refuses a number that has lost digits", async () => {
