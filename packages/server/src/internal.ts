@@ -7,6 +7,7 @@
 export { SaslError } from "@rookery/credentials";
 export { isKerberos, JavaLogins, KERBEROS_PROPERTIES, type KerberosLogin } from "@rookery/credentials/internal";
 export { openMemoryEngine } from "@rookery/storage";
+export { anonymousBytes } from "@rookery/storage/internal";
 export { askPeers } from "./ask-peers.ts";
 export { addressesOf, isCallable } from "./ensemble/addresses.ts";
 export { configWriteOf, membersOf, newestOf } from "./ensemble/configuration-data.ts";

@@ -11,7 +11,7 @@ export type { SpaceBudget } from "./free-space.ts";
 export { checkIdentity, newMeta } from "./identity.ts";
 export { invariant, name } from "./invariant.ts";
 export { LogOn, positionOf } from "./log-on.ts";
-export { anonymousBytes, type GroupMemory, groupGauge, memoryLimit } from "./memory-limit.ts";
+export { anonymousBytes, type GroupMemory, groupGauge, memoryLimit, socketGauge } from "./memory-limit.ts";
 export { FREE_BYTES, MemoryMedium } from "./memory-medium.ts";
 export { mountOf, mountsIn } from "./mounts.ts";
 export { Overlay } from "./overlay.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { controlGroupLimit, groupGauge } from "./memory-limit.ts";
+import { controlGroupLimit, groupGauge, socketGauge } from "./memory-limit.ts";
 
 const UNLIMITED_V1 = "9223372036854771712\n";
 const v1 = (root = "/", options = "rw,memory") =>
@@ -69,6 +69,26 @@ it.each([
     [`${root}a/memory.stat`]: stat,
   };
   expect(groupGauge(readerOf(groups, mounts, files))()).toEqual([{ limitBytes: 100, usedBytes: 34 }]);
+});
+
+describe("socket buffers", () => {
+  it("socket buffers count towards the usage of a limited group under cgroup v2", () => {
+    const read = readerOf("0::/a\n", v2(), { "a/memory.max": "100\n", "a/memory.stat": "anon 30\nsock 50\n" });
+    expect(groupGauge(read)()).toEqual([{ limitBytes: 100, usedBytes: 80 }]);
+  });
+
+  it("socket buffers are measured anew each time, in the nearest group with the memory controller", () => {
+    const parent = { "a/memory.max": "100\n", "a/memory.stat": "sock 90\n" };
+    const files = { ...parent, "a/b/memory.max": "max\n", "a/b/memory.stat": "sock 5\n" };
+    const measure = socketGauge(readerOf("0::/a/b/c\n", v2(), files));
+    expect(measure()).toBe(5);
+    files["a/b/memory.stat"] = "sock 7\n";
+    expect(measure()).toBe(7);
+  });
+
+  it("socket buffers of the whole machine are not counted", () => {
+    expect(socketGauge(readerOf("0::/\n", v2(), { "memory.stat": "sock 5\n" }))()).toBe(0);
+  });
 });
 
 it("a system without control groups has no memory limit", () => {

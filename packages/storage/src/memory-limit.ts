@@ -58,10 +58,19 @@ export function groupGauge(read: Read = readText, machineBytes = totalmem()): ()
   return () =>
     limited.map(({ isUnified, file, limitBytes }) => {
       const stat = file("memory.stat");
-      // The kernel's own memory is left out, since most of it is cache, too.
-      const held = isUnified ? ["anon", "shmem"] : ["total_rss", "total_shmem"];
+      // Apart from socket buffers, the kernel's own memory is left out, since most of it is cache, too.
+      const held = isUnified ? ["anon", "shmem", "sock"] : ["total_rss", "total_shmem"];
       return { limitBytes, usedBytes: held.reduce((sum, name) => sum + fieldOf(stat, name), 0) };
     });
+}
+
+/**
+ * Returns a function that measures the socket buffers that count towards the process's limit, in bytes. Only cgroup v2
+ * counts them, for all processes of the nearest group with the memory controller. The machine's root is no such group.
+ */
+export function socketGauge(read: Read = readText): () => number {
+  const charged = [...groupsAbove(read)].find(({ isUnified, file }) => isUnified && file("memory.max") !== "");
+  return () => (charged === undefined ? 0 : fieldOf(charged.file("memory.stat"), "sock"));
 }
 
 function fieldOf(stat: string, name: string): number {

@@ -1,7 +1,7 @@
 /**
  * Stops a command before it exhausts a memory limit that it shares with a server, as under `docker exec`. The command
  * is also the kernel's first victim (`cli.ts`), but that gives no reason, and Kubernetes then kills the whole
- * container.
+ * container. This is no guarantee: Node takes memory before the first check.
  */
 import { anonymousBytes, type GroupMemory, groupGauge } from "@rookery/storage/internal";
 import { Refusal } from "./refusal.ts";

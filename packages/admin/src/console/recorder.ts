@@ -1,5 +1,6 @@
 /** Samples the member once a second, so that a page can show what happened before it was opened. */
 import type { AdminPort } from "@rookery/server";
+import { anonymousBytes } from "@rookery/server/internal";
 import { DiskTrend } from "./disk-trend.ts";
 import { History } from "./history.ts";
 import { LoopDelay } from "./loop-delay.ts";
@@ -36,6 +37,6 @@ export class Recorder {
     const freeBytes = port.console.freeBytes();
     this.history.record(sid, moment);
     if (freeBytes !== undefined) this.disk.record(moment.atMs, freeBytes, logBytes);
-    this.samples.record(moment, { memoryBytes: process.memoryUsage.rss(), turnMs });
+    this.samples.record(moment, { memoryBytes: anonymousBytes(), turnMs });
   }
 }

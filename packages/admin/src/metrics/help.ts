@@ -44,7 +44,8 @@ export const HELP: Readonly<Record<string, string>> = {
   num_alive_connections: "Connections of clients.",
   open_file_descriptor_count: "Open files and connections.",
   outstanding_requests: "Requests that are not answered yet.",
-  process_memory_bytes: "Memory of the process, without mapped files.",
+  process_memory_bytes:
+    "Memory of the process, without mapped files. Under cgroup v2, it includes the group's socket buffers.",
   process_memory_bytes_max: "The memory limit of the container, or the machine's memory.",
   quorum_size: "Servers that vote.",
   serving: "1 while this server answers clients.",

@@ -1,16 +1,20 @@
 /** The memory of each consumer beside its limit, as gauges. `memory-budget.ts` sets the limits. */
 import { getHeapStatistics } from "node:v8";
-import { anonymousBytes, memoryOfProcess } from "@rookery/storage/internal";
+import { anonymousBytes, memoryOfProcess, socketGauge } from "@rookery/storage/internal";
 import type { Member } from "../member/member.ts";
 import { DEFAULT_OPTIONS } from "../options.ts";
+
+/** Made at its first use, since finding the control group reads several files. */
+let socketBytes: (() => number) | undefined;
 
 export function memoryGauges({ base, connections, replication }: Member): Record<string, number> {
   const { tree } = base;
   const options = { ...DEFAULT_OPTIONS, ...base.options };
   const { memory, heldBytes, inboxBytes } = connections;
   const { processBytes, heapBytes } = memoryOfProcess();
+  socketBytes ??= socketGauge();
   return {
-    process_memory_bytes: anonymousBytes(),
+    process_memory_bytes: anonymousBytes() + socketBytes(),
     process_memory_bytes_max: processBytes,
     heap_memory_bytes: getHeapStatistics().used_heap_size,
     heap_memory_bytes_max: heapBytes,
