@@ -126,7 +126,7 @@ it("marks what others change, and says who holds a lock", async () => {
   await client.create(lock, "app-7", { mode: "ephemeral", sequential: true });
   await client.create(lock, "app-8", { mode: "ephemeral", sequential: true });
   await stand.visit("#/tree/locks/report");
-  await page.getByText(/held by app-7, here for \d+ s; 1 waits/).waitFor();
+  await page.getByText(/held by app-7 \(queued \d+ s ago\); 1 client is waiting/).waitFor();
   await client.create("/new", "");
   await page.getByRole("tree").getByText("new", { exact: true }).waitFor();
   await client.delete("/new");

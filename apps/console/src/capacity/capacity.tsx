@@ -76,11 +76,11 @@ function Table({ title, rows }: { readonly title: string; readonly rows: readonl
 }
 
 function FreeSpace({ at, freeBytes, bytesPerHour, fullInMs }: Trend) {
-  const lines = useMemo(() => [{ label: "free", values: freeBytes.map((each) => each / 1e9) }], [freeBytes]);
+  const lines = useMemo(() => [{ label: "free", values: freeBytes.map((each) => each / 2 ** 30) }], [freeBytes]);
   const isSoon = fullInMs !== undefined && fullInMs < DAY_MS;
   return (
     <>
-      {at.length > 1 && <Chart title="Free disk space (GB)" at={at} lines={lines} isCount={false} format={rounded} />}
+      {at.length > 1 && <Chart title="Free disk space (GiB)" at={at} lines={lines} isCount={false} format={rounded} />}
       <p class={isSoon ? "look" : "quiet"}>
         {bytesPerHour === undefined
           ? "A forecast of the free space needs ten minutes of measurements."

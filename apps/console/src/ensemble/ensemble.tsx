@@ -96,12 +96,11 @@ const ROWS: readonly Row[] = [
   {
     name: "Uptime",
     hint: "Since the server started",
-    render: ({ figures }, { now }) =>
-      figures?.startedAt === undefined ? (
-        <Unknown why={NO_MNTR} />
-      ) : (
-        <span title={`Started ${exact(figures.startedAt)}`}>{span(now - figures.startedAt)}</span>
-      ),
+    render: ({ figures, role }, { now }) => {
+      if (role === undefined) return <Unknown why="This server does not answer." />;
+      if (figures?.startedAt === undefined) return <Unknown why={NO_MNTR} />;
+      return <span title={`Started ${exact(figures.startedAt)}`}>{span(now - figures.startedAt)}</span>;
+    },
   },
 ];
 

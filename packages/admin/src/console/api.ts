@@ -257,7 +257,7 @@ export interface Watcher {
 export interface Meaning {
   /** The kind, such as "lock". */
   readonly what: string;
-  /** A sentence, such as "held by app-7, here for 12 s; 3 wait". */
+  /** A sentence, such as "held by app-7 (queued 12 s ago); 3 clients are waiting". */
   readonly text: string;
   /** The contenders in queue order; at most {@link LINE_MAX}. */
   readonly line: readonly Contender[];

@@ -58,8 +58,8 @@ async function describeContenders(tree: Tree, path: string, place?: string): Pro
   const who =
     head === undefined
       ? ""
-      : `${holding} ${holders > 1 ? `${holders}` : head.who}, here for ${spanOf(nowMs - head.since)}`;
-  const rest = waiting === 0 ? "nobody waits" : `${waiting} ${waits[waiting === 1 ? 0 : 1]}`;
+      : `${holding} ${holders > 1 ? `${holders}` : head.who} (queued ${spanOf(nowMs - head.since)} ago)`;
+  const rest = waiting === 0 ? "nobody is waiting" : `${waiting} ${waits[waiting === 1 ? 0 : 1]}`;
   return { what, text: who === "" ? rest : `${who}; ${rest}`, line: contenders, waiting };
 }
 

@@ -29,8 +29,8 @@ interface Layout {
 
 const firstHolds = () => 1;
 const nobodyHolds = () => 0;
-const WAIT = ["waits", "wait"] as const;
-const ITEMS = ["item waits", "items wait"] as const;
+const WAIT = ["client is waiting", "clients are waiting"] as const;
+const ITEMS = ["item is waiting", "items are waiting"] as const;
 
 const LAYOUTS: readonly Layout[] = [
   {
@@ -45,7 +45,7 @@ const LAYOUTS: readonly Layout[] = [
     what: "election",
     is: /latch-\d{10}$|__election__/i,
     holding: "led by",
-    waits: ["stands by", "stand by"],
+    waits: ["candidate is waiting", "candidates are waiting"],
     holders: firstHolds,
   },
   { what: "semaphore", is: /-lease-\d{10}$/, holding: "held by", waits: WAIT, holders: (line) => line.length },
