@@ -42,19 +42,32 @@ jobs:
       - run: pnpm release
         env:
           DEBEMAIL: ${{ vars.DEBEMAIL }}
+      - name: Build for arm64
+        env:
+          DEBEMAIL: ${{ vars.DEBEMAIL }}
+        run: |
+          version=$(node --version)
+          name=node-$version-linux-arm64
+          (
+            cd "$RUNNER_TEMP"
+            curl --fail --silent --show-error --remote-name-all "https://nodejs.org/dist/$version/"{"$name.tar.xz",SHASUMS256.txt}
+            sha256sum --check --ignore-missing SHASUMS256.txt
+            tar -xf "$name.tar.xz"
+          )
+          RELEASE_NODE=$RUNNER_TEMP/$name pnpm release archive deb
       - name: Push
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
           gh auth setup-git
           git push --atomic origin HEAD:main "$TAG"
-      # After the push, this job cannot be repeated. Check the tag out, run `pnpm release`, and do this step by hand.
+      # After the push, this job cannot be repeated. Check the tag out, build both releases, and do this step by hand.
       - name: Attach the files with their checksums and SBOM
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
           awk '/^## / { sections++; next } sections == 1' apps/rookery/CHANGELOG.md >"$RUNNER_TEMP/notes.md"
-          gh release create "$TAG" --verify-tag --notes-file "$RUNNER_TEMP/notes.md" dist/release/*
+          gh release create "$TAG" --verify-tag --notes-file "$RUNNER_TEMP/notes.md" dist/release/* dist/release-arm64/*
       - name: Publish to npm
         if: inputs.npm
         env:

@@ -8,39 +8,47 @@ import { basename, dirname, join } from "node:path";
 import { legalFilesOf } from "./licenses.mjs";
 import { bundledIn, isOurs, layOut, packageIn } from "./packages.mjs";
 import { sbomOf } from "./sbom.mjs";
+import { fetchLocked, retarget } from "./target.mjs";
 
-/** @import { Package } from "./packages.mjs" */
+/**
+ * @import { Package } from "./packages.mjs"
+ * @import { Target } from "./target.mjs"
+ */
 
 /** The packages in the console's bundle, which has no source map to list them. */
 const IN_CONSOLE = ["preact", "uplot"];
 
-/** @param {string} repository a built clone @param {string} target */
-export function makeDirectory(repository, target) {
+/**
+ * @param {string} repository a built clone @param {string} directory @param {Target} target
+ * @param {string} work for downloads
+ */
+export function makeDirectory(repository, directory, target, work) {
   const product = packageIn(join(repository, "apps/rookery"));
-  const layout = layOut([product, packageIn(join(repository, "apps/container"))]);
-  for (const [location, one] of layout) copyPackage(one, join(target, "lib", location));
+  const installed = layOut([product, packageIn(join(repository, "apps/container"))]);
+  const layout = retarget(installed, target.arch, (name, version) => fetchLocked(name, version, repository, work));
+  for (const [location, one] of layout) copyPackage(one, join(directory, "lib", location));
   const bundled = [
     ...[...layout.values()].filter(isOurs).flatMap(bundledIn),
     ...IN_CONSOLE.map((name) => packageIn(join(repository, "apps/console/node_modules", name))),
   ];
   const foreign = [...layout.values(), ...bundled].filter((one) => !isOurs(one));
   for (const [path, content] of legalFilesOf(foreign, repository)) {
-    mkdirSync(dirname(join(target, path)), { recursive: true });
-    writeFileSync(join(target, path), content);
+    mkdirSync(dirname(join(directory, path)), { recursive: true });
+    writeFileSync(join(directory, path), content);
   }
-  copyNode(target);
-  cpSync(join(repository, "packaging/bin"), join(target, "bin"), { recursive: true });
-  cpSync(join(repository, "LICENSE"), join(target, "LICENSE"));
+  copyNode(target, directory);
+  cpSync(join(repository, "packaging/bin"), join(directory, "bin"), { recursive: true });
+  cpSync(join(repository, "LICENSE"), join(directory, "LICENSE"));
   const sbom = sbomOf(product, [...layout.values(), ...bundled], process.versions.node);
-  writeFileSync(join(target, "sbom.cdx.json"), `${JSON.stringify(sbom, undefined, 2)}\n`);
-  execFileSync("chmod", ["-R", "u=rwX,go=rX", target]);
+  writeFileSync(join(directory, "sbom.cdx.json"), `${JSON.stringify(sbom, undefined, 2)}\n`);
+  execFileSync("chmod", ["-R", "u=rwX,go=rX", directory]);
 }
 
-/** @param {Package} one @param {string} target */
-function copyPackage(one, target) {
+/** @param {Package} one @param {string} directory */
+function copyPackage(one, directory) {
   const names = isOurs(one) ? ["package.json", "dist"] : readdirSync(one.directory);
   for (const name of names.filter((each) => !["node_modules", "test", "docs", "benchmarks"].includes(each)))
-    cpSync(join(one.directory, name), join(target, name), { recursive: true, filter: isUsed });
+    cpSync(join(one.directory, name), join(directory, name), { recursive: true, filter: isUsed });
 }
 
 /**
@@ -53,18 +61,18 @@ function isUsed(path) {
   return abi === process.versions.modules && !/\.(d\.[cm]?ts|map|c|h|cpp|musl\.node)$/.test(name);
 }
 
-/** Bundles the running Node, since those of distributions are often too old. @param {string} target */
-function copyNode(target) {
-  const shares = Object.entries(process.config.variables).some(
-    ([name, value]) => name.startsWith("node_shared") && value === true,
+/** Bundles Node, since those of distributions are often too old. @param {Target} target @param {string} directory */
+function copyNode({ node, variables }, directory) {
+  const shares = Object.entries(variables).some(
+    ([name, value]) => name.startsWith("node_shared") && `${value}` === "true",
   );
   const license = ["LICENSE", "share/doc/node/LICENSE", "share/doc/nodejs/LICENSE", "share/doc/nodejs/copyright"]
-    .map((path) => join(dirname(process.execPath), "..", path))
+    .map((path) => join(dirname(node), "..", path))
     .find((path) => existsSync(path));
   if (shares || license === undefined) {
     const why = shares ? "needs libraries of this system" : "has no LICENSE beside its folder";
-    throw new Error(`${process.execPath} ${why}, so it cannot be passed on. Run this with a Node from nodejs.org`);
+    throw new Error(`${node} ${why}, so it cannot be passed on. Use a Node from nodejs.org`);
   }
-  cpSync(process.execPath, join(target, "lib/node"));
-  cpSync(license, join(target, "licenses/node/LICENSE"));
+  cpSync(node, join(directory, "lib/node"));
+  cpSync(license, join(directory, "licenses/node/LICENSE"));
 }

@@ -21,16 +21,23 @@ import { gzipSync } from "node:zlib";
 import { makeDirectory } from "./directory.mjs";
 import { glibcNeededBy, missingBuildTools, OLDEST_GLIBC, rebuildLmdb } from "./native.mjs";
 import { packageIn } from "./packages.mjs";
+import { THIS_MACHINE, targetOf } from "./target.mjs";
 
 const repository = fileURLToPath(new URL("../../..", import.meta.url));
 process.chdir(repository);
 process.umask(0o022);
 const { version } = packageIn("apps/rookery");
 const NO_MAINTAINER = "maintainers@example.org";
-const OUT = "dist/release";
-const WORK = "dist/work";
-const DIRECTORY = "dist/rookery";
-const stem = `rookery-${version}-${process.platform}-${process.arch}`;
+/** @type {Readonly<Record<string, string>>} */
+const DEBIAN_ARCHITECTURES = { x64: "amd64", arm64: "arm64" };
+const target = orExit(() => (process.env.RELEASE_NODE ? targetOf(process.env.RELEASE_NODE) : THIS_MACHINE));
+const isCrossBuild = target.arch !== process.arch;
+/** Keeps the files for another architecture apart, so that both sets can be published together. */
+const suffix = isCrossBuild ? `-${target.arch}` : "";
+const OUT = `dist/release${suffix}`;
+const WORK = `dist/work${suffix}`;
+const DIRECTORY = `dist/rookery${suffix}`;
+const stem = `rookery-${version}-${process.platform}-${target.arch}`;
 
 /**
  * Each part needs one of its programs.
@@ -43,34 +50,45 @@ const PARTS = {
   image: { needs: ["podman", "docker"], make: makeImage },
 };
 
-try {
-  release(process.argv.length > 2 ? process.argv.slice(2) : Object.keys(PARTS));
-} catch (error) {
-  console.error(`release: ${/** @type {Error} */ (error).message}`);
-  process.exitCode = 1;
+orExit(() => release(process.argv.length > 2 ? process.argv.slice(2) : Object.keys(PARTS)));
+
+/** Reports a failure without a stack trace. @template T @param {() => T} work @returns {T} */
+function orExit(work) {
+  try {
+    return work();
+  } catch (error) {
+    console.error(`release: ${/** @type {Error} */ (error).message}`);
+    process.exit(1);
+  }
 }
 
 /** @param {readonly string[]} names */
 function release(names) {
   if (process.platform !== "linux") throw new Error("a release is made on Linux. `docker build .` works everywhere");
+  if (isCrossBuild && names.includes("image"))
+    throw new Error(
+      `the image for ${target.arch} is built on such a machine. Name the parts: pnpm release archive deb`,
+    );
   // Every release builds the directory. `folder` is its former name.
   const steps = [...new Set(names)].filter((name) => name !== "directory" && name !== "folder").map(stepOf);
   for (const directory of [OUT, WORK, DIRECTORY]) {
     rmSync(directory, { recursive: true, force: true });
     mkdirSync(directory, { recursive: true });
   }
-  makeDirectory(repository, DIRECTORY);
+  makeDirectory(repository, DIRECTORY, target, WORK);
   if (names.includes("archive") || names.includes("deb")) makePortable();
   for (const step of steps) step();
   rmSync(WORK, { recursive: true });
   cpSync(join(DIRECTORY, "sbom.cdx.json"), join(OUT, `${stem}.cdx.json`));
   const sums = sumsOf("sha256", OUT, readdirSync(OUT));
-  writeFileSync(join(OUT, "SHA256SUMS"), sums);
+  writeFileSync(join(OUT, `SHA256SUMS${suffix}`), sums);
   process.stdout.write(`${OUT} has:\n${sums}`);
 }
 
 /** The image brings its own glibc. The archive and the Debian package depend on the host's. */
 function makePortable() {
+  // Our compiler builds only for this machine, so the release keeps lmdb's prebuilt module.
+  if (isCrossBuild) return console.log(`the release for ${target.arch} needs glibc ${glibcNeededBy(DIRECTORY)}`);
   const missing = missingBuildTools();
   if (missing.length === 0) rebuildLmdb(DIRECTORY, WORK);
   const needed = glibcNeededBy(DIRECTORY);
@@ -129,7 +147,7 @@ function makeDeb(dpkgDeb) {
   const fields = [
     `Maintainer: ${maintainer}`,
     `Version: ${debVersion}`,
-    `Architecture: ${outputOf("dpkg", ["--print-architecture"])}`,
+    `Architecture: ${DEBIAN_ARCHITECTURES[target.arch] ?? outputOf("dpkg", ["--print-architecture"])}`,
     `Installed-Size: ${Number.parseInt(outputOf("du", ["-sk", "--apparent-size", root]), 10)}`,
   ];
   // The file names the glibc that lmdb's prebuilt module needs. A rebuilt module needs an older one.
