@@ -23,3 +23,23 @@ jobs:
         with:
           node: "20"
       - run: .ci/run
+  # What a newcomer runs, with nothing but Node. On Windows, the steps run in PowerShell.
+  platforms:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-15, windows-2025, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: "24"
+      - name: The README's test command
+        run: npx -y pnpm@10.34.9 test
+      - name: The newcomer's first steps
+        if: ${{ !cancelled() }}
+        run: npx -y pnpm@10.34.9 test:integration apps/rookery/src/newcomer tools/release/src/start

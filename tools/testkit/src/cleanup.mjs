@@ -76,7 +76,8 @@ export function removeDirectory(directory) {
  * @returns {() => void} Call it when the process has ended.
  */
 export function killAtExit(pid) {
-  if (reaper === undefined) {
+  // Windows has no such shell. There, libuv puts children into a job that ends with this process.
+  if (reaper === undefined && process.platform !== "win32") {
     const shell = spawn("/bin/sh", ["-c", REAPER], { cwd: "/", detached: true, stdio: ["pipe", "ignore", "ignore"] });
     shell.unref();
     reaper = /** @type {import("node:net").Socket} */ (shell.stdin).unref().on("error", () => {});

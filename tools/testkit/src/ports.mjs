@@ -42,7 +42,9 @@ export async function reservePorts(count, offsets = [0]) {
       return { first, ports, release };
     } catch (error) {
       release();
-      if (/** @type {NodeJS.ErrnoException} */ (error).code !== "EADDRINUSE") throw error;
+      const { code } = /** @type {NodeJS.ErrnoException} */ (error);
+      // Windows reports EACCES for the ports that it reserves.
+      if (code !== "EADDRINUSE" && code !== "EACCES") throw error;
     }
   }
   throw new Error(`no ${count} consecutive free ports from ${PORT_MIN} to ${PORT_MAX}`);

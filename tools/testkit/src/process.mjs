@@ -221,7 +221,7 @@ export class Process {
   /** Sends SIGTERM, also to a paused process, and SIGKILL at the deadline. @param {Deadline} [options] */
   async stop({ timeoutMs = TIMEOUT_MS / 2 } = {}) {
     this.signal("SIGTERM");
-    this.signal("SIGCONT");
+    if (process.platform !== "win32") this.signal("SIGCONT");
     await this.exit({ timeoutMs }).catch(() => {});
     return this.ended;
   }

@@ -13,12 +13,15 @@ const filters = args.slice(0, flagAt === -1 ? undefined : flagAt);
 const isSelected = (/** @type {string} */ file) => args.some((arg) => file.includes(arg) || arg.includes(file));
 
 const tasks = filters.length === 0 || marked.some(isSelected) ? ["build", "declarations"] : ["build"];
-for (const task of tasks) run("turbo", "run", task, "--output-logs=errors-only");
-run("vitest", "run", "--project", "integration", "--project", "integration-isolated", ...args);
+for (const task of tasks) run("turbo/bin/turbo", "run", task, "--output-logs=errors-only");
+run("vitest/vitest.mjs", "run", "--project", "integration", "--project", "integration-isolated", ...args);
 
-/** @param {string} program @param {string[]} rest */
-function run(program, ...rest) {
-  const { status, error } = spawnSync(program, rest, { stdio: "inherit" });
+/**
+ * Runs a package's script with Node. On Windows its command is a batch file, which only a shell can start.
+ * @param {string} script @param {string[]} rest
+ */
+function run(script, ...rest) {
+  const { status, error } = spawnSync(process.execPath, [`node_modules/${script}`, ...rest], { stdio: "inherit" });
   if (error !== undefined) throw error;
   if (status !== 0) process.exit(status ?? 1);
 }
