@@ -146,6 +146,8 @@ function logsIn(directory: string): readonly string[] {
 }
 
 function sync(directory: string): void {
+  // Windows, where only the tests run this, cannot flush a directory.
+  if (process.platform === "win32") return;
   const descriptor = openSync(directory, "r");
   try {
     fsyncSync(descriptor);

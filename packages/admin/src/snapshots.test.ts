@@ -67,14 +67,16 @@ describe("a restore", () => {
 
   it("returns its error even when the request body has not been read", async () => {
     const { ask, admin, server } = await run();
-    const long = "x".repeat(4 << 20);
-    const alone = await ask("/commands/restore", post(long));
+    // A close with unread bytes resets the connection, and Windows then discards the answer that has arrived.
+    const connection = process.platform === "win32" ? "keep-alive" : "close";
+    const long = { ...post("x".repeat(4 << 20)), headers: { ...root, connection } };
+    const alone = await ask("/commands/restore", long);
     expect([alone.status, alone.text]).toEqual([503, expect.stringContaining("rookery restore BACKUP")]);
     admin.attach(server.admin, undefined, async (bytes) => {
       for await (const _ of bytes) break;
       throw new BadSnapshotError("the snapshot is none");
     });
-    expect((await ask("/commands/restore", post(long))).text).toContain("is none");
-    expect((await ask("/commands/end_session", post(long))).status).toBe(413);
+    expect((await ask("/commands/restore", long)).text).toContain("is none");
+    expect((await ask("/commands/end_session", long)).status).toBe(413);
   });
 });

@@ -69,7 +69,8 @@ it("a TLS client uses certificates on both sides, with a host name or an address
 it("a TLS client loads its options for each connection, so that renewed certificates are used", async () => {
   let asked = 0;
   const tls = async () => ({ ca: authority.cert, ...authority.issue(`number ${++asked}`) });
-  await using zk = await connect(`localhost:${port}`, { tls });
+  // `localhost` may also stand for ::1, and an attempt there would take a number.
+  await using zk = await connect(`127.0.0.1:${port}`, { tls });
   await zk.sync();
   const suspended = untilState(zk, "suspended");
   for (const socket of sockets) socket.destroy();

@@ -1,4 +1,6 @@
+import { resolve } from "node:path";
 import { describe, expect, it } from "vitest";
+import { readerOf } from "../test/files.ts";
 import { type Configuration, configure } from "./configuration.ts";
 import type { ConfigurationInput } from "./input.ts";
 import { dashed, SETTING_KEYS, toOptions, variableOf } from "./settings.ts";
@@ -10,10 +12,7 @@ interface Given extends Partial<Pick<ConfigurationInput, "flags" | "numberedFlag
 }
 
 function inputOf({ file, files = {}, ...rest }: Given): ConfigurationInput {
-  const read: ConfigurationInput["read"] = (path) => {
-    const text = files[path];
-    return text === undefined ? { text, missing: true, reason: "it does not exist" } : { text };
-  };
+  const read = readerOf(files);
   const zooCfg = file === undefined ? undefined : { path: "zoo.cfg", text: file };
   return { flags: {}, variables: {}, read, ...rest, file: zooCfg };
 }
@@ -507,8 +506,8 @@ describe("an ensemble", () => {
   it("an ensemble member without a myid is refused, with the command that creates one", () => {
     const file = `${lines}dataDir=/my data`;
     expect(refused({ file })).toEqual([
-      "/my data/myid |  =  | is missing: it holds this server's id. Create it, here for server 1 of 1, 2, 3: " +
-        "mkdir -p '/my data' && echo 1 > '/my data/myid'",
+      `${resolve("/my data/myid")} |  =  | is missing: it holds this server's id. Create it, here for server 1 of 1, 2, 3: ` +
+        `mkdir -p '${resolve("/my data")}' && echo 1 > '${resolve("/my data/myid")}'`,
     ]);
     expect(accepted({ file, flags: { myid: "2" } }).ensemble?.sid).toBe(2);
     expect(accepted({ file, variables: { ROOKERY_MYID: "2" } }).ensemble?.sid).toBe(2);
@@ -518,19 +517,23 @@ describe("an ensemble", () => {
     const file = `${lines}dataDir=/data`;
     for (const wrong of ["", "one", "-1", "1 2"]) {
       expect(refused({ file, files: myid(wrong) })).toEqual([
-        `/data/myid | myid = ${wrong} | must be a whole number from 0 to 2147483647`,
+        `${resolve("/data/myid")} | myid = ${wrong} | must be a whole number from 0 to 2147483647`,
       ]);
     }
     expect(refused({ file, files: myid("7\n") })).toEqual([
-      "/data/myid | myid = 7 | is not the id of any of the servers: there are 1, 2, 3",
+      `${resolve("/data/myid")} | myid = 7 | is not the id of any of the servers: there are 1, 2, 3`,
     ]);
     expect(refused({ file, files: myid("1"), flags: { myid: "2" } })).toEqual([
-      'flag --myid | myid = 2 | contradicts "1" in /data/myid: remove one of them',
+      `flag --myid | myid = 2 | contradicts "1" in ${resolve("/data/myid")}: remove one of them`,
     ]);
     expect(accepted({ file, files: myid("2"), flags: { myid: "2" } }).ensemble?.sid).toBe(2);
-    const read = (path: string) => ({ text: undefined, missing: path !== "/data/myid", reason: "this user may not" });
+    const read = (path: string) => ({
+      text: undefined,
+      missing: path !== resolve("/data/myid"),
+      reason: "this user may not",
+    });
     expect(configure({ ...inputOf({ file, flags: { myid: "2" } }), read })).toMatchObject({
-      problems: [{ place: "/data/myid", message: "cannot be read: this user may not" }],
+      problems: [{ place: resolve("/data/myid"), message: "cannot be read: this user may not" }],
     });
   });
 

@@ -1,10 +1,12 @@
+import { resolve } from "node:path";
 import { describe, expect, it } from "vitest";
 import { configure } from "./configuration.ts";
 import { type DynamicFile, dynamicFileOf, keepingTlsAddress, staticTextOf } from "./dynamic-config.ts";
 
 const LINES = "server.1=a:2888:3888:participant;0.0.0.0:2181\nserver.2=b:2888:3888:participant;0.0.0.0:2182\n";
 const DYNAMIC = dynamicFileOf("/conf/zoo.cfg", `${LINES}version=100000005`) as DynamicFile;
-const NAMED = "dynamicConfigFile=/conf/zoo.cfg.dynamic.100000005";
+const PATH = resolve("/conf/zoo.cfg.dynamic.100000005");
+const NAMED = `dynamicConfigFile=${PATH.replaceAll("\\", "\\\\")}`;
 
 function edited(text: string, myid = 1, dynamic = DYNAMIC): string | undefined {
   const read = (path: string) =>
@@ -15,7 +17,7 @@ function edited(text: string, myid = 1, dynamic = DYNAMIC): string | undefined {
 
 describe("after a reconfig", () => {
   it("the dynamic file has the members, and the version in its name", () => {
-    expect(DYNAMIC).toEqual({ path: "/conf/zoo.cfg.dynamic.100000005", text: LINES });
+    expect(DYNAMIC).toEqual({ path: PATH, text: LINES });
     for (const config of ["", `${LINES}version=0`, "what a super user wrote\nversion=5"])
       expect(dynamicFileOf("/conf/zoo.cfg", config)).toBeUndefined();
   });
@@ -79,8 +81,9 @@ describe("after a reconfig", () => {
   });
 
   it("a path with backslashes and accents is escaped", () => {
-    expect(edited("dataDir=/d\n", 1, { ...DYNAMIC, path: "/é\\x" })).toBe(
-      "dynamicConfigFile=/\\u00e9\\\\x\ndataDir=/d\n",
+    const root = resolve("/").replaceAll("\\", "\\\\");
+    expect(edited("dataDir=/d\n", 1, { ...DYNAMIC, path: resolve("/é\\x") })).toBe(
+      `dynamicConfigFile=${root}\\u00e9\\\\x\ndataDir=/d\n`,
     );
   });
 });

@@ -1,4 +1,6 @@
+import { resolve } from "node:path";
 import { describe, expect, it } from "vitest";
+import { readerOf } from "../test/files.ts";
 import { configure } from "./configuration.ts";
 import { formatConfiguration } from "./report.ts";
 import { systemProperties } from "./text/jvm-flags.ts";
@@ -13,10 +15,7 @@ function outcome(text: string, files: Readonly<Record<string, string>> = {}, var
     flags: {},
     variables,
     file: { path: "zoo.cfg", text },
-    read: (path) => {
-      const found = files[path];
-      return found === undefined ? { text: undefined, missing: true, reason: "it does not exist" } : { text: found };
-    },
+    read: readerOf(files),
     list: (directory) => Object.keys(files).flatMap((path) => path.split(`${directory}/`).slice(1)),
   });
 }
@@ -120,7 +119,7 @@ server.3=zk3:2888:3888;2181`;
     expect(logins.sasl).toMatchObject({
       kerberos: {
         principal: "zookeeper/c6401.ambari.apache.org@EXAMPLE.COM",
-        keytab: "/etc/security/keytabs/zk.service.keytab",
+        keytab: resolve("/etc/security/keytabs/zk.service.keytab"),
       },
       naming: { defaultRealm: "EXAMPLE.COM", removeHost: true, removeRealm: true },
     });
@@ -142,7 +141,7 @@ server.3=zk3:2888:3888;2181`;
     const files = { "/jaas": jaas, "/etc/krb5.conf": krb5, "/krb5.d/realm.conf": REALM, "/k": "" };
     const { logins, notes } = accepted("java.security.auth.login.config=/jaas", files, { JVMFLAGS: flags });
     expect(logins.sasl).toMatchObject({
-      kerberos: { principal: "zookeeper/h@R", keytab: "/k" },
+      kerberos: { principal: "zookeeper/h@R", keytab: resolve("/k") },
       naming: { defaultRealm: "R" },
     });
     expect(notes).toEqual([]);

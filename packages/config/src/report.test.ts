@@ -1,4 +1,6 @@
+import { resolve } from "node:path";
 import { describe, expect, it } from "vitest";
+import { readerOf } from "../test/files.ts";
 import { configure } from "./configuration.ts";
 import type { ConfigurationInput } from "./input.ts";
 import { formatConfiguration, formatProblems } from "./report.ts";
@@ -152,16 +154,12 @@ describe("a secret", () => {
 describe("the effective settings of an ensemble", () => {
   it("an ensemble's settings print as an equivalent file that needs no dynamic file", () => {
     const lines = "server.1=a:1:2;2181\nserver.2=b:1:2\nserver.3=c:1:2\nweight.2=2\n";
-    const files: Readonly<Record<string, string>> = { "/data/myid": "1", "/dyn": lines };
-    const reading: ConfigurationInput["read"] = (path) => {
-      const text = files[path];
-      return text === undefined ? read(path) : { text };
-    };
+    const reading = readerOf({ "/data/myid": "1", "/dyn": lines });
     const input = { flags: { dataDir: "/data" }, variables: { ROOKERY_DYNAMIC_CONFIG_FILE: "/dyn" } };
     const first = configure({ ...input, read: reading, file: undefined });
     if (!first.ok) throw new Error(JSON.stringify(first.problems));
     const text = formatConfiguration(first.configuration);
-    expect(text).toContain("# /data/myid\nmyid=1\n");
+    expect(text).toContain(`# ${resolve("/data/myid")}\nmyid=1\n`);
     expect(text).toContain("# /dyn:1\nserver.1=a:1:2;2181\n");
     expect(text).toContain("# /dyn:1\nclientPort=2181\n");
     const again = configure({ flags: {}, variables: {}, read: reading, file: { path: "again", text } });

@@ -1,5 +1,8 @@
 /** No mistake in a security setting passes silently, or makes a server admit more than ZooKeeper would. */
+
+import { resolve } from "node:path";
 import { describe, expect, it } from "vitest";
+import { readerOf } from "../test/files.ts";
 import { configure, configureSome } from "./configuration.ts";
 import type { ConfigurationInput } from "./input.ts";
 import type { Setting } from "./settings/setting.ts";
@@ -9,10 +12,7 @@ import { isPropertyName } from "./system-properties.ts";
 type Files = Readonly<Record<string, string>>;
 
 function inputOf(text: string, variables: Files = {}, files: Files = {}, flags: Files = {}): ConfigurationInput {
-  const read: ConfigurationInput["read"] = (path) => {
-    const found = { "/empty": "", ...files }[path];
-    return found === undefined ? { text: undefined, missing: true, reason: "it does not exist" } : { text: found };
-  };
+  const read = readerOf({ "/empty": "", ...files });
   return { flags, variables, file: { path: "/conf/zoo.cfg", text }, read };
 }
 
@@ -144,6 +144,6 @@ it.each(["/etc/krb5.conf", "/included"])("every file of the Kerberos configurati
     "/included": "",
   });
   const read: ConfigurationInput["read"] = (path) =>
-    path === closed ? { text: undefined, missing: false, reason: "permission is denied" } : input.read(path);
+    path === resolve(closed) ? { text: undefined, missing: false, reason: "permission is denied" } : input.read(path);
   expect([refused(input), refused({ ...input, read })]).toEqual([[], ["java.security.auth.login.config"]]);
 });

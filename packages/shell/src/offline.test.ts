@@ -4,7 +4,7 @@
  */
 import { X509Certificate } from "node:crypto";
 import { readFileSync, statSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, sep } from "node:path";
 import { createAuthority, issue, keyPkcs12, trustPkcs12 } from "@rookery/credentials";
 import { testDirectory } from "@rookery/testkit/vitest";
 import fc from "fast-check";
@@ -89,7 +89,8 @@ it("the history file is private, and omits passwords and lines that may contain 
   for (const line of ["ls /", "addauth digest ann:secret", "adauth digest ann:secret", "  addauth x y", "ls /a"])
     history.add(line);
   expect(readFileSync(path, "utf8")).toBe("ls /\nls /a\n");
-  expect(statSync(path).mode & 0o777).toBe(0o600);
+  // Windows has no permission bits.
+  if (process.platform !== "win32") expect(statSync(path).mode & 0o777).toBe(0o600);
   expect(history.read()).toEqual(["ls /a", "ls /"]);
   expect(new HistoryFile(join(path, "no-folder"), ["ls"]).read()).toEqual([]);
 });
@@ -98,7 +99,8 @@ it("TLS and SASL are read from Java's properties, and a file wins over CLIENT_JV
   const validity = { from: new Date(Date.now() - 1000), to: new Date(Date.now() + 86_400_000) };
   const authority = createAuthority({ commonName: "CA", ...validity });
   const own = issue(authority, { commonName: "ann", ...validity });
-  const at = (name: string) => join(directory, name);
+  // In Java's properties, a backslash begins an escape.
+  const at = (name: string) => join(directory, name).replaceAll(sep, "/");
   writeFileSync(at("key.p12"), await keyPkcs12(own, [authority.certificate], "ann", "secret"));
   writeFileSync(at("trust.p12"), await trustPkcs12([authority.certificate], "secret"));
   writeFileSync(at("jaas"), 'Client { a.DigestLoginModule required username="ann" password="x"; };');

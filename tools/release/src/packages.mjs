@@ -60,7 +60,7 @@ export function bundledIn({ directory }) {
       const { sources } = JSON.parse(readFileSync(join(dist, path), "utf8"));
       return sources.map((source) => resolve(dist, dirname(path), source));
     })
-    .flatMap((source) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(source) ?? []);
+    .flatMap((source) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(source.replaceAll(sep, "/")) ?? []);
   return [...new Set(directories)].map(packageIn);
 }
 

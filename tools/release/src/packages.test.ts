@@ -1,6 +1,6 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, sep } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { bundledIn, layOut, packageIn } from "./packages.mjs";
 import { sbomOf } from "./sbom.mjs";
@@ -22,7 +22,7 @@ it("each package finds the version that it had in the workspace", () => {
   installed("node_modules/a/node_modules/b", { name: "b", version: "2" });
   installed("node_modules/b", { name: "b", dependencies: { a: "1" } });
   const layout = layOut([installed("app", { name: "app", dependencies: { a: "1", b: "1" } })]);
-  expect([...layout].map(([location, { version }]) => `${location} ${version}`)).toEqual([
+  expect([...layout].map(([location, { version }]) => `${location.replaceAll(sep, "/")} ${version}`)).toEqual([
     "node_modules/app 1",
     "node_modules/a 1",
     "node_modules/b 1",

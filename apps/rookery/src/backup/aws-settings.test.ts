@@ -219,7 +219,8 @@ describe("the standard settings of AWS", () => {
     expect(await requested({}, "max_attempts = 8", 503)).toHaveLength(8);
   });
 
-  it("the shared AWS files are optional if the home directory is inaccessible", async () => {
+  it("the shared AWS files are optional if the home directory is inaccessible", async ({ skip }) => {
+    skip(process.platform === "win32", "Windows lets no ordinary user create a symbolic link");
     // Permissions would not keep root out.
     const loop = join(temporaryDirectory("rookery-home-"), "loop");
     symlinkSync(loop, loop);

@@ -1,3 +1,4 @@
+import { resolve } from "node:path";
 import type { ConfigurationInput } from "@rookery/config";
 import { configure } from "@rookery/config";
 import { describe, expect, it } from "vitest";
@@ -42,14 +43,14 @@ describe("the flags of a local server", () => {
     expect(flagsOf(request, 2).slice(0, 3)).toEqual([
       "--admin-server-port=8081",
       "--tick-time=500",
-      "--data-dir=/dev-data/server-2",
+      `--data-dir=${resolve("/dev-data/server-2")}`,
     ]);
   });
 
   it("a single local server is standalone", () => {
     expect(flagsOf({ ...request, servers: 1, settings: [] }, 1)).toEqual([
       "--admin-server-port=8080",
-      "--data-dir=/dev-data/server-1",
+      `--data-dir=${resolve("/dev-data/server-1")}`,
       "--client-port=2181",
       "--client-port-address=127.0.0.1",
     ]);

@@ -1,5 +1,5 @@
 import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, sep } from "node:path";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type ObserveFlags, observeZooKeeper } from "./observe.ts";
@@ -11,7 +11,9 @@ async function observed(wanted: (directory: string) => Partial<ObserveFlags>, li
   const directory = testDirectory();
   mkdirSync(join(directory, "theirs"));
   const config = join(directory, "zoo.cfg");
-  writeFileSync(config, [`dataDir=${directory}/theirs`, `dataLogDir=${directory}/logs`, ...lines].join("\n"));
+  // In zoo.cfg, a backslash begins an escape.
+  const base = directory.replaceAll(sep, "/");
+  writeFileSync(config, [`dataDir=${base}/theirs`, `dataLogDir=${base}/logs`, ...lines].join("\n"));
   const written = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   onTestFinished(() => written.mockRestore());
   const code = await observeZooKeeper({
@@ -36,13 +38,18 @@ describe("rookery takeover observe", () => {
     },
   );
 
-  it("the observer refuses ZooKeeper's directories under any name, and a directory with other files", async () => {
+  it("the observer refuses a link to ZooKeeper's directory", async ({ skip }) => {
+    skip(process.platform === "win32", "Windows lets no ordinary user create a symbolic link");
     const linked = (directory: string) => {
       symlinkSync(join(directory, "theirs"), join(directory, "link"));
-      return "link/below";
+      return { dataDir: join(directory, "link/below") };
     };
-    for (const name of [() => "theirs", () => "logs/below", linked]) {
-      const refused = await observed((directory) => ({ dataDir: join(directory, name(directory)) }));
+    expect(await observed(linked)).toEqual({ code: 3, output: expect.stringContaining("It is ZooKeeper's") });
+  });
+
+  it("the observer refuses ZooKeeper's directories, and a directory with other files", async () => {
+    for (const name of ["theirs", "logs/below"]) {
+      const refused = await observed((directory) => ({ dataDir: join(directory, name) }));
       expect(refused).toEqual({ code: 3, output: expect.stringContaining("It is ZooKeeper's") });
     }
     expect(await observed((dataDir) => ({ dataDir }))).toEqual({

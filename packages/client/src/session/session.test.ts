@@ -60,10 +60,11 @@ describe("names", () => {
   });
 
   it("the error names both failures when both addresses of a name are unreachable", async () => {
-    const environment: Environment = { ...realEnvironment, resolve: async () => ["127.0.0.1", "127.0.0.2"] };
+    // On macOS, these are the only loopback addresses.
+    const environment: Environment = { ...realEnvironment, resolve: async () => ["127.0.0.1", "::1"] };
     const error = await errorAfterOneRound("zk.example:1", {}, environment);
     expect(String(error)).toMatch(/127\.0\.0\.1:1/);
-    expect(String(error)).toMatch(/127\.0\.0\.2:1/);
+    expect(String(error)).toMatch(/::1:1/);
   });
 });
 

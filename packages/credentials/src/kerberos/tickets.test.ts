@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { SaslError } from "../logins/exchange.ts";
 import { REAL_FILES } from "../logins/files.ts";
@@ -200,7 +200,7 @@ describe("krb5.conf", () => {
       "kdc=two:750 # new",
       "}",
     ];
-    const conf = readKrb5Conf(`${directory}/absent:${file("main.conf", lines.join("\r\n"))}`, REAL_FILES);
+    const conf = readKrb5Conf(`${directory}/absent${delimiter}${file("main.conf", lines.join("\r\n"))}`, REAL_FILES);
     expect(conf.get("realms R kdc")).toEqual(["one", "two:750"]);
   });
 

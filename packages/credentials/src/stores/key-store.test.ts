@@ -35,7 +35,8 @@ const CONTENT: Readonly<Record<string, readonly [keys: string, trusted: number]>
 describe("a key store", () => {
   it("every test store is listed, as readable or with the reason why not", () => {
     const others = ["enc-pbe-md5-des.pem", "openssl-empty.p12", "two.jks"];
-    expect([...Object.keys(CONTENT), ...others].sort()).toEqual(readdirSync(directory).sort());
+    const stores = readdirSync(directory).filter((name) => !name.startsWith("."));
+    expect([...Object.keys(CONTENT), ...others].sort()).toEqual(stores.sort());
   });
 
   it.each(Object.entries(CONTENT))(

@@ -232,6 +232,8 @@ describe("the metrics", () => {
     for (const [options, play] of Object.values(SCENES)) await play(new Watched(await Cluster.start(options), moved));
     const still = [...moved].flatMap(([name, hasMoved]) => (hasMoved ? [] : name));
     const expected = [...ZERO, ...Object.values(MOVED_ELSEWHERE).flat()];
+    // Only Linux has /proc, where these are counted.
+    if (process.platform !== "linux") expected.push("open_file_descriptor_count", "max_file_descriptor_count");
     expect(still.filter((name) => !expected.includes(name))).toEqual([]);
     expect(ZERO.filter((name) => moved.get(name))).toEqual([]);
     for (const [file, names] of Object.entries(MOVED_ELSEWHERE)) {

@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
-import { renameSync, symlinkSync, writeFileSync } from "node:fs";
+import { copyFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { connect as connectPlain, type Socket } from "node:net";
 import { type ConnectionOptions, connect } from "node:tls";
 import {
@@ -174,7 +174,8 @@ describe("TLS for clients", () => {
     const leaver = connectPlain(server.port);
     await new Promise((resolve) => leaver.write(Buffer.from("16030102000100", "hex"), resolve));
     // A connection that is reset before its thread has it is not logged. One of these comes after it on that thread.
-    const later = Array.from({ length: 2 * ioThreads }, () => RawClient.open(server.server.address.port));
+    // On Windows, a reset also discards the bytes that the server has not read yet.
+    const later = Array.from({ length: 2 * ioThreads + 1 }, () => RawClient.open(server.server.address.port));
     const clients = await Promise.all(later);
     leaver.resetAndDestroy();
     for (const one of clients) one.drop();
@@ -223,7 +224,9 @@ describe("TLS for clients", () => {
     const name = (commonName: string) => certificates.issue({ commonName, hosts: ["127.0.0.1"] });
     const link = `${certificates.directory}/link.pem`;
     const pointTo = (target: string) => {
-      symlinkSync(target, `${link}.new`);
+      // Windows lets no ordinary user create a symbolic link, so the file itself is replaced there.
+      if (process.platform === "win32") copyFileSync(target, `${link}.new`);
+      else symlinkSync(target, `${link}.new`);
       renameSync(`${link}.new`, link);
     };
     pointTo(certificates.store("first.pem", name("first")));
@@ -247,7 +250,7 @@ describe("TLS for clients", () => {
     );
     expect(await answerTo(before.socket, "ruok")).toBe("imok");
     writeFileSync(`${certificates.directory}/bad.pem`, "not a certificate");
-    pointTo("bad.pem");
+    pointTo(`${certificates.directory}/bad.pem`);
     await server.logs(/stay in use.*link.pem cannot be used/);
     expect(await ask(server.port, client)).toBe("imok");
   });

@@ -18,6 +18,7 @@ async function pair(): Promise<{ readonly own: Socket; readonly other: Socket }>
   return { own, other };
 }
 
+// On Windows, a socket has no file descriptor.
 describe.skipIf(process.platform === "win32")("writeAtOnce", () => {
   it("writeAtOnce takes what the kernel has space for, and leaves the rest to the socket", async () => {
     const { own, other } = await pair();
@@ -50,8 +51,11 @@ describe("SocketOutput", () => {
     const output: SocketOutput = new SocketOutput(own, () => own.end(String(output.pendingBytes)));
     for (const part of parts.slice(0, 30)) output.add(part);
     output.flush();
+    // Windows takes a write of any size while its buffer has space, so only the next one waits.
+    for (const part of parts.slice(30, 32)) output.add(part);
+    output.flush();
     expect(output.pendingBytes).toBeGreaterThan(0);
-    for (const part of parts.slice(30)) output.add(part);
+    for (const part of parts.slice(32)) output.add(part);
     expect((await buffer(other)).equals(Buffer.concat([...parts, Buffer.from("0")]))).toBe(true);
   });
 

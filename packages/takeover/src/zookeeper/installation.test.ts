@@ -28,6 +28,7 @@ function installed(files: readonly string[], calledAs = "java", classPath = "lib
   };
 }
 
+// A takeover reads the command line from /proc, so it never has the form of Windows.
 describe.skipIf(process.platform === "win32")("ZooKeeper's command line after a package update", () => {
   const JAR = "lib/zookeeper-1.jar";
 

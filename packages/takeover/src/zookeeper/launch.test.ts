@@ -1,3 +1,4 @@
+import { resolve } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { Launch } from "../agent/stage-file.ts";
 import { capacityOf, configPathOf, MAIN_CLASSES, testLoadConfigOf, testLoadLaunchOf, withFlags } from "./launch.ts";
@@ -59,7 +60,7 @@ describe("a test load", () => {
 
   it("a test load keeps the JVM's flags, and names no file or port of the real server", () => {
     expect([configPathOf(launchOf([])), configPathOf(launchOf([], {}, ["2181", "/data"]))]).toEqual([
-      "/opt/conf/zoo.cfg",
+      resolve("/opt/conf/zoo.cfg"),
       undefined,
     ]);
     const { command } = testLoadLaunchOf(launchOf(["-Xmx1g"], {}, ["2181", "/data"]), "/trial/zoo.cfg");
