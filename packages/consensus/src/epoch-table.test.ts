@@ -118,3 +118,8 @@ describe("the epoch table (D7, §7.2)", () => {
     });
   });
 });
+
+it("a row does not keep the buffer in which its entry arrived", () => {
+  const { members } = rowOf({ epoch: 1, index: 1, payload: Buffer.alloc(65_536, 7).subarray(100, 103) });
+  expect([members, members?.buffer.byteLength]).toEqual([Uint8Array.of(7, 7), 2]);
+});

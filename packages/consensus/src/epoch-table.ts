@@ -79,6 +79,6 @@ export function rowOf(entry: {
 }): EpochRow {
   const { epoch, index, payload } = entry;
   const row = { epoch, leader: payload[0] ?? 0, startIndex: index };
-  // A copy, since the payload may be a view of a much longer message.
-  return payload.length > 1 ? { ...row, members: payload.slice(1) } : row;
+  // A copy, since the payload may be a view of a much longer message. The `slice` of a Buffer would be a view too.
+  return payload.length > 1 ? { ...row, members: new Uint8Array(payload.subarray(1)) } : row;
 }

@@ -28,6 +28,12 @@ export function keyOf(text: string): string {
   return text.length <= HASHED_CHARS_MAX ? text : longKey(text);
 }
 
+/** A string with memory of its own. The way through UTF-8 is quicker, but replaces half a surrogate pair. */
+export function copyOf(text: string): string {
+  const copy = Buffer.from(text).toString();
+  return copy === text ? copy : structuredClone(text);
+}
+
 /** The key begins with half a surrogate pair. No text from a client holds one, so the two cannot be equal. */
 function longKey(text: string): string {
   return `\ud800${createHash("sha256").update(text).digest("base64")}`;

@@ -3,7 +3,7 @@ import { ProtocolError } from "../client/protocol-error.ts";
 import { decodePeerFrame, PEER_HEAD_BYTES, type WireMessage } from "./peer-codec.ts";
 
 const NOTHING = Buffer.alloc(0);
-/** The initial buffer size for a frame that arrives in parts. Small frames fit into it without growing. */
+/** The initial buffer size for a frame that arrives in parts, unless the frame is shorter. */
 const FIRST_BYTES = 4096;
 /**
  * The buffer's growth factor. It is large because each outgrown buffer is garbage, and 64 MB of that cause a full GC.
@@ -72,18 +72,17 @@ export class PeerFrameSplitter {
     const frameBytes = this.frameBytes(this.held, 0);
     const next = Math.min(chunk.length, taken + frameBytes - this.heldBytes);
     this.keep(chunk, taken, next, frameBytes);
-    if (this.heldBytes === frameBytes) {
-      this.held = this.held.subarray(0, frameBytes);
-      this.heldBytes = 0;
-    }
+    if (this.heldBytes === frameBytes) this.heldBytes = 0;
     return next;
   }
 
-  /** @param bytesMax - The frame's length, which caps the buffer's growth. */
+  /**
+   * @param bytesMax - The frame's length, which caps the buffer. An entry in the log's tail keeps all of that buffer.
+   */
   private keep(chunk: Buffer, start: number, end: number, bytesMax: number): void {
     const bytes = this.heldBytes + end - start;
     if (bytes > this.held.length) {
-      const larger = Buffer.allocUnsafeSlow(Math.max(bytes, Math.min(bytesMax, bytes * GROWTH), FIRST_BYTES));
+      const larger = Buffer.allocUnsafeSlow(Math.min(bytesMax, Math.max(bytes * GROWTH, FIRST_BYTES)));
       this.held.copy(larger, 0, 0, this.heldBytes);
       this.held = larger;
     }

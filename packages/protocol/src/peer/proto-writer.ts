@@ -2,6 +2,9 @@
  * Writes protobuf fields from back to front. So when a length must be written, the bytes that it counts are
  * already there. Messages are allocated from shared slabs.
  *
+ * A message keeps its whole slab alive, so only messages that live equally long share one. Frames are sent and dropped,
+ * while transactions stay in the log's tail, on a quiet leader for days. Among heartbeats, each would keep a slab.
+ *
  * Only one message is written at a time: call `begin`, write its fields from the last to the first, then call `take`.
  */
 
@@ -28,10 +31,45 @@ let parked: Buffer | undefined;
 let references: { readonly behind: number; readonly value: Uint8Array }[] = [];
 let referredBytes = 0;
 
-/** Begins a message. A message that was begun and not taken is dropped. */
+/** Whether `slab` is the one for transactions, or the one for frames. The other waits in `otherSlab`. */
+let isForTransactions = false;
+let otherSlab: Buffer = NOTHING;
+let otherAt = 0;
+
+/** Begins a frame, or a part of one. A message that was begun and not taken is dropped. */
 export function begin(): void {
+  if (isForTransactions) swapSlabs();
+  beginMessage();
+}
+
+/** Like {@link begin}, for a transaction. */
+export function beginTransaction(): void {
+  if (!isForTransactions) swapSlabs();
+  beginMessage();
+}
+
+function beginMessage(): void {
   end = at;
   if (referredBytes > 0) dropReferences();
+}
+
+function swapSlabs(): void {
+  unpark();
+  const leftSlab = slab;
+  const leftAt = at;
+  slab = otherSlab;
+  at = otherAt;
+  otherSlab = leftSlab;
+  otherAt = leftAt;
+  isForTransactions = !isForTransactions;
+}
+
+/** Returns to the shared slab. Later messages must not keep a large message's buffer alive. */
+function unpark(): void {
+  if (parked === undefined) return;
+  slab = parked;
+  at = slab.length;
+  parked = undefined;
 }
 
 function dropReferences(): void {
@@ -74,12 +112,7 @@ export function refer(value: Uint8Array): void {
  */
 export function take(): Buffer {
   const message = slab.subarray(at, end);
-  if (parked !== undefined) {
-    // Later messages must not keep a large message's buffer alive.
-    slab = parked;
-    at = slab.length;
-    parked = undefined;
-  }
+  unpark();
   return message;
 }
 

@@ -8,7 +8,7 @@
  */
 import type { rookery } from "./gen/transaction.js";
 import {
-  begin,
+  beginTransaction,
   bool,
   bytes,
   bytesHead,
@@ -26,10 +26,11 @@ import {
 } from "./proto-writer.ts";
 
 /**
- * The bytes of the message, in memory that is never written again. They may share a slab of 64 KiB with other messages.
+ * The bytes of the message, in memory that is never written again. They may share a slab of 64 KiB with other
+ * transactions.
  */
 export function writeTransaction(message: rookery.Transaction.$Shape): Uint8Array {
-  begin();
+  beginTransaction();
   transaction(message);
   return take();
 }
@@ -39,7 +40,7 @@ export function writeSetData(
   { sessionHigh, sessionLow, xid, timeMs }: Record<"sessionHigh" | "sessionLow" | "xid" | "timeMs", number>,
   change: SetData,
 ): Uint8Array {
-  begin();
+  beginTransaction();
   setData(change, 7);
   if (timeMs !== 0) {
     safe(timeMs);

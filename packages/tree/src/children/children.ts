@@ -6,9 +6,15 @@ import type { StateReader } from "@rookery/storage";
 import type { ZnodeCache } from "../store/cache.ts";
 import type { Commits } from "../store/commits.ts";
 import { childRange, isHashed, nameInKey, TABLE } from "../store/schema.ts";
-import { TextMap, TextSet } from "../text-keys.ts";
+import { copyOf, TextMap, TextSet } from "../text-keys.ts";
 import { longNameOf, type Znode } from "../znode.ts";
 import type { Listings } from "./listings.ts";
+
+/**
+ * A child's name is a substring of its path, and keeps all of it, which the bounds of the lists do not count. Up to
+ * this length of the parent's path, that wastes too little to be worth a copy for each write.
+ */
+const SHARED_PATH_CHARS_MAX = 128;
 
 export class Children {
   private readonly store: StateReader;
@@ -93,7 +99,8 @@ export class Children {
    * A child of `parent` has been created or deleted.
    * @param isRow - The store has the change already.
    */
-  onChanged(parent: Znode, name: string, exists: boolean, isRow: boolean): void {
+  onChanged(parent: Znode, nameInPath: string, exists: boolean, isRow: boolean): void {
+    const name = parent.path.length > SHARED_PATH_CHARS_MAX ? copyOf(nameInPath) : nameInPath;
     const by = exists ? 1 : -1;
     if (parent.children !== undefined) {
       if (exists) parent.children.add(name);

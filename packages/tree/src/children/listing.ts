@@ -173,7 +173,7 @@ export class Listing {
         count++;
       });
     }
-    if (count > 0) this.chunks.push({ from, names: out.take(), count });
+    if (count > 0) this.chunks.push({ from: new Uint8Array(from), names: takeExact(out), count });
     return next;
   }
 
@@ -195,7 +195,7 @@ export class Listing {
       names.push(chunk.names);
       count += chunk.count;
     }
-    names.push(added.take());
+    names.push(takeExact(added));
     this.listed = { count, names };
     return this.listed;
   }
@@ -223,6 +223,11 @@ export class Listing {
       out.string(name);
       chunk.count++;
     }
-    chunk.names = out.take();
+    chunk.names = takeExact(out);
   }
+}
+
+/** The written bytes in memory of their own. A view would keep the writer's slab, which the cache does not count. */
+function takeExact(out: JuteWriter): Buffer {
+  return Buffer.from(new Uint8Array(out.take()).buffer);
 }

@@ -16,7 +16,7 @@
 import type { LogPosition, StateReader } from "@rookery/storage";
 import type { AclList } from "../acl.ts";
 import { FETCH_BYTES, STALL_BYTES, STALL_MS } from "../steps.ts";
-import { keyOf, LargeMap } from "../text-keys.ts";
+import { copyOf, keyOf, LargeMap } from "../text-keys.ts";
 import { decodeRecord, Znode } from "../znode.ts";
 import type { AclRegister } from "./acl-register.ts";
 import { RecentUses } from "./recent-uses.ts";
@@ -374,12 +374,6 @@ export class ZnodeCache {
 
 function objectCostOf(node: Znode): number {
   return ZNODE_COST + 2 * node.path.length;
-}
-
-/** A string with memory of its own. The way through UTF-8 is quicker, but replaces half a surrogate pair. */
-function copyOf(text: string): string {
-  const copy = Buffer.from(text).toString();
-  return copy === text ? copy : structuredClone(text);
 }
 
 /** False if the parent shows that it has no such child. */

@@ -102,3 +102,30 @@ it("the tree keeps no ACL of a multi that failed", async () => {
   expect((await retainedBytes()) - before).toBeLessThan(4 * MIB);
   expect(member.tree.find("/0")).toBeUndefined();
 });
+
+it("a list that was read from the store keeps only the bytes of its names", async () => {
+  const member = await storing(["/a", "/a/first", "/a/second"]);
+  const keptBytes = () => {
+    const steps = member.tree.listing(member.tree.find("/a") as Znode);
+    let step = steps.next();
+    while (step.done !== true) step = steps.next();
+    return step.value?.names.map(({ buffer }) => buffer.byteLength);
+  };
+  expect(keptBytes()).toEqual([19, 0]);
+  member.do({ op: "delete", path: "/a/first" });
+  member.do({ op: "create", path: "/a/third" });
+  expect(keptBytes()).toEqual([10, 9]);
+});
+
+it("the names of a znode's children do not keep their long paths", async () => {
+  const parent = "/".padEnd(100_000, "x");
+  const member = await storing([parent, `${parent}/first`]);
+  const names = member.tree.childrenOf(member.tree.find(parent) as Znode);
+  // The test's log holds the paths too, in buffers.
+  const heapBytes = () => retainedBytes().then(() => process.memoryUsage().heapUsed);
+  const before = await heapBytes();
+  for (let n = 0; n < 100; n++) member.do({ op: "create", path: `${parent}/a-name-of-some-length-${n}` });
+  await member.commit();
+  expect((await heapBytes()) - before).toBeLessThan(4 * MIB);
+  expect(names.size).toBe(101);
+});
