@@ -29,7 +29,7 @@ export type Kind = (typeof KIND)[keyof typeof KIND];
  * applied.
  */
 export class Speculation {
-  /** The preparer that wrote this. For any other preparer, nothing in here is true. */
+  /** The token of the preparer that wrote this. For any other preparer, nothing in here is true. */
   by: unknown;
   index = 0;
   exists = false;

@@ -105,6 +105,8 @@ export class Preparer {
   private readonly tree: Tree;
   private readonly config: PrepareConfig;
   private readonly onQuota: OnQuota;
+  /** Marks this preparer's speculations. Cached znodes outlive a leader's term, so they must not refer to its state. */
+  private readonly token = Symbol("preparer");
   /** The log index that the transaction in preparation will have. */
   private index = 0;
   /** Nothing may be decided until the entry with this index has been applied. */
@@ -590,8 +592,8 @@ export class Preparer {
       seen = new Speculation(node.acl);
       node.speculation = seen;
     }
-    if (seen.index > this.tree.applied.index && seen.by === this) return seen;
-    seen.by = this;
+    if (seen.index > this.tree.applied.index && seen.by === this.token) return seen;
+    seen.by = this.token;
     seen.index = 0;
     seen.exists = node.exists;
     seen.version = node.version;

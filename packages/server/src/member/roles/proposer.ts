@@ -277,6 +277,7 @@ export class Proposer {
   }
 
   private close(session: ServerSession, xid: number): Transaction {
+    for (const [sid, last] of this.lastSessionByServer) if (last === session) this.lastSessionByServer.delete(sid);
     this.sessions.beginClose(session);
     return this.preparer.prepareClose(
       session.id,

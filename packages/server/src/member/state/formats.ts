@@ -28,14 +28,15 @@ export class Formats {
   /** The newest format that the engine was allowed to use. It may support only earlier ones. */
   private allowed = 0;
   private readonly window = new RollbackWindow();
-  private readonly firstTree: Tree;
+  /** Held weakly: once a snapshot has replaced it, it must be freed with all its caches. */
+  private readonly firstTree = new WeakSet<Tree>();
 
   constructor(
     private readonly base: MemberContext,
     private readonly membership: Membership,
     private readonly replication: Replication,
   ) {
-    this.firstTree = base.tree;
+    this.firstTree.add(base.tree);
   }
 
   /**
@@ -96,7 +97,7 @@ export class Formats {
     this.window.follow(tree.formats?.next, runtime.monotonicMs());
     if (!this.formatsOfMembers().some((format) => format !== undefined && format < FORMAT)) return;
     // The state may be a snapshot from that server.
-    if (tree !== this.firstTree) forgetLaterRelease(this.base);
+    if (!this.firstTree.has(tree)) forgetLaterRelease(this.base);
     // mutation: interrupt-window
     this.window.interrupt();
     this.isFinishRequested = false;
