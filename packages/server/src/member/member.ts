@@ -23,6 +23,7 @@ import { Pump } from "./admission/pump.ts";
 import { Applier } from "./applier.ts";
 import { type ContextPorts, MemberContext } from "./base/context.ts";
 import { MeasuredPeers } from "./base/measured-peers.ts";
+import { NAMESPACE_SWEEP_MS, sweepNamespaces } from "./base/namespaces.ts";
 import { Pauses } from "./base/pauses.ts";
 import { Authentication } from "./clients/authentication.ts";
 import type { Sessions } from "./clients/client.ts";
@@ -123,6 +124,7 @@ export class Member {
   private pauses: Pauses | undefined;
   private timers: Timer[] = [];
   private retriedMs = 0;
+  private sweptMs = 0;
   /**
    * Cancels a recount of the digest that is under way. Its snapshot must be closed before the tree or the engine is.
    */
@@ -341,6 +343,11 @@ export class Member {
     role.forwarding?.expireRevalidations();
     this.formats.updateCore();
     base.insight.tick(nowMs);
+    if (role.serving && nowMs - this.sweptMs >= NAMESPACE_SWEEP_MS) {
+      this.sweptMs = nowMs;
+      for (const metrics of [base.insight.reads, base.insight.writes, base.stats.quotaExceeded])
+        sweepNamespaces(metrics, (path) => base.tree.read(path) !== undefined);
+    }
     base.stats.rotate(nowMs, base.options.quantileIntervalMs ?? DEFAULT_OPTIONS.quantileIntervalMs);
     this.throttle?.release();
     this.pollLimits();

@@ -8,6 +8,7 @@
 import { OpCode } from "@rookery/protocol/client";
 import type { Transaction } from "@rookery/tree";
 import { HotPaths } from "./hot-paths.ts";
+import { NAMESPACES_MAX } from "./namespaces.ts";
 import { Summary } from "./stats.ts";
 
 const SAMPLE_INTERVAL = 64;
@@ -15,8 +16,7 @@ const SAMPLE_INTERVAL = 64;
 const FULLY_SAMPLED_REQUESTS = 64;
 /** How many operations of one transaction are sampled. */
 const OPERATIONS_MAX = 256;
-/** How many top-level znodes and slow requests are kept. */
-const NAMESPACES_MAX = 256;
+/** How many slow requests are kept. */
 const SLOW_MAX = 32;
 /** A request that took less than this many milliseconds is never listed as slow. */
 const SLOW_MIN_MS = 1;
@@ -89,8 +89,10 @@ export class Insight {
 
   private changed({ path, type, data }: Changed): void {
     if (path === undefined || (type !== "create" && type !== "delete" && type !== "setData")) return;
-    this.sum(this.writes, path, path.length + (data?.length ?? 0));
-    this.count(path, "writes");
+    // The statistics keep substrings, and each of those keeps its whole string. So does a slice that is not copied.
+    const kept = path.length > PATH_BYTES_MAX ? structuredClone(path.slice(0, PATH_BYTES_MAX)) : path;
+    this.sum(this.writes, kept, path.length + (data?.length ?? 0));
+    this.count(kept, "writes");
   }
 
   private sum(sums: Map<string, Summary>, path: string, bytes: number): void {
