@@ -1,5 +1,5 @@
 /** A znode as copies and comparisons see it, whether it comes from a server or from a file. */
-import { type Acl, type Client, isCoordinationError, Permission } from "@rookery/client";
+import { type Acl, type Client, isCoordinationError, Permission, type Stat } from "@rookery/client";
 import { aclText } from "./acl-text.ts";
 import { type Quota, quotasBelow } from "./quota.ts";
 import { again, childrenOf, unlessGone, walk } from "./walk.ts";
@@ -60,8 +60,7 @@ export async function* entriesOf(zk: Client, root: string, signal: AbortSignal, 
       data: typeof data === "string" || data.isNull === true ? null : data.data,
       acl: typeof acl === "string" ? [] : acl.acl,
       isEphemeral: stat.ephemeralOwner !== 0n,
-      // Servers number sequential znodes by the count of creates. `cversion` is creates plus deletes.
-      sequence: children.some((name) => SEQUENTIAL.test(name)) ? (stat.cversion + stat.numChildren) / 2 : undefined,
+      sequence: children.some((name) => SEQUENTIAL.test(name)) ? nextSequenceOf(stat) : undefined,
       quota: quotas.get(path),
       problem,
       ...(problem === undefined &&
@@ -118,4 +117,12 @@ export function sameAcl(a: readonly Acl[], b: readonly Acl[]): boolean {
   // A duplicate ACL entry has no effect, and servers drop it when a znode is created.
   const texts = (acl: readonly Acl[]) => [...new Set(acl.map(aclText))].sort().join("\n");
   return texts(a) === texts(b);
+}
+
+/**
+ * Servers number sequential znodes by the count of creates. `cversion` is creates plus deletes, so it turns negative
+ * when only half of the numbers are used, and must be read without its sign.
+ */
+export function nextSequenceOf({ cversion, numChildren }: Pick<Stat, "cversion" | "numChildren">): number {
+  return (cversion + numChildren) >>> 1;
 }

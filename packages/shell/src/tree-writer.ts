@@ -12,7 +12,7 @@ import {
 } from "@rookery/client";
 import { Failure, failureOf } from "./failure.ts";
 import { deleteQuota, type Quota, replaceQuota, sameQuota } from "./quota.ts";
-import { allowsAnyone, type Entry, sameAcl, sameData } from "./tree-entry.ts";
+import { allowsAnyone, type Entry, nextSequenceOf, sameAcl, sameData } from "./tree-entry.ts";
 import type { Pair } from "./tree-join.ts";
 import { again, childPath, isBelow } from "./walk.ts";
 
@@ -246,7 +246,7 @@ export class TreeWriter {
     try {
       for (;;) {
         const stat = await again(signal, () => zk.exists(at, { signal }));
-        const missing = stat === undefined ? 0 : sequence - (stat.cversion + stat.numChildren) / 2;
+        const missing = stat === undefined ? 0 : sequence - nextSequenceOf(stat);
         if (missing <= 0) return;
         if (missing > SEQUENCE_GAP_MAX) throw new Failure(`that is ${missing} more than it has had`);
         const transaction = zk.transaction();

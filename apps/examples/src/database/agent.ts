@@ -226,7 +226,7 @@ class Agent {
     const path = pathsBelow(this.root).state;
     const transaction = this.client.transaction().check(lease.path);
     const data = JSON.stringify(next);
-    if (version < 0) {
+    if (version === -1) {
       await transaction.create(path, data).commit({ signal });
       return 0;
     }

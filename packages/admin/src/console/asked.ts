@@ -34,6 +34,12 @@ export function wholeIn(fields: Fields, name: string, min: number, max: number):
   return value as number;
 }
 
+/** A version that the visitor saw. It is negative after 2³¹ changes, but never −1, which would match any version. */
+export function versionIn(fields: Fields, name: string): number {
+  if (fields[name] === -1) throw invalidField(`${name} must be a version that the znode has had, not -1.`);
+  return wholeIn(fields, name, -(2 ** 31), 2 ** 31 - 1);
+}
+
 export function oneOf<T extends string>(fields: Fields, name: string, allowed: readonly T[]): T {
   const value = fields[name] as T;
   if (!allowed.includes(value)) throw invalidField(`${name} must be one of ${allowed.join(", ")}.`);

@@ -80,6 +80,19 @@ describe("the console's API", () => {
     expect((await client.get("/a")).data.toString()).toBe("2");
   });
 
+  it("a version that has wrapped is compared like any other, and −1 cannot skip the comparison", async () => {
+    const running = await run();
+    await (await running.connect()).create("/a", "1");
+    const cookie = await loggedIn(running);
+    for (const route of ["set", "delete", "acl"]) {
+      const statusWith = async (version: number) => {
+        const change = { path: "/a", version, aversion: version, data: text("2"), acl: ANN_ONLY };
+        return (await post(running, route, change, cookie)).status;
+      };
+      expect([await statusWith(-(2 ** 31)), await statusWith(-1)]).toEqual([409, 400]);
+    }
+  });
+
   it("a visitor sees only what the ACL allows", async () => {
     const running = await run();
     const client = await running.connect();

@@ -18,7 +18,7 @@ import {
   type ZnodeData,
   type ZnodeRow,
 } from "./api.ts";
-import { aclIn, bytesOf, dataIn, fieldsOf, oneOf, pathIn, wholeIn } from "./asked.ts";
+import { aclIn, bytesOf, dataIn, fieldsOf, oneOf, pathIn, versionIn, wholeIn } from "./asked.ts";
 import { meaningOf } from "./line.ts";
 import type { DemandOperator } from "./operator.ts";
 import { Refused } from "./refusal.ts";
@@ -32,7 +32,6 @@ const UNKNOWN_VISITOR: Identities = [
   { scheme: "ip", id: "::" },
 ];
 const PAGE_MAX = 500;
-const INT32_MAX = 0x7fff_ffff;
 const TTL_MS_MAX = 0xff_ffff_ffff;
 
 export interface TreeVisit {
@@ -134,7 +133,7 @@ export async function znode(visit: TreeVisit, path: string): Promise<ZnodeAnswer
 export async function set(visit: TreeVisit, body: unknown): Promise<ChangedAnswer> {
   const fields = fieldsOf(body);
   const path = pathIn(fields);
-  const version = wholeIn(fields, "version", 0, INT32_MAX);
+  const version = versionIn(fields, "version");
   const data = dataIn(fields);
   allowChange(visit, path, "write");
   const client = await visit.client();
@@ -158,7 +157,7 @@ export async function create(visit: TreeVisit, body: unknown): Promise<ChangedAn
 export async function remove(visit: TreeVisit, body: unknown): Promise<ChangedAnswer> {
   const fields = fieldsOf(body);
   const path = pathIn(fields);
-  const version = wholeIn(fields, "version", 0, INT32_MAX);
+  const version = versionIn(fields, "version");
   allowChange(visit, parentOf(path), "delete");
   const client = await visit.client();
   await orConflict(visit, client, path, () => client.delete(path, { version }));
@@ -168,7 +167,7 @@ export async function remove(visit: TreeVisit, body: unknown): Promise<ChangedAn
 export async function setAcl(visit: TreeVisit, body: unknown): Promise<ChangedAnswer> {
   const fields = fieldsOf(body);
   const path = pathIn(fields);
-  const version = wholeIn(fields, "aversion", 0, INT32_MAX);
+  const version = versionIn(fields, "aversion");
   const acl = aclIn(fields);
   allowChange(visit, path, "admin");
   // The root's ACL defines who is an operator, so an unverified visitor must not become one by changing it.

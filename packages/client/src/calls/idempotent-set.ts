@@ -27,10 +27,15 @@ export function setIdempotent(
       if (!isCoordinationError(error, "BAD_VERSION")) throw error;
       const found = await client.get(path, limits);
       const isSame = data === null ? found.isNull === true : found.isNull !== true && found.data.equals(data);
-      if (found.stat.version === ((version + 1) | 0) && isSame) return found.stat;
+      if (isNext(found.stat.version, version) && isSame) return found.stat;
       throw error;
     }
   };
   const sessionId = () => client.sessionId;
   return repeat(act, { ...UNTIL_DONE, operation: "setData", path, isIdempotent: true, limits, sessionId });
+}
+
+/** Versions wrap at 32 bits. Rookery and newer ZooKeeper servers skip −1, and older ones do not. */
+function isNext(version: number, before: number): boolean {
+  return version === ((before + 1) | 0) || (before === -2 && version === 0);
 }

@@ -26,6 +26,7 @@ import { notify, reportProblem } from "../support/notify.ts";
 import type { AnyTransaction } from "../support/once.ts";
 import { backoffMs, Recovery } from "../support/recovery.ts";
 import { addUnchanged, creationsBelow, isChanged, isUnguarded } from "../support/same-node.ts";
+import { VERSION_MIN } from "../support/versions.ts";
 import { abortable, about, follow, limit, WAIT_RULES, type WaitOptions, within } from "../support/waiting.ts";
 import { RefusedChanges } from "./refused-changes.ts";
 import type { Setting } from "./settings.ts";
@@ -99,7 +100,7 @@ const TRIES = 20;
 
 const CONFIG_RULES: OptionRules<ConfigOptions<ConfigSchema>> = { schema: rules.required(rules.object) };
 const SETTING = withMethods("a setting, such as setting.number()", "parse", "format");
-const VERSION = rules.either(rules.integer(-1), rules.oneOf("absent"));
+const VERSION = rules.either(rules.integer(VERSION_MIN), rules.oneOf("absent"));
 const SET_RULES: OptionRules<SetOptions> = { ...WAIT_RULES, version: VERSION };
 const SET_ALL_RULES: OptionRules<SetAllOptions<ConfigSchema>> = { ...WAIT_RULES, versions: rules.object };
 

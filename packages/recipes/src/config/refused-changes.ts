@@ -5,7 +5,9 @@
  * A znode shows the zxid of its last write only, and a deleted one shows none. Where a read has skipped writes, all
  * zxids since the read before count, so that a value waits rather than shows half of a transaction.
  */
+
 import type { Stat } from "@rookery/client";
+import { nextVersion } from "../support/versions.ts";
 
 type Version = Pick<Stat, "czxid" | "mzxid" | "pzxid" | "version" | "cversion">;
 
@@ -36,7 +38,8 @@ export class RefusedChanges {
   onRead(parent: Version | undefined, values: ReadonlyMap<string, Version | undefined>): void {
     const from = this.newest + 1n;
     const to = parent?.pzxid ?? from;
-    const isOnlyChildChange = parent?.czxid === this.parent?.czxid && parent?.cversion === next(this.parent?.cversion);
+    const isOnlyChildChange =
+      parent?.czxid === this.parent?.czxid && parent?.cversion === nextCversion(this.parent?.cversion);
     const childChanges = { from: isOnlyChildChange ? to : from, to };
     for (const [name, now] of values) {
       const before = this.seen.get(name);
@@ -83,11 +86,14 @@ function append(spans: readonly Span[], span: Span): Span[] {
 }
 
 function isSuccessor(before: Version | undefined, now: Version): boolean {
-  return before === undefined ? now.version === 0 : now.czxid === before.czxid && now.version === next(before.version);
+  return before === undefined
+    ? now.version === 0
+    : now.czxid === before.czxid && now.version === nextVersion(before.version);
 }
 
-function next(version: number | undefined): number {
-  return version === undefined ? Number.NaN : (version + 1) | 0;
+/** Unlike the version of the data, it does not skip −1. */
+function nextCversion(cversion: number | undefined): number {
+  return cversion === undefined ? Number.NaN : (cversion + 1) | 0;
 }
 
 function overlap(a: Span, b: Span | undefined): boolean {

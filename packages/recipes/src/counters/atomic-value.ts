@@ -18,9 +18,10 @@ import { type AnyTransaction, onceWriter } from "../support/once.ts";
 import { noteWrite } from "../support/progress.ts";
 import { runSerially } from "../support/run-serially.ts";
 import { addUnchanged, creationsBelow, isUnguarded } from "../support/same-node.ts";
+import { ABSENT, nextVersion, VERSION_MIN } from "../support/versions.ts";
 import { about, limit, type WaitOptions } from "../support/waiting.ts";
 
-/** A value and the version of its znode, which each change raises by one. */
+/** A value and the version of its znode, which each change raises by one. After 2³¹ − 1 it turns negative. */
 export interface Versioned<T> {
   readonly value: T;
   readonly version: number;
@@ -141,11 +142,11 @@ export class AtomicValue<T = Buffer> {
    * or with undefined if the znode had another version.
    */
   async trySet(value: T, version: number, options?: WaitOptions): Promise<Versioned<T> | undefined> {
-    if (!Number.isInteger(version) || version < -1)
+    if (!Number.isInteger(version) || version < VERSION_MIN)
       throw badArgument(`version is ${String(version)}: it must be that of a value read, or −1.`);
     const data = encodeWith(this.codec, value);
     return limit(about(this.client, "setting", this.path), options, (signal) =>
-      this.replace(value, data, { version }, signal),
+      this.replace(value, data, version === ABSENT ? undefined : { version }, signal),
     );
   }
 
@@ -218,7 +219,8 @@ export class AtomicValue<T = Buffer> {
     act: (current: Current | undefined) => Promise<R>,
   ): Promise<R> {
     const current = await this.readData(signal);
-    if (current === undefined || current.version >= GUARDED_VERSIONS || tries >= GUARDED_TRIES) return act(current);
+    const isYoung = current !== undefined && current.version >= 0 && current.version < GUARDED_VERSIONS;
+    if (!isYoung || tries >= GUARDED_TRIES) return act(current);
     const { client, path, parent } = this;
     // One call at a time, since each of these writes would make the others' guards fail.
     return runSerially(client, `${parent} young`, signal, async () => {
@@ -234,12 +236,14 @@ export class AtomicValue<T = Buffer> {
   private async replace(
     value: T,
     data: Buffer,
-    { version, creations }: Pick<Current, "version" | "creations"> = { version: -1 },
+    current: Pick<Current, "version" | "creations"> | undefined,
     signal: AbortSignal | undefined,
   ): Promise<Versioned<T> | undefined> {
     const { path, parent, acl } = this;
+    const { version, creations } = current ?? { version: ABSENT };
+    // Older ZooKeeper servers do give a znode the version −1, so a value that was read exists whatever its version.
     const write = (transaction: AnyTransaction) =>
-      version < 0 ? transaction.create(path, data, { acl }) : transaction.set(path, data, { version });
+      current === undefined ? transaction.create(path, data, { acl }) : transaction.set(path, data, { version });
     const writeGuarded = (transaction: AnyTransaction) =>
       write(creations === undefined ? transaction : addUnchanged(transaction, parent, creations, acl));
     let isDone: boolean;
@@ -249,7 +253,7 @@ export class AtomicValue<T = Buffer> {
       if (!isUnguarded(error)) throw error;
       isDone = await this.commit(write, signal);
     }
-    return isDone ? { value, version: version + 1 } : undefined;
+    return isDone ? { value, version: nextVersion(version) } : undefined;
   }
 
   private get parent(): string {

@@ -48,7 +48,7 @@ describe("an atomic value", () => {
     expect(await value.trySet("two", 0)).toEqual({ value: "two", version: 1 });
     expect(await value.trySet("x", 0)).toBeUndefined();
     expect(await value.get()).toEqual({ value: "two", version: 1 });
-    await expect(value.trySet("x", -2)).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
+    await expect(value.trySet("x", -(2 ** 31) - 1)).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
   });
 
   it("an atomic value is compared with the znode's data, and set only if they are equal", async () => {

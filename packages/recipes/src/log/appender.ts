@@ -201,7 +201,7 @@ export class Appender {
     const payloads = group.members.flatMap((member) => member.payloads);
     const next = head.next + payloads.length;
     const fence = first.token === undefined || first.token < head.fence ? head.fence : first.token;
-    const changed: Head = { ...head, next, fence, version: head.version + 1 };
+    const changed: Head = { ...head, next, fence };
     const transaction = client.transaction();
     transaction.set(layout.head, encodeHead(changed), { version: head.version });
     if (writer !== undefined && first.sequence !== undefined) {
@@ -219,7 +219,7 @@ export class Appender {
       transaction.create(layout.entry(position, head), payload, { acl });
     });
     const [stat] = (await transaction.commit({ signal })) as readonly unknown[] as readonly [Stat];
-    this.heads.known = { ...changed, timeMs: stat.mtimeMs };
+    this.heads.known = { ...changed, version: stat.version, timeMs: stat.mtimeMs };
     if (segmentsBegun > 0) this.options.onNewSegment();
   }
 

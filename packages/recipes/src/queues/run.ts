@@ -6,11 +6,13 @@
  * the znodes are read and the step is planned again. The version of the state fences a run whose lock another consumer
  * has taken over.
  */
+
 import { randomUUID } from "node:crypto";
 import { type CreateResult, isCoordinationError, type SessionId, type Stat, type Zxid } from "@rookery/client";
 import { pause } from "../support/bell.ts";
 import { expectedCodes, ifExists, isInterruption, retryTransient, withGrace } from "../support/calls.ts";
 import type { AnyTransaction } from "../support/once.ts";
+import { nextVersion } from "../support/versions.ts";
 import { idPathOf, isConflict, type QueueHost, type Write } from "./host.ts";
 import { encodeState, type JobState, NO_STATE, readState, type StoredState, statePath } from "./job-state.ts";
 
@@ -136,7 +138,7 @@ export class Run {
     const { stat } = (await withGrace(client, signal, (late) => all.commit({ signal: late })))[1] as CreateResult;
     this.token = stat.czxid;
     this.session = stat.ephemeralOwner;
-    const version = state === undefined || state.isStale || !this.maySetState ? 0 : state.version + 1;
+    const version = state === undefined || state.isStale || !this.maySetState ? 0 : nextVersion(state.version);
     const idPath = idPathOf(this.host, this.name);
     this.view = { lock: "ours", state: { ...next, version, isStale: false }, hasItem: true, idPath };
   }

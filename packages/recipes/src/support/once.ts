@@ -22,13 +22,14 @@ import { deleteGuaranteed } from "../support/protected-create.ts";
 import { pause } from "./bell.ts";
 import { hasEnded, isInterruption, withGrace } from "./calls.ts";
 import { checkDeadline } from "./deadline.ts";
+import { ABSENT, nextVersion } from "./versions.ts";
 import { abortable } from "./waiting.ts";
 
 export type AnyTransaction = Transaction<readonly unknown[]>;
 
 interface Mark {
   readonly path: string;
-  /** −1 before the mark is created. */
+  /** {@link ABSENT} before the mark is created. */
   version: number;
   session: SessionId | undefined;
 }
@@ -134,7 +135,7 @@ export class OnceWriter {
   /** Deletes the mark. The next call creates another. */
   retire(): void {
     const { mark } = this;
-    if (mark !== undefined && mark.version >= 0 && mark.session === this.client.sessionId) this.abandon(mark);
+    if (mark !== undefined && mark.version !== ABSENT && mark.session === this.client.sessionId) this.abandon(mark);
   }
 
   private async commitNow(
@@ -163,16 +164,19 @@ export class OnceWriter {
         const mark = this.mark as Mark;
         if (error instanceof TransactionError) {
           if (error.index > 0) throw error;
-          if (sentIn !== undefined && isCoordinationError(error, mark.version < 0 ? "NODE_EXISTS" : "BAD_VERSION")) {
+          if (
+            sentIn !== undefined &&
+            isCoordinationError(error, mark.version === ABSENT ? "NODE_EXISTS" : "BAD_VERSION")
+          ) {
             this.moved(mark);
             return;
           }
           if (!isCoordinationError(error, "NO_NODE", "BAD_VERSION", "NODE_EXISTS")) throw error;
           // Somebody deleted or changed this session's own mark, or the directory does not exist yet.
           this.mark = undefined;
-          if (mark.version >= 0 && sentIn !== undefined) throw expired("the mark of this session has gone");
+          if (mark.version !== ABSENT && sentIn !== undefined) throw expired("the mark of this session has gone");
           sentIn = undefined;
-          isDirectoryNew = mark.version < 0;
+          isDirectoryNew = mark.version === ABSENT;
           if (isDirectoryNew) await this.ensureParent(signal);
         } else if (isInterruption(error) && error !== signal?.reason) {
           if (isCoordinationError(error, "SESSION_EXPIRED")) {
@@ -193,19 +197,19 @@ export class OnceWriter {
 
   private begin(mark: Mark): AnyTransaction {
     const transaction: AnyTransaction = this.client.transaction();
-    if (mark.version < 0) return transaction.create(mark.path, undefined, { mode: "ephemeral", acl: this.acl });
+    if (mark.version === ABSENT) return transaction.create(mark.path, undefined, { mode: "ephemeral", acl: this.acl });
     return transaction.set(mark.path, "", { version: mark.version });
   }
 
   private currentMark(): Mark {
     const { mark, client } = this;
     if (mark !== undefined && (mark.session === undefined || mark.session === client.sessionId)) return mark;
-    this.mark = { path: `${this.directory}/${randomUUID()}-mark`, version: -1, session: undefined };
+    this.mark = { path: `${this.directory}/${randomUUID()}-mark`, version: ABSENT, session: undefined };
     return this.mark;
   }
 
   private moved(mark: Mark): void {
-    mark.version++;
+    mark.version = nextVersion(mark.version);
     mark.session = this.client.sessionId;
   }
 

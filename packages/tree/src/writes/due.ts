@@ -6,7 +6,7 @@ import { KIND, type Znode } from "../znode.ts";
 export function dueOf(node: Znode): number {
   if (node.kind === KIND.container) {
     if (node.numChildren !== 0) return 0;
-    return node.storedCversion > 0 ? 1 : NEVER_USED + node.mtimeMs;
+    return hasHadChildren(node) ? 1 : NEVER_USED + node.mtimeMs;
   }
   if (node.kind === KIND.ttl) return node.numChildren !== 0 ? 0 : node.mtimeMs + node.ttlMs;
   return 0;
@@ -17,6 +17,11 @@ export function isCollectable(node: Znode, nowMs: number, containerNeverUsedMs: 
   // mutation: ttl-elapsed
   if (node.kind === KIND.ttl) return nowMs - node.mtimeMs > node.ttlMs;
   if (node.kind !== KIND.container) return false;
-  if (node.storedCversion > 0) return true;
+  if (hasHadChildren(node)) return true;
   return containerNeverUsedMs > 0 && nowMs - node.mtimeMs > containerNeverUsedMs;
+}
+
+/** The count of creates turns negative after 2³¹ of them. */
+function hasHadChildren(node: Znode): boolean {
+  return node.storedCversion !== 0;
 }
