@@ -1204,12 +1204,21 @@ importers:
 
   tools/torture:
     dependencies:
+      '@rookery/client':
+        specifier: workspace:^
+        version: link:../../packages/client
       '@rookery/protocol':
         specifier: workspace:^
         version: link:../../packages/protocol
+      '@rookery/recipes':
+        specifier: workspace:^
+        version: link:../../packages/recipes
       '@rookery/storage-sqlite':
         specifier: workspace:^
         version: link:../../packages/storage-sqlite
+      '@rookery/zookeeper-files':
+        specifier: workspace:^
+        version: link:../../packages/zookeeper-files
     devDependencies:
       '@rookery/testkit':
         specifier: workspace:^

@@ -1,7 +1,12 @@
 import { defineConfig } from "tsup";
 
 export default defineConfig({
-  entry: { main: "src/main.ts", "large-tree": "src/large-tree/main.ts" },
+  entry: {
+    main: "src/main.ts",
+    "large-tree": "src/large-tree/main.ts",
+    age: "src/age/main.ts",
+    "age-application": "src/age/application.ts",
+  },
   format: "esm",
   target: "es2022",
   sourcemap: true,

@@ -50,7 +50,7 @@ async function visit({ port }: TestServer): Promise<RawClient> {
   return client;
 }
 
-it("past roles are collected, while the znodes that they wrote and their clients stay", async () => {
+it("past roles are collected, while the znodes that they have seen stay in the cache", async () => {
   const cluster = await Cluster.start();
   for (let term = 0; term < 4; term++) {
     const { leader } = cluster;
@@ -59,6 +59,10 @@ it("past roles are collected, while the znodes that they wrote and their clients
       const writes = [requests.create(1, path), requests.set(2, path, "x")];
       expect(await cluster.ask(await cluster.open(sid), ...writes)).toEqual([`1: ${path}`, "2: ok"]);
     }
+    // A commit clears what the leader has noted on a znode, and none follows a refused write.
+    await cluster.rows(leader);
+    const again = requests.create(1, `/${term}-${leader}`);
+    expect(await cluster.ask(await cluster.open(leader), again)).toEqual(["1: error -110"]);
     cluster.isolate(leader);
     await cluster.until(() => ![0, leader].includes(cluster.leader));
     cluster.heal();

@@ -84,6 +84,8 @@ export class PeerLinks extends Links<Control> {
   private readonly bulks = new Map<Link<Control>, "opening" | "alive">();
   private readonly count: number;
   private readonly codec: boolean;
+  /** Each frame arrives in memory of its own, as from a socket. That only matters to a test that measures memory. */
+  copiesFrames = false;
 
   /** @param codec - Messages pass as bytes. */
   constructor(dice: Dice, count: number, rates: Rates, codec: boolean, around: Surroundings) {
@@ -178,11 +180,16 @@ export class PeerLinks extends Links<Control> {
     super.break(link);
   }
 
+  private frameOf(message: PeerMessage): Buffer {
+    const frame = encodePeerMessage(message);
+    return this.copiesFrames ? Buffer.from(new Uint8Array(frame).buffer) : frame;
+  }
+
   private send(from: number, to: number, message: PeerMessage): void {
     if (from === to || to < 1 || to > this.count) return;
     const link = this.link(from, to);
     const lane = this.lane(from, to);
-    const what = this.codec ? encodePeerMessage(message) : message;
+    const what = this.codec ? this.frameOf(message) : message;
     if (!isBulk(message)) {
       // The sender may not know yet that its connection is gone, or it never had a connection.
       if (link.alive && this.lane(to, from).up) this.carry(lane, what);

@@ -74,12 +74,15 @@ const CHART = sources("packaging/helm/", "packaging/kubernetes/");
 const SIMULATOR = sources("tools/simulator/src/", "tools/stage/");
 const MUTATIONS = sources("tools/simulator/mutations.txt", "tools/simulator/src/mutat");
 const TORTURE = sources("tools/torture/");
+const AGEING = sources("tools/torture/src/age/", "tools/torture/preloads/");
 const BEHAVIOUR_SUITE = [sources("tools/behaviour/"), files("tools/behaviour/DIFFERENCES.md")];
 const FLEET = [sources("apps/bench/src/fleet/"), CONNECTIONS, SESSIONS];
 const COMPAT = sources("tools/compat/");
 
 const PREVIOUS = previousRelease(ROOT);
 const THREADS = "ROOKERY_IO_THREADS=2";
+const AGE = "node tools/torture/dist/age.js";
+const QUIET = "member/quiet.isolated.soak";
 const VITEST = "pnpm exec vitest run";
 const UNIT_TESTS = `${VITEST} --project 'unit*' packages apps/rookery`;
 const [OLDEST_NODE, NEWEST_NODE] = ["20.19.0", "26.10.0"];
@@ -147,7 +150,7 @@ const timed = [
 // biome-ignore format: a line for each step
 const wide = [
   step("wide", "mutate/tests", 60, [MUTATIONS], "cd tools/simulator && node dist/mutate.js --only tests"),
-  step("wide", "soak", 30, [code("client"), code("recipes"), ...BACKUP, tests(".soak."), pages("backup")], ({ seed }) => `SEED=${seed} pnpm test:soak`),
+  step("wide", "soak", 30, [code("client"), code("recipes"), ...BACKUP, tests(".soak."), pages("backup")], ({ seed }) => `SEED=${seed} pnpm test:soak --exclude '**/${QUIET}*'`),
   takeover("short", ({ seed }) => `SEED=${seed} tools/interop/takeover/run.sh`, { load: "wide" }),
   step("wide", "properties", 15, [code("tree"), code("recipes"), code("node-zookeeper-client"), code("config", "text/"), ENGINE], ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${VITEST} $(git grep -l fast-check -- '*.integration.test.ts')`),
   // The gate runs the integration tests on the image's Node. The binary starts differently on others.
@@ -188,6 +191,9 @@ const busy = [
   // It shows that the suite expects what ZooKeeper does, so Rookery is not its subject.
   step("busy", "behaviour/zookeeper", 20, BEHAVIOUR_SUITE, ({ seed }) => `FUZZ_SEED=${seed} tools/behaviour/run.sh zookeeper`),
   step("busy", "storage/large-tree", 30, [TORTURE, STATE, code("tree", "store/", "keeper/", "children/"), code("server", "memory-budget")], ({ scale }) => `pnpm large-tree --znodes ${1_500_000 * scale}`),
+  step("busy", "age/busy", 15, [AGEING, code("server"), CONSENSUS, ENGINE, code("tree"), code("client"), code("recipes")], `${AGE} --parts busy`),
+  step("busy", "age/quiet", 15, [tests(QUIET), MEMBER, CONSENSUS, code("protocol", "peer/")], `${VITEST} ${QUIET}`),
+  step("busy", "age/born-old", 15, [AGEING, MEMBER, CONSENSUS, LOG, code("recipes", "counters/")], `${AGE} --parts born-old`),
   ...["kafka", "solr", "hbase", "hadoop", "patroni"].map((system) => step("busy", `interop/${system}`, 30, [suite("guides"), ...WIRE, pages(system === "hadoop" ? "hbase" : system)], `tools/interop/guides/run.sh ${system}`)),
   interop("clickhouse", [...SEMANTICS, pages("clickhouse")]),
   interop("install", [...PACKING, sources("tools/git-install/")], { command: `${THREADS} tools/interop/install/run.sh`, ...RELEASE_FILES }),
