@@ -185,6 +185,7 @@ const busy = [
   takeover("pods"),
   step("busy", "debian", 30, [suite("package"), sources("packaging/debian/", "packaging/bin/"), ...PACKING, ...START, code("config", "sources/")], "tools/interop/package/run.sh", RELEASE_FILES),
   takeover("applications"),
+  interop("arm64", [...PACKING, sources("packaging/debian/"), ENGINE, ...BACKUP], { load: "alone", ...RELEASE_FILES }),
   takeover("kerberos", "ARCHIVE=1 tools/interop/takeover/run.sh kerberos", RELEASE_FILES),
   // Each release has inherited most of its tests, so those in between run only in a longer search.
   ...["examples", "tests"].map((group) => step("busy", `compat/${group}`, 30, [COMPAT, code("client"), code("recipes"), code("admin"), code("server", "testing/")], ({ scale }) => `pnpm compat --all ${scale === 1 ? `${group}/5f04ab2 ${group}/previous` : group}`, FIXED_PORTS)),
