@@ -26,7 +26,7 @@ import { notify, reportProblem } from "../support/notify.ts";
 import type { AnyTransaction } from "../support/once.ts";
 import { backoffMs, Recovery } from "../support/recovery.ts";
 import { addUnchanged, creationsBelow, isChanged, isUnguarded } from "../support/same-node.ts";
-import { VERSION_MIN } from "../support/versions.ts";
+import { addSetIfUnchanged, VERSION_MIN } from "../support/versions.ts";
 import { abortable, about, follow, limit, WAIT_RULES, type WaitOptions, within } from "../support/waiting.ts";
 import { RefusedChanges } from "./refused-changes.ts";
 import type { Setting } from "./settings.ts";
@@ -271,11 +271,15 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
     await this.store(new Map([[name, undefined]]), new Map([[name, expected]]), options);
   }
 
-  /** @param texts - The texts by name. Undefined deletes a value. */
+  /**
+   * @param texts - The texts by name. Undefined deletes a value.
+   * @param wereRead - The expected versions were read from the znodes, so −1 does not stand for any version.
+   */
   private async store(
     texts: ReadonlyMap<string, string | undefined>,
     expected: ReadonlyMap<string, ExpectedVersion | undefined>,
     options: WaitOptions,
+    wereRead = false,
   ): Promise<void> {
     // The caller's version belongs to the znode that was read last. Remember which znode that is.
     const targets = [...texts.keys()].flatMap((name) => {
@@ -295,7 +299,8 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
         else if (version === "absent") {
           transaction.create(this.pathOf(name), text);
           creates = true;
-        } else transaction.set(this.pathOf(name), text, { version });
+        } else if (wereRead) addSetIfUnchanged(transaction, this.pathOf(name), text, version);
+        else transaction.set(this.pathOf(name), text, { version });
       }
       if (creates) await this.client.ensurePath(this.path, { signal });
       try {
@@ -332,7 +337,9 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
         const stored = heldBack.has(name) ? (heldBack.get(name) as ConfigValues<Schema>[Name]) : values[name];
         const next = syncResult("The result of change", change(stored));
         try {
-          await this.set(name, next, { version: this.stored.get(name)?.version ?? "absent", signal });
+          const version = this.stored.get(name)?.version ?? "absent";
+          if (version !== -1) await this.set(name, next, { version, signal });
+          else await this.store(new Map([[name, this.textOf(name, next)]]), new Map([[name, -1]]), { signal }, true);
           return next;
         } catch (error) {
           if (!isCoordinationError(error, "BAD_VERSION", "NO_NODE", "NODE_EXISTS")) throw error;

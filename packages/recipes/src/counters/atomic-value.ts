@@ -18,7 +18,7 @@ import { type AnyTransaction, onceWriter } from "../support/once.ts";
 import { noteWrite } from "../support/progress.ts";
 import { runSerially } from "../support/run-serially.ts";
 import { addUnchanged, creationsBelow, isUnguarded } from "../support/same-node.ts";
-import { ABSENT, nextVersion, VERSION_MIN } from "../support/versions.ts";
+import { ABSENT, addSetIfUnchanged, nextVersion, VERSION_MIN } from "../support/versions.ts";
 import { about, limit, type WaitOptions } from "../support/waiting.ts";
 
 /** A value and the version of its znode, which each change raises by one. After 2³¹ − 1 it turns negative. */
@@ -243,7 +243,7 @@ export class AtomicValue<T = Buffer> {
     const { version, creations } = current ?? { version: ABSENT };
     // Older ZooKeeper servers do give a znode the version −1, so a value that was read exists whatever its version.
     const write = (transaction: AnyTransaction) =>
-      current === undefined ? transaction.create(path, data, { acl }) : transaction.set(path, data, { version });
+      current === undefined ? transaction.create(path, data, { acl }) : addSetIfUnchanged(transaction, path, data, version);
     const writeGuarded = (transaction: AnyTransaction) =>
       write(creations === undefined ? transaction : addUnchanged(transaction, parent, creations, acl));
     let isDone: boolean;

@@ -39,11 +39,11 @@ export function isChanged(error: unknown): boolean {
 }
 
 /**
- * Whether the guard failed because this client may not create or delete siblings of the znode. The version check alone
+ * Whether the guard failed because this client may not create or delete siblings of the znode, or because the parent has no sequence numbers left. The version check alone
  * must then do.
  */
 export function isUnguarded(error: unknown): boolean {
-  return isCoordinationError(error, "NO_AUTH") && isGuard(error.path);
+  return isCoordinationError(error, "NO_AUTH", "BAD_ARGUMENTS") && isGuard(error.path);
 }
 
 function isGuard(path: string | undefined): boolean {

@@ -19,6 +19,9 @@ const HEAD = JSON.stringify({ next: 0, first: 0, fence: "0", segments: "segments
 const znodes: Record<string, OldZnode> = {
   "/container": { isContainer: true, creates: 2 ** 31 + 5 },
   "/queue": { creates: 2 ** 30 + 5 },
+  "/minus-one": { creates: 2 ** 31 + 5 },
+  "/minus-one/counter": { data: "0", version: -1 },
+  "/minus-one/size": { data: "0", version: -1 },
   "/shell": { version: -7 },
 };
 for (const { root, versions } of WRAPS) {
@@ -82,6 +85,18 @@ describe.each(WRAPS)("through the versions $versions", ({ root, versions }) => {
       expect((await zk.set(`${root}/set`, "x", { version: before, idempotent: true })).version).toBe(after);
     }
   });
+});
+
+it("no update is lost at the version −1 of older servers, below a parent without sequence numbers", async () => {
+  const clients = await Promise.all([1, 2, 3, 4].map(() => connect(server.address)));
+  const configs = clients.map((client) => new Config(client, "/minus-one", { schema: { size: setting.number() } }));
+  await Promise.all(configs.map((config) => config.ready()));
+  const sizes = await Promise.all(configs.map((config) => config.update("size", (size) => (size ?? 0) + 1, limits)));
+  const counts = await Promise.all(clients.map((client) => new Counter(client, "/minus-one/counter").increment(limits)));
+  await Promise.all(configs.map((config) => config.close()));
+  await Promise.all(clients.map((client) => client.close()));
+  expect(sizes.sort()).toEqual([1, 2, 3, 4]);
+  expect(counts.map(Number).sort()).toEqual([1, 2, 3, 4]);
 });
 
 it("an empty container is deleted after more than 2³¹ children", async () => {
