@@ -15,8 +15,9 @@ export async function idleSessions(hosts: readonly Address[], count: number): Pr
   const { promise: failed, reject } = settle<never>();
   failed.catch(() => {}); // The next slice reports it.
   const connections: Connection[] = [];
+  const ping = Buffer.from(PING);
   let pings = 0;
-  const timer = setInterval(() => connections[pings++ % count]?.write(PING), PING_EVERY_MS / count).unref();
+  const timer = setInterval(() => connections[pings++ % count]?.write(ping), PING_EVERY_MS / count).unref();
   for (let at = 0; at < count; at++) {
     const connection = new Connection(hosts[at % hosts.length] as Address, TIMEOUT_MS);
     connections.push(await connection.open({ waitMs: TIMEOUT_MS }));

@@ -1,4 +1,6 @@
-/** What our zkServer.sh hands to the server. tools/interop/authentication compares it with ZooKeeper's, in more shells. */
+/**
+ * What our zkServer.sh hands to the server. tools/interop/authentication compares it with ZooKeeper's, in more shells.
+ */
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -243,7 +243,9 @@ export class AtomicValue<T = Buffer> {
     const { version, creations } = current ?? { version: ABSENT };
     // Older ZooKeeper servers do give a znode the version −1, so a value that was read exists whatever its version.
     const write = (transaction: AnyTransaction) =>
-      current === undefined ? transaction.create(path, data, { acl }) : addSetIfUnchanged(transaction, path, data, version);
+      current === undefined
+        ? transaction.create(path, data, { acl })
+        : addSetIfUnchanged(transaction, path, data, version);
     const writeGuarded = (transaction: AnyTransaction) =>
       write(creations === undefined ? transaction : addUnchanged(transaction, parent, creations, acl));
     let isDone: boolean;

@@ -129,7 +129,8 @@ export class SharedValue<T> implements AsyncDisposable {
    * Sets the value if it has not changed since it was seen. Resolves with whether it was set. `current` then shows the
    * new value, or the value that was there instead.
    *
-   * @param version - The version of the value that this one builds on. Default: that of `current`. −1 means that there is no znode, so use `set` once if an older ZooKeeper has given the znode that version.
+   * @param version - The version of the value that this one builds on. Default: that of `current`. −1 means that there
+   *   is no znode, so use `set` once if an older ZooKeeper has given the znode that version.
    * @throws The codec's error if the stored value cannot be decoded. `set` replaces such a value.
    */
   async trySet(value: T, version: number = this.current.version, options?: WaitOptions): Promise<boolean> {

@@ -39,8 +39,8 @@ export function isChanged(error: unknown): boolean {
 }
 
 /**
- * Whether the guard failed because this client may not create or delete siblings of the znode, or because the parent has no sequence numbers left. The version check alone
- * must then do.
+ * Whether the guard failed because this client may not create or delete siblings of the znode, or because the parent
+ * has no sequence numbers left. The version check alone must then do.
  */
 export function isUnguarded(error: unknown): boolean {
   return isCoordinationError(error, "NO_AUTH", "BAD_ARGUMENTS") && isGuard(error.path);

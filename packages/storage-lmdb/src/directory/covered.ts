@@ -1,7 +1,7 @@
 /**
  * A data directory is *covered* when another one has taken its path, as when a disk is mounted over a running server.
- * The engine's paths then lead to files that it must not touch, often under the very names of its own. So it asks before
- * each use of a path that could change a file. A check each second would be too late for a trim of the log.
+ * The engine's paths then lead to files that it must not touch, often under the very names of its own. So it asks
+ * before each use of a path that could change a file. A check each second would be too late for a trim of the log.
  */
 import type { Files } from "./files.ts";
 

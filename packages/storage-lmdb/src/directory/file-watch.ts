@@ -3,7 +3,8 @@
  * programs have done to their files.
  *
  * **Rule** for the state: it is lost while its `data.mdb` is not in the data directory, wherever that has moved, or
- * while a run beside that file is missing or short, or another directory has taken the place of this one or of its log. The log then takes no entry, since the next start could not use it.
+ * while a run beside that file is missing or short, or another directory has taken the place of this one or of its log.
+ * The log then takes no entry, since the next start could not use it.
  */
 import { readlink } from "node:fs/promises";
 import { join, resolve } from "node:path";

@@ -92,7 +92,9 @@ it("no update is lost at the version −1 of older servers, below a parent witho
   const configs = clients.map((client) => new Config(client, "/minus-one", { schema: { size: setting.number() } }));
   await Promise.all(configs.map((config) => config.ready()));
   const sizes = await Promise.all(configs.map((config) => config.update("size", (size) => (size ?? 0) + 1, limits)));
-  const counts = await Promise.all(clients.map((client) => new Counter(client, "/minus-one/counter").increment(limits)));
+  const counts = await Promise.all(
+    clients.map((client) => new Counter(client, "/minus-one/counter").increment(limits)),
+  );
   await Promise.all(configs.map((config) => config.close()));
   await Promise.all(clients.map((client) => client.close()));
   expect(sizes.sort()).toEqual([1, 2, 3, 4]);

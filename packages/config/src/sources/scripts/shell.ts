@@ -96,8 +96,8 @@ function flagsOf(stage: Variables, script: Script, shell: Shell, { flagsIn }: Sc
 
 /**
  * The flags after the last script, preceded by those of the environment and of a redirected java.env. So a script that
- * overwrites a variable cannot drop their protections by accident: it must give the property another value. It does drop
- * their flags that would disable ACLs.
+ * overwrites a variable cannot drop their protections by accident: it must give the property another value. It does
+ * drop their flags that would disable ACLs.
  */
 function commandLineOf(
   inherited: readonly Flag[],
