@@ -109,6 +109,29 @@ it("a free mutex costs four requests, and one that stays contended six", () =>
     expect(counts).toEqual([4, 7, 6, 6, 4, 4]);
   }));
 
+it.each(
+  Object.entries<(near: Client) => Promise<unknown>>({
+    "another client's reader": (near) => new ReadWriteLock(near, "/l").read.acquire(),
+    "a child that is no ticket": (near) => near.create("/l/inner"),
+  }),
+)("a lock that is granted beside %s costs four requests after its first call", (_, addChild) =>
+  withClients(async (zk, near) => {
+    await addChild(near);
+    const before = zk.stats.callsSent;
+    for (let call = 0; call < 5; call++) await new ReadWriteLock(zk, "/l").read.withLock(() => {});
+    expect(zk.stats.callsSent - before).toBe(5 * 4 + 1);
+  }),
+);
+
+it.each(LOCKS)("a %s takes one round trip after a burst of its own client's calls", (_, lock) =>
+  withClients(async (zk) => {
+    await Promise.all(Array.from({ length: 20 }, async () => (await lock(zk).acquire()).release()));
+    const startMs = performance.now();
+    await lock(zk).acquire();
+    expect(Math.round((performance.now() - startMs) / TRIP_MS)).toBe(1);
+  }),
+);
+
 it("a holder at the server's limit of watches keeps its lease, and notices the deletion of its ticket", () =>
   inVirtualTime(
     1,

@@ -29,8 +29,8 @@ export const MUTEX_RULES: OptionRules<MutexOptions> = { ...CONTENDER_RULES, reen
  * ```
  *
  * - **Fair.** Each waiter waits only for the one before it, and a release wakes one waiter.
- * - **One round trip** grants a free lock whose path exists. It takes two if the client's last call had to wait for
- *   another client.
+ * - **One round trip** grants a free lock whose path exists. It takes two if the client's last call met another
+ *   client, or if the path has other children.
  * - **Many callers** of one client have a znode each, and share their reads: a call costs the same however many wait.
  *   They keep their order under every fault: if one must queue again, the later ones follow it to the end.
  * - **Overload.** With `timeoutMs`, the lock keeps serving when more callers come than it can serve: see

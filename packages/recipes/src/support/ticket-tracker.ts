@@ -44,6 +44,8 @@ const CHECKS_MAX = 128;
 const trackers = new WeakMap<Client["events"], Map<string, TicketTracker>>();
 
 export class TicketTracker {
+  /** Whether the last listing had more children than this session had tickets. Only the cost of calls depends on it. */
+  hasListedOthers = false;
   private readonly client: Client;
   private readonly path: string;
   private readonly onEmpty: () => void;
@@ -190,7 +192,9 @@ export class TicketTracker {
   private list(): Promise<Listing> {
     const read = async () => {
       try {
+        const ownBefore = this.own.length;
         const found = await ifExists(this.client.getChildren(this.path, { expectedCodes }));
+        this.hasListedOthers = (found?.children.length ?? 0) > Math.max(ownBefore, this.own.length);
         const listing = new Listing(found?.children ?? [], found && creationsBelow(found.stat));
         this.listing = listing;
         for (const event of this.eventsInFlight) this.apply(event);

@@ -181,10 +181,10 @@ export class Ticket implements OwnTicket, Standing {
         const [position] = await Promise.all([ahead === undefined ? this.position(deleted) : undefined, this.watching]);
         if (signal.aborted) return "over";
         this.isNext = position === "first" || (position?.isOnlyBlocker ?? ahead?.isGranted === true);
+        if (position !== "first" && !(await stays())) return "behind";
+        // While the path has others' children, the read of the fast path would only add a request to each call.
+        if (this.tracker.hasListedOthers && this.queue.hasFastPath === true) skipFastPathOnce(this.queue);
         if (position === "first") return "first";
-        if (!(await stays())) return "behind";
-        // While other sessions contend, the read of the fast path would only add a request to each call.
-        if (position !== undefined && this.queue.hasFastPath === true) skipFastPathOnce(this.queue);
         if (position === undefined) await eitherAborted(signal, (ahead as OwnTicket).signal);
         else if (await changed(client, childPath(path, position.behind), signal)) deleted = position.behind;
       }
