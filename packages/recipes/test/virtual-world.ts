@@ -17,7 +17,7 @@ import { onTestFinished } from "vitest";
 export interface VirtualWorld {
   readonly chance: Chance;
   /** A client whose round trips take this long on average. Each direction varies by `jitter`, a share of that. */
-  client(roundTripMs: number, jitter?: number): Promise<Client>;
+  client(roundTripMs: number, jitter?: number, options?: { readonly inFlightMax: number }): Promise<Client>;
   sleep(ms: number): Promise<void>;
   /** Moves the clients' clock on without running a timer, as synchronous work does. */
   block(ms: number): void;
@@ -61,9 +61,9 @@ export async function inVirtualTime<T>(
     member = await Member.open({ ...DEFAULT_OPTIONS, ...options }, { ...ports, bootId: 1, jitterSeed: seed });
     return act({
       chance: Chance.stream(seed, "load"),
-      client(roundTripMs, jitter = 0.2) {
+      client(roundTripMs, jitter = 0.2, limits) {
         const port = delays.push(() => (roundTripMs / 2) * network.between(1 - jitter, 1 + jitter));
-        return connect(`127.0.0.1:${port}`);
+        return connect(`127.0.0.1:${port}`, limits);
       },
       sleep: (ms) => new Promise((resolve) => clock.after(ms, resolve)),
       block(ms) {

@@ -43,6 +43,8 @@ export class Calls {
    */
   private lostCreates: Call[] = [];
   private xid = 0;
+  /** Set during {@link sendLast}. */
+  private isSendingLast = false;
   /** The connection that carries calls. Undefined while calls must wait. */
   private connection: Connection | undefined;
   /**
@@ -191,7 +193,7 @@ export class Calls {
       return;
     }
     const isFirst = this.waitingCount === 0 && this.turns.size === 0;
-    if (connection !== undefined && isFirst && this.hasCapacity(connection)) {
+    if (connection !== undefined && ((isFirst && this.hasCapacity(connection)) || this.isSendingLast)) {
       this.sendInOrder(connection, call);
       return;
     }
@@ -340,6 +342,16 @@ export class Calls {
   }
 
   // ── Ends ───────────────────────────────────────────────────────────────────────────────────────────────────
+
+  /** Sends the calls that `act` makes regardless of capacity, since a closing session fails those that wait. */
+  sendLast(act: () => void): void {
+    this.isSendingLast = true;
+    try {
+      act();
+    } finally {
+      this.isSendingLast = false;
+    }
+  }
 
   /** Makes new calls wait for the next connection. */
   pause(): void {

@@ -648,7 +648,7 @@ export class Session implements SearchHost {
     const { phase, calls, search, active } = this;
     if (phase.at === "closing") return phase.done;
     if (phase.at === "over") return Promise.resolve();
-    if (active !== undefined) (this.events as EventEmitter).emit(CLOSING);
+    if (active !== undefined) calls.sendLast(() => (this.events as EventEmitter).emit(CLOSING));
     const error = closedError("close");
     const last =
       active === undefined

@@ -11,7 +11,8 @@ export interface SessionEvents {
 
 /**
  * An event for the recipes, which is no part of the API. It is emitted just before a connected client closes its
- * session. The calls that a listener makes at once precede that.
+ * session. The calls that a listener makes at once precede that. The emitter has a property of this name, by which the
+ * recipes distinguish it from that of an earlier release.
  */
 export const CLOSING = Symbol.for("rookery.client.closing");
 
@@ -24,6 +25,7 @@ export class States {
 
   constructor() {
     this.events.setMaxListeners(0);
+    Object.defineProperty(this.events, CLOSING, { value: true, configurable: true });
   }
 
   set(state: SessionState, sessionId: SessionId): void {

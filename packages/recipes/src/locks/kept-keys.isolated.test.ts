@@ -89,6 +89,34 @@ it("a client that is closed leaves no key", () =>
     expect(listeners(zk)).toEqual([]);
   }));
 
+it("a client that is closed leaves no key, although it has more keys than capacity for calls", () =>
+  inScene(async ({ client, keys }) => {
+    const zk = await client(2, 0, { inFlightMax: 2 });
+    for (const key of "abcde") await new Locks(zk, "/l").withLock(key, noop);
+    await zk.close();
+    expect(await keys()).toEqual([]);
+  }));
+
+it("a client that does not announce its close keeps no key", () =>
+  inScene(async ({ zk, locks, keys }) => {
+    Reflect.deleteProperty(zk.events, Symbol.for("rookery.client.closing"));
+    await locks.withLock("key", noop);
+    await zk.sync("/");
+    expect(await keys()).toEqual([]);
+  }));
+
+it("the namespaces of a client keep 256 keys together, and a deleted key frees its place", () =>
+  inScene(async ({ zk, locks, keys, sleep }) => {
+    const inner = new Locks(zk.namespace("/l"), "/");
+    await Promise.all(Array.from({ length: 300 }, (_, key) => (key < 150 ? locks : inner).withLock(`${key}`, noop)));
+    await zk.sync("/");
+    expect(await keys()).toHaveLength(256);
+    await sleep(1300);
+    await locks.withLock("later", noop);
+    await zk.sync("/");
+    expect(await keys()).toEqual(["later"]);
+  }));
+
 const ENDS = {
   "a second": ({ sleep }: Scene) => sleep(3000),
   "the close": ({ zk }: Scene) => zk.close(),

@@ -18,14 +18,17 @@ import { KeyZnode } from "./key-znode.ts";
 const SWEEP_MS = 250;
 const KEPT_SWEEPS = 4;
 /**
- * How many keys are kept. Further ones are deleted as soon as their use ends. A closing client sends two requests for
- * each, and by default it drops those beyond 1,000.
+ * How many keys a session keeps. Further ones are deleted as soon as their use ends. A closing client sends two
+ * requests for each, and waits for their replies.
  */
 const KEPT_MAX = 256;
 /** So many keys share a read and a delete, so that the read adds nothing to the rate of requests. */
 const BATCH_KEYS = 8;
 
-/** A client emits this just before it closes its session, while it still takes calls. */
+/**
+ * A client emits this just before it closes its session, while it still takes calls. Its emitter has a property of this
+ * name. A client of 1.6 or earlier has neither, and would leave kept keys behind, so its keys are deleted at once.
+ */
 const CLOSING = Symbol.for("rookery.client.closing");
 
 interface Key {
@@ -42,11 +45,18 @@ interface Key {
   hasFailed: boolean;
 }
 
-/** The tables of each session, by chroot. */
-const tables = new WeakMap<Client["events"], Map<string, KeptKeys>>();
+interface SessionKeys {
+  /** The tables by chroot. */
+  readonly tables: Map<string, KeptKeys>;
+  /** How many keys they keep together. */
+  keptCount: number;
+}
+
+const sessions = new WeakMap<Client["events"], SessionKeys>();
 
 export class KeptKeys {
   private readonly client: Client;
+  private readonly session: SessionKeys;
   /** The keys that are in use or kept, by path. */
   private readonly keys = new Map<string, Key>();
   /** The keys that are swept. A key keeps its place here while it is used again. */
@@ -56,14 +66,15 @@ export class KeptKeys {
 
   /** A table exists for as long as it has a key, so call {@link begin} at once. */
   static of(client: Client): KeptKeys {
-    const all = tables.get(client.events) ?? new Map<string, KeptKeys>();
-    tables.set(client.events, all);
-    const table = all.get(client.chroot) ?? new KeptKeys(client);
-    all.set(client.chroot, table);
+    const session = sessions.get(client.events) ?? { tables: new Map<string, KeptKeys>(), keptCount: 0 };
+    sessions.set(client.events, session);
+    const table = session.tables.get(client.chroot) ?? new KeptKeys(client, session);
+    session.tables.set(client.chroot, table);
     return table;
   }
 
-  private constructor(client: Client) {
+  private constructor(client: Client, session: SessionKeys) {
+    this.session = session;
     this.client = client;
     (client.events as EventEmitter).on(CLOSING, this.onClosing);
   }
@@ -102,7 +113,7 @@ export class KeptKeys {
     const isConnected = client.state === "connected";
     // Calls that come and go during an outage must not pile up here.
     const isUntouched = !key.isSent && !isConnected;
-    const hasPlace = kept.has(key) || kept.size < KEPT_MAX;
+    const hasPlace = CLOSING in client.events && (kept.has(key) || this.session.keptCount < KEPT_MAX);
     if (owner === "program" || isUntouched || hasEnded(client)) this.forget(key);
     else if (hasPlace || owner === "unknown" || !isConnected) this.keep(key);
     else void this.deleteNow(key);
@@ -110,6 +121,7 @@ export class KeptKeys {
 
   private keep(key: Key): void {
     if (this.keys.get(key.znode.path) !== key) return;
+    if (!this.kept.has(key)) this.session.keptCount++;
     this.kept.add(key);
     this.schedule();
   }
@@ -187,11 +199,11 @@ export class KeptKeys {
     const { client, keys } = this;
     if (key.users > 0 || keys.get(key.znode.path) !== key) return;
     keys.delete(key.znode.path);
-    this.kept.delete(key);
+    if (this.kept.delete(key)) this.session.keptCount--;
     if (keys.size > 0) return;
     clearTimeout(this.timer);
     (client.events as EventEmitter).off(CLOSING, this.onClosing);
-    tables.get(client.events)?.delete(client.chroot);
+    this.session.tables.delete(client.chroot);
   }
 }
 
