@@ -181,6 +181,10 @@ export class Calls {
   private submit(call: Call): void {
     if (callStart.hasSubscribers || callEnd.hasSubscribers) this.announce(call);
     const { connection, refusal } = this;
+    if (this.isSendingLast && connection !== undefined) {
+      this.sendInOrder(connection, call);
+      return;
+    }
     if (refusal !== undefined) {
       this.settle(call, refused(call, refusal.failure));
       return;
@@ -193,7 +197,7 @@ export class Calls {
       return;
     }
     const isFirst = this.waitingCount === 0 && this.turns.size === 0;
-    if (connection !== undefined && ((isFirst && this.hasCapacity(connection)) || this.isSendingLast)) {
+    if (connection !== undefined && isFirst && this.hasCapacity(connection)) {
       this.sendInOrder(connection, call);
       return;
     }
@@ -343,7 +347,7 @@ export class Calls {
 
   // ── Ends ───────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Sends the calls that `act` makes regardless of capacity, since a closing session fails those that wait. */
+  /** Sends the calls that `act` makes, although a closing session refuses calls, and fails those that wait. */
   sendLast(act: () => void): void {
     this.isSendingLast = true;
     try {

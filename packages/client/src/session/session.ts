@@ -46,7 +46,7 @@ import { Watches, type WatchKind, type WatchLists } from "../watches/watches.ts"
 import type { Connection } from "./connection.ts";
 import { Heartbeat } from "./heartbeat.ts";
 import { KeepAlive } from "./keep-alive.ts";
-import { CLOSING, type SessionEvents, States } from "./states.ts";
+import { CLOSING, type LastCalls, type SessionEvents, States } from "./states.ts";
 import { Zxids } from "./zxids.ts";
 
 /** How many bytes of paths go into one setWatches request. Every server accepts longer frames than that. */
@@ -648,12 +648,13 @@ export class Session implements SearchHost {
     const { phase, calls, search, active } = this;
     if (phase.at === "closing") return phase.done;
     if (phase.at === "over") return Promise.resolve();
-    if (active !== undefined) calls.sendLast(() => (this.events as EventEmitter).emit(CLOSING));
+    const lastCalls: LastCalls[] = [];
+    if (active !== undefined) calls.sendLast(() => (this.events as EventEmitter).emit(CLOSING, lastCalls));
     const error = closedError("close");
     const last =
       active === undefined
         ? Promise.resolve()
-        : this.sendCloseSession(active.connection, timeoutMs ?? this.closeTimeoutMs(active.connection));
+        : this.sendCloseSession(active.connection, timeoutMs ?? this.closeTimeoutMs(active.connection), lastCalls);
     const done = last.then(() => this.over("closed", error, undefined));
     if (phase.at === "seeking") phase.expiry?.stop();
     active?.readWriteSearch?.stop();
@@ -678,17 +679,31 @@ export class Session implements SearchHost {
 
   /**
    * Resolves when the server has answered, when the connection has broken, or after `timeoutMs`. Nothing more can be
-   * done then.
+   * done then. The last calls get half of that time, since ending the session matters more.
    */
-  private sendCloseSession(connection: Connection, timeoutMs: number): Promise<void> {
+  private sendCloseSession(connection: Connection, timeoutMs: number, lastCalls: readonly LastCalls[]): Promise<void> {
     return new Promise((resolve) => {
+      let isSent = false;
+      const send = (acts: readonly (() => void)[]): void => {
+        if (isSent) return;
+        isSent = true;
+        halfTime.stop();
+        if (this.active?.connection !== connection) {
+          finish();
+          return;
+        }
+        for (const act of acts) this.calls.sendLast(act);
+        const request = requestOf(OpCode.closeSession, undefined, undefined, readNothing);
+        this.calls.send(connection, new Call(request, finish, finish), Number.POSITIVE_INFINITY);
+      };
+      const halfTime = this.environment.after(timeoutMs / 2, () => send([]));
       const timer = this.environment.after(timeoutMs, resolve);
       const finish = () => {
         timer.stop();
         resolve();
       };
-      const request = requestOf(OpCode.closeSession, undefined, undefined, readNothing);
-      this.calls.send(connection, new Call(request, finish, finish), Number.POSITIVE_INFINITY);
+      if (lastCalls.length === 0 || timeoutMs === 0) send([]);
+      else void Promise.all(lastCalls).then(send);
     });
   }
 

@@ -11,10 +11,14 @@ export interface SessionEvents {
 
 /**
  * An event for the recipes, which is no part of the API. It is emitted just before a connected client closes its
- * session. The calls that a listener makes at once precede that. The emitter has a property of this name, by which the
+ * session. The calls that a listener makes at once precede that. For calls that depend on their replies, it adds to the
+ * array of {@link LastCalls} that it gets. The emitter has a property of this name, by which the
  * recipes distinguish it from that of an earlier release.
  */
 export const CLOSING = Symbol.for("rookery.client.closing");
+
+/** Resolves with a function that makes calls. It must not reject. */
+export type LastCalls = Promise<() => void>;
 
 export class States {
   readonly events = checkedEmitter<SessionEvents>("The client", { state: true });

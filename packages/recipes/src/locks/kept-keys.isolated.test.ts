@@ -97,6 +97,15 @@ it("a client that is closed leaves no key, although it has more keys than capaci
     expect(await keys()).toEqual([]);
   }));
 
+it("a client ends its session although the read of a kept key gets no reply", () =>
+  inScene(async ({ zk, locks, keys }) => {
+    await zk.create("/l/ephemeral", "", { mode: "ephemeral" });
+    await locks.withLock("key", noop);
+    vi.spyOn(zk, "get").mockReturnValue(new Promise(noop));
+    await zk.close({ timeoutMs: 200 });
+    expect(await keys()).toEqual(["key"]);
+  }));
+
 it("a client that does not announce its close keeps no key", () =>
   inScene(async ({ zk, locks, keys }) => {
     Reflect.deleteProperty(zk.events, Symbol.for("rookery.client.closing"));
@@ -131,6 +140,7 @@ const keepsRecords = (end: keyof typeof ENDS) => () =>
     await other.set("/l/written", "a record");
     for (const path of ["/l/replaced", "/l/reused"])
       await other.transaction().delete(path).create(path, "a record").commit();
+    await other.transaction().create("/l/replaced/child").delete("/l/replaced/child").commit();
     await locks.withLock("reused", noop);
     await ENDS[end](scene);
     expect(await keys()).toEqual(["old", "replaced", "reused", "written"]);

@@ -92,7 +92,7 @@ export class KeptKeys {
     // Somebody may have replaced the znode while it had no ticket.
     key.znode.owner = "unknown";
     if (client.state !== "connected") return;
-    if (isRecent) key.znode.read(client);
+    if (isRecent) void key.znode.read(client);
     // If this fails, the ticket repeats it and reports the error.
     else this.create(client, path, acl).catch(() => {});
   }
@@ -186,10 +186,11 @@ export class KeptKeys {
     return key.tickets <= known;
   }
 
-  private readonly onClosing = (): void => {
+  /** The client calls each function of `lastCalls` before it ends the session. */
+  private readonly onClosing = (lastCalls: Promise<() => void>[]): void => {
     for (const key of this.kept) {
       // mutation: keys-go-at-close
-      if (key.users === 0 && key.znode.owner === "locks") key.znode.deleteAtClose(this.client);
+      if (key.users === 0) lastCalls.push(key.znode.prepareDelete(this.client));
       this.forget(key);
     }
   };

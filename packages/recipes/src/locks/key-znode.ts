@@ -28,9 +28,9 @@ export class KeyZnode {
     return this.creating;
   }
 
-  /** Finds the owner in the background. */
-  read(client: Client): void {
-    client.get(this.path, { expectedCodes }).then(
+  /** Finds the owner if it can. Never rejects. */
+  read(client: Client): Promise<void> {
+    return client.get(this.path, { expectedCodes }).then(
       (found) => this.onRead(found),
       () => {},
     );
@@ -55,19 +55,16 @@ export class KeyZnode {
   }
 
   /**
-   * Deletes the znode just before the session ends, when no reply can be awaited.
-   *
-   * Since the last use, a program may have replaced the znode with a record of its own, which has version 0 too. But
-   * that has never had a child. So a transaction goes first that succeeds only for a first child, whose number is 0.
-   * That child makes the delete fail, and goes with the session.
+   * Resolves with a function that deletes the znode, for a client that closes. It reads first, since a program may have
+   * replaced the znode with a record of its own, which has version 0 too.
    */
-  deleteAtClose(client: Client): void {
-    const child = `${this.path}/_kept-`;
-    const guard = client.transaction().create(child, undefined, { mode: "ephemeral", sequential: true });
-    guard.check(`${child}0000000000`);
-    // mutation: keys-close-guard
-    guard.commit({ expectedCodes }).catch(() => {});
-    this.delete(client).catch(() => {});
+  async prepareDelete(client: Client): Promise<() => void> {
+    this.owner = "unknown";
+    await this.read(client);
+    return () => {
+      // mutation: keys-close-guard
+      if (this.owner === "locks") this.delete(client).catch(() => {});
+    };
   }
 
   private async sendCreate(client: Client, acl: readonly Acl[] | undefined): Promise<void> {
@@ -85,7 +82,7 @@ export class KeyZnode {
       this.onRead({ data: MARK, stat });
     } catch (error) {
       if (!isCoordinationError(error, "NODE_EXISTS")) throw error;
-      this.read(client);
+      void this.read(client);
     }
   }
 }
