@@ -297,7 +297,8 @@ describe("a link that drops large packets", () => {
     await expect.poll(() => writes.length, { timeout: PATIENCE_MS }).toBe(1);
     socket.push(Buffer.concat([encodePeerMessage(hello(2, 1)), encodePeerMessage({ type: "helloAck", proto: 1 })]));
     const areLarge = () => writes.slice(0, 3).map((bytes) => bytes > JUMBO_BYTES);
-    await expect.poll(areLarge, { timeout: PATIENCE_MS }).toEqual([false, false, true]);
+    await expect.poll(areLarge, { timeout: PATIENCE_MS }).toContain(true);
+    expect(areLarge()).toEqual([false, false, true]);
   });
 
   it("counts as no connection, with a hint at the MTU, until a message has passed", async () => {
