@@ -20,10 +20,13 @@ export class SpaceReports {
     const fields = { space, folder: options.dataFolder };
     const { hadLostFile } = this;
     this.hadLostFile = engine.lostFile !== undefined;
-    if (space === "ok" && hadLostFile)
-      logger.warn({ code: "WRITES_RESUMED", ...fields }, "the state's files are complete again; accepting writes");
-    else if (space === "ok")
-      logger.warn({ code: "WRITES_RESUMED", ...fields }, "disk space is available again; accepting writes");
+    if (space === "ok")
+      logger.warn(
+        { code: "WRITES_RESUMED", ...fields },
+        hadLostFile
+          ? "the state's files are complete again; accepting writes"
+          : "disk space is available again; accepting writes",
+      );
     else if (engine.lostFile !== undefined)
       logger.error(
         { code: "STATE_FILE_LOST", path: engine.lostFile },
