@@ -78,7 +78,7 @@ describe("a first start", { timeout: 300_000 }, () => {
     "an unused directory of another storage engine takes any id",
     async () => {
       const { flagsOf } = await ensemble();
-      const engine = "--storage-engine=@rookery/storage-sqlite";
+      const engine = `--storage-engine=${join(import.meta.dirname, "../../../../packages/storage-sqlite/dist/index.js")}`;
       await startOnce([...standalone("data2"), engine]);
       expect(await startOnce([...flagsOf(2), engine])).toContain("UNUSED_DATA_DISCARDED");
     },
