@@ -30,7 +30,7 @@ export class SpaceReports {
     else if (engine.lostFile !== undefined)
       logger.error(
         { code: "STATE_FILE_LOST", path: engine.lostFile },
-        `another program has deleted or replaced ${engine.lostFile}; rejecting writes. If a disk was mounted over that path, unmount it to go on with this server's data, or restart the server to serve the disk's data instead. Otherwise run "rookery backup" before the server stops. Then run "rookery compact" on a standalone server, or replace this server's data in an ensemble`,
+        `another program has deleted or replaced ${engine.lostFile}; rejecting writes. If a disk was mounted over that path, unmount it to go on with this server's data, or restart the server to serve the disk's data instead, which lacks this server's writes. Otherwise run "rookery backup" before the server stops. Then run "rookery compact" on a standalone server, or replace this server's data in an ensemble`,
       );
     else {
       logger.error({ code: "WRITES_SUSPENDED", ...fields }, "out of disk space; rejecting writes until space is freed");
