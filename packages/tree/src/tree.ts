@@ -839,6 +839,11 @@ export class Tree {
     return this.commits.dirtyStoredCount;
   }
 
+  /** @internal How many of them are objects, and not rows of the memtable. */
+  get dirtyObjectCount(): number {
+    return this.commits.dirtyObjectCount;
+  }
+
   /** @deprecated The same as {@link dirtyCount}. The engine decides which changes share a page. */
   get dirtyPlaces(): number {
     return this.commits.dirtyCount;

@@ -10,6 +10,11 @@ const RETRY_MS = 1000;
  * crash may lose the commit in flight too, and so replay up to twice as much.
  */
 const REPLAY_MICROS = { entry: 12, operation: 4, byte: 0.002, znode: 36, max: 750_000 };
+/**
+ * A commit is due when this many changed znodes are objects, and not rows of the memtable. Each object lies anywhere in
+ * the store, and is encoded, sorted and written on its own. Clients wait behind that work, so it comes in small amounts.
+ */
+const OBJECTS_MAX = 6000;
 /** While a commit is under way, this many znodes may change at once, and this many more in each millisecond. */
 const ZNODES_MEANWHILE = { atOnce: 6250, perMs: 6 };
 /** A commit is expected to take at least this many milliseconds. */
@@ -25,6 +30,8 @@ export interface CommitFacts {
   readonly znodesMax: number;
   /** Those of `znodes` that a replay must read. */
   readonly storedZnodes: number;
+  /** Those of `znodes` that are objects. */
+  readonly objects: number;
   readonly bytes: number;
   readonly bytesMax: number;
   /** The sum of {@link replayMicrosOf} over the entries. */
@@ -35,7 +42,7 @@ export interface CommitFacts {
   readonly isDiskShort: boolean;
 }
 
-export type CommitReason = "retry" | "memory" | "replay time" | "disk space" | "age";
+export type CommitReason = "retry" | "memory" | "replay time" | "latency" | "disk space" | "age";
 
 export function replayMicrosOf(operations: number, bytes: number): number {
   return REPLAY_MICROS.entry + REPLAY_MICROS.operation * operations + REPLAY_MICROS.byte * bytes;
@@ -48,6 +55,7 @@ export function commitReasonOf(facts: CommitFacts): CommitReason | undefined {
   const replayMicros = facts.isReplaying ? 0 : facts.replayMicros + REPLAY_MICROS.znode * facts.storedZnodes;
   // mutation: replay-is-bounded
   if (replayMicros >= REPLAY_MICROS.max) return "replay time";
+  if (facts.objects >= OBJECTS_MAX && !facts.isReplaying) return "latency";
   if (facts.isDiskShort) return "disk space";
   return facts.waitedMs >= COMMIT_DELAY_MS ? "age" : undefined;
 }

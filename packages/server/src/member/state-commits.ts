@@ -165,6 +165,7 @@ export class StateCommits {
       znodes: tree.dirtyCount,
       znodesMax: Math.min(bounds.dirtyCommit, this.base.dirtyMax),
       storedZnodes: tree.dirtyStoredCount,
+      objects: tree.dirtyObjectCount,
       bytes: tree.dirtyBytes,
       bytesMax: bounds.dirtyBytesCommit,
       replayMicros: this.replayMicros,

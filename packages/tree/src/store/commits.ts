@@ -59,6 +59,10 @@ export class Commits {
     return this.dirtyNodes.length + this.store.rows.hidingCount;
   }
 
+  get dirtyObjectCount(): number {
+    return this.dirtyNodes.length;
+  }
+
   /** Estimated bytes of the records, paths and ACL lists that no commit holds or is writing. */
   get dirtyBytes(): number {
     return this.nodeBytes + this.store.rows.usedBytes + this.acls.dirtyBytes;
