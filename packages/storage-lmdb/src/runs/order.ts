@@ -1,9 +1,6 @@
 /** The order of rows: by table, then by the bytes of their keys. */
-import { setImmediate } from "node:timers/promises";
 import type { StateChange } from "@rookery/storage";
-
-/** How many rows are copied, or merged, in one time slice. */
-const ROWS_AT_ONCE = { copied: 8192, merged: 32_768 };
+import { Slices } from "../state/slices.ts";
 
 /** Compares two ranges of bytes. For keys this is quicker than `Buffer.compare`, and needs no views. */
 export function compareBytes(a: Uint8Array, at: number, end: number, b: Uint8Array, bAt: number, bEnd: number): number {
@@ -44,28 +41,26 @@ export function firstIndexWhere(count: number, test: (index: number) => boolean)
  */
 export async function sortedChanges(changes: readonly StateChange[]): Promise<StateChange[]> {
   const count = changes.length;
+  const slices = new Slices();
   const keys = new Keys(changes);
   let rows = new Uint32Array(count);
   for (let row = 0; row < count; row++) {
-    if (row % ROWS_AT_ONCE.copied === ROWS_AT_ONCE.copied - 1) await setImmediate();
+    if (slices.isOver()) await slices.next();
     keys.add(row, changes[row] as StateChange);
     rows[row] = row;
   }
   let merged = new Uint32Array(count);
-  let left = ROWS_AT_ONCE.merged;
   for (let width = 1; width < count; width *= 2) {
     for (let from = 0; from < count; from += 2 * width) {
       const end = Math.min(count, from + 2 * width);
       merge(keys, rows, merged, from, Math.min(count, from + width), end);
-      left -= end - from;
-      if (left > 0) continue;
-      left = ROWS_AT_ONCE.merged;
-      await setImmediate();
+      if (slices.isOver(end - from)) await slices.next();
     }
     [rows, merged] = [merged, rows];
   }
   const sorted: StateChange[] = [];
   for (let at = 0; at < count; at++) {
+    if (slices.isOver()) await slices.next();
     const row = rows[at] as number;
     if (at + 1 === count || keys.compare(row, rows[at + 1] as number) < 0) sorted.push(changes[row] as StateChange);
   }

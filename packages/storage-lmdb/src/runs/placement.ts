@@ -2,15 +2,13 @@
  * Decides which changes of a commit are made in place, and which go to a run. A change in place rewrites its leaf,
  * which pays only if it shares the leaf with many others.
  */
-import { setImmediate } from "node:timers/promises";
 import type { StateChange } from "@rookery/storage";
 import type { LeafCursor } from "../prefetch/leaf-cursor.ts";
+import { Slices } from "../state/slices.ts";
 import { IN_BASE, LARGE_BYTES, sizesOf } from "./run.ts";
 
 /** A leaf is rewritten at once for one change per KiB, and at least this many. */
 const DENSE = { bytesPerRow: 1024, rowsMin: 8 };
-/** How many changes are looked up in the runs in one time slice. */
-const ROWS_AT_ONCE = 2048;
 /** A run's offsets have 32 bits. */
 const RUN_BYTES_MAX = 2 ** 31 - 1;
 
@@ -37,6 +35,7 @@ export async function split(changes: readonly StateChange[], base: Placing): Pro
   const dense = Math.max(DENSE.rowsMin, base.pageBytes / DENSE.bytesPerRow);
   const inPlace: StateChange[] = [];
   const inRun: StateChange[] = [];
+  const slices = new Slices();
   let leaves = 0;
   for (let from = 0; from < changes.length; ) {
     const { table, key } = changes[from] as StateChange;
@@ -47,6 +46,7 @@ export async function split(changes: readonly StateChange[], base: Placing): Pro
     // One look-up stands for the next rows too, so that scattered changes need few of them.
     if (!isDense) while (end - from < dense && changes[end]?.table === table) end++;
     if (isDense) leaves++;
+    if (slices.isOver(end - from)) await slices.next();
     for (; from < end; from++) {
       const change = changes[from] as StateChange;
       const isLarge = change.value !== undefined && change.value.length >= LARGE_BYTES;
@@ -77,10 +77,11 @@ export async function withMarkers(
   hides: (change: StateChange) => boolean,
 ): Promise<Placement> {
   const marked: StateChange[] = [];
+  const slices = new Slices();
   let next = 0;
   for (let at = 0; at < changes.length; at++) {
     const change = changes[at] as StateChange;
-    if (at % ROWS_AT_ONCE === ROWS_AT_ONCE - 1) await setImmediate();
+    if (slices.isOver()) await slices.next();
     const isInRun = change === inRun[next];
     if (isInRun) marked.push(inRun[next++] as StateChange);
     // mutation: mark-changes-in-place

@@ -3,12 +3,12 @@
  * of their keys, each with its checksum as in the base, and then the index (`run-index.ts`), which stays in memory.
  */
 import { join } from "node:path";
-import { setImmediate } from "node:timers/promises";
 import { crc32 } from "node:zlib";
 import { type StateChange, StorageError } from "@rookery/storage";
 import type { File, Files } from "../directory/files.ts";
 import { CHECKSUM_BYTES } from "../space/commit-space.ts";
 import { putWithChecksum } from "../state/checksums.ts";
+import { Slices } from "../state/slices.ts";
 import { type FilterBit, RunFilter } from "./run-filter.ts";
 import { hashOf, indexBytesFor, KIND, RunIndex } from "./run-index.ts";
 
@@ -16,8 +16,6 @@ import { hashOf, indexBytesFor, KIND, RunIndex } from "./run-index.ts";
 export const LARGE_BYTES = 16 * 1024;
 /** One write. A flush of the log may have to wait behind it. */
 const CHUNK_BYTES = 1024 * 1024;
-/** How many rows are encoded in one time slice. */
-const ROWS_AT_ONCE = 2048;
 
 /** As the value of a change: the same commit makes the change in the base, and older runs must not hide it. */
 export const IN_BASE = new Uint8Array();
@@ -178,6 +176,7 @@ export function newestRowOf(
 }
 
 async function writeRows(file: File, changes: readonly StateChange[], index: RunIndex, chunk: Buffer): Promise<void> {
+  const slices = new Slices();
   let written = 0;
   let filled = 0;
   const flush = async (): Promise<void> => {
@@ -187,7 +186,7 @@ async function writeRows(file: File, changes: readonly StateChange[], index: Run
   };
   for (let row = 0; row < changes.length; row++) {
     const { table, key, value } = changes[row] as StateChange;
-    if (row % ROWS_AT_ONCE === ROWS_AT_ONCE - 1) await setImmediate();
+    if (slices.isOver()) await slices.next();
     if (value === undefined || value === IN_BASE) {
       index.add(row, table, key, value === undefined ? KIND.deleted : KIND.inBase, 0);
       continue;

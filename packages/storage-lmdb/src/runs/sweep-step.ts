@@ -5,6 +5,7 @@
 
 import type { LeafCursor } from "../prefetch/leaf-cursor.ts";
 import type { StoredChange } from "../state/environment.ts";
+import { Slices } from "../state/slices.ts";
 import { Cursor, Merge } from "./merge.ts";
 import type { Run } from "./run.ts";
 import { KIND } from "./run-index.ts";
@@ -56,6 +57,7 @@ export class StepReader {
     });
     // Under load, each wait for a read takes a whole event-loop iteration.
     await Promise.all(cursors.filter((cursor) => this.#isShort(cursor)).map(({ run, row }) => this.#read(run, row)));
+    const slices = new Slices();
     const merge = new Merge(cursors);
     const changes: StoredChange[] = [];
     const leaves: number[] = [];
@@ -67,6 +69,7 @@ export class StepReader {
       top !== undefined && rows < rowsMax && bytes < STEP.bytes;
       rows++, merge.next(), top = merge.top()
     ) {
+      if (slices.isOver()) await slices.next();
       const { run, row } = top;
       const { index } = run;
       // mutation: sweep-skips-markers

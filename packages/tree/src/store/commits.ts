@@ -45,7 +45,8 @@ export class Commits {
     this.store = store;
     this.acls = acls;
     this.cache = cache;
-    this.step = step;
+    // Clients wait for each step of a commit, and a thousand znodes take three milliseconds.
+    this.step = Math.ceil(step / 8);
     this.index = store.committed.applied.index;
   }
 
