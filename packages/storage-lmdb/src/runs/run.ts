@@ -15,7 +15,7 @@ import { hashOf, indexBytesFor, KIND, RunIndex } from "./run-index.ts";
 /** Values from this size on go to the base at once. They fill pages of their own, so a run would save no write. */
 export const LARGE_BYTES = 16 * 1024;
 /** One write. A flush of the log may have to wait behind it. */
-const CHUNK_BYTES = 1024 * 1024;
+const CHUNK_BYTES = 256 * 1024;
 
 /** As the value of a change: the same commit makes the change in the base, and older runs must not hide it. */
 export const IN_BASE = new Uint8Array();

@@ -100,6 +100,10 @@ export class Sweep {
     return this.#state.runSet.list.length >= RUNS_MAX_WITHOUT_SWEEP * this.host.limits.runsMax;
   }
 
+  get #isHurried(): boolean {
+    return this.debt > BEHIND || this.host.runBytesMax() < 0;
+  }
+
   #isDue(): boolean {
     const { host } = this;
     const oldest = this.#state.runSet.list[0];
@@ -116,8 +120,8 @@ export class Sweep {
       const beganMs = performance.now();
       const passed = await (this.#isDue() ? this.#step() : Promise.resolve(undefined)).finally(release);
       if (passed === undefined || !this.#isDue()) return;
-      const isHurried = this.debt > BEHIND || this.host.runBytesMax() < 0;
-      await (isHurried ? setImmediate() : sleep(pauseMsAfter(performance.now() - beganMs), undefined, { ref: false }));
+      const pauseMs = pauseMsAfter(performance.now() - beganMs);
+      await (this.#isHurried ? setImmediate() : sleep(pauseMs, undefined, { ref: false }));
     }
   }
 
@@ -159,7 +163,9 @@ export class Sweep {
     const { runSet, tables, prefetcher } = this.#state;
     // The kept space is for deletes, but at the limit these wait for the sweep.
     const keptBytes = this.isAtRunLimit ? 0 : this.host.keptBytes;
-    for (const { leaves, rows } of [{ leaves: this.host.limits.stepLeaves, rows: undefined }, ...SMALL_STEPS]) {
+    // A flush of the log waits behind a step, so only a sweep that is behind makes large ones.
+    const leavesMax = Math.ceil(this.host.limits.stepLeaves / (this.#isHurried ? 1 : 4));
+    for (const { leaves, rows } of [{ leaves: leavesMax, rows: undefined }, ...SMALL_STEPS]) {
       const step = await this.#reader.next(
         runSet.list,
         runSet.cursor,
