@@ -6,7 +6,6 @@
  * seconds. These waits and the client's `close` after them fit into that time.
  */
 import type { Client } from "@rookery/client";
-import { pause } from "./bell.ts";
 import { msLeft } from "./deadline.ts";
 import { withBackgroundWrite } from "./progress.ts";
 import { TIMER_MS_MAX, type WaitOptions, within } from "./waiting.ts";
@@ -57,12 +56,15 @@ async function untilGivenUp(client: Client | undefined, removal: Promise<unknown
     unansweredSince.set(events, since);
     removal.then(answered, answered);
   }
-  const done = new AbortController();
-  try {
+  let timer: NodeJS.Timeout | undefined;
+  const givenUp = new Promise<void>((resolve) => {
     // A removal that is already complete counts as success, even if no time is left.
-    await Promise.race([removal, pause(Math.max(1, since + CLEAN_UP_MS - now), done.signal)]);
+    timer = setTimeout(resolve, Math.max(1, since + CLEAN_UP_MS - now));
+  });
+  try {
+    await Promise.race([removal, givenUp]);
   } finally {
-    done.abort();
+    clearTimeout(timer);
   }
 }
 
