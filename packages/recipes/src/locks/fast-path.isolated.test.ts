@@ -109,6 +109,16 @@ it("a free mutex costs four requests, and one that stays contended six", () =>
     expect(counts).toEqual([4, 7, 6, 6, 4, 4]);
   }));
 
+it("a mutex whose holder leaves between the create and the listing costs four requests after its first call", () =>
+  withClients(async (zk, near, { sleep }) => {
+    const before = zk.stats.callsSent;
+    for (let call = 0; call < 5; call++) {
+      const lease = await new Mutex(near, "/l").acquire();
+      await Promise.all([new Mutex(zk, "/l").withLock(() => {}), sleep(TRIP_MS).then(() => lease.release())]);
+    }
+    expect(zk.stats.callsSent - before).toBe(5 * 4 + 1);
+  }));
+
 it.each(
   Object.entries<(near: Client) => Promise<unknown>>({
     "another client's reader": (near) => new ReadWriteLock(near, "/l").read.acquire(),

@@ -23,7 +23,8 @@ const skipped = new WeakMap<Client["events"], Set<string>>();
  * Neither half suffices. Without the count, older tickets may be ahead. Without the zxid, the one child may be another
  * holder's: the read may precede a repeated create, or somebody may have deleted the ticket.
  */
-export function provesTurn(parent: Stat, ticket: Stat): boolean {
+export function provesTurn(parent: Stat | undefined, ticket: Stat): boolean {
+  if (parent === undefined) return false;
   // mutation: fast-path-zxid
   const hasTicket = parent.pzxid === ticket.czxid;
   // mutation: fast-path-count

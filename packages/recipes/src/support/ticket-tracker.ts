@@ -7,7 +7,14 @@
  * downgrade has left a reader. With many such tickets, a watch keeps the listing up to date. Events only save listings.
  * One that is missed causes a new listing, and never a wrong turn.
  */
-import { type Client, isCoordinationError, type SessionState, type Watch, type WatchEvent } from "@rookery/client";
+import {
+  type Client,
+  isCoordinationError,
+  type SessionState,
+  type Stat,
+  type Watch,
+  type WatchEvent,
+} from "@rookery/client";
 import { expectedCodes, ifExists } from "./calls.ts";
 import { Listing } from "./listing.ts";
 import { isEphemeral } from "./owner.ts";
@@ -44,8 +51,8 @@ const CHECKS_MAX = 128;
 const trackers = new WeakMap<Client["events"], Map<string, TicketTracker>>();
 
 export class TicketTracker {
-  /** Whether the last listing had more children than this session had tickets. Only the cost of calls depends on it. */
-  hasListedOthers = false;
+  /** The Stat of the queue's path in the last listing. Only the cost of calls depends on it. */
+  listedStat: Stat | undefined;
   private readonly client: Client;
   private readonly path: string;
   private readonly onEmpty: () => void;
@@ -192,9 +199,8 @@ export class TicketTracker {
   private list(): Promise<Listing> {
     const read = async () => {
       try {
-        const ownBefore = this.own.length;
         const found = await ifExists(this.client.getChildren(this.path, { expectedCodes }));
-        this.hasListedOthers = (found?.children.length ?? 0) > Math.max(ownBefore, this.own.length);
+        this.listedStat = found?.stat;
         const listing = new Listing(found?.children ?? [], found && creationsBelow(found.stat));
         this.listing = listing;
         for (const event of this.eventsInFlight) this.apply(event);

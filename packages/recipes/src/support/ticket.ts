@@ -77,6 +77,8 @@ export class Ticket implements OwnTicket, Standing {
   private left: Promise<void> | undefined;
   /** The verdict of the fast path. Only the first wait for the turn uses it, since the znode may go later. */
   private wasAlone: Promise<boolean> | undefined;
+  /** The Stat of its znode, if the session had no other ticket in a queue with a fast path. */
+  private candidate: Stat | undefined;
 
   /**
    * Takes a ticket at the end of the queue, however often the connection breaks.
@@ -89,9 +91,10 @@ export class Ticket implements OwnTicket, Standing {
     const parents = createPath === undefined;
     const options = { mode: "ephemeral", sequential: true, acl, parents, signal, leftovers } as const;
     let parent: Promise<Stat | undefined> | undefined;
+    let mayBeFree = false;
     const send = (isAlone: boolean) => {
       const creating = protectedCreate(client, path, name, id, options);
-      const mayBeFree = hasFastPath && isAlone && TicketTracker.of(client, path) === undefined;
+      mayBeFree = hasFastPath && isAlone && TicketTracker.of(client, path) === undefined;
       parent = mayBeFree ? readParent(queue, signal) : undefined;
       return creating;
     };
@@ -114,7 +117,8 @@ export class Ticket implements OwnTicket, Standing {
       discard: (created) => (leftovers ?? new Leftovers()).remove(() => deleteGuaranteed(client, created.path)),
       admit: (created) => {
         const ticket = new Ticket(queue, created, place.rank);
-        ticket.wasAlone = parent?.then((stat) => stat !== undefined && provesTurn(stat, created.stat));
+        ticket.wasAlone = parent?.then((stat) => provesTurn(stat, created.stat));
+        ticket.candidate = mayBeFree ? created.stat : undefined;
         place.patience.track(ticket);
         return ticket;
       },
@@ -182,8 +186,8 @@ export class Ticket implements OwnTicket, Standing {
         if (signal.aborted) return "over";
         this.isNext = position === "first" || (position?.isOnlyBlocker ?? ahead?.isGranted === true);
         if (position !== "first" && !(await stays())) return "behind";
-        // While the path has others' children, the read of the fast path would only add a request to each call.
-        if (this.tracker.hasListedOthers && this.queue.hasFastPath === true) skipFastPathOnce(this.queue);
+        // While tickets overlap, the read of the fast path would only add a request to each call.
+        if (this.candidate && !provesTurn(this.tracker.listedStat, this.candidate)) skipFastPathOnce(this.queue);
         if (position === "first") return "first";
         if (position === undefined) await eitherAborted(signal, (ahead as OwnTicket).signal);
         else if (await changed(client, childPath(path, position.behind), signal)) deleted = position.behind;
