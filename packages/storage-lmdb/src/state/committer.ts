@@ -5,7 +5,7 @@
  * others are made in place: in one transaction, or in parts if they are too many for it (`parts.ts`). The run counts
  * from the transaction that stores the applied position, so a commit of any size is atomic.
  */
-import { setImmediate, setTimeout as sleep } from "node:timers/promises";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { LogPosition, StateChange } from "@rookery/storage";
 import { Overlay } from "@rookery/storage/internal";
 import type { LogOffset } from "../log/recovery.ts";
@@ -29,6 +29,7 @@ import {
 } from "./environment.ts";
 import { Exclusive } from "./exclusive.ts";
 import { makeNoted, noteChanges, PART_ROWS } from "./parts.ts";
+import { Slices } from "./slices.ts";
 import { NO_ROWS } from "./tables.ts";
 
 /**
@@ -37,9 +38,9 @@ import { NO_ROWS } from "./tables.ts";
  */
 const SPACE_POLLS = 600;
 const SPACE_PAUSE_MS = 100;
-/** How many checksums a commit computes in one time slice, and over how many bytes. */
-const CHECKSUMS_AT_ONCE = { rows: 8192, bytes: 1024 * 1024 };
-/** How many changes go into the overlay in one time slice. */
+/** The checksum of so many bytes takes about as long as a row. */
+const CHECKSUM_BYTES_PER_ROW = 1024;
+/** How many changes go into the overlay at once. */
 const OVERLAY_ROWS = 1000;
 /**
  * Without runs, each change may cost a random write. Such a commit should end within `ms`, far below any `syncLimit`,
@@ -262,24 +263,22 @@ export class Committer {
 /** The changes with checksums behind their values. Many are spread over several time slices. */
 async function storedChanges(changes: readonly StateChange[], checksums: Checksums): Promise<StoredChange[]> {
   const stored: StoredChange[] = [];
-  let bytes = 0;
+  const slices = new Slices();
   for (const change of changes) {
     stored.push(checksums.stored(change));
-    bytes += change.value?.length ?? 0;
-    if (stored.length % CHECKSUMS_AT_ONCE.rows !== 0 && bytes < CHECKSUMS_AT_ONCE.bytes) continue;
-    bytes = 0;
-    await setImmediate();
+    if (slices.isOver(1 + (change.value?.length ?? 0) / CHECKSUM_BYTES_PER_ROW)) await slices.next();
   }
   return stored;
 }
 
 async function overlayOf({ inRun, inPlace }: Placement, tables: number): Promise<Overlay> {
   const overlay = Overlay.over(NO_ROWS, tables);
+  const slices = new Slices();
   // The changes in place come last, and so replace their markers.
   for (const changes of [inRun, inPlace]) {
     for (let from = 0; from < changes.length; from += OVERLAY_ROWS) {
       overlay.change(changes.slice(from, from + OVERLAY_ROWS));
-      await setImmediate();
+      if (slices.isOver(OVERLAY_ROWS)) await slices.next();
     }
   }
   return overlay;
