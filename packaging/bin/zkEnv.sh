@@ -69,6 +69,8 @@ zoo_directory=$ZOOCFGDIR
 # The scripts that have run or do not exist.
 zoo_done=()
 for zoo_file in "$ZOOCFGDIR"/{zookeeper-env.sh,java.env}; do
+  # A rookery command that the script calls must not run the script again.
+  export ZOOENVDIR=$zoo_directory
   # As in ZooKeeper, zookeeper-env.sh may set ZOOCFG, and java.env finds the whole path there.
   if [[ $zoo_file == */java.env ]]; then zoo_find_config; fi
   if [ ! -f "$zoo_file" ]; then
@@ -94,7 +96,7 @@ for zoo_file in "$ZOOCFGDIR"/{zookeeper-env.sh,java.env}; do
     zoo_done+=("$zoo_file")
   fi
 done
-unset zoo_text
+unset zoo_text ZOOENVDIR
 export JVMFLAGS SERVER_JVMFLAGS CLIENT_JVMFLAGS
 zoo_find_config
 : "${ZOO_LOG_DIR:=${ZOOBINDIR%/*}/logs}"

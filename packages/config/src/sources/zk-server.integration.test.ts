@@ -39,6 +39,11 @@ describe.each(["bash", "sh"])("zkServer.sh in a bash that is called %s", (shell)
     expect(install("JVMFLAGS=-Da", "set -a; break").run().stdout).toBe("flags= sourced= listens\n");
   });
 
+  it("keeps a command that a script calls from running that script again", () => {
+    const { stdout } = install('"$ZOOBINDIR/rookery"; JVMFLAGS=-Da').run();
+    expect(stdout).toBe("flags= sourced=yes listens\nflags=-Da sourced=yes listens\n");
+  });
+
   it("does not mark a script that has failed at an extended pattern", () => {
     const script = "case a in @(a|b)) ;; esac\nJVMFLAGS=-Da\nfalse";
     expect(install(script).run().stdout).not.toContain("sourced=yes");
