@@ -1,10 +1,10 @@
-/** The examples of lock-in-node.md. */
+/** The examples of lock-in-node.md, and the README's lock. */
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { connect } from "@rookery/client";
 import { Locks, MultiLock } from "@rookery/recipes";
 import { startTestServer } from "@rookery/server/testing";
-import { start } from "@rookery/testkit/process";
+import { type Process, start } from "@rookery/testkit/process";
 import { expect, it, onTestFinished, vi } from "vitest";
 
 const page = readFileSync(new URL("../pages/lock-in-node.md", import.meta.url), "utf8");
@@ -25,18 +25,35 @@ async function open() {
   return { server, zk, locks, run };
 }
 
+function startProgram(code: string, address: string): Process {
+  // The workspace has the packages under their own names.
+  const input = code.replace("127.0.0.1:2181", address).replaceAll('"rookery/', '"@rookery/');
+  return start([process.execPath, "--input-type=module"], { input, cwd: import.meta.dirname });
+}
+
 it("every example of lock-in-node.md has a test", () => {
   expect(untested).toEqual([]);
 });
 
+it("the README's program waits for the key, prints its token, and exits", async () => {
+  const { server, zk } = await open();
+  const readme = readFileSync(new URL("../../../README.md", import.meta.url), "utf8");
+  const [, code = ""] = /```js\n([\s\S]*?)```/.exec(readme) ?? [];
+  const key = new Locks(zk, "/locks/orders").get("order 17");
+  const lease = await key.acquire();
+  const child = startProgram(code, server.connectString);
+  await expect.poll(async () => (await zk.exists(key.path))?.numChildren).toBe(2);
+  await lease.release();
+  const stdout = expect.stringMatching(/^locked, with token \d+\n$/);
+  expect(await child.exit()).toMatchObject({ status: 0, stdout, stderr: "" });
+});
+
 it("two processes that run the first program wait for the key, get a token each, and exit", async () => {
   const { server, zk, locks } = await open();
-  // The workspace has the packages under their own names.
-  const input = first.replace("127.0.0.1:2181", server.connectString).replaceAll('"rookery/', '"@rookery/');
   const key = locks.get("order 17");
   const lease = await key.acquire();
   const queued = async (tickets: number) => {
-    const child = start([process.execPath, "--input-type=module"], { input, cwd: import.meta.dirname });
+    const child = startProgram(first, server.connectString);
     await expect.poll(async () => (await zk.exists(key.path))?.numChildren).toBe(tickets);
     return child;
   };
