@@ -15,3 +15,10 @@ it("every lock and lease is collected after its end, and a kept key keeps no pro
     timers: 0,
   });
 });
+
+it("a process that exits while its client closes releases its locks, although it keeps a key", async () => {
+  const { server, children } = await worldOfTest();
+  const program = await compile(new URL("exit-in-close-program.ts", import.meta.url));
+  await outputOf([process.execPath, program, server.connectString]);
+  await expect.poll(() => children("/held")).toEqual([]);
+});

@@ -679,7 +679,8 @@ export class Session implements SearchHost {
 
   /**
    * Resolves when the server has answered, when the connection has broken, or after `timeoutMs`. Nothing more can be
-   * done then. The last calls get half of that time, since ending the session matters more.
+   * done then. Ending the session releases its locks, which matters more than the last calls. So they get only half
+   * of that time, and none if the process exits.
    */
   private sendCloseSession(connection: Connection, timeoutMs: number, lastCalls: readonly LastCalls[]): Promise<void> {
     return new Promise((resolve) => {
@@ -688,6 +689,7 @@ export class Session implements SearchHost {
         if (isSent) return;
         isSent = true;
         halfTime.stop();
+        exit?.stop();
         if (this.active?.connection !== connection) {
           finish();
           return;
@@ -697,6 +699,10 @@ export class Session implements SearchHost {
         this.calls.send(connection, new Call(request, finish, finish), Number.POSITIVE_INFINITY);
       };
       const halfTime = this.environment.after(timeoutMs / 2, () => send([]));
+      const exit = this.environment.atExit?.(() => {
+        send([]);
+        connection.finish();
+      });
       const timer = this.environment.after(timeoutMs, resolve);
       const finish = () => {
         timer.stop();

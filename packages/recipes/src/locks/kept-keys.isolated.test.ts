@@ -97,11 +97,22 @@ it("a client that is closed leaves no key, although it has more keys than capaci
     expect(await keys()).toEqual([]);
   }));
 
+it("the end of a session waits behind at most five requests for its keys", () =>
+  inScene(async ({ zk, locks, keys }) => {
+    await Promise.all(Array.from({ length: 100 }, (_, key) => locks.withLock(`${key}`, noop)));
+    const before = zk.stats.callsSent;
+    await zk.close();
+    expect(zk.stats.callsSent - before).toBeLessThanOrEqual(5 + 1);
+    expect(await keys()).toEqual([]);
+  }));
+
 it("a client ends its session although the read of a kept key gets no reply", () =>
   inScene(async ({ zk, locks, keys }) => {
     await zk.create("/l/ephemeral", "", { mode: "ephemeral" });
     await locks.withLock("key", noop);
-    vi.spyOn(zk, "get").mockReturnValue(new Promise(noop));
+    const reads = zk.reads();
+    vi.spyOn(reads, "commit").mockReturnValue(new Promise(noop));
+    vi.spyOn(zk, "reads").mockReturnValue(reads);
     await zk.close({ timeoutMs: 200 });
     expect(await keys()).toEqual(["key"]);
   }));

@@ -10,16 +10,16 @@
  */
 import type { EventEmitter } from "node:events";
 import type { Acl, Client, GetResult } from "@rookery/client";
-import { expectedCodes, hasEnded, isInterruption, isOutage } from "../support/calls.ts";
+import { hasEnded, isInterruption, isOutage } from "../support/calls.ts";
 import { creationsBelow } from "../support/same-node.ts";
-import { KeyZnode } from "./key-znode.ts";
+import { deleteAll, KeyZnode, prepareLastDeletes, readAll } from "./key-znode.ts";
 
 /** Unused keys are swept this often, and a key outlasts this many sweeps: at least a second. */
 const SWEEP_MS = 250;
 const KEPT_SWEEPS = 4;
 /**
- * How many keys a session keeps. Further ones are deleted as soon as their use ends. A closing client sends two
- * requests for each, and waits for their replies.
+ * How many keys a session keeps. Further ones are deleted as soon as their use ends. A closing client reads all of
+ * them in one request.
  */
 const KEPT_MAX = 256;
 /** So many keys share a read and a delete, so that the read adds nothing to the rate of requests. */
@@ -154,14 +154,10 @@ export class KeptKeys {
   private async remove(batch: readonly Key[]): Promise<void> {
     const { client } = this;
     try {
-      const reads = client.reads();
-      for (const { znode } of batch) reads.get(znode.path);
-      const results: readonly (GetResult | Error)[] = await reads.commit();
+      const results = await readAll(client, znodesOf(batch));
       const doomed = batch.filter((key, at) => isDue(key) && this.review(key, results[at] as GetResult | Error));
       if (doomed.length === 0) return;
-      const deletes = client.transaction();
-      for (const { znode } of doomed) deletes.delete(znode.path, { version: 0 });
-      await deletes.commit({ expectedCodes });
+      await deleteAll(client, znodesOf(doomed));
       for (const key of doomed.filter(isDue)) this.forget(key);
     } catch (error) {
       // Servers never delete a container that has had no child, so a lost request must be repeated.
@@ -175,8 +171,7 @@ export class KeptKeys {
 
   /** Returns whether to delete the znode now. Forgets a key whose znode is gone, or is left to somebody else. */
   private review(key: Key, found: GetResult | Error): boolean {
-    if ("stat" in found) key.znode.onRead(found);
-    if (!("stat" in found) || key.znode.owner !== "locks" || found.stat.numChildren > 0) {
+    if (!key.znode.isRemovable(found)) {
       this.forget(key);
       return false;
     }
@@ -188,11 +183,10 @@ export class KeptKeys {
 
   /** The client calls each function of `lastCalls` before it ends the session. */
   private readonly onClosing = (lastCalls: Promise<() => void>[]): void => {
-    for (const key of this.kept) {
-      // mutation: keys-go-at-close
-      if (key.users === 0) lastCalls.push(key.znode.prepareDelete(this.client));
-      this.forget(key);
-    }
+    const unused = [...this.kept].filter(({ users }) => users === 0);
+    // mutation: keys-go-at-close
+    if (unused.length > 0) lastCalls.push(prepareLastDeletes(this.client, znodesOf(unused)));
+    for (const key of unused) this.forget(key);
   };
 
   /** Does nothing if the key is in use again, or was forgotten already. */
@@ -206,6 +200,10 @@ export class KeptKeys {
     (client.events as EventEmitter).off(CLOSING, this.onClosing);
     this.session.tables.delete(client.chroot);
   }
+}
+
+function znodesOf(keys: readonly Key[]): KeyZnode[] {
+  return keys.map(({ znode }) => znode);
 }
 
 function newKey(path: string): Key {

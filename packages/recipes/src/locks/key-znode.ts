@@ -4,6 +4,11 @@ import { expectedCodes } from "../support/calls.ts";
 
 /** The data of a key's znode that `Locks` has created, in any process. */
 const MARK = Buffer.from("rookery-locks");
+/**
+ * A closing client deletes its keys in at most so many requests. Under a rate limit, more would delay the end of its
+ * session. With fewer, a key that somebody takes at that moment would keep more others from being deleted.
+ */
+const LAST_DELETES_MAX = 4;
 
 let hasWarnedOfData = false;
 
@@ -44,6 +49,13 @@ export class KeyZnode {
     else if (stat.czxid === this.markedZxid) warnOfData(this.path);
   }
 
+  /** Whether a result of {@link readAll} shows the mark, and no ticket. */
+  isRemovable(found: GetResult | Error): found is GetResult {
+    if (!("stat" in found)) return false;
+    this.onRead(found);
+    return this.owner === "locks" && found.stat.numChildren === 0;
+  }
+
   /** Deletes the znode, unless it has a ticket or was written to. The caller must know that it has the mark. */
   async delete(client: Client): Promise<void> {
     try {
@@ -52,19 +64,6 @@ export class KeyZnode {
       if (isCoordinationError(error, "BAD_VERSION")) warnOfData(this.path);
       else if (!isCoordinationError(error, "NO_NODE", "NOT_EMPTY")) throw error;
     }
-  }
-
-  /**
-   * Resolves with a function that deletes the znode, for a client that closes. It reads first, since a program may have
-   * replaced the znode with a record of its own, which has version 0 too.
-   */
-  async prepareDelete(client: Client): Promise<() => void> {
-    this.owner = "unknown";
-    await this.read(client);
-    return () => {
-      // mutation: keys-close-guard
-      if (this.owner === "locks") this.delete(client).catch(() => {});
-    };
   }
 
   private async sendCreate(client: Client, acl: readonly Acl[] | undefined): Promise<void> {
@@ -85,6 +84,37 @@ export class KeyZnode {
       void this.read(client);
     }
   }
+}
+
+/** Reads the znodes in one request. */
+export async function readAll(client: Client, znodes: readonly KeyZnode[]): Promise<readonly (GetResult | Error)[]> {
+  const reads = client.reads();
+  for (const { path } of znodes) reads.get(path);
+  return reads.commit();
+}
+
+/** Deletes all of the znodes or none, in one request. The caller must know that they have the mark. */
+export async function deleteAll(client: Client, znodes: readonly KeyZnode[]): Promise<void> {
+  const deletes = client.transaction();
+  for (const { path } of znodes) deletes.delete(path, { version: 0 });
+  await deletes.commit({ expectedCodes });
+}
+
+/**
+ * Resolves with a function that deletes the znodes, for a client that closes. It reads first, since a program may have
+ * replaced a znode with a record of its own, which has version 0 too. What fails is left to the servers.
+ */
+export async function prepareLastDeletes(client: Client, znodes: readonly KeyZnode[]): Promise<() => void> {
+  const doomed: KeyZnode[] = [];
+  for (const [at, found] of (await readAll(client, znodes).catch(() => [])).entries()) {
+    const znode = znodes[at] as KeyZnode;
+    // mutation: keys-close-guard
+    if (znode.isRemovable(found)) doomed.push(znode);
+  }
+  const size = Math.ceil(doomed.length / LAST_DELETES_MAX);
+  return () => {
+    for (let at = 0; at < doomed.length; at += size) deleteAll(client, doomed.slice(at, at + size)).catch(() => {});
+  };
 }
 
 function warnOfData(path: string): void {
