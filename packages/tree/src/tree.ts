@@ -237,6 +237,11 @@ export class Tree {
     return this.cache.peek(path, true);
   }
 
+  /** @internal Whether the root has this child. Its data is not read. */
+  hasTopLevel(name: string): boolean {
+    return this.cache.hasTopLevel(name);
+  }
+
   /** Makes a placeholder for a path that {@link peek} does not know. */
   placeholder(path: string, parent: Znode): Znode {
     return this.cache.placeholder(path, parent);

@@ -346,7 +346,7 @@ export class Member {
     if (role.serving && nowMs - this.sweptMs >= NAMESPACE_SWEEP_MS) {
       this.sweptMs = nowMs;
       for (const metrics of [base.insight.reads, base.insight.writes, base.stats.quotaExceeded])
-        sweepNamespaces(metrics, (path) => base.tree.read(path) !== undefined);
+        sweepNamespaces(metrics, (name) => base.tree.hasTopLevel(name));
     }
     base.stats.rotate(nowMs, base.options.quantileIntervalMs ?? DEFAULT_OPTIONS.quantileIntervalMs);
     this.throttle?.release();

@@ -15,6 +15,22 @@ it("keeps a changed znode when its hand, in a Map that has been divided, meets a
   expect(cache.held("/a")).toBe(later);
 });
 
+it("finds top-level znodes, stored or not, without reading their data", async () => {
+  const member = new Member();
+  const long = "x".repeat(3000);
+  member.createSession(1n);
+  for (const name of ["stored", long, "deleted"]) member.do({ op: "create", path: `/${name}` });
+  await member.commit();
+  await member.restart();
+  member.do({ op: "delete", path: "/deleted" });
+  member.do({ op: "create", path: "/new" });
+  const cache = Reflect.get(member.tree, "cache") as ZnodeCache;
+  const { fetchedBytes } = cache;
+  const found = ["stored", long, "new", "deleted", "store"].filter((name) => member.tree.hasTopLevel(name));
+  expect(found).toEqual(["stored", long, "new"]);
+  expect(cache.fetchedBytes).toBe(fetchedBytes);
+});
+
 describe("a cache that is past its open size", () => {
   const HEAP_BYTES_MAX = 48 << 20;
   const PATHS = Array.from({ length: 1000 }, (_, at) => `/n${at}`);

@@ -20,7 +20,7 @@ import { copyOf, keyOf, LargeMap } from "../text-keys.ts";
 import { decodeRecord, Znode } from "../znode.ts";
 import type { AclRegister } from "./acl-register.ts";
 import { RecentUses } from "./recent-uses.ts";
-import { nodeKey, TABLE } from "./schema.ts";
+import { keyAfter, nodeKey, TABLE } from "./schema.ts";
 
 /** Estimated memory of a znode, beside its bytes and path, and of a child's name that is held. */
 export const ZNODE_COST = 400;
@@ -117,6 +117,19 @@ export class ZnodeCache {
     if (node === undefined) return this.fetch(path, false, isDecoded);
     node.hot = true;
     return node;
+  }
+
+  /** Whether the root has this child. It reads no value, and adds nothing to the cache. */
+  hasTopLevel(name: string): boolean {
+    const node = this.held(`/${name}`);
+    if (node !== undefined) return node.exists;
+    if (!mayBeStored(name, this.root)) return false;
+    const { key } = nodeKey(this.root.id, name);
+    let isStored = false;
+    this.store.scanKeys(TABLE.node, { from: key, to: keyAfter(key) }, () => {
+      isStored = true;
+    });
+    return isStored;
   }
 
   /** What is in memory for a path: a znode, a placeholder, or nothing. The store is not asked. */
