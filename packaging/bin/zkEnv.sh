@@ -55,11 +55,13 @@ zoo_has_bom_or_crlf() {
   LC_ALL=C grep -qsE $'^\xEF\xBB\xBF|\r$' "$1"
 }
 
-# Patterns such as @(a|b) are a syntax error, unless the script has turned them on.
+# Asks this very bash, in its present modes. Patterns such as @(a|b) need extglob, and before 5.1, <(...) is a syntax
+# error in POSIX mode.
 zoo_can_be_parsed() {
-  local switch=+O
-  if shopt -q extglob; then switch=-O; fi
-  [ -r "$1" ] && tr -d '\r' <"$1" | bash -n "$switch" extglob 2>/dev/null
+  local extglob=+O posix=+o
+  if shopt -q extglob; then extglob=-O; fi
+  if [[ -o posix ]]; then posix=-o; fi
+  [ -r "$1" ] && tr -d '\r' <"$1" | (exec -a bash "$BASH" -n "$extglob" extglob "$posix" posix) 2>/dev/null
 }
 
 # The scripts are sourced outside any function or condition. In a function, declare would make their variables local,

@@ -2,7 +2,7 @@
  * What our zkServer.sh hands to the server. tools/interop/authentication compares it with ZooKeeper's, in more shells.
  */
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it } from "vitest";
@@ -48,6 +48,18 @@ describe.each(["bash", "sh"])("zkServer.sh in a bash that is called %s", (shell)
     const script = "case a in @(a|b)) ;; esac\nJVMFLAGS=-Da\nfalse";
     expect(install(script).run().stdout).not.toContain("sourced=yes");
     expect(install(`shopt -s extglob\n${script}`).run().stdout).toBe("flags=-Da sourced=yes listens\n");
+  });
+
+  it("marks a script only if it can be parsed in this shell's mode", () => {
+    // Only POSIX mode takes the quote inside the braces literally, and so finds an open one behind them.
+    const script = `set -o posix\n: "\${A-'}"'}"\nJVMFLAGS=-Da`;
+    expect(install(script).run().stdout).not.toContain("sourced=yes");
+  });
+
+  it("starts a server although a line that was added to zkEnv.sh has failed", () => {
+    const { at, run } = install("JVMFLAGS=-Da");
+    appendFileSync(at("bin/zkEnv.sh"), "[ -f /none ] && . /none\n");
+    expect(run().stdout).toBe("flags=-Da sourced=yes listens\n");
   });
 
   it("starts no server if the shell cannot parse zkEnv.sh", () => {
