@@ -88,7 +88,7 @@ export async function measurePairs(
   systems: readonly Loaded[],
   { seconds, steady }: Pick<PairOptions, "seconds" | "steady">,
 ): Promise<Reading[]> {
-  const warmUpMs = await warmUp(name, systems, steady);
+  const warmUpMs = await warmUp(name, systems, steady, isQuiet);
   const rounds: (Slice & Cpu)[][] = [];
   const addRound = async () => rounds.push(await measureRound(systems, sliceMs, isQuiet));
   const bySystem = () => systems.map((_, at) => rounds.map((round) => round[at] as Slice & Cpu));
@@ -115,12 +115,12 @@ export async function measurePairs(
  * Resolves to the milliseconds until no JVM compiled. Every system gets that time, since V8 and each system's clients
  * warm up too.
  */
-async function warmUp(name: string, systems: readonly Loaded[], secondsMax: number): Promise<number> {
+async function warmUp(name: string, systems: readonly Loaded[], secondsMax: number, isQuiet = false): Promise<number> {
   progress(`${name}: warming up`);
   let cold = systems;
   let ms = 0;
   do {
-    const slices = await measureRound(systems, WARM_UP_MS);
+    const slices = await measureRound(systems, WARM_UP_MS, isQuiet);
     cold = systems.filter((one, at) => cold.includes(one) && (slices[at] as Cpu).compilerShare > COLD_SHARE);
     ms += WARM_UP_MS;
   } while (cold.length > 0 && ms < secondsMax * 1000);
