@@ -5,16 +5,16 @@ import type { machine } from "../system/machine.ts";
 /** The parts of the published measurement: the command of each, and about how many minutes it takes on two cores. */
 export const PARTS = {
   standalone: ["requests --servers 1 --cases writes,single,mixed,reads,one", 8],
-  ensemble: ["requests --servers 3 --cases writes,single,one,paced,idle,sessions", 11],
+  ensemble: ["requests --servers 3 --cases writes,single,one,paced,idle,sessions", 13],
   zones: ["requests --servers 3 --delay 1 --cases single,one", 8],
   tls: ["requests --servers 1 --tls --cases writes,single", 5],
   disk: ["disk", 12],
   failover: ["failover", 4],
   fleet: ["fleet --starts 3 --scenarios solr,clickhouse-replicas,tls-storm,flood-large --warm 10 --steady 90", 28],
   memory: ["memory", 4],
-  locks: ["locks --etcd --steady 60", 8],
-  zoneLocks: ["locks --delay 1 --steady 60", 8],
-  node: ["locks --node --steady 30", 4],
+  locks: ["locks --etcd --steady 60", 20],
+  zoneLocks: ["locks --delay 1 --steady 60", 15],
+  node: ["locks --node --steady 30", 8],
 } as const;
 
 export interface Measurement {
