@@ -236,7 +236,8 @@ describe("the sweep", () => {
 
   // kills mutation: sweep-reads-ahead
   it("the sweep reads whole leaves on the thread pool before it rewrites them, and sweeps runs that have grown old", async () => {
-    await using rig = await filled({ runLimits: { ageMsMax: 0 } });
+    // A sweep that is not behind takes a quarter of these leaves.
+    await using rig = await filled({ runLimits: { ageMsMax: 0, stepLeaves: 16 } });
     using prefetches = vi.spyOn(Prefetcher.prototype, "prefetchPages");
     await rig.commit(rows(50, "later"));
     await rig.medium.state.sweep();
