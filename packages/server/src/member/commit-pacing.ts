@@ -12,7 +12,7 @@ const RETRY_MS = 1000;
 const REPLAY_MICROS = { entry: 12, operation: 4, byte: 0.002, znode: 36, max: 750_000 };
 /**
  * A commit is due when this many changed znodes are objects, and not rows of the memtable. Each object lies anywhere in
- * the store, and is encoded, sorted and written on its own. Clients wait behind that work, so it comes in small amounts.
+ * the store, and is encoded, sorted and written on its own. Clients wait behind that work, so it is kept small.
  */
 const OBJECTS_MAX = 6000;
 /** While a commit is under way, this many znodes may change at once, and this many more in each millisecond. */
