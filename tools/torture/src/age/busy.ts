@@ -9,7 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { type Client, connect } from "@rookery/client";
 import { RawClient } from "@rookery/testkit/client";
-import { type Process, start } from "@rookery/testkit/process";
+import { type Process, start, until } from "@rookery/testkit/process";
 import { Probes } from "./probes.ts";
 import { type Id, Site, type SiteOptions, TIMEOUT_MS } from "./site.ts";
 import { Tally } from "./tally.ts";
@@ -139,7 +139,17 @@ async function playRound(scene: Scene, round: number): Promise<void> {
     if (outcome !== "done") throw new Error(outcome);
   });
   if (!application.isRunning) throw application.error("has ended");
+  if (round % RARE_ROUNDS === 0) await letSessionsExpire(scene);
   await tally.repeat("small writes", WRITES.small, 500, () => zk.set("/value", "small"));
+}
+
+/** An election renews all sessions, and a term here is shorter than their timeout. Abandoned ones would pile up. */
+async function letSessionsExpire({ site, zk }: Scene): Promise<void> {
+  const processes = site.servers.map((server) => server.process);
+  await until("the znodes of abandoned sessions to be deleted", processes, async () => {
+    const { children } = await zk.getChildren("/");
+    return !children.some((name) => name.startsWith("home-"));
+  });
 }
 
 async function loseLeader({ site, tally }: Scene, how: "stop" | "kill"): Promise<void> {
