@@ -14,10 +14,15 @@ import { Clock, timersOn } from "@rookery/stage";
 import { Chance } from "@rookery/testkit/chance";
 import { onTestFinished } from "vitest";
 
+interface Limits {
+  readonly inFlightMax?: number;
+  readonly requestBytesMax?: number;
+}
+
 export interface VirtualWorld {
   readonly chance: Chance;
   /** A client whose round trips take this long on average. Each direction varies by `jitter`, a share of that. */
-  client(roundTripMs: number, jitter?: number, options?: { readonly inFlightMax: number }): Promise<Client>;
+  client(roundTripMs: number, jitter?: number, options?: Limits): Promise<Client>;
   sleep(ms: number): Promise<void>;
   /** Moves the clients' clock on without running a timer, as synchronous work does. */
   block(ms: number): void;

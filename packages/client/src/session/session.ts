@@ -700,6 +700,7 @@ export class Session implements SearchHost {
       };
       const halfTime = this.environment.after(timeoutMs / 2, () => send([]));
       const exit = this.environment.atExit?.(() => {
+        // mutation: exit-ends-session
         send([]);
         connection.finish();
       });

@@ -97,6 +97,31 @@ it("a client that is closed leaves no key, although it has more keys than capaci
     expect(await keys()).toEqual([]);
   }));
 
+// kills mutation: keys-count-bytes
+it("a client that is closed leaves no key, however long, with requests of at most 32 KiB", () =>
+  inScene(async ({ client, keys }) => {
+    for (const length of [96, 98, 5000]) {
+      const zk = await client(2, 0, { requestBytesMax: 32 * 1024 });
+      const locks = new Locks(zk, "/l");
+      await Promise.all(Array.from({ length: 256 }, (_, key) => locks.withLock(`${key}`.padEnd(length, "x"), noop)));
+      await zk.close();
+      expect(await keys()).toHaveLength(0);
+    }
+  }));
+
+// kills mutation: exit-ends-session
+it("a closing client ends its session without waiting for its keys if the process exits", () =>
+  inScene(async ({ zk, locks, keys }) => {
+    await zk.create("/l/ephemeral", "", { mode: "ephemeral" });
+    await locks.withLock("key", noop);
+    const others = process.listeners("exit");
+    const closed = zk.close();
+    for (const listener of process.listeners("exit")) if (!others.includes(listener)) listener(0);
+    await closed;
+    expect(await keys()).toEqual(["key"]);
+    expect(process.listeners("exit")).toEqual(others);
+  }));
+
 it("the end of a session waits behind at most five requests for its keys", () =>
   inScene(async ({ zk, locks, keys }) => {
     await Promise.all(Array.from({ length: 100 }, (_, key) => locks.withLock(`${key}`, noop)));

@@ -18,10 +18,12 @@ import { deleteAll, KeyZnode, prepareLastDeletes, readAll } from "./key-znode.ts
 const SWEEP_MS = 250;
 const KEPT_SWEEPS = 4;
 /**
- * How many keys a session keeps. Further ones are deleted as soon as their use ends. A closing client reads all of
- * them in one request.
+ * How many places a session has for kept keys. Further keys are deleted as soon as their use ends. A closing client
+ * reads all kept keys in one request, and a server drops the connection if that exceeds its `jute.maxbuffer`. So a
+ * long path takes several places, and the request stays below 32 KiB.
  */
-const KEPT_MAX = 256;
+const PLACES = 256;
+const PLACE_BYTES = 100;
 /** So many keys share a read and a delete, so that the read adds nothing to the rate of requests. */
 const BATCH_KEYS = 8;
 
@@ -33,6 +35,8 @@ const CLOSING = Symbol.for("rookery.client.closing");
 
 interface Key {
   readonly znode: KeyZnode;
+  /** How many places it takes while it is kept. */
+  readonly places: number;
   /** The calls that hold it or wait for it. */
   users: number;
   /** The sweeps since this session last used it. */
@@ -48,8 +52,8 @@ interface Key {
 interface SessionKeys {
   /** The tables by chroot. */
   readonly tables: Map<string, KeptKeys>;
-  /** How many keys they keep together. */
-  keptCount: number;
+  /** How many places their kept keys take together. */
+  places: number;
 }
 
 const sessions = new WeakMap<Client["events"], SessionKeys>();
@@ -66,7 +70,7 @@ export class KeptKeys {
 
   /** A table exists for as long as it has a key, so call {@link begin} at once. */
   static of(client: Client): KeptKeys {
-    const session = sessions.get(client.events) ?? { tables: new Map<string, KeptKeys>(), keptCount: 0 };
+    const session = sessions.get(client.events) ?? { tables: new Map<string, KeptKeys>(), places: 0 };
     sessions.set(client.events, session);
     const table = session.tables.get(client.chroot) ?? new KeptKeys(client, session);
     session.tables.set(client.chroot, table);
@@ -81,7 +85,7 @@ export class KeptKeys {
 
   /** Begins a use. Its request shares the round trip of the ticket's create, which must follow at once. */
   begin(client: Client, path: string, acl: readonly Acl[] | undefined, signal: AbortSignal | undefined): void {
-    const key = this.keys.get(path) ?? newKey(path);
+    const key = this.keys.get(path) ?? newKey(client.chroot, path);
     this.keys.set(path, key);
     // mutation: keys-stay
     const isRecent = key.znode.owner === "locks" && key.sweeps <= KEPT_SWEEPS;
@@ -113,7 +117,7 @@ export class KeptKeys {
     const isConnected = client.state === "connected";
     // Calls that come and go during an outage must not pile up here.
     const isUntouched = !key.isSent && !isConnected;
-    const hasPlace = CLOSING in client.events && (kept.has(key) || this.session.keptCount < KEPT_MAX);
+    const hasPlace = CLOSING in client.events && (kept.has(key) || this.session.places + key.places <= PLACES);
     if (owner === "program" || isUntouched || hasEnded(client)) this.forget(key);
     else if (hasPlace || owner === "unknown" || !isConnected) this.keep(key);
     else void this.deleteNow(key);
@@ -121,7 +125,7 @@ export class KeptKeys {
 
   private keep(key: Key): void {
     if (this.keys.get(key.znode.path) !== key) return;
-    if (!this.kept.has(key)) this.session.keptCount++;
+    if (!this.kept.has(key)) this.session.places += key.places;
     this.kept.add(key);
     this.schedule();
   }
@@ -194,7 +198,7 @@ export class KeptKeys {
     const { client, keys } = this;
     if (key.users > 0 || keys.get(key.znode.path) !== key) return;
     keys.delete(key.znode.path);
-    if (this.kept.delete(key)) this.session.keptCount--;
+    if (this.kept.delete(key)) this.session.places -= key.places;
     if (keys.size > 0) return;
     clearTimeout(this.timer);
     (client.events as EventEmitter).off(CLOSING, this.onClosing);
@@ -206,8 +210,10 @@ function znodesOf(keys: readonly Key[]): KeyZnode[] {
   return keys.map(({ znode }) => znode);
 }
 
-function newKey(path: string): Key {
-  return { znode: new KeyZnode(path), users: 0, sweeps: 0, tickets: 0, isSent: false, hasFailed: false };
+function newKey(chroot: string, path: string): Key {
+  // mutation: keys-count-bytes
+  const places = Math.ceil(Buffer.byteLength(chroot + path) / PLACE_BYTES);
+  return { znode: new KeyZnode(path), places, users: 0, sweeps: 0, tickets: 0, isSent: false, hasFailed: false };
 }
 
 /**

@@ -55,6 +55,7 @@ export function commitReasonOf(facts: CommitFacts): CommitReason | undefined {
   const replayMicros = facts.isReplaying ? 0 : facts.replayMicros + REPLAY_MICROS.znode * facts.storedZnodes;
   // mutation: replay-is-bounded
   if (replayMicros >= REPLAY_MICROS.max) return "replay time";
+  // mutation: commits-stay-small
   if (facts.objects >= OBJECTS_MAX && !facts.isReplaying) return "latency";
   if (facts.isDiskShort) return "disk space";
   return facts.waitedMs >= COMMIT_DELAY_MS ? "age" : undefined;

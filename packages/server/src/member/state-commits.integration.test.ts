@@ -74,6 +74,22 @@ describe("state commits", () => {
     expect(waitedMsMax).toBe(300);
   });
 
+  // kills mutation: commits-stay-small
+  it("a state commit begins when 6,000 stored znodes have changed, so that clients wait behind little work", async () => {
+    const paths = Array.from({ length: 6000 }, (_, at) => `/p0/${at}`);
+    const { cluster, client, engine } = await serverWith(["/p0"]);
+    await cluster.ask(client, requests.multi(100, ...paths.map((path) => ({ type: "create", path }) as const)));
+    await cluster.advance(6000);
+    const before = engine.state.applied.index;
+    const committedAfter = async (xid: number, changed: readonly string[]) => {
+      await cluster.ask(client, requests.multi(xid, ...changed.map((path) => ({ type: "set", path }) as const)));
+      await cluster.advance(100);
+      return engine.state.applied.index - before;
+    };
+    expect(await committedAfter(101, paths.slice(0, 5990))).toBe(0);
+    expect(await committedAfter(102, paths.slice(5990))).toBe(2);
+  });
+
   // kills mutation: replay-is-bounded
   it("state commits follow the operations that a restart would replay, however few entries and znodes those are", async () => {
     const { cluster, client, engine } = await serverWith(parents);
