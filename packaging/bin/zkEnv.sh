@@ -61,7 +61,11 @@ zoo_can_be_parsed() {
   local extglob=+O posix=+o
   if shopt -q extglob; then extglob=-O; fi
   if [[ -o posix ]]; then posix=-o; fi
-  [ -r "$1" ] && tr -d '\r' <"$1" | (exec -a bash "$BASH" -n "$extglob" extglob "$posix" posix) 2>/dev/null
+  # Without pipefail, a file that cannot be read would pass as an empty one.
+  (
+    set -o pipefail
+    tr -d '\r' <"$1" | (exec -a bash "$BASH" -n "$extglob" extglob "$posix" posix)
+  ) 2>/dev/null
 }
 
 # The scripts are sourced outside any function or condition. In a function, declare would make their variables local,

@@ -56,6 +56,12 @@ describe.each(["bash", "sh"])("zkServer.sh in a bash that is called %s", (shell)
     expect(install(script).run().stdout).not.toContain("sourced=yes");
   });
 
+  it("marks no script whose syntax could not be checked", () => {
+    const { stdout } = install("JVMFLAGS=-Da\ntr() { return 127; }\nfalse").run();
+    expect(stdout).toMatch(/^flags=-Da /);
+    expect(stdout).not.toContain("sourced=yes");
+  });
+
   it("starts a server although a line that was added to zkEnv.sh has failed", () => {
     const { at, run } = install("JVMFLAGS=-Da");
     appendFileSync(at("bin/zkEnv.sh"), "[ -f /none ] && . /none\n");
