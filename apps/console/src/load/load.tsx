@@ -116,7 +116,7 @@ function Charts({ at, series, onRange }: LoadAnswer & { onRange(from: number, to
         lines: [{ label: "max", values: series.turn }],
       },
       {
-        title: "Resident memory (MiB)",
+        title: "Memory without page cache (MiB)",
         isCount: false,
         format: axisNumber,
         lines: [{ label: "used", values: series.memory.map((each) => (each === null ? null : each / 2 ** 20)) }],
