@@ -79,7 +79,7 @@ import { checkArgument, checkCall, rules } from "./options/validation.ts";
 import { type ConnectTarget, isService } from "./servers/connect-string.ts";
 import { followConfiguration, followRecords } from "./servers/following.ts";
 import { Session } from "./session/session.ts";
-import type { SessionEvents } from "./session/states.ts";
+import { CLOSING, type SessionEvents } from "./session/states.ts";
 import type {
   AclResult,
   CallOptions,
@@ -228,6 +228,7 @@ function assemble(
     throw badArgument('dnsRefreshMs is for followEnsemble "dns".');
   const session = new Session(checked, hosts, ask, environment);
   const client = new Client(session, chroot, aclOption(acl));
+  Object.defineProperty(session.events, CLOSING, { value: new Client(session, "", []), configurable: true });
   if (followEnsemble === "dns") followRecords(session, dnsRefreshMs ?? DNS_REFRESH_MS);
   if (followEnsemble === "config")
     followConfiguration(session, (options) => client.getConfig(options), checked.tls !== undefined);

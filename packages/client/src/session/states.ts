@@ -12,8 +12,8 @@ export interface SessionEvents {
 /**
  * An event for the recipes, which is no part of the API. It is emitted just before a connected client closes its
  * session. The calls that a listener makes at once precede that. For calls that depend on their replies, it adds to the
- * array of {@link LastCalls} that it gets. The emitter has a property of this name, by which the
- * recipes distinguish it from that of an earlier release.
+ * array of {@link LastCalls} that it gets. The emitter's property of this name is a client of the session without a
+ * chroot, so that one call can serve all namespaces.
  */
 export const CLOSING = Symbol.for("rookery.client.closing");
 
@@ -29,7 +29,6 @@ export class States {
 
   constructor() {
     this.events.setMaxListeners(0);
-    Object.defineProperty(this.events, CLOSING, { value: true, configurable: true });
   }
 
   set(state: SessionState, sessionId: SessionId): void {

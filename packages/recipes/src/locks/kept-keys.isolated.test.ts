@@ -131,13 +131,26 @@ it("the end of a session waits behind at most five requests for its keys", () =>
     expect(await keys()).toEqual([]);
   }));
 
+it("the namespaces of a closing client share those five requests, even for the same key", () =>
+  inScene(async ({ zk, other }) => {
+    const tenants = Array.from({ length: 20 }, (_, tenant) => `/l/${tenant}`);
+    for (const path of tenants) await zk.create(path);
+    await new Locks(zk, "/l/0").withLock("key", noop);
+    await Promise.all(tenants.map((path) => new Locks(zk.namespace(path), "/").withLock("key", noop)));
+    const before = zk.stats.callsSent;
+    await zk.namespace("/l/0").close();
+    expect(zk.stats.callsSent - before).toBeLessThanOrEqual(5 + 1);
+    for (const path of tenants) expect(await other.exists(path)).toMatchObject({ numChildren: 0 });
+    expect(listeners(zk)).toEqual([]);
+  }));
+
 it("a client ends its session although the read of a kept key gets no reply", () =>
   inScene(async ({ zk, locks, keys }) => {
     await zk.create("/l/ephemeral", "", { mode: "ephemeral" });
     await locks.withLock("key", noop);
     const reads = zk.reads();
     vi.spyOn(reads, "commit").mockReturnValue(new Promise(noop));
-    vi.spyOn(zk, "reads").mockReturnValue(reads);
+    vi.spyOn(Object.getPrototypeOf(zk), "reads").mockReturnValue(reads);
     await zk.close({ timeoutMs: 200 });
     expect(await keys()).toEqual(["key"]);
   }));

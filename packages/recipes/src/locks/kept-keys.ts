@@ -28,8 +28,9 @@ const PLACE_BYTES = 100;
 const BATCH_KEYS = 8;
 
 /**
- * A client emits this just before it closes its session, while it still takes calls. Its emitter has a property of this
- * name. A client of 1.6 or earlier has neither, and would leave kept keys behind, so its keys are deleted at once.
+ * A client emits this just before it closes its session, while it still takes calls. Its emitter's property of this
+ * name is a client without a chroot. A client of 1.6 or earlier has neither, and would leave kept keys behind, so its
+ * keys are deleted at once.
  */
 const CLOSING = Symbol.for("rookery.client.closing");
 
@@ -54,6 +55,8 @@ interface SessionKeys {
   readonly tables: Map<string, KeptKeys>;
   /** How many places their kept keys take together. */
   places: number;
+  /** The client calls each function of `lastCalls` before it ends the session. */
+  readonly onClosing: (lastCalls: Promise<() => void>[]) => void;
 }
 
 const sessions = new WeakMap<Client["events"], SessionKeys>();
@@ -70,7 +73,7 @@ export class KeptKeys {
 
   /** A table exists for as long as it has a key, so call {@link begin} at once. */
   static of(client: Client): KeptKeys {
-    const session = sessions.get(client.events) ?? { tables: new Map<string, KeptKeys>(), places: 0 };
+    const session = sessions.get(client.events) ?? newSession(client.events);
     sessions.set(client.events, session);
     const table = session.tables.get(client.chroot) ?? new KeptKeys(client, session);
     session.tables.set(client.chroot, table);
@@ -80,7 +83,7 @@ export class KeptKeys {
   private constructor(client: Client, session: SessionKeys) {
     this.session = session;
     this.client = client;
-    (client.events as EventEmitter).on(CLOSING, this.onClosing);
+    if (session.tables.size === 0) (client.events as EventEmitter).on(CLOSING, session.onClosing);
   }
 
   /** Begins a use. Its request shares the round trip of the ticket's create, which must follow at once. */
@@ -185,25 +188,34 @@ export class KeptKeys {
     return key.tickets <= known;
   }
 
-  /** The client calls each function of `lastCalls` before it ends the session. */
-  private readonly onClosing = (lastCalls: Promise<() => void>[]): void => {
+  /** Forgets the unused keys, and returns their znodes as a client without a chroot sees them. */
+  takeUnused(): KeyZnode[] {
     const unused = [...this.kept].filter(({ users }) => users === 0);
-    // mutation: keys-go-at-close
-    if (unused.length > 0) lastCalls.push(prepareLastDeletes(this.client, znodesOf(unused)));
     for (const key of unused) this.forget(key);
-  };
+    return unused.map(({ znode }) => znode.below(this.client.chroot));
+  }
 
   /** Does nothing if the key is in use again, or was forgotten already. */
   private forget(key: Key): void {
-    const { client, keys } = this;
+    const { client, keys, session } = this;
     if (key.users > 0 || keys.get(key.znode.path) !== key) return;
     keys.delete(key.znode.path);
-    if (this.kept.delete(key)) this.session.places -= key.places;
+    if (this.kept.delete(key)) session.places -= key.places;
     if (keys.size > 0) return;
     clearTimeout(this.timer);
-    (client.events as EventEmitter).off(CLOSING, this.onClosing);
-    this.session.tables.delete(client.chroot);
+    session.tables.delete(client.chroot);
+    if (session.tables.size === 0) (client.events as EventEmitter).off(CLOSING, session.onClosing);
   }
+}
+
+function newSession(events: Client["events"]): SessionKeys {
+  const tables = new Map<string, KeptKeys>();
+  const onClosing: SessionKeys["onClosing"] = (lastCalls) => {
+    const unused = [...tables.values()].flatMap((table) => table.takeUnused());
+    // mutation: keys-go-at-close
+    if (unused.length > 0) lastCalls.push(prepareLastDeletes(Reflect.get(events, CLOSING), unused));
+  };
+  return { tables, places: 0, onClosing };
 }
 
 function znodesOf(keys: readonly Key[]): KeyZnode[] {

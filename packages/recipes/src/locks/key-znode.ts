@@ -25,6 +25,13 @@ export class KeyZnode {
     this.path = path;
   }
 
+  /** The same znode, with the chroot as a part of its path. */
+  below(chroot: string): KeyZnode {
+    const znode = new KeyZnode(chroot + this.path);
+    znode.markedZxid = this.markedZxid;
+    return znode;
+  }
+
   /** Creates the znode unless it exists. Concurrent callers share one attempt, and so keep their order. */
   create(client: Client, acl: readonly Acl[] | undefined): Promise<void> {
     this.creating ??= this.sendCreate(client, acl).finally(() => {
@@ -105,12 +112,14 @@ export async function deleteAll(client: Client, znodes: readonly KeyZnode[]): Pr
  * replaced a znode with a record of its own, which has version 0 too. What fails is left to the servers.
  */
 export async function prepareLastDeletes(client: Client, znodes: readonly KeyZnode[]): Promise<() => void> {
-  const doomed: KeyZnode[] = [];
+  // Two namespaces may keep the same znode, and its second delete would fail the request.
+  const byPath = new Map<string, KeyZnode>();
   for (const [at, found] of (await readAll(client, znodes).catch(() => [])).entries()) {
     const znode = znodes[at] as KeyZnode;
     // mutation: keys-close-guard
-    if (znode.isRemovable(found)) doomed.push(znode);
+    if (znode.isRemovable(found)) byPath.set(znode.path, znode);
   }
+  const doomed = [...byPath.values()];
   const size = Math.ceil(doomed.length / LAST_DELETES_MAX);
   return () => {
     for (let at = 0; at < doomed.length; at += size) deleteAll(client, doomed.slice(at, at + size)).catch(() => {});
