@@ -13,7 +13,7 @@ export const VALUE_BYTES = 2000;
 export const PADDING_BYTES = 1500;
 
 const EPHEMERAL_SEQUENTIAL = 3;
-const SESSION_TICKS = 20;
+export const PROBE_SESSION_TICKS = 20;
 
 /** Calls `onAnswer` with whether this server has acknowledged the write. */
 export function probeWrite(
@@ -31,7 +31,7 @@ export function probeWrite(
     },
     (end) => new Wire(world, process, 0, ++world.wireIds, 300, world.plan.seed, end),
     (code) => onAnswer(code === 0),
-    SESSION_TICKS * world.plan.tickMs,
+    PROBE_SESSION_TICKS * world.plan.tickMs,
   );
 }
 

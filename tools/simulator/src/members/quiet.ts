@@ -11,6 +11,7 @@ import { describeOperation } from "./checker.ts";
 import { REGISTERS, type SimulatedClient } from "./client.ts";
 import { checkRegister } from "./linearizability.ts";
 import { hex } from "./model.ts";
+import { PROBE_SESSION_TICKS } from "./probe.ts";
 import { ballotOf, type Process } from "./process.ts";
 import type { WorldView } from "./world-view.ts";
 
@@ -169,9 +170,22 @@ export class QuietPhase {
             this.world.fail(
               new Violation("sessions", `client ${number}'s ${hex(session)} is gone, with nothing wrong`),
             );
-        this.awaitCaughtUp();
+        this.awaitProbesExpiry([...sessions.keys()].filter((id) => !held.has(id)));
       },
       () => stray().map(hex).join(" "),
+    );
+  }
+
+  /** Each expiry is an entry, and the states can be compared only after the last one. */
+  private awaitProbesExpiry(probes: readonly bigint[]): void {
+    const { plan, checker } = this.world;
+    const left = () => probes.filter((id) => checker.model.sessions.has(id));
+    this.until(
+      "sessions: those of probes end",
+      1000 * (PROBE_SESSION_TICKS + 4) * plan.tickMs + 1_000_000,
+      () => left().length === 0,
+      () => this.awaitCaughtUp(),
+      () => left().map(hex).join(" "),
     );
   }
 
