@@ -52,8 +52,12 @@ right "an upgrade leaves the server and its settings alone"
 
 echo ROOKERY_TICK_TIME=soon >/etc/default/rookery
 fails systemctl start rookery 2>/dev/null
-[ "$(unit ActiveState) $(unit ExecMainStatus)" = "failed 2" ]
-right "a wrong setting fails the start permanently"
+has_invalid_settings() { [ "$(unit ExecMainStatus)" = 2 ]; }
+eventually has_invalid_settings
+: >/etc/default/rookery
+eventually systemctl --quiet is-active rookery
+systemctl stop rookery
+right "a wrong setting fails the start, until it is corrected"
 
 for directory in /tmp /var/tmp /dev/shm /data /home /usr/local; do
   install -d -o rookery $directory/zookeeper
