@@ -83,7 +83,9 @@ describe("overload", () => {
       for (const factor of [4, 10])
         await inVirtualTime(SEED, async (world) => {
           const best = await bestRate(world, kind, clients);
-          const rate = await offer(world, kind, { clients, rate: factor * best, timeoutMs: () => TIMEOUT_MS });
+          // With many clients, the count of one second varies by a quarter from seed to seed.
+          const load = { clients, rate: factor * best, measuredMs: clients > 8 ? 4000 : 1000 };
+          const rate = await offer(world, kind, { ...load, timeoutMs: () => TIMEOUT_MS });
           expect(rate, `grants per second with ${clients} clients at ${factor} times the load`).toBeGreaterThan(
             best / 2,
           );

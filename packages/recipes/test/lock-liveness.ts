@@ -23,6 +23,8 @@ export interface Load {
   readonly rate: number;
   /** Without it, the callers use `tryAcquire`. */
   readonly timeoutMs?: () => number;
+  /** For how long the grants are counted. By default, a second. */
+  readonly measuredMs?: number;
 }
 
 const ROUND_TRIP_MS = 10;
@@ -87,7 +89,7 @@ export async function offer({ client, chance, sleep }: VirtualWorld, kind: Kind,
     times(Number.isFinite(load.clients) ? load.clients : 0, () => client(ROUND_TRIP_MS)),
   );
   const path = `/load-${chance.below(1e6)}-key`;
-  const meter = new Meter(kind);
+  const meter = new Meter(kind, load.measuredMs);
   const call = async (caller: number) => {
     const lock = kind.lock(clients.length > 0 ? chance.one(clients) : await client(ROUND_TRIP_MS), path, caller);
     const timeoutMs = load.timeoutMs?.();
@@ -109,19 +111,21 @@ export async function offer({ client, chance, sleep }: VirtualWorld, kind: Kind,
 class Meter {
   private readonly fromMs = performance.now() + WARM_UP_MS;
   private readonly kind: Kind;
+  private readonly measuredMs: number;
   private grants = 0;
   private holders = 0;
 
-  constructor(kind: Kind) {
+  constructor(kind: Kind, measuredMs = MEASURED_MS) {
     this.kind = kind;
+    this.measuredMs = measuredMs;
   }
 
   get isOver(): boolean {
-    return performance.now() >= this.fromMs + MEASURED_MS;
+    return performance.now() >= this.fromMs + this.measuredMs;
   }
 
   get rate(): number {
-    return (this.grants * 1000) / MEASURED_MS;
+    return (this.grants * 1000) / this.measuredMs;
   }
 
   async hold(lease: Lease): Promise<void> {
