@@ -113,6 +113,15 @@ describe("an election", () => {
     expect(lone.core.role.role).toBe("looking");
   });
 
+  // kills mutation: follow-any-echoed
+  it("E4 a non-voter follows any candidate whose vote it has echoed, and no other", () => {
+    const lone = new Lone({ sid: 4, members: ensembleOf(3, 1) });
+    for (const sid of [1, 2]) lone.hear(sid, { ...looking(sid, 1), asks: true });
+    lone.hear(3, leading(3, 1, false));
+    lone.hear(1, leading(1, 1, false));
+    expect(lone.taken("join").map(({ to }) => to)).toEqual([1]);
+  });
+
   it("E3 an election is decided at once when all reachable voters agree", () => {
     const lone = new Lone({ sid: 3 });
     lone.hear(1, looking(3, 1));

@@ -131,6 +131,27 @@ describe("an ensemble that meets another", () => {
     });
   });
 
+  // kills mutation: serving-sees-quorum
+  it("a bootstrapped ensemble does not stop for a server that has reached only its leader", () => {
+    const members = on("a", "b", "c", "", "e", "f", "g", "h");
+    expect(meetings({}, (kind) => viewOf(kind, 5, members, { missing: [1, 2, 3, 6, 7] }))).toEqual(RECORDED);
+  });
+
+  // kills mutation: wildcard-waits
+  it("a server with a wildcard in its own line stops for no copy before it has had the time to learn its address", () => {
+    const own = { missing: [2, 3], serving: false, members: on("0.0.0.0", "b", "c", "d") };
+    const copy = (kind: Kind) => viewOf(kind, 3);
+    expect(meetings({ ...own, hasJustStarted: true }, copy)).toEqual(RECORDED);
+    expect(meetings({ ...own, hasJustStarted: false }, copy).source).toContain("restored");
+  });
+
+  // kills mutation: guest-is-present
+  it("a guest does not stop for a copy that has a running server at the guest's address", () => {
+    const guest = { missing: [2, 3], voters: [2, 3], serving: false, members: on("", "b", "c", "d") };
+    expect(meetings(guest, (kind) => viewOf(kind, 3))).toEqual(RECORDED);
+    expect(meetings(guest, (kind) => viewOf(kind, 3, HOME, { missing: [1] })).source).toContain("restored");
+  });
+
   it("a server with a clusterId in its settings never stops for another ensemble", () => {
     const settings = { sid: 1, members: HOME, vouched: false, clusterId: "kept" };
     expect(meetings({ settings, missing: [3] }, (kind) => viewOf(kind, 3, on("x", "y", "c")))).toEqual({});
