@@ -441,6 +441,15 @@ describe("a snapshot of the leader's", () => {
     expect(lone.core.install(lone.now, 2, positionOf(at(6)), rowsOf(leaderLog.slice(0, 6)))).toBe(false);
   });
 
+  // kills mutation: snapshot-of-unrelated-log
+  it("I7 a snapshot whose rows share no epoch with the log removes no entries beyond its end", () => {
+    const installsOver = (writes: number) => {
+      follow(history({ epoch: 1, leader: 3, writes }));
+      return lone.core.install(lone.now, 2, positionOf(at(6)), rowsOf(leaderLog.slice(0, 6)).slice(-1));
+    };
+    expect([installsOver(5), installsOver(6)]).toEqual([true, false]);
+  });
+
   it("a snapshot is discarded when it comes from a server that is no longer the leader", () => {
     follow([]);
     expect(lone.core.install(lone.now, 3, positionOf(at(6)), rows)).toBe(false);

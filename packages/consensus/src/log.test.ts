@@ -131,6 +131,7 @@ describe("the log in memory (§5.2)", () => {
     expect(log.rows).toEqual(rowsOf(other));
   });
 
+  // kills mutation: keep-uncommitted-epochs
   it("epochRows: the oldest rows go when there are too many, but none that a leader may still have to be compared with", () => {
     const epochs = [1, 2, 3, 4, 5].map((epoch) => ({ epoch, leader: 1, writes: 0 }));
     open([], { epochRows: 3 });
