@@ -145,7 +145,6 @@ describe("an ensemble that meets another", () => {
     expect(meetings({ ...own, hasJustStarted: false }, copy).source).toContain("restored");
   });
 
-  // kills mutation: guest-is-present
   it("a guest does not stop for a copy that has a running server at the guest's address", () => {
     const guest = { missing: [2, 3], voters: [2, 3], serving: false, members: on("", "b", "c", "d") };
     expect(meetings(guest, (kind) => viewOf(kind, 3))).toEqual(RECORDED);
