@@ -86,6 +86,8 @@ export class Leader {
   private readonly withdrawn = new Set<number>();
   /** When a voter last reported each of the healthy voters that look for a leader. */
   private readonly lookingAt = new Map<number, number>();
+  /** For how long {@link isUnableUnlikeOthers} has held, counted in heartbeats. */
+  private unableMs = 0;
   private readonly beganAt: number;
   private heartbeatAt: number;
   private bumpedAt = Number.NEGATIVE_INFINITY;
@@ -677,7 +679,7 @@ export class Leader {
 
   /** Applies the rule of `stall.ts`, once for each heartbeat. */
   private checkWrites(): void {
-    const { membership, stall, commit, log, now, sid: self } = this.context;
+    const { membership, stall, commit, config, log, now, sid: self } = this.context;
     // mutation: others-are-quorum
     const isReplaceable = membership.isQuorum((sid, at) => sid !== self && this.isHealthyVoter(sid, at));
     stall.ageEntries(commit, log.last.index, isReplaceable);
@@ -687,7 +689,20 @@ export class Leader {
     // mutation: write-age
     const ageMs = Math.max(stall.oldestEntryAgeMs, now - until);
     if (this.established) stall.onHeartbeat(ageMs);
-    if (isReplaceable && isOverdue("a commit", ageMs, stall.writeLimitMs)) this.giveWay("a commit");
+    // mutation: unable-leader-ages
+    this.unableMs = this.isUnableUnlikeOthers() ? this.unableMs + config.timeouts.heartbeatMs : 0;
+    const waitedMs = Math.max(ageMs, this.unableMs);
+    if (isReplaceable && isOverdue("a commit", waitedMs, stall.writeLimitMs)) this.giveWay("a commit");
+  }
+
+  /** Whether writes may be refused or held before they reach this log, while the other voters could take them. */
+  private isUnableUnlikeOthers(): boolean {
+    const { membership, isHealthy, sid: self } = this.context;
+    if (!this.established || (isHealthy && !this.lacksDiskSpace)) return false;
+    const isFull = (one: Progress | undefined) => one?.active === true && one.full;
+    return membership.isQuorum(
+      (sid, at) => sid !== self && this.isHealthyVoter(sid, at) && !isFull(this.learners.get(sid)),
+    );
   }
 
   private isHealthyVoter(sid: number, at: number): boolean {

@@ -4,9 +4,9 @@ import { Cluster, ensembleOf } from "../test/cluster.ts";
 import { TIMEOUTS } from "../test/lone.ts";
 import { Stall } from "./stall.ts";
 
-/** Server 3 leads. */
-function started(limits = {}, timeouts = TIMEOUTS): Cluster {
-  const cluster = new Cluster({ members: ensembleOf(3), limits, timeouts });
+/** The last server leads. */
+function started(limits = {}, timeouts = TIMEOUTS, voters = 3): Cluster {
+  const cluster = new Cluster({ members: ensembleOf(voters), limits, timeouts });
   cluster.start();
   cluster.elect();
   cluster.advance(1000);
@@ -124,6 +124,32 @@ describe("a leader whose heartbeats arrive", () => {
     cluster.propose(3, "a");
     cluster.advance(15_000);
     expect(cluster.leader).toBe(leader);
+  });
+
+  it.each([
+    ["gives way if it is unhealthy, and a voter that it cannot reach looks for a leader", false, 2],
+    ["stays if it is unhealthy, and the other voter is down", true, 3],
+  ])("§6.3 %s", (_, isDown, leader) => {
+    const cluster = started();
+    if (isDown) cluster.crash(1);
+    else cluster.sever([3], [1]);
+    cluster.advance(5000);
+    cluster.core(3).setHealthy(cluster.now, false);
+    cluster.advance(15_000);
+    expect(cluster.leader).toBe(leader);
+  });
+
+  it.each([
+    ["gives way if its quorum lacks disk space, and voters that it cannot reach have some", [1], 2],
+    ["stays if every quorum lacks disk space", [1, 2], 5],
+  ])("§6.3 %s", (_, full, leader) => {
+    const cluster = started({}, TIMEOUTS, 5);
+    cluster.sever([5], [3, 4]);
+    for (const sid of full) cluster.core(sid).setHasDiskSpace(cluster.now, false);
+    cluster.advance(5000);
+    expect(cluster.core(5).lacksDiskSpace).toBe(true);
+    cluster.advance(15_000);
+    expect([cluster.leader, cluster.core(leader).lacksDiskSpace]).toEqual([leader, leader === 5]);
   });
 
   it("§6.3 stays if the only voter that has an entry falls silent, and the other one's disk hangs", () => {
