@@ -128,7 +128,8 @@ export class Deadlines {
         "commit-bound",
         `${servers.map(({ sid }) => sid).join(", ")} are sound and reach each other, and have taken no write for ${Math.floor(idleUs / 1000)} ms`,
       );
-    if (idleUs < 2000 * plan.electionMs || now < this.probedUs + 500 * plan.electionMs) return;
+    const pauseUs = plan.probesSteadily === true ? 0 : 2000 * plan.electionMs;
+    if (idleUs < pauseUs || now < this.probedUs + 500 * plan.electionMs) return;
     // The clients may be idle, or wait at other servers. So another one writes, or opens a session and closes it.
     this.probedUs = now;
     const process = servers[this.probes++ % servers.length] as Process;

@@ -79,6 +79,7 @@ function slowLink(plan: MembersPlan, chance: Stream): Partial<MembersPlan> {
   return {
     valueBytes: VALUE_BYTES,
     sessionTicks: chance.one([3, 10]),
+    probesSteadily: true,
     faultsMs: START_MS + ms,
     faults: [{ atMs: START_MS, kind: "narrow", member, direction, bytesPerMs: chance.one([2, 5, 20]), ms }],
   };

@@ -147,6 +147,11 @@ export interface MembersPlan {
    * whose faults treat all sizes alike do without, so that their seeds keep the order of events that found their bugs.
    */
   readonly probesWrites?: boolean;
+  /**
+   * The probes do not pause after a write. A slow leader may take nearly `syncLimit` for a probe's session and again
+   * for its write (§6.3), so `commit-bound` has no time to spare in which nobody tries to write.
+   */
+  readonly probesSteadily?: boolean;
   /** The story of the swarm `connections` gets no further faults. */
   readonly isCalm?: boolean;
   readonly network: NetworkRates;
