@@ -86,6 +86,8 @@ export class Leader {
   private readonly withdrawn = new Set<number>();
   /** When a voter last reported each of the healthy voters that look for a leader. */
   private readonly lookingAt = new Map<number, number>();
+  /** The same, as reported by the voters that could lead them and take writes: the healthy ones with disk space. */
+  private readonly leadableAt = new Map<number, number>();
   /** For how long {@link isUnableUnlikeOthers} has held, counted in heartbeats. */
   private unableMs = 0;
   private readonly beganAt: number;
@@ -576,10 +578,9 @@ export class Leader {
     progress.ackAt = Math.max(progress.ackAt, progress.answeredAt);
     progress.readSeq = Math.max(progress.readSeq, message.readSeq);
     progress.applied = message.applied;
-    if (message.looking !== undefined && progress.voter)
-      for (const sid of message.looking) this.lookingAt.set(sid, context.now);
     progress.isHealthy = message.unfit !== true;
     progress.full = message.full === true;
+    if (message.looking !== undefined && progress.voter) this.recordLooking(progress, message.looking);
     progress.commitsLocally = message.commitsLocally === true;
     if (message.guest !== progress.guest) {
       progress.guest = message.guest;
@@ -661,6 +662,13 @@ export class Leader {
     if (!this.stopped) this.heartbeat();
   }
 
+  private recordLooking({ isHealthy, full }: Progress, sids: Iterable<number>): void {
+    for (const sid of sids) {
+      this.lookingAt.set(sid, this.context.now);
+      if (isHealthy && !full) this.leadableAt.set(sid, this.context.now);
+    }
+  }
+
   private onSyncProgress(): void {
     const { now, config, stall } = this.context;
     if (this.phase.state === "synchronising") this.phase.until = now + Math.max(config.timeouts.syncMs, stall.limitMs);
@@ -688,10 +696,10 @@ export class Leader {
     const until = membership.quorumIndex((sid, at) => (sid === self ? now : (this.voter(sid, at)?.receivedUntil ?? 0)));
     // mutation: write-age
     const ageMs = Math.max(stall.oldestEntryAgeMs, now - until);
-    if (this.established) stall.onHeartbeat(ageMs);
     // mutation: unable-leader-ages
     this.unableMs = this.isUnableUnlikeOthers() ? this.unableMs + config.timeouts.heartbeatMs : 0;
     const waitedMs = Math.max(ageMs, this.unableMs);
+    if (this.established) stall.onHeartbeat(waitedMs);
     if (isReplaceable && isOverdue("a commit", waitedMs, stall.writeLimitMs)) this.giveWay("a commit");
   }
 
@@ -701,16 +709,16 @@ export class Leader {
     if (!this.established || (isHealthy && !this.lacksDiskSpace)) return false;
     const isFull = (one: Progress | undefined) => one?.active === true && one.full;
     return membership.isQuorum(
-      (sid, at) => sid !== self && this.isHealthyVoter(sid, at) && !isFull(this.learners.get(sid)),
+      (sid, at) => sid !== self && this.isHealthyVoter(sid, at, this.leadableAt) && !isFull(this.learners.get(sid)),
     );
   }
 
-  private isHealthyVoter(sid: number, at: number): boolean {
+  private isHealthyVoter(sid: number, at: number, lookingAt = this.lookingAt): boolean {
     const since = this.context.now - this.context.config.timeouts.electionMs;
     const one = this.learners.get(sid);
     // A voter that this member does not hear can still elect its successor.
     // mutation: stall-counts-unheard-voters
-    if (one === undefined || one.ackAt <= since) return (this.lookingAt.get(sid) ?? since) > since;
+    if (one === undefined || one.ackAt <= since) return (lookingAt.get(sid) ?? since) > since;
     // mutation: stall-needs-able-quorum
     return one.votes[at] === true && !one.needsSnapshot && one.installing === 0 && one.isHealthy;
   }

@@ -152,6 +152,28 @@ describe("a leader whose heartbeats arrive", () => {
     expect([cluster.leader, cluster.core(leader).lacksDiskSpace]).toEqual([leader, leader === 5]);
   });
 
+  it("§6.3 stays if only a follower without disk space reaches the other voters", () => {
+    const cluster = started({}, TIMEOUTS, 5);
+    cluster.sever([2, 5], [3, 4]);
+    cluster.core(1).setHasDiskSpace(cluster.now, false);
+    expect(() => cluster.advanceUntil(() => cluster.leader !== 5, 60_000)).toThrow();
+    expect(cluster.leader).toBe(5);
+  });
+
+  it("§6.3 gives way ever more rarely while no successor can take writes either", () => {
+    const cluster = started({}, TIMEOUTS, 5);
+    cluster.drops = (_message, _from, to) => to <= 2;
+    cluster.core(5).setHasDiskSpace(cluster.now, false);
+    cluster.core(5).setHealthy(cluster.now, false);
+    const epochsIn = (ms: number): number => {
+      const before = cluster.core(5).last.epoch;
+      cluster.advance(ms);
+      return cluster.core(5).last.epoch - before;
+    };
+    const [early, late] = [epochsIn(200_000), epochsIn(200_000)];
+    expect(late).toBeLessThan(early / 2);
+  });
+
   it("§6.3 stays if the only voter that has an entry falls silent, and the other one's disk hangs", () => {
     const cluster = started();
     cluster.setDisk(1, Number.POSITIVE_INFINITY);
