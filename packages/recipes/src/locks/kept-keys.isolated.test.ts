@@ -109,6 +109,23 @@ it("a client that is closed leaves no key, however long, with requests of at mos
     }
   }));
 
+it("a closing client reads at most 32 KiB of keys, although aborted calls have left more", () =>
+  inScene(async ({ client, keys, sleep }) => {
+    const zk = await client(2, 0, { requestBytesMax: 32 * 1024 });
+    const locks = new Locks(zk, "/l");
+    const shutdown = new AbortController();
+    const calls = Array.from({ length: 300 }, (_, key) =>
+      locks.withLock(`${key}`.padEnd(197, "x"), noop, { signal: shutdown.signal }),
+    );
+    await sleep(0);
+    shutdown.abort();
+    await Promise.allSettled(calls);
+    await sleep(100);
+    expect(await keys()).toHaveLength(300);
+    await zk.close();
+    expect(await keys()).toHaveLength(300 - 128);
+  }));
+
 // kills mutation: exit-ends-session
 it("a closing client ends its session without waiting for its keys if the process exits", () =>
   inScene(async ({ zk, locks, keys }) => {

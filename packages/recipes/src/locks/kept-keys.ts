@@ -188,11 +188,11 @@ export class KeptKeys {
     return key.tickets <= known;
   }
 
-  /** Forgets the unused keys, and returns their znodes as a client without a chroot sees them. */
-  takeUnused(): KeyZnode[] {
+  /** Forgets the unused keys, and returns them with their znodes as a client without a chroot sees them. */
+  takeUnused(): Key[] {
     const unused = [...this.kept].filter(({ users }) => users === 0);
     for (const key of unused) this.forget(key);
-    return unused.map(({ znode }) => znode.below(this.client.chroot));
+    return unused.map((key) => ({ ...key, znode: key.znode.below(this.client.chroot) }));
   }
 
   /** Does nothing if the key is in use again, or was forgotten already. */
@@ -211,11 +211,20 @@ export class KeptKeys {
 function newSession(events: Client["events"]): SessionKeys {
   const tables = new Map<string, KeptKeys>();
   const onClosing: SessionKeys["onClosing"] = (lastCalls) => {
-    const unused = [...tables.values()].flatMap((table) => table.takeUnused());
+    const unused = znodesOf(withinPlaces([...tables.values()].flatMap((table) => table.takeUnused())));
     // mutation: keys-go-at-close
     if (unused.length > 0) lastCalls.push(prepareLastDeletes(Reflect.get(events, CLOSING), unused));
   };
   return { tables, places: 0, onClosing };
+}
+
+/** Keys that could not be deleted at once are kept without a place. A closing client leaves those to the servers. */
+function withinPlaces(keys: readonly Key[]): Key[] {
+  let taken = 0;
+  return keys.filter(({ places }) => {
+    taken += places;
+    return taken <= PLACES;
+  });
 }
 
 function znodesOf(keys: readonly Key[]): KeyZnode[] {
