@@ -171,7 +171,7 @@ function perform(world: Machines, machine: Machine, remedy: Remedy): boolean {
         remedy,
       );
     case "discard":
-      return discard(world, world.production, remedy);
+      return discard(world, allServers(world), remedy);
     case "rejoin":
     case "join":
       return rejoin(world, machine, remedy);
@@ -226,6 +226,11 @@ function vouchFor(world: Machines, { host, file }: Machine, ids: readonly number
     start(world, machine);
   }
   return others.length > 0;
+}
+
+/** "All servers" of an ensemble include the retired ones that serve it, or they would call the emptied ones back. */
+function allServers(world: Machines): Machine[] {
+  return [...world.production, ...world.inUse("retired").filter(({ host }) => world.serves(host))];
 }
 
 /** Empties those of these machines that belong to the ensemble which the remedy names. */
@@ -332,7 +337,7 @@ function erasureOf(world: Machines, machine: Machine): Erasure | undefined {
   if (remedy === undefined || !("loss" in remedy)) return undefined;
   if (remedy.action === "rejoin" || remedy.action === "join")
     return { remedy, machines: leavers(world, machine, remedy), kept: remedy.clusterId };
-  const named = remedy.action === "empty" ? remedy.servers.map((id) => world.withId(id)) : world.production;
+  const named = remedy.action === "empty" ? remedy.servers.map((id) => world.withId(id)) : allServers(world);
   const machines = named.filter(({ host }) => world.clusterId(host) === remedy.loss.clusterId);
   return machines.length === 0 ? undefined : { remedy, machines, kept: world.clusterId(machine.host) };
 }
