@@ -14,7 +14,7 @@ echo "flags=$JVMFLAGS sourced=\${ZOOENVDIR:+yes} listens"
 `;
 
 describe.each(["bash", "sh"])("zkServer.sh in a bash that is called %s", (shell) => {
-  function install(javaEnv: string, zookeeperEnv = "") {
+  function install(javaEnv: string | Buffer, zookeeperEnv = "") {
     const root = testDirectory();
     const at = (path: string): string => join(root, path);
     cpSync(join(import.meta.dirname, "../../../../packaging/bin"), at("bin"), { recursive: true });
@@ -33,6 +33,19 @@ describe.each(["bash", "sh"])("zkServer.sh in a bash that is called %s", (shell)
 
   it.each(["JVMFLAGS=-Da\n", "\uFEFFJVMFLAGS=-Da\r\n"])("passes on the flags of %j, as sourced", (script) => {
     expect(install(script, "set -eu").run().stdout).toBe("flags=-Da sourced=yes listens\n");
+  });
+
+  it.each([
+    ["with a byte order mark", Buffer.from("\uFEFFJVMFLAGS=-Da\r\n", "utf16le")],
+    ["in big-endian order", Buffer.from("\uFEFFJVMFLAGS=-Da\n", "utf16le").swap16()],
+    ["that bash takes for a binary file", Buffer.from(`# ${"long ".repeat(100)}\nJVMFLAGS=-Da\n`, "utf16le")],
+  ])("passes on the flags of a script in UTF-16 %s", (_, script) => {
+    expect(install(script).run().stdout).toBe("flags=-Da sourced=yes listens\n");
+  });
+
+  it.each(["\r\r\n", "\r \n"])("does not mark a script that has failed at the stray CR of %j", (end) => {
+    const script = ["if true; then", "true", "fi", "JVMFLAGS=-Da", ""].join(end);
+    expect(install(script).run().stdout).not.toContain("sourced=yes");
   });
 
   it("leaves the scripts to the server if it has not reached one", () => {
