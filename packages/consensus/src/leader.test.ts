@@ -942,17 +942,6 @@ describe("handing over (§6.2)", () => {
     expect(cluster.values(2)).toEqual(["a"]);
   });
 
-  // kills mutation: unhealthy-hands-over
-  it("a leader that becomes unhealthy hands over within an election timeout, and does not wait for T (§6.3)", () => {
-    const cluster = new Cluster({ members: ensembleOf(3) });
-    cluster.start();
-    const leader = cluster.elect();
-    cluster.advance(1000);
-    cluster.core(leader).setHealthy(cluster.now, false);
-    cluster.advance(TIMEOUTS.electionMs);
-    expect(cluster.core(leader).role).toMatchObject({ role: "following", leader: cluster.leader, epoch: 2 });
-  });
-
   it("a server ignores a request to take over that comes from another epoch", () => {
     const lone = new Lone({ sid: 1 });
     lone.led(2, 3, GENESIS);

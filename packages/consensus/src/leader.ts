@@ -703,10 +703,10 @@ export class Leader {
     if (isReplaceable && isOverdue("a commit", waitedMs, stall.writeLimitMs)) this.giveWay("a commit");
   }
 
-  /** Whether writes may be refused or held before they reach this log, while the other voters could take them. */
+  /** Whether writes are refused for lack of disk space, while the other voters could take them. */
   private isUnableUnlikeOthers(): boolean {
-    const { membership, isHealthy, sid: self } = this.context;
-    if (!this.established || (isHealthy && !this.lacksDiskSpace)) return false;
+    const { membership, full, sid: self } = this.context;
+    if (!this.established || !(full || this.lacksDiskSpace)) return false;
     const isFull = (one: Progress | undefined) => one?.active === true && one.full;
     return membership.isQuorum(
       (sid, at) => sid !== self && this.isHealthyVoter(sid, at, this.leadableAt) && !isFull(this.learners.get(sid)),

@@ -127,14 +127,16 @@ describe("a leader whose heartbeats arrive", () => {
   });
 
   it.each([
-    ["gives way if it is unhealthy, and a voter that it cannot reach looks for a leader", false, 2],
-    ["stays if it is unhealthy, and the other voter is down", true, 3],
-  ])("§6.3 %s", (_, isDown, leader) => {
+    ["gives way if its disk is full, and a voter that it cannot reach looks for a leader", false, false, 2],
+    ["stays if its disk is full, and the other voter is down", false, true, 3],
+    ["stays if it is unhealthy but commits, and no transfer is possible", true, false, 3],
+  ])("§6.3 %s", (_, hasSpace, isDown, leader) => {
     const cluster = started();
     if (isDown) cluster.crash(1);
     else cluster.sever([3], [1]);
     cluster.advance(5000);
     cluster.core(3).setHealthy(cluster.now, false);
+    cluster.core(3).setHasDiskSpace(cluster.now, hasSpace);
     cluster.advance(15_000);
     expect(cluster.leader).toBe(leader);
   });

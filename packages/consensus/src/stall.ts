@@ -7,10 +7,10 @@
  *
  * **The rule.** A leader gives way when its oldest uncommitted write is older than a limit, and the other voters are a
  * healthy quorum without it. A write may also wait on its way to the leader, so the same limit applies to the delay of
- * a quorum's messages. A refused write has no age, so the limit also applies to the time for which the leader is
- * unhealthy, or its quorum lacks disk space. A leader that nobody can replace stays, however long its writes wait,
- * because an election would gain nothing. The limit, which DESIGN.md calls T, is four election timeouts, and for a
- * write at least `commitMs`. Giving way has two effects on this member:
+ * a quorum's messages. A refused write has no age, so the limit also applies to the time for which the leader or its
+ * quorum lacks disk space. A leader that nobody can replace stays, however long its writes wait, because an election
+ * would gain nothing. The limit, which DESIGN.md calls T, is four election timeouts, and for a write at least
+ * `commitMs`. Giving way has two effects on this member:
  *
  * - It stands back in elections. If the fault was its own, a sound server now leads.
  * - Its limit doubles. If all servers are equally slow, some leader will have enough time in the end.
