@@ -669,7 +669,10 @@ export class Core {
     }
     if (notify.state === "looking") context.send(from, this.notifyMessage());
     leader?.onNotify(from, notify);
-    if (follower?.leader === from) follower.onLeaderNotify(notify);
+    if (follower?.leader === from) {
+      if (follower.stage === "join" && this.election.resume(from, notify)) this.follower = undefined;
+      else follower.onLeaderNotify(notify);
+    }
     // The calls above may have begun an election here. The sender's vote then counts in it.
     if (this.election.active && notify.state === "looking") this.election.onVote(from, notify);
   }

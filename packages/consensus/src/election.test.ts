@@ -341,6 +341,19 @@ describe("§6.1 elections do not disturb who works", () => {
 });
 
 describe("links that are cut for some", () => {
+  it("E3 a voter that cannot hear the best candidate does not restart the round of the others", () => {
+    const cluster = new Cluster({ members: ensembleOf(5), latencyMs: 5 });
+    cluster.start();
+    cluster.elect();
+    cluster.advance(500);
+    cluster.crash(5);
+    cluster.sever([1], [4, 5]);
+    cluster.sever([2], [5]);
+    cluster.start(5);
+    cluster.advance(TIMEOUTS.electionMs);
+    expect(cluster.leader).toBe(5);
+  });
+
   it("three of five that reach each other find a leader, though two of them also see somebody with a higher id", () => {
     const cluster = new Cluster({ members: ensembleOf(5) });
     cluster.start();

@@ -94,6 +94,23 @@ export class Election {
     this.restartAt = context.now + context.spread(timeouts * electionMs);
   }
 
+  /**
+   * Withdraws this member's decision if its candidate `from` has found a better one in the same round (E3). A new round
+   * would discard the votes for that one, and could end in the same way.
+   * @returns True if the round goes on.
+   */
+  resume(from: number, { state, round, vote }: Notify): boolean {
+    const { context } = this;
+    const isSameRound = state === "looking" && round === this.round && context.now < this.restartAt;
+    // mutation: early-decision-resumes
+    if (!isSameRound || this.vote.sid !== from || compareVote(vote, this.vote) <= 0) return false;
+    this.active = true;
+    this.finalizeAt = Number.POSITIVE_INFINITY;
+    context.trace("looks", { why: "the candidate votes for another" });
+    this.broadcast();
+    return true;
+  }
+
   stop(): void {
     this.active = false;
     this.echoed.clear();

@@ -182,6 +182,24 @@ describe("changing the members (§11.3)", () => {
     expect(countedBy(cluster, sleeper)).toEqual([[sleeper, 4, 5].sort()]);
   });
 
+  // kills mutation: early-decision-resumes
+  it.each([
+    [4, [3]],
+    [4, [3, 4]],
+    [5, [3]],
+  ])("E3: %i voters elect a leader beside one that missed their reconfig, and cannot reach %j", (size, unreached) => {
+    const cluster = ensemble(3, size);
+    expect(cluster.leader).toBe(3);
+    cluster.sever([1], unreached);
+    cluster.advance(3000);
+    expect(cluster.reconfigure(3, ensembleOf(size)).accepted).toBe(true);
+    cluster.advance(3000);
+    cluster.crash(3);
+    cluster.start(3);
+    cluster.advance(2 * TIMEOUTS.electionMs);
+    expect(cluster.leader).toBe(size);
+  });
+
   it("E4: a server finds a leader that its server lines name as an observer", () => {
     const [first, second, third] = ensembleOf(3) as [MemberSpec, MemberSpec, MemberSpec];
     const older = [first, { ...second, role: "observer" as const }, third];
