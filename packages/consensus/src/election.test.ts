@@ -210,6 +210,7 @@ describe("an election", () => {
     expect(other.core.role).toMatchObject({ role: "following", leader: 1 });
   });
 
+  // kills mutation: follow-needed-claimant
   it("E6 a server joins a prospective leader with an equal log only if it needs that one, and ranks behind it", () => {
     const roleAfter = (claimant: number, links: number[]) => {
       const lone = new Lone({ sid: 2, log, links });
