@@ -51,28 +51,26 @@ zoo_is_untrusted() {
   zoo_has_strangers_link "${1##*/}" "${1%/*}" || zoo_is_strangers "$(readlink -f "$1")"
 }
 
-# Whether the script $1 has what an editor on Windows may add: the zero bytes of UTF-16, a byte order mark, or CRLF.
-zoo_has_encoding_marks() {
-  read -r -d '' _ 2>/dev/null <"$1" || LC_ALL=C grep -qsE $'^\xEF\xBB\xBF|\r$' "$1"
+zoo_has_bom_or_crlf() {
+  LC_ALL=C grep -qsE $'^\xEF\xBB\xBF|\r$' "$1"
 }
 
-# Prints the script $1 without those marks, which the server removes too. Any other CR stays, and may be a syntax error.
-# Without pipefail, a file that cannot be read would pass as an empty one.
-zoo_print_script() (
-  set -o pipefail
-  LC_ALL=C tr -d '\000' <"$1" |
-    LC_ALL=C sed -E $'s/^(\xEF\xBB\xBF|\xFF\xFE|\xFE\xFF)//; s/\r$//; s/BASH_SOURCE/zoo_file/g'
-)
+# Whether the script $1 has a zero byte, as UTF-16 does, or a CR before the end of a line. Bash misreads such a text,
+# perhaps without an error, and only the server can decode it.
+zoo_needs_decoding() {
+  read -r -d '' _ 2>/dev/null <"$1" || LC_ALL=C grep -qs $'\r.' "$1"
+}
 
-# Asks this very bash, in its present modes, about the text that it has run. Patterns such as @(a|b) need extglob, and
-# before 5.1, <(...) is a syntax error in POSIX mode.
+# Asks this very bash, in its present modes. Patterns such as @(a|b) need extglob, and before 5.1, <(...) is a syntax
+# error in POSIX mode.
 zoo_can_be_parsed() {
   local extglob=+O posix=+o
   if shopt -q extglob; then extglob=-O; fi
   if [[ -o posix ]]; then posix=-o; fi
+  # Without pipefail, a file that cannot be read would pass as an empty one.
   (
     set -o pipefail
-    zoo_print_script "$1" | (exec -a bash "$BASH" -n "$extglob" extglob "$posix" posix)
+    tr -d '\r' <"$1" | (exec -a bash "$BASH" -n "$extglob" extglob "$posix" posix)
   ) 2>/dev/null
 }
 
@@ -92,9 +90,9 @@ for zoo_file in "$ZOOCFGDIR"/{zookeeper-env.sh,java.env}; do
   elif zoo_is_untrusted "$zoo_file"; then
     echo "$zoo_file is not run: it belongs to another user, in a directory that everybody can write to." >&2
     continue
-  elif zoo_has_encoding_marks "$zoo_file"; then
+  elif zoo_has_bom_or_crlf "$zoo_file"; then
     # Bash would take a line with a BOM for an unknown command, and print it with its passwords.
-    zoo_text=$(zoo_print_script "$zoo_file") || continue
+    zoo_text=$(LC_ALL=C sed $'s/^\xEF\xBB\xBF//; s/\r$//; s/BASH_SOURCE/zoo_file/g' "$zoo_file") || continue
     # Called as sh, bash is in POSIX mode, and before 5.1 it cannot even parse <(...) there. The script gets that mode
     # back, since it may rely on it: a missing include then ends the shell.
     if [[ -o posix ]]; then zoo_text="set -o posix; $zoo_text"; fi
@@ -104,6 +102,7 @@ for zoo_file in "$ZOOCFGDIR"/{zookeeper-env.sh,java.env}; do
     . "$zoo_file"
   fi
   zoo_status=$?
+  if [ -f "$zoo_file" ] && zoo_needs_decoding "$zoo_file"; then continue; fi
   # Bash continues after a file that it cannot read or parse. A script whose last command has failed has the same
   # status, but has run.
   if [ "$zoo_status" = 0 ] || zoo_can_be_parsed "$zoo_file"; then

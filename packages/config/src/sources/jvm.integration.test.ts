@@ -66,6 +66,7 @@ describe("the scripts beside zoo.cfg", () => {
     ["a condition", `if [ -f "$ZOOCFGDIR/more" ]; then ${SET}; fi\n[ -f /none ] && JVMFLAGS=`],
     ["an include below the prefix", '. "$ZOOKEEPER_PREFIX/conf/more"'],
     ["a BOM, CRLF and an include beside the script", '\uFEFF. "$(dirname "${BASH_SOURCE[0]}")/more"\r\n\r\n'],
+    ["lines that end in CR", `#!/bin/bash\r${SET}\r`],
     ["an argument file", "JVMFLAGS=@$ZOOCFGDIR/arguments"],
     ["a file of VM options", "JVMFLAGS=-XX:VMOptionsFile=$ZOOCFGDIR/options"],
     ["apostrophes around the flag", `${SET}; JVMFLAGS="-Da=it's $JVMFLAGS -Db=it's"`],

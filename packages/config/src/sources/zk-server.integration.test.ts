@@ -36,16 +36,13 @@ describe.each(["bash", "sh"])("zkServer.sh in a bash that is called %s", (shell)
   });
 
   it.each([
-    ["with a byte order mark", Buffer.from("\uFEFFJVMFLAGS=-Da\r\n", "utf16le")],
-    ["in big-endian order", Buffer.from("\uFEFFJVMFLAGS=-Da\n", "utf16le").swap16()],
-    ["that bash takes for a binary file", Buffer.from(`# ${"long ".repeat(100)}\nJVMFLAGS=-Da\n`, "utf16le")],
-  ])("passes on the flags of a script in UTF-16 %s", (_, script) => {
-    expect(install(script).run().stdout).toBe("flags=-Da sourced=yes listens\n");
-  });
-
-  it.each(["\r\r\n", "\r \n"])("does not mark a script that has failed at the stray CR of %j", (end) => {
-    const script = ["if true; then", "true", "fi", "JVMFLAGS=-Da", ""].join(end);
-    expect(install(script).run().stdout).not.toContain("sourced=yes");
+    ["UTF-16", Buffer.from("\uFEFFJVMFLAGS=-Da\r\n", "utf16le")],
+    ["UTF-16 whose bytes look like quotes", Buffer.from("# 上大\nJVMFLAGS=-Da\n# 上大\n", "utf16le")],
+    ["UTF-16 that bash takes for a binary file", Buffer.from(`# ${"long ".repeat(100)}\nJVMFLAGS=-Da\n`, "utf16le")],
+    ["lines that end in CR CR LF", "if true; then\r\r\ntrue\r\r\nfi\r\r\nJVMFLAGS=-Da\r\r\n"],
+    ["lines that end in CR", "#!/bin/bash\rJVMFLAGS=-Da\r"],
+  ])("leaves a script to the server if it has %s", (_, script) => {
+    expect(install(script).run().stdout).toMatch(/ sourced= listens\n$/);
   });
 
   it("leaves the scripts to the server if it has not reached one", () => {

@@ -44,7 +44,7 @@ export function admit(path: string, names: readonly string[], context: ScriptCon
   const isReadable = file.text !== undefined;
   if (!isReadable && file.missing) return NO_SCRIPT;
 
-  const script = { path, text: file.text?.replace(ENCODING_MARKS, "") ?? "" };
+  const script = { path, text: textForBash(file.text ?? "") };
   // Other programs have files with the name `environment` too.
   const isOfOtherProgram = isDebians(path) && isReadable && !JVM_MENTION.test(script.text);
   if (isOfOtherProgram) return NO_SCRIPT;
@@ -58,6 +58,12 @@ export function admit(path: string, names: readonly string[], context: ScriptCon
   }
   if (!isReadable) return { seen, findings: [judgeUnreadable(path, file.reason)] };
   return { seen, ...judgeOwnership(script, names, context) };
+}
+
+/** In a text without any `\n`, each `\r` ends a line. Bash would take all of it for one command or comment. */
+function textForBash(text: string): string {
+  const lines = text.includes("\n") ? text : text.replaceAll("\r", "\n");
+  return lines.replace(ENCODING_MARKS, "");
 }
 
 function isDebians(path: string): boolean {
