@@ -67,6 +67,7 @@ describe("the scripts beside zoo.cfg", () => {
     ["an include below the prefix", '. "$ZOOKEEPER_PREFIX/conf/more"'],
     ["a BOM, CRLF and an include beside the script", '\uFEFF. "$(dirname "${BASH_SOURCE[0]}")/more"\r\n\r\n'],
     ["lines that end in CR", `#!/bin/bash\r${SET}\r`],
+    ["lines that end in LF CR", `#!/bin/bash\n\r${SET}\n\r`],
     ["an argument file", "JVMFLAGS=@$ZOOCFGDIR/arguments"],
     ["a file of VM options", "JVMFLAGS=-XX:VMOptionsFile=$ZOOCFGDIR/options"],
     ["apostrophes around the flag", `${SET}; JVMFLAGS="-Da=it's $JVMFLAGS -Db=it's"`],

@@ -22,8 +22,8 @@ export interface Admission extends Verdict {
 
 export const NO_SCRIPT: Admission = { seen: [], findings: [] };
 
-/** What an editor on Windows may add: a byte order mark, the `\r` of `\r\n`, and the zero bytes of UTF-16. */
-const ENCODING_MARKS = /^\uFEFF|\r$|\0/gm;
+/** What an editor may add: a byte order mark, a `\r` on either side of a `\n`, and the zero bytes of UTF-16. */
+const ENCODING_MARKS = /^[\uFEFF\r]|\r$|\0/gm;
 /** Matches `JAVA_OPTS=-Xmx1g` and `-Dzookeeper.skipACL=no`. */
 const JVM_MENTION = /JAVA_OPTS|-Dzookeeper\./;
 /** Matches `@jvm.options` and `-XX:VMOptionsFile=jvm.options`. */
