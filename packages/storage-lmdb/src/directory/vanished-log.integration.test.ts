@@ -205,13 +205,16 @@ describe("an engine whose log vanishes", () => {
   });
 
   // kills mutation: repair-only-in-place
-  it("an engine whose data directory was moved writes nothing into the directory that has its path now", async () => {
+  it.each([
+    ["another server's directory", true],
+    ["an unfinished copy", false],
+  ])("an engine whose data directory was moved writes nothing into %s at its path", async (_, hasMeta) => {
     const engine = await open();
     await append(engine, 2);
     await logOf(engine).prepare();
     renameSync(directory, join(root, "moved"));
     mkdirSync(join(directory, "log"), { recursive: true });
-    writeFileSync(join(directory, "meta"), "another server's");
+    if (hasMeta) writeFileSync(join(directory, "meta"), "another server's");
     await engine.close();
     expect(names()).toEqual([]);
   });

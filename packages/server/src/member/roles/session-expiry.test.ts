@@ -294,7 +294,8 @@ describe("a server's lease", () => {
     await cluster.advance(1000);
     cluster.network.pass = (message, from) => (from === follower && "coveredAt" in message ? undefined : message);
     // The manual's limit for a stalled connection.
-    expect(await cluster.until(() => !livesAt(leader))).toBeLessThan(2 * 4000 + 2 * 2000 + 6000);
+    await cluster.advance(2 * 4000 + 2 * 2000 + 6000 - 1);
+    expect(livesAt(leader)).toBe(false);
   });
 
   it("a server whose reports never arrive gets no lease, so a dead client's session ends", async () => {
