@@ -43,7 +43,6 @@ describe("the published results", () => {
       "disk: slow disk, full speed: operations/s",
       "fleet: solr: busiest thread, s",
       "fleet: tls-storm: busiest thread, s",
-      "locks: 16 contenders: handovers/s",
       "locks: 2 contenders: handovers/s",
       "locks: write to watch event: p50, ms",
     ]);
