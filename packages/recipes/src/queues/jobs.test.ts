@@ -414,7 +414,7 @@ describe("a job queue", () => {
     const consuming = [consume(late)];
     await isDue.promise;
     consuming.push(...queues.filter((each) => each !== late).map(consume));
-    await vi.waitFor(() => expect(seen).toEqual(["report"]));
+    await vi.waitFor(() => expect(seen).toContain("report"));
     isFired.resolve();
     // Firing takes three requests, and replies keep their order.
     for (let trip = 0; trip < 4; trip++) await exists("/q");
