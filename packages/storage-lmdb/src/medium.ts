@@ -351,6 +351,14 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     return this.log.dropTo(index);
   }
 
+  get logBytesMax(): number {
+    return this.#parts.logBytesMax;
+  }
+
+  logBytesAfter(index: number): number {
+    return this.log.bytesAfter(index);
+  }
+
   surplusUpTo(index: number): number {
     return this.log.surplusUpTo(index);
   }

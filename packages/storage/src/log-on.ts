@@ -78,6 +78,14 @@ export class LogOn implements TransactionLog {
     return surplus > this.#base.index ? surplus : 0;
   }
 
+  get bytesMax(): number | undefined {
+    return this.#engine.medium.logBytesMax;
+  }
+
+  bytesAfter(index: number): number | undefined {
+    return this.#engine.medium.logBytesAfter?.(index);
+  }
+
   append(entries: readonly LogEntry[], commitHint: number): Promise<void> {
     this.#engine.assertWritable();
     const checksums = checkAppend(this.#last, entries);

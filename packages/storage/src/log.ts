@@ -91,6 +91,16 @@ export interface TransactionLog {
    */
   readonly surplus?: number;
   /**
+   * The limit in bytes to which {@link surplus} keeps the log. A server then trims only the surplus. Without it, a
+   * server keeps a fixed number of entries.
+   */
+  readonly bytesMax?: number | undefined;
+  /**
+   * About how many bytes the entries above `index` take. `index` is at least `firstIndex - 1`. An engine that cannot
+   * tell leaves this out, or returns undefined.
+   */
+  bytesAfter?(index: number): number | undefined;
+  /**
    * Called when `surplus` has risen and space is short. An engine with this callback trims nothing by itself. The owner
    * calls `trim` before the callback returns. The engine then measures the free space again before it refuses a write.
    */

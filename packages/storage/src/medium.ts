@@ -97,6 +97,10 @@ export interface Medium extends MediumReader {
    * Index of the newest log entry that should go, so that the log keeps to a limit in bytes. 0 while nothing has to go.
    */
   readonly logSurplus?: number;
+  /** That limit. Without it, a server keeps a fixed number of entries. */
+  readonly logBytesMax?: number | undefined;
+  /** About how many bytes the log's entries above `index` take. */
+  logBytesAfter?(index: number): number;
   /** Bytes that can still be written. */
   freeBytes(): number;
   sizes(): { readonly stateBytes: number; readonly logBytes: number };

@@ -208,6 +208,16 @@ export class MemoryMedium implements Medium {
     return entries.slice(start, end);
   }
 
+  get logBytesMax(): number | undefined {
+    const { logBytesMax } = this.#options;
+    return logBytesMax === Number.POSITIVE_INFINITY ? undefined : logBytesMax;
+  }
+
+  logBytesAfter(index: number): number {
+    const { entries, base } = this.disk;
+    return entries.slice(index - base.index).reduce((bytes, { payload }) => bytes + payload.length, 0);
+  }
+
   get logSurplus(): number {
     const { logBytesMax } = this.#options;
     if (logBytesMax === Number.POSITIVE_INFINITY) return 0;

@@ -26,7 +26,8 @@ const HELP = `Runs whole ensembles under faults, on a clock, network and disk of
   --swarm NAME     the plans of a family that looks for something: ${Object.keys(SWARMS).join(", ")}
                    ${MODEL_SWARM}: short runs whose traces spin validates against the model; needs gcc
                    in tier 2: operator (random edits, clones, restores, and the remedies that servers print),
-                   background (containers and TTL znodes, read-only mode, local sessions, a discarded state, full logs),
+                   background (containers and TTL znodes, read-only mode, local sessions, a discarded state, full logs,
+                   slow links),
                    fleet (herds of readers, admission gates, CPU cost and bandwidth), elections (clients that stay
                    connected, stale connections), standalone (one server, paused again and again), connections (stalled
                    and refused connections, full windows, crash loops, stranded observers, hung disks on idle servers),

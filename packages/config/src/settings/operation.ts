@@ -30,7 +30,7 @@ export const OPERATION = {
     group: "Operation",
     to: "engine.logBytesMax",
     fallback: "512m",
-    help: "Bytes of log retained for lagging servers. Older entries are removed once they are in the state. With a larger value, a server can be down for longer and still catch up without a snapshot.",
+    help: "Bytes of log retained for incremental backups and lagging servers. Older entries are removed once they are in the state. With a larger value, backups cover a higher write rate, and a server can be down for longer and still catch up from the log.",
     ours: true,
   }),
   diskReserveBytes: setting(byteCount(8 << 20), {

@@ -52,6 +52,7 @@ import { ClusterIdentity } from "./state/cluster-identity.ts";
 import { recountDigest } from "./state/digest-recount.ts";
 import { Formats, forgetLaterRelease } from "./state/formats.ts";
 import { lineageIn } from "./state/lineage.ts";
+import { LogRetention } from "./state/log-retention.ts";
 import { isChange, Membership } from "./state/membership.ts";
 import { ConsensusError, Replication, type ReplicationEvents } from "./state/replication.ts";
 import { Snapshots } from "./state/snapshots.ts";
@@ -63,12 +64,6 @@ import { Writes } from "./writes.ts";
 /** The pause before a write that found the disk full is tried again, in milliseconds. */
 const RETRY_MS = 1000;
 const REPLACED = "a snapshot replaces the log that would show what became of its requests";
-/**
- * How many log entries are kept although the durable state contains them. A member that missed fewer entries is sent
- * these instead of the whole state. They cover ten seconds at 10,000 writes per second, which is as long as a restart
- * takes. If each entry holds 1 KiB, they need about 100 MiB.
- */
-const LOG_ENTRIES_KEPT = 100_000;
 
 export interface MemberPorts extends ContextPorts {
   /**
@@ -77,7 +72,7 @@ export interface MemberPorts extends ContextPorts {
    */
   readonly bootId: number;
   readonly jitterSeed: number;
-  /** How many log entries are kept for members that lag. The default is {@link LOG_ENTRIES_KEPT}. */
+  /** Limits the log by a number of entries, whatever its engine does. See {@link LogRetention}. */
   readonly logEntriesKept?: number;
   /** Overrides of the default limits of the consensus. */
   readonly limits?: Partial<Limits>;
@@ -117,6 +112,7 @@ export class Member {
   private readonly times: MeasuredPeers["times"] | undefined;
   /** The request throttle. Undefined unless it is configured. */
   private readonly throttle: RequestThrottle | undefined;
+  private readonly retention: LogRetention;
   private readonly snapshots: Snapshots;
   private readonly autoJoin: AutoJoin;
   private readonly reports: SessionReports;
@@ -173,7 +169,8 @@ export class Member {
     const { membership, replication } = this;
     this.identity = options.ensemble && new ClusterIdentity(base, options.ensemble, replication, membership);
     this.formats = new Formats(base, membership, replication);
-    this.snapshots = new Snapshots(base, replication, () => this.commits.commitNow());
+    this.retention = new LogRetention(base, replication.core, ports.logEntriesKept);
+    this.snapshots = new Snapshots(base, replication, () => this.commits.commitNow(), this.retention);
     this.spaceReports = new SpaceReports(base);
 
     const inFlight = new InFlight();
@@ -195,7 +192,7 @@ export class Member {
     const audit = ports.audit && new Audit(ports.audit, base.longWork);
     this.writes = new Writes(base, role, connections, replies, sessions, inFlight.own, throttle, audit);
     this.handshakes = new Handshakes(base, role, replication, connections, sessions, syncs, this.writes, formats);
-    this.commits = new StateCommits(base, replication, syncs, ports.logEntriesKept ?? LOG_ENTRIES_KEPT);
+    this.commits = new StateCommits(base, replication, syncs, this.retention);
     const { writes, handshakes, commits } = this;
     this.clientLimits = new ClientLimits(base, connections, replies);
     this.liveLimits = new LiveLimits(base, this.clientLimits);
@@ -310,6 +307,7 @@ export class Member {
         this.pauses?.flushed(ms, isAsked);
         commits.commitWhenDue();
       },
+      prefersSnapshot: (index) => this.retention.prefersSnapshot(index),
       sendSnapshot: (to) => {
         stats.metrics.snap_count++;
         snapshots.sendTo(to);

@@ -10,6 +10,7 @@ import type { MemberContext } from "./base/context.ts";
 import { BUDGET } from "./base/turn.ts";
 import { commitReasonOf, dirtyShareAt, replayMicrosOf, replayZnodesAt } from "./commit-pacing.ts";
 import type { Syncs } from "./roles/syncs.ts";
+import type { LogRetention } from "./state/log-retention.ts";
 import type { Replication } from "./state/replication.ts";
 
 /** The pause before an unanswered read index request is repeated, in milliseconds. */
@@ -42,7 +43,7 @@ export class StateCommits {
     private readonly base: MemberContext,
     private readonly replication: Replication,
     private readonly syncs: Syncs,
-    private readonly logEntriesKept: number,
+    private readonly retention: LogRetention,
   ) {
     this.replayedIndex = base.engine.log.last.index;
   }
@@ -274,13 +275,10 @@ export class StateCommits {
     await this.trimLog();
   }
 
-  /**
-   * Trims the log entries that the committed state contains, except those that lagging members may need. Fewer entries
-   * are kept when the disk is short of space.
-   */
+  /** Trims the log entries that the committed state contains, and that need not be retained. */
   async trimLog(): Promise<void> {
-    const { log, state } = this.base.engine;
-    const trimTo = Math.max(state.applied.index - this.logEntriesKept, log.surplus ?? 0);
+    const { log } = this.base.engine;
+    const { trimTo } = this.retention;
     if (trimTo < log.firstIndex) return;
     await log.trim(trimTo);
     this.replication.core.trimmed(log.firstIndex);

@@ -285,6 +285,16 @@ export function logCases(stand: Stand): void {
       expect(await log.read(log.firstIndex, UNBOUNDED)).toHaveLength(61 - log.firstIndex);
     });
 
+    it("measures its entries about right, if it measures them", async () => {
+      const { log } = await openHere();
+      const entries = entriesAfter(GENESIS, 60, () => Buffer.alloc(10_000, 1));
+      for (let at = 0; at < 60; at += 4) await log.append(entries.slice(at, at + 4), 0);
+      const bytes = log.bytesAfter?.(20) ?? 400_000;
+      expect(bytes).toBeGreaterThanOrEqual(400_000);
+      expect(bytes).toBeLessThan(600_000);
+      expect(log.bytesAfter?.(60) ?? 0).toBe(0);
+    });
+
     it("has a bounded number of pins", async () => {
       const { log } = await openHere();
       const pins = Array.from({ length: PINS_MAX }, () => log.pin(0));

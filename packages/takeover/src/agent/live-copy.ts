@@ -31,8 +31,8 @@ const BATCH = { entries: 2048, bytes: 4 << 20 };
  */
 const COMMIT = { ms: 1000, znodes: 4096, bytes: 8 << 20 };
 /**
- * How many log entries are kept. The first leader synchronises members from its log, also those whose votes were taken
- * a while before, and other copies fill their gaps from it.
+ * How many log entries are kept if the engine has no limit in bytes. The first leader synchronises members from its
+ * log, also those whose votes were taken a while before. Other copies fill their gaps from it, and backups read it.
  */
 const ENTRIES_KEPT = 500_000;
 
@@ -185,7 +185,7 @@ export class LiveCopy {
     const { changes, applied } = this.tree.takeCommit();
     await state.commit(changes, applied);
     this.tree.commitDone();
-    const trimTo = Math.max(applied.index - ENTRIES_KEPT, log.surplus ?? 0);
+    const trimTo = Math.max(log.bytesMax === undefined ? applied.index - ENTRIES_KEPT : 0, log.surplus ?? 0);
     if (trimTo >= log.firstIndex) await log.trim(trimTo);
   }
 }

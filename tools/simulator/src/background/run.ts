@@ -7,6 +7,7 @@ import { fullLogs } from "./full-logs.ts";
 import { localSessions } from "./local-sessions.ts";
 import { readOnlyMode } from "./read-only-mode.ts";
 import { slowCatchUp } from "./slow-catch-up.ts";
+import { SLOW_RECEIVER_PLAN, slowReceiver } from "./slow-receiver.ts";
 
 /** A seed selects its story by its remainder. */
 const STORIES: readonly ((world: World) => Story)[] = [
@@ -16,11 +17,13 @@ const STORIES: readonly ((world: World) => Story)[] = [
   discardedState,
   fullLogs,
   slowCatchUp,
+  slowReceiver,
 ];
 /** Low seeds choose among fewer stories, so that a new story does not change what they do. */
 const EARLIER = [
   { seedMax: 1000, stories: 4 },
   { seedMax: 10_000, stories: 5 },
+  { seedMax: 20_000, stories: 6 },
 ];
 
 /** Runs the story of a seed to its end or to the first violation. Never rejects. */
@@ -28,7 +31,9 @@ export function runBackground(
   seed: number,
   { trace }: { readonly trace?: (line: string) => void } = {},
 ): Promise<EnsemblesResult> {
-  return runStory(new World(seed, trace, { logEntriesKept: 0 }), backgroundStoryOf(seed));
+  const story = backgroundStoryOf(seed);
+  const plan = story === slowReceiver ? SLOW_RECEIVER_PLAN : {};
+  return runStory(new World(seed, trace, { logEntriesKept: 0, ...plan }), story);
 }
 
 export function backgroundStoryOf(seed: number): (typeof STORIES)[number] {

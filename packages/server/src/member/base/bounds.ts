@@ -48,6 +48,14 @@ export interface Bounds {
   readonly step: number;
   /** How many bytes of rows a chunk of a snapshot has. */
   readonly snapshotChunkBytes: number;
+  /**
+   * A learner that lacks at most so many entries gets them from the log. So does one that lacks at most so many bytes
+   * more than the state has. Any other gets a snapshot.
+   */
+  readonly replayedEntries: number;
+  readonly replayedExtraBytes: number;
+  /** How often the leader checks whether the receiver of a snapshot gains on the log, in milliseconds. */
+  readonly catchUpCheckMs: number;
   /** How many bytes of encoded child lists are kept for their next reader. */
   readonly replyCacheBytesMax: number;
   /** How much of the znode cache may be on the heap. The default holds about 100,000 znodes. */
@@ -72,6 +80,9 @@ export const DEFAULT_BOUNDS: Bounds = {
   dirtyBytesMax: 256 << 20,
   step: 1000,
   snapshotChunkBytes: 256 << 10,
+  replayedEntries: 100_000,
+  replayedExtraBytes: 64 << 20,
+  catchUpCheckMs: 10_000,
   replyCacheBytesMax: 32 << 20,
   cacheHeapBytesMax: 48 << 20,
 };

@@ -61,6 +61,8 @@ export interface ReplicationEvents {
    */
   sendSnapshot(to: number): void;
   cancelSnapshot(to: number): void;
+  /** Whether a learner whose log ends at this index gets a snapshot, although the log has what it lacks. */
+  prefersSnapshot?(index: number): boolean;
   onFailure(error: Error): void;
   /** @param clientsWaited - Whether the flush included clients' transactions. */
   onFlushed(ms: number, clientsWaited: boolean): void;
@@ -476,6 +478,11 @@ export class Replication implements Driver {
       this.input((now) =>
         entries === undefined ? this.core.logReadFailed(now, id) : this.core.logRead(now, id, entries),
       );
+    // The core sends a snapshot in place of entries that it does not get.
+    if (this.events.prefersSnapshot?.(from - 1) === true) {
+      this.ports.runtime.defer(() => answer(undefined));
+      return;
+    }
     this.ports.engine.log.read(from, { entriesMax: to - from + 1, bytesMax }).then(answer, (error: Error) => {
       if (error instanceof RangeError) answer(undefined);
       else this.fail(error);

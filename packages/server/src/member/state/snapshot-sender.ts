@@ -8,7 +8,14 @@ import { MEMBERS_KEY, STATE_TABLES, TABLE } from "@rookery/tree";
 import type { Timer } from "../../ports.ts";
 import { DEFAULT_BOUNDS } from "../base/bounds.ts";
 import { Checksum, encodeRow } from "./snapshot-rows.ts";
-import { CREDITS, type Offer, type Ports, type SnapshotTransport, samePosition } from "./snapshot-transfer.ts";
+import {
+  CREDITS,
+  type LogHolds,
+  type Offer,
+  type Ports,
+  type SnapshotTransport,
+  samePosition,
+} from "./snapshot-transfer.ts";
 
 /** A chunk ends after so many milliseconds, since its rows may have to be read from a slow disk. */
 const CHUNK_MS = 5;
@@ -70,6 +77,7 @@ export class SnapshotSender {
     private readonly base: Ports,
     private readonly replication: SnapshotTransport,
     private readonly commitNow: () => Promise<void>,
+    private readonly holds: LogHolds | undefined,
   ) {}
 
   sendTo(to: number): void {
@@ -216,6 +224,7 @@ export class SnapshotSender {
   closeAll(): void {
     for (const sending of [...this.transfers.values()]) this.close(sending);
     this.preparing.clear();
+    this.holds?.releaseAll();
   }
 
   stop(): void {
@@ -226,7 +235,9 @@ export class SnapshotSender {
   credited(from: number, message: Credit): void {
     const sending = this.transfers.get(from);
     if (sending === undefined || !samePosition(sending.position, message.position)) return;
-    if (!sending.wanted) return;
+    // Credits for the last chunks arrive after the end, when there is nothing left that could stall.
+    // mutation: finished-transfer-cannot-stall
+    if (!sending.wanted || sending.finished) return;
     sending.credits = Math.min(CREDITS, sending.credits + message.credits);
     for (const bytes of sending.flight.splice(0, message.credits)) sending.flightBytes -= bytes;
     this.rearm(sending);
@@ -244,6 +255,7 @@ export class SnapshotSender {
       this.replication.send(from, { type: "snapshotGone", position });
       return;
     }
+    this.holds?.release(from);
     sending.finished = false;
     sending.cursor = { table, key: Buffer.from(key) };
     sending.checksum = new Checksum(rows, checksum);
@@ -273,6 +285,8 @@ export class SnapshotSender {
       sending.finished = true;
       sending.timer.stop();
       sending.timer = this.base.runtime.after(KEPT_MS, () => this.close(sending));
+      // mutation: hold-log-after-snapshot
+      this.holds?.hold(to, position.index);
       this.replication.snapshotSent(to, position);
       return;
     }

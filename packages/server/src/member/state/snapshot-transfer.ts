@@ -2,6 +2,7 @@
 import type { Position, RoleState } from "@rookery/consensus";
 import type { PeerMessage } from "@rookery/protocol/peer";
 import type { MemberContext } from "../base/context.ts";
+import type { LogRetention } from "./log-retention.ts";
 import type { Replication } from "./replication.ts";
 
 /** The transport of snapshots: {@link Replication}, or `lost-state.ts` while a member has no state to start from. */
@@ -14,6 +15,9 @@ export type SnapshotTransport = Pick<
 };
 export type Ports = Pick<MemberContext, "engine" | "runtime" | "logger" | "fail"> &
   Partial<Pick<MemberContext, "bounds" | "peers">>;
+
+/** Keeps the log that a learner needs after its snapshot. */
+export type LogHolds = Pick<LogRetention, "hold" | "release" | "releaseAll">;
 
 /** How many chunks may be in flight. A receiver may have to buffer all of them. */
 export const CREDITS = 8;

@@ -7,15 +7,18 @@ import type { RoleState } from "@rookery/consensus";
 import type { PeerMessage } from "@rookery/protocol/peer";
 import { SnapshotReceiver } from "./snapshot-receiver.ts";
 import { SnapshotSender } from "./snapshot-sender.ts";
-import type { Ports, SnapshotTransport } from "./snapshot-transfer.ts";
+import type { LogHolds, Ports, SnapshotTransport } from "./snapshot-transfer.ts";
 
 export class Snapshots {
   private readonly sender: SnapshotSender;
   private readonly receiver: SnapshotReceiver;
 
-  /** @param commitNow - Resolves when the store holds all that is applied now. */
-  constructor(base: Ports, replication: SnapshotTransport, commitNow: () => Promise<void>) {
-    this.sender = new SnapshotSender(base, replication, commitNow);
+  /**
+   * @param commitNow - Resolves when the store holds all that is applied now.
+   * @param holds - Undefined for a member that only receives.
+   */
+  constructor(base: Ports, replication: SnapshotTransport, commitNow: () => Promise<void>, holds?: LogHolds) {
+    this.sender = new SnapshotSender(base, replication, commitNow, holds);
     this.receiver = new SnapshotReceiver(base, replication);
   }
 
