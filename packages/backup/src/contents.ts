@@ -20,10 +20,11 @@ export async function contentsOfBackup({ name, open }: Part): Promise<Contents> 
   return {
     sessions: state.sessions,
     async *znodes() {
+      const znodeOf = state.znodeReader();
       for await (const block of readBlocks(open(), name)) {
         if (block.type !== "rows") continue;
         for (const { table, key, value } of block.rows)
-          if (table === TABLE.node) yield state.znode(key, value as Uint8Array);
+          if (table === TABLE.node) yield znodeOf(key, value as Uint8Array);
       }
     },
   };

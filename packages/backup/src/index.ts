@@ -10,6 +10,7 @@ export {
   BLOCKING_LOG,
   ByteSource,
   type Contents,
+  checkSnapshot,
   contentsOfState,
   contentsOfZooKeeper,
   digestAround,
@@ -60,7 +61,7 @@ export {
 } from "./describe.ts";
 export { backUp, type Run, type RunOptions, type Source } from "./directory/back-up.ts";
 export { type Added, type AddOptions, BackupDirectory, type Unusable } from "./directory/backup-directory.ts";
-export { Catalog, type History, type Range } from "./directory/catalog.ts";
+export { Catalog, type Gap, type History, type Range } from "./directory/catalog.ts";
 export type { Backup } from "./directory/facts.ts";
 export { compressed } from "./directory/packing.ts";
 export { restoreFromDirectory } from "./directory/restore-from-directory.ts";

@@ -25,6 +25,7 @@ export function contentsOfState(snapshot: StateSnapshot): Contents {
   return {
     sessions: state.sessions,
     async *znodes() {
+      const znodeOf = state.znodeReader();
       for (let from: Buffer | undefined = ZERO; from !== undefined; ) {
         const read: StoredZnode[] = [];
         const untilMs = performance.now() + SLICE_MS;
@@ -35,7 +36,7 @@ export function contentsOfState(snapshot: StateSnapshot): Contents {
         const range = { from, to: END, onSkipped: goesOn };
         from = undefined;
         snapshot.scan(TABLE.node, range, (key, value) => {
-          read.push(state.znode(key, value));
+          read.push(znodeOf(key, value));
           return goesOn(key);
         });
         yield* read;

@@ -9,7 +9,7 @@ import { BackupError } from "./backup-error.ts";
 import { contentsOfZooKeeper } from "./contents.ts";
 import { readZooKeeper } from "./data-directory.ts";
 import { readLog } from "./log.ts";
-import { readSnapshot } from "./snapshot.ts";
+import { checkSnapshot, readSnapshot } from "./snapshot.ts";
 import { ZkTree } from "./tree.ts";
 import { writeTree } from "./write.ts";
 
@@ -99,6 +99,19 @@ describe("the data of a ZooKeeper server", { timeout: 120_000 }, () => {
         expect(name).not.toBe("snapshot.0");
         expect(outcome).toMatchObject({ zxid });
       }
+    }
+  });
+
+  it("is checked as a stream, which notices every changed bit and every missing end", async () => {
+    const { tree } = await readZooKeeper({ dataDir: directory });
+    const bytes = await bytesOf(writeTree(tree, { digest: false }));
+    const check = (checked: Buffer) => checkSnapshot(streamOf(checked), "snapshot");
+    expect(await check(bytes)).toBe(ALL.length + ["/zookeeper", "/zookeeper/quota", "/zookeeper/config"].length);
+    for (let at = 0; at < bytes.length; at++) {
+      const changed = Buffer.from(bytes);
+      changed[at] = (changed[at] as number) ^ (1 << (at % 8));
+      await expect(check(changed), `bit in byte ${at}`).rejects.toBeInstanceOf(BackupError);
+      await expect(check(bytes.subarray(0, at)), `end at byte ${at}`).rejects.toBeInstanceOf(BackupError);
     }
   });
 

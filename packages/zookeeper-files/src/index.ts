@@ -17,7 +17,7 @@ export {
 } from "./files.ts";
 export { readLog, writeLog } from "./log.ts";
 export { LogTail } from "./log-tail.ts";
-export { readSentState, readSnapshot } from "./snapshot.ts";
+export { checkSnapshot, readSentState, readSnapshot } from "./snapshot.ts";
 export { epochStartBehind, fromZooKeeper, type Translated, toZooKeeper, transactionBehind } from "./translate.ts";
 export { aclIn, type ZkTransaction, ZkTree } from "./tree.ts";
 export { type SnapshotParts, writeSnapshot, writeTree } from "./write.ts";

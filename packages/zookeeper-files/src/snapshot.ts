@@ -27,10 +27,41 @@ const OPEN_ACL_ID = -1n;
  * @param name - Name of the snapshot in error messages.
  * @throws {@link BackupError} `DAMAGED` or `UNKNOWN_FORMAT`.
  */
-export async function readSnapshot(
+export function readSnapshot(
   bytes: AsyncIterable<Uint8Array>,
   name: string,
   onProgress: (bytes: number) => void = () => {},
+): Promise<ZkTree> {
+  return readFile(bytes, name, onProgress, readState);
+}
+
+/**
+ * Checks that a snapshot is complete, that each record can be read, and that all checksums match. It keeps no znode, so
+ * its memory does not depend on the tree's size, and it does not check that each znode has its parent.
+ * @returns The number of znodes.
+ * @throws {@link BackupError} `DAMAGED` or `UNKNOWN_FORMAT`.
+ */
+export async function checkSnapshot(
+  bytes: AsyncIterable<Uint8Array>,
+  name: string,
+  onProgress: (bytes: number) => void = () => {},
+): Promise<number> {
+  let znodes = 0;
+  await readFile(bytes, name, onProgress, async (input) => {
+    for (let left = await input.need((r) => r.int()); left > 0; left--) await input.need(readSession);
+    for (let left = await input.need((r) => r.int()); left > 0; left--) await input.need(readAclList);
+    while (await input.need(skipZnode)) znodes++;
+    return new ZkTree();
+  });
+  return znodes;
+}
+
+/** Reads the header, and the checksums and parts after the state. `read` reads the state between them. */
+async function readFile(
+  bytes: AsyncIterable<Uint8Array>,
+  name: string,
+  onProgress: (bytes: number) => void,
+  read: (input: Records) => Promise<ZkTree>,
 ): Promise<ZkTree> {
   const input = new Records(await decompressed(bytes, name), name, onProgress);
   try {
@@ -38,7 +69,7 @@ export async function readSnapshot(
     if (magic?.magic !== MAGIC || magic.version !== VERSION) {
       throw new BackupError("UNKNOWN_FORMAT", `${name} is not a ZooKeeper snapshot (version ${VERSION}).`);
     }
-    const tree = await readState(input);
+    const tree = await read(input);
     if (magic.database === UNCONFIRMED_ROOT) tree.unconfirmedRoot = magic.aversion;
     await input.seal();
     for (let part = await input.take(readTrailer); part !== undefined; part = await input.take(readTrailer)) {
@@ -70,12 +101,12 @@ export function readSentState(source: ByteSource): Promise<ZkTree> {
 async function readState(input: Pick<Records, "need" | "damaged">): Promise<ZkTree> {
   const tree = new ZkTree();
   for (let left = await input.need((r) => r.int()); left > 0; left--) {
-    const [id, timeoutMs] = await input.need((r) => [r.long(), r.int()] as const);
+    const [id, timeoutMs] = await input.need(readSession);
     tree.sessions.set(id, timeoutMs);
   }
   const lists = new Map([[OPEN_ACL_ID, OPEN_ACL]]);
   for (let left = await input.need((r) => r.int()); left > 0; left--) {
-    const [id, acl] = await input.need((r) => [r.long(), aclIn(r)] as const);
+    const [id, acl] = await input.need(readAclList);
     lists.set(id, acl);
   }
   const take = (r: JuteReader) => {
@@ -100,6 +131,22 @@ async function readState(input: Pick<Records, "need" | "damaged">): Promise<ZkTr
     }
   }
   return tree;
+}
+
+function readSession(r: JuteReader): readonly [id: bigint, timeoutMs: number] {
+  return [r.long(), r.int()];
+}
+
+function readAclList(r: JuteReader): readonly [id: bigint, acl: Uint8Array] {
+  return [r.long(), aclIn(r)];
+}
+
+/** Returns false at the mark that follows the last znode. */
+function skipZnode(r: JuteReader): boolean {
+  if (r.text() === "/") return false;
+  r.skipBuffer();
+  r.skip(8 + STORED.bytes);
+  return true;
 }
 
 /**

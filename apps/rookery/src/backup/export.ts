@@ -4,7 +4,7 @@ import { createReadStream, existsSync } from "node:fs";
 import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { firstEpoch, readSnapshot, readZooKeeper, writeSnapshot, writeTree, zxidOf } from "@rookery/backup";
+import { checkSnapshot, firstEpoch, readZooKeeper, writeSnapshot, writeTree, zxidOf } from "@rookery/backup";
 import { isFileManagerMetadata, makeDirectory, syncDirectory } from "@rookery/storage/internal";
 import { engineNameIn } from "../engine.ts";
 import { askForSnapshot, type ZooKeeperSnapshot } from "./control.ts";
@@ -40,8 +40,8 @@ export async function exportData({ directory, logDirectory, target, signal }: Ex
     // ZooKeeper would take a partial snapshot for a complete one, so the file must appear atomically.
     await writeNewFile(
       join(version, `snapshot.${(BigInt(first) << 32n).toString(16)}`),
-      bytes,
-      async (draft) => void (await readSnapshot(createReadStream(draft), draft, progress.add)),
+      progress.counting(bytes),
+      async (draft) => void (await checkSnapshot(createReadStream(draft), draft, progress.begin("checking"))),
       signal,
     );
   } finally {

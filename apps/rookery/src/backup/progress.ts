@@ -1,8 +1,10 @@
-/** A progress line for long commands. It prints nothing unless standard error is a terminal. */
+/** The progress of long commands, on standard error. A terminal gets one line that changes. */
 const EVERY_MS = 200;
+/** A log, as of a job or an init container, gets a new line this often. Most commands end before the first. */
+const LOGGED_EVERY_MS = 30_000;
 
 export class Progress {
-  readonly #what: string;
+  #what: string;
   readonly #signal: AbortSignal | undefined;
   readonly #began = performance.now();
   #bytes = 0;
@@ -19,14 +21,31 @@ export class Progress {
     this.#signal?.throwIfAborted();
     this.#bytes += bytes;
     const now = performance.now();
-    if (!process.stderr.isTTY || now - this.#printedAt < EVERY_MS) return;
+    const { isTTY } = process.stderr;
+    if (isTTY ? now - this.#printedAt < EVERY_MS : now - (this.#printedAt || this.#began) < LOGGED_EVERY_MS) return;
     this.#printedAt = now;
-    process.stderr.write(`\r\u001b[K${this.#what}: ${sizeText(this.#bytes)}`);
+    const line = `${this.#what}: ${sizeText(this.#bytes)}`;
+    process.stderr.write(isTTY ? `\r\u001b[K${line}` : `${line}\n`);
   };
+
+  /** Counts the next step of the work from zero. Returns {@link add}. */
+  begin(what: string): (bytes: number) => void {
+    this.#what = what;
+    this.#bytes = 0;
+    return this.add;
+  }
+
+  /** Passes bytes on, and counts them. */
+  async *counting(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    for await (const chunk of bytes) {
+      this.add(chunk.length);
+      yield chunk;
+    }
+  }
 
   /** Removes the line. Returns how long the work took. */
   end(): string {
-    if (this.#printedAt > 0) process.stderr.write("\r\u001b[K");
+    if (process.stderr.isTTY && this.#printedAt > 0) process.stderr.write("\r\u001b[K");
     return `${((performance.now() - this.#began) / 1000).toFixed(1)} s`;
   }
 }

@@ -10,6 +10,9 @@ import {
   reasonOf,
 } from "./server-client.ts";
 
+/** How often a long compaction is reported to be under way. */
+const PROGRESS_MS = 30_000;
+
 export function addCompact(program: Command, done: (code: number) => void): void {
   program
     .command("compact")
@@ -26,6 +29,12 @@ export function addCompact(program: Command, done: (code: number) => void): void
 async function compact(servers: readonly AdminAddress[], flags: ClientFlags): Promise<number> {
   let code = OK;
   for (const server of servers) {
+    const beganMs = performance.now();
+    const progress = setInterval(() => {
+      process.stderr.write(
+        `${server.url.host}: compacting for ${Math.round((performance.now() - beganMs) / 1000)} s\n`,
+      );
+    }, PROGRESS_MS);
     try {
       const port = await openAdminPort(server, flags);
       const { state_file_bytes_before: before = 0, state_file_bytes: after = 0 } = await port.send("POST", "compact");
@@ -33,6 +42,8 @@ async function compact(servers: readonly AdminAddress[], flags: ClientFlags): Pr
     } catch (error) {
       process.stderr.write(`${server.url.host}: not compacted: ${reasonOf(error)}\n`);
       code = FAILED;
+    } finally {
+      clearInterval(progress);
     }
   }
   return code;

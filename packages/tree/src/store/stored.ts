@@ -44,8 +44,7 @@ export interface StoredZnode {
 export class StoredState {
   /** Timeouts by session. */
   readonly sessions = new Map<bigint, number>();
-  /** Paths of parents by id. That of the root is empty here, so that a slash and a name behind it make a path. */
-  readonly #parents = new Map<number, string>([[0, ""]]);
+  readonly #znode = this.znodeReader();
   readonly #lists = new Map<number, Uint8Array>([[1, OPEN_ACL_BYTES]]);
 
   /**
@@ -62,17 +61,34 @@ export class StoredState {
 
   /** Reads a row of the table of znodes. The rows must come in the order of their keys. The result holds copies. */
   znode(key: Uint8Array, value: Uint8Array): StoredZnode {
-    const above = this.#parents.get(parentInKey(key));
-    if (above === undefined) throw new Error(`the state holds a znode below id ${parentInKey(key)}, which is absent`);
-    const name = nameInKey(key) ?? longNameOf(value);
-    const path = name === "" ? "/" : `${above}/${name}`;
-    const node = new Znode(path, name, parentInKey(key), OPEN);
-    const { aclId } = decodeRecord(node, value);
-    if (node.numChildren > 0) this.#parents.set(node.id, name === "" ? "" : path);
-    const acl = this.#lists.get(aclId);
-    if (acl === undefined) throw new Error(`${path} has ACL ${aclId}, which the state does not hold`);
-    const { kind, owner, ttlMs, storedCversion: created } = node;
-    return { path, kind, data: node.data(), acl, owner, ttlMs, created, stat: node.wire.subarray(node.stat) };
+    return this.#znode(key, value);
+  }
+
+  /**
+   * Like {@link StoredState.znode}, for one pass over the table. Several passes may be under way at once. Each keeps
+   * only the paths of the parents whose children are still to come.
+   */
+  znodeReader(): (key: Uint8Array, value: Uint8Array) => StoredZnode {
+    // The path of the root is empty here, so that a slash and a name behind it make a path.
+    const parents = new Map<number, string>([[0, ""]]);
+    let lastParent = 0;
+    return (key, value) => {
+      const parent = parentInKey(key);
+      // The children of one parent are adjacent.
+      if (parent > lastParent && lastParent !== 0) parents.delete(lastParent);
+      lastParent = parent;
+      const above = parents.get(parent);
+      if (above === undefined) throw new Error(`the state holds a znode below id ${parent}, which is absent`);
+      const name = nameInKey(key) ?? longNameOf(value);
+      const path = name === "" ? "/" : `${above}/${name}`;
+      const node = new Znode(path, name, parent, OPEN);
+      const { aclId } = decodeRecord(node, value);
+      if (node.numChildren > 0) parents.set(node.id, name === "" ? "" : path);
+      const acl = this.#lists.get(aclId);
+      if (acl === undefined) throw new Error(`${path} has ACL ${aclId}, which the state does not hold`);
+      const { kind, owner, ttlMs, storedCversion: created } = node;
+      return { path, kind, data: node.data(), acl, owner, ttlMs, created, stat: node.wire.subarray(node.stat) };
+    };
   }
 }
 
