@@ -109,6 +109,23 @@ tests:
             exp_annotations:
               summary: "No backup of rookery has succeeded recently"
               action: "Read the output of rookery backup. In Kubernetes: kubectl logs POD -c backup."
+  # After two days, one backup finds a gap that is closed 20 minutes later. Two hours later a gap stays.
+  - interval: 4m
+    input_series:
+      - { series: 'last_backup_gap_timestamp_seconds{job="rookery",instance="1"}', values: "0x719 172800x4 0x24 180000x400" }
+      - { series: 'last_backup_gap_timestamp_seconds{job="rookery",instance="2"}', values: "0x1150" }
+    alert_rule_test:
+      - { eval_time: 47h, alertname: RookeryBackupGap }
+      - { eval_time: 48h19m, alertname: RookeryBackupGap }
+      - { eval_time: 48h30m, alertname: RookeryBackupGap }
+      - eval_time: 50h30m
+        alertname: RookeryBackupGap
+        exp_alerts:
+          - exp_labels: { severity: warning, job: rookery }
+            exp_annotations:
+              summary: "The backups of rookery cannot restore some points in time of the last day"
+              action: "rookery verify lists the gaps. Back up more often, or raise logBytesMax and give the log its disk space."
+      - { eval_time: 75h, alertname: RookeryBackupGap }
   # Znodes leak on server 1. On server 2 only the log grows. Server 3 is new, and gets one load of 300 MB.
   - interval: 1m
     input_series:

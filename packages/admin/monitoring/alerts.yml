@@ -196,3 +196,12 @@ groups:
         annotations:
           summary: "No backup of {{ $labels.job }} has succeeded recently"
           action: "Read the output of rookery backup. In Kubernetes: kubectl logs POD -c backup."
+
+      # Another server's next backup may still close the gap, and this server's next one finds that out.
+      - alert: RookeryBackupGap
+        expr: time() - max by (job) (last_backup_gap_timestamp_seconds{job="rookery"}) < 24 * 3600
+        for: 25m
+        labels: { severity: warning }
+        annotations:
+          summary: "The backups of {{ $labels.job }} cannot restore some points in time of the last day"
+          action: "rookery verify lists the gaps. Back up more often, or raise logBytesMax and give the log its disk space."

@@ -40,6 +40,8 @@ export interface AdminOptions {
    * When the server was last backed up, in seconds since 1970; 0 for never. Without it, `/metrics` has no such metric.
    */
   readonly lastBackupSeconds?: () => number;
+  /** When the newest gap in its incremental backups ended, in the same way. */
+  readonly lastBackupGapSeconds?: () => number;
   /** When the first certificate of the admin and metrics ports expires, by the wall clock. Infinity without HTTPS. */
   readonly certificateExpiryMs?: () => number;
   /** When the renewal of a certificate of those ports is overdue. */
@@ -75,6 +77,7 @@ export type MetricsOptions = Pick<
   | "exportProcess"
   | "jmxNames"
   | "lastBackupSeconds"
+  | "lastBackupGapSeconds"
   | "certificateExpiryMs"
   | "certificateRenewalMs"
 >;

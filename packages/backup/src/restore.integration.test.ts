@@ -6,6 +6,32 @@ import { takeFull, takeIncremental } from "./take.ts";
 
 const TAKEN = 1_700_000_000_000;
 
+// kills mutation: restore-applies-as-it-goes
+describe("the restore of an incremental backup of 60 MB", { timeout: 120_000 }, () => {
+  it.each([60, 50])("keeps a log of at most 18 MB, on its way to write %i", async (writes) => {
+    await using world = await startWorld();
+    const { zk, server, engine } = world;
+    await zk.create("/value");
+    await server.commit();
+    const full = partOf(await bytesOf(takeFull(engine, TAKEN)));
+    const stats = [];
+    for (let at = 1; at <= 60; at++) stats.push(await zk.set("/value", Buffer.alloc(1e6, at)));
+    await server.commit();
+    const increment = partOf(await bytesOf(takeIncremental(engine, (await verify(full)).end, TAKEN)));
+
+    const other = openEngine();
+    let entriesMax = 0;
+    await restore(other, [full, increment], { zxid: stats[writes - 1]?.mzxid }, () => {
+      entriesMax = Math.max(entriesMax, other.log.last.index - other.log.firstIndex + 1);
+    });
+    expect(entriesMax).toBeGreaterThan(1);
+    expect(entriesMax).toBeLessThanOrEqual(18);
+    await using restored = await startWorld(other);
+    const { data, stat } = await restored.zk.get("/value");
+    expect({ byte: data[0], stat }).toEqual({ byte: writes, stat: stats[writes - 1] });
+  });
+});
+
 describe("a backup", { timeout: 120_000 }, () => {
   it("a backup equals the tree at its zxid, despite concurrent writes", async () => {
     await using world = await startWorld();

@@ -18,6 +18,12 @@ import { lineageAmong } from "./lineage.ts";
 import { follows, isAfter, positionOf } from "./positions.ts";
 import { replay } from "./replay.ts";
 
+/**
+ * The log is applied and trimmed whenever it has got so many bytes of entries. The incremental backups of a day may be
+ * far larger than the disk.
+ */
+const UNAPPLIED_BYTES_MAX = 16 << 20;
+
 /** One file of a backup. */
 export interface Part {
   readonly name: string;
@@ -119,6 +125,7 @@ class Tail {
   /** Up to when the full backup is complete, with those entries. */
   #heldUntilMs = 0;
   #untilMs = 0;
+  #unappliedBytes = 0;
   /** The time of the first transaction that was left out. */
   #excludedMs: number | undefined;
   readonly #onProgress: (bytes: number) => void;
@@ -184,10 +191,9 @@ class Tail {
   }
 
   async append(entries: readonly LogEntry[], name: string): Promise<void> {
-    const { log } = this.#engine;
     let wanted: LogEntry[] = [];
     let bytes = 0;
-    let last: LogPosition = log.last;
+    let last: LogPosition = this.#engine.log.last;
     for (const entry of entries) {
       if (entry.index <= last.index) continue;
       if (!follows(last, entry)) throw new BackupError("GAP", `${name} does not continue the preceding backup.`);
@@ -200,11 +206,24 @@ class Tail {
       bytes += entry.payload.length;
       this.#onProgress(entry.payload.length);
       if (bytes < BLOCK_BYTES) continue;
-      await log.append(wanted, last.index);
+      await this.#write(wanted, bytes);
       wanted = [];
       bytes = 0;
     }
-    if (wanted.length > 0) await log.append(wanted, last.index);
+    if (wanted.length > 0) await this.#write(wanted, bytes);
+  }
+
+  /** No entry that gets here is taken back, so the state may have it at once. */
+  async #write(entries: readonly LogEntry[], bytes: number): Promise<void> {
+    const { log } = this.#engine;
+    const { index } = entries.at(-1) as LogEntry;
+    await log.append(entries, index);
+    this.#unappliedBytes += bytes;
+    // mutation: restore-applies-as-it-goes
+    if (this.#unappliedBytes < UNAPPLIED_BYTES_MAX) return;
+    this.#unappliedBytes = 0;
+    await replay(this.#engine, index);
+    await log.trim(index);
   }
 
   #isBehind(entry: LogEntry): boolean {

@@ -29,7 +29,7 @@ backup:
   bucket: ""
   # An existing PersistentVolumeClaim that all pods can mount (ReadWriteMany). The backups go into a directory with the ensemble's name.
   claimName: ""
-  # Each server takes an incremental backup this often.
+  # Each server takes an incremental backup this often. Its log (logBytesMax) must hold the writes of one interval.
   intervalSeconds: 600
   # One of them takes a full backup when the newest is this old.
   fullEvery: 24h

@@ -21,7 +21,7 @@ const INTRO = `<!-- Generated from a running leader by \`pnpm generate\`. -->
 These are all the metrics in \`/metrics\`. Its \`# HELP\` lines have the same descriptions.
 [Monitoring](monitoring.md#prometheus) explains how to scrape them, and [Alerts](alerts.md) shows which to alert on.
 
-- \`mntr\` prefixes each name with \`zk_\`. It lacks \`process_*\`, \`nodejs_*\`, \`jvm_memory_*\`, \`rookery_info\` and \`last_backup_timestamp_seconds\`.
+- \`mntr\` prefixes each name with \`zk_\`. It lacks \`process_*\`, \`nodejs_*\`, \`jvm_memory_*\`, \`rookery_info\` and \`last_backup_*\`.
 - In \`mntr\`, a summary such as \`updatelatency\` has the keys \`avg_\`, \`min_\`, \`max_\`, \`cnt_\`, \`sum_\`, and \`p50_\` to \`p999_\`. They cover the time since the last reset.
 - Quantiles in \`/metrics\` cover the last one to two minutes by default, and are at most a sixteenth too high.
 - A metric with the label \`key\` appears once it has a value.

@@ -46,6 +46,8 @@ export interface Outcome {
   readonly problem: string | undefined;
   /** What the user should know, although nothing has failed. */
   readonly note?: string | undefined;
+  /** When the newest gap in a backup directory ends; 0 if it has none. Undefined for another target. */
+  readonly gapMs?: number | undefined;
 }
 
 export async function backup(request: BackupRequest): Promise<Outcome> {
@@ -53,7 +55,7 @@ export async function backup(request: BackupRequest): Promise<Outcome> {
   const act = async (watched: Watched) => {
     const outcome = await write(request, watched);
     // The directory of a stopped server stays as it is.
-    if (outcome.problem === undefined && (await isServed(directory))) await recordBackup(directory);
+    if (outcome.problem === undefined && (await isServed(directory))) await recordBackup(directory, outcome.gapMs);
     return outcome;
   };
   // The reader of standard output sets the pace, and may pause for as long as it likes.
@@ -99,12 +101,22 @@ async function write(request: BackupRequest, { signal, onProgress }: Watched): P
     );
     const others = keep === undefined ? undefined : othersNote(run.others ?? [], target);
     const source = opened.at(-1);
-    const note = [source?.note, others].filter((line) => line !== undefined).join("\n") || undefined;
+    const note = [source?.note, gapWarning(run), others].filter((line) => line !== undefined).join("\n") || undefined;
     const { line, problem } = outcomeOf(run, target, progress, source?.online === true);
-    return { line, problem: source?.problem ?? problem, note };
+    return { line, problem: source?.problem ?? problem, note, gapMs: run.gap?.untilMs ?? 0 };
   } finally {
     await opened.pop()?.close();
   }
+}
+
+/** Only the run whose full backup ends a gap reports it. */
+function gapWarning({ gap, backup }: Run): string | undefined {
+  if (gap === undefined || gap.untilMs !== backup.sinceMs) return undefined;
+  return (
+    `Warning: the backups have a gap. No point in time between ${new Date(gap.sinceMs).toISOString()} and ${new Date(gap.untilMs).toISOString()} can be restored, ` +
+    "because this server's log does not have those writes. If another server's log has them, its next incremental backup closes the gap. " +
+    "To avoid gaps, back up more often, or raise logBytesMax and give the log its disk space."
+  );
 }
 
 function outcomeOf(run: Run, target: string, progress: Progress, online: boolean): Outcome {

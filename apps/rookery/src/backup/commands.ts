@@ -341,6 +341,9 @@ const BACKUP_NOTES = `
 The server keeps serving during the backup. The backup is the state at one point in time, with every write
 acknowledged before. The file is verified before it gets its final name.
 
+If the server's log no longer reaches the previous backup, --incremental takes a full backup and warns of the
+gap. Such a backup counts neither for --keep nor for --full-every.
+
 Examples:
   rookery backup /backups/                       a full backup, named by its time
   rookery backup /backups/ --incremental         changes since the newest backup

@@ -71,6 +71,7 @@ export async function openOperatorPorts(
   const jmxNames = values["metricsProvider.jmxNames"];
   const lastBackup = watchLastBackup(resolve(values.dataDir ?? DEFAULT_DATA_DIR));
   const lastBackupSeconds = lastBackup.seconds;
+  const lastBackupGapSeconds = lastBackup.gapSeconds;
   const hosts = values["admin.hosts"] ?? [];
   const open: AdminServer[] = [];
   const securePorts: SecurePort[] = [];
@@ -92,6 +93,7 @@ export async function openOperatorPorts(
       exportProcess,
       jmxNames,
       lastBackupSeconds,
+      lastBackupGapSeconds,
       certificateExpiryMs,
       certificateRenewalMs,
       consoleFolder: CONSOLE_DIRECTORY,
@@ -110,6 +112,7 @@ export async function openOperatorPorts(
       exportProcess,
       jmxNames,
       lastBackupSeconds,
+      lastBackupGapSeconds,
       certificateExpiryMs,
       certificateRenewalMs,
     });

@@ -22,7 +22,12 @@ export function answerMetrics({ port, standby }: Attached, options: Extras): Res
 
 type Extras = Pick<
   MetricsOptions,
-  "exportProcess" | "jmxNames" | "lastBackupSeconds" | "certificateExpiryMs" | "certificateRenewalMs"
+  | "exportProcess"
+  | "jmxNames"
+  | "lastBackupSeconds"
+  | "lastBackupGapSeconds"
+  | "certificateExpiryMs"
+  | "certificateRenewalMs"
 >;
 
 /** Lowers a timestamp to that of HTTPS. The member knows only the certificates for its clients and its peers. */
@@ -36,11 +41,17 @@ function* withHttps(metrics: Iterable<Metric>, name: string, ms = Number.POSITIV
 }
 
 /** The metrics that `/metrics` has and `mntr` lacks. */
-function samplesOf(port: Attached["port"], { exportProcess, jmxNames = "off", lastBackupSeconds }: Extras): Sample[] {
+function samplesOf(port: Attached["port"], options: Extras): Sample[] {
+  const { exportProcess, jmxNames = "off", lastBackupSeconds, lastBackupGapSeconds } = options;
   const samples = exportProcess ? [...processSamples()] : [];
   if (lastBackupSeconds !== undefined) {
     const help = "When a backup of this server last succeeded, in seconds since 1970. 0 if none has.";
     samples.push({ name: "last_backup_timestamp_seconds", type: "gauge", help, value: lastBackupSeconds() });
+  }
+  if (lastBackupGapSeconds !== undefined) {
+    const help =
+      "When the newest gap in point-in-time recovery ended, as this server's last backup found it, in seconds since 1970. 0 if there is none.";
+    samples.push({ name: "last_backup_gap_timestamp_seconds", type: "gauge", help, value: lastBackupGapSeconds() });
   }
   if (jmxNames === "off" || port === undefined) return samples;
   const values = valuesOf(port.metrics());

@@ -4,7 +4,7 @@ import { BackupError } from "@rookery/zookeeper-files";
 import type { Head } from "../format.ts";
 import { isAfter } from "../positions.ts";
 import type { Added, AddOptions, BackupDirectory } from "./backup-directory.ts";
-import { type Catalog, type History, timeText } from "./catalog.ts";
+import { type Catalog, type Gap, type History, timeText } from "./catalog.ts";
 import { type Backup, isGeneratedName } from "./facts.ts";
 
 /**
@@ -17,18 +17,20 @@ export interface RunOptions extends Pick<AddOptions, "compress" | "signal" | "on
   readonly incremental?: boolean;
   /**
    * With `incremental`: a full backup is taken instead if the newest one is at least this old. All writers of a
-   * directory share that one.
+   * directory share that one. Forced full backups do not count.
    */
   readonly fullEveryMs?: number | undefined;
   /** The time now, for `fullEveryMs`. Default: the system's. */
   readonly nowMs?: number | undefined;
-  /** How many of this ensemble's full backups to retain. Undefined retains all. */
+  /** How many of this ensemble's full backups to retain, apart from forced ones. Undefined retains all. */
   readonly keep?: number | undefined;
 }
 
 export interface Run extends Added {
   /** Why this is a full backup, although an incremental backup was asked for. */
   readonly whyFull: string | undefined;
+  /** The newest span of time that the ensemble's incremental backups have missed. An earlier run may have left it. */
+  readonly gap?: Gap | undefined;
   readonly removed: readonly Backup[];
   /** The other ensembles in the directory. `keep` never removes their backups. */
   readonly others?: readonly History[];
@@ -44,14 +46,20 @@ export interface Run extends Added {
 export async function backUp(directory: BackupDirectory, source: Source, options: RunOptions = {}): Promise<Run> {
   const { incremental = false, keep, fullEveryMs, nowMs = Date.now(), ...rest } = options;
   const before = await directory.catalog();
-  const how: AddOptions = { ...rest, onHead: incremental ? (head) => refuseStale(head, before, directory) : undefined };
+  const isDue = ({ fulls }: History) =>
+    fullEveryMs !== undefined &&
+    // mutation: forced-backup-delays-none
+    !fulls.some(({ untilMs, isForced }) => isForced !== true && Math.abs(nowMs - untilMs) < fullEveryMs);
+  const continued = incremental ? before.histories.filter((history) => !isDue(history)) : [];
+  const how: AddOptions = {
+    ...rest,
+    onHead: incremental ? (head) => refuseStale(head, before, directory) : undefined,
+    isForced: (clusterId) => continued.some((one) => one.clusterId === clusterId && one.fulls.length > 0),
+  };
   let whyFull: string | undefined;
   let added: Added | undefined;
   if (incremental) {
-    const isDue = (history: History) =>
-      fullEveryMs !== undefined && !history.fulls.some(({ untilMs }) => Math.abs(nowMs - untilMs) < fullEveryMs);
-    const histories = before.histories.filter((history) => !isDue(history));
-    const found = await addIncrement(directory, source, histories, how);
+    const found = await addIncrement(directory, source, continued, how);
     if (found instanceof BackupError) whyFull = found.message;
     else added = found;
   }
@@ -73,7 +81,8 @@ export async function backUp(directory: BackupDirectory, source: Source, options
   const removed = keep === undefined ? [] : await prune(directory, keep, backup);
   const { verified } = added;
   const others = catalog.histories.filter((one) => one.clusterId !== backup.clusterId);
-  return { backup, verified, whyFull, removed, others, ...progressOf(before, catalog, { backup, verified }) };
+  const gap = catalog.history(clusterId)?.newestGap();
+  return { backup, verified, whyFull, removed, others, gap, ...progressOf(before, catalog, { backup, verified }) };
 }
 
 /** Prunes what the last `keep` full backups do not need. Only listed files count: a restore would find no others. */

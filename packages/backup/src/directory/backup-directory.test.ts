@@ -6,7 +6,7 @@ import { clockAt, Ensemble, newDisk, seenIn } from "../../test/ensemble.ts";
 import { restore, type Until } from "../restore.ts";
 import { memoryStore } from "../store/memory-store.ts";
 import { takeFull } from "../take.ts";
-import { backUp } from "./back-up.ts";
+import { backUp, type Run } from "./back-up.ts";
 import { BackupDirectory } from "./backup-directory.ts";
 import { restoreFromDirectory } from "./restore-from-directory.ts";
 import { verifyDirectory } from "./verify-directory.ts";
@@ -339,5 +339,70 @@ describe("a backup directory of the first release", () => {
     const name = "rookery-0000000100000053-increment.backup.gz";
     objects.set(name, readFileSync(new URL(name, golden)).subarray(0, 40));
     await expect((await setUp(CLUSTER_ID, objects)).restored()).rejects.toThrow(new RegExp(`${name}.*--to-time`));
+  });
+});
+
+describe("a server that outruns its log", () => {
+  /** Backs up every ten minutes, as the Helm chart does. From minute 70 on, no backup can continue the one before. */
+  async function outrun(lastMinute: number) {
+    const world = await setUp();
+    const { ensemble, write, folder: directory, at } = world;
+    const runs = new Map<number, Run>();
+    for (let minute = 0; minute <= lastMinute; minute += 10) {
+      await write(`${minute}`, minute);
+      const source = ensemble.sourceAt(0, at(minute));
+      if (minute >= 70) {
+        await source(undefined);
+        await ensemble.trim(0);
+      }
+      const options = { incremental: true, fullEveryMs: 60 * MINUTE, nowMs: at(minute), keep: 2 };
+      runs.set(minute, await backUp(directory, source, options));
+    }
+    return { ...world, runs };
+  }
+
+  // kills mutation: forced-backups-do-not-count
+  it("loses no older backup to the full backups that it forces", async () => {
+    const { runs, restored, at } = await outrun(110);
+    expect([...runs.values()].flatMap(({ removed }) => removed)).toEqual([]);
+    expect(await restored({ timeMs: at(5) })).toEqual({ "/orders": "0" });
+    expect(await restored({ timeMs: at(80) })).toEqual({ "/orders": "80" });
+  });
+
+  // kills mutation: forced-backup-delays-none
+  it("still gets its scheduled full backups, which prune the forced ones in time", async () => {
+    const { runs, folder: directory, at } = await outrun(180);
+    const scheduled = [...runs].filter(([, { backup }]) => backup.kind === "full" && backup.isForced !== true);
+    expect(scheduled.map(([minute]) => minute)).toEqual([0, 60, 120, 180]);
+    const kept = (await directory.catalog()).ranges().map(({ sinceMs }) => sinceMs);
+    expect(kept).toEqual([120, 130, 140, 150, 160, 170, 180].map(at));
+  });
+
+  it("reports the newest gap", async () => {
+    const { runs, at } = await outrun(80);
+    expect(runs.get(60)?.gap).toBeUndefined();
+    expect(runs.get(70)?.gap).toEqual({ sinceMs: at(60), untilMs: at(70) });
+    expect(runs.get(80)?.gap).toEqual({ sinceMs: at(70), untilMs: at(80) });
+  });
+
+  it("reports a gap before a scheduled full backup too, until another server closes it", async () => {
+    const { ensemble, write, run, at } = await setUp();
+    await write("first", 0);
+    await run(1);
+    await write("second", 2);
+    await run(10, { incremental: true });
+    await write("third", 15);
+    await ensemble.sourceAt(0, at(20))(undefined);
+    await ensemble.trim(0);
+    expect((await run(20)).gap).toEqual({ sinceMs: at(10), untilMs: at(20) });
+    expect((await run(21, { incremental: true }, 1)).gap).toBeUndefined();
+  });
+
+  it("is not what full backups alone show", async () => {
+    const { write, run } = await setUp();
+    for (const minute of [0, 10, 20]) {
+      await write(`${minute}`, minute);
+      expect((await run(minute + 1)).gap).toBeUndefined();
+    }
   });
 });

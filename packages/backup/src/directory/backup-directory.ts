@@ -36,6 +36,8 @@ export interface AddOptions {
   readonly clusterId?: string | undefined;
   /** Called with the backup's first block. If it throws, nothing is written. */
   readonly onHead?: ((head: Head) => void) | undefined;
+  /** Whether a full backup of this ensemble is a forced one. See {@link Backup.isForced}. */
+  readonly isForced?: ((clusterId: string) => boolean) | undefined;
   readonly onProgress?: (bytes: number) => void;
 }
 
@@ -175,7 +177,9 @@ export class BackupDirectory {
           `The earlier backup belongs to another ensemble (${clusterId}): take a full backup.`,
         );
       onHead?.(head);
-      const facts = metadataInHead(head);
+      const inHead = metadataInHead(head);
+      const isForced = head.kind === "full" && options.isForced?.(head.clusterId) === true;
+      const facts = inHead !== undefined && isForced ? { ...inHead, isForced } : inHead;
       const name = `${facts === undefined ? plainName(head) : nameOf(facts)}${compress ? ".gz" : ""}`;
       const plain = (async function* () {
         for (let next = first; next.done !== true; next = await chunks.next()) {

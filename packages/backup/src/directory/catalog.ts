@@ -29,6 +29,12 @@ export interface Range {
   readonly to: LogPosition;
 }
 
+/** No point in time after `sinceMs` and before `untilMs` can be restored, although incremental backups were meant to. */
+export interface Gap {
+  readonly sinceMs: number;
+  readonly untilMs: number;
+}
+
 /** A full backup, and how far the incremental backups lead from there. */
 interface Reach {
   readonly path: readonly Backup[];
@@ -162,7 +168,8 @@ export class Catalog {
   /**
    * The files that may be pruned if this ensemble's last `keep` full backups are retained. Every point in time since
    * the oldest of those stays restorable. The backups of other ensembles neither count nor go, even those of this
-   * one's source: they may have writes that this one lacks.
+   * one's source: they may have writes that this one lacks. Forced full backups do not count, since a busy day would
+   * otherwise push out the weeks before it.
    * @param mayGo - Whether a file may be removed. Those that may not do not count either.
    */
   surplus(keep: number, clusterId: string, mayGo: (backup: Backup) => boolean = () => true): readonly Backup[] {
@@ -170,9 +177,10 @@ export class Catalog {
     const own = this.history(clusterId);
     if (own === undefined) return [];
     const { fulls, increments } = own;
+    // mutation: forced-backups-do-not-count
     const kept = new Set(
       fulls
-        .filter((full) => !own.hasDiscardedTail(full) && mayGo(full))
+        .filter((full) => full.isForced !== true && !own.hasDiscardedTail(full) && mayGo(full))
         // A server without a leader produces identical backups.
         .filter((one, at, all) => at === 0 || !isRepeated(one, all[at - 1] as Backup))
         .slice(0, keep),
@@ -181,7 +189,9 @@ export class Catalog {
     // Timestamps do not always identify the newest data. And a deposed leader's state may be the only backup that
     // bridges a gap.
     const oldest = Math.min(...[...kept].map(({ from }) => from.index));
-    for (const full of fulls) if (own.hasDiscardedTail(full) && full.from.index > oldest) kept.add(full);
+    for (const full of fulls) {
+      if ((full.isForced === true || own.hasDiscardedTail(full)) && full.from.index > oldest) kept.add(full);
+    }
     kept.add(own.newest()?.path[0] ?? (fulls[0] as Backup));
     const needed = fulls.filter((full) => kept.has(full));
     const isNeeded = ({ to, untilMs }: Backup) =>
@@ -323,6 +333,18 @@ export class History {
       else if (untilMs > last.untilMs) ranges[ranges.length - 1] = { ...last, untilMs, to };
     }
     return ranges;
+  }
+
+  /** The time between two full backups is no gap if nobody has asked for an incremental backup of it. */
+  newestGap(): Gap | undefined {
+    const ranges = this.ranges();
+    for (let at = ranges.length - 1; at > 0; at--) {
+      const { sinceMs, from } = ranges[at] as Range;
+      const full = this.fulls.find((one) => one.from === from) as Backup;
+      if (full.isForced === true || this.holeBefore(full) !== undefined)
+        return { sinceMs: (ranges[at - 1] as Range).untilMs, untilMs: sinceMs };
+    }
+    return undefined;
   }
 
   /** Undefined if this ensemble's backups do not cover the point in time. */

@@ -2,7 +2,7 @@
  * The metadata that the catalog needs of a backup. It is in the backup's first block and in its file name. So a listing
  * describes a directory, even in a bucket or with encrypted files.
  */
-import { randomBytes } from "node:crypto";
+import { randomInt } from "node:crypto";
 import type { Lineage } from "@rookery/protocol/peer";
 import type { LogPosition } from "@rookery/storage";
 import type { Head } from "../format.ts";
@@ -28,13 +28,20 @@ export interface Backup {
   readonly chains?: ReadonlyMap<number, number>;
   /** Where the ensemble's data comes from, if it was restored. Known for a full backup whose first rows were read. */
   readonly lineage?: Lineage | undefined;
+  /** Set for a full backup that was taken only because the log did not continue the ensemble's earlier backups. */
+  readonly isForced?: boolean | undefined;
 }
 
 const POSITION = "([0-9a-f]{1,14})\\.([0-9a-f]{1,16})\\.([0-9a-f]{1,8})";
 const TIME = "(\\d{8}T\\d{9}Z)";
+/**
+ * The random part of a forced full backup's name begins with this. A field of its own would hide the file from earlier
+ * releases and from scripts, and the head of an encrypted file cannot be read by those who prune.
+ */
+const FORCED = "fffff";
 /** Extensions for compression and encryption may follow the kind. */
 const NAME = new RegExp(
-  `^rookery-${TIME}-(?:${TIME}-)?([0-9a-f]{16})-${POSITION}(?:_${POSITION})?-[0-9a-f]{8}-(full|increment)\\.backup(?:\\.\\w+)*$`,
+  `^rookery-${TIME}-(?:${TIME}-)?([0-9a-f]{16})-${POSITION}(?:_${POSITION})?-([0-9a-f]{8})-(full|increment)\\.backup(?:\\.\\w+)*$`,
 );
 
 /**
@@ -44,7 +51,15 @@ export function nameOf(facts: Omit<Backup, "name" | "bytes">): string {
   const { kind, clusterId, from, to, sinceMs, untilMs } = facts;
   const since = kind === "full" ? `${timeText(sinceMs)}-` : "";
   const span = from.index === to.index ? positionText(from) : `${positionText(from)}_${positionText(to)}`;
-  return `rookery-${timeText(untilMs)}-${since}${clusterId}-${span}-${randomBytes(4).toString("hex")}-${kind}.backup`;
+  const random = `${facts.isForced === true ? FORCED : randomDigits(FORCED.length)}${randomDigits(3)}`;
+  return `rookery-${timeText(untilMs)}-${since}${clusterId}-${span}-${random}-${kind}.backup`;
+}
+
+/** Hex digits, of which at least one is not `f`. */
+function randomDigits(count: number): string {
+  return randomInt(16 ** count - 1)
+    .toString(16)
+    .padStart(count, "0");
 }
 
 /** Whether any release generated the name. A backup that an operator has renamed is never pruned. */
@@ -67,12 +82,13 @@ export function metadataInName(name: string, bytes: number): Backup | undefined 
   return {
     name,
     bytes,
-    kind: found[10] as Head["kind"],
+    kind: found[11] as Head["kind"],
     clusterId,
     from,
     to: found[7] === undefined ? from : positionIn(found, 7),
     sinceMs: since === undefined ? 0 : timeIn(since),
     untilMs: timeIn(until),
+    ...(found[11] === "full" && found[10]?.startsWith(FORCED) === true && { isForced: true }),
   };
 }
 
