@@ -4,6 +4,7 @@ export default defineConfig({
   entry: {
     main: "src/main.ts",
     "large-tree": "src/large-tree/main.ts",
+    size: "src/size/main.ts",
     age: "src/age/main.ts",
     "age-application": "src/age/application.ts",
   },

@@ -58,6 +58,12 @@ export class PoweredDisk {
     }
   }
 
+  /** Keeps the image out of the page cache, where it would count a second time against the writer's memory limit. */
+  async bypassCache(): Promise<void> {
+    const { stdout: device } = await run("findmnt", ["--noheadings", "--output", "SOURCE", this.directory]);
+    await run("losetup", ["--direct-io=on", device.trim()]);
+  }
+
   /** Flushes what the harness itself has written. */
   async flush(): Promise<void> {
     await run("sync", ["--file-system", this.directory]);

@@ -143,6 +143,8 @@ const timed = [
   step("alone", "torture/io-threads", 20, [TORTURE, CONNECTIONS], ({ seed, scale }) => `${THREADS} pnpm torture --minutes ${2 * scale} --seed ${seed}`),
   // The gate runs this suite without I/O threads.
   step("alone", "behaviour/rookery", 20, [...BEHAVIOUR_SUITE, ...SEMANTICS, SESSIONS, CONNECTIONS], ({ seed }) => `${THREADS} REAL_TIME_BOUNDS=1 FUZZ_SEED=${seed} tools/behaviour/run.sh rookery`),
+  // It bounds the rollback's pause, and needs its rate of writes.
+  step("alone", "size", 60, [sources("tools/torture/src/size/"), ...BACKUP, ...TAKEOVER, ENGINE, code("server", "member/state"), pages("capacity")], "pnpm --filter @rookery/torture size"),
   // It bounds the time in which seven servers start and elect.
   kubernetes("cases", "cases.sh", [code("server", "identity/")], "alone"),
 ];

@@ -1,0 +1,93 @@
+/** The tree of the size check: what is in it, how it is made, and whether a server has exactly that. */
+import { crc32 } from "node:zlib";
+import { type Client, connect, type GetResult } from "@rookery/client";
+import { inSlots } from "@rookery/testkit/fault-injection";
+
+export const DATA_BYTES = 100;
+export const WIDE = "/wide";
+export const WIDE_CHILDREN = 150_000;
+/** So many znodes share a parent, and a request. */
+export const BATCH = 1000;
+const BATCHES_IN_FLIGHT = 4;
+
+/** What each znode must look like, by its number. */
+export interface Expected {
+  readonly versions: Uint32Array;
+  /** 0 for a znode that was never changed. */
+  readonly mzxids: BigUint64Array;
+}
+
+export function pathOf(znode: number): string {
+  return `${parentOf(Math.floor(znode / BATCH))}/znode-${znode % BATCH}`;
+}
+
+export function dataOf(znode: number, version: number): Buffer {
+  return Buffer.alloc(DATA_BYTES, `${znode}.${version} `);
+}
+
+/** Runs `use` in a session of its own. */
+export async function withClient<T>(servers: string, use: (client: Client) => Promise<T>): Promise<T> {
+  const client = await connect(servers, { connectTimeoutMs: 120_000 });
+  try {
+    return await use(client);
+  } finally {
+    await client.close();
+  }
+}
+
+/** Creates the znodes that the load changes, and the large directory. */
+export async function createTree(client: Client, znodes: number): Promise<void> {
+  await inBatches(znodes, (batch) => {
+    const all = client.transaction().create(parentOf(batch), "");
+    for (const znode of numbersOf(batch)) all.create(pathOf(znode), dataOf(znode, 0));
+    return all.commit();
+  });
+  await client.create(WIDE);
+  await inBatches(WIDE_CHILDREN, (batch) => {
+    const all = client.transaction();
+    for (const child of numbersOf(batch)) all.create(`${WIDE}/child-${child}`, dataOf(child, 0));
+    return all.commit();
+  });
+}
+
+/**
+ * Reads every znode that the load changes, and rejects if one differs from what is expected.
+ * @returns A checksum of the fields that the load leaves alone. Each copy must have the original's.
+ */
+export async function compareTree(client: Client, { versions, mzxids }: Expected): Promise<number> {
+  let checksum = 0;
+  await client.sync();
+  await inBatches(versions.length, async (batch) => {
+    const reads = client.reads();
+    for (const znode of numbersOf(batch)) reads.get(pathOf(znode));
+    const results: readonly (GetResult | Error)[] = await reads.commit();
+    if (results.length !== BATCH) throw new Error(`${parentOf(batch)}: ${results.length} of ${BATCH} results`);
+    for (const [at, result] of results.entries()) {
+      const znode = batch * BATCH + at;
+      if (result instanceof Error) throw new Error(`${pathOf(znode)}: ${result.message}`);
+      const { version, mzxid, czxid, ctimeMs, cversion, aversion, pzxid, ephemeralOwner } = result.stat;
+      if (version !== versions[znode] || mzxid !== (mzxids[znode] || czxid)) {
+        throw new Error(
+          `${pathOf(znode)} has version ${version} and mzxid ${mzxid}; ${versions[znode]} and ${mzxids[znode]} were acknowledged`,
+        );
+      }
+      if (!result.data.equals(dataOf(znode, version))) throw new Error(`${pathOf(znode)} has wrong data`);
+      checksum += crc32(`${znode} ${czxid} ${ctimeMs} ${cversion} ${aversion} ${pzxid} ${ephemeralOwner}`);
+      checksum >>>= 0;
+    }
+  });
+  return checksum;
+}
+
+function inBatches(count: number, act: (batch: number) => Promise<unknown>): Promise<unknown> {
+  const batches = Array.from({ length: count / BATCH }, (_, batch) => batch);
+  return inSlots(batches, BATCHES_IN_FLIGHT, act);
+}
+
+function numbersOf(batch: number): number[] {
+  return Array.from({ length: BATCH }, (_, at) => batch * BATCH + at);
+}
+
+function parentOf(batch: number): string {
+  return `/part-${batch}`;
+}
