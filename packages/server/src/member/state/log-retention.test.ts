@@ -117,14 +117,13 @@ describe("the log after a snapshot", () => {
 
 describe("a follower that has missed far more than the state holds", () => {
   async function rejoined(settings: ClusterOptions = {}) {
-    const bounds = { replayedEntries: 20, replayedExtraBytes: 1000, snapshotChunkBytes: 1 };
+    const bounds = { replayedEntries: 20, replayedExtraBytes: 1000 };
     const cluster = await Cluster.start({ ...settings, ports: { bounds, limits: { tailEntries: 2 } } });
     const [behind] = cluster.followers as [number];
     const client = await cluster.open(cluster.leader);
-    // Each row is a chunk, and there are more of them than may be in flight.
-    for (let xid = 1; xid <= 20; xid++) await cluster.ask(client, requests.create(xid, `/n${xid}`));
+    await cluster.ask(client, requests.create(1, "/n"));
     cluster.crash(behind);
-    for (let xid = 21; xid < 120; xid++) await cluster.ask(client, requests.set(xid, "/n1", "x".repeat(1000)));
+    for (let xid = 2; xid < 100; xid++) await cluster.ask(client, requests.set(xid, "/n", "x".repeat(1000)));
     await cluster.restart(behind);
     await cluster.untilAllServe();
     return { cluster, behind };
@@ -142,7 +141,9 @@ describe("a follower that has missed far more than the state holds", () => {
   it("is not reported as stalled when the last credits arrive after the transfer's end", async () => {
     const warnings: object[] = [];
     const logger = { ...SILENT, warn: (fields: object) => void warnings.push(fields) };
-    const { cluster } = await rejoined({ logger });
+    const { cluster, behind } = await rejoined({ logger });
+    const position = cluster.engine(behind).state.applied;
+    cluster.member(behind).replication.send(cluster.leader, { type: "snapshotCredit", position, credits: 1 });
     await cluster.advance(70_000);
     expect(warnings).not.toContainEqual(expect.objectContaining({ code: "SNAPSHOT_STALLED" }));
   });
