@@ -46,7 +46,7 @@ export interface Outcome {
   readonly problem: string | undefined;
   /** What the user should know, although nothing has failed. */
   readonly note?: string | undefined;
-  /** When the newest gap in a backup directory ends; 0 if it has none. Undefined for another target. */
+  /** When the newest gap in a backup directory ends; 0 if an incremental backup has found none. */
   readonly gapMs?: number | undefined;
 }
 
@@ -103,7 +103,12 @@ async function write(request: BackupRequest, { signal, onProgress }: Watched): P
     const source = opened.at(-1);
     const note = [source?.note, gapWarning(run), others].filter((line) => line !== undefined).join("\n") || undefined;
     const { line, problem } = outcomeOf(run, target, progress, source?.online === true);
-    return { line, problem: source?.problem ?? problem, note, gapMs: run.gap?.untilMs ?? 0 };
+    return {
+      line,
+      problem: source?.problem ?? problem,
+      note,
+      gapMs: run.gap?.untilMs ?? (incremental ? 0 : undefined),
+    };
   } finally {
     await opened.pop()?.close();
   }
@@ -114,8 +119,9 @@ function gapWarning({ gap, backup }: Run): string | undefined {
   if (gap === undefined || gap.untilMs !== backup.sinceMs) return undefined;
   return (
     `Warning: the backups have a gap. No point in time between ${new Date(gap.sinceMs).toISOString()} and ${new Date(gap.untilMs).toISOString()} can be restored, ` +
-    "because this server's log does not have those writes. If another server's log has them, its next incremental backup closes the gap. " +
-    "To avoid gaps, back up more often, or raise logBytesMax and give the log its disk space."
+    "because this server's log does not have those writes. Another server's next incremental backup may close the gap. " +
+    "To avoid gaps, back up more often, or raise logBytesMax and give the log its disk space. " +
+    "A forced full backup does not count for --keep, which needs scheduled ones, as with --full-every."
   );
 }
 

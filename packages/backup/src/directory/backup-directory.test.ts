@@ -398,6 +398,31 @@ describe("a server that outruns its log", () => {
     expect((await run(21, { incremental: true }, 1)).gap).toBeUndefined();
   });
 
+  it("has the gap between a full and a forced backup closed by another server", async () => {
+    const { ensemble, write, run, restored, at } = await setUp();
+    await write("first", 0);
+    await run(1);
+    await write("second", 2);
+    await write("third", 8);
+    await ensemble.sourceAt(0, at(10))(undefined);
+    await ensemble.trim(0);
+    expect((await run(10, { incremental: true })).gap).toEqual({ sinceMs: at(1), untilMs: at(10) });
+    expect((await run(11, { incremental: true }, 1)).gap).toBeUndefined();
+    expect(await restored({ timeMs: at(5) })).toEqual({ "/orders": "second" });
+  });
+
+  it("keeps a recent forced backup of a disk that was rolled back", async () => {
+    const { write, run, objects, at } = await setUp();
+    for (let minute = 0; minute < 10; minute++) await write(`${minute}`, minute);
+    await run(10);
+    const rolledBack = await setUp(CLUSTER_ID, objects);
+    await rolledBack.write("after the rollback", 100);
+    expect((await rolledBack.run(101, { incremental: true })).backup.isForced).toBe(true);
+    for (let minute = 110; minute < 130; minute++) await rolledBack.write(`${minute}`, minute);
+    expect((await rolledBack.run(130, { keep: 2 })).removed).toEqual([]);
+    expect(await rolledBack.restored({ timeMs: at(100.5) })).toEqual({ "/orders": "after the rollback" });
+  });
+
   it("is not what full backups alone show", async () => {
     const { write, run } = await setUp();
     for (const minute of [0, 10, 20]) {

@@ -189,8 +189,12 @@ export class Catalog {
     // Timestamps do not always identify the newest data. And a deposed leader's state may be the only backup that
     // bridges a gap.
     const oldest = Math.min(...[...kept].map(({ from }) => from.index));
+    const oldestMs = Math.min(...[...kept].map(({ untilMs }) => untilMs));
     for (const full of fulls) {
-      if ((full.isForced === true || own.hasDiscardedTail(full)) && full.from.index > oldest) kept.add(full);
+      const isLater = full.from.index > oldest;
+      // A server whose disk was rolled back repeats earlier positions.
+      if (full.isForced === true && (isLater || full.untilMs > oldestMs)) kept.add(full);
+      if (own.hasDiscardedTail(full) && isLater) kept.add(full);
     }
     kept.add(own.newest()?.path[0] ?? (fulls[0] as Backup));
     const needed = fulls.filter((full) => kept.has(full));
@@ -309,7 +313,7 @@ export class History {
 
   /**
    * Where the incremental backups before a full backup end, if they do not lead up to it. Undefined if there is no gap,
-   * or no incremental backup.
+   * or if no incremental backup was asked for.
    */
   holeBefore(full: Backup): LogPosition | undefined {
     // A deposed leader's backup that no incremental backup continues cannot show a gap, so it is skipped.
@@ -318,7 +322,7 @@ export class History {
     if (before === undefined) return undefined;
     const { path, committed: to, untilMs } = this.#reachOf(before);
     const hasIncrements = path.length > 1 || untilMs > before.untilMs;
-    return hasIncrements && to.index < full.from.index ? to : undefined;
+    return (hasIncrements || full.isForced === true) && to.index < full.from.index ? to : undefined;
   }
 
   ranges(): readonly Range[] {

@@ -333,6 +333,9 @@ export class LogFiles {
 
   // ── Disk space ─────────────────────────────────────────────────────────────────────────────────────────────
 
+  /** A limit like `bytesMax`, which follows the disk's free space. The lower one counts. */
+  retainableBytes = Number.POSITIVE_INFINITY;
+
   /** True while the disk is short of space. Every entry that the state holds is surplus then. */
   get short(): boolean {
     return this.#pool.isUrgent;
@@ -391,10 +394,11 @@ export class LogFiles {
     let bytes = this.short ? Number.POSITIVE_INFINITY : this.#segmentBytes();
     let surplus = 0;
     const { lostIndex } = this;
+    const bytesMax = Math.min(this.#options.bytesMax, this.retainableBytes);
     for (let at = 0; this.#isSealed(at); at++) {
       const { endIndex, size } = this.#segments[at] as Segment;
       // mutation: lost-segments-are-surplus
-      if (endIndex > upTo || (bytes <= this.#options.bytesMax && endIndex > lostIndex)) break;
+      if (endIndex > upTo || (bytes <= bytesMax && endIndex > lostIndex)) break;
       surplus = endIndex;
       bytes -= size;
     }

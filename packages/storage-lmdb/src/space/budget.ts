@@ -35,6 +35,8 @@ const BLOCK_BYTES = 4096;
  * rounded up to pages. Some sizes take three times. `wantsCommit` keeps that excess within the headroom.
  */
 export const STATE_BYTES_PER_NEW_BYTE = 2;
+/** So much log stays until the disk is short of space. It is two segments of the default size. */
+const RETAINED_LOG_BYTES_MIN = 128 << 20;
 const FOR_LARGE_PAGES = {
   stateBytesMin: 32 << 20,
   rowBytesMax: 8192,
@@ -91,6 +93,17 @@ export function segmentFor(usage: Usage, limits: Limits, isEssential: boolean): 
   if (wanted <= spaceForLog(usage, limits)) return wanted;
   const left = Math.min(small, inBlocks(usage.freeBytes - LMDB_OVERHEAD_BYTES));
   return isEssential && left >= Math.min(small, SMALL_BYTES) ? left : 0;
+}
+
+/**
+ * How many bytes of segments the disk can spare for entries that the state holds. They leave space for a copy of the
+ * state, and for two more segments. So the log shrinks gradually, and is not emptied because it has filled the disk
+ * itself.
+ * @param logBytes - What the log's segments take now, with those that wait to be reused.
+ * @param copyBytes - What a copy of the state would take on the log's disk.
+ */
+export function retainableLogBytes(logBytes: number, copyBytes: number, usage: Usage, limits: Limits): number {
+  return Math.max(RETAINED_LOG_BYTES_MIN, logBytes + headroomOf(usage, limits) - copyBytes - 2 * limits.segmentBytes);
 }
 
 export interface SegmentFill {

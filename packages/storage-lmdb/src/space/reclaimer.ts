@@ -2,7 +2,7 @@
  * Takes back the disk space that can be spared, before anything is refused: entries that the state holds, a
  * compaction's copy, the log's preallocated space, and what slow readers hold.
  */
-import { floorOf, headroomOf, smallSegmentOf, stepOf, wantsNewSegment } from "./budget.ts";
+import { floorOf, headroomOf, retainableLogBytes, smallSegmentOf, stepOf, wantsNewSegment } from "./budget.ts";
 import type { SpaceConsumers, SpaceOptions } from "./consumers.ts";
 import type { Meter } from "./meter.ts";
 
@@ -53,14 +53,12 @@ export class Reclaimer {
 
   /** Holds slow readers to their budget, before the state writes at most `bytes` of pages. */
   async enforceReaders(bytes: number): Promise<void> {
-    const { readers, log } = this.#medium;
+    const { readers } = this.#medium;
     const meter = this.#meter;
     if (readers.isEmpty) return;
     readers.beforeCommit(bytes);
     await meter.measure();
-    // Entries that the state holds go before a reader does, if they are much beside the headroom.
-    const wantedBytes = Math.min(meter.stateBytes + meter.pages.usedBytes, 2 * log.bytes);
-    if (meter.headroomBytes - bytes < wantedBytes) await this.#trimLogForState();
+    if (meter.headroomBytes - bytes < this.#readersHeadroom) await this.#trimLogForState();
     readers.enforce(meter.headroomBytes - bytes);
   }
 
@@ -68,6 +66,7 @@ export class Reclaimer {
   async keepReserve(): Promise<void> {
     const { log, readers, engine } = this.#medium;
     const meter = this.#meter;
+    this.#limitLog();
     if (log.short) await this.#trimLog();
     const pinned = log.sealedUpTo(this.#medium.state.applied.index);
     if (headroomOf(meter.logUsage, this.#options) < 0 && pinned.bytes > 0) {
@@ -84,6 +83,21 @@ export class Reclaimer {
     const lack = floorOf(this.#options) + owedBytes - freeBytes;
     const isCommitted = owedBytes === meter.owedForRuns;
     if (lack > 0 && isCommitted && meter.headroomBytes + reusableBytes >= 0) await this.#release(lack);
+  }
+
+  /** With less headroom, the entries that the state holds are much beside it, and go before a reader does. */
+  get #readersHeadroom(): number {
+    const { stateBytes, pages } = this.#meter;
+    return Math.min(stateBytes + pages.usedBytes, 2 * this.#medium.log.bytes);
+  }
+
+  /** The log leaves space for a compaction and for a backup. Its owner trims the excess after its next commit. */
+  #limitLog(): void {
+    const { log } = this.#medium;
+    const { pages, logUsage } = this.#meter;
+    const copyBytes = this.#options.isOneDisk ? Math.max(pages.usedBytes, this.#readersHeadroom) : 0;
+    // mutation: log-leaves-space
+    log.retainableBytes = retainableLogBytes(log.bytes - log.usage.pool.spareBytes, copyBytes, logUsage, this.#options);
   }
 
   /** Has the log's owner trim every entry that the state holds. */

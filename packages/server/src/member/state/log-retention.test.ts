@@ -84,6 +84,16 @@ describe("the log after a snapshot", () => {
     expect(warnings).toEqual([]);
   });
 
+  it("stays for a receiver that pauses for 100 s, and then takes minutes to make up for that", async () => {
+    const { log, learner, warnings, write, check } = await afterSnapshot();
+    for (let checks = 0; checks < 60; checks++) {
+      learner.match = 50 + 55 * Math.max(0, checks - 10);
+      await write(50);
+      await check();
+    }
+    expect({ hasLog: log.firstIndex <= learner.match + 1, warnings }).toEqual({ hasLog: true, warnings: [] });
+  });
+
   it("goes after two minutes without a gain, with a warning that names the receiver", async () => {
     const { log, learner, warnings, write, check } = await afterSnapshot();
     for (let checks = 0; checks <= 12; checks++) {
@@ -120,13 +130,18 @@ describe("a follower that has missed far more than the state holds", () => {
     const bounds = { replayedEntries: 20, replayedExtraBytes: 1000 };
     const cluster = await Cluster.start({ ...settings, ports: { bounds, limits: { tailEntries: 2 } } });
     const [behind] = cluster.followers as [number];
-    const client = await cluster.open(cluster.leader);
+    const client = await cluster.open(cluster.leader, { timeoutMs: 20_000 });
     await cluster.ask(client, requests.create(1, "/n"));
-    cluster.crash(behind);
-    for (let xid = 2; xid < 100; xid++) await cluster.ask(client, requests.set(xid, "/n", "x".repeat(1000)));
-    await cluster.restart(behind);
-    await cluster.untilAllServe();
-    return { cluster, behind };
+    /** Resolves to the milliseconds from its restart until it serves. */
+    async function miss(): Promise<number> {
+      cluster.crash(behind);
+      for (let xid = 2; xid < 100; xid++) await cluster.ask(client, requests.set(xid, "/n", "x".repeat(1000)));
+      await cluster.rows(cluster.leader);
+      await cluster.restart(behind);
+      return cluster.untilAllServe();
+    }
+    await miss();
+    return { cluster, behind, miss };
   }
 
   // kills mutation: snapshot-of-small-state
@@ -135,6 +150,14 @@ describe("a follower that has missed far more than the state holds", () => {
     expect(cluster.engine(cluster.leader).log.firstIndex).toBe(1);
     expect(cluster.member(cluster.leader).base.stats.metrics.snap_count).toBe(1);
     expect(await cluster.rows(behind)).toEqual(await cluster.rows(cluster.leader));
+  });
+
+  // kills mutation: overtaken-snapshot-is-dropped
+  it("gets a new snapshot at once if that happens again while the last one is still kept", async () => {
+    const { cluster, miss } = await rejoined();
+    await cluster.advance(CHECK_MS);
+    expect(await miss()).toBeLessThan(2000);
+    expect(cluster.member(cluster.leader).base.stats.metrics.snap_count).toBe(2);
   });
 
   // kills mutation: finished-transfer-cannot-stall

@@ -13,18 +13,19 @@ import type { MemberContext } from "../base/context.ts";
  */
 const ENTRIES_KEPT = 100_000;
 /**
- * After so many checks in a row without a gain, a receiver counts as too slow. They take two minutes, which outlasts
- * the installation of a large state, a restart of the receiver, and a burst of writes.
+ * A receiver counts as too slow when it has lost ground at so many more checks than it has gained. They take two
+ * minutes, which outlasts the installation of a large state, a restart of the receiver, and a burst of writes.
  */
-const IDLE_CHECKS_MAX = 12;
+const LOSSES_MAX = 12;
 
 /** The claim of a snapshot's receiver on the log. */
 interface Hold {
   /** It needs the entries above this index. */
   index: number;
-  /** The least that it has lacked at a check: in bytes, or in entries if the engine does not measure them. */
-  leastLag: number;
-  idleChecks: number;
+  /** What it lacked at the previous check: in bytes, or in entries if the engine does not measure them. */
+  lag: number;
+  /** Each check without a gain adds one, and each other one takes one off. */
+  losses: number;
   /** Where the log ended at the previous check. A receiver that gets there keeps up. */
   goal: number;
 }
@@ -58,8 +59,8 @@ export class LogRetention {
    */
   prefersSnapshot(index: number): boolean {
     const { engine, bounds } = this.base;
-    const { log } = engine;
-    if (log.last.index - index <= bounds.replayedEntries || index < log.firstIndex - 1) return false;
+    const { log, state } = engine;
+    if (state.applied.index - index <= bounds.replayedEntries || index < log.firstIndex - 1) return false;
     // The next snapshot would take as long as the last one, and leave its receiver as far behind.
     // mutation: no-snapshot-after-snapshot
     if (index >= this.heldIndex) return false;
@@ -74,7 +75,7 @@ export class LogRetention {
    */
   hold(sid: number, index: number): void {
     const { engine, runtime, bounds } = this.base;
-    this.holds.set(sid, { index, leastLag: Number.POSITIVE_INFINITY, idleChecks: 0, goal: engine.log.last.index });
+    this.holds.set(sid, { index, lag: Number.POSITIVE_INFINITY, losses: 0, goal: engine.log.last.index });
     this.timer ??= runtime.every(bounds.catchUpCheckMs, () => this.check());
     this.movePin();
   }
@@ -106,11 +107,11 @@ export class LogRetention {
       hold.index = Math.max(hold.index, match);
       const lag = log.bytesAfter?.(hold.index) ?? log.last.index - hold.index;
       // mutation: gain-extends-hold
-      hold.idleChecks = lag < hold.leastLag || match >= hold.goal ? 0 : hold.idleChecks + 1;
-      hold.leastLag = Math.min(hold.leastLag, lag);
+      hold.losses = lag < hold.lag || match >= hold.goal ? Math.max(0, hold.losses - 1) : hold.losses + 1;
+      hold.lag = lag;
       hold.goal = log.last.index;
       // mutation: hold-ends-without-gain
-      if (hold.idleChecks >= IDLE_CHECKS_MAX) this.giveUp(sid, hold, "it does not gain on the log");
+      if (hold.losses >= LOSSES_MAX) this.giveUp(sid, hold, "it does not gain on the log");
     }
     this.movePin();
   }

@@ -54,7 +54,7 @@ export async function fetchState(
     },
     snapshotFailed: () => {},
     snapshotSent: () => {},
-    core: { epochs: [] },
+    core: { epochs: [], learners: new Map() },
   };
   const base = { engine, runtime, logger, fail: (error: Error) => end.reject(error) };
   const snapshots = new Snapshots(base, carrier, () => Promise.reject(new Error("there is no state to send")));

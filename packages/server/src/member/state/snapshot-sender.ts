@@ -82,7 +82,12 @@ export class SnapshotSender {
 
   sendTo(to: number): void {
     const kept = this.transfers.get(to);
-    if (kept !== undefined) {
+    // A receiver ignores a snapshot that it has overtaken.
+    // mutation: overtaken-snapshot-is-dropped
+    const isOvertaken =
+      kept !== undefined && kept.position.index <= (this.replication.core.learners.get(to)?.match ?? 0);
+    if (isOvertaken) this.close(kept);
+    else if (kept !== undefined) {
       kept.wanted = true;
       kept.finished = false;
       this.rearm(kept);

@@ -11,7 +11,7 @@ export type SnapshotTransport = Pick<
   "send" | "installing" | "install" | "snapshotFailed" | "snapshotSent"
 > & {
   readonly role: Pick<RoleState, "epoch" | "leader">;
-  readonly core: Pick<Replication["core"], "epochs">;
+  readonly core: Pick<Replication["core"], "epochs" | "learners">;
 };
 export type Ports = Pick<MemberContext, "engine" | "runtime" | "logger" | "fail"> &
   Partial<Pick<MemberContext, "bounds" | "peers">>;
