@@ -23,8 +23,8 @@ const BYTES_PER_MS = 4;
 /** Before the snapshot, and during it. A receiver that gains needs about two minutes for those. */
 const WRITES = { before: 40, during: 70 };
 const CATCH_UP_MS = 400_000;
-/** The leader waits two minutes for a gain, and trims after its next state commit. */
-const GIVE_UP_MS = 160_000;
+/** The leader waits two minutes, and 20 s more for each check at which the receiver happens to have gained. */
+const GIVE_UP_MS = 360_000;
 
 export function* slowReceiver(world: World): Story {
   const { chance, links } = world;
