@@ -363,6 +363,33 @@ describe("an invented password", () => {
   });
 });
 
+describe.each([
+  ["127.0.0.1", true],
+  ["::ffff:127.0.0.1", true],
+  ["::1", true],
+  ["0:0:0:0:0:0:0:1", true],
+  // Istio's sidecar connects from these three.
+  ["127.0.0.6", false],
+  ["::ffff:127.0.0.6", false],
+  ["::6", false],
+  ["127.0.0.11", false],
+  ["127.0.1.1", false],
+  ["localhost", false],
+  ["", false],
+])("a visitor from %j is local: %s", (address, isLocal) => {
+  it.each([
+    ["the connection", { address }, {}],
+    ["a trusted proxy", { address: "127.0.0.1", forwardedFor: address }, { behindProxy: true }],
+  ])("for compaction and for open znodes, when %s gives the address", async (_, from, options) => {
+    const { server } = await start({ server: SUPER, app: [world(31)] });
+    const command = await visit(server, { ...from, authorization: "ip" }, options);
+    const console = await visit(server, { ...CALLERS.invented, ...from }, options);
+    const compacted = await command.send("POST /commands/compact");
+    const changed = await console.send(`POST ${API}/set`, { body: { path: "/app", version: 0, data: TEXT } });
+    expect([isRefused(compacted), isRefused(changed)]).toEqual([!isLocal, !isLocal]);
+  });
+});
+
 describe("the console", () => {
   const ONLY_LOCAL: Acl = { perms: 31, scheme: "ip", id: "127.0.0.1" };
 

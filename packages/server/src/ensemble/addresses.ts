@@ -28,7 +28,22 @@ const LOOPBACK = new BlockList();
 LOOPBACK.addSubnet("127.0.0.0", 8);
 LOOPBACK.addAddress("::1", "ipv6");
 
-/** Whether the host is `localhost` or a loopback address. Names are not resolved. */
+const LOCAL_CALLERS = new BlockList();
+LOCAL_CALLERS.addAddress("127.0.0.1");
+LOCAL_CALLERS.addAddress("::1", "ipv6");
+
+/**
+ * Whether a connection from this address counts as one of a program on this machine. The rest of 127.0.0.0/8 does not:
+ * Istio's sidecar relays the connections of other machines from 127.0.0.6.
+ */
+export function isLocalCaller(address: string): boolean {
+  return LOCAL_CALLERS.check(address, isIPv6(address) ? "ipv6" : "ipv4");
+}
+
+/**
+ * Whether the host is `localhost` or a loopback address. Names are not resolved. To grant a caller something, use
+ * {@link isLocalCaller}.
+ */
 export function isLoopback(host: string): boolean {
   return /^(localhost|127(\.\d+){3})$/i.test(host) || (isIPv6(host) && LOOPBACK.check(host, "ipv6"));
 }

@@ -5,7 +5,7 @@
 import { kindOf, OpCode } from "@rookery/protocol/client";
 import type { Identity, PageStart, Registration, Size, Weight, Znode } from "@rookery/tree";
 import { addIdentities, authenticate, KIND, permits } from "@rookery/tree";
-import { isLoopback } from "../ensemble/addresses.ts";
+import { isLocalCaller, isLoopback } from "../ensemble/addresses.ts";
 import type { LatencyCounts } from "../member/base/latency-counts.ts";
 import type { Client } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
@@ -273,7 +273,7 @@ class MemberView implements ConsolePort {
 
   bypassesAuthentication(address: string): boolean {
     const { base } = this.member;
-    return isLoopback(base.options.clientPortAddress) && !isLoopback(address) && hasAuthentication(base);
+    return isLoopback(base.options.clientPortAddress) && !isLocalCaller(address) && hasAuthentication(base);
   }
 
   permits(path: string, permission: number, identities: Identities): boolean {

@@ -7,7 +7,7 @@
 import { createHash, timingSafeEqual } from "node:crypto";
 import { type Acl, digestId, ipMatches, Permission } from "@rookery/protocol/client";
 import { type AclList, authenticate, type Identity, isOpenToAll, permits } from "@rookery/tree";
-import { isLoopback } from "../ensemble/addresses.ts";
+import { isLocalCaller } from "../ensemble/addresses.ts";
 import type { MemberContext } from "../member/base/context.ts";
 import { certificateIdentities } from "../secure/x509-scheme.ts";
 
@@ -62,7 +62,7 @@ export function permitOf(
   if (!isOpenToAll(root, options) && !(tree.isRootUnconfirmed && hasAuthentication(base))) return "granted";
 
   // `rookery compact` on the server's own machine needs no password.
-  if (scope === "maintenance" && scheme === "ip" && isLoopback(address)) return "granted";
+  if (scope === "maintenance" && scheme === "ip" && isLocalCaller(address)) return "granted";
   if (hasAuthentication(base)) return "unverified";
   if (scope === "maintenance" || scope === "control" || options.skipAcl) return "granted";
   if (scope === "history") return "unverified";
