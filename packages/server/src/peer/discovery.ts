@@ -71,13 +71,14 @@ export class Discovery {
   }
 
   /** Connects back to a member at the address from which it has announced itself, if it has proven its identity. */
-  onAnnounced({ fromSid, clusterId }: Hello, { proof, address }: PeerConnection): void {
+  onAnnounced({ fromSid, clusterId }: Hello, connection: PeerConnection): void {
+    const { proof, address } = connection;
     const { peers, checks, admission } = this.parts;
     const line = peers.get(fromSid)?.member;
     if (line === undefined || (proof !== undefined && checks.identityMismatch(proof, line) !== undefined)) return;
     const ours = admission.introduction.clusterId;
     if (clusterId === ours || clusterId === NO_CLUSTER || ours === NO_CLUSTER)
-      this.onIpAddresses([{ sid: fromSid, address }]);
+      this.onIpAddresses([{ sid: fromSid, address }], connection);
   }
 
   onConnected(): void {
@@ -95,8 +96,9 @@ export class Discovery {
     if (this.parts.peers.isOpen) this.sendMembers();
   }
 
-  onPing(from: number, { places, leader, members }: Ping): void {
-    if (places !== undefined) this.onIpAddresses(places);
+  onPing(connection: PeerConnection, { places, leader, members }: Ping): void {
+    if (places !== undefined) this.onIpAddresses(places, connection);
+    const from = connection.sid;
     const { peers } = this.parts;
     // A guest must not be able to choose the address at which a member is dialled.
     // mutation: leader-from-members
@@ -168,9 +170,11 @@ export class Discovery {
    */
   private sendIpAddresses(): void {
     const places: MemberAddress[] = [];
-    for (const { sid, connections } of this.parts.peers.all())
-      if (isIP(connections.control?.address ?? "") !== 0)
-        places.push({ sid, address: (connections.control as PeerConnection).address });
+    for (const { sid, member, connections } of this.parts.peers.all()) {
+      const { control } = connections;
+      if (control === undefined || isIP(control.address) === 0) continue;
+      if (member === undefined || control.mayLeadTo(member)) places.push({ sid, address: control.address });
+    }
     if (places.length < 2) return;
     // A loopback address is useless on another machine.
     const forAll = places.filter(({ address }) => !isLoopback(address));
@@ -180,12 +184,13 @@ export class Discovery {
     }
   }
 
-  private onIpAddresses(places: readonly MemberAddress[]): void {
+  private onIpAddresses(places: readonly MemberAddress[], shownBy: PeerConnection): void {
     for (const { sid, address } of places) {
       const peer = this.parts.peers.get(sid);
       if (peer?.member === undefined || peer.connections.control !== undefined || isIP(address) === 0) continue;
       // It is unknown which of the member's host names the address belongs to.
       if (hasSeveralAddresses(peer.member)) continue;
+      if (!shownBy.mayLeadTo(peer.member, address)) continue;
       if (this.parts.names.calledFrom(peer.member.host, address)) peer.diallers.control.redial();
     }
   }

@@ -164,9 +164,28 @@ export class Links {
 
   /** An incoming connection shows a member's address, or which of its networks works. */
   private noteCall(member: EnsembleMember, connection: PeerConnection): void {
+    if (!connection.mayLeadTo(member)) return;
     const route = hostsOf([member]).indexOf(connection.address);
     if (!hasSeveralAddresses(member)) this.names.calledFrom(member.host, connection.address);
     else if (route >= 0) this.routes.set(connection, route);
+  }
+
+  /**
+   * Whether this hello is the server's own, sent to an address that it has learned from a call. That call came through
+   * a proxy, such as Docker's for a published port. The address is then forgotten, and the next attempt follows the
+   * member's line.
+   */
+  cancelCallToSelf({ fromSid, bootId, toSid, plane }: Hello): boolean {
+    if (fromSid !== this.options.sid || bootId !== this.options.bootId) return false;
+    for (const call of this.connections) {
+      const { host, address } = call;
+      if (host === undefined || call.established || call.sid !== toSid || call.plane !== plane) continue;
+      if (!this.names.isLearned(host, address)) continue;
+      this.names.forget(host, address);
+      call.destroy(`it has called from ${address}, which leads back to this server`);
+      return true;
+    }
+    return false;
   }
 
   // ── Messages ───────────────────────────────────────────────────────────────────────────────────────────────

@@ -42,14 +42,19 @@ export class Names {
   /** Notes the address at which a member was reached. */
   reached(name: string, address: string): void {
     this.lastGoodAddresses.set(name, lookedUp(address));
-    if (this.callers.get(name)?.address !== address) this.callers.delete(name);
+    if (!this.isLearned(name, address)) this.callers.delete(name);
   }
 
   /** Records the address from which a member has connected. Returns whether it has changed. */
   calledFrom(name: string, address: string): boolean {
-    const hasChanged = this.callers.get(name)?.address !== address;
+    const hasChanged = !this.isLearned(name, address);
     this.callers.set(name, lookedUp(address));
     return hasChanged;
+  }
+
+  /** Whether this is the address from which the member has connected. */
+  isLearned(name: string, address: string): boolean {
+    return this.callers.get(name)?.address === address;
   }
 
   /** Forgets an address at which another server was found. */

@@ -19,11 +19,13 @@ import {
   type WireMessage,
 } from "@rookery/protocol/peer";
 import { SocketOutput } from "../net/socket-output.ts";
+import type { EnsembleMember } from "../options.ts";
 import type { Runtime, Timer } from "../ports.ts";
 import type { Proof } from "../secure/acceptor.ts";
 import { InterruptedError } from "../secure/handshake-error.ts";
 import { plainAddress } from "../sockets/connection.ts";
 import { ensembleProof, type InitialMember } from "./ensemble-proof.ts";
+import { mayLeadToMember } from "./learned-address.ts";
 import type { PeerBounds } from "./peer-bounds.ts";
 import type { Dialled, Secured } from "./peer-security.ts";
 import { type Refusal, type Rejection, refusalOf, rejection } from "./rejection.ts";
@@ -64,7 +66,7 @@ export interface ConnectionOwner {
   readonly runtime: Runtime;
   readonly bounds: PeerBounds;
   helloTo(sid: number, plane: Plane, connection: PeerConnection): Hello;
-  /** Why this member cannot talk to the other one; undefined when it can. */
+  /** Why this member cannot talk to the other one; undefined when it can, or if it has closed the connection. */
   check(hello: Hello, connection: PeerConnection): Rejection | undefined;
   onEstablished(connection: PeerConnection, hello: Hello): void;
   /** The connection has become {@link PeerConnection.isProven}. */
@@ -174,6 +176,13 @@ export class PeerConnection {
     socket.once("lookup", (_error: Error | null, address: string | undefined) => {
       this.triedAddress = address || undefined;
     });
+  }
+
+  /** Whether the member may be at an address that this connection has shown. A proxy on this machine hides it. */
+  mayLeadTo({ peerPort }: EnsembleMember, address = this.address): boolean {
+    const { localAddress, localPort = 0 } = this.socket;
+    const local = localAddress === undefined ? undefined : { host: plainAddress(localAddress), port: localPort };
+    return mayLeadToMember({ host: address, port: peerPort }, local);
   }
 
   get refused(): boolean {
@@ -368,6 +377,7 @@ export class PeerConnection {
     }
     this.hello = hello;
     const refused = this.owner.check(hello, this);
+    if (this.ended) return;
     if (refused !== undefined) {
       this.refuse(refused);
       return;

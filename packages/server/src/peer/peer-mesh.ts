@@ -223,7 +223,7 @@ export class PeerMesh implements PeerNetwork {
       onPing: (connection, ping) => {
         const { sid } = connection;
         if (ping.report !== undefined) this.reports.onReport(connection, ping.report);
-        this.discovery.onPing(sid, ping);
+        this.discovery.onPing(connection, ping);
         if (ping.rival !== undefined) this.admission.guard?.onStopping(sid, ping.rival);
       },
       onRefused: (connection, refusal) => this.onRefused(connection, refusal),
@@ -247,7 +247,12 @@ export class PeerMesh implements PeerNetwork {
     const { checks, discovery } = this;
     const untrusted = checks.checkCaller(hello, connection);
     if (untrusted !== undefined) return untrusted;
-    if (hello.announces === true) discovery.onAnnounced(hello, connection);
+    if (hello.announces === true) {
+      discovery.onAnnounced(hello, connection);
+    } else if (this.links.cancelCallToSelf(hello)) {
+      connection.destroy("this server has called itself");
+      return undefined;
+    }
     const refused =
       hello.announces === true || discovery.isAnnouncement(connection)
         ? rejection("an announcement opens no connection", "announcement")
