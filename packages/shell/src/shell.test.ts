@@ -158,7 +158,20 @@ describe("looking through a subtree", () => {
     expect(await heard.outputOf("find /app -size +4")).toBe("/app\n/app/two\n");
     expect(await heard.outputOf("find /app -older 1d")).toBe("");
     expect(await heard.outputOf("grep -F 10.0")).toBe("/app/two:10.0.0.1\n");
-    expect((await heard.outputOf("du /app")).split("\n")[1]).toMatch(/^ +9 B +2 znodes +\/app\/two$/);
+    expect((await heard.outputOf("du /app")).split("\n")[1]).toMatch(/^ +17 B +2 znodes +\/app\/two$/);
+  });
+
+  it("du ranks a long list of empty children above a znode with less data, and counts a name's bytes", async () => {
+    await using heard = openShell(server.connectString);
+    const children = Array.from({ length: 10 }, (_, n) => `create /sizes/list/${"é".repeat(20)}${n}`);
+    await heard.outputOf("create /sizes", `create /sizes/data ${"x".repeat(300)}`, "create /sizes/list", ...children);
+    expect((await heard.outputOf("du /sizes")).split("\n").map((line) => line.trim().split(/ +/).join(" "))).toEqual([
+      "766 B 13 znodes /sizes",
+      "450 B 11 znodes /sizes/list",
+      "300 B 1 znodes /sizes/data",
+      "",
+    ]);
+    await heard.outputOf("deleteall /sizes");
   });
 
   it("a subtree command reports what an ACL hides, and continues", async () => {

@@ -216,7 +216,7 @@ function escaped(text: string): string {
 export const du: Command = {
   name: "du",
   usage: "[-n count] [-d depth] [path]",
-  summary: "show the largest subtrees",
+  summary: "show the largest subtrees, by their data and their lists of children",
   options: {
     n: { value: "count", help: "number of subtrees, default 20" },
     d: { value: "depth", help: "depth at which subtrees are summed, default 1" },
@@ -243,7 +243,7 @@ export const du: Command = {
       while (open.length > 0 && !isBelow(at, (open.at(-1) as Usage).path)) close();
       if (open.length <= depthMax) open.push({ path: at, bytes: 0, znodes: 0 });
       const here = open.at(-1) as Usage;
-      here.bytes += value.stat.dataLength;
+      here.bytes += value.stat.dataLength + listBytes(value.children);
       here.znodes++;
       if (value.isRefused === true) failed(`Insufficient permission : ${at}`);
       if (++seen % PROGRESS_EVERY === 0) progress(`${seen} znodes`);
@@ -256,6 +256,11 @@ export const du: Command = {
     return { path: root, znodes: seen };
   },
 };
+
+/** The size of a list of children in a reply, where four bytes give the length of each name. */
+function listBytes(children: readonly string[]): number {
+  return children.reduce((sum, name) => sum + 4 + Buffer.byteLength(name), 0);
+}
 
 interface Usage {
   readonly path: string;
