@@ -2,9 +2,9 @@
 
 import { ENTRY } from "@rookery/consensus";
 import { acls, formatSessionId, JuteReader, OpCode, opName, stat as statCodec } from "@rookery/protocol/client";
-import { configWriteOf } from "@rookery/server/internal";
+import { configWriteOf, isMove } from "@rookery/server/internal";
 import { EPOCH_START, type LogEntry } from "@rookery/storage";
-import { type Change, decodeTransaction, KIND, type StoredZnode, sessionIdOf } from "@rookery/tree";
+import { type Change, decodeTransaction, KIND, type StoredZnode, sessionIdOf, type Transaction } from "@rookery/tree";
 import { aclIn, type ZkTransaction, zxidText } from "@rookery/zookeeper-files";
 
 /** A znode with everything that a client can see of it, and its TTL. */
@@ -87,19 +87,26 @@ export function describeEntry(entry: LogEntry): DescribedTransaction {
   }
   const isReconfig = entry.kind === ENTRY.reconfig;
   const transaction = isReconfig ? configWriteOf(entry) : decodeTransaction(entry.payload);
-  const { xid, timeMs, change } = transaction;
-  const changes = change.type === "multi" ? change.operations.map(changeOf) : changesOf(change);
+  const { xid, timeMs } = transaction;
   return {
     zxid,
     time: new Date(timeMs).toISOString(),
     session: formatSessionId(sessionIdOf(transaction)),
     xid,
-    type: isReconfig ? "reconfig" : change.type,
-    changes,
+    type: isReconfig ? "reconfig" : typeOf(transaction),
+    changes: changesOf(transaction),
   };
 }
 
-function changesOf(change: Change): DescribedChange[] {
+/** A session that resumes on another server is stored as a failure, so that older readers of the log skip it. */
+function typeOf(transaction: Transaction): string {
+  return isMove(transaction) ? "moveSession" : transaction.change.type;
+}
+
+function changesOf(transaction: Transaction): DescribedChange[] {
+  const { change } = transaction;
+  if (isMove(transaction)) return [{ type: typeOf(transaction) }];
+  if (change.type === "multi") return change.operations.map(changeOf);
   if (change.type !== "closeSession") return [changeOf(change)];
   return [{ type: "closeSession" }, ...change.paths.map((path) => ({ type: "delete", path }))];
 }

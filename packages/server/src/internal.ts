@@ -27,6 +27,7 @@ export type { Bounds } from "./member/base/bounds.ts";
 export { IdentityReader } from "./member/base/identities.ts";
 export type { Client } from "./member/clients/client.ts";
 export { Member, type MemberPorts } from "./member/member.ts";
+export { isMove } from "./member/sessions/rules.ts";
 export { othersIn, publishedIn } from "./member/state/belonging.ts";
 export {
   clusterIdOf,
