@@ -139,6 +139,8 @@ export async function openControl(directory: string, backups: BackupService): Pr
     });
   } catch (error) {
     await address.close();
+    // A file system without sockets may have made a plain file.
+    await rm(join(directory, SOCKET), { force: true });
     throw error;
   }
   server.unref();

@@ -62,7 +62,7 @@ export async function readStopped(
   }
   const inUse = (why = "") =>
     new Refusal(
-      `${directory} is in use: the server is still starting, or this command requires a stopped server.${why}`,
+      `${directory} is in use: the server is still starting, has no control socket (see CONTROL_SOCKET_FAILED in its log), or this command requires a stopped server.${why}`,
     );
   // Not every engine detects by itself that a server has the directory open.
   if (await isServed(directory)) throw inUse();

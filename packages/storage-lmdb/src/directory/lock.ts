@@ -6,7 +6,8 @@
  * - On Linux and Windows, the holder listens on the directory's {@link lockAddresses}. That lock is exact within a
  *   network namespace.
  * - Except on Windows, it also listens on a socket file `lock` in the directory. Containers that share the directory
- *   but not the network see each other by this file, and macOS has nothing else.
+ *   but not the network see each other by this file, and macOS has nothing else. On a file system without socket
+ *   files, Linux goes on with the first lock alone, and macOS refuses the directory.
  *
  * A file with a process id is no alternative. The system uses ids again, so the start time would have to be compared,
  * and an id means nothing in another container. The holder of the lock answers each connection with its process id.
@@ -23,8 +24,15 @@ import { connect, createServer, type Server } from "node:net";
 import { join } from "node:path";
 import { StorageError } from "@rookery/storage";
 import { hasSocketFiles, lockAddresses, openSocketAddress, withSocketAddress } from "@rookery/storage/internal";
+import { isUnsupported } from "./unsupported.ts";
 
 export interface Lock {
+  /**
+   * The error with which the file system has refused the socket file. The lock then keeps out only the processes of
+   * this network namespace.
+   * @internal
+   */
+  readonly socketFileError?: string | undefined;
   release(): Promise<void>;
 }
 
@@ -32,11 +40,32 @@ export interface Lock {
 export function lockDirectory(directory: string): Promise<Lock> {
   return lockByName(directory, () =>
     lockFile(directory).catch((error: NodeJS.ErrnoException) => {
+      if (isUnsupported(error) && error.syscall !== "link") return withoutLockFile(directory, error);
       // mutation: lock-needs-no-inode
-      if (error.code !== "ENOSPC" && error.code !== "EDQUOT") throw error;
-      return lockFileInPlace(directory);
+      if (error.code !== "ENOSPC" && error.code !== "EDQUOT" && !isUnsupported(error)) throw error;
+      return lockFileInPlace(directory).catch((second: NodeJS.ErrnoException) =>
+        isUnsupported(second) ? withoutLockFile(directory, second) : Promise.reject(second),
+      );
     }),
   );
+}
+
+/** @throws {@link StorageError} `UNUSABLE` on a system that has no other lock. */
+async function withoutLockFile(directory: string, cause: NodeJS.ErrnoException): Promise<Lock> {
+  // Another process may be allowed to bind a socket here, although this one is not.
+  await refuseHolder(directory);
+  if (process.platform === "linux") return { socketFileError: cause.code, release: async () => {} };
+  throw new StorageError(
+    "UNUSABLE",
+    `${directory} cannot be locked, because its file system has no Unix sockets (${cause.code}). Choose a directory on another file system.`,
+    { cause },
+  );
+}
+
+/** @throws {@link StorageError} `LOCKED` if the socket file has a holder. */
+async function refuseHolder(directory: string): Promise<void> {
+  const holder = await withSocketAddress(directory, "lock", ask);
+  if (holder !== undefined) throw lockedBy(holder, directory);
 }
 
 /**
@@ -45,8 +74,7 @@ export function lockDirectory(directory: string): Promise<Lock> {
  */
 export function lockForReading(directory: string): Promise<Lock> {
   return lockByName(directory, async () => {
-    const holder = await withSocketAddress(directory, "lock", ask);
-    if (holder !== undefined) throw lockedBy(holder, directory);
+    await refuseHolder(directory);
     return undefined;
   });
 }
@@ -66,17 +94,19 @@ async function lockByName(directory: string, useFile: () => Promise<Lock | undef
     await release();
     throw error;
   }
-  return { release };
+  return { socketFileError: file?.socketFileError, release };
 }
 
 async function lockFile(directory: string): Promise<Lock> {
   const path = join(directory, "lock");
   const draft = draftName();
-  // The address need not outlast the socket, since the draft's name is removed below.
-  const server = await withSocketAddress(directory, draft, listen);
-  const { ino } = await fs.stat(join(directory, draft), { bigint: true });
+  let server: Server | undefined;
+  let ino: bigint;
   const isOurs = async (): Promise<boolean> => (await inode(path)) === ino;
   try {
+    // The address need not outlast the socket, since the draft's name is removed below.
+    server = await withSocketAddress(directory, draft, listen);
+    ({ ino } = await fs.stat(join(directory, draft), { bigint: true }));
     for (let attempt = 0; ; attempt++) {
       try {
         await fs.link(join(directory, draft), path);
@@ -88,10 +118,11 @@ async function lockFile(directory: string): Promise<Lock> {
     }
     if (!(await isOurs())) throw lockedBy("unknown", directory);
   } catch (error) {
-    await close(server);
+    if (server !== undefined) await close(server);
     throw error;
   } finally {
-    await fs.rm(join(directory, draft), { force: true });
+    // A bind that fails may leave a plain file. Some shared directories cannot remove a socket that they have made.
+    await fs.rm(join(directory, draft), { force: true }).catch(() => {});
   }
   return {
     async release() {
@@ -102,8 +133,8 @@ async function lockFile(directory: string): Promise<Lock> {
 }
 
 /**
- * Like {@link lockFile}, for a disk without a free inode. The socket takes the inode of the stale file, and is bound
- * under its final name, which also fails if another process was faster.
+ * Like {@link lockFile}, for a disk without a free inode or without hard links. The socket takes the inode of the
+ * stale file, and is bound under its final name, which also fails if another process was faster.
  */
 async function lockFileInPlace(directory: string): Promise<Lock> {
   const address = await openSocketAddress(directory, "lock");
@@ -125,8 +156,7 @@ function draftName(): string {
 async function removeStale(directory: string, draft: string): Promise<void> {
   const path = join(directory, "lock");
   const stale = await inode(path);
-  const holder = await withSocketAddress(directory, "lock", ask);
-  if (holder !== undefined) throw lockedBy(holder, directory);
+  await refuseHolder(directory);
   const aside = join(directory, `${draft}.stale`);
   await fs.rename(path, aside).catch(() => {});
   const moved = await inode(aside);

@@ -19,6 +19,7 @@ import { isLogFile } from "../log/segment-names.ts";
 import type { Logger } from "../logger.ts";
 import { realFiles, unlessMissing } from "./files.ts";
 import { OWNER, refuseOthersLog, relinkAdvice, writeOwner } from "./log-owner.ts";
+import { isUnsupported } from "./unsupported.ts";
 import { UnwrittenFiles } from "./unwritten-files.ts";
 
 const ASIDE = "log.moved";
@@ -55,8 +56,19 @@ export async function placeLog(directory: string, wanted: string | undefined, lo
   const asked = stays ? undefined : resolve(wanted) === resolve(directory) ? home : join(resolve(wanted), "log");
   if (!(await exists(link))) {
     if (asked === undefined || asked === home) return link;
-    await begin(directory, link, asked);
-    return asked;
+    const lack = await whyNoSymlinks(directory);
+    if (lack === undefined) {
+      await begin(directory, link, asked);
+      return asked;
+    }
+    if (await exists(join(directory, "meta"))) {
+      throw new StorageError(
+        "UNUSABLE",
+        `${directory} has no link to its log in ${asked}, and ${lack}. Copy that log to ${link}, or move the data directory to another file system. Nothing was changed.`,
+      );
+    }
+    warnNotMoved(logger, home, asked, lack);
+    return link;
   }
   const found = await follow(directory, link);
   if (found !== home) {
@@ -73,10 +85,7 @@ export async function placeLog(directory: string, wanted: string | undefined, lo
     await move(directory, found, link, target, target === home);
   } catch (error) {
     if (!(await exists(link))) await fs.rename(aside, link);
-    logger?.warn(
-      { code: "LOG_MOVE_FAILED", from: found, to: target, reason: (error as Error).message },
-      `cannot move the log to ${target}; it stays in ${found}: ${(error as Error).message}`,
-    );
+    warnNotMoved(logger, found, target, (error as Error).message);
     return found;
   }
   logger?.info({ code: "LOG_MOVED", from: found, to: target }, `moved the log to ${target}`);
@@ -95,6 +104,27 @@ export async function filesToRead(directory: string, mayLackLog = false): Promis
   if (!isAbsent && (await fs.lstat(name)).isSymbolicLink())
     await refuseOthersLog(directory, await follow(directory, name), "read");
   return new UnwrittenFiles(realFiles, name === link ? undefined : [link, aside]);
+}
+
+function warnNotMoved(logger: Logger | undefined, from: string, to: string, reason: string): void {
+  logger?.warn(
+    { code: "LOG_MOVE_FAILED", from, to, reason },
+    `cannot move the log to ${to}; it stays in ${from}: ${reason}`,
+  );
+}
+
+/** Undefined if the directory can hold a symbolic link. The next start removes a test link that a crash has left. */
+async function whyNoSymlinks(directory: string): Promise<string | undefined> {
+  const probe = join(directory, BACK);
+  try {
+    await fs.symlink(join(directory, "log"), probe, "junction");
+  } catch (error) {
+    const refusal = error as NodeJS.ErrnoException;
+    if (!isUnsupported(refusal)) throw error;
+    return `the data directory's file system has no symbolic links (${refusal.code})`;
+  }
+  await fs.unlink(probe);
+  return undefined;
 }
 
 async function follow(directory: string, link: string): Promise<string> {
@@ -138,6 +168,8 @@ async function freeNameBeside(path: string): Promise<string> {
 async function move(directory: string, from: string, link: string, place: string, isHome: boolean): Promise<void> {
   const foreign = (await namesIn(from)).find((name) => !OWN_NAME.test(name));
   if (foreign !== undefined) throw new Error(`${join(from, foreign)} is no part of the log, so move it away first`);
+  const lack = isHome ? undefined : await whyNoSymlinks(directory);
+  if (lack !== undefined) throw new Error(lack);
   const target = isHome ? join(directory, BACK) : place;
   await clear(directory, target);
   if ((await namesIn(target)).length > 0) throw new Error(`${target} holds the log of another data directory`);
