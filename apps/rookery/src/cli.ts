@@ -1,6 +1,7 @@
 /** The code that dist/main.js starts (see launcher/main.js). It runs the command line and leaves with its exit code. */
 import { writeFileSync } from "node:fs";
 import manifest from "../package.json" with { type: "json" };
+import { finishOutput } from "./standard-streams.ts";
 
 /** The commands that operators run in a server's container. */
 const BESIDE_SERVER = [
@@ -24,9 +25,7 @@ export async function main({ mayRestart = false } = {}): Promise<void> {
   if (process.argv[2] === "serve") (await import("./heap-headroom.ts")).keepHeapHeadroom();
   if (BESIDE_SERVER.includes(process.argv[2] ?? "")) becomeOomVictim();
   const code = await run(process.argv.slice(2));
-  // Logs are written synchronously, and the server has released its files. What a command prints may still wait for a
-  // slow reader.
-  await Promise.all([process.stdout, process.stderr].map(flushed));
+  await finishOutput(code);
   process.exit(code);
 }
 
@@ -37,13 +36,6 @@ function becomeOomVictim(): void {
   } catch {
     // Other systems have no such file.
   }
-}
-
-/** Resolves when the reader has everything, or has gone. */
-function flushed(stream: NodeJS.WriteStream): Promise<void> {
-  return new Promise((resolve) => {
-    stream.write("", () => resolve());
-  });
 }
 
 /** The shell does not load the settings of a server: they take longer to load than most of its commands take to run. */

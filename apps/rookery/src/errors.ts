@@ -1,5 +1,6 @@
 /** Describes errors for the operator, and prints them. */
 import picocolors from "picocolors";
+import { writeStandardError } from "./standard-streams.ts";
 
 /** Why the system refuses a path, by the code of its error. */
 export const REASONS: Readonly<Record<string, string>> = {
@@ -25,7 +26,7 @@ export function codeOf(error: unknown): string {
 
 export function printError(message: string): void {
   const { red } = picocolors.createColors(colour(process.stderr));
-  process.stderr.write(`${red("rookery:")} ${message}\n`);
+  writeStandardError(`${red("rookery:")} ${message}\n`);
 }
 
 /** Whether to colour this stream. picocolors checks only standard output, and honours NO_COLOR and FORCE_COLOR. */

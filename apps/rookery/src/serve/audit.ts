@@ -3,6 +3,7 @@
 import type { Values } from "@rookery/config";
 import type { AuditSink } from "@rookery/server";
 import type { Logger } from "pino";
+import { auditStream } from "./log.ts";
 
 /**
  * Undefined if the settings ask for no audit log. Rejects with the system's error if its file cannot be written, since
@@ -14,6 +15,7 @@ export async function openAudit(values: Values, logger: Logger): Promise<AuditSi
   return await openAuditSink(
     {
       file: values["audit.file"],
+      stream: auditStream(),
       format: values["audit.format"] ?? "text",
       fileBytesMax: values["audit.fileBytesMax"] ?? 10 << 20,
       filesKept: values["audit.filesKept"] ?? 10,

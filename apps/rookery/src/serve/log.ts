@@ -1,15 +1,110 @@
-/** The server's own log: lines of JSON on standard error. */
-import { destination, type Logger, pino, stdTimeFunctions } from "pino";
-
 /**
- * Lines that cannot be written, as on a full disk, are kept up to this bound. Beyond it they are lost, and the server
- * goes on.
+ * The server's own log: lines of JSON on standard error.
+ * **Invariant**: serving never waits for the log's reader or disk, and an exit waits for a bounded time.
  */
-const BYTES_WAITING_MAX = 1 << 20;
+import { setTimeout as pause } from "node:timers/promises";
+import type { AuditSinkOptions } from "@rookery/server";
+import { type Logger, pino, stdTimeFunctions } from "pino";
+import { redirectStandardError } from "../standard-streams.ts";
+import { reportExitRecord, saveExitRecord } from "./exit-record.ts";
+import { LogBacklog } from "./log-backlog.ts";
+import { standardError } from "./log-destination.ts";
+import { type Clock, LogWriter, STALLED_MS } from "./log-writer.ts";
+
+/** The exit codes after a second SIGINT or SIGTERM, with which an operator asks not to wait. */
+const IMPATIENT_CODES = [130, 143];
+/** How long an exit waits for standard output, which has only the line that says that the server is ready. */
+const STANDARD_OUTPUT_MS = 1000;
+
+const CLOCK: Clock = {
+  nowMs: () => performance.now(),
+  after: (ms, task) => void setTimeout(task, ms).unref(),
+  sleep: (ms) => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms),
+};
+
+/** The process's standard error. */
+class Output {
+  readonly backlog = new LogBacklog(droppedLine);
+  readonly writer = new LogWriter(this.backlog, standardError(), CLOCK);
+  /** Where to save the reason for a fatal exit. Undefined until the process holds a data directory. */
+  directory: string | undefined;
+
+  constructor() {
+    redirectStandardError(this);
+    process.once("exit", (code) => {
+      this.writer.flush(!IMPATIENT_CODES.includes(code));
+      this.saveUnwritten(code);
+    });
+  }
+
+  write(line: string): void {
+    this.backlog.addLog(line);
+    this.writer.wake();
+  }
+
+  async finish(flushing: Promise<unknown>, code: number): Promise<void> {
+    await Promise.race([flushing, pause(STANDARD_OUTPUT_MS)]);
+    if ((await Promise.race([this.writer.settled(), pause(STALLED_MS, "hung")])) !== "hung") return;
+    this.saveUnwritten(code);
+    // A write to a disk that hangs cannot be aborted, and `process.exit` would wait for its thread.
+    process.kill(process.pid, "SIGKILL");
+  }
+
+  private saveUnwritten(code: number): void {
+    const { unwrittenLog } = this.writer;
+    if (code === 0 || IMPATIENT_CODES.includes(code) || unwrittenLog === "") return;
+    if (this.directory !== undefined) saveExitRecord(this.directory, unwrittenLog);
+  }
+}
+
+/** Undefined until a log is open. */
+let output: Output | undefined;
 
 export function openLog(level: string): Logger {
-  const stream = destination({ dest: 2, sync: true, maxLength: BYTES_WAITING_MAX });
-  stream.on("error", () => {});
+  output ??= new Output();
+  return loggerOn(output, level);
+}
+
+/** Where an audit log without a file goes. */
+export function auditStream(): AuditSinkOptions["stream"] {
+  if (output === undefined) return undefined;
+  const { backlog, writer } = output;
+  return {
+    get writableLength() {
+      return backlog.auditBytes;
+    },
+    write(line) {
+      backlog.addAudit(line);
+      writer.wake();
+    },
+  };
+}
+
+/** Logs why the previous process failed, if it could not, and lets this one do the same. Needs the directory's lock. */
+export async function keepExitReasonIn(directory: string, logger: Logger): Promise<void> {
+  if (output === undefined) return;
+  const { writer } = output;
+  output.directory = directory;
+  await reportExitRecord(directory, logger, () => writer.drained());
+}
+
+/** Calls `act` at a time when this process is not writing to its log. */
+export async function runBetweenLogWrites(act: () => void): Promise<void> {
+  if (output === undefined) act();
+  else await output.writer.runBetweenWrites(act);
+}
+
+function loggerOn(stream: { write(line: string): void }, level: string): Logger {
   const formatters = { level: (label: string) => ({ level: label }) };
   return pino({ level, base: { pid: process.pid }, timestamp: stdTimeFunctions.isoTime, formatters }, stream);
+}
+
+function droppedLine(lost: number): string {
+  const lines: string[] = [];
+  const logger = loggerOn({ write: (line) => void lines.push(line) }, "error");
+  logger.error(
+    { code: "LOG_LINES_DROPPED", lost },
+    "log lines were dropped: the reader of standard error was too slow, or its disk was full or hung",
+  );
+  return lines.join("");
 }

@@ -14,6 +14,7 @@ import { FAILED, INVALID_INVOCATION, OK } from "../exit-codes.ts";
 import type { ReadSettings } from "../read-settings.ts";
 import { type OperatorPorts, openOperatorPorts } from "./admin.ts";
 import { auditServerEvent, openAudit } from "./audit.ts";
+import { keepExitReasonIn } from "./log.ts";
 import { loadProviders } from "./providers.ts";
 import { exitOnUncaughtError, firstSignal, notifySystemd, type Signal } from "./signals.ts";
 import { whyNotStarted, whyRefused } from "./start-failure.ts";
@@ -146,6 +147,7 @@ async function runOnce(
   try {
     const opening = { ...engineOptions, folder: directory, tables: STATE_TABLES, stateElsewhere, logger };
     const engine = takeover?.engine ?? (await openOwnData(storageEngine, opening, ensemble, options, logger));
+    await keepExitReasonIn(directory, logger);
     await refuseSuperseded(directory, engine, ensemble?.clusterId);
     const { tornAt, tornBytes, ...recovery } = engine.recovery;
     logger.info({ code: "STORAGE_READY", folder: directory, ...recovery }, "storage is open");

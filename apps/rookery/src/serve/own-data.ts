@@ -19,7 +19,7 @@ type Options = Parameters<typeof openEngine>[1];
 
 /** What the server and its operator keep in a data directory, beside the files of the engine. */
 const NOT_DATA =
-  /^(myid|initialize|engine|lock|control|last-backup|last-backup-gap|superseded|unfinished\.tmp|lost\+found|.*\.(cfg|pid)(\..*)?)$/;
+  /^(myid|initialize|engine|lock|control|last-backup|last-backup-gap|last-exit|superseded|unfinished\.tmp|lost\+found|.*\.(cfg|pid)(\..*)?)$/;
 
 /** The data belongs to another id. `origin` is undefined for a member of an ensemble. */
 export class OtherIdError extends StorageError {

@@ -7,6 +7,7 @@ import type { RunningServer } from "@rookery/server";
 import picocolors from "picocolors";
 import type { Logger } from "pino";
 import { colour } from "../errors.ts";
+import { writeStandardError } from "../standard-streams.ts";
 import type { OperatorPorts } from "./admin.ts";
 
 /** Prints the one line on standard output. All other output of the server is its log. */
@@ -31,7 +32,7 @@ export function printReadyLine(
   if (consoleAddress === undefined || process.stderr.isTTY !== true) return;
   const { host, port } = consoleAddress;
   const consoleHost = host === "0.0.0.0" || host === "::" ? "127.0.0.1" : host;
-  process.stderr.write(`Its console is ${consoleScheme}://${joined(consoleHost, port)}/\n`);
+  writeStandardError(`Its console is ${consoleScheme}://${joined(consoleHost, port)}/\n`);
 }
 
 export function logSettingNotices(configuration: Configuration, logger: Logger): void {

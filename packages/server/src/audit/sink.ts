@@ -11,6 +11,8 @@ import { AuditFile } from "./file.ts";
 export interface AuditSinkOptions {
   /** Undefined means standard error. */
   readonly file: string | undefined;
+  /** Takes the place of `process.stderr`. @internal */
+  readonly stream?: { readonly writableLength: number; write(line: string): unknown } | undefined;
   readonly format: "text" | "json";
   /**
    * The size in bytes at which the file is rotated, and how many old files are kept, with names such as `audit.log.1`.
@@ -37,7 +39,7 @@ const BATCH_PAUSE_MS = 5;
 export async function openAuditSink(options: AuditSinkOptions, logger: Logger): Promise<AuditSink> {
   const { file, format } = options;
   const line = format === "json" ? auditJson : auditLine;
-  if (file === undefined) return streamSink(process.stderr, line, logger);
+  if (file === undefined) return streamSink(options.stream ?? process.stderr, line, logger);
   const opened = new AuditFile(file, options.fileBytesMax, options.filesKept);
   await opened.open();
   return new FileSink(opened, line, logger);
@@ -45,7 +47,7 @@ export async function openAuditSink(options: AuditSinkOptions, logger: Logger): 
 
 /** Writes to a stream that somebody else owns and closes. */
 export function streamSink(
-  stream: Pick<NodeJS.WriteStream, "writableLength" | "write">,
+  stream: NonNullable<AuditSinkOptions["stream"]>,
   line: (event: AuditEvent, at: Date) => string,
   logger: Logger,
 ): AuditSink {
