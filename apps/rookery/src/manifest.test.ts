@@ -1,4 +1,4 @@
-/** The manifest in `packaging/kubernetes` sets what the restricted Pod Security Standard demands beyond the defaults. */
+/** The plain Kubernetes manifest sets what the restricted Pod Security Standard demands beyond the defaults. */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 
