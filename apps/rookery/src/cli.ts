@@ -25,7 +25,7 @@ export async function main({ mayRestart = false } = {}): Promise<void> {
   if (process.argv[2] === "serve") (await import("./heap-headroom.ts")).keepHeapHeadroom();
   if (BESIDE_SERVER.includes(process.argv[2] ?? "")) becomeOomVictim();
   const code = await run(process.argv.slice(2));
-  await finishOutput(code);
+  await finishOutput();
   process.exit(code);
 }
 

@@ -6,7 +6,7 @@
 export interface Redirection {
   write(text: string): void;
   /** Resolves when the process may exit. @param flushing - Resolves when Node's own streams are written. */
-  finish(flushing: Promise<unknown>, code: number): Promise<void>;
+  finish(flushing: Promise<unknown>): Promise<void>;
 }
 
 let redirection: Redirection | undefined;
@@ -19,10 +19,10 @@ export function writeStandardError(text: string): void {
   (redirection ?? process.stderr).write(text);
 }
 
-/** Resolves when the process may exit with this code. What a command has printed may still wait for a slow reader. */
-export async function finishOutput(code: number): Promise<void> {
+/** Resolves when the process may exit. What a command has printed may still wait for a slow reader. */
+export async function finishOutput(): Promise<void> {
   const flushing = Promise.all([process.stdout, process.stderr].map(flushed));
-  await (redirection?.finish(flushing, code) ?? flushing);
+  await (redirection?.finish(flushing) ?? flushing);
 }
 
 /** Resolves when the reader has everything, or has gone. */

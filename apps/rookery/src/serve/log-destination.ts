@@ -1,20 +1,13 @@
-/** How to write to standard error without blocking the event loop. That depends on what it is. */
-import { write, writeSync } from "node:fs";
-import { promisify } from "node:util";
+/**
+ * How to write to standard error without waiting for its reader. A file has no reader, and is written at once, so that
+ * it has the audit line of every acknowledged write even if the process is killed.
+ */
+import { writeSync } from "node:fs";
 
-export interface Destination {
-  /** How many bytes of lines one write takes. */
-  readonly batchBytes: number;
-  /** Returns the number of bytes written. Throws `EAGAIN` if a reader has to read first. */
-  writeSync(bytes: Buffer): number;
-  /** Writes on the thread pool. Only a destination for which `writeSync` can block has it. */
-  readonly write?: (bytes: Buffer) => Promise<number>;
-}
+/** Returns the number of bytes written. Throws `EAGAIN` if a reader has to read first. */
+export type Destination = (bytes: Buffer) => number;
 
 const STANDARD_ERROR = 2;
-/** Linux's PIPE_BUF. A pipe takes a write of up to this size completely or not at all, so no line is left in part. */
-const ATOMIC_BYTES = 4096;
-const FILE_BATCH_BYTES = 1 << 20;
 
 /** Node has this handle for a pipe, a socket and a terminal. No public function makes a descriptor non-blocking. */
 interface StreamHandle {
@@ -22,29 +15,17 @@ interface StreamHandle {
 }
 
 export function standardError(): Destination {
+  // On Windows, `writeSync` has no non-blocking mode.
+  if (process.platform === "win32") return (bytes) => writeSync(STANDARD_ERROR, bytes);
   const { isTTY, _handle: handle } = process.stderr as NodeJS.WriteStream & { readonly _handle?: StreamHandle };
-  if (handle?.setBlocking === undefined || process.platform === "win32") return blockingDestination();
-  return {
-    batchBytes: ATOMIC_BYTES,
-    writeSync(bytes) {
-      // All processes that have the descriptor share its mode. Starting one of them, or its exit, can make it blocking.
-      handle.setBlocking?.(false);
-      try {
-        return writeSync(STANDARD_ERROR, bytes);
-      } finally {
-        // A shell may read from the same descriptor.
-        if (isTTY) handle.setBlocking?.(true);
-      }
-    },
-  };
-}
-
-/** A file has no non-blocking mode, and its disk may be frozen or hung. Nor has any destination on Windows. */
-function blockingDestination(): Destination {
-  const writeOnPool = promisify(write);
-  return {
-    batchBytes: FILE_BATCH_BYTES,
-    writeSync: (bytes) => writeSync(STANDARD_ERROR, bytes),
-    write: async (bytes) => (await writeOnPool(STANDARD_ERROR, bytes)).bytesWritten,
+  return (bytes) => {
+    // All processes that have the descriptor share its mode. Starting one of them, or its exit, can make it blocking.
+    handle?.setBlocking?.(false);
+    try {
+      return writeSync(STANDARD_ERROR, bytes);
+    } finally {
+      // A shell may read from the same descriptor.
+      if (isTTY) handle?.setBlocking?.(true);
+    }
   };
 }

@@ -7,7 +7,6 @@
 import { appendFileSync, closeSync, openSync, readSync, truncateSync } from "node:fs";
 import { copyFile, open, rm, stat, statfs } from "node:fs/promises";
 import type { Logger } from "@rookery/server";
-import { runBetweenLogWrites } from "./log.ts";
 
 const BYTES_MAX = 64 * 2 ** 20;
 const POLL_MS = 10_000;
@@ -41,8 +40,7 @@ export async function rotate(path: string, bytesMax: number): Promise<Error | un
     await copyFile(path, older);
     const copy = await open(older, "r+");
     await copy.sync().finally(() => copy.close());
-    const copied = await sizeOf(older);
-    await runBetweenLogWrites(() => moveTail(path, copied, older));
+    moveTail(path, await sizeOf(older), older);
     return undefined;
   } catch (error) {
     await rm(older, { force: true }).catch(() => {});

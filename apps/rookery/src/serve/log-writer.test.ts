@@ -15,9 +15,8 @@ class Rig {
   readonly writer: LogWriter;
   private readonly timers: (() => void)[] = [];
 
-  constructor(write?: (bytes: Buffer) => Promise<number>) {
-    const destination = { batchBytes: 4096, writeSync: (bytes: Buffer) => this.take(bytes) };
-    this.writer = new LogWriter(this.backlog, write ? { ...destination, write } : destination, {
+  constructor() {
+    this.writer = new LogWriter(this.backlog, (bytes) => this.take(bytes), {
       nowMs: () => this.nowMs,
       after: (_, task) => void this.timers.push(task),
       sleep: (ms) => {
@@ -113,22 +112,4 @@ describe("an exit", () => {
     rig.writer.flush(true);
     expect([rig.nowMs, rig.writer.unwrittenLog === ""]).toEqual([getsAll ? 10_000 : 20_000, getsAll]);
   });
-});
-
-it("a file has one write in flight, and is rotated only between two writes", async () => {
-  const pending: (() => void)[] = [];
-  const rig: Rig = new Rig((bytes) => new Promise((resolve) => pending.push(() => resolve(rig.take(bytes)))));
-  rig.recover();
-  rig.log("first\n");
-  await Promise.resolve();
-  rig.log("second\n");
-  const seen: unknown[] = [];
-  const rotated = rig.writer.runBetweenWrites(() => seen.push(rig.text, pending.length));
-  await Promise.resolve();
-  expect(pending).toHaveLength(1);
-  pending.shift()?.();
-  await rotated;
-  pending.shift()?.();
-  await rig.writer.drained();
-  expect([seen, rig.text]).toEqual([["first\n", 0], "first\nsecond\n"]);
 });

@@ -1,6 +1,6 @@
 /**
- * Moves lines from the backlog to standard error. Only the exit of the process waits for that. A write that fails, for
- * whatever reason, is repeated until it succeeds.
+ * Moves lines from the backlog to standard error. Only the exit of the process waits for a reader. A write that fails,
+ * for whatever reason, is repeated until it succeeds.
  */
 import { codeOf } from "../errors.ts";
 import type { LogBacklog } from "./log-backlog.ts";
@@ -18,11 +18,12 @@ export interface Clock {
 const RETRY_MS_MIN = 1;
 const RETRY_MS_MAX = 128;
 /** How long an exit waits for a reader that reads nothing, and for one that is slow. */
-export const STALLED_MS = 5000;
+const STALLED_MS = 5000;
 const FLUSH_MS_MAX = 20_000;
 const FLUSH_POLL_MS = 2;
-/** The time that an exit leaves to a write on the thread pool, so that later lines do not overtake it. */
-const IN_FLIGHT_MS = 20;
+
+/** Linux's PIPE_BUF. A pipe takes a write of up to this size completely or not at all, so no line is left in part. */
+const BATCH_BYTES = 4096;
 
 const NOTHING: Buffer = Buffer.alloc(0);
 
@@ -30,14 +31,11 @@ export class LogWriter {
   /** What remains of the batch that is being written, and that batch's lines of the server's log. */
   private rest = NOTHING;
   private restLogText = "";
-  private isInFlight = false;
-  private isScheduled = false;
   /** Set while the last write has failed. */
   private failure: { readonly atMs: number; readonly isReaderSlow: boolean } | undefined;
   private retryMs = RETRY_MS_MIN;
   private hasTimer = false;
-  private readonly betweenWrites: (() => void)[] = [];
-  private readonly observers = new Set<() => void>();
+  private readonly awaitingDrain: (() => void)[] = [];
 
   constructor(
     private readonly backlog: LogBacklog,
@@ -58,32 +56,12 @@ export class LogWriter {
   wake(): void {
     // A busy event loop delays the timer, so new lines prompt attempts too, but not each of them.
     if (this.failure !== undefined && this.clock.nowMs() - this.failure.atMs < RETRY_MS_MIN) return;
-    if (this.destination.write === undefined) {
-      this.pump();
-    } else if (!this.isScheduled) {
-      // If the process exits right after this line, `flush` writes it, and so learns whether that has failed.
-      this.isScheduled = true;
-      queueMicrotask(() => {
-        this.isScheduled = false;
-        this.pump();
-      });
-    }
-  }
-
-  /** Calls `act` at a time when no write is in flight. Rejects with what it throws. */
-  runBetweenWrites(act: () => void): Promise<void> {
-    const run = async () => act();
-    return this.isInFlight ? new Promise((resolve) => this.betweenWrites.push(() => resolve(run()))) : run();
+    this.pump();
   }
 
   /** Resolves when everything is written. */
   drained(): Promise<void> {
-    return this.until(() => this.isDrained);
-  }
-
-  /** Resolves when everything is written, or a write has failed. */
-  settled(): Promise<void> {
-    return this.until(() => !this.isInFlight && (this.isDrained || this.failure !== undefined));
+    return this.isDrained ? Promise.resolve() : new Promise((resolve) => this.awaitingDrain.push(resolve));
   }
 
   /**
@@ -92,11 +70,6 @@ export class LogWriter {
    */
   flush(mayWait: boolean): void {
     const { clock } = this;
-    if (this.isInFlight) {
-      // The exit completes that write.
-      clock.sleep(IN_FLIGHT_MS);
-      this.rest = NOTHING;
-    }
     const beganMs = clock.nowMs();
     let progressMs = beganMs;
     while (this.fill() && clock.nowMs() - beganMs < FLUSH_MS_MAX) {
@@ -108,18 +81,19 @@ export class LogWriter {
   }
 
   private pump(): void {
-    const { write } = this.destination;
-    while (!this.isInFlight && this.fill()) {
-      if (write !== undefined) void this.writeOnPool(write);
-      else if (!this.writeNow()) break;
+    while (this.fill()) {
+      if (!this.writeNow()) {
+        this.retryLater();
+        return;
+      }
     }
-    this.afterWrites();
+    for (const resolve of this.awaitingDrain.splice(0)) resolve();
   }
 
   /** Returns whether there is something to write. */
   private fill(): boolean {
     if (this.rest.length === 0 && !this.backlog.isEmpty) {
-      const { text, logText } = this.backlog.take(this.destination.batchBytes);
+      const { text, logText } = this.backlog.take(BATCH_BYTES);
       this.rest = Buffer.from(text);
       this.restLogText = logText;
     }
@@ -129,24 +103,11 @@ export class LogWriter {
   /** Returns whether the write has succeeded. */
   private writeNow(): boolean {
     try {
-      this.onWritten(this.destination.writeSync(this.rest));
+      this.onWritten(this.destination(this.rest));
     } catch (error) {
       this.onFailed(error);
     }
     return this.failure === undefined;
-  }
-
-  private async writeOnPool(write: (bytes: Buffer) => Promise<number>): Promise<void> {
-    this.isInFlight = true;
-    try {
-      this.onWritten(await write(this.rest));
-    } catch (error) {
-      this.onFailed(error);
-    }
-    this.isInFlight = false;
-    for (const act of this.betweenWrites.splice(0)) act();
-    if (this.failure === undefined) this.pump();
-    else this.afterWrites();
   }
 
   private onWritten(bytes: number): void {
@@ -163,26 +124,13 @@ export class LogWriter {
     this.failure = { atMs: this.clock.nowMs(), isReaderSlow: codeOf(error) === "EAGAIN" };
   }
 
-  private afterWrites(): void {
-    for (const observer of this.observers) observer();
-    if (this.failure === undefined || this.hasTimer) return;
+  private retryLater(): void {
+    if (this.hasTimer) return;
     this.hasTimer = true;
     this.clock.after(this.retryMs, () => {
       this.hasTimer = false;
       this.pump();
     });
     this.retryMs = Math.min(RETRY_MS_MAX, 2 * this.retryMs);
-  }
-
-  private until(isMet: () => boolean): Promise<void> {
-    return new Promise((resolve) => {
-      const observer = () => {
-        if (!isMet()) return;
-        this.observers.delete(observer);
-        resolve();
-      };
-      this.observers.add(observer);
-      observer();
-    });
   }
 }

@@ -1,8 +1,10 @@
-/** A server whose standard error takes nothing. */
-import { type ChildProcessWithoutNullStreams, execFileSync, spawnSync } from "node:child_process";
+/** A server's standard error: a file, or something that takes nothing. */
+import { type ChildProcessWithoutNullStreams, execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, constants, existsSync, openSync, readFileSync, readSync, writeFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
+import { OPEN_ACL, OpCode } from "@rookery/protocol/client";
+import { RawClient } from "@rookery/testkit/client";
 import { until } from "@rookery/testkit/process";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { createZnode, useRookery } from "../../test/processes.ts";
@@ -93,26 +95,6 @@ describe.runIf(process.platform === "linux")("a server whose log cannot be writt
     expect(await createZnode(port, "/a", "")).toBe("/a");
   });
 
-  it("serves while the file system of its log is frozen", async ({ skip }) => {
-    const disk = at("disk");
-    const made = `mkdir disk && truncate -s 16m image && mkfs.ext4 -q image && mount -o loop image disk`;
-    skip(spawnSync("sh", ["-c", made], { cwd: rookery.directory }).status !== 0, "it needs the right to mount");
-    try {
-      const server = rookery.startIn("exec 2>disk/log", ...TALKATIVE);
-      const port = await portOf(server);
-      execFileSync("fsfreeze", ["--freeze", disk]);
-      // A server that waits for the disk must fail the test, and not keep the disk frozen.
-      const created = createZnode(port, "/a", "").then(() => createZnode(port, "/b", ""));
-      expect(await Promise.race([created, once(AbortSignal.timeout(60_000), "abort")])).toBe("/b");
-      execFileSync("fsfreeze", ["--unfreeze", disk]);
-      expect(await exitOf(server, "SIGTERM")).toBe(0);
-      expect(readFileSync(join(disk, "log"), "utf8")).toMatch(/znode=\/b\b.*SERVER_STOPPED/s);
-    } finally {
-      spawnSync("fsfreeze", ["--unfreeze", disk]);
-      execFileSync("umount", ["--lazy", disk]);
-    }
-  });
-
   it.each([
     ["standard error", []],
     ["/dev/stdout", ["--audit-file=/dev/stdout"]],
@@ -144,12 +126,29 @@ describe.runIf(process.platform === "linux")("a server whose log cannot be writt
     expect((await once(server, "exit"))[0]).toBe(1);
     expect(readFileSync(at("data/last-exit"), "utf8")).toContain("is already in use");
   });
+});
 
-  it("writes the reason for its exit to a file that works, and saves nothing", async () => {
+describe.runIf(process.platform === "linux")("a server that logs to a file", { timeout: 120_000 }, () => {
+  it("writes the reason for its exit there, and saves nothing", async () => {
     const server = rookery.startIn(`${FAULTY}; exec 2>log`, ...TALKATIVE);
     await portOf(server);
     expect(await exitOf(server, "SIGUSR2")).toBe(1);
     expect(readFileSync(at("log"), "utf8")).toMatch(/UNCAUGHT_ERROR.*the reason.*\n$/);
     expect(existsSync(at("data/last-exit"))).toBe(false);
+  });
+
+  it("has written the audit line of a write when it acknowledges that, so that a kill loses none", async () => {
+    const client = await RawClient.open(await portOf(rookery.startIn("exec 2>log", ...TALKATIVE)));
+    onTestFinished(() => void client.drop());
+    const missing: string[] = [];
+    const writers = Array.from({ length: 50 }, async (_, writer) => {
+      for (let round = 0; round < 10; round++) {
+        const path = `/${writer}-${round}`;
+        await client.call(OpCode.create, { path, data: Buffer.alloc(0), acl: OPEN_ACL, flags: 0 });
+        if (!readFileSync(at("log"), "utf8").includes(`znode=${path}\t`)) missing.push(path);
+      }
+    });
+    await Promise.all(writers);
+    expect(missing).toEqual([]);
   });
 });

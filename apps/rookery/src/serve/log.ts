@@ -1,6 +1,6 @@
 /**
  * The server's own log: lines of JSON on standard error.
- * **Invariant**: serving never waits for the log's reader or disk, and an exit waits for a bounded time.
+ * **Invariant**: serving never waits for the log's reader, and an exit waits for it for a bounded time.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import type { AuditSinkOptions } from "@rookery/server";
@@ -9,7 +9,7 @@ import { redirectStandardError } from "../standard-streams.ts";
 import { reportExitRecord, saveExitRecord } from "./exit-record.ts";
 import { LogBacklog } from "./log-backlog.ts";
 import { standardError } from "./log-destination.ts";
-import { type Clock, LogWriter, STALLED_MS } from "./log-writer.ts";
+import { type Clock, LogWriter } from "./log-writer.ts";
 
 /** The exit codes after a second SIGINT or SIGTERM, with which an operator asks not to wait. */
 const IMPATIENT_CODES = [130, 143];
@@ -42,12 +42,8 @@ class Output {
     this.writer.wake();
   }
 
-  async finish(flushing: Promise<unknown>, code: number): Promise<void> {
+  async finish(flushing: Promise<unknown>): Promise<void> {
     await Promise.race([flushing, pause(STANDARD_OUTPUT_MS)]);
-    if ((await Promise.race([this.writer.settled(), pause(STALLED_MS, "hung")])) !== "hung") return;
-    this.saveUnwritten(code);
-    // A write to a disk that hangs cannot be aborted, and `process.exit` would wait for its thread.
-    process.kill(process.pid, "SIGKILL");
   }
 
   private saveUnwritten(code: number): void {
@@ -88,12 +84,6 @@ export async function keepExitReasonIn(directory: string, logger: Logger): Promi
   await reportExitRecord(directory, logger, () => writer.drained());
 }
 
-/** Calls `act` at a time when this process is not writing to its log. */
-export async function runBetweenLogWrites(act: () => void): Promise<void> {
-  if (output === undefined) act();
-  else await output.writer.runBetweenWrites(act);
-}
-
 function loggerOn(stream: { write(line: string): void }, level: string): Logger {
   const formatters = { level: (label: string) => ({ level: label }) };
   return pino({ level, base: { pid: process.pid }, timestamp: stdTimeFunctions.isoTime, formatters }, stream);
@@ -104,7 +94,7 @@ function droppedLine(lost: number): string {
   const logger = loggerOn({ write: (line) => void lines.push(line) }, "error");
   logger.error(
     { code: "LOG_LINES_DROPPED", lost },
-    "log lines were dropped: the reader of standard error was too slow, or its disk was full or hung",
+    "log lines were dropped: the reader of standard error was too slow, or its disk was full",
   );
   return lines.join("");
 }
