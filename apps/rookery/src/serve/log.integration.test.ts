@@ -95,12 +95,9 @@ describe.runIf(process.platform === "linux")("a server whose log cannot be writt
     expect(await createZnode(port, "/a", "")).toBe("/a");
   });
 
-  it.each([
-    ["standard error", []],
-    ["/dev/stdout", ["--audit-file=/dev/stdout"]],
-  ])("stops on SIGTERM although both streams are stalled, with the audit log on %s", async (_, flags) => {
+  it("stops on SIGTERM although both streams are stalled", async () => {
     new FullPipe();
-    const server = rookery.startIn("exec >pipe 2>&1", ...TALKATIVE, ...flags);
+    const server = rookery.startIn("exec >pipe 2>&1", ...TALKATIVE);
     await until("the server", [], () => existsSync(at("data/control")));
     expect(await exitOf(server, "SIGTERM")).toBe(0);
     expect(existsSync(at("data/last-exit"))).toBe(false);

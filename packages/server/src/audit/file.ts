@@ -2,7 +2,7 @@
  * The audit log's file, which is rotated at a size limit. Another program, such as logrotate, may also move, remove or
  * truncate it at any time, and need not send a signal. Calls must not overlap.
  */
-import { constants, type Stats } from "node:fs";
+import type { Stats } from "node:fs";
 import { type FileHandle, mkdir, open, rename, rm, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
@@ -37,7 +37,7 @@ export class AuditFile {
       await pause(MOVING_MS);
     }
     await mkdir(dirname(this.path), { recursive: true });
-    const handle = await openForAppending(this.path);
+    const handle = await open(this.path, "a", 0o640);
     this.opened = { handle, stats: await handle.stat() };
     return handle;
   }
@@ -45,10 +45,7 @@ export class AuditFile {
   /** Resolves to the number of bytes written. The caller retries the rest. */
   async append(bytes: Buffer): Promise<number> {
     const handle = await this.open();
-    const { bytesWritten } = await handle.write(bytes).catch((error: NodeJS.ErrnoException) => {
-      if (error.code !== "EAGAIN") throw error;
-      return { bytesWritten: 0 };
-    });
+    const { bytesWritten } = await handle.write(bytes);
     const stats = await this.statIfCurrent();
     if (stats === undefined) {
       // The file was moved during the write. If it is compressed at once, the copy may lack these lines, so write them
@@ -92,14 +89,4 @@ export class AuditFile {
     this.bytes = 0;
     await opened?.handle.close();
   }
-}
-
-/**
- * A pipe, such as /dev/stdout in a container, is made non-blocking. A write that waits for its reader would keep the
- * process from exiting. Only a blocking open waits for a reader that starts later, so that comes first.
- */
-async function openForAppending(path: string): Promise<FileHandle> {
-  const handle = await open(path, "a", 0o640);
-  if (process.platform === "win32" || !(await handle.stat()).isFIFO()) return handle;
-  return open(path, constants.O_WRONLY | constants.O_NONBLOCK).finally(() => handle.close());
 }
