@@ -157,12 +157,15 @@ async function removeStale(directory: string, draft: string): Promise<void> {
   const path = join(directory, "lock");
   const stale = await inode(path);
   await refuseHolder(directory);
-  const aside = join(directory, `${draft}.stale`);
+  const asideName = `${draft}.stale`;
+  const aside = join(directory, asideName);
   await fs.rename(path, aside).catch(() => {});
   const moved = await inode(aside);
+  // A new socket may have taken the inode of the stale file.
+  const holder = await withSocketAddress(directory, asideName, ask).catch(() => "unknown");
   // Another process replaced the stale file between the check and the rename. Give its file back. Some file systems
   // need an inode even for a link.
-  if (moved !== undefined && moved !== stale)
+  if (moved !== undefined && (moved !== stale || holder !== undefined))
     await fs.link(aside, path).catch(async ({ code }: NodeJS.ErrnoException) => {
       if (code !== "EEXIST") await fs.rename(aside, path).catch(() => {});
     });

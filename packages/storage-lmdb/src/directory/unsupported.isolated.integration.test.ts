@@ -82,6 +82,21 @@ describe.runIf(process.platform === "linux")("a file system without links", () =
     await expect(lockDirectory(directory)).rejects.toThrow("process 77 has");
   });
 
+  it("leaves the lock to a faster process whose socket has taken the inode of the stale file", async () => {
+    const directory = testDirectory();
+    const path = join(directory, "lock");
+    const { rename } = fs;
+    writeFileSync(path, "");
+    vi.spyOn(fs, "link").mockRejectedValue(failure("EPERM", "link"));
+    vi.spyOn(fs, "lstat").mockResolvedValue(await fs.lstat(path, { bigint: true }));
+    vi.spyOn(fs, "rename").mockImplementationOnce(async (from, to) => {
+      rmSync(path);
+      await foreignLock(directory);
+      await rename(from, to);
+    });
+    await expect(lockDirectory(directory)).rejects.toThrow("process 77 has");
+  });
+
   it("keeps the log in the data directory without symbolic links, and copies nothing", async () => {
     const directory = testDirectory();
     const disk = testDirectory();
