@@ -67,7 +67,7 @@ it("two processes that run the first program wait for the key, get a token each,
     expect(BigInt(token)).toBeGreaterThan(last);
     last = BigInt(token);
   }
-  expect(await zk.exists(key.path)).toBeUndefined();
+  expect((await zk.exists(key.path))?.numChildren ?? 0).toBe(0);
 });
 
 it("the check of the signal stops the work after a lost lock, and withLock resolves without it", async () => {

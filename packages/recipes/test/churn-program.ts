@@ -27,7 +27,7 @@ const measure = (name: string, use: (path: string, own: string) => Promise<unkno
   growth(100, Number(count), async () => void (await use(`/${name}`, `/own/${serial++}`)), {
     suspectBytes: Number(bytesMax),
     measurementsMax: 5,
-    settle: () => keysDropped(zk),
+    settle: () => keysDropped(zk, "/Locks"),
   });
 for (const [name, use] of Object.entries(USES)) grown[name] = await measure(name, use);
 /** The planted leak: a table with a small record for each path. */

@@ -1,9 +1,14 @@
-/** Holds a mutex and keeps a key, and exits before the close of its client has had any reply. */
+/** Holds a mutex and keeps a key. It then calls `close`, and ends in the same tick, by an exit or by a signal. */
 import { connect } from "@rookery/client";
 import { Locks, Mutex } from "../src/index.ts";
 
-const zk = await connect(`${process.argv[2]}`, { sessionTimeoutMs: 600_000 });
+const [servers = "", ending] = process.argv.slice(2);
+const zk = await connect(servers, { sessionTimeoutMs: 600_000 });
 await new Mutex(zk, "/held").acquire();
 await new Locks(zk, "/keys").withLock("key", () => {});
+console.log("closing");
 void zk.close();
-process.nextTick(() => process.exit());
+if (ending === "exit") {
+  process.exit();
+}
+process.kill(process.pid, "SIGKILL");

@@ -8,8 +8,9 @@ export function listeners(zk: Client): (string | symbol)[] {
   return events.eventNames().filter((name) => events.listenerCount(name) > (name === "newListener" ? 1 : 0));
 }
 
-/** Waits until `Locks` keeps no key, which shows in its listener for the client's close. Gives up after 30 s. */
-export async function keysDropped(zk: Client): Promise<void> {
-  const isKept = () => listeners(zk).some((name) => typeof name === "symbol");
-  for (let polls = 0; polls < 600 && isKept(); polls++) await sleep(50);
+/** Waits until the `Locks` at `path` has deleted all its keys. Gives up after 30 s. */
+export async function keysDropped(zk: Client, path: string): Promise<void> {
+  for (let polls = 0; polls < 600 && ((await zk.exists(path))?.numChildren ?? 0) > 0; polls++) {
+    await sleep(50);
+  }
 }

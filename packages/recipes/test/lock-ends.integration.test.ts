@@ -1,5 +1,5 @@
 import { compile } from "@rookery/stage/compile";
-import { outputOf } from "@rookery/testkit/process";
+import { outputOf, run } from "@rookery/testkit/process";
 import { expect, it } from "vitest";
 import { worldOfTest } from "./world.ts";
 
@@ -16,9 +16,10 @@ it("every lock and lease is collected after its end, and a kept key keeps no pro
   });
 });
 
-it("a process that exits while its client closes releases its locks, although it keeps a key", async () => {
+it.each(["exit", "signal"])("a process that calls close and ends at once by %s releases its locks", async (ending) => {
   const { server, children } = await worldOfTest();
   const program = await compile(new URL("exit-in-close-program.ts", import.meta.url));
-  await outputOf([process.execPath, program, server.connectString]);
+  const { stdout } = await run([process.execPath, program, server.connectString, ending]);
+  expect(stdout).toBe("closing\n");
   await expect.poll(() => children("/held")).toEqual([]);
 });

@@ -79,104 +79,25 @@ it.each([0, 50])("new keys with pauses of %i ms cost at most six requests each, 
   }),
 );
 
-// kills mutation: keys-go-at-close
-it("a client that is closed leaves no key", () =>
-  inScene(async ({ zk, locks, keys }) => {
-    await Promise.all(Array.from({ length: 300 }, (_, key) => locks.withLock(`${key}`, noop)));
-    await (await new Locks(zk.namespace("/l"), "/").get("last").acquire()).release();
-    await zk.close();
-    expect(await keys()).toEqual([]);
-    expect(listeners(zk)).toEqual([]);
-  }));
-
-it("a client that is closed leaves no key, although it has more keys than capacity for calls", () =>
-  inScene(async ({ client, keys }) => {
-    const zk = await client(2, 0, { inFlightMax: 2 });
-    for (const key of "abcde") await new Locks(zk, "/l").withLock(key, noop);
-    await zk.close();
-    expect(await keys()).toEqual([]);
-  }));
-
-// kills mutation: keys-count-bytes
-it("a client that is closed leaves no key, however long, with requests of at most 32 KiB", () =>
-  inScene(async ({ client, keys }) => {
-    for (const length of [96, 98, 5000]) {
-      const zk = await client(2, 0, { requestBytesMax: 32 * 1024 });
-      const locks = new Locks(zk, "/l");
-      await Promise.all(Array.from({ length: 256 }, (_, key) => locks.withLock(`${key}`.padEnd(length, "x"), noop)));
-      await zk.close();
-      expect(await keys()).toHaveLength(0);
-    }
-  }));
-
-it("a closing client reads at most 32 KiB of keys, although aborted calls have left more", () =>
-  inScene(async ({ client, keys, sleep }) => {
-    const zk = await client(2, 0, { requestBytesMax: 32 * 1024 });
-    const locks = new Locks(zk, "/l");
-    const shutdown = new AbortController();
-    const calls = Array.from({ length: 300 }, (_, key) =>
-      locks.withLock(`${key}`.padEnd(197, "x"), noop, { signal: shutdown.signal }),
-    );
-    await sleep(0);
-    shutdown.abort();
-    await Promise.allSettled(calls);
-    await sleep(100);
-    expect(await keys()).toHaveLength(300);
-    await zk.close();
-    expect(await keys()).toHaveLength(300 - 128);
-  }));
-
-// kills mutation: exit-ends-session
-it("a closing client ends its session without waiting for its keys if the process exits", () =>
-  inScene(async ({ zk, locks, keys }) => {
-    await zk.create("/l/ephemeral", "", { mode: "ephemeral" });
+// kills mutation: close-at-once
+it("a client that keeps a key writes the end of its session before close returns", () =>
+  inScene(async ({ zk, locks }) => {
     await locks.withLock("key", noop);
-    const others = process.listeners("exit");
+    const before = zk.stats.bytesSent;
     const closed = zk.close();
-    for (const listener of process.listeners("exit")) if (!others.includes(listener)) listener(0);
+    // A length, an xid and an opcode.
+    expect(zk.stats.bytesSent - before).toBe(12);
     await closed;
-    expect(await keys()).toEqual(["key"]);
-    expect(process.listeners("exit")).toEqual(others);
   }));
 
-it("the end of a session waits behind at most five requests for its keys", () =>
-  inScene(async ({ zk, locks, keys }) => {
+it("a closing client sends only the end of its session, and the servers delete its keys within a minute", () =>
+  inScene(async ({ zk, locks, keys, sleep }) => {
     await Promise.all(Array.from({ length: 100 }, (_, key) => locks.withLock(`${key}`, noop)));
     const before = zk.stats.callsSent;
     await zk.close();
-    expect(zk.stats.callsSent - before).toBeLessThanOrEqual(5 + 1);
-    expect(await keys()).toEqual([]);
-  }));
-
-it("the namespaces of a closing client share those five requests, even for the same key", () =>
-  inScene(async ({ zk, other }) => {
-    const tenants = Array.from({ length: 20 }, (_, tenant) => `/l/${tenant}`);
-    for (const path of tenants) await zk.create(path);
-    await new Locks(zk, "/l/0").withLock("key", noop);
-    await Promise.all(tenants.map((path) => new Locks(zk.namespace(path), "/").withLock("key", noop)));
-    const before = zk.stats.callsSent;
-    await zk.namespace("/l/0").close();
-    expect(zk.stats.callsSent - before).toBeLessThanOrEqual(5 + 1);
-    for (const path of tenants) expect(await other.exists(path)).toMatchObject({ numChildren: 0 });
-    expect(listeners(zk)).toEqual([]);
-  }));
-
-it("a client ends its session although the read of a kept key gets no reply", () =>
-  inScene(async ({ zk, locks, keys }) => {
-    await zk.create("/l/ephemeral", "", { mode: "ephemeral" });
-    await locks.withLock("key", noop);
-    const reads = zk.reads();
-    vi.spyOn(reads, "commit").mockReturnValue(new Promise(noop));
-    vi.spyOn(Object.getPrototypeOf(zk), "reads").mockReturnValue(reads);
-    await zk.close({ timeoutMs: 200 });
-    expect(await keys()).toEqual(["key"]);
-  }));
-
-it("a client that does not announce its close keeps no key", () =>
-  inScene(async ({ zk, locks, keys }) => {
-    Reflect.deleteProperty(zk.events, Symbol.for("rookery.client.closing"));
-    await locks.withLock("key", noop);
-    await zk.sync("/");
+    expect(zk.stats.callsSent - before).toBe(1);
+    expect(await keys()).toHaveLength(100);
+    await sleep(61_000);
     expect(await keys()).toEqual([]);
   }));
 
@@ -192,14 +113,9 @@ it("the namespaces of a client keep 256 keys together, and a deleted key frees i
     expect(await keys()).toEqual(["later"]);
   }));
 
-const ENDS = {
-  "a second": ({ sleep }: Scene) => sleep(3000),
-  "the close": ({ zk }: Scene) => zk.close(),
-};
-
-const keepsRecords = (end: keyof typeof ENDS) => () =>
-  inScene(async (scene) => {
-    const { other, locks, keys } = scene;
+// kills mutation: keys-tidy-own
+it("a znode that a program has created, replaced or written to outlasts its key", () =>
+  inScene(async ({ other, locks, keys, sleep }) => {
     vi.spyOn(process, "emitWarning").mockImplementation(noop);
     await other.create("/l/old");
     for (const key of ["old", "replaced", "reused", "written", "plain"]) await locks.withLock(key, noop);
@@ -208,26 +124,20 @@ const keepsRecords = (end: keyof typeof ENDS) => () =>
       await other.transaction().delete(path).create(path, "a record").commit();
     await other.transaction().create("/l/replaced/child").delete("/l/replaced/child").commit();
     await locks.withLock("reused", noop);
-    await ENDS[end](scene);
+    await sleep(3000);
     expect(await keys()).toEqual(["old", "replaced", "reused", "written"]);
     expect(await other.exists("/l/replaced")).toMatchObject({ numChildren: 0 });
-  });
+  }));
 
-// kills mutation: keys-tidy-own
-it("a znode that a program has created, replaced or written to outlasts its key", keepsRecords("a second"));
-// kills mutation: keys-close-guard
-it("a znode that a program has created, replaced or written to outlasts the client", keepsRecords("the close"));
-
-it.each(Object.entries(ENDS))("data that is written to keys gives one warning, after %s", async (_, end) => {
+it("data that is written to keys gives one warning", async () => {
   vi.resetModules();
   const fresh = await import("./index.ts");
   const warnings = vi.spyOn(process, "emitWarning").mockImplementation(noop).mock.calls;
-  await inScene(async (scene) => {
-    const { zk } = scene;
+  await inScene(async ({ zk, sleep }) => {
     await zk.create("/l/persistent");
     for (const key of ["persistent", "bob", "eve"])
       await new fresh.Locks(zk, "/l").withLock(key, () => zk.set(`/l/${key}`, "a record"));
-    await end(scene);
+    await sleep(3000);
   });
   expect(warnings).toEqual([
     [

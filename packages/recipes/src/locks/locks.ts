@@ -24,8 +24,8 @@ import type { Lock } from "./queue-lock.ts";
  *   every compiler and runtime. So a call that the function does not await to its end runs beside it. Instances with
  *   the same client, path and options count as one.
  * - **An unused key costs nothing.** If `Locks` has created its znode, that is deleted about a second after the last
- *   use, or when the client is closed. A client keeps up to 256 keys for that second, and deletes others at once. After
- *   a crash, the znode is left to the servers, which delete empty containers.
+ *   use. A client keeps up to 256 keys for that second, and deletes others at once. If it is closed or crashes
+ *   meanwhile, the znode is left to the servers, which delete empty containers within about a minute.
  * - **The path is for locks alone.** Data that is written to a key's znode is deleted with it. The process gets the
  *   warning `ROOKERY_DATA_AT_LOCK`, once.
  * - **Async context.** It uses an AsyncLocalStorage, which slows the process's promises before Node 24.
