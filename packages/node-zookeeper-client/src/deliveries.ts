@@ -1,7 +1,10 @@
 /**
  * Runs callbacks and watchers in the order in which the server sent their replies and events. The client's promises do
  * not keep that order: each takes its own number of microtasks to settle, and an event takes none.
+ *
+ * One reply may let several deliveries go ahead. Each runs in its own async context, and not in that reply's.
  */
+import { AsyncResource } from "node:async_hooks";
 
 interface Slot {
   action: (() => void) | undefined;
@@ -23,7 +26,7 @@ export class Deliveries {
   reserve(): (action: () => void) => void {
     const slot = this.insertAfter(this.tail);
     return (action) => {
-      slot.action = action;
+      slot.action = inThisContext(action);
       this.flush();
     };
   }
@@ -36,7 +39,7 @@ export class Deliveries {
       before = before.previous as Slot;
     }
     this.lastEvent = this.insertAfter(before);
-    this.lastEvent.action = action;
+    this.lastEvent.action = inThisContext(action);
     this.flush();
   }
 
@@ -61,4 +64,10 @@ export class Deliveries {
       this.head = slot;
     }
   }
+}
+
+/** `AsyncResource.bind` does the same, but is much slower. */
+function inThisContext(action: () => void): () => void {
+  const resource = new AsyncResource("RookeryCallback");
+  return () => resource.runInAsyncScope(action);
 }

@@ -6,6 +6,7 @@
  * is not deleted.
  */
 import { ErrorCode, OpCode, parentPath } from "@rookery/protocol/client";
+import { detached } from "../async-context.ts";
 import { afterEarlierWrite, CoordinationError, isCoordinationError } from "../errors.ts";
 import { INT32_MAX } from "../options/validation.ts";
 import type { Session } from "../session/session.ts";
@@ -61,12 +62,17 @@ async function deleteUntilGone(session: Session, deletion: Deletion): Promise<vo
   const turn = session.calls.newTurn();
   const target = new TargetZnode(session, absolute);
   const request = requestOf(OpCode.delete, path, { path: absolute, version }, readNothing, { turn });
+  const deleteAgain = async () => {
+    if (await isStillThere(session, deletion, turn, target)) {
+      await session.callOnce(request, UNLIMITED);
+    }
+  };
   let isUncertain = false;
   try {
     for (let attempt = 0, inTurn = 0; ; attempt++) {
       try {
-        if (attempt === 0 || (await isStillThere(session, deletion, turn, target)))
-          await session.callOnce(request, UNLIMITED);
+        // The retries may go on long after the caller has stopped waiting.
+        await (attempt === 0 ? session.callOnce(request, UNLIMITED) : detached(deleteAgain));
         return;
       } catch (error) {
         if (isCoordinationError(error, "NO_NODE")) return;

@@ -6,6 +6,7 @@
  */
 import { randomUUID } from "node:crypto";
 import { baseName, joinPath } from "@rookery/protocol/client";
+import { detached } from "../async-context.ts";
 import { afterEarlierWrite, CoordinationError, isCoordinationError } from "../errors.ts";
 import type { Session } from "../session/session.ts";
 import type { CallOptions, CreateResult, Stat } from "../types.ts";
@@ -89,7 +90,7 @@ export async function createOnce(
     return await retryUntilAnswered(act, limits.signal);
   } catch (error) {
     const left = lookup;
-    if (left !== undefined) onGivenUp(() => remove(session, client, parent, left));
+    if (left !== undefined) onGivenUp(() => detached(() => remove(session, client, parent, left)));
     const { signal } = limits;
     if (signal?.aborted !== true || error !== signal.reason)
       throw left === undefined ? error : afterEarlierWrite(error, "create", path);

@@ -3,6 +3,7 @@
  * SRV records.
  */
 
+import { detached } from "../async-context.ts";
 import type { Session } from "../session/session.ts";
 import type { GetResult, WatchableOptions } from "../types.ts";
 import { type Host, parseConnectString } from "./connect-string.ts";
@@ -25,7 +26,7 @@ export function followConfiguration(
     if (session.isConnectedToOneOf(before)) session.serversChanged(before, after);
   };
   const read = () => {
-    if (session.state === "connected") getConfig({ watch: read }).then(take, () => {});
+    if (session.state === "connected") detached(() => getConfig({ watch: read })).then(take, () => {});
   };
   session.onConnection = read;
 }

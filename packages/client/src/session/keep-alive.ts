@@ -2,6 +2,8 @@
  * Decides whether a client keeps its process alive. All of its sockets and timers are unreferenced, and one timer here
  * stands for them, so that `unref` and `ref` take effect at once in every phase of a session.
  */
+
+import { detached } from "../async-context.ts";
 import type { Environment, Timer } from "../environment.ts";
 
 /**
@@ -44,7 +46,7 @@ export class KeepAlive {
   update(): void {
     const need = this.need();
     this.timer?.stop();
-    this.timer =
-      need === "no" ? undefined : this.base.after(need === "always" ? FOREVER_MS : POLL_MS, () => this.update());
+    const ms = need === "always" ? FOREVER_MS : POLL_MS;
+    this.timer = need === "no" ? undefined : detached(() => this.base.after(ms, () => this.update()));
   }
 }
