@@ -2,14 +2,24 @@
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { connect } from "@rookery/client";
-import { Locks, MultiLock } from "@rookery/recipes";
+import { JobQueue, Locks, MultiLock, textCodec } from "@rookery/recipes";
 import { startTestServer } from "@rookery/server/testing";
 import { type Process, start } from "@rookery/testkit/process";
 import { expect, it, onTestFinished, vi } from "vitest";
 
 const page = readFileSync(new URL("../pages/lock-in-node.md", import.meta.url), "utf8");
 const examples = [...page.matchAll(/```js\n([\s\S]*?)```/g)].map(([, code]) => code);
-const [first = "", lost = "", fenced = "", tried = "", several = "", reentrant = "", ...untested] = examples;
+const [
+  first = "",
+  lost = "",
+  long = "",
+  fenced = "",
+  tried = "",
+  cron = "",
+  several = "",
+  reentrant = "",
+  ...untested
+] = examples;
 
 /** `run` gives an example the names of the first program, and the functions that stand for the reader's own. */
 async function open() {
@@ -18,7 +28,7 @@ async function open() {
   onTestFinished(() => zk.close().then(() => server.stop()));
   const locks = new Locks(zk, "/locks/invoices");
   const run = (code: string, own: Record<string, unknown>): Promise<void> => {
-    const names = { zk, locks, Locks, MultiLock, ...own };
+    const names = { zk, locks, JobQueue, Locks, MultiLock, textCodec, ...own };
     const body = `return (async () => {${code.replace(/^import .*/gm, "")}})()`;
     return new Function(...Object.keys(names), body)(...Object.values(names));
   };
@@ -78,6 +88,35 @@ it("the check of the signal stops the work after a lost lock, and withLock resol
   expect(sendInvoice).not.toHaveBeenCalled();
   await run(lost.replace("signal.throwIfAborted();", ""), { renderInvoice, sendInvoice });
   expect(sendInvoice).toHaveBeenCalledOnce();
+});
+
+it("the example of long work keeps its lock while the server restarts", async () => {
+  const { server, zk, run } = await open();
+  const importCustomers = vi.fn(async ({ signal }: { signal: AbortSignal }) => {
+    await Promise.all([once(zk.events, "state"), server.restart()]);
+    const other = await new Locks(zk, "/locks/imports").get("customers").tryAcquire();
+    return { isAborted: signal.aborted, other };
+  });
+  await run(long, { importCustomers });
+  expect(importCustomers).toHaveResolvedWith({ isAborted: false, other: undefined });
+});
+
+it("three replicas that run the example of a cron job send one report for each tick", async () => {
+  const { server, zk, run } = await open();
+  const shutdown = new AbortController();
+  const sendReport = vi.fn();
+  const startMs = Date.now();
+  const replicas = [1, 2, 3].map(async () => {
+    await using own = await connect(server.connectString);
+    await run(cron.replace("0 8 * * *", "* * * * * *"), { zk: own, shutdown, sendReport });
+  });
+  await expect.poll(() => sendReport.mock.calls.length).toBeGreaterThanOrEqual(4);
+  shutdown.abort();
+  await Promise.all(replicas);
+  expect(sendReport.mock.calls.length).toBeLessThanOrEqual(Math.ceil((Date.now() - startMs) / 1000));
+  expect(sendReport).toHaveBeenCalledWith("sales", { signal: expect.any(AbortSignal) });
+  await run(cron, { shutdown, sendReport });
+  expect(await new JobQueue(zk, "/jobs/reports").schedules()).toMatchObject([{ name: "daily", cron: "0 8 * * *" }]);
 });
 
 it("the example of fencing sends growing tokens that fit into JSON", async () => {

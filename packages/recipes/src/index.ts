@@ -102,6 +102,7 @@ export {
   type Contender,
   type ContenderOptions,
   type DoubleFunction,
+  type KeyLock,
   type Lease,
   type LeaseFunction,
   type Lock,

@@ -48,6 +48,23 @@ const FILES = {
       .join("")}
     (lock: Mutex | WriteLock | Semaphore | MultiLock): Promise<boolean> =>
       lock.withLock(({ signal, workSignal }) => signal.aborted && workSignal.aborted);`,
+  // Overrides and test doubles of `Locks.get` that return a plain lock.
+  "keys.mts": `
+    import { type Lock, Locks } from "@rookery/recipes";
+    (plain: Lock, real: Locks) => {
+      class Logged extends Locks {
+        override get(key: string): Lock {
+          return key === "" ? plain : super.get(key);
+        }
+      }
+      const double: Pick<Locks, "get"> = { get: () => plain };
+      const mocked: ReturnType<Locks["get"]> = plain;
+      const asBefore: Lock = real.get("a");
+      const aborted: Promise<boolean> = real.get("a").withLock(({ workSignal }) => workSignal.aborted);
+      const ids: Promise<string[]> = real.get("a").contenders().then((all) => all.map(({ id }) => id));
+      // @ts-expect-error The lock keeps its type.
+      real.get("a").nothing;
+    };`,
   // A client is one type in both formats.
   "main.mts": `
     import { connect } from "@rookery/client";

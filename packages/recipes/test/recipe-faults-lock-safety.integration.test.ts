@@ -1,17 +1,18 @@
 /**
  * Locks on three servers under seeded faults. The callers pause between their calls, so that locks are often free and
  * often contended, and the servers keep deleting empty paths. With `FAULT_PAIRS` in the environment there are more
- * faults. `PROPERTY_SEED` chooses the seed.
+ * faults. `PROPERTY_SEED` chooses the seed. `lease-timeout.isolated.integration.test.ts` has the faults that need a
+ * virtual clock, such as a holder that is busy while the servers go on.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect, isCoordinationError } from "@rookery/client";
-import { startTestEnsemble, type TestEnsemble } from "@rookery/server/testing";
+import { startTestEnsemble, startTestGate, type TestEnsemble, type TestGate } from "@rookery/server/testing";
 import { Chance } from "@rookery/testkit/chance";
-import { expect, it } from "vitest";
-import { type Lease, type Lock, Locks, Mutex, ReadWriteLock } from "../src/index.ts";
+import { expect, it, onTestFinished } from "vitest";
+import { type Lease, type Lock, Locks, type LossPolicy, Mutex, ReadWriteLock } from "../src/index.ts";
 import { ifExists } from "../src/support/calls.ts";
 import { breakOneWay } from "./faults.ts";
-import { canRestart, OPCODE } from "./world.ts";
+import { canRestart, OPCODE, untilAborted } from "./world.ts";
 
 const SEED = Number(process.env.PROPERTY_SEED ?? 1);
 const FAULTS = process.env.FAULT_PAIRS === undefined ? 40 : 500;
@@ -19,23 +20,39 @@ const EXISTS = 3;
 const CREATE_CONTAINER = 19;
 const OPCODES = [CREATE_CONTAINER, OPCODE.create, EXISTS, OPCODE.getData, OPCODE.delete, OPCODE.multi];
 
-it.runIf(canRestart)(
-  "locks on three servers have no second holder and no late grant under faults, and keys leave no znode",
+/** Leases that survive a break are tested with sessions that really expire, which must be short. */
+const SESSION_MS = { connection: 40_000, timeout: 1500 };
+
+/** A client, with a gate of its own in front of each server. */
+interface Process {
+  readonly client: Client;
+  readonly gates: readonly TestGate[];
+  readonly lossPolicy: LossPolicy;
+}
+
+it.runIf(canRestart).each(["connection", "timeout"] as const)(
+  "locks on three servers have no second holder and no late grant under faults, and keys leave no znode (%s)",
   { timeout: 900_000 },
-  async () => {
+  async (lossPolicy) => {
     await using ensemble = await startTestEnsemble({ servers: 3, containerCheckIntervalMs: 200 });
-    const open = () => connect(ensemble.connectString, { sessionTimeoutMs: 40_000 });
-    const clients = await Promise.all([open(), open(), open(), open()]);
+    const open = async (): Promise<Process> => {
+      const gates = await Promise.all(ensemble.servers.map(({ port }) => startTestGate({ server: port })));
+      onTestFinished(async () => void (await Promise.all(gates.map((gate) => gate.stop()))));
+      const servers = gates.map(({ connectString }) => connectString);
+      return { client: await connect(servers, { sessionTimeoutMs: SESSION_MS[lossPolicy] }), gates, lossPolicy };
+    };
+    const processes = await Promise.all([open(), open(), open(), open()]);
+    const clients = processes.map(({ client }) => client);
     const resources = new Resources();
     let isOver = false;
-    const callers = [...clients, ...clients].map(async (client, at) => {
+    const callers = [...processes, ...processes].map(async (caller, at) => {
       const chance = Chance.stream(SEED, `caller ${at}`);
-      for (; !isOver; await sleep(chance.between(0, 20))) await call(client, chance, resources);
+      for (; !isOver; await sleep(chance.between(0, 20))) await call(caller, chance, resources);
     });
     const faults = async () => {
       const chance = Chance.stream(SEED, "faults");
       for (let count = 0; count < FAULTS && !isOver; count++) {
-        await inject(ensemble, chance.one(clients), chance);
+        await inject(ensemble, chance.one(processes), chance, resources);
         const before = resources.grants;
         await expect.poll(() => resources.grants, { interval: 10, timeout: 120_000 }).toBeGreaterThan(before + 10);
       }
@@ -44,7 +61,8 @@ it.runIf(canRestart)(
     };
     try {
       await Promise.all([faults(), ...callers]);
-      await expect.poll(async () => (await ifExists(clients[0].getChildren("/keys")))?.children ?? []).toEqual([]);
+      await using observer = await connect(ensemble.connectString);
+      await expect.poll(async () => (await ifExists(observer.getChildren("/keys")))?.children ?? []).toEqual([]);
     } finally {
       isOver = true;
       await Promise.all(clients.map((client) => client.close()));
@@ -52,13 +70,13 @@ it.runIf(canRestart)(
   },
 );
 
-async function call(client: Client, chance: Chance, resources: Resources): Promise<void> {
+async function call({ client, lossPolicy }: Process, chance: Chance, resources: Resources): Promise<void> {
   const shared = `${chance.below(3)}`;
   const lock = chance.one<Lock>([
-    new Mutex(client, `/shared/${shared}`),
-    new ReadWriteLock(client, `/shared/${shared}`).write,
-    new Locks(client, "/shared").get(shared),
-    new Locks(client, "/keys").get(`${chance.below(1e9)}`),
+    new Mutex(client, `/shared/${shared}`, { lossPolicy }),
+    new ReadWriteLock(client, `/shared/${shared}`, { lossPolicy }).write,
+    new Locks(client, "/shared", { lossPolicy }).get(shared),
+    new Locks(client, "/keys", { lossPolicy }).get(`${chance.below(1e9)}`),
   ]);
   const timeoutMs = chance.one([3, 30, 120_000]);
   const acquiring = lock[chance.one(["acquire", "acquire", "tryAcquire"] as const)]({ timeoutMs });
@@ -75,12 +93,23 @@ async function call(client: Client, chance: Chance, resources: Resources): Promi
   expect(isLate, `a late grant, with seed ${SEED}`).toBe(false);
   resources.onGrant(lock.path, lease);
   await sleep(chance.between(0, 5));
+  if (chance.below(20) === 0) {
+    blockEventLoop(chance.between(0, 30));
+  }
   await lease.release();
+}
+
+function blockEventLoop(ms: number): void {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 }
 
 class Resources {
   grants = 0;
   private readonly holders = new Map<string, Lease>();
+
+  holderOf(path: string): Lease | undefined {
+    return this.holders.get(path);
+  }
 
   onGrant(path: string, lease: Lease): void {
     const last = this.holders.get(path);
@@ -91,13 +120,35 @@ class Resources {
   }
 }
 
-async function inject(ensemble: TestEnsemble, client: Client, chance: Chance): Promise<void> {
+/** Takes a lock, and never releases it before another client has got it: a link fails until the session expires. */
+async function outlastSession({ client, gates, lossPolicy }: Process, chance: Chance, resources: Resources) {
+  const mutex = new Mutex(client, `/shared/${chance.below(3)}`, { lossPolicy });
+  const lease = await mutex.acquire();
+  resources.onGrant(mutex.path, lease);
+  const way = chance.one(["requests", "replies"] as const);
+  const isReset = chance.below(2) === 0;
+  for (const gate of gates) {
+    gate.pause(way);
+    if (isReset) {
+      await gate.dropConnections();
+    }
+  }
+  await untilAborted(lease.signal);
+  await expect.poll(() => resources.holderOf(mutex.path) === lease, { interval: 10, timeout: 120_000 }).toBe(false);
+  for (const gate of gates) {
+    gate.heal();
+  }
+  await lease.release();
+}
+
+async function inject(ensemble: TestEnsemble, victim: Process, chance: Chance, resources: Resources): Promise<void> {
+  const { client, lossPolicy } = victim;
   const { servers } = ensemble;
   const server = chance.one(servers);
-  const restart = async (victim: typeof server) => {
-    await victim.kill();
+  const restart = async (target: typeof server) => {
+    await target.kill();
     await sleep(chance.between(0, 100));
-    await victim.start();
+    await target.start();
   };
   // As with a real expiry, the client has lost its connection first.
   const expire = async () => {
@@ -117,6 +168,7 @@ async function inject(ensemble: TestEnsemble, client: Client, chance: Chance): P
     () => server.delayReplies(chance.below(5)),
     loseReply,
     loseReply,
-    expire,
+    // Nobody can notice in time that somebody else has ended the session, unless each break counts as a loss.
+    lossPolicy === "connection" ? expire : () => outlastSession(victim, chance, resources),
   ])();
 }

@@ -19,10 +19,37 @@ interface Limits {
   readonly requestBytesMax?: number;
 }
 
+/** The network between one client and the server. */
+export interface Link {
+  /** What is sent in this direction arrives after so long at the earliest, also on new connections. */
+  stall(way: Way, ms: number): void;
+  /** From now on, everything in this direction takes so much longer. */
+  delay(way: Way, ms: number): void;
+  /** Breaks the connection. The client notices that at once. */
+  reset(): void;
+  /**
+   * Keeps the client's event loop busy, unless it is already. Its input waits, and so do the timers of all clients. The
+   * server goes on, and the other clients get their input.
+   */
+  busy(ms: number): void;
+}
+
+export type Way = "requests" | "replies";
+
+interface LinkState {
+  /** A random time for one direction. */
+  latencyMs(): number;
+  readonly stalledUntilMs: Record<Way, number>;
+  readonly delayMs: Record<Way, number>;
+  busyUntilMs: number;
+  socket?: EventEmitter;
+}
+
 export interface VirtualWorld {
   readonly chance: Chance;
   /** A client whose round trips take this long on average. Each direction varies by `jitter`, a share of that. */
   client(roundTripMs: number, jitter?: number, options?: Limits): Promise<Client>;
+  linkOf(client: Client): Link;
   sleep(ms: number): Promise<void>;
   /** Moves the clients' clock on without running a timer, as synchronous work does. */
   block(ms: number): void;
@@ -48,17 +75,29 @@ export async function inVirtualTime<T>(
   };
   const network = Chance.stream(seed, "network");
   const random = Chance.stream(seed, "random");
-  const delays: (() => number)[] = [];
+  const links: LinkState[] = [];
+  const linksByClient = new Map<Client, LinkState>();
+  let busyUntilMs = 0;
+  const afterUnlessBusy = (ms: number, task: () => void) => {
+    let timer = after(ms, function due() {
+      if (clock.now < busyUntilMs) {
+        timer = after(Math.max(1, busyUntilMs - clock.now), due);
+      } else {
+        task();
+      }
+    });
+    return { stop: () => timer.stop() };
+  };
   let blockedMs = 0;
   let member: Member;
   const restore = replaceAll([
-    [globalThis, "setTimeout", (task: () => void, ms = 0) => timerOf(after(Math.max(1, ms), task))],
+    [globalThis, "setTimeout", (task: () => void, ms = 0) => timerOf(afterUnlessBusy(Math.max(1, ms), task))],
     [globalThis, "clearTimeout", (timer?: { stop?(): void }) => timer?.stop?.()],
     [performance, "now", () => clock.now + blockedMs],
     [Date, "now", runtime.wallMs],
     [Math, "random", () => random.fraction()],
     // A client's port is the number of its link.
-    [net, "connect", ({ port }: { port: number }) => dial(member, clock, port, delays[port - 1] as () => number)],
+    [net, "connect", ({ port }: { port: number }) => dial(member, clock, port, links[port - 1] as LinkState)],
   ]);
   onTestFinished(restore);
   const run = async () => {
@@ -67,8 +106,36 @@ export async function inVirtualTime<T>(
     return act({
       chance: Chance.stream(seed, "load"),
       client(roundTripMs, jitter = 0.2, limits) {
-        const port = delays.push(() => (roundTripMs / 2) * network.between(1 - jitter, 1 + jitter));
-        return connect(`127.0.0.1:${port}`, limits);
+        const link: LinkState = {
+          latencyMs: () => (roundTripMs / 2) * network.between(1 - jitter, 1 + jitter),
+          stalledUntilMs: { requests: 0, replies: 0 },
+          delayMs: { requests: 0, replies: 0 },
+          busyUntilMs: 0,
+        };
+        return connect(`127.0.0.1:${links.push(link)}`, limits).then((client) => {
+          linksByClient.set(client, link);
+          return client;
+        });
+      },
+      linkOf(client) {
+        const link = linksByClient.get(client) as LinkState;
+        return {
+          stall(way, ms) {
+            link.stalledUntilMs[way] = clock.now + ms;
+          },
+          delay(way, ms) {
+            link.delayMs[way] = ms;
+          },
+          reset() {
+            link.socket?.emit("close");
+          },
+          busy(ms) {
+            if (clock.now > busyUntilMs) {
+              busyUntilMs = clock.now + ms;
+              link.busyUntilMs = busyUntilMs;
+            }
+          },
+        };
       },
       sleep: (ms) => new Promise((resolve) => clock.after(ms, resolve)),
       block(ms) {
@@ -107,15 +174,21 @@ function replaceAll(replacements: readonly (readonly [object, string, unknown])[
 }
 
 /** The client's socket of a connection to `member`. Each direction keeps its order. */
-function dial(member: Member, clock: Clock, port: number, delayMs: () => number): EventEmitter {
-  const direction = () => {
+function dial(member: Member, clock: Clock, port: number, link: LinkState): EventEmitter {
+  const direction = (way: Way) => {
     let lastMs = 0;
     return (arrive: () => void) => {
-      lastMs = Math.max(lastMs, clock.now + delayMs());
-      clock.at(lastMs, arrive);
+      lastMs = Math.max(lastMs, clock.now + link.latencyMs() + link.delayMs[way], link.stalledUntilMs[way]);
+      clock.at(lastMs, () => {
+        if (way === "replies" && clock.now < link.busyUntilMs) {
+          clock.at(link.busyUntilMs, arrive);
+        } else {
+          arrive();
+        }
+      });
     };
   };
-  const [toServer, toClient] = [direction(), direction()];
+  const [toServer, toClient] = [direction("requests"), direction("replies")];
   let unread = Buffer.alloc(0);
   let isReading = true;
   const pump = () => {
@@ -161,6 +234,7 @@ function dial(member: Member, clock: Clock, port: number, delayMs: () => number)
     ref() {},
     unref() {},
   });
+  link.socket = socket;
   toClient(() => socket.emit("connect"));
   return socket;
 }

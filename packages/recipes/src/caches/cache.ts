@@ -12,7 +12,6 @@ import type { EventEmitter } from "node:events";
 import {
   type Client,
   CoordinationError,
-  checkedEmitter,
   type GapEvent,
   isCoordinationError,
   type OptionRules,
@@ -22,6 +21,7 @@ import {
   type Watch,
   type WatchEvent,
 } from "@rookery/client";
+import { detached } from "../support/async-context.ts";
 import { awaitCleanUp } from "../support/await-clean-up.ts";
 import { pause } from "../support/bell.ts";
 import { expectedCodes, hasEnded, isInterruption, retryTransient } from "../support/calls.ts";
@@ -29,6 +29,7 @@ import { POSITIVE_INTEGER, syncResult } from "../support/checks.ts";
 import { pagedChildren } from "../support/children.ts";
 import { Deferred } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
+import { backgroundEmitter } from "../support/listeners.ts";
 import { notify, reportProblem } from "../support/notify.ts";
 import { backoffMs, Recovery } from "../support/recovery.ts";
 import { about, type WaitOptions, within } from "../support/waiting.ts";
@@ -153,7 +154,10 @@ export const CACHE_RULES: OptionRules<CacheOptions> = {
 /** What the caches have in common. */
 export abstract class Cache implements AsyncDisposable {
   readonly path: string;
-  readonly events: EventEmitter<CacheEvents> = checkedEmitter<CacheEvents>("A cache", { change: true, problem: true });
+  readonly events: EventEmitter<CacheEvents> = backgroundEmitter<CacheEvents>("A cache", {
+    change: true,
+    problem: true,
+  });
   private readonly client: Client;
   private readonly scope: Scope;
   private readonly withData: boolean;
@@ -206,7 +210,7 @@ export abstract class Cache implements AsyncDisposable {
     this.readsMax = readsMax;
     this.events.setMaxListeners(0);
     client.events.on("state", this.onState);
-    this.watch = this.open();
+    this.watch = detached(() => this.open());
   }
 
   get state(): CacheState {
@@ -363,7 +367,8 @@ export abstract class Cache implements AsyncDisposable {
     // Let the constructor end first, and let its caller add listeners.
     await undefined;
     const { client, path, scope, closing } = this;
-    const set = () => client.watch(path, { recursive: scope.depthMax > 0, onEvent: (event) => this.onEvent(event) });
+    const onEvent = (event: WatchEvent) => detached(() => this.onEvent(event));
+    const set = () => client.watch(path, { recursive: scope.depthMax > 0, onEvent });
     try {
       const watch = await new Recovery(client, this.reportProblem).run(closing.signal, set);
       // If the cache was closed while the watch was being set, `close` waits for the watch and ends it.

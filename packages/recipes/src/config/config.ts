@@ -5,7 +5,6 @@ import {
   type Client,
   CoordinationError,
   checkArgument,
-  checkedEmitter,
   checkOptions,
   isCoordinationError,
   type OptionRules,
@@ -17,11 +16,13 @@ import {
   type Zxid,
 } from "@rookery/client";
 import type { CacheState } from "../caches/cache.ts";
+import { detached } from "../support/async-context.ts";
 import { awaitCleanUp } from "../support/await-clean-up.ts";
 import { isInterruption } from "../support/calls.ts";
 import { checkRecipe, NAME, syncResult, WITHOUT_ACL, withMethods } from "../support/checks.ts";
 import { Deferred, RetryableDeferred } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
+import { backgroundEmitter } from "../support/listeners.ts";
 import { notify, reportProblem } from "../support/notify.ts";
 import type { AnyTransaction } from "../support/once.ts";
 import { backoffMs, Recovery } from "../support/recovery.ts";
@@ -128,7 +129,7 @@ const SET_ALL_RULES: OptionRules<SetAllOptions<ConfigSchema>> = { ...WAIT_RULES,
  */
 export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
   readonly path: string;
-  readonly events: EventEmitter<ConfigEvents<Schema>> = checkedEmitter<ConfigEvents<Schema>>("A Config", {
+  readonly events: EventEmitter<ConfigEvents<Schema>> = backgroundEmitter<ConfigEvents<Schema>>("A Config", {
     change: true,
     problem: true,
   });
@@ -179,7 +180,7 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
     this.events.setMaxListeners(0);
     client.events.on("state", this.onState);
     this.recovery = new Recovery(client, (error) => this.onRefusal(error));
-    this.watch = this.open();
+    this.watch = detached(() => this.open());
   }
 
   /** The same states as those of a cache. */
@@ -469,7 +470,7 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
 
   private scheduleRead(): void {
     this.again = true;
-    if (!this.running) void this.run();
+    if (!this.running) void detached(() => this.run());
   }
 
   private async run(): Promise<void> {

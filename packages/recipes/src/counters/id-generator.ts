@@ -1,6 +1,7 @@
 /** Generates unique ids. */
 
 import { type Client, isCoordinationError, type OptionRules } from "@rookery/client";
+import { detached } from "../support/async-context.ts";
 import { checkRecipe, OWN_PATH, POSITIVE_INTEGER, WITHOUT_CODEC } from "../support/checks.ts";
 import { warn } from "../support/notify.ts";
 import { Recovery } from "../support/recovery.ts";
@@ -54,7 +55,7 @@ export class IdGenerator {
    * need the block.
    */
   private reserve(): Promise<void> {
-    this.reserving ??= this.reserveBlock().finally(() => {
+    this.reserving ??= detached(() => this.reserveBlock()).finally(() => {
       this.reserving = undefined;
     });
     return this.reserving;

@@ -4,7 +4,6 @@ import type { EventEmitter } from "node:events";
 import {
   type Acl,
   type Client,
-  checkedEmitter,
   checkOptions,
   type OptionRules,
   rules,
@@ -12,10 +11,12 @@ import {
   type WatchEvent,
   type Zxid,
 } from "@rookery/client";
+import { detached } from "../support/async-context.ts";
 import { Bell } from "../support/bell.ts";
 import { createIfMissing, expectedCodes, ifExists, retryTransient, unwatch } from "../support/calls.ts";
 import { badArgument, CODEC, checkRecipe, OWN_PATH, SIGNAL_RULES, WITHOUT_CODEC } from "../support/checks.ts";
 import { type Codec, encodeWith, int32Codec } from "../support/codec.ts";
+import { backgroundEmitter } from "../support/listeners.ts";
 import { problemsTo } from "../support/notify.ts";
 import { noteWrite } from "../support/progress.ts";
 import { type ProblemEvents, Recovery } from "../support/recovery.ts";
@@ -55,7 +56,7 @@ const SHARED_RULES: OptionRules<SharedValueOptions<unknown>> = { ...COUNT_RULES,
 export class SharedValue<T> implements AsyncDisposable {
   readonly client: Client;
   readonly path: string;
-  readonly events: EventEmitter<ProblemEvents> = checkedEmitter<ProblemEvents>("A SharedValue", { problem: true });
+  readonly events: EventEmitter<ProblemEvents> = backgroundEmitter<ProblemEvents>("A SharedValue", { problem: true });
   private readonly report: (error: Error) => void;
   private readonly options: SharedValueOptions<T>;
   private readonly stored: AtomicValue<T>;
@@ -99,7 +100,7 @@ export class SharedValue<T> implements AsyncDisposable {
       unwatch(this.client, this.path, this.onEvent);
       throw error;
     }
-    this.following = this.follow(recovery);
+    this.following = detached(() => this.follow(recovery));
     return this;
   }
 

@@ -8,7 +8,6 @@ import {
   type Client,
   CoordinationError,
   checkArgument,
-  checkedEmitter,
   checkOptions,
   isCoordinationError,
   type OptionRules,
@@ -17,6 +16,7 @@ import {
 import type { CachedNode, CacheState } from "../caches/cache.ts";
 import { ChildrenCache } from "../caches/caches.ts";
 import { PersistentNode } from "../nodes/persistent-node.ts";
+import { detached } from "../support/async-context.ts";
 import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
 import { ifExists, limitsOf } from "../support/calls.ts";
 import {
@@ -33,6 +33,7 @@ import { encodeWith } from "../support/codec.ts";
 import { messageOf } from "../support/describe-error.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { Leftovers } from "../support/leftovers.ts";
+import { backgroundEmitter } from "../support/listeners.ts";
 import { notify, reportProblem } from "../support/notify.ts";
 import { withBackgroundWrite } from "../support/progress.ts";
 import { checkWait, limit, type WaitOptions, within } from "../support/waiting.ts";
@@ -95,7 +96,7 @@ const DOWN_RULES: OptionRules<DownPolicy> = { errors: rules.any, downMs: rules.a
  */
 export class ServiceDiscovery<Payload = unknown> implements AsyncDisposable {
   readonly path: string;
-  readonly events: EventEmitter<DiscoveryEvents> = checkedEmitter<DiscoveryEvents>("A ServiceDiscovery", {
+  readonly events: EventEmitter<DiscoveryEvents> = backgroundEmitter<DiscoveryEvents>("A ServiceDiscovery", {
     problem: true,
   });
   private readonly client: Client;
@@ -299,7 +300,7 @@ export interface ServiceCacheEvents<Payload> {
 
 /** The instances of one service. While there is no connection, they are those that were seen last. */
 export class ServiceCache<Payload = unknown> implements AsyncDisposable {
-  readonly events: EventEmitter<ServiceCacheEvents<Payload>> = checkedEmitter<ServiceCacheEvents<Payload>>(
+  readonly events: EventEmitter<ServiceCacheEvents<Payload>> = backgroundEmitter<ServiceCacheEvents<Payload>>(
     "A ServiceCache",
     { change: true, problem: true },
   );
@@ -321,7 +322,7 @@ export class ServiceCache<Payload = unknown> implements AsyncDisposable {
       if (change.type === "resynchronized") this.notify({ type: "resynchronized" });
       else if (change.type !== "initialized") this.put(change.path, change.node);
     });
-    void this.feed.endWith(this.cache.changes({ bufferMax: 1 }));
+    void detached(() => this.feed.endWith(this.cache.changes({ bufferMax: 1 })));
   }
 
   get state(): CacheState {

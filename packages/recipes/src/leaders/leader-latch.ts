@@ -1,7 +1,8 @@
 /** Leadership that is held until the latch is closed. */
 
 import type { EventEmitter } from "node:events";
-import { type Client, CoordinationError, checkedEmitter, checkOptions, type OptionRules, rules } from "@rookery/client";
+import { type Client, CoordinationError, checkOptions, type OptionRules, rules } from "@rookery/client";
+import { detached } from "../support/async-context.ts";
 import { awaitCleanUp } from "../support/await-clean-up.ts";
 import { badArgument, checkRecipe, SIGNAL_RULES } from "../support/checks.ts";
 import {
@@ -16,7 +17,8 @@ import { checkDeadline } from "../support/deadline.ts";
 import { Hold } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
 import type { Leftovers } from "../support/leftovers.ts";
-import { problemsTo, throwLater, warn } from "../support/notify.ts";
+import { backgroundEmitter } from "../support/listeners.ts";
+import { notify, problemsTo, warn } from "../support/notify.ts";
 import { type ProblemEvents, Recovery, retryingLeftovers } from "../support/recovery.ts";
 import { type Queue, Ticket } from "../support/ticket.ts";
 import { aborted, about, checkWait, follow, limit, WAIT_RULES, type WaitOptions, within } from "../support/waiting.ts";
@@ -61,7 +63,8 @@ const LATCH_RULES: OptionRules<LeaderLatchOptions> = { ...CONTENDER_RULES, close
  *
  * - **Fair.** Participants lead in the order in which they started. The end of a leadership wakes one participant.
  * - **A connection breaks:** with `lossPolicy: "connection"`, leadership ends here at once. If the session outlives the
- *   break, leadership begins again with the same token, since nobody else led meanwhile.
+ *   break, leadership begins again with the same token, since nobody else led meanwhile. With `"timeout"`, leadership
+ *   goes on while the client reconnects, and ends only if that takes too long: see {@link LossPolicy}.
  * - **The session expires:** leadership ends, and the latch queues again at the end.
  * - **A server refuses a request**, as with a full disk: the latch reports a `problem`, and queues again after a
  *   backoff.
@@ -73,7 +76,7 @@ const LATCH_RULES: OptionRules<LeaderLatchOptions> = { ...CONTENDER_RULES, close
 export class LeaderLatch implements AsyncDisposable {
   readonly path: string;
   readonly id: string;
-  readonly events: EventEmitter<LeaderLatchEvents> = checkedEmitter<LeaderLatchEvents>("A LeaderLatch", {
+  readonly events: EventEmitter<LeaderLatchEvents> = backgroundEmitter<LeaderLatchEvents>("A LeaderLatch", {
     elected: true,
     deposed: true,
     failed: true,
@@ -256,7 +259,8 @@ export class LeaderLatch implements AsyncDisposable {
       this.fail(error);
       throw error;
     }
-    this.running = this.run(this.currentTicket).catch((error) => this.fail(error));
+    const first = this.currentTicket;
+    this.running = detached(() => this.run(first).catch((error) => this.fail(error)));
   }
 
   private async run(first: Ticket): Promise<void> {
@@ -290,13 +294,13 @@ export class LeaderLatch implements AsyncDisposable {
     this.hold = hold;
     hold.signal.addEventListener("abort", () => this.onDeposed(hold.signal.reason), { once: true });
     this.changed();
-    this.notify(() => this.events.emit("elected", hold));
+    notify(this.events, "elected", hold);
   }
 
   private onDeposed(reason: CoordinationError): void {
     this.hold = undefined;
     this.changed();
-    if (!this.isSilent) this.notify(() => this.events.emit("deposed", reason));
+    if (!this.isSilent) notify(this.events, "deposed", reason);
   }
 
   private fail(error: unknown): void {
@@ -308,16 +312,7 @@ export class LeaderLatch implements AsyncDisposable {
     // The caller of `start` is notified in any case.
     if (this.events.listenerCount("failed") === 0 && this.running !== undefined)
       warn(`the latch ${this.path} has left the election`, error);
-    this.notify(() => this.events.emit("failed", error));
-  }
-
-  /** An error in a listener must not disturb the election. */
-  private notify(emit: () => void): void {
-    try {
-      emit();
-    } catch (error) {
-      throwLater(error);
-    }
+    notify(this.events, "failed", error);
   }
 
   private changed(): void {

@@ -4,6 +4,7 @@ export type { Contender } from "../support/contenders.ts";
 export type { LockLease } from "../support/hold.ts";
 export type { Lease, LossPolicy, Work } from "../support/lease.ts";
 export type { WaitOptions } from "../support/waiting.ts";
+export type { KeyLock } from "./key-lock.ts";
 export { Locks } from "./locks.ts";
 export { type MultiLease, MultiLock } from "./multi-lock.ts";
 export { Mutex, type MutexOptions } from "./mutex.ts";

@@ -1,14 +1,15 @@
 /**
  * The lock of one key of `Locks`. The calls that use a key at the same time share a mutex, so that they can re-enter.
  */
-import { type Client, isCoordinationError, onAbort } from "@rookery/client";
-import type { LockLease } from "../support/hold.ts";
-import type { Work } from "../support/lease.ts";
+import { type Client, checkArgument, isCoordinationError, onAbort, rules } from "@rookery/client";
+import { type Contender, contenders } from "../support/contenders.ts";
+import { Hold, type LockLease } from "../support/hold.ts";
+import type { Lease, Work } from "../support/lease.ts";
 import type { Ticket } from "../support/ticket.ts";
-import { checkWait, type WaitOptions } from "../support/waiting.ts";
+import { about, checkWait, limit, type WaitOptions } from "../support/waiting.ts";
 import { KeptKeys } from "./kept-keys.ts";
-import type { MutexOptions } from "./mutex.ts";
-import { endHolder, runAsHolder } from "./nesting.ts";
+import type { Mutex, MutexOptions } from "./mutex.ts";
+import { endHolder, runAsHolder, warnOfAcquired } from "./nesting.ts";
 import { partsOf } from "./parts.ts";
 import { holdOf, type Lock, QueueLock } from "./queue-lock.ts";
 import { Chains, type Run } from "./reentry.ts";
@@ -24,11 +25,16 @@ export interface Key {
 /** The mutexes in use in each session, by scope and path. */
 const mutexes = new WeakMap<Client["events"], Map<string, KeyMutex>>();
 
+/** The lock of one key of {@link Locks}. Its methods are those of a {@link Mutex}. */
+export interface KeyLock extends Lock, Pick<Mutex, "withLock" | "contenders"> {}
+
 export async function withKey<T>(
   key: Key,
   act: (lease: LockLease & Work) => T | Promise<T>,
   options: WaitOptions,
 ): Promise<T> {
+  checkArgument("The function of withLock", act, rules.function);
+  checkWait("withLock", options);
   const { mutex, end } = use(key, options?.signal);
   const work: typeof act = key.options.reentrant ? act : (lease) => asHolder(key, lease, () => act(lease));
   try {
@@ -38,14 +44,29 @@ export async function withKey<T>(
   }
 }
 
-export class KeyLock implements Lock {
+export class LockOfKey implements KeyLock {
   readonly path: string;
   private readonly key: Key;
 
   constructor(key: Key) {
     this.path = key.path;
     this.key = key;
-    partsOf.set(this, { holders: key, reentry: { enter: (lease) => enter(key, lease) } });
+    partsOf.set(this, {
+      holders: key,
+      reentry: { enter: (lease) => enter(key, lease) },
+      onTaken: (lease) => mutexOf(key)?.acquired.delete(lease),
+    });
+  }
+
+  withLock<T>(act: (lease: LockLease & Work) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
+    return withKey(this.key, act, options);
+  }
+
+  contenders(options: WaitOptions = {}): Promise<readonly Contender[]> {
+    const { client, path } = this.key;
+    return limit(about(client, "reading the contenders of", path), options, (signal) =>
+      contenders(client, path, signal),
+    );
   }
 
   acquire(options: WaitOptions = {}): Promise<LockLease> {
@@ -62,6 +83,10 @@ export class KeyLock implements Lock {
     let lease: LockLease | undefined;
     try {
       lease = await mutex[method](options);
+      // Any other lease belongs to a function of `withLock` that has re-entered.
+      if (lease instanceof Hold && this.key.options.reentrant) {
+        mutex.onAcquired(lease);
+      }
       return lease;
     } finally {
       if (lease === undefined || lease.signal.aborted) end();
@@ -73,10 +98,31 @@ export class KeyLock implements Lock {
 /** A mutex whose path is always created with the mark of `Locks`. */
 class KeyMutex extends QueueLock {
   users = 0;
+  /** The lease of a re-entrant key that the program has taken without `withLock`, while it is held. */
+  readonly acquired = new Set<Lease>();
 
   constructor({ client, path, options }: Key, kept: KeptKeys) {
     const reentry = options.reentrant ? new Chains(client, path, "mutex", options).any() : undefined;
     super(client, path, "lock-", options, reentry, () => kept.create(client, path, options.acl));
+  }
+
+  onAcquired(lease: Lease): void {
+    if (!lease.signal.aborted) {
+      this.acquired.add(lease);
+      onAbort(lease.signal, () => this.acquired.delete(lease));
+    }
+  }
+
+  /**
+   * The code that holds a lease of `acquire` has no async context of its own, so its calls look like those of any other
+   * caller. They must wait, and can only be warned.
+   */
+  override acquire(options?: WaitOptions): Promise<LockLease> {
+    // mutation: acquired-key-warns
+    if (this.acquired.size > 0) {
+      warnOfAcquired(this.path);
+    }
+    return super.acquire(options);
   }
 
   protected leaseOf(ticket: Ticket): LockLease | undefined {
@@ -104,9 +150,13 @@ function use(key: Key, signal: AbortSignal | undefined): { readonly mutex: KeyMu
   return { mutex, end };
 }
 
+function mutexOf({ client, scope, path }: Key): KeyMutex | undefined {
+  return mutexes.get(client.events)?.get(`${scope}${path}`);
+}
+
 /** Makes the function of a MultiLock a holder of the key, like that of `withKey`. */
 function enter(key: Key, lease: LockLease): { readonly lease: LockLease; readonly run: Run } {
-  const mutex = mutexes.get(key.client.events)?.get(`${key.scope}${key.path}`);
+  const mutex = mutexOf(key);
   const entered = mutex && partsOf.get(mutex)?.reentry?.enter(lease, true);
   if (entered === undefined) return { lease, run: (act) => asHolder(key, lease, act) };
   const run: Run = async (act) => {

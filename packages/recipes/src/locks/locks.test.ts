@@ -121,6 +121,23 @@ it("the lock of a key is tried without waiting, and excludes withLock", async ()
   expect(() => ours.get(7 as never)).toThrow("The key of get");
 });
 
+it("the lock of a key has withLock, which re-enters, and lists its contenders", async () => {
+  const { world, zk } = await open();
+  const locks = new Locks(zk, "/l", { id: "me", reentrant: true });
+  const lock = locks.get("a/b");
+  expect(await lock.contenders()).toEqual([]);
+  expect(await zk.exists("/l")).toBeUndefined();
+  const result = await lock.withLock(async ({ path, token, workSignal }) => {
+    expect(await lock.contenders()).toEqual([{ path, token, id: "me", session: zk.sessionId }]);
+    expect(await locks.withLock("a/b", () => locks.get("a/b").withLock((inner) => inner.path))).toBe(path);
+    return workSignal.aborted;
+  });
+  expect(result).toBe(false);
+  await expect(lock.withLock(7 as never)).rejects.toThrow("The function of withLock");
+  await expect(lock.withLock(() => {}, { timeout: 1 } as never)).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
+  await world.expectNothingLeft("/l");
+});
+
 it.each([false, true])("MultiLocks of two keys in opposite orders take turns (reentrant: %s)", async (reentrant) => {
   const { world } = await open();
   let holders = 0;

@@ -6,8 +6,8 @@ import { contenderOptions } from "../support/contender-options.ts";
 import type { LockLease } from "../support/hold.ts";
 import type { Work } from "../support/lease.ts";
 import { childPath } from "../support/ticket-names.ts";
-import { checkWait, type WaitOptions } from "../support/waiting.ts";
-import { KeyLock, withKey } from "./key-lock.ts";
+import type { WaitOptions } from "../support/waiting.ts";
+import { type KeyLock, LockOfKey, withKey } from "./key-lock.ts";
 import { MUTEX_RULES, type MutexOptions } from "./mutex.ts";
 import type { Lock } from "./queue-lock.ts";
 
@@ -58,24 +58,29 @@ export class Locks {
     options: WaitOptions = {},
   ): Promise<T> {
     checkArgument("The key of withLock", key, rules.string);
-    checkArgument("The function of withLock", act, rules.function);
-    checkWait("withLock", options);
     const path = childPath(this.path, pathSegment(key));
     return withKey({ client: this.client, path, options: this.options, scope: this.scope }, act, options);
   }
 
   /**
-   * The lock of `key`, for `acquire`, `tryAcquire` or a {@link MultiLock}. It is the lock that `withLock` takes. The
-   * object holds nothing while it has no holder and no waiter, so keep it or drop it as you like.
+   * The lock of `key`, with `withLock`, `acquire`, `tryAcquire` and `contenders`, or for a {@link MultiLock}. It is the
+   * lock that `withLock` takes. The object holds nothing while it has no holder and no waiter, so keep it or drop it as
+   * you like.
+   *
+   * A lease of `acquire` or `tryAcquire` cannot be re-entered. With `reentrant: true`, a call of this client that waits
+   * for one gives the warning `ROOKERY_NESTED_LOCK`.
    *
    * ```ts
    * await using lease = await orders.get(order.id).tryAcquire();
    * if (lease !== undefined) await ship(order, lease);
    * ```
    */
-  get(key: string): Lock {
+  get<L extends KeyLock = KeyLock>(key: string): L;
+  /** For overrides and test doubles that return a plain lock. The type parameter above lets them compile. */
+  get(key: string): Lock;
+  get(key: string): KeyLock {
     checkArgument("The key of get", key, rules.string);
     const path = childPath(this.path, pathSegment(key));
-    return new KeyLock({ client: this.client, path, options: this.options, scope: this.scope });
+    return new LockOfKey({ client: this.client, path, options: this.options, scope: this.scope });
   }
 }

@@ -141,6 +141,7 @@ export class MultiLock implements Lock {
           const lease = await acquire(lock, attempt.signal);
           if (lease === undefined) return undefined;
           held.set(lock, lease);
+          partsOf.get(lock)?.onTaken?.(lease);
           unfollow.push(follow(attempt, [lease.signal]));
         }
         if (!attempt.signal.aborted) {

@@ -37,7 +37,8 @@ export const MUTEX_RULES: OptionRules<MutexOptions> = { ...CONTENDER_RULES, reen
  *   {@link WaitOptions.timeoutMs}. Clients that call it only once need jitter in their timeouts.
  * - **Tries.** Of several tries for a free lock one wins, not always the first.
  * - **A connection breaks** while the lock is held: `lease.signal` is aborted, since the servers may give the lock to
- *   another client when the session's time is over (see {@link LossPolicy}). A waiter keeps its place.
+ *   another client when the session's time is over. With `lossPolicy: "timeout"`, the lock survives a reconnect (see
+ *   {@link LossPolicy}). A waiter keeps its place.
  * - **The session expires** while the lock is held: `lease.signal` is aborted. A waiter takes another place, at the
  *   end.
  * - **Pauses.** A holder that was paused may wake too late and act once more. No lock across processes can prevent

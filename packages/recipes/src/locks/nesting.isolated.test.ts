@@ -54,6 +54,41 @@ it.each([
   await ended;
 });
 
+// kills mutation: acquired-key-warns
+it.each(["acquire", "tryAcquire"] as const)(
+  "a call behind a re-entrant key of %s waits, and gets a warning",
+  async (method) => {
+    const { Locks, warnings, world, zk } = await open();
+    const locks = new Locks(zk, "/l", reentrant);
+    const lease = await locks.get("a")[method]();
+    const waiting = locks.withLock("a", () => lease?.signal.aborted);
+    await expect.poll(() => world.children("/l/a")).toHaveLength(2);
+    expect(warnings).toEqual([[expect.stringMatching(/^\/l\/a: .*acquire.*with withLock/), NESTED]]);
+    await lease?.release();
+    expect(await waiting).toBe(true);
+  },
+);
+
+it("a try, a released lease, a MultiLock and a key that is not re-entrant give no warning of acquire", async () => {
+  const { Locks, MultiLock, warnings, zk } = await open();
+  const locks = new Locks(zk, "/l", reentrant);
+  const lease = await locks.get("a").acquire();
+  await locks.get("a").tryAcquire();
+  await lease.release();
+  await new MultiLock([locks.get("a")]).withLock(() => locks.withLock("a", noop));
+  await locks.withLock("a", async () => {
+    await using _ = await locks.get("a").acquire();
+    await locks
+      .get("a")
+      .acquire()
+      .then((inner) => inner.release());
+  });
+  const plain = new Locks(zk, "/l");
+  const held = await plain.get("a").acquire();
+  await Promise.all([plain.withLock("a", noop), held.release()]);
+  expect(warnings).toEqual([]);
+});
+
 it("calls that re-enter one object, need not wait or have outlived their holder get no warning", async () => {
   const { Mutex, holds, warnings, world, zk } = await open();
   await holds.key(() => throughCallback(() => holds.key(noop)));

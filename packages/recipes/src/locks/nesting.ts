@@ -49,6 +49,11 @@ export function runAsHolder<T>(holder: Holder, act: () => T): T {
   return storage.run([...around, slot], act);
 }
 
+/** Calls `act` in the present async context, except that it descends from no holder. */
+export function outsideHolders<T>(act: () => T): T {
+  return storage.getStore() === undefined ? act() : storage.run([], act);
+}
+
 /** Must be called when the holder's lease is released. */
 export function endHolder(holder: Holder): void {
   const slot = slots.get(holder);
@@ -73,6 +78,21 @@ export function warningIfNested(client: Client, path: string): (() => Promise<bo
 }
 
 function warnOfNesting(path: string): void {
+  warnOfWait(
+    path,
+    `a call waits for a lock that its own caller holds. If the caller awaits it, that is a deadlock. ${REMEDY}`,
+  );
+}
+
+/** Reports that a call waits for a re-entrant key that its own client has taken with `acquire` or `tryAcquire`. */
+export function warnOfAcquired(path: string): void {
+  warnOfWait(
+    path,
+    "a call waits for a key that this client has taken with acquire or tryAcquire. If the holder awaits it, that is a deadlock. Only the function of withLock can re-enter, so take the key with withLock.",
+  );
+}
+
+function warnOfWait(path: string, text: string): void {
   const nowMs = performance.now();
   if (nowMs >= periodEndMs) {
     warnedPaths.clear();
@@ -80,8 +100,7 @@ function warnOfNesting(path: string): void {
   }
   if (warnedPaths.has(path) || warnedPaths.size >= WARNINGS_MAX) return;
   warnedPaths.add(path);
-  const text = `${path}: a call waits for a lock that its own caller holds. If the caller awaits it, that is a deadlock.`;
-  process.emitWarning(`${text} ${REMEDY}`, { type: "CoordinationWarning", code: "ROOKERY_NESTED_LOCK" });
+  process.emitWarning(`${path}: ${text}`, { type: "CoordinationWarning", code: "ROOKERY_NESTED_LOCK" });
 }
 
 /** Reports that a call has entered because the stack trace shows that the holder awaits it. */

@@ -204,13 +204,15 @@ export class Chains {
   }
 
   /** @throws CoordinationError `CONNECTION_LOSS` if this object's loss policy allows no lease now. */
-  private guestOf({ shared }: Held, endTurn: () => void): Guest {
+  private guestOf({ shared, chains }: Held, endTurn: () => void): Guest {
     const { client } = this;
     const path = childPath(this.path, shared.lease.path.slice(shared.lease.path.lastIndexOf("/") + 1));
     const lost = new AbortController();
-    // The chain may have a laxer policy than its guest.
+    // The chain may have a laxer policy than its guest. Nothing confirms the session then, so a break ends the guest.
+    const survivesBreak =
+      this.lossPolicy === "session" || (this.lossPolicy === "timeout" && chains.lossPolicy === "timeout");
     const onState = (state: SessionState) => {
-      if (state === "connected" || this.lossPolicy === "session") return;
+      if (state === "connected" || survivesBreak) return;
       const text = `${path}: the connection broke, the session may end`;
       lost.abort(new CoordinationError("CONNECTION_LOSS", text, { path }));
     };

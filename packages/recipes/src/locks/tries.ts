@@ -6,6 +6,7 @@
  * one loop that reads how many leases are free. It polls, because a watch would list all leases at every change.
  */
 import type { Client } from "@rookery/client";
+import { detached } from "../support/async-context.ts";
 import { Bell } from "../support/bell.ts";
 
 export interface Capacity {
@@ -61,7 +62,7 @@ export function superviseTry(
     loop.ended.abort();
   };
   if (running === undefined)
-    poll(loop, read).catch((error) => {
+    detached(() => poll(loop, read)).catch((error) => {
       end();
       for (const each of loop.tries.keys()) each.giveUp(error);
     });

@@ -8,6 +8,7 @@ import {
   TransactionError,
   type Zxid,
 } from "@rookery/client";
+import { captureContext, detached, type InContext } from "../support/async-context.ts";
 import { expectedCodes, hasEnded, ifExists, isInterruption } from "../support/calls.ts";
 import { messageOf } from "../support/describe-error.ts";
 import { LogFencedError } from "./errors.ts";
@@ -63,6 +64,7 @@ export class Appender {
     return new Promise((resolve, reject) => {
       const pending: Pending = {
         ...append,
+        inContext: captureContext(),
         group: undefined,
         resolve: (position) => {
           offAbort(signal, abort);
@@ -76,7 +78,7 @@ export class Appender {
       const abort = () => this.giveUp(pending, signal.reason);
       onAbort(signal, abort);
       this.queue.push(pending);
-      if (!this.running) void this.run();
+      if (!this.running) void detached(() => this.run());
     });
   }
 
@@ -99,7 +101,9 @@ export class Appender {
     // Yield once, so that appends which the caller makes synchronously go in one request.
     await undefined;
     try {
-      while (this.queue.length > 0) await this.appendGroup(this.takeGroup());
+      for (let first = this.queue[0]; first !== undefined; first = this.queue[0]) {
+        await first.inContext(() => this.appendGroup(this.takeGroup()));
+      }
     } finally {
       this.running = false;
     }
@@ -274,6 +278,8 @@ export interface Append {
 }
 
 interface Pending extends Append {
+  /** The caller's async context. A group is sent in that of its first append. */
+  readonly inContext: InContext;
   /** Set once the append is under way. */
   group: Group | undefined;
   resolve(position: number): void;

@@ -1,6 +1,8 @@
 import type { Client } from "@rookery/client";
+import { detached, type InContext } from "../support/async-context.ts";
 import { expectedCodes, ifExists, retryTransient } from "../support/calls.ts";
 import { badArgument } from "../support/checks.ts";
+import { captureForCallback } from "../support/listeners.ts";
 import { throwLater, warn } from "../support/notify.ts";
 import { noteWrite } from "../support/progress.ts";
 import { deleteQuietly } from "../support/protected-create.ts";
@@ -16,6 +18,8 @@ export class Truncator {
   private retaining = false;
   /** True if a segment has begun since the retention was last applied. */
   private retentionDue = false;
+  /** For `onError`: the async context of the append that has begun the last segment, while the retention runs. */
+  private inAppenderContext: InContext = detached;
 
   constructor(heads: HeadStore, retention: LogRetention | undefined) {
     this.client = heads.client;
@@ -67,7 +71,8 @@ export class Truncator {
   retainInBackground(): void {
     if (this.retention === undefined) return;
     this.retentionDue = true;
-    if (!this.retaining) void this.retainWhileDue();
+    this.inAppenderContext = captureForCallback();
+    if (!this.retaining) void detached(() => this.retainWhileDue());
   }
 
   /** Never rejects. */
@@ -78,9 +83,10 @@ export class Truncator {
       try {
         await this.retain(new AbortController().signal);
       } catch (error) {
-        this.reportError(error);
+        this.inAppenderContext(() => this.reportError(error));
       }
     }
+    this.inAppenderContext = detached;
     this.retaining = false;
   }
 

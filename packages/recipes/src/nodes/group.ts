@@ -12,6 +12,7 @@ import {
 } from "@rookery/client";
 import type { CacheOptions, CacheState } from "../caches/cache.ts";
 import { ChildrenCache } from "../caches/caches.ts";
+import { detached } from "../support/async-context.ts";
 import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
 import { ifExists, limitsOf } from "../support/calls.ts";
 import { checkRecipe, NAME, POSITIVE_INTEGER, WITHOUT_ACL } from "../support/checks.ts";
@@ -64,7 +65,7 @@ export class Group implements AsyncDisposable {
       else if (change.type === "deleted") this.feed.put({ type: "left", member: memberOf(change.previous) });
       else this.feed.put({ type: "changed", member: memberOf(change.node) });
     });
-    void this.feed.endWith(this.cache.changes({ bufferMax: 1 }));
+    void detached(() => this.feed.endWith(this.cache.changes({ bufferMax: 1 })));
   }
 
   get state(): CacheState {

@@ -7,7 +7,6 @@ import {
   CoordinationError,
   type CreateMode,
   checkArgument,
-  checkedEmitter,
   checkOptions,
   formatSessionId,
   isCoordinationError,
@@ -21,11 +20,13 @@ import {
   type WatchEvent,
   type Zxid,
 } from "@rookery/client";
+import { detached } from "../support/async-context.ts";
 import { awaitCleanUp, CLEAN_UP_MS } from "../support/await-clean-up.ts";
 import { cleanUp, expectedCodes, ifExists } from "../support/calls.ts";
 import { checkRecipe, PATH } from "../support/checks.ts";
 import { Deferred, RetryableDeferred } from "../support/deferred.ts";
 import { Leftovers } from "../support/leftovers.ts";
+import { backgroundEmitter } from "../support/listeners.ts";
 import { notify, problemsTo } from "../support/notify.ts";
 import { isEphemeral } from "../support/owner.ts";
 import { withBackgroundWrite, withUnknownOutcome } from "../support/progress.ts";
@@ -109,7 +110,7 @@ const PREFIX: Rule = { must: PATH.must, allows: (value) => typeof value === "str
 export class PersistentNode implements AsyncDisposable {
   /** The path as it was given. */
   readonly path: string;
-  readonly events: EventEmitter<PersistentNodeEvents> = checkedEmitter<PersistentNodeEvents>("A PersistentNode", {
+  readonly events: EventEmitter<PersistentNodeEvents> = backgroundEmitter<PersistentNodeEvents>("A PersistentNode", {
     created: true,
     problem: true,
   });
@@ -250,7 +251,7 @@ export class PersistentNode implements AsyncDisposable {
   private check(): void {
     if (this.ended !== undefined) return;
     this.again = true;
-    this.running ??= this.run();
+    this.running ??= detached(() => this.run());
   }
 
   private async run(): Promise<void> {

@@ -7,7 +7,6 @@ import {
   type Client,
   CoordinationError,
   checkArgument,
-  checkedEmitter,
   checkOptions,
   isCoordinationError,
   type OptionRules,
@@ -16,6 +15,7 @@ import {
 } from "@rookery/client";
 import { ChildrenCache } from "../caches/caches.ts";
 import { PersistentNode } from "../nodes/persistent-node.ts";
+import { detached } from "../support/async-context.ts";
 import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
 import { pause } from "../support/bell.ts";
 import { expectedCodes, unwatch } from "../support/calls.ts";
@@ -24,6 +24,7 @@ import { checkDeadline } from "../support/deadline.ts";
 import { Deferred } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import type { Leftovers } from "../support/leftovers.ts";
+import { backgroundEmitter, captureForCallback } from "../support/listeners.ts";
 import { problemsTo } from "../support/notify.ts";
 import { deleteGuaranteed, protectedCreate } from "../support/protected-create.ts";
 import { type ProblemEvents, Recovery, retryingLeftovers } from "../support/recovery.ts";
@@ -105,7 +106,9 @@ export class SetPartitioner implements AsyncDisposable {
   readonly identifier: string;
   /** All items, sorted. */
   readonly items: readonly string[];
-  readonly events: EventEmitter<ProblemEvents> = checkedEmitter<ProblemEvents>("A SetPartitioner", { problem: true });
+  readonly events: EventEmitter<ProblemEvents> = backgroundEmitter<ProblemEvents>("A SetPartitioner", {
+    problem: true,
+  });
   private readonly recovery: Recovery;
   private readonly client: Client;
   private readonly settleMs: number;
@@ -142,7 +145,8 @@ export class SetPartitioner implements AsyncDisposable {
     this.path = path;
     this.identifier = identifier;
     this.settleMs = settleMs;
-    this.partition = partition;
+    const inContext = captureForCallback();
+    this.partition = (...given) => inContext(() => partition(...given));
     const party = `${path === "/" ? "" : path}/party`;
     const name = `${randomUUID().replaceAll("-", "")}-${identifier}`;
     this.member = new PersistentNode(client, `${party}/${name}`, { data: "0", parents: true });
@@ -156,7 +160,7 @@ export class SetPartitioner implements AsyncDisposable {
       if (type === "created" || type === "deleted") this.onChange();
     });
     client.events.on("state", this.onState);
-    this.running = this.live();
+    this.running = detached(() => this.live());
     // `close` gets the error of a refused clean-up.
     this.running.catch(() => {});
   }
@@ -417,7 +421,7 @@ export class SetPartitioner implements AsyncDisposable {
     const { client } = this;
     const { round } = this;
     const onEvent = () => {
-      if (!round.signal.aborted) watch().catch(() => round.abort());
+      if (!round.signal.aborted) detached(watch).catch(() => round.abort());
     };
     const watch = async () => {
       if ((await client.exists(path, { watch: onEvent, signal })) === undefined) throw lostError(path);

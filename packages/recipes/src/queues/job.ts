@@ -13,12 +13,14 @@ import {
   type SessionState,
   type WatchEvent,
 } from "@rookery/client";
+import { detached } from "../support/async-context.ts";
 import { expectedCodes, ifExists, isInterruption, isOutage, retryTransient, unwatchAfter } from "../support/calls.ts";
 import { badArgument } from "../support/checks.ts";
 import { withCauses } from "../support/describe-error.ts";
 import { notify, problemsTo, warn } from "../support/notify.ts";
 import { deleteGuaranteed } from "../support/protected-create.ts";
 import { hasTemporaryCause } from "../support/recovery.ts";
+import { SessionTrust } from "../support/session-trust.ts";
 import { jobs } from "../support/tracing.ts";
 import type { AttemptContext, ConsumeSettings, FailureDecision, Handler, JobEvent } from "./consume-options.ts";
 import type { Cooldowns } from "./cooldowns.ts";
@@ -86,10 +88,20 @@ export class Job<T> {
   async handle(): Promise<FinishStep> {
     const { run } = this;
     const { client } = this.host;
+    const trust = this.worker.settings.lossPolicy === "timeout" ? SessionTrust.of(client) : undefined;
+    let unwatchTrust: (() => void) | undefined;
     let ending: FinishStep;
     try {
       this.onState(run.session === client.sessionId ? client.state : "expired");
+      trust?.renew();
       const [item] = await Promise.all([this.read(), this.watchLock()]);
+      const onUnconfirmed = () => this.lose("CONNECTION_LOSS", "the session was not confirmed in time");
+      if (trust?.isFresh === false) {
+        onUnconfirmed();
+      } else {
+        // mutation: job-watches-trust
+        unwatchTrust = trust?.watch(onUnconfirmed);
+      }
       const cooldownEndMs = item && this.worker.cooldowns.endOf(item.data, Date.now());
       if (item === undefined || this.abort.signal.aborted) ending = () => run.release();
       else if (cooldownEndMs !== undefined) ending = () => this.putBack(cooldownEndMs);
@@ -102,6 +114,7 @@ export class Job<T> {
       ending = () => (isStop || error === this.worker.stop.reason ? run.release() : Promise.reject(error));
     }
     this.isHandling = false;
+    unwatchTrust?.();
     return async () => {
       try {
         await ending();
@@ -196,7 +209,8 @@ export class Job<T> {
     const { signal } = this.worker.settings;
     if (this.abort.signal.aborted) return true;
     const isStop = (cause: unknown) => signal?.aborted === true && cause === signal.reason;
-    // With the policy `session` the lock outlasts a broken connection, but the handler's own calls do not.
+    // With the policies `timeout` and `session` the lock outlasts a broken connection, but the handler's own calls do
+    // not.
     const isBreak = (cause: unknown) => this.wasDisconnected && isInterruption(cause);
     return withCauses(error).some((cause) => isStop(cause) || isBreak(cause));
   }
@@ -332,7 +346,7 @@ export class Job<T> {
     if (event.type === "deleted") this.onLockDeleted();
     // A handler continues after its consumer was stopped, and so does the watch. If the watch fails, the client has
     // ended, which `onState` reports.
-    else this.watchLock(this.abort.signal).catch(() => {});
+    else detached(() => this.watchLock(this.abort.signal)).catch(() => {});
   };
 
   /**

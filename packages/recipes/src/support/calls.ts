@@ -12,6 +12,7 @@ import {
   type SessionState,
   type WatchListener,
 } from "@rookery/client";
+import { detached } from "./async-context.ts";
 import { noteWrite } from "./progress.ts";
 
 /** How long to wait for a reply that is on its way, in milliseconds. */
@@ -77,7 +78,8 @@ export async function cleanUp(client: Client, act: () => Promise<void>): Promise
   const when = (error: unknown) =>
     isInterruption(error) || isOutage(error) || isCoordinationError(error, "BAD_VERSION");
   try {
-    await retryTransient(client, undefined, act, when);
+    // The retries may go on long after the caller has stopped waiting.
+    await retryTransient(client, undefined, (attempt) => (attempt === 0 ? act() : detached(act)), when);
   } catch (error) {
     if (!hasEnded(client, error)) throw error;
   }

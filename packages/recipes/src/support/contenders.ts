@@ -8,6 +8,7 @@ import {
   type WatchListener,
   type Zxid,
 } from "@rookery/client";
+import { detached } from "./async-context.ts";
 import { expectedCodes, ifExists, retryTransient } from "./calls.ts";
 import { isEphemeral } from "./owner.ts";
 import { HOLDER_LOOKUP_MS, lookUpAfterMs, type Patience } from "./patience.ts";
@@ -125,7 +126,7 @@ export function findHolder({ client, path }: QueuePath): Promise<Contender | und
     limit("naming the holder", { timeoutMs: HOLDER_LOOKUP_MS }, search)
       // The timeout matters more than the name.
       .catch(() => undefined)
-      .finally(() => (isLong ? setTimeout(forget, HOLDER_KEPT_MS).unref() : forget()));
+      .finally(() => (isLong ? detached(() => setTimeout(forget, HOLDER_KEPT_MS).unref()) : forget()));
   all.set(key, found);
   return found;
 }

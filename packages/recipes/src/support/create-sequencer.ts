@@ -11,6 +11,7 @@
  * **Invariant**: of two callers of which one waits, the one with the lower rank is admitted first, with a lower zxid.
  */
 import { type Client, type CreateResult, isCoordinationError, offAbort, onAbort } from "@rookery/client";
+import { captureContext, type InContext } from "./async-context.ts";
 import { pause } from "./bell.ts";
 import { connected, hasEnded, isInterruption } from "./calls.ts";
 import { Patience } from "./patience.ts";
@@ -59,6 +60,8 @@ export interface QueuedCreate<T> {
 
 interface Entry {
   readonly request: QueuedCreate<unknown>;
+  /** The caller's async context. Its create may be sent when that of another caller has ended. */
+  readonly inContext: InContext;
   isInFlight: boolean;
   resolve(result: unknown): void;
   reject(error: unknown): void;
@@ -126,7 +129,13 @@ class CreateSequencer {
         entries.splice(indexOf(entries, place), 1);
         act(value);
       };
-      const entry: Entry = { request, isInFlight: false, resolve: settle(resolve), reject: settle(reject) };
+      const entry: Entry = {
+        request,
+        inContext: captureContext(),
+        isInFlight: false,
+        resolve: settle(resolve),
+        reject: settle(reject),
+      };
       onAbort(signal, abort);
       const at = indexOf(entries, place);
       entries.splice(at, 0, entry);
@@ -146,7 +155,10 @@ class CreateSequencer {
       this.pausing?.abort();
       this.onEmpty();
     } else if (this.state === "open") {
-      while (this.inFlight < Math.min(this.window, entries.length)) this.send(entries[this.inFlight] as Entry);
+      while (this.inFlight < Math.min(this.window, entries.length)) {
+        const entry = entries[this.inFlight] as Entry;
+        entry.inContext(() => this.send(entry));
+      }
     } else if (this.state === "draining" && this.inFlight === 0) void this.restart();
   }
 

@@ -1,7 +1,8 @@
 /** The lease of a ticket that has reached the front of its queue. */
-import { type Client, CoordinationError, offAbort, onAbort, type SessionState, type Zxid } from "@rookery/client";
+import { CoordinationError, offAbort, onAbort, type SessionState, type Zxid } from "@rookery/client";
 import { awaitCleanUp } from "./await-clean-up.ts";
 import type { Lease, LossPolicy } from "./lease.ts";
+import { SessionTrust } from "./session-trust.ts";
 import type { Ticket } from "./ticket.ts";
 import { checkWait, type WaitOptions } from "./waiting.ts";
 
@@ -18,6 +19,7 @@ export class Hold implements LockLease {
   protected readonly ticket: Ticket;
   protected readonly lossPolicy: LossPolicy;
   private readonly ended = new AbortController();
+  private readonly unwatchTrust: (() => void) | undefined;
 
   /** Undefined if the lease could not be relied on from the beginning. */
   static of(ticket: Ticket, lossPolicy: LossPolicy): Hold | undefined {
@@ -29,6 +31,7 @@ export class Hold implements LockLease {
     this.lossPolicy = lossPolicy;
     const { client } = ticket.queue;
     if (lossPolicy === "connection") client.events.on("state", this.onState);
+    this.unwatchTrust = lossPolicy === "timeout" ? SessionTrust.of(client).watch(this.onUnconfirmed) : undefined;
     onAbort(ticket.signal, this.onOver);
   }
 
@@ -65,11 +68,18 @@ export class Hold implements LockLease {
   /** Ends the lease here, since it cannot be relied on any more. The znode stays until the release. */
   end(reason: CoordinationError): void {
     this.ticket.queue.client.events.off("state", this.onState);
+    this.unwatchTrust?.();
     offAbort(this.ticket.signal, this.onOver);
     this.ended.abort(reason);
   }
 
   private readonly onOver = (): void => this.end(this.ticket.signal.reason);
+
+  private readonly onUnconfirmed = (): void => {
+    const { path } = this;
+    const text = `${path}: the session was not confirmed for two thirds of its timeout, and may end`;
+    this.end(new CoordinationError("CONNECTION_LOSS", text, { path }));
+  };
 
   private readonly onState = (state: SessionState): void => {
     if (state === "connected") return;
@@ -78,11 +88,15 @@ export class Hold implements LockLease {
   };
 }
 
-/** Whether a lease on this ticket can be relied on now. */
-export function isReliable({ queue, signal }: Ticket, lossPolicy: LossPolicy): boolean {
-  return !signal.aborted && (lossPolicy === "session" || isConnected(queue.client));
-}
-
-function isConnected(client: Client): boolean {
-  return client.state === "connected";
+/** Whether a lease on this ticket can be relied on now. If not, ask again after the reply to another request. */
+export function isReliable({ queue: { client }, signal }: Ticket, lossPolicy: LossPolicy): boolean {
+  if (signal.aborted) {
+    return false;
+  }
+  if (lossPolicy !== "timeout") {
+    return lossPolicy === "session" || client.state === "connected";
+  }
+  const trust = SessionTrust.of(client);
+  trust.renew();
+  return trust.isFresh;
 }

@@ -1,6 +1,7 @@
 import type { EventEmitter } from "node:events";
 import { isCoordinationError } from "@rookery/client";
 import { describeError, messageOf } from "./describe-error.ts";
+import { callListener } from "./listeners.ts";
 
 /** Calls every listener. An error in one of them stops neither the others nor the caller. */
 export function notify<Events extends Record<keyof Events, unknown[]>, Name extends keyof Events & string>(
@@ -10,7 +11,7 @@ export function notify<Events extends Record<keyof Events, unknown[]>, Name exte
 ): void {
   for (const listener of (emitter as EventEmitter).rawListeners(name))
     try {
-      listener.apply(emitter, event);
+      callListener(emitter, listener as () => void, event);
     } catch (error) {
       throwLater(error);
     }

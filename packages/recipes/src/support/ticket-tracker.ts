@@ -15,6 +15,7 @@ import {
   type Watch,
   type WatchEvent,
 } from "@rookery/client";
+import { detached } from "./async-context.ts";
 import { expectedCodes, ifExists } from "./calls.ts";
 import { Listing } from "./listing.ts";
 import { isEphemeral } from "./owner.ts";
@@ -221,7 +222,7 @@ export class TicketTracker {
       this.apply(event);
     };
     // If the watch is refused, the queue is listed more often.
-    this.watch ??= this.client.watch(this.path, { recursive: true, onEvent }).catch(() => undefined);
+    this.watch ??= detached(() => this.client.watch(this.path, { recursive: true, onEvent }).catch(() => undefined));
   }
 
   private unfollow(): void {

@@ -22,6 +22,7 @@ import {
   type WatchEvent,
   type Zxid,
 } from "@rookery/client";
+import { detached } from "./async-context.ts";
 import { connected, expectedCodes, retryTransient, unwatchAfter } from "./calls.ts";
 import { findHolder } from "./contenders.ts";
 import { enter, Place } from "./create-sequencer.ts";
@@ -297,7 +298,9 @@ export class Ticket implements OwnTicket, Standing {
     if (this.signal.aborted) return;
     if (event.type === "deleted") this.onGone();
     else if (event.type === "gap" && event.reason === "expired") this.end(expired(this.path));
-    else if (event.type !== "gap" || event.reason !== "closed") this.watchOwnZnode().catch((error) => this.end(error));
+    else if (event.type !== "gap" || event.reason !== "closed") {
+      detached(() => this.watchOwnZnode()).catch((error) => this.end(error));
+    }
   };
 
   onState(state: SessionState): void {

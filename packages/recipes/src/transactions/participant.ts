@@ -9,9 +9,11 @@ import {
   type OptionRules,
   rules,
 } from "@rookery/client";
+import { detached, type InContext } from "../support/async-context.ts";
 import { Bell, pause } from "../support/bell.ts";
 import { expectedCodes, ifExists, retryTransient, unwatch } from "../support/calls.ts";
 import { badArgument, checkRecipe, withMethods } from "../support/checks.ts";
+import { captureForCallback } from "../support/listeners.ts";
 import { throwLater, warn } from "../support/notify.ts";
 import { backoffMs, Recovery } from "../support/recovery.ts";
 import { follow, limit, type WaitOptions } from "../support/waiting.ts";
@@ -94,6 +96,8 @@ export class TransactionParticipant implements AsyncDisposable {
   /** The transactions that are being worked on, by id. */
   private readonly work = new Map<string, Promise<void>>();
   private readonly stopping = new AbortController();
+  /** The program's functions run in the async context of `start`. */
+  private inStarterContext: InContext = detached;
   private following: Promise<void> | undefined;
 
   /** @throws CoordinationError `BAD_ARGUMENTS` */
@@ -114,7 +118,7 @@ export class TransactionParticipant implements AsyncDisposable {
     const { onError = (error, id) => warn(`the participant ${name}, transaction ${id || "unknown"}`, error) } = options;
     this.onError = (error, id) => {
       try {
-        onError(error, id);
+        this.inStarterContext(() => onError(error, id));
       } catch (thrown) {
         // An error in `onError` does not stop the participant.
         throwLater(thrown);
@@ -131,6 +135,7 @@ export class TransactionParticipant implements AsyncDisposable {
       throw badArgument(`The participant ${this.name} was started before.`);
     const bell = new Bell();
     this.following = Promise.resolve();
+    this.inStarterContext = captureForCallback();
     try {
       await limit(`starting the participant ${this.name}`, options, async (signal) => {
         await this.recoveryOf("", false).run(signal, () => this.readWorkList(bell, signal));
@@ -140,7 +145,7 @@ export class TransactionParticipant implements AsyncDisposable {
       unwatch(this.ledger.client, this.ledger.workListOf(this.name), bell.ring);
       throw error;
     }
-    this.following = this.follow(bell);
+    this.following = detached(() => this.follow(bell));
   }
 
   /** Takes up no more transactions. The signal of the running callbacks is aborted. Resolves when they have ended. */
@@ -188,7 +193,7 @@ export class TransactionParticipant implements AsyncDisposable {
     }
     for (const id of found.children)
       if (!this.work.has(id)) {
-        const done = this.runTransaction(id).finally(() => this.work.delete(id));
+        const done = detached(() => this.runTransaction(id)).finally(() => this.work.delete(id));
         this.work.set(id, done);
       }
   }
@@ -261,7 +266,7 @@ export class TransactionParticipant implements AsyncDisposable {
 
   private async prepare(transaction: ParticipantTransaction): Promise<Decision> {
     try {
-      await this.callbacks.prepare(transaction);
+      await this.inStarterContext(() => this.callbacks.prepare(transaction));
       return "commit";
     } catch (error) {
       if (!this.stopping.signal.aborted) this.onError(error, transaction.id);
@@ -275,8 +280,7 @@ export class TransactionParticipant implements AsyncDisposable {
     for (let failures = 0; ; failures++) {
       signal.throwIfAborted();
       try {
-        if (decision === "commit") await this.callbacks.commit(transaction);
-        else await this.callbacks.rollback(transaction);
+        await this.inStarterContext(() => this.callbacks[decision === "commit" ? "commit" : "rollback"](transaction));
         return;
       } catch (error) {
         this.onError(error, transaction.id);

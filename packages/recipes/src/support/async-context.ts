@@ -1,0 +1,27 @@
+/**
+ * Keeps background work out of its callers' async contexts. A timer or a loop inherits the context in which it begins.
+ * If that is a short request, the request's trace gets spans for ever, and its data stays in memory.
+ *
+ * So work that outlives a call, or serves several calls, runs {@link detached}. A function of the program that such
+ * work calls is bound to the context of the call that passed it.
+ */
+import { AsyncResource } from "node:async_hooks";
+
+/** Node cannot make an empty context, so this is the one in which the package was loaded. */
+const background = new AsyncResource("RookeryBackground");
+
+/** Calls `act` outside the caller's async context. */
+export function detached<T>(act: () => T): T {
+  // mutation: background-detached
+  return background.runInAsyncScope(act);
+}
+
+/** Calls `act` in the async context that was captured. */
+export type InContext = <T>(act: () => T) => T;
+
+/** Captures the caller's async context, and keeps it in memory for as long as the result is. */
+export function captureContext(): InContext {
+  const resource = new AsyncResource("RookeryCaller");
+  // mutation: caller-context
+  return (act) => resource.runInAsyncScope(act);
+}
