@@ -1,0 +1,116 @@
+/** `lossPolicy: "timeout"` on three real servers of Rookery and of ZooKeeper, with their default timing. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Client, connect } from "@rookery/client";
+import { Links } from "@rookery/testkit/links";
+import { freePort } from "@rookery/testkit/ports";
+import { modeOf, type Program, rookery, Server, startEnsemble } from "@rookery/testkit/server";
+import { zookeeper } from "@rookery/testkit/zookeeper";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { Mutex } from "../src/index.ts";
+import { HOLDERS } from "./lease-holders.ts";
+
+const IDS = [1, 2, 3];
+const LIMITS = { initLimit: 10, syncLimit: 5 };
+const LONG = { timeout: 600_000 };
+const PROGRAMS: Record<string, () => Program | Promise<Program>> = {
+  Rookery: () => rookery(),
+  ZooKeeper: () => zookeeper({ flags: ["-Xmx128m", "-XX:TieredStopAtLevel=1"] }),
+};
+
+/** The servers reach each other through `links`. Server N is at index N - 1. */
+async function startLinked(program: Program) {
+  const links = new Links();
+  const ports = await Promise.all(IDS.map(() => Promise.all([freePort(), freePort()])));
+  const servers: Server[] = [];
+  onTestFinished(async () => {
+    await Promise.all(servers.map((server) => server.discard()));
+    links.close();
+  });
+  const through = async (from: number, to: number, target: number) => {
+    const port = await freePort();
+    await links.add(from, to, port, target);
+    return port;
+  };
+  for (const id of IDS) {
+    const settings: Record<string, string | number> = { ...LIMITS };
+    for (const [at, own] of ports.entries()) {
+      const seen = at + 1 === id ? own : await Promise.all(own.map((port) => through(id, at + 1, port)));
+      settings[`server.${at + 1}`] = `127.0.0.1:${seen.join(":")}`;
+    }
+    servers.push(new Server(await freePort(), { program, id, settings }));
+  }
+  await Promise.all(servers.map((server) => server.start().serving()));
+  return { servers, links };
+}
+
+async function withMode(servers: readonly Server[], mode: string): Promise<Server> {
+  const modes = await Promise.all(servers.map(({ port }) => modeOf(port, 30_000)));
+  expect(modes).toContain(mode);
+  return servers[modes.indexOf(mode)] as Server;
+}
+
+async function open(servers: readonly Server[]): Promise<Client> {
+  const zk = await connect(servers.map(({ address }) => address));
+  onTestFinished(() => zk.close());
+  expect(zk.sessionTimeoutMs).toBe(30_000);
+  return zk;
+}
+
+describe.each(Object.entries(PROGRAMS))("leases on %s", (_, program) => {
+  it("a rolling restart and a killed leader abort no holder", LONG, async () => {
+    // No links here: a proxy accepts connections for a ZooKeeper leader that does not listen yet, which stalls elections.
+    const servers = await startEnsemble(3, { program: await program(), settings: LIMITS });
+    onTestFinished(async () => void (await Promise.all(servers.map((server) => server.discard()))));
+    const signals = new Map<string, AbortSignal>();
+    for (const [name, holder] of Object.entries(HOLDERS)) {
+      const zk = await open(servers);
+      await new Promise((resolve, reject) => {
+        const work = ({ signal }: { signal: AbortSignal }) =>
+          new Promise<void>(() => resolve(signals.set(name, signal)));
+        holder(zk, `/${name}`, { lossPolicy: "timeout" }, work).catch(reject);
+      });
+    }
+    const witness = await open(servers);
+    const byDefault = await new Mutex(witness, "/default").acquire();
+    const startMs = performance.now();
+    const history: string[] = [];
+    const note = (what: string) => history.push(`${Math.round(performance.now() - startMs)} ms: ${what}`);
+    witness.events.on("state", note);
+    signals.get("Mutex")?.addEventListener("abort", () => note("aborted"));
+    const leader = await withMode(servers, "leader");
+    for (const server of [...servers.filter((each) => each !== leader), leader]) {
+      note(server === leader ? "stopping the leader" : "stopping a follower");
+      await server.stop();
+      await server.start().serving();
+      await (await open(servers)).sync("/");
+    }
+    note("killing the leader");
+    await (await withMode(servers, "leader")).kill();
+    // A lease that was not confirmed again would end within 20 s.
+    await sleep(22_000);
+    const aborted = [...signals].filter(([, signal]) => signal.aborted).map(([name]) => name);
+    expect(aborted, history.join("\n")).toEqual([]);
+    expect(byDefault.signal.aborted).toBe(true);
+    expect(await new Mutex(await open(servers), "/Mutex").tryAcquire()).toBeUndefined();
+  });
+
+  it.each(["follower", "leader"])(
+    "a holder that is cut off with its %s stops before the next grant",
+    LONG,
+    async (mode) => {
+      const { servers, links } = await startLinked(await program());
+      const isolated = await withMode(servers, mode);
+      const zk = await open([isolated]);
+      const { signal } = await new Mutex(zk, "/lock", { lossPolicy: "timeout" }).acquire();
+      const next = new Mutex(await open(servers.filter((each) => each !== isolated)), "/lock");
+      const wasAborted = next.acquire().then(() => signal.aborted);
+      await expect.poll(() => next.contenders()).toHaveLength(2);
+      const id = servers.indexOf(isolated) + 1;
+      for (const other of IDS) {
+        links.cut(id, other);
+        links.cut(other, id);
+      }
+      expect(await wasAborted).toBe(true);
+    },
+  );
+});
