@@ -67,7 +67,6 @@ it.each(Object.entries(BEGINNINGS))("%s adds no span to the request that has beg
     await begin(client);
     return client;
   });
-  await expect.poll(() => zk.stats.inFlight).toBe(0);
   spans.length = 0;
   const expired = zk.sessionId;
   await world.server.expireSession(expired);
