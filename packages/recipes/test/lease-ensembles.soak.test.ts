@@ -58,7 +58,7 @@ async function open(servers: readonly Server[]): Promise<Client> {
 
 describe.each(Object.entries(PROGRAMS))("leases on %s", (_, program) => {
   it("a rolling restart and a killed leader abort no holder", LONG, async () => {
-    // No links here: a proxy accepts connections for a ZooKeeper leader that does not listen yet, which stalls elections.
+    // No links here: through a proxy, ZooKeeper can take longer than a session to replace a stopped leader.
     const servers = await startEnsemble(3, { program: await program(), settings: LIMITS });
     onTestFinished(async () => void (await Promise.all(servers.map((server) => server.discard()))));
     const signals = new Map<string, AbortSignal>();
