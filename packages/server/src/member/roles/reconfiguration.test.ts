@@ -1,6 +1,7 @@
 /** How clients change the ensemble while it runs, on a clock and a network that the test moves by hand. */
 import { digestId } from "@rookery/protocol/client";
 import { isConsensus } from "@rookery/protocol/peer";
+import { STAT } from "@rookery/tree";
 import { describe, expect, it } from "vitest";
 import { Cluster, type ClusterClient, type ClusterOptions, requests } from "../../../test/cluster.ts";
 import type { Logger } from "../../logger.ts";
@@ -91,6 +92,34 @@ describe("a reconfig", () => {
     expect(await cluster.ask(client, requests.reconfig(2, { leaving: "4", from: 0n }))).toEqual(["2: error -103"]);
     const [second] = await cluster.ask(client, requests.reconfig(3, { leaving: "4", from: version }));
     expect(configOf(second).text).toEqual([line(1), line(2), line(3)]);
+  });
+
+  it("the first reconfig can depend on the mzxid of /zookeeper/config, and only one such reconfig succeeds", async () => {
+    const cluster = await Cluster.start(SETTINGS);
+    const client = await operator(cluster, cluster.followers[0] as number);
+    const from = mzxidOfConfig(cluster);
+    const join = (xid: number, sid: number, from: bigint) =>
+      requests.reconfig(xid, { joining: line(sid, "observer"), from });
+    expect(await cluster.ask(client, join(1, 4, from + 1n))).toEqual(["1: error -103"]);
+    const [first, second] = await cluster.ask(client, join(2, 4, from), join(3, 5, from));
+    expect(configOf(first).text).toHaveLength(4);
+    expect(second).toBe("3: error -103");
+  });
+
+  it("a reconfig can depend on the mzxid after a new leader has published the members again", async () => {
+    const cluster = await Cluster.start(SETTINGS);
+    const before = await operator(cluster, cluster.leader);
+    await cluster.ask(before, requests.reconfig(1, { joining: line(4, "observer") }));
+    await cluster.ask(before, requests.set(2, "/zookeeper/config", "overwritten"));
+    const outdated = mzxidOfConfig(cluster);
+    await cluster.stop(cluster.leader);
+    await cluster.untilAllServe();
+    const client = await operator(cluster, cluster.leader);
+    expect(await cluster.ask(client, requests.reconfig(1, { leaving: "4", from: outdated }))).toEqual([
+      "1: error -103",
+    ]);
+    const [answer] = await cluster.ask(client, requests.reconfig(2, { leaving: "4", from: mzxidOfConfig(cluster) }));
+    expect(configOf(answer).text).toHaveLength(3);
   });
 
   it("a client's requests behind a reconfig keep their order", async () => {
@@ -288,4 +317,9 @@ function line(sid: number, role = "participant"): string {
 function configOf(answer: string | undefined): { readonly version: bigint; readonly text: readonly string[] } {
   const lines = (JSON.parse(answer?.replace(/^\d+: /, "") ?? '""') as string).split("\n");
   return { version: BigInt(`0x${lines.pop()?.replace("version=", "")}`), text: lines };
+}
+
+function mzxidOfConfig(cluster: Cluster): bigint {
+  const node = cluster.member(cluster.leader).base.tree.find("/zookeeper/config");
+  return node?.wire.readBigInt64BE(node.stat + STAT.mzxid) ?? 0n;
 }

@@ -11,9 +11,9 @@ import {
   type ReconfigRequest,
   reconfigRequest,
 } from "@rookery/protocol/client";
-import type { Preparer, Requester } from "@rookery/tree";
+import { type Preparer, type Requester, STAT } from "@rookery/tree";
 import { changed } from "../../ensemble/change.ts";
-import { dataOf } from "../../ensemble/configuration-data.ts";
+import { CONFIG_PATH, dataOf } from "../../ensemble/configuration-data.ts";
 import type { MemberContext } from "../base/context.ts";
 import type { Proposal } from "../clients/client.ts";
 import { configurationOf } from "../state/boot.ts";
@@ -78,8 +78,7 @@ export class Reconfigurer {
     if (ensemble === undefined) return ErrorCode.UNIMPLEMENTED;
     if (replication.core.configurations.length > 1) return refuse(...REFUSALS.inProgress);
     if (request === undefined) return ErrorCode.MARSHALLINGERROR;
-    if (request.curConfigId !== -1n && BigInt.asUintN(64, request.curConfigId) !== BigInt(`0x${version}`))
-      return refuse(ErrorCode.BADVERSION, `the version is ${version}`);
+    if (!this.isCurrent(request.curConfigId)) return refuse(ErrorCode.BADVERSION, `the version is ${version}`);
     const members = changed(membership.current, request, ensemble.standaloneEnabled === false ? 1 : 2);
     if (typeof members === "string") return refuse(ErrorCode.BADARGUMENTS, members);
     // Once the change has begun, it needs a quorum of the new members to complete. So check first that none of them
@@ -97,6 +96,17 @@ export class Reconfigurer {
     proposal.index = result.entry.index + 1;
     this.begun = proposal;
     return ErrorCode.OK;
+  }
+
+  /**
+   * Whether a reconfig's condition names the present members: by their version, or by the mzxid of /zookeeper/config.
+   * On ZooKeeper the two are equal, so clients pass either. Here they differ when a leader has published the members by
+   * an ordinary write. Each reconfig changes both.
+   */
+  private isCurrent(condition: bigint): boolean {
+    if (condition === -1n || BigInt.asUintN(64, condition) === BigInt(`0x${this.membership.version}`)) return true;
+    const node = this.base.tree.find(CONFIG_PATH);
+    return condition === node?.wire.readBigInt64BE(node.stat + STAT.mzxid);
   }
 }
 
