@@ -229,7 +229,7 @@ export class Member {
       throttle: this.throttle,
       replyMemory: new ReplyMemoryGate(base, connections),
     };
-    return new Pump({ base, connections, replies, authentication, limits, gates, requests });
+    return new Pump({ base, connections, replies, authentication, limits, gates, replication, requests });
   }
 
   private async start(boot: BootState): Promise<void> {

@@ -8,7 +8,7 @@
  * which waits keeps its connection.
  * **Invariant**: a connection with a request in its inbox is woken, or a gate has told it to wait.
  */
-import { ErrorCode, OpCode, Xid } from "@rookery/protocol/client";
+import { ErrorCode, kindOf, kinOf, OpCode, Xid } from "@rookery/protocol/client";
 import { ClockReadCounter } from "../base/clock-reads.ts";
 import type { MemberContext } from "../base/context.ts";
 import type { Authentication } from "../clients/authentication.ts";
@@ -17,6 +17,7 @@ import type { ClientLimits } from "../clients/client-limits.ts";
 import type { Connections } from "../clients/connections.ts";
 import { Request } from "../clients/inbox.ts";
 import type { Replies } from "../clients/replies.ts";
+import type { Replication } from "../state/replication.ts";
 import type { Gate, Verdict } from "./gate.ts";
 
 /** The least time for a woken client. Its reply's system call takes a fifth of that. */
@@ -52,6 +53,7 @@ export interface PumpParts {
   readonly authentication: Authentication;
   readonly limits: ClientLimits;
   readonly gates: Gates;
+  readonly replication: Pick<Replication, "hasReceivedCommit" | "turn">;
   readonly requests: { dispatch(client: Client, request: Request): void };
 }
 
@@ -110,6 +112,8 @@ export class Pump {
    */
   receive(client: Client, buffer: Buffer, start: number, end: number): boolean {
     const { stats, turn } = this.parts.base;
+    // mutation: commit-before-read
+    if (this.parts.replication.hasReceivedCommit) this.applyBeforeRead(client, buffer, start, end);
     if (this.discardsRequests(client)) return false;
     client.stats.countReceived();
     stats.metrics.packets_received++;
@@ -139,6 +143,22 @@ export class Pump {
       this.parts.connections.wakeups.wake(client, wasIdle && !client.outbox.wasLastFlushLarge);
     }
     return !inbox.pauseIfFull();
+  }
+
+  /**
+   * Applies the commits that arrived ahead of a read. They would otherwise wait for the end of the event-loop
+   * iteration, and the read would miss a write that another server has acknowledged. Other requests leave them there,
+   * so that the iteration's writes stay one batch. So does a read that has to wait for an earlier request of its
+   * connection.
+   */
+  private applyBeforeRead(client: Client, buffer: Buffer, start: number, end: number): void {
+    if (client.state !== "open" || client.waiting.length > 0 || end - start < 8) return;
+    const opcode = buffer.readInt32BE(start + 4);
+    if (opcode === OpCode.ping || kindOf(kinOf(opcode)) !== "read") return;
+    // Applying is a turn of its own, and its time is not the clients'.
+    this.end(client);
+    this.parts.replication.turn();
+    this.begin(client);
   }
 
   /**

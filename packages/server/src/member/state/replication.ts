@@ -15,6 +15,7 @@ import {
   type Hail,
   type MayReconfigure,
   type MemberSpec,
+  type Message,
   type Position,
   type Reconfiguration,
   type RoleState,
@@ -99,6 +100,8 @@ export class Replication implements Driver {
   private readonly ahead: { readonly to: number; readonly message: PeerMessage }[] = [];
   private turnDue = false;
   private turning = false;
+  /** A message since the last turn may let the next one commit more. A read should not be answered before that turn. */
+  hasReceivedCommit = false;
   private timer: Timer | undefined;
   private timerAt = Number.POSITIVE_INFINITY;
   private readonly reads = new Map<number, (index: number | undefined) => void>();
@@ -321,6 +324,7 @@ export class Replication implements Driver {
   turn(): void {
     if (this.turning || this.stopped) return;
     this.turning = true;
+    this.hasReceivedCommit = false;
     this.flushAhead();
     this.guard(() => {
       if (this.logSpace.poll()) this.events.onCapacity?.();
@@ -432,6 +436,7 @@ export class Replication implements Driver {
       if (this.logSpace.ignores(from) && message.type !== "hail") return;
       if (message.type === "heartbeat" && message.digestIndex > 0 && from === this.core.role.leader)
         this.delivery.expectDigest(message.digestIndex, message.digest);
+      if (committableBy(message) > this.core.commit) this.hasReceivedCommit = true;
       // mutation: follower-awaits-space
       const admitted = message.type === "append" ? this.logSpace.admit(message) : message;
       if (admitted !== undefined) this.guard(() => this.core.receive(nowMs, from, admitted));
@@ -577,6 +582,20 @@ export class Replication implements Driver {
     this.wake();
     void this.ports.peers?.close();
     this.events.onFailure(error);
+  }
+}
+
+/** The highest index that a message can show to be committed, also by a follower's own disk and the leader's (B4). */
+function committableBy(message: Message): number {
+  switch (message.type) {
+    case "append":
+      return Math.max(message.commit, message.durable ?? 0);
+    case "heartbeat":
+      return message.commit;
+    case "appendAck":
+      return message.commitsLocally === true ? message.durable : 0;
+    default:
+      return 0;
   }
 }
 
