@@ -40,8 +40,11 @@ export type Remedy =
   | { readonly action: "askOthers"; readonly servers: readonly number[] }
   /** Give this server a vote in the lines of all servers. */
   | { readonly action: "promote" }
-  /** Move the data of these servers aside, and start them empty. */
-  | { readonly action: "empty"; readonly servers: readonly number[]; readonly loss: Loss }
+  /**
+   * Move the data of these servers aside, and start them empty.
+   * `setting`: another ensemble also calls them, so they must start with this `clusterId`.
+   */
+  | { readonly action: "empty"; readonly servers: readonly number[]; readonly loss: Loss; readonly setting?: string }
   /** Like `empty`, for all servers of an ensemble that serves, at once: a single one would rejoin it. */
   | { readonly action: "discard"; readonly loss: Loss }
   /**
@@ -132,8 +135,10 @@ function instructionOf(remedy: Remedy): string {
       return `That ensemble takes precedence: follow what "rookery status" reports for server ${remedy.servers.join(", ")}, unless you choose this one.`;
     case "promote":
       return "Make it a participant, with a weight above 0, in the lines of all servers, and restart them.";
-    case "empty":
-      return `To keep this ensemble, stop server ${remedy.servers.join(", ")} of ensemble ${remedy.loss.clusterId}, ${EMPTY}, and start it again.${lossText(remedy.loss)}`;
+    case "empty": {
+      const how = remedy.setting === undefined ? "again" : `with clusterId=${remedy.setting}`;
+      return `To keep this ensemble, stop server ${remedy.servers.join(", ")} of ensemble ${remedy.loss.clusterId}, ${EMPTY}, and start it ${how}.${lossText(remedy.loss)}`;
+    }
     case "discard":
       return `To keep this ensemble, stop all servers of ensemble ${remedy.loss.clusterId}, ${EMPTY_ALL}, and start them again.${lossText(remedy.loss)}`;
     case "rejoin": {

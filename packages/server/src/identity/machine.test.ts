@@ -266,6 +266,16 @@ describe("the advice after a meeting", () => {
     expect(advice && textOf(advice)).toMatch(/dataLogDir \(if set\), and start it with clusterId=recovered\.$/);
   });
 
+  // kills mutation: empty-names-ensemble
+  it("an ensemble that serves gives the same advice about a server without data as that server does", () => {
+    const withoutData = stuck("source", 1, { last: { index: 0, epoch: 0, counter: 0 } });
+    const textAbout = (own: View, other: View) => textOf(adviceOf(own, other) as Diagnosis);
+    expect(textAbout(viewOf("recovered", 3), withoutData)).toContain("and start it with clusterId=recovered.");
+    expect(textAbout(viewOf("recovered", 3), stuck("source", 1))).not.toContain("clusterId=");
+    // An ensemble that does not serve may yet be discarded.
+    expect(textAbout(stuck("recovered", 3), withoutData)).not.toContain("clusterId=");
+  });
+
   it("the advice tells a server without data to leave together with the restore that has invited it", () => {
     const unled = (counter: number) => ({ last: { index: 9, epoch: 5, counter }, isFirstDisk: true });
     const own = stuck("restored", 1, { last: { index: 0, epoch: 0, counter: 0 } });

@@ -284,7 +284,13 @@ function rejoinOf(view: View, { clusterId }: OtherEnsemble): Extract<Remedy, { a
 
 function remedyAgainst(view: View, { clusterId, writes, serving, sids }: OtherEnsemble): Remedy {
   const loss = { clusterId, writes };
-  return serving === true ? { action: "discard", loss } : { action: "empty", servers: idsIn(view, sids), loss };
+  if (serving === true) return { action: "discard", loss };
+  const empty = { action: "empty", servers: idsIn(view, sids), loss } as const;
+  // Servers without data were empty already, and took the id of the ensemble that called first. They need the setting
+  // for the reason, and on the condition, that their own advice names it.
+  // mutation: empty-names-ensemble
+  if (view.serving && view.own !== undefined && writes === undefined) return { ...empty, setting: view.own };
+  return empty;
 }
 
 function idsIn(view: View, sids: readonly number[]): readonly number[] {

@@ -182,11 +182,15 @@ export class Machines extends World {
     return false;
   }
 
-  /** Empties the directories that a remedy's text names, and no other. That must leave a server that can start. */
+  /**
+   * Empties the directories that a remedy's text names, and no other, and sets the `clusterId` that it names. That must
+   * leave a server that can start.
+   */
   emptyAsAdvised(machine: Machine, remedy: Remedy): void {
     const text = textOf({ problem: "", remedies: [remedy] });
     const named = this.directories.filter((directory) => text.includes(directory));
     const canStart = this.empty(machine, named);
+    machine.clusterId = /clusterId=(\w+)/.exec(text)?.[1];
     this.check(
       "L10",
       !canStart && `host ${machine.host} cannot start: the remedy ${remedy.action} empties only [${named}]`,

@@ -272,7 +272,6 @@ function leavers(world: Machines, machine: Machine, remedy: Remedy): Machine[] {
 
 function empty(world: Machines, machine: Machine, remedy: Remedy): void {
   world.emptyAsAdvised(machine, remedy);
-  if ("needsSetting" in remedy) machine.clusterId = remedy.clusterId;
   start(world, machine);
 }
 

@@ -133,7 +133,11 @@ function* leftoversStop(world: Machines): Story {
         .map((address) => (address === `${machine.sid} ${WILDCARD}` ? `${machine.sid} ${machine.address}` : address))
         .filter((address) => addressesOf(member).includes(address));
       const isMissed = (address: string) => old.replication.core.missing.includes(Number.parseInt(address, 10));
-      return shared.includes(`${other.sid} ${other.address}`) && shared.every(isMissed);
+      // A guest is no member of its ensemble, but it runs at the address of its own line.
+      const isInBoth =
+        addressesOf(member).includes(`${machine.sid} ${machine.loaded.hostOf(machine.id)}`) &&
+        !member.replication.core.missing.includes(machine.sid);
+      return shared.includes(`${other.sid} ${other.address}`) && shared.every(isMissed) && !isInBoth;
     });
   };
   yield* world.wait(500);
