@@ -105,6 +105,30 @@ export class Core {
     return this.leader === undefined ? (this.follower?.leaderCommit ?? 0) : this.context.commit;
   }
 
+  /**
+   * The server that a quorum is known to have elected, if this member leads or follows it. Otherwise 0. Unlike
+   * `role.leader`, it is never a mere candidate. It is for reports, and decides nothing.
+   * @internal
+   */
+  get electedLeader(): number {
+    if (this.leader?.elected === true) return this.context.sid;
+    return this.follower?.isLeaderElected === true ? this.follower.leader : 0;
+  }
+
+  /**
+   * Another server that a connected one has recently reported as its established leader. Otherwise 0. It is for
+   * reports, and decides nothing.
+   * @internal
+   */
+  get reportedLeader(): number {
+    const { views, now, config, sid: self } = this.context;
+    const recent = [...views.values()].filter(({ heardAt }) => now - heardAt <= 2 * config.timeouts.electionMs);
+    const reports = recent
+      .map(({ notify }) => notify)
+      .filter(({ established, leader }) => established && leader !== self);
+    return reports.sort((a, b) => a.acceptedEpoch - b.acceptedEpoch).at(-1)?.leader ?? 0;
+  }
+
   get last(): Position {
     return this.context.log.last;
   }

@@ -37,6 +37,8 @@ export class Follower {
   private installing = 0;
   /** The leader has been heard in the epoch that this member acknowledged. */
   private heardInEpoch = false;
+  /** The leader's last offer of its epoch said that it is established. */
+  private isLeaderEstablished = false;
   /**
    * The highest index that is known to be committed, even if this log does not reach so far. 0 before the leader's
    * first report.
@@ -70,6 +72,11 @@ export class Follower {
     this.retryAt = context.now;
     context.trace("following", { leader });
     this.join();
+  }
+
+  /** Whether the leader has shown that a quorum elected it. Until then, it may be a mere candidate. */
+  get isLeaderElected(): boolean {
+    return this.isLeaderEstablished || this.commitAtFirstContact !== Number.POSITIVE_INFINITY;
   }
 
   get nextWakeup(): number {
@@ -117,6 +124,7 @@ export class Follower {
     const { context } = this;
     const { acceptedEpoch, acceptedLeader } = context.promises;
     this.contactAt = context.now;
+    this.isLeaderEstablished = message.established;
     const again = message.epoch === acceptedEpoch && acceptedLeader === this.leader;
     // The next regular `join` reports the higher promise. If it were sent at once, two members could answer each other
     // forever.

@@ -62,7 +62,8 @@ const ROWS: readonly Row[] = [
     hint: "Transactions that the leader has committed and this server does not show yet, and for how long",
     render: ({ figures, role }) => {
       if (figures === undefined) return <Unknown why="Not known" />;
-      if (role === "no leader" || role === "read-only") return <Unknown why="There is no leader to compare it with" />;
+      if (role === "no leader") return <Unknown why="There is no leader to compare it with" />;
+      if (role === "not serving" || role === "read-only") return <Unknown why="Not known while it is out of sync" />;
       if (figures.behindMs === 0) return <span title={`Last change: zxid ${figures.zxid}`}>none</span>;
       const lag = <span class="look">▲ {span(figures.behindMs)}</span>;
       return figures.behind === 0 ? lag : [lag, `, ${counted(figures.behind, "transaction", "transactions")}`];
@@ -111,7 +112,12 @@ function RoleOf({ role, silentSince, problem, figures, voter, now }: ServerState
         ■ no answer{silentSince === undefined ? "" : ` for ${span(now - silentSince)}`}
       </span>
     );
-  if (role === "no leader" || role === "read-only") return <span class="broken">■ {role}</span>;
+  if (role === "no leader" || role === "not serving" || role === "read-only")
+    return (
+      <span class="broken" title={problem}>
+        ■ {role}
+      </span>
+    );
   const text = role === "leader" ? <b>leader</b> : role === "follower" && !voter ? "observer" : role;
   return figures?.unfit === undefined ? (
     text

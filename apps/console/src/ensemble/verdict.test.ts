@@ -61,6 +61,23 @@ describe("the health summary", () => {
     expect([state, text]).toEqual(["well", "3 of 3 servers are up. Server 2 has been the leader for 3 hours."]);
   });
 
+  it("the summary names a server that catches up, with its own report, and claims nothing about its lag", () => {
+    const problem = "Server 2 is the leader. This server serves no clients until it has caught up.";
+    expect(verdictOf(ensemble("follower", "leader", { role: "not serving", problem }))).toEqual({
+      state: "look",
+      text: "Server 3 does not serve clients.",
+      more: [`Server 3 reports: ${problem}`, "3 of 3 servers are up. Server 2 has been the leader for 3 hours."],
+    });
+  });
+
+  it("the summary does not deny a leader that waits for its quorum to catch up", () => {
+    expect(verdictOf(ensemble("not serving", "not serving", undefined))).toEqual({
+      state: "broken",
+      text: "A leader is elected: 2 of 3 servers are up.",
+      more: ["Server 3 does not answer.", "Server 1 does not serve clients.", "Server 2 does not serve clients."],
+    });
+  });
+
   it("the summary explains why there is no leader", () => {
     const { state, text } = verdictOf(ensemble("no leader", undefined, undefined));
     expect(state).toBe("broken");

@@ -24,7 +24,8 @@ export function verdictOf({
   const answering = servers.filter(({ role }) => role !== undefined);
   const silent = servers.filter(({ role }) => role === undefined);
   const leader = servers.find(({ role }) => role === "leader");
-  const more = silent.map((server) => silence(server, now));
+  const unserved = servers.filter(({ role }) => role === "not serving");
+  const more = [...silent.map((server) => silence(server, now)), ...unserved.flatMap(notServing)];
   const [only] = servers;
   if (servers.length === 1 && only?.role === "alone") {
     const { startedAt } = only.figures ?? {};
@@ -33,6 +34,11 @@ export function verdictOf({
   }
   const present = upOf(answering.length, servers.length, "server");
   const votersUp = voters.filter(({ role }) => role !== undefined).length;
+  // There is a leader, but it does not serve yet, or does not answer this server's console.
+  if (leader === undefined && unserved.length > 0) {
+    const isServed = servers.some(({ role }) => role === "follower" || role === "observer");
+    return { state: isServed ? "look" : "broken", text: `A leader is elected: ${present}.`, more };
+  }
   if (leader === undefined) {
     const isRead = servers.some(({ role }) => role === "read-only");
     const effect = isRead ? "Clients can only read." : "Clients are not served.";
@@ -43,8 +49,9 @@ export function verdictOf({
   }
   const reign = reigns.at(-1);
   const since = reign?.leader === leader.id ? ` for ${span(now - reign.from)}` : "";
-  const behind = answering.filter(({ figures }) => (figures?.behindMs ?? 0) > 0);
-  const isKnown = answering.every(({ figures }) => figures !== undefined);
+  // The metrics of a server that does not serve are its last ones.
+  const behind = answering.filter(({ role, figures }) => role !== "not serving" && (figures?.behindMs ?? 0) > 0);
+  const isKnown = unserved.length === 0 && answering.every(({ figures }) => figures !== undefined);
   const lag =
     behind.length > 0
       ? ` Server ${behind.map(({ id }) => id).join(" and ")} is lagging.`
@@ -87,6 +94,11 @@ function silence({ id, silentSince, problem }: ServerState, now: number): string
   const since = silentSince === undefined ? "does not answer" : `has not answered for ${span(now - silentSince)}`;
   const why = problem === undefined || problem === "it does not answer" ? "" : `: ${problem}`;
   return `Server ${id} ${since}${why}.`;
+}
+
+function notServing({ id, problem }: ServerState): readonly string[] {
+  const fact = `Server ${id} does not serve clients.`;
+  return problem === undefined ? [fact] : [fact, `Server ${id} reports: ${problem}`];
 }
 
 /** Finds what needs attention although all servers answer. */

@@ -119,7 +119,9 @@ function endSession({ port, body }: Asked): Answer {
   return ended === "elsewhere"
     ? new Refusal("another server has this session's connection: ask that server, or the leader", 409)
     : new Refusal(
-        ended === "unknown" ? "there is no such session" : "there is no leader, so no session can be ended",
+        ended === "unknown"
+          ? "there is no such session"
+          : "this server is not connected to a leader, so it cannot end a session",
         404,
       );
 }

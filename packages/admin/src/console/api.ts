@@ -43,7 +43,8 @@ export interface FailureTolerance {
   readonly reasons: readonly string[];
 }
 
-export type Role = "alone" | "leader" | "follower" | "observer" | "read-only" | "no leader";
+/** A server that serves no clients is `not serving` if a leader is known, and otherwise has `no leader`. */
+export type Role = "alone" | "leader" | "follower" | "observer" | "read-only" | "not serving" | "no leader";
 
 export interface ServerState {
   readonly id: number;
@@ -53,7 +54,7 @@ export interface ServerState {
   readonly voter: boolean;
   /** Undefined while the server does not answer. */
   readonly role: Role | undefined;
-  /** Why the answer is missing or incomplete. */
+  /** Why the answer is missing or incomplete, or why the server serves no clients. */
   readonly problem: string | undefined;
   /** The time since which the server does not answer. Undefined while it answers, or if the time is not known. */
   readonly silentSince: number | undefined;

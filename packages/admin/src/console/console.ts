@@ -19,7 +19,7 @@ import { liveEvents } from "./live.ts";
 import { operatorCheck } from "./operator.ts";
 import { asset, indexPage } from "./page.ts";
 import { Recorder } from "./recorder.ts";
-import { notServing, Refused, refusalOf } from "./refusal.ts";
+import { notServing, Refused, refusalOf, whyNotServing } from "./refusal.ts";
 import { endSession, session, sessions } from "./sessions.ts";
 import { Top } from "./top.ts";
 import { children, create, isVisible, remove, set, setAcl, type TreeVisit, versions, znode } from "./tree.ts";
@@ -75,7 +75,7 @@ export function addConsole(
   const visitorOf = (context: Context<AdminEnv>) => visitors.find(getCookie(context, cookieOf(context)));
   const visitOf = (context: Context<AdminEnv>, visitor: Visitor = visitorOf(context)): TreeVisit => {
     const admin = serving();
-    if (!admin.serving) throw notServing();
+    if (!admin.serving) throw notServing(admin);
     const from = addressOf(context);
     let identities = visitor.identities.get(from);
     if (identities === undefined) {
@@ -134,7 +134,7 @@ export function addConsole(
     const admin = serving();
     const servers = await ensemble.poll(admin);
     const { reigns, marks, sinceMs: since } = history;
-    const why = admin.serving ? undefined : admin.health().find(({ ok }) => !ok)?.why;
+    const why = admin.serving ? undefined : whyNotServing(admin);
     return {
       now: nowMs(),
       self: admin.server().sid,

@@ -1,7 +1,10 @@
+import { once } from "node:events";
+import { type AddressInfo, createServer } from "node:net";
 import type { AdminPort } from "@rookery/server";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { Ensemble } from "./ensemble.ts";
 import type { History } from "./history.ts";
+import { notServing } from "./refusal.ts";
 
 /** Server 1 of three that accept only TLS clients. Nobody can ask them for metrics. */
 function portOf(leader: number, missing: readonly number[]): AdminPort {
@@ -37,4 +40,49 @@ it("the ensemble view does not assume its own client port for other servers on i
     undefined,
     undefined,
   ]);
+});
+
+const OWN_REASON = "Server 3 is the leader. This server serves no clients until it has caught up.";
+
+/** Server 1 does not serve, and neither does server 2, which gives this answer to `well`. */
+async function beside(well: string, leader: number): Promise<AdminPort> {
+  const other = createServer((socket) => {
+    socket.once("data", (word) => {
+      socket.end(`${word}` === "well" ? well : "This ZooKeeper instance is not currently serving requests\n");
+    });
+  });
+  await once(other.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void other.close());
+  const clientPort = (other.address() as AddressInfo).port;
+  const members = [
+    { sid: 1, host: "127.0.0.1", role: "participant" },
+    { sid: 2, host: "127.0.0.1", role: "participant", clientPort },
+  ];
+  const port = portOf(leader, []);
+  const moment = { ...port.console.moment(), serving: false };
+  return {
+    ...port,
+    configuration: () => ({ ensemble: { members }, clientPort: -1 }),
+    health: () => [{ name: "leader", ok: false, why: OWN_REASON }],
+    console: { ...port.console, moment: () => moment },
+  } as unknown as AdminPort;
+}
+
+it.each([
+  { leader: 3, well: "It is installing it.\n", role: "not serving", problem: "It is installing it." },
+  { leader: 3, well: "", role: "not serving", problem: undefined },
+  { leader: 0, well: "There is no leader.\n", role: "no leader", problem: "There is no leader." },
+])(
+  "the ensemble view shows servers that do not serve with their own reasons: %j",
+  async ({ leader, well, ...shown }) => {
+    const ensemble = new Ensemble({ lostSince: new Map() } as unknown as History, () => 1000);
+    expect(await ensemble.poll(await beside(well, leader))).toMatchObject([
+      { role: shown.role, problem: OWN_REASON },
+      shown,
+    ]);
+  },
+);
+
+it("the console refuses a request with the server's own reason for not serving", async () => {
+  expect(notServing(await beside("", 3)).message).toBe(`This server cannot do that at the moment: ${OWN_REASON}`);
 });

@@ -1,12 +1,13 @@
 /**
  * Finds out the state of each server of the ensemble. This server is asked within the process, and the others at their
- * client ports: with `srvr`, which every server answers, and `mntr`, which may be refused. Servers are asked only while
- * the console is open, and at most once a second.
+ * client ports: with `srvr`, which every server answers, `mntr`, which may be refused, and `well` if they do not serve.
+ * Servers are asked only while the console is open, and at most once a second.
  */
 import type { AdminPort, MemberSample } from "@rookery/server";
 import type { Role, ServerMetrics, ServerState } from "./api.ts";
 import type { History } from "./history.ts";
-import { ask, readMntr, readSrvr, type SrvrReport } from "./words.ts";
+import { whyNotServing } from "./refusal.ts";
+import { ask, readMntr, readSrvr, readWell, type SrvrReport } from "./words.ts";
 
 const POLL_INTERVAL_MS = 1000;
 const ANSWER_TIMEOUT_MS = 1500;
@@ -57,9 +58,12 @@ export class Ensemble {
       });
     }
     if (nowMs - this.answeredMs > STALE_AFTER_MS) await this.asking;
+    const isLeaderKnown =
+      admin.console.moment().leader !== 0 || targets.some(({ sid }) => this.lastAnswers.get(sid)?.role === "leader");
     return targets.map((target) => {
       const { id, host, port, voter } = target;
-      const { role, problem, figures, silentSince } = this.lastAnswers.get(target.sid) ?? NOTHING;
+      const { role: answered, problem, figures, silentSince } = this.lastAnswers.get(target.sid) ?? NOTHING;
+      const role = answered === "no leader" && isLeaderKnown ? "not serving" : answered;
       return { id, host, port, voter, role, problem, silentSince, figures };
     });
   }
@@ -95,7 +99,8 @@ export class Ensemble {
     const totals = readMntr(mntr);
     if (parsed === undefined) {
       if (srvr === "") return connectedState(target, moment, "it closes the connection without an answer");
-      return { role: "no leader", problem: undefined, figures: before.figures, silentSince: undefined, totals };
+      const problem = await ask(host, port, "well", ANSWER_TIMEOUT_MS).then(readWell, () => undefined);
+      return { role: "no leader", problem, figures: before.figures, silentSince: undefined, totals };
     }
     return {
       role: ROLES[parsed.mode] ?? "no leader",
@@ -196,7 +201,7 @@ function ownState(admin: AdminPort, before: LastAnswer, nowMs: number): LastAnsw
   ]);
   return {
     role: moment.serving ? (ROLES[facts.mode] ?? "no leader") : "no leader",
-    problem: undefined,
+    problem: moment.serving ? undefined : whyNotServing(admin),
     silentSince: undefined,
     totals,
     figures: {

@@ -28,6 +28,14 @@ function told(history: History): string[] {
 }
 
 describe("the console's history", () => {
+  it("records no election when this server joins a leader that it already knew of", () => {
+    const history = new History();
+    history.record(1, at(1, { serving: false, roleSinceMs: 0, epoch: 1 }));
+    history.record(1, at(9, { roleSinceMs: START + 8500, epoch: 4 }));
+    expect(history.reigns).toEqual([{ leader: 2, epoch: 4, from: START + 1000, to: undefined }]);
+    expect(told(history)).toEqual(["0 server 1 started"]);
+  });
+
   it("records leader changes and unreachable servers", () => {
     const history = new History();
     history.record(1, at(1));

@@ -28,7 +28,7 @@ export class History {
     this.last = sample;
     if (last === undefined || last.startedMs !== sample.startedMs) this.begin(self, sample);
     else this.compare(self, last, sample);
-    this.recordLeader(sample);
+    this.recordLeader(sample, last?.roleSinceMs === 0);
     this.links(sample, last !== undefined && last.startedMs === sample.startedMs);
   }
 
@@ -68,9 +68,14 @@ export class History {
     this.refused = { mark, count };
   }
 
-  private recordLeader({ atMs, leader, epoch, roleSinceMs }: MemberSample): void {
+  /** @param wasJoining - At the last sample, this server may have known its leader, but not that one's epoch. */
+  private recordLeader({ atMs, leader, epoch, roleSinceMs }: MemberSample, wasJoining: boolean): void {
     const current = this.reigns.at(-1);
     if (current?.leader === leader && (leader === 0 || current.epoch === epoch)) return;
+    if (current?.leader === leader && wasJoining) {
+      this.reigns[this.reigns.length - 1] = { ...current, epoch };
+      return;
+    }
     // The time at which this server took its role is known exactly. The loss of a leader is known only to the second.
     const from = Math.max(leader === 0 ? atMs : roleSinceMs || atMs, current?.from ?? 0);
     if (current !== undefined) this.reigns[this.reigns.length - 1] = { ...current, to: from };

@@ -1,5 +1,6 @@
 /** The console's refusals and their messages. Every error of a handler is turned into a response here. */
 import { isCoordinationError } from "@rookery/client";
+import type { AdminPort } from "@rookery/server";
 import type { Refusal } from "./api.ts";
 
 const STATUS = {
@@ -27,8 +28,16 @@ export class Refused extends Error {
   }
 }
 
-export function notServing(): Refused {
-  return new Refused("not serving", "This server has no leader at the moment, so nothing can be read or changed here.");
+/** The server's own reason for serving no clients, or only reads. */
+export function whyNotServing(admin: AdminPort): string | undefined {
+  return admin.health().find(({ why }) => why !== undefined)?.why;
+}
+
+export function notServing(admin: AdminPort): Refused {
+  return new Refused(
+    "not serving",
+    `This server cannot do that at the moment: ${whyNotServing(admin) ?? "try again."}`,
+  );
 }
 
 /** Turns an error of the console's client into a message for the visitor. */

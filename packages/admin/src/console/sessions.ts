@@ -6,7 +6,7 @@ import type { AdminPort, ConnectionFacts, SessionFacts } from "@rookery/server";
 import { inSlices } from "../turns.ts";
 import { EPHEMERALS_MAX, SESSIONS_MAX, type SessionAnswer, type SessionRow, type SessionsAnswer } from "./api.ts";
 import { fieldsOf, textIn } from "./asked.ts";
-import { Refused } from "./refusal.ts";
+import { notServing, Refused } from "./refusal.ts";
 
 type Connections = ReadonlyMap<bigint, ConnectionFacts>;
 
@@ -64,7 +64,7 @@ export function endSession(port: AdminPort, body: unknown): void {
   if (ended === "unknown") throw new Refused("missing", "This session is over.");
   if (ended === "elsewhere")
     throw new Refused("denied", "Another server holds this session: end it there, or at the leader.");
-  if (ended === "not serving") throw new Refused("not serving", "This server has no leader at the moment.");
+  if (ended === "not serving") throw notServing(port);
 }
 
 async function connectionsOf(port: AdminPort): Promise<Connections> {

@@ -76,3 +76,9 @@ export function readMntr(text: string): ReadonlyMap<string, number> | undefined 
   }
   return values;
 }
+
+/** Why the server does not serve. Undefined if it does by now, or is of a release that does not know the word. */
+export function readWell(text: string): string | undefined {
+  const why = text.trim();
+  return why === "" || why === "yes" || why.startsWith("well is not executed") ? undefined : why;
+}

@@ -1,6 +1,6 @@
 /**
  * Diagnoses why there is no leader, with remedies. The log, the probes, the console and `rookery status` all use it, on
- * every server.
+ * every server that knows of none.
  */
 import { type Configuration, type Core, Membership } from "@rookery/consensus";
 import type { Hello } from "@rookery/protocol/peer";

@@ -182,7 +182,7 @@ export class Member {
     this.throttle = RequestThrottle.isWanted(options) ? new RequestThrottle(base, connections, inFlight) : undefined;
     this.syncs = new Syncs(base, role, replication, connections, replies, inFlight);
     this.autoJoin = new AutoJoin(base, role, replication, membership);
-    this.leaderless = new Leaderless(base, role, replication, this.identity);
+    this.leaderless = new Leaderless(base, role, replication, this.snapshots, this.identity);
     this.voteless = new Voteless(base, role, replication);
     this.resilience = new Resilience(base, role, replication, (each) => this.identity?.idOf(each) ?? each);
     this.reports = new SessionReports(base, replication, connections);

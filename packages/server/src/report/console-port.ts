@@ -20,7 +20,8 @@ export interface MemberSample {
   readonly atMs: number;
   readonly startedMs: number;
   /**
-   * The leader that this server knows of, and its epoch; 0 when there is no leader. A standalone server leads itself.
+   * The leader that this server knows of, also while it does not serve, and the last epoch that it has accepted. The
+   * leader is 0 when it knows none. A standalone server leads itself.
    */
   readonly leader: number;
   readonly epoch: number;
@@ -172,7 +173,7 @@ class MemberView implements ConsolePort {
     return {
       atMs: report.runtime.wallMs(),
       startedMs: member.base.startedMs,
-      leader: member.role.serving && !member.role.isReadOnly ? role.leader || member.base.sid : 0,
+      leader: member.leaderless.leader,
       epoch: role.epoch,
       roleSinceMs: member.role.sinceMs,
       serving: member.role.serving,

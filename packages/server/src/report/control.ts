@@ -54,7 +54,7 @@ export async function transferLeadership(member: Member, id?: number): Promise<n
 }
 
 function whoLeads(member: Member): string {
-  const { leader } = member.replication.role;
+  const { leader } = member.leaderless;
   return leader === 0 ? "there is no leader" : `server ${idOf(member, leader)} is the leader: send the command to it`;
 }
 

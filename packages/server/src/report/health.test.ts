@@ -17,7 +17,12 @@ function readiness(
     hasLed = false,
   }: { missing?: number[]; absent?: number[]; forMs: number; leads?: boolean; belongs?: boolean; hasLed?: boolean },
 ): string | undefined {
-  const core = { belongs, missing, configurations: [{ version: { epoch: 0, counter: 0 }, members: MEMBERS }] };
+  const core = {
+    belongs,
+    missing,
+    electedLeader: 0,
+    configurations: [{ version: { epoch: 0, counter: 0 }, members: MEMBERS }],
+  };
   const servesFromMs = leads || hasLed ? 60_000 - forMs : Number.POSITIVE_INFINITY;
   const member = {
     base: { options: { ensemble: { sid: 3 } }, turn: { nowMs: 60_000 } },

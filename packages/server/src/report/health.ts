@@ -52,8 +52,7 @@ function check(name: string, why: string | undefined): Check {
 /** Why clients are not served; undefined while they are. */
 function whyNotServing(member: Member): string | undefined {
   if (member.role.serving) return undefined;
-  if (member.base.isStopping) return "the server is stopping";
-  if (member.role.isBehind) return "this server's data is behind the committed log";
+  if (member.base.isDraining || member.base.isEnding) return "the server is stopping";
   return member.leaderless.why;
 }
 
@@ -77,8 +76,11 @@ function whyNotConnected({ base: { options, turn }, role, replication, identity 
  */
 function waitsForOthers({ base: { isStopping, turn }, role, replication }: Member): boolean {
   const { serving, isBehind, servesFromMs, leaderlessSinceMs } = role;
-  const { missing, belongs } = replication.core;
+  const { missing, belongs, electedLeader } = replication.core;
   if (serving || isStopping || isBehind) return false;
+  // A server that catches up waits for nobody's start, and the next restart could take the quorum.
+  // mutation: catching-up-is-not-ready
+  if (electedLeader !== 0) return false;
   // It has served, and lost its quorum. If DNS lists only ready servers, it must stay ready so that the others can find
   // it.
   if (turn.nowMs - servesFromMs >= DNS_STALE_MS) return true;

@@ -1,13 +1,15 @@
 /**
- * What a member does while it has no leader: it records election metrics, logs why no client is served, and enters
- * read-only mode if that is enabled.
+ * What a member does while it has no leader, or has not caught up with one: it records election metrics, explains why
+ * no client is served, and enters read-only mode if that is enabled.
  */
 import { Membership, type RoleState } from "@rookery/consensus";
+import { whyCatchingUp, whyLeftOut, whyNotEstablished, whyWithoutLease } from "../../ensemble/catching-up.ts";
 import { whyNoLeader } from "../../ensemble/no-leader.ts";
 import { type Diagnosis, textOf } from "../../ensemble/remedy.ts";
 import type { MemberContext } from "../base/context.ts";
 import type { ClusterIdentity } from "../state/cluster-identity.ts";
 import type { Replication } from "../state/replication.ts";
+import type { Snapshots } from "../state/snapshots.ts";
 import type { Role } from "./role.ts";
 
 /** How long there is no leader before a warning is logged, and how long until the next warning, in milliseconds. */
@@ -27,6 +29,7 @@ export class Leaderless {
     private readonly base: MemberContext,
     private readonly role: Role,
     private readonly replication: Replication,
+    private readonly snapshots: Pick<Snapshots, "incoming">,
     private readonly identity: ClusterIdentity | undefined,
   ) {
     this.startedEmpty = base.engine.log.last.index === 0;
@@ -36,7 +39,13 @@ export class Leaderless {
     this.searchingSinceMs = base.turn.nowMs;
   }
 
-  /** Which servers are missing, since when, and the remedy. Valid only while there is no leader. */
+  /** The leader that this member leads as, follows or has heard of; 0 if it knows none. */
+  get leader(): number {
+    const { core } = this.replication;
+    return core.electedLeader || core.reportedLeader;
+  }
+
+  /** The problem and its remedy. Valid only while clients are not served, or can only read. */
   get why(): string {
     return textOf(this.diagnosis);
   }
@@ -49,8 +58,9 @@ export class Leaderless {
       const sid = missing.find((each) => this.identity?.idOf(each) === id);
       return sid === undefined ? undefined : this.base.peers?.failedAttemptOf?.(sid);
     };
+    const { diskFault } = this.role.health;
     return {
-      problem,
+      problem: diskFault === undefined ? problem : `${problem} This server is unhealthy: ${diskFault}.`,
       remedies: remedies.map((one) =>
         one.action === "connect" ? { ...one, attempts: one.servers.map(attemptOf) } : one,
       ),
@@ -67,6 +77,13 @@ export class Leaderless {
   private diagnose(): Diagnosis {
     const { core, disconnectedAt } = this.replication;
     const { identity } = this;
+    // mutation: catching-up-names-leader
+    if (core.electedLeader !== 0) return this.diagnoseUnder(core.electedLeader);
+    // mutation: left-out-names-leader
+    if (core.reportedLeader !== 0) {
+      const leftOut = whyLeftOut(this.idOf(core.reportedLeader), this.missingIds, this.role.isReadOnly);
+      return identity?.whyRefused ?? identity?.whyMissing ?? leftOut;
+    }
     // Where disks are known to be lost, the remedy for that is more precise.
     const waiting = core.lostDisks.length === 0 ? identity?.whyNoBootstrap : undefined;
     const { startedMs, sid } = this.base;
@@ -74,6 +91,27 @@ export class Leaderless {
     const { belongs, configurations, last, isNewcomer, lostDisks, outgoing } = core;
     const facts = { belongs, configurations, last, isNewcomer, lostDisks, outgoing, missing: this.missing };
     return identity?.whyRefused ?? waiting ?? identity?.whyMissing ?? whyNoLeader(facts, times, this.role.isReadOnly);
+  }
+
+  private diagnoseUnder(leader: number): Diagnosis {
+    const { core, role } = this.replication;
+    if (role.role === "leading" && role.phase !== "broadcast") return whyNotEstablished(this.missingIds);
+    if (this.role.isLeaseOverdue) return whyWithoutLease(this.idOf(leader));
+    return whyCatchingUp({
+      self: this.idOf(this.base.sid),
+      leader: this.idOf(leader),
+      applied: this.base.tree.applied.index,
+      committed: core.leaderCommit,
+      snapshot: this.snapshots.incoming,
+    });
+  }
+
+  private get missingIds(): readonly number[] {
+    return this.missing.map((sid) => this.idOf(sid)).sort((a, b) => a - b);
+  }
+
+  private idOf(sid: number): number {
+    return this.identity?.idOf(sid) ?? sid;
   }
 
   /** Counts elections, and how long they take. */
@@ -132,6 +170,9 @@ export class Leaderless {
     const { nowMs } = this.base.turn;
     if (nowMs < Math.max(this.role.leaderlessSinceMs + EXPLAIN_AFTER_MS, this.explainedMs + EXPLAIN_EVERY_MS)) return;
     this.explainedMs = nowMs;
-    this.base.logger.warn({ code: "NO_LEADER", missing: this.missing }, this.why);
+    const { logger } = this.base;
+    const { electedLeader } = this.replication.core;
+    if (electedLeader === 0) logger.warn({ code: "NO_LEADER", missing: this.missing }, this.why);
+    else logger.warn({ code: "CATCHING_UP", leader: this.idOf(electedLeader) }, this.why);
   }
 }

@@ -40,6 +40,8 @@ export interface HealthLimits {
   readonly recoveryMs: number;
 }
 
+const BEHIND = "its data is behind the committed log";
+
 /** A disk that writes 16 MB per second is not slow, only busy. */
 const SLOWEST_BYTES_PER_MS = 16_000;
 
@@ -107,6 +109,11 @@ export class Health {
     return this.why === undefined;
   }
 
+  /** {@link why}, unless the member only lags. */
+  get diskFault(): string | undefined {
+    return this.why === BEHIND ? undefined : this.why;
+  }
+
   /** Whether reads show everything that was committed more than `syncLimit` ago. */
   get follows(): boolean {
     // mutation: stale-follower
@@ -155,7 +162,7 @@ export class Health {
     const flushesLate = this.flush.ms > flushMs + flushingBytes / SLOWEST_BYTES_PER_MS;
     if (flushesLate || committingMs > syncMs) return "its disk does not take writes in time";
     if (this.readsHang) return "its disk does not answer reads";
-    if (this.state.ms > syncMs) return "its data is behind the committed log";
+    if (this.state.ms > syncMs) return BEHIND;
     return undefined;
   }
 }

@@ -6,6 +6,7 @@ import type { Position } from "@rookery/consensus";
 import type { PeerMessage } from "@rookery/protocol/peer";
 import { INSTALL_BYTES_MAX, type Installation, type StateChange, StorageError } from "@rookery/storage";
 import { allowedFormatIn, EPOCH_MEMBERS_KEY, STATE_TABLES, TABLE } from "@rookery/tree";
+import type { SnapshotProgress } from "../../ensemble/catching-up.ts";
 import type { Timer } from "../../ports.ts";
 import { readMembers } from "./boot.ts";
 import { Checksum, decodeRows } from "./snapshot-rows.ts";
@@ -27,6 +28,7 @@ interface IncomingTransfer {
   readonly installation: Installation;
   cursor: { table: number; key: Uint8Array };
   checksum: Checksum;
+  receivedBytes: number;
   /** How many chunks are being written. */
   writing: number;
   /** Whether the snapshot's record of the formats may be out of date. */
@@ -62,6 +64,17 @@ export class SnapshotReceiver {
     private readonly base: Ports,
     private readonly replication: SnapshotTransport,
   ) {}
+
+  /** Undefined if no snapshot is on its way, or waits for disk space. */
+  get progress(): SnapshotProgress | undefined {
+    const { receiving, tooLarge } = this;
+    if (this.replication.installing) return { stage: "installing" };
+    if (receiving !== undefined)
+      return { stage: "receiving", receivedBytes: receiving.receivedBytes, bytes: receiving.offer.bytes };
+    return tooLarge !== undefined && this.isTooLarge(tooLarge)
+      ? { stage: "tooLarge", bytes: tooLarge.bytes }
+      : undefined;
+  }
 
   async stop(): Promise<void> {
     this.stopped = true;
@@ -100,6 +113,7 @@ export class SnapshotReceiver {
         // The offer is useless while a snapshot is being installed, or if the stored state is at least as new.
         if (this.replication.installing || offer.position.index <= this.base.engine.state.applied.index) continue;
         if (this.stopped || this.isTooLarge(offer)) continue;
+        this.tooLarge = undefined;
         this.base.logger.info(
           { code: "SNAPSHOT_RECEIVING", peer: from, index: offer.position.index, bytes: offer.bytes },
           "receiving a snapshot",
@@ -111,6 +125,7 @@ export class SnapshotReceiver {
           installation,
           cursor: { table: 0, key: NO_KEY },
           checksum: new Checksum(),
+          receivedBytes: 0,
           writing: 0,
           mayHaveStaleFormat: false,
           done: false,
@@ -170,6 +185,7 @@ export class SnapshotReceiver {
     const last = rows.at(-1);
     if (last !== undefined) receiving.cursor = { table: last.table, key: Buffer.from(last.key) };
     receiving.done = chunk.done;
+    receiving.receivedBytes += chunk.rows.length;
     this.adoptFormat(receiving, rows);
     receiving.writing++;
     this.put(receiving, rows).then(
@@ -224,7 +240,7 @@ export class SnapshotReceiver {
   }
 
   /** Whether an offer would fail as the last one did. The sender need not send it all again to find out. */
-  private isTooLarge({ bytes }: Offer): boolean {
+  private isTooLarge({ bytes }: Pick<Offer, "bytes">): boolean {
     const { tooLarge } = this;
     if (tooLarge === undefined || this.base.runtime.monotonicMs() > tooLarge.untilMs) return false;
     const { freeBytes = 0 } = this.base.engine.sizes();

@@ -5,6 +5,7 @@
  */
 import type { RoleState } from "@rookery/consensus";
 import type { PeerMessage } from "@rookery/protocol/peer";
+import type { SnapshotProgress } from "../../ensemble/catching-up.ts";
 import { SnapshotReceiver } from "./snapshot-receiver.ts";
 import { SnapshotSender } from "./snapshot-sender.ts";
 import type { LogHolds, Ports, SnapshotTransport } from "./snapshot-transfer.ts";
@@ -25,6 +26,11 @@ export class Snapshots {
   /** How many snapshots are being prepared or sent. */
   get inFlight(): number {
     return this.sender.inFlight;
+  }
+
+  /** The snapshot that this member is getting. */
+  get incoming(): SnapshotProgress | undefined {
+    return this.receiver.progress;
   }
 
   sendTo(to: number): void {
