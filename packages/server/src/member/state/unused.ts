@@ -26,8 +26,9 @@ export async function countsAsEmpty(
   const { sid, members, clusterId, autocreate, vouched } = ensemble;
   const { meta, log, recovery } = engine;
   const hasOtherId = meta.sid !== sid;
+  const isBlank = meta.acceptedEpoch === 0 && log.last.index === 0;
   // mutation: wrong-id-counts
-  if (meta.acceptedEpoch === 0 && log.last.index === 0) return hasOtherId;
+  if (isBlank && hasOtherId) return true;
   // A server that stays the only voter keeps its ensemble, which observers may follow.
   const getsCompany = quorumSystemOf(members).voters.some((voter) => voter !== sid);
   // mutation: standalone-start-counts
@@ -50,7 +51,9 @@ function hasOnlyLedItself({ meta, log, state }: StorageEngine): boolean {
   const { sid, nonce, founders, acceptedEpoch, acceptedLeader } = meta;
   // An election adds an entry. A restore or an import skips epochs.
   const isRestored = lineageIn(state) !== undefined || acceptedEpoch - log.last.index >= EPOCHS_SKIPPED;
-  return acceptedLeader === sid && founders.length === 1 && founders[0]?.nonce === nonce && !isRestored;
+  // A server may be killed between its bootstrap and its first epoch.
+  const hasFollowed = acceptedEpoch > 0 && acceptedLeader !== sid;
+  return !hasFollowed && founders.length === 1 && founders[0]?.nonce === nonce && !isRestored;
 }
 
 /** Every write changes the stat of one of the first znodes, also if a later write undoes it. */
