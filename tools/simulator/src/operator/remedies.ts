@@ -119,14 +119,17 @@ function chosen(world: Machines, machine: Machine, remedies: readonly Remedy[]):
   if (machine.use === "retired") return remedies.filter(({ action }) => action === "stopTwin");
   const { clusterId, hasOwnWrites } = world.checker;
   const [first] = remedies;
-  const isServing = (id: string) =>
-    world.production.some(({ host }) => world.serves(host) && world.clusterId(host) === id);
   const isGivenUp = (id: string) => world.inUse("retired").some(({ host }) => world.clusterId(host) === id);
-  if (first?.action === "rejoin" && !hasOwnWrites && isServing(first.clusterId) && !isGivenUp(first.clusterId))
+  if (first?.action === "rejoin" && !hasOwnWrites && isServing(world, first.clusterId) && !isGivenUp(first.clusterId))
     return [first];
   const keepsProduction = remedies.filter((remedy) => !("loss" in remedy) || remedy.loss?.clusterId !== clusterId);
   const choice = keepsProduction.find((remedy) => "loss" in remedy);
   return keepsProduction.filter((remedy) => !("loss" in remedy) || remedy === choice);
+}
+
+/** Whether this ensemble serves on a machine of production. */
+function isServing(world: Machines, clusterId: string | undefined): boolean {
+  return world.production.some(({ host }) => world.serves(host) && world.clusterId(host) === clusterId);
 }
 
 /** `rookery recover` on one of two voters. It announces no loss, so there must be none. Returns whether it was run. */
@@ -292,9 +295,10 @@ function* obeyAll(world: Machines, earlierAdvice: Set<string>): Story<boolean> {
   const erasures = production.flatMap((machine) => erasureOf(world, machine) ?? []);
   if (erasures.length === 0) return false;
   const text = `obeys ${erasures.map(({ remedy }) => JSON.stringify(remedy)).join("; ")}`;
-  // Another ensemble may ask for an empty server of production again and again. Production's remedies need a turn too.
-  const isContested = ({ remedy: { action, loss } }: Erasure) =>
-    action === "empty" && loss.clusterId === checker.clusterId && loss.writes === undefined;
+  // A server without data joins the ensemble that calls first, so it may be emptied again and again. The other remedies
+  // then need a turn too. Advice that keeps a serving ensemble names `clusterId`, and must work by itself.
+  const isContested = ({ remedy: { loss }, kept }: Erasure) =>
+    loss?.writes === undefined && (loss?.clusterId === checker.clusterId || !isServing(world, kept));
   if (earlierAdvice.has(text) && erasures.every(isContested)) return false;
   earlierAdvice.add(text);
   world.say(0, () => text);
