@@ -20,7 +20,7 @@ export default defineConfig({
     options.mainFields = ["module", "main"];
   },
   async onSuccess() {
-    await cp("node_modules/@aws-sdk/credential-provider-node/LICENSE", "dist/LICENSE-aws-sdk.txt");
+    await cp("node_modules/@aws-sdk/credential-provider-node/LICENSE", "dist/THIRD-PARTY-aws-sdk.txt");
     // The console's page, which the admin port serves.
     await cp("../console/dist", "dist/console", { recursive: true });
   },

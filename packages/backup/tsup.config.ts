@@ -27,7 +27,7 @@ export default defineConfig({
       const [own] = ["aws4fetch", "age-encryption"].filter((one) => name === one);
       const main = fileURLToPath(import.meta.resolve(own ?? "age-encryption"));
       const directory = own === undefined ? join(dirname(main), "../..", name) : join(dirname(main), "..");
-      await copyFile(join(directory, "LICENSE"), `dist/LICENSE-${name.replace("/", "-").replace("@", "")}.txt`);
+      await copyFile(join(directory, "LICENSE"), `dist/THIRD-PARTY-${name.replace("/", "-").replace("@", "")}.txt`);
     }
   },
 });

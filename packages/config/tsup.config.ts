@@ -14,6 +14,6 @@ export default defineConfig({
   async onSuccess() {
     // zod is a development dependency so that only the parts in use are bundled. Loading all of it takes a tenth of a
     // server's start.
-    await copyFile(join(dirname(resolve("zod")), "LICENSE"), "dist/LICENSE-zod.txt");
+    await copyFile(join(dirname(resolve("zod")), "LICENSE"), "dist/THIRD-PARTY-zod.txt");
   },
 });

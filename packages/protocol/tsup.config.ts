@@ -22,6 +22,6 @@ export default defineConfig({
       const directory = name === "long" ? join(dirname(resolve("long")), "..") : dirname(resolve("protobufjs"));
       return `${name}\n\n${await readFile(join(directory, "LICENSE"), "utf8")}`;
     });
-    await writeFile("dist/peer/LICENSES.txt", (await Promise.all(licenses)).join("\n\n"));
+    await writeFile("dist/peer/THIRD-PARTY.txt", (await Promise.all(licenses)).join("\n\n"));
   },
 });

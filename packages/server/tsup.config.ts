@@ -35,7 +35,7 @@ export default defineConfig([
     },
     async onSuccess() {
       await writeFile("dist/testing/index.d.cts", COMMONJS_TYPES);
-      await copyFile("node_modules/@rookery/protocol/dist/peer/LICENSES.txt", "dist/testing/LICENSES.txt");
+      await copyFile("node_modules/@rookery/protocol/dist/peer/THIRD-PARTY.txt", "dist/testing/THIRD-PARTY.txt");
     },
   },
 ]);

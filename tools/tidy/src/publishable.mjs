@@ -29,11 +29,24 @@ try {
     const { messages, pkg } = await publint({ pack: { tarball: archive.buffer }, strict: true, level: "error" });
     const problems = messages.map((message) => formatMessage(message, pkg));
     if (manifest.exports !== undefined) problems.push(...(await wrongTypes(archive)));
+    problems.push(...missingLicense(archive));
     for (const problem of problems) console.error(`${manifest.name}: ${problem}`);
     if (problems.length > 0) process.exitCode = 1;
   }
 } finally {
   rmSync(archives, { recursive: true });
+}
+
+/**
+ * pnpm adds the workspace's licence, unless the path of any packed file has that word in it.
+ *
+ * @param {Uint8Array} archive @returns {string[]}
+ */
+function missingLicense(archive) {
+  const files = createPackageFromTarballData(archive);
+  const text = files.tryReadFile(`/node_modules/${files.packageName}/LICENSE`);
+  if (text === readFileSync(join(root, "LICENSE"), "utf8")) return [];
+  return ["it lacks Rookery's LICENSE. Name the licences of bundled code THIRD-PARTY*.txt, or pnpm leaves ours out"];
 }
 
 /** @param {Uint8Array} archive @returns {Promise<string[]>} */
