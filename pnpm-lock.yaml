@@ -366,9 +366,18 @@ importers:
       '@rookery/config':
         specifier: workspace:*
         version: link:../../packages/config
+      '@rookery/consensus':
+        specifier: workspace:*
+        version: link:../../packages/consensus
       '@rookery/credentials':
         specifier: workspace:*
         version: link:../../packages/credentials
+      '@rookery/protocol':
+        specifier: workspace:*
+        version: link:../../packages/protocol
+      '@rookery/recipes':
+        specifier: workspace:~
+        version: link:../../packages/recipes
       '@rookery/server':
         specifier: workspace:*
         version: link:../../packages/server
@@ -384,6 +393,9 @@ importers:
       '@rookery/takeover':
         specifier: workspace:*
         version: link:../../packages/takeover
+      '@rookery/tree':
+        specifier: workspace:*
+        version: link:../../packages/tree
       commander:
         specifier: ^14.0.3
         version: 14.0.3
@@ -403,9 +415,6 @@ importers:
       '@rookery/console':
         specifier: workspace:^
         version: link:../console
-      '@rookery/protocol':
-        specifier: workspace:^
-        version: link:../../packages/protocol
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit

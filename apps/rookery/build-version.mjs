@@ -23,14 +23,14 @@ export function buildVersion(root) {
 }
 
 /**
- * A SHA-256 of the published sources and the pending changesets, which stand for changes of dependencies and packaging.
- * turbo.json lists the same files as inputs of `rookery#build`.
+ * A SHA-256 of the binary's sources and the pending changesets, which stand for changes of dependencies and packaging.
+ * turbo.json has these files among the inputs of `rookery#build`.
  *
  * @param {string} root @returns {string}
  */
 export function sourcesDigest(root) {
-  const packages = readdirSync(join(root, "packages")).map((name) => `packages/${name}/src`);
-  const paths = [".changeset", "apps/console/src", "apps/rookery/launcher", "apps/rookery/src", ...packages]
+  const sources = pinnedPackages(root).map((directory) => `${directory}/src`);
+  const paths = [".changeset", "apps/console/src", "apps/rookery/launcher", ...sources]
     .filter((directory) => existsSync(join(root, directory)))
     .flatMap((directory) =>
       readdirSync(join(root, directory), { recursive: true, encoding: "utf8" }).map(
@@ -43,4 +43,22 @@ export function sourcesDigest(root) {
   for (const path of paths.sort())
     hash.update(`${path}\0${readFileSync(join(root, path), "utf8").replaceAll("\r\n", "\n")}\0`);
   return hash.digest("hex");
+}
+
+/**
+ * The directories of the binary and of all packages that it pins. The others, such as the recipes, are released without
+ * a new version of the binary.
+ *
+ * @param {string} root @returns {string[]}
+ */
+function pinnedPackages(root) {
+  const directories = new Set(["apps/rookery"]);
+  // The loop also visits the entries that it adds.
+  for (const directory of directories) {
+    const { dependencies = {} } = JSON.parse(readFileSync(join(root, directory, "package.json"), "utf8"));
+    for (const [name, range] of Object.entries(dependencies)) {
+      if (range === "workspace:*") directories.add(name.replace("@rookery/", "packages/"));
+    }
+  }
+  return [...directories];
 }

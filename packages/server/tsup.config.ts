@@ -20,7 +20,7 @@ export default defineConfig([
     format: "esm",
     target: "es2022",
     sourcemap: true,
-    clean: ["!**/*.{cjs,cts,txt}"],
+    clean: ["!**/*.{cjs,cts}", "!**/THIRD-PARTY.txt"],
   },
   // For loaders whose `require` cannot load an ES module, such as Jest's. See ARCHITECTURE.md, "Module formats".
   {

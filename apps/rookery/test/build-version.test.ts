@@ -13,7 +13,11 @@ function released() {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(join(root, path), text);
   };
-  write("apps/rookery/package.json", '{ "version": "1.2.0" }');
+  const dependencies = { "@rookery/shell": "workspace:*", "@rookery/recipes": "workspace:~", pino: "^1.0.0" };
+  write("apps/rookery/package.json", JSON.stringify({ version: "1.2.0", dependencies }));
+  const below = { "@rookery/client": "workspace:*", "@rookery/tree": "workspace:*" };
+  write("packages/shell/package.json", JSON.stringify({ dependencies: below }));
+  for (const name of ["client", "recipes", "tree"]) write(`packages/${name}/package.json`, "{}");
   write("packages/tree/src/tree.ts", "one\ntwo\n");
   write(RELEASED_DIGEST, `${sourcesDigest(root)}\n`);
   return { root, write };
@@ -24,6 +28,7 @@ it.each([
   ["packages/tree/src/tree.test.ts", "a test"],
   ["packages/tree/src/.#tree.ts", "an editor's lock"],
   ["packages/tree/dist/index.js", "a build"],
+  ["packages/recipes/src/locks/mutex.ts", "a package that the binary does not load"],
   ["tools/compat/releases/1234567/release.json", "{}"],
   [".changeset/README.md", "no changeset"],
 ])("a release keeps its plain version when %s is written", (path, text) => {

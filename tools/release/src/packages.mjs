@@ -15,6 +15,9 @@ import { dirname, join, resolve, sep } from "node:path";
  * @property {Readonly<Record<string, string>>} [optionalDependencies]
  */
 
+/** The range of a sibling that the package `rookery` re-exports, and that the binary never loads. */
+const RE_EXPORTED = "workspace:~";
+
 /** @param {string} directory @returns {Package} */
 export function packageIn(directory) {
   return { ...JSON.parse(readFileSync(join(directory, "package.json"), "utf8")), directory: realpathSync(directory) };
@@ -66,7 +69,8 @@ export function bundledIn({ directory }) {
 
 /** An optional package is missing if it is for another platform. @param {Package} user @returns {Package[]} */
 function neededBy({ name: user, directory, dependencies = {}, optionalDependencies = {} }) {
-  return Object.keys({ ...dependencies, ...optionalDependencies }).flatMap((name) => {
+  return Object.entries({ ...dependencies, ...optionalDependencies }).flatMap(([name, range]) => {
+    if (range === RE_EXPORTED) return [];
     const found = searched(directory, name).find((path) => existsSync(path));
     if (found !== undefined) return [packageIn(found)];
     if (name in optionalDependencies) return [];

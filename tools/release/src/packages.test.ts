@@ -30,6 +30,12 @@ it("each package finds the version that it had in the workspace", () => {
   ]);
 });
 
+it("a sibling that is only re-exported stays out of the release", () => {
+  for (const name of ["server", "recipes"]) installed(`node_modules/${name}`, { name });
+  const app = installed("app", { name: "app", dependencies: { server: "workspace:*", recipes: "workspace:~" } });
+  expect([...layOut([app]).values()].map(({ name }) => name)).toEqual(["app", "server"]);
+});
+
 it("a dependency that is missing stops the release", () => {
   expect(() => layOut([installed("app", { name: "app", dependencies: { lost: "1" } })])).toThrow("app needs lost");
 });

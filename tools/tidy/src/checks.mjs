@@ -16,7 +16,6 @@
  * @property {readonly string[]} [files]
  * @property {string} [main]
  * @property {string} [types]
- * @property {string | { readonly type?: string, readonly url?: string, readonly directory?: string }} [repository]
  * @property {string} [packageManager]
  * @property {Readonly<Record<string, unknown>>} [bin]
  * @property {Readonly<Record<string, string | Readonly<Record<string, string>>>>} [exports]
@@ -187,7 +186,8 @@ export function manifests(members, root) {
       (manifest.files ?? []).includes("dist") && (manifest.files ?? []).includes("src"),
       "files must hold dist and src",
     );
-    must(manifest.exports === undefined || manifest.sideEffects === false, "sideEffects must be false");
+    const isBinary = manifest.bin !== undefined;
+    must(isBinary || manifest.exports === undefined || manifest.sideEffects === false, "sideEffects must be false");
     for (const script of ["build", "types"]) {
       must(manifest.scripts?.[script] !== undefined, `script ${script} is missing`);
     }
@@ -197,7 +197,14 @@ export function manifests(members, root) {
       manifest.exports === undefined || (typeof own === "object" && own.default === "./package.json"),
       'exports must have "./package.json": tools of users read it',
     );
-    for (const [entry, conditions] of Object.entries(manifest.exports ?? {})) {
+    for (const entry of isBinary ? Object.keys(root.exports ?? {}) : []) {
+      must(
+        formatsOf(manifest, entry) === formatsOf(root, entry),
+        `exports["${entry}"] must give ${formatsOf(root, entry)}, as it does after an install from a git URL`,
+      );
+    }
+    // The binary's entry points only re-export those of its siblings.
+    for (const [entry, conditions] of Object.entries(isBinary ? {} : (manifest.exports ?? {}))) {
       // A pattern stands for generated files, which have no source.
       if (entry === "./package.json" || entry.includes("*")) continue;
       must(
@@ -209,13 +216,6 @@ export function manifests(members, root) {
     must(
       typeof entry !== "object" || (manifest.main === entry.default && manifest.types === entry.types),
       "main and types must be those of exports, for the older resolutions of TypeScript",
-    );
-    // npm resolves a README's relative links against this directory.
-    const { repository } = root;
-    must(
-      repository === undefined ||
-        JSON.stringify(manifest.repository) === JSON.stringify({ ...objectOf(repository), directory }),
-      `repository must be the root's, with "directory": "${directory}"`,
     );
     const allowed = MAY_DEPEND_ON.get(short) ?? [];
     for (const [name, range] of Object.entries(manifest.dependencies ?? {})) {
@@ -233,9 +233,9 @@ export function manifests(members, root) {
   return problems;
 }
 
-/** @param {Exclude<Manifest["repository"], undefined>} repository */
-function objectOf(repository) {
-  return typeof repository === "string" ? { type: "git", url: repository } : repository;
+/** Such as "require, types, default". @param {Manifest} manifest @param {string} entry */
+function formatsOf({ exports = {} }, entry) {
+  return Object.keys(exports[entry] ?? {}).join(", ");
 }
 
 /**

@@ -131,13 +131,15 @@ describe("manifests", () => {
     ]);
   });
 
-  it("have their place in the repository as soon as the root has its address", () => {
-    const root = { ...ROOT, repository: { type: "git", url: "git+https://host.example/rookery.git" } };
-    const there = { repository: { ...root.repository, directory: "packages/tree" } };
-    expect(manifests([member("packages/tree", {}, there)], root)).toEqual([]);
-    expect(manifests([member("packages/tree", {})], root)).toEqual([
-      'packages/tree/package.json: repository must be the root\'s, with "directory": "packages/tree"',
-    ]);
+  it("give the binary the entry points that it has after an install from a git URL", () => {
+    const root = { ...ROOT, exports: { "./client": { require: "r", types: "t", default: "d" } } };
+    const own = { "./package.json": { default: "./package.json" } };
+    const problems = (exports: object) =>
+      manifests([member("apps/rookery", {}, { bin: { rookery: "main.js" }, exports: { ...own, ...exports } })], root);
+    expect(problems(root.exports)).toEqual([]);
+    const expected = [expect.stringContaining('exports["./client"] must give require, types, default')];
+    expect(problems({})).toEqual(expected);
+    expect(problems({ "./client": { types: "t", default: "d" } })).toEqual(expected);
   });
 
   it("name main and types for the older resolutions", () => {

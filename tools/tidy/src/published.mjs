@@ -26,13 +26,14 @@ export function published() {
   return [...new Set(all.flatMap(withBelow))];
 }
 
-/** The entry points of a package, each with the path of its declarations. @param {Published} one */
+/**
+ * The entry points that a package compiles from its own sources, each with the path of its declarations.
+ *
+ * @param {Published} one
+ */
 export function entriesOf({ directory, manifest }) {
   return Object.entries(manifest.exports ?? {}).flatMap(([entry, conditions]) =>
-    entry === "./package.json" ||
-    entry.includes("*") ||
-    typeof conditions === "string" ||
-    conditions.types === undefined
+    typeof conditions === "string" || conditions["@rookery/source"] === undefined || conditions.types === undefined
       ? []
       : [{ entry, types: join(directory, conditions.types) }],
   );

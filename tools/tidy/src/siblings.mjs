@@ -9,9 +9,14 @@ import { importsOf, isTest } from "./checks.mjs";
 const BINARY = "rookery";
 const EXACT = "workspace:*";
 const RANGE = "workspace:^";
+const PATCHES = "workspace:~";
+/** The package `rookery` offers this one to programs, and the binary does not load it. */
+const RE_EXPORTED = "@rookery/recipes";
 
 /**
  * - The binary and all packages below it pin their siblings, so that installing an earlier binary is a rollback.
+ * - The binary accepts patches of the recipes, so that those need no new binary. A minor release of the recipes may need
+ *   a newer client than the pinned one.
  * - Any other package whose API names a sibling's class has that sibling as a peer. With two copies, the classes would
  *   be different types.
  * - The rest use ranges, unless they import a sibling's `/internal`.
@@ -25,8 +30,11 @@ export function siblingVersions(members, documents) {
     members.filter(({ manifest }) => manifest.private !== true).map((member) => [member.manifest.name, member]),
   );
   const inBinary = new Set([BINARY]);
-  for (const name of inBinary)
-    for (const below of Object.keys(published.get(name)?.manifest.dependencies ?? {})) inBinary.add(below);
+  for (const name of inBinary) {
+    for (const below of Object.keys(published.get(name)?.manifest.dependencies ?? {})) {
+      if (below !== RE_EXPORTED) inBinary.add(below);
+    }
+  }
   /** @param {Member} member */
   const apiOf = ({ directory }) =>
     [...documents].flatMap(([path, text]) => (path.startsWith(`${directory}/api/`) ? [text] : [])).join("\n");
@@ -40,6 +48,10 @@ export function siblingVersions(members, documents) {
       const range = dependencies[name];
       const peer = peerDependencies[name];
       if (range === undefined && peer === undefined) return false;
+      if (manifest.name === BINARY && name === RE_EXPORTED) {
+        if (imported.some(({ from }) => from === name)) return "must not be imported, because the release files lack it";
+        return range !== PATCHES && `must be "${PATCHES}", so that its patches need no new binary`;
+      }
       if (inBinary.has(manifest.name))
         return (range !== EXACT || peer !== undefined) && `must be "${EXACT}", because the binary installs it`;
       const usesInternals = imported.some(({ from }) => from === `${name}/internal`);

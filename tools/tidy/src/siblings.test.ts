@@ -41,6 +41,18 @@ it("the binary pins its siblings, and so does every package below it", () => {
   ]);
 });
 
+it("the binary accepts patches of the recipes, and does not load them", () => {
+  const problems = (range: string, source = "") => {
+    const dependencies = { "@rookery/recipes": range };
+    const binary = member("rookery", { name: "rookery", dependencies }, { "src/cli.ts": source });
+    const recipes = member("recipes", { dependencies: { [CLIENT]: "workspace:^" } });
+    return siblingVersions([binary, recipes, member("client")], new Map());
+  };
+  expect(problems("workspace:~")).toEqual([]);
+  expect(problems("workspace:*")).toEqual([expect.stringContaining('must be "workspace:~"')]);
+  expect(problems("workspace:~", 'import "@rookery/recipes";')).toEqual([expect.stringContaining("not be imported")]);
+});
+
 it("a sibling whose class is part of the API is a peer, with a range that begins at the tested version", () => {
   const range = { [CLIENT]: "workspace:^" };
   const peer = { peerDependencies: range, devDependencies: range };
