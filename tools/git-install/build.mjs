@@ -28,6 +28,8 @@ const sources = new Map(
   }),
 );
 
+// npm shows these lines only with --foreground-scripts.
+console.error("Building Rookery (1/3): the libraries");
 const { build } = await import("esbuild");
 const manifest = JSON.parse(readFileSync("package.json", "utf8"));
 /** @type {import("esbuild").BuildOptions} */
@@ -46,6 +48,7 @@ const worker = { "io-worker": "packages/server/src/net/threads/io-worker.ts" };
 await build({ ...options, entryPoints: { ...entries, ...worker }, outdir: join(out, "lib") });
 for (const [path, conditions] of Object.entries(manifest.exports))
   if (conditions.require !== undefined) await buildCommonJs(path.slice(2), conditions);
+console.error("Building Rookery (2/3): the server and its console");
 await build({
   ...options,
   entryPoints: { cli: "apps/rookery/src/cli.ts", ...worker },
@@ -59,6 +62,7 @@ await build({
 cpSync("apps/rookery/launcher", join(out, "bin"), { recursive: true });
 await buildConsole(join(out, "bin", "console"));
 
+console.error("Building Rookery (3/3): the types");
 // Declarations name our packages; here they are files beside each other.
 const paths = Object.fromEntries([...sources].map(([name, path]) => [name, [`./${path}`]]));
 writeFileSync(
