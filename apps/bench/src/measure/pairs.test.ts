@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { beforeEach, expect, it, vi } from "vitest";
 import { Histogram } from "./histogram.ts";
 import { CPU, type Loaded, measurePairs, RATE } from "./pairs.ts";
 
@@ -20,6 +20,12 @@ function system(perMs: number, compilingMs = 0, fromMs = 0) {
   };
   return { ...loaded, slices };
 }
+
+// The lines of progress would look like a run of the benchmark.
+beforeEach(() => {
+  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  return () => write.mockRestore();
+});
 
 const COMPARISON = { name: "a", quantities: [RATE, CPU] };
 
