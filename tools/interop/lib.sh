@@ -238,6 +238,24 @@ release() {
   said=$(pnpm --dir "$repo" release "$@" 2>&1) || { echo "$said" && exit 1; }
 }
 
+# clone_checkout <absolute path>: a clone without tags. A step's record is about the work tree, so the clone gets its changes too.
+clone_checkout() {
+  git clone --quiet --no-hardlinks --no-tags --config user.name=test --config user.email=test \
+    --config commit.gpgSign=false --config tag.gpgSign=false "$repo" "$1"
+  git -C "$repo" --git-dir="$1/.git" --work-tree=. add --all
+  git -C "$1" commit --quiet --allow-empty --message changes
+  git -C "$1" reset --quiet --hard
+}
+
+# block_of <page> <language> <text>: the page's first code block in that language that contains the text.
+block_of() {
+  awk -v fence='```'"$2" -v text="$3" '
+    isOpen && $0 == "```" { if (index(block, text)) { printf "%s", block; isFound = 1; exit } isOpen = 0 }
+    isOpen { block = block $0 "\n" }
+    $0 == fence { isOpen = 1; block = "" }
+    END { if (!isFound) { print FILENAME " has no such block: " text >"/dev/stderr"; exit 1 } }' "$1"
+}
+
 # Builds the image of this checkout, for $IMAGE.
 build_image() {
   release image

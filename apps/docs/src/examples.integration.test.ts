@@ -36,7 +36,7 @@ async function open() {
 }
 
 function startProgram(code: string, address: string): Process {
-  // The workspace has the packages under their own names.
+  // The workspace has the packages under their own names. tools/interop/routes runs the programs as they are.
   const input = code.replace("127.0.0.1:2181", address).replaceAll('"rookery/', '"@rookery/');
   return start([process.execPath, "--input-type=module"], { input, cwd: import.meta.dirname });
 }

@@ -11,7 +11,8 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { blocksOf, matchesPage, PORTS, withPorts } from "../test/pages.ts";
 
 const PAGES = new URL("../../docs/pages/", import.meta.url);
-const ROOKERY = fileURLToPath(new URL("../dist/main.js", import.meta.url));
+/** tools/interop/routes names the program that the quick start has installed. */
+const ROOKERY = process.env.ROOKERY_MAIN ?? fileURLToPath(new URL("../dist/main.js", import.meta.url));
 
 const pages = readdirSync(PAGES)
   .filter((name) => name.endsWith(".md"))

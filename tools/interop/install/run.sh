@@ -7,11 +7,7 @@ trap 'rm -rf "$directory"' EXIT
 heading "npm install from a git URL"
 cd "$directory"
 echo '{ "type": "module", "private": true }' >package.json
-# A checkout without its history is no source for git: a clone of what is committed here is one.
-git clone --quiet --no-hardlinks "$repo" source
-# The record of this check is about the work tree, so the clone gets its changes too.
-git -C "$repo" --git-dir="$directory/source/.git" --work-tree=. add --all
-git -C source -c user.name=test -c user.email=test -c commit.gpgSign=false commit --quiet --allow-empty --message changes
+clone_checkout "$directory/source"
 npm install --no-audit --no-fund --loglevel=error "rookery@git+file://$directory/source"
 
 npx --no-install rookery --version

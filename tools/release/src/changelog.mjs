@@ -20,7 +20,9 @@ const LABEL = /(?<=^- )\*\*([^*]+):\*\* /;
 export function withNewestOrdered(changelog, note) {
   const [title, newest = "", ...older] = changelog.split(/^(?=## )/m);
   const [version = "", ...lists] = newest.split(/^### (?=(?:Major|Minor|Patch) Changes$)/m);
-  if (lists.length === 0) return changelog;
+  // A package that only shares another's version gets a release without entries.
+  const isEmpty = /^## \S+\s*$/.test(newest);
+  if (lists.length === 0 && !isEmpty) return changelog;
   const entries = lists.flatMap((list) => {
     const [heading = "", ...texts] = list.split(/^(?=- )/m);
     return texts.map((text) => ({ group: groupOf(text, heading), text: text.replace(LABEL, "").trim() }));

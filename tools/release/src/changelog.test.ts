@@ -51,6 +51,10 @@ describe("a changelog", () => {
     expect(withNewestOrdered(first)).toBe("# a\n\n## 1.0.0\n\n### Features\n\n- New.\n");
   });
 
+  it("gets the note also for a release without entries", () => {
+    expect(withNewestOrdered(`# a\n\n## 1.0.1\n\n${OLDER}`, "A note.")).toBe(`# a\n\n## 1.0.1\n\nA note.\n\n${OLDER}`);
+  });
+
   it("is refused with a misspelt label", () => {
     expect(() => withNewestOrdered(WRITTEN.replace("Action:", "Acton:"))).toThrow(
       'unknown label "Acton"; the labels are: Security, Data and locks, Action',

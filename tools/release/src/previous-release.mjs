@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { beyondPatch, pendingChangesets } from "./changesets.mjs";
 
 export const RELEASES = "tools/compat/releases";
 
@@ -23,9 +24,38 @@ export function recordedReleases(directory) {
  * @param {string} root @param {string} [directory] That of the releases.
  */
 export function previousRelease(root, directory = join(root, RELEASES)) {
-  const own = JSON.parse(readFileSync(join(root, "package.json"), "utf8")).version;
-  const hasChangeset = readdirSync(join(root, ".changeset")).some((name) => /(?<!^README)\.md$/.test(name));
+  const own = versionOf(root);
+  const hasChangeset = pendingChangesets(root).length > 0;
   return recordedReleases(directory).findLast(({ version }) => hasChangeset || version !== own)?.commit;
+}
+
+/**
+ * The commit of the newest release before the checkout's minor version. A minor release and all its patches get the
+ * same answer, until a changeset that is more than a patch begins the next minor release.
+ *
+ * @param {string} root
+ */
+export function previousMinor(root) {
+  const own = minorOf(versionOf(root));
+  const beginsNext = beyondPatch(pendingChangesets(root)).length > 0;
+  return recordedReleases(join(root, RELEASES)).findLast(({ version }) => beginsNext || minorOf(version) !== own)
+    ?.commit;
+}
+
+/** The directories of the patch releases' records, with a closing slash. @param {string} root */
+export function patchRecords(root) {
+  const patches = recordedReleases(join(root, RELEASES)).filter(({ version }) => version !== `${minorOf(version)}.0`);
+  return patches.map(({ commit }) => `${RELEASES}/${commit}/`);
+}
+
+/** @param {string} root @returns {string} */
+function versionOf(root) {
+  return JSON.parse(readFileSync(join(root, "package.json"), "utf8")).version;
+}
+
+/** @param {string} version */
+function minorOf(version) {
+  return version.split(".", 2).join(".");
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url))

@@ -1,4 +1,4 @@
-/** `pnpm release:tag`: tags HEAD as `vVERSION`, if it is a complete release. The tag is not pushed. */
+/** `pnpm release:tag`: tags HEAD, if it is a complete release, and prints the tags. They are not pushed. */
 import { execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { stepsLeft } from "./ci/command.mjs";
@@ -8,7 +8,7 @@ import { tagRelease } from "./tagging.mjs";
 process.chdir(fileURLToPath(new URL("../../..", import.meta.url)));
 try {
   const version = execFileSync(process.execPath, ["apps/rookery/print-version.mjs"], { encoding: "utf8" });
-  console.log(tagRelease(".", version.trim(), stepsLeft(FULL)));
+  console.log(tagRelease(".", version.trim(), stepsLeft(FULL)).join("\n"));
 } catch (error) {
   console.error(`release:tag: ${/** @type {Error} */ (error).message}`);
   process.exitCode = 1;

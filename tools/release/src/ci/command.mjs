@@ -16,7 +16,7 @@ import { commandOf, select, uses } from "./steps.mjs";
  * @property {string} help
  * @property {readonly Step[]} steps They start in this order, as far as they fit.
  * @property {string} [record] Its path below the root. Without one, every selected step runs.
- * @property {string} [previous] The release that the candidate follows.
+ * @property {string} [previous] The last release before the candidate's minor version.
  */
 
 /** These make the suites test something else than this checkout's defaults, so such a run is not recorded. */

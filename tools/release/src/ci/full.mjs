@@ -1,5 +1,5 @@
 /** The steps of `.ci/full`, and the subject of each: what it exists to test, not all that its programs import. */
-import { previousRelease } from "../previous-release.mjs";
+import { patchRecords, previousMinor } from "../previous-release.mjs";
 import { BUILD, ROOT, SIMULATE } from "./common.mjs";
 import { files, isDocument, sources, tests } from "./rules.mjs";
 import { uses } from "./steps.mjs";
@@ -11,10 +11,10 @@ const help = `Usage: .ci/full [--begin | --status | --again] [STEP or GROUP]...
 The checks that are too slow for the merge gate, use fresh seeds, or depend on the machine's speed. Run them on a quiet
 machine. They need what .ci/run needs, and go. The container and fleet steps need root.
 
-Each step must pass once on a release candidate. It is then skipped until its subject changes, as .ci/record.tsv records.
-Random searches run first, and one that has failed repeats its seed.
+Each step must pass once on the candidate of a minor release. It is then skipped until its subject changes, also for that
+release's patches, as .ci/record.tsv records. Random searches run first, and one that has failed repeats its seed.
 
-  --begin            make this commit the release candidate, and forget every pass; a release needs that
+  --begin            make this commit the release candidate, and forget every pass; a minor release needs that
   --status           list the result of each step, and exit with 1 if any is left
   --again            also run the steps that have passed
   SEED=N             repeat the seeds of an earlier run; implies --again
@@ -77,9 +77,12 @@ const TORTURE = sources("tools/torture/");
 const AGEING = sources("tools/torture/src/age/", "tools/torture/preloads/");
 const BEHAVIOUR_SUITE = [sources("tools/behaviour/"), files("tools/behaviour/DIFFERENCES.md")];
 const FLEET = [sources("apps/bench/src/fleet/"), CONNECTIONS, SESSIONS];
-const COMPAT = sources("tools/compat/");
+const isCompat = sources("tools/compat/");
+const isPatchRecord = files(...patchRecords(ROOT));
+/** The record of a patch is checked when it is added, and changes nothing for the others. @type {Rule} */
+const COMPAT = (path) => isCompat(path) && !isPatchRecord(path);
 
-const PREVIOUS = previousRelease(ROOT);
+const PREVIOUS = previousMinor(ROOT);
 const THREADS = "ROOKERY_IO_THREADS=2";
 const AGE = "node tools/torture/dist/age.js";
 const QUIET = "member/quiet.isolated.soak";
@@ -152,7 +155,7 @@ const timed = [
 // biome-ignore format: a line for each step
 const wide = [
   step("wide", "mutate/tests", 60, [MUTATIONS], "cd tools/simulator && node dist/mutate.js --only tests"),
-  step("wide", "soak", 30, [code("client"), code("recipes"), ...BACKUP, tests(".soak."), pages("backup")], ({ seed }) => `SEED=${seed} pnpm test:soak --exclude '**/${QUIET}*'`),
+  step("wide", "soak/others", 30, [...BACKUP, tests(".soak."), pages("backup")], ({ seed }) => `SEED=${seed} pnpm test:soak $(git ls-files '*.soak.test.ts' | grep -vE '^packages/(client|recipes)/|${QUIET}')`),
   takeover("short", ({ seed }) => `SEED=${seed} tools/interop/takeover/run.sh`, { load: "wide" }),
   step("wide", "properties", 15, [code("tree"), code("recipes"), code("node-zookeeper-client"), code("config", "text/"), ENGINE], ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${VITEST} $(git grep -l fast-check -- '*.integration.test.ts')`),
   // The gate runs the integration tests on the image's Node. The binary starts differently on others.
@@ -194,12 +197,16 @@ const busy = [
   // It shows that the suite expects what ZooKeeper does, so Rookery is not its subject.
   step("busy", "behaviour/zookeeper", 20, BEHAVIOUR_SUITE, ({ seed }) => `FUZZ_SEED=${seed} tools/behaviour/run.sh zookeeper`),
   step("busy", "storage/large-tree", 30, [TORTURE, STATE, code("tree", "store/", "keeper/", "children/"), code("server", "memory-budget")], ({ scale }) => `pnpm large-tree --znodes ${1_500_000 * scale}`),
-  step("busy", "age/busy", 15, [AGEING, code("server"), CONSENSUS, ENGINE, code("tree"), code("client"), code("recipes")], `${AGE} --parts busy`),
+  step("busy", "age/busy", 15, [AGEING, code("server"), CONSENSUS, ENGINE, code("tree"), code("client")], `${AGE} --parts busy`),
+  step("busy", "soak/client", 15, [code("client"), tests("client/test/leak")], "pnpm test:soak packages/client"),
+  step("busy", "soak/recipes", 15, [code("client"), code("recipes"), tests("recipes/test/leak")], "pnpm test:soak packages/recipes"),
   step("busy", "age/quiet", 15, [tests(QUIET), MEMBER, CONSENSUS, code("protocol", "peer/")], `${VITEST} ${QUIET}`),
   step("busy", "age/born-old", 15, [AGEING, MEMBER, CONSENSUS, LOG, code("recipes", "counters/")], `${AGE} --parts born-old`),
   ...["kafka", "solr", "hbase", "hadoop", "patroni"].map((system) => step("busy", `interop/${system}`, 30, [suite("guides"), ...WIRE, pages(system === "hadoop" ? "hbase" : system)], `tools/interop/guides/run.sh ${system}`)),
   interop("clickhouse", [...SEMANTICS, pages("clickhouse")]),
   interop("install", [...PACKING, sources("tools/git-install/")], { command: `${THREADS} tools/interop/install/run.sh`, ...RELEASE_FILES }),
+  interop("routes", [...PACKING, sources("tools/git-install/"), files("README.md"), pages("quick-start", "lock-in-node")]),
+  interop("release", [...PACKING, sources("apps/rookery/build-version", "apps/rookery/print-version"), files("tools/release/src/ci/")]),
   interop("drop-in", [...PACKING, code("node-zookeeper-client")], RELEASE_FILES),
   step("busy", "seeds/ensembles", 20, [SIMULATOR, CONSENSUS, ...ENSEMBLE, tests("tools/simulator/src/ensembles")], ({ seed, scale }) => `for n in $(seq 0 ${scale - 1}); do PROPERTY_SEED=$(((${seed} + 20 * n) % 1000000000)) ${VITEST} tools/simulator/src/ensembles || exit; done`),
   step("busy", "faults/recipes", 30, [code("recipes"), tests("recipe-faults", "consumer-faults", "lock-liveness")], `FAULT_PAIRS=20 ${VITEST} packages/recipes/test/{recipe-faults,consumer-faults,lock-liveness}`),
@@ -217,7 +224,7 @@ const busy = [
   step("busy", "io-threads", 20, [code("server", "net/", "sockets/", "secure/")], ({ seed }) => `${THREADS} PROPERTY_SEED=${seed} ${VITEST} packages/server/src/net packages/server/src/secure`),
   step("busy", "site", 15, [sources("apps/docs/"), isDocument], "pnpm site"),
   interop("authentication", [...SASL, code("credentials"), code("tree", "acl"), files("tools/behaviour/DIFFERENCES.md")], { command: ({ seed }) => `SEED=${seed} tools/interop/authentication/run.sh` }),
-  interop("client", [code("client"), code("recipes")]),
+  interop("client", [code("client"), code("recipes")], { load: "wide" }),
   interop("java", SEMANTICS, { command: "SERVERS=3 tools/interop/java/run.sh" }),
   interop("go", WIRE, { command: "SERVERS=3 tools/interop/go/run.sh" }),
   step("busy", "behaviour/observer", 20, [...BEHAVIOUR_SUITE, code("server", "member/roles/", "member/writes")], "tools/behaviour/run.sh observer"),

@@ -1,4 +1,4 @@
-/** The key of a step: a hash of the previous release, and of its command, its Node and the files of its subject. */
+/** The key of a step: a hash of the previous minor release, and of its command, its Node and its subject's files. */
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { lstatSync, readFileSync, readlinkSync } from "node:fs";
@@ -32,7 +32,7 @@ export function digestsOf(root) {
 
 /**
  * @param {readonly Step[]} steps
- * @param {string} previous The release that the candidate follows. A pass never counts for the next release.
+ * @param {string} previous The last release before this minor version. A pass never counts for the next one.
  * @param {ReadonlyMap<string, string>} digests
  * @returns {Map<string, string>} Each step's key, by its name.
  */

@@ -11,7 +11,7 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
  */
 
 export const FAILED = "failed";
-/** The name of the row that `--begin` writes. Its key is the previous release. */
+/** The name of the row that `--begin` writes. Its key is the previous minor release. */
 export const CANDIDATE = "candidate";
 
 const HEADER = "# Written by .ci/full. Do not edit.\n# step\tkey\tcommit\tseconds\tseed\tscale\n";

@@ -45,11 +45,13 @@ describe("a change of one file", () => {
     ["packages/credentials/src/der.ts", "certificates/chains interop/kerberos", "seeds/tier1"],
     ["packages/protocol/src/client/operations.ts", "fuzz interop/java interop/kafka", "model storage/churn"],
     ["packages/recipes/src/locks/mutex.ts", "faults/recipes interop/recipes lock-recovery", "seeds/tier2"],
+    ["packages/recipes/src/queues/job.ts", "soak/recipes interop/client", "soak/client soak/others compat/data"],
+    ["packages/client/src/client.ts", "soak/client soak/recipes faults/client", "soak/others compat/data image"],
     ["packages/recipes/test/recipe-faults.test.ts", "faults/recipes", "interop/recipes faults/client"],
     ["tools/interop/go/run.sh", "interop/go", "interop/java"],
     ["pnpm-lock.yaml", "image debian node/oldest interop/install", "seeds/tier1"],
     ["apps/docs/pages/takeover.md", "site takeover/observer kubernetes/takeover", "bench interop/kafka"],
-    ["packaging/helm/rookery/values.yaml", "kubernetes/chart compat/others", "soak"],
+    ["packaging/helm/rookery/values.yaml", "kubernetes/chart compat/others", "soak/others"],
   ])("such as %s outdates %s, and not %s", (path, dependent, independent) => {
     const stale = staleAfter(path);
     expect(stale).toEqual(expect.arrayContaining(dependent.split(" ")));

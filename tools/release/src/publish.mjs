@@ -1,0 +1,72 @@
+/**
+ * `pnpm release:publish`: publishes each version of a tagged release that npm's registry lacks. A package goes out after
+ * those that it needs, so a run that fails leaves nothing broken, and can be repeated.
+ */
+import { execFileSync, spawnSync } from "node:child_process";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { siteOf, withAbsoluteLinks } from "./links.mjs";
+import { publishedIn, specOf } from "./published.mjs";
+import { taggedCommit } from "./tagging.mjs";
+
+/** @import { Published } from "./published.mjs" */
+
+process.chdir(fileURLToPath(new URL("../../..", import.meta.url)));
+const scratch = mkdtempSync(join(tmpdir(), "rookery-publish-"));
+try {
+  const { repository } = JSON.parse(readFileSync("package.json", "utf8"));
+  const source = { repository, site: siteOf(repository), commit: taggedCommit(".") };
+  const missing = publishedIn(".").filter((one) => !isInRegistry(one));
+  if (missing.length > 0) build();
+  for (const one of missing) {
+    const flags = ["--access=public", "--ignore-scripts", "--loglevel=warn"];
+    execFileSync("npm", ["publish", ...flags], { cwd: prepare(one, source), stdio: "inherit" });
+  }
+  console.log(`Published: ${missing.map(specOf).join(" ") || "nothing, since the registry has every version"}`);
+} catch (error) {
+  console.error(`release:publish: ${/** @type {Error} */ (error).message}`);
+  process.exitCode = 1;
+} finally {
+  rmSync(scratch, { recursive: true });
+}
+
+/** The declarations come second, because a build clears them. */
+function build() {
+  for (const task of [["build", "--filter=rookery", "--filter=./packages/*"], ["declarations"]]) {
+    execFileSync("pnpm", ["exec", "turbo", "run", ...task, "--output-logs=errors-only"], { stdio: "inherit" });
+  }
+}
+
+/** @param {Published} one */
+function isInRegistry(one) {
+  const args = ["view", "--prefer-online", specOf(one), "version"];
+  const { status, stdout, stderr, error } = spawnSync("npm", args, { cwd: scratch, encoding: "utf8" });
+  if (error !== undefined) throw error;
+  if (status !== 0 && !stderr.includes("E404")) throw new Error(`cannot look up ${specOf(one)}:\n${stderr}`);
+  return status === 0 && stdout.trim() === one.version;
+}
+
+/**
+ * A directory with the package as pnpm packs it, and with its place in the repository in its manifest and its links.
+ *
+ * @param {Published} one @param {{ repository: object, site: string, commit: string }} source
+ */
+function prepare({ directory }, { repository, site, commit }) {
+  const parent = mkdtempSync(join(scratch, "package-"));
+  execFileSync("pnpm", ["pack", "--out", join(parent, "packed.tgz")], { cwd: directory, encoding: "utf8" });
+  execFileSync("tar", ["-xzf", "packed.tgz"], { cwd: parent });
+  const unpacked = join(parent, "package");
+  /** @param {string} path @param {(text: string) => string} change */
+  const edit = (path, change) =>
+    writeFileSync(join(unpacked, path), change(readFileSync(join(unpacked, path), "utf8")));
+  edit("package.json", (text) => {
+    return `${JSON.stringify({ ...JSON.parse(text), repository: { ...repository, directory } }, undefined, 2)}\n`;
+  });
+  const paths = readdirSync(unpacked, { recursive: true, encoding: "utf8" });
+  for (const path of paths.filter((each) => each.endsWith(".md"))) {
+    edit(path, (text) => withAbsoluteLinks(text, `${directory}/${path}`, { site, commit, exists: existsSync }));
+  }
+  return unpacked;
+}
