@@ -13,15 +13,31 @@ permissions:
 jobs:
   full:
     runs-on: ubuntu-24.04
+    # The suites read Debian's package sources, and bootstrap Debian with its keys. They also create containers, network
+    # namespaces and loop devices.
+    container:
+      image: debian:bookworm
+      options: --privileged --init --volume /dev:/dev
     timeout-minutes: 355
     steps:
-      - uses: actions/checkout@v4
+      # Without git, the checkout would have no history.
+      - name: Install what the runner has, and the image lacks
+        run: |
+          apt-get update
+          apt-get install --yes --no-install-recommends build-essential ca-certificates curl git iproute2 libatomic1 \
+            maven openssl procps python3 python3-pip python3-venv sudo unzip xz-utils
+          git config --system --add safe.directory '*'
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/setup
-      - name: Run the steps as root, which containers and network namespaces need
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache: false
+      - name: Run the steps
         env:
           SEED: ${{ inputs.seed }}
           SCALE: "2"
-        run: sudo --preserve-env env PATH="$PATH" .ci/full
+        run: .ci/full

@@ -17,32 +17,43 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/setup
       - run: .ci/full --status
       - name: Turn the changesets into versions, and record the release
+        shell: bash
         run: |
           git config user.name "$GITHUB_ACTOR"
           git config user.email "$GITHUB_ACTOR_ID+$GITHUB_ACTOR@users.noreply.github.com"
-          pnpm release:version
-          version=$(node apps/rookery/print-version.mjs)
-          echo "TAG=v$version" >>"$GITHUB_ENV"
+          pnpm --silent release:version | tee "$RUNNER_TEMP/version"
+          version=$(tail -n 1 "$RUNNER_TEMP/version")
           git add --all
           git commit --message "Set the version to $version"
-          pnpm compat add HEAD
-          # The new record outdates the steps that read it, and the site has the changelogs.
-          .ci/full --again compat node/newest site
+          # A release without a new binary is named after its packages.
+          if [[ $version != @* ]]; then
+            echo "HAS_BINARY=true" >>"$GITHUB_ENV"
+            pnpm compat add HEAD
+            # The record of a minor release outdates the steps that read it.
+            if [[ $version = *.0 ]]; then .ci/full compat node/newest; else pnpm compat "$(git rev-parse --short=7 HEAD)"; fi
+          fi
+          # The site has the changelogs.
+          .ci/full --again site
           git add --all
           git commit --message "Release $version"
       - run: .ci/run
-      - run: pnpm release:tag
+      - name: Tag
+        run: |
+          tags=$(pnpm --silent release:tag)
+          echo "TAG=$(head -n 1 <<<"$tags")" >>"$GITHUB_ENV"
       - run: pnpm release
+        if: env.HAS_BINARY
         env:
           DEBEMAIL: ${{ vars.DEBEMAIL }}
       - name: Build for arm64
+        if: env.HAS_BINARY
         env:
           DEBEMAIL: ${{ vars.DEBEMAIL }}
         run: |
@@ -60,9 +71,10 @@ jobs:
           GH_TOKEN: ${{ github.token }}
         run: |
           gh auth setup-git
-          git push --atomic origin HEAD:main "$TAG"
+          git push --atomic --follow-tags origin HEAD:main
       # After the push, this job cannot be repeated. Check the tag out, build both releases, and do this step by hand.
       - name: Attach the files with their checksums and SBOM
+        if: env.HAS_BINARY
         env:
           GH_TOKEN: ${{ github.token }}
         run: |

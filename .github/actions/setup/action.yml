@@ -14,14 +14,14 @@ runs:
       run: |
         [ "$VERSION" != image ] || VERSION=$(sed -n 's/^FROM .*node:\([0-9.]*\).*/\1/p' Dockerfile)
         echo "version=$VERSION" >>"$GITHUB_OUTPUT"
-    - uses: actions/setup-node@v4
+    - uses: actions/setup-node@v6
       with:
         node-version: ${{ steps.node.outputs.version }}
-    - uses: actions/setup-java@v4
+    - uses: actions/setup-java@v5
       with:
         distribution: temurin
         java-version: 17
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none
     - shell: bash
