@@ -49,7 +49,8 @@ export function siblingVersions(members, documents) {
       const peer = peerDependencies[name];
       if (range === undefined && peer === undefined) return false;
       if (manifest.name === BINARY && name === RE_EXPORTED) {
-        if (imported.some(({ from }) => from === name)) return "must not be imported, because the release files lack it";
+        if (imported.some(({ from }) => from === name))
+          return "must not be imported, because the release files lack it";
         return range !== PATCHES && `must be "${PATCHES}", so that its patches need no new binary`;
       }
       if (inBinary.has(manifest.name))
