@@ -5,7 +5,8 @@
 import { existsSync, readFileSync } from "node:fs";
 
 const { name, bin, exports } = JSON.parse(readFileSync("package.json", "utf8"));
-const entryFiles = JSON.stringify([bin, exports]).match(/dist\/[^"*]+(?=")/g) ?? [];
+// A path before a colon is the name of an entry point, not its file.
+const entryFiles = JSON.stringify([bin, exports]).match(/dist\/[^"*]+(?="(?!:))/g) ?? [];
 const missing = entryFiles.find((path) => !existsSync(path));
 if (missing !== undefined) {
   console.error(

@@ -21,7 +21,8 @@ try {
   const missing = publishedIn(".").filter((one) => !isInRegistry(one));
   if (missing.length > 0) build();
   for (const one of missing) {
-    const flags = ["--access=public", "--ignore-scripts", "--loglevel=warn"];
+    // npm would warn of each setting that pnpm hands to its scripts.
+    const flags = ["--access=public", "--ignore-scripts", "--loglevel=error"];
     execFileSync("npm", ["publish", ...flags], { cwd: prepare(one, source), stdio: "inherit" });
   }
   console.log(`Published: ${missing.map(specOf).join(" ") || "nothing, since the registry has every version"}`);
