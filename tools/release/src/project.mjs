@@ -189,7 +189,7 @@ function overrideForPnpm(files, root, archives) {
 /** Without the settings that this repository's pnpm hands to its scripts, and with the user's own pnpm first. */
 function usersEnvironment() {
   const settings =
-    "verify_deps|frozen|pm_on|save_exact|user_agent|local_prefix|call$|package$|catalog|ignored_built|allow_builds|npm_|_jsr";
+    "verify_deps|frozen|pm_on|save_exact|user_agent|local_prefix|call$|dir$|package$|catalog|ignored_built|allow_builds|npm_|_jsr";
   const isOurs = new RegExp(
     `^(npm_(package|lifecycle|command|execpath|node)|p?npm_config_(${settings})|PNPM_(SCRIPT|PACKAGE))`,
   );
