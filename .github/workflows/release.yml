@@ -46,7 +46,7 @@ jobs:
       - run: .ci/run
       - name: Tag
         run: |
-          tags=$(pnpm --silent release:tag)
+          tags=$(node tools/release/src/tag.mjs)
           echo "TAG=$(head -n 1 <<<"$tags")" >>"$GITHUB_ENV"
       - run: pnpm release
         if: env.HAS_BINARY

@@ -95,7 +95,8 @@ set_version() {
 # Sets $tags and $published.
 tag_and_publish() {
   commit "Release $version"
-  tags=$(pnpm --silent release:tag | xargs)
+  # After a new version, pnpm first prints an install.
+  tags=$(pnpm --silent release:tag | grep -E '^(v[0-9]|@?rookery[@/])' | xargs)
   published=$(on_loopback pnpm --silent release:publish | sed -n 's/^Published: //p')
   printf '%s\n' "tags: $tags" "published: $published"
 }
