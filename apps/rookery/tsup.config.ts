@@ -8,7 +8,9 @@ interface Target {
   readonly default: string;
 }
 
-/** Writes the entry points. `rookery/client` re-exports `@rookery/client`, so a project that imports both has one copy. */
+/**
+ * Writes the entry points. `rookery/client` re-exports `@rookery/client`, so a project that imports both has one copy.
+ */
 async function writeEntryPoints(): Promise<void> {
   const manifest = JSON.parse(await readFile("package.json", "utf8"));
   for (const [entry, target] of Object.entries<string | (Target & { require?: Target })>(manifest.exports)) {

@@ -19,7 +19,9 @@ export function pendingChangesets(root) {
     .map((file) => ({ file, sizes: sizesIn(readFileSync(join(root, file), "utf8")) }));
 }
 
-/** `.ci/full` runs before any dependency is installed, so it cannot use the parser of changesets. @param {string} text */
+/**
+ * `.ci/full` runs before any dependency is installed, so it cannot use the parser of changesets. @param {string} text
+ */
 export function sizesIn(text) {
   const frontMatter = /^\s*---([\s\S]*?)---/.exec(text)?.[1] ?? "";
   const entries = frontMatter.matchAll(/([@\w/.-]+)["']?\s*:\s*["']?(patch|minor|major)\b/g);

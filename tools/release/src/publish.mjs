@@ -1,6 +1,6 @@
 /**
- * `pnpm release:publish`: publishes each version of a tagged release that npm's registry lacks. A package goes out after
- * those that it needs, so a run that fails leaves nothing broken, and can be repeated.
+ * `pnpm release:publish`: publishes each version of a tagged release that npm's registry lacks. A package goes out
+ * after those that it needs, so a run that fails leaves nothing broken, and can be repeated.
  */
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";

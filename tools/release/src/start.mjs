@@ -1,6 +1,6 @@
 /**
- * `pnpm start`: builds what has changed, and serves. The build prints a line for each package, unless it fails. package.json runs this
- * by `exec`, since Ctrl+C would kill the shell and pnpm would report a failure.
+ * `pnpm start`: builds what has changed, and serves. The build prints a line for each package, unless it fails.
+ * package.json runs this by `exec`, since Ctrl+C would kill the shell and pnpm would report a failure.
  *
  * Windows has no `exec`, hence the `prompt=` before the script's first command. To a POSIX shell that is an assignment.
  * To cmd.exe it is the command `prompt`, which sets a prompt that is never shown. pnpm appends the user's flags to the

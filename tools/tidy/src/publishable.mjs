@@ -51,7 +51,8 @@ function missingLicense(archive) {
 
 /** @param {Uint8Array} archive @returns {Promise<string[]>} */
 async function wrongTypes(archive) {
-  const analysis = await checkPackage(createPackageFromTarballData(archive));
+  // That is the binary's launcher, which exports nothing.
+  const analysis = await checkPackage(createPackageFromTarballData(archive), { excludeEntrypoints: ["./dist/main"] });
   if (!analysis.types) return ["it has no declarations"];
   return analysis.problems
     .filter((problem) => !("resolutionKind" in problem && UNSUPPORTED.includes(problem.resolutionKind)))

@@ -15,8 +15,8 @@ const RE_EXPORTED = "@rookery/recipes";
 
 /**
  * - The binary and all packages below it pin their siblings, so that installing an earlier binary is a rollback.
- * - The binary accepts patches of the recipes, so that those need no new binary. A minor release of the recipes may need
- *   a newer client than the pinned one.
+ * - The binary accepts patches of the recipes, so that those need no new binary. A minor release of the recipes may
+ *   need a newer client than the pinned one.
  * - Any other package whose API names a sibling's class has that sibling as a peer. With two copies, the classes would
  *   be different types.
  * - The rest use ranges, unless they import a sibling's `/internal`.
