@@ -29,6 +29,7 @@ import {
   TreeCache,
   textCodec,
 } from "../src/index.ts";
+import { catchWarnings } from "./warnings.ts";
 import { startWorld } from "./world.ts";
 
 it("close and release end in time without a connection, and their znodes are deleted after a reconnect", async () => {
@@ -146,6 +147,7 @@ const WAITING: Readonly<Record<string, (zk: Client, blocker: Client) => Promise<
 
 describe.each(Object.keys(WAITING))("after its client was closed, nothing waits: %s", (name) => {
   it.each(["with a connection", "without one"])("waiting calls end after the client was closed %s", async (how) => {
+    catchWarnings("ROOKERY_UNHEARD");
     await using world = await startWorld();
     const [zk, blocker] = [await world.client(), await world.client()];
     const waiting = (await WAITING[name]?.(zk, blocker)) ?? [];
@@ -173,6 +175,7 @@ describe.each(Object.keys(WAITING))("after its client was closed, nothing waits:
 
 describe("after the session of a client that does not renew it has expired", () => {
   it.each(Object.keys(WAITING))("waiting calls end when the session expires and is not renewed: %s", async (name) => {
+    catchWarnings("ROOKERY_UNHEARD");
     await using world = await startWorld();
     const [zk, blocker] = [await world.client({ renewSession: false }), await world.client()];
     const waiting = (await WAITING[name]?.(zk, blocker)) ?? [];

@@ -1,6 +1,7 @@
 import { type Client, connect } from "@rookery/client";
 import { startTestGate } from "@rookery/server/testing";
 import { expect, expectTypeOf, it, vi } from "vitest";
+import { catchWarnings } from "../../test/warnings.ts";
 import { canRestart, OPCODE, type RecipeServer, type World, worldOfTest } from "../../test/world.ts";
 import { Config } from "./config.ts";
 import { boolean, json, number, string } from "./settings.ts";
@@ -80,6 +81,7 @@ it("a Config keeps the last valid value if an invalid one is stored, and reports
 });
 
 it("a Config is not ready until each value without a default is stored", async () => {
+  catchWarnings("ROOKERY_UNHEARD");
   const { zk } = await start();
   await using config = new Config(zk, "/c", { schema: { ...schema, host: string(), port: number({ max: 65535 }) } });
   await expect(config.ready()).rejects.toThrow(

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { catchWarnings } from "../../test/warnings.ts";
 import { untilAborted, worldOfTest } from "../../test/world.ts";
 import { Deferred } from "../support/deferred.ts";
 import { MultiLock, Mutex, ReadWriteLock, Semaphore } from "./index.ts";
@@ -77,6 +78,7 @@ describe("a re-entrant read-write lock", () => {
 
 describe("re-entrant objects with one path", () => {
   async function keyed() {
+    catchWarnings("ROOKERY_INFERRED_REENTRY", "ROOKERY_NESTED_LOCK");
     const world = await worldOfTest();
     const zk = await world.client();
     return { world, zk, key: (path = "/k") => new Mutex(zk, path, { reentrant: true }) };

@@ -1,5 +1,6 @@
 import type { Client } from "@rookery/client";
 import { expect, it, vi } from "vitest";
+import { catchWarnings } from "../../test/warnings.ts";
 import { OPCODE, type RecipeServer, type World, worldOfTest } from "../../test/world.ts";
 import { Group, GroupMember, Party } from "./group.ts";
 import { PersistentNode } from "./persistent-node.ts";
@@ -175,6 +176,7 @@ it("a persistent node is deleted although somebody writes to it meanwhile", asyn
 });
 
 it("a persistent node reports a refusal by the server, and keeps trying", async () => {
+  catchWarnings("ROOKERY_UNHEARD");
   const { zk } = await start();
   await using node = new PersistentNode(zk, "/missing/a", { parents: false });
   await expect(node.ready()).rejects.toMatchObject({ code: "NO_NODE" });
@@ -294,6 +296,7 @@ async function start(): Promise<{ server: RecipeServer; zk: Client; client: Worl
 }
 
 it("a persistent node becomes ready once it exists, although it was refused before", async () => {
+  catchWarnings("ROOKERY_UNHEARD");
   const { zk } = await start();
   await using node = new PersistentNode(zk, "/p/a", { parents: false });
   await expect(node.ready()).rejects.toMatchObject({ code: "NO_NODE" });
