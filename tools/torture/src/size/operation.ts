@@ -32,6 +32,10 @@ export async function runOperation(options: SizeOptions): Promise<void> {
     const { znodes } = options;
     return compareTree(client, { versions: new Uint32Array(znodes), mzxids: new BigUint64Array(znodes) });
   });
+  // Each server compacts a growing state once. The check begins when the tree has settled.
+  const isSettled = async () =>
+    (await Promise.all(servers.map((server) => site.metric(server, "compacting")))).every((value) => value === 0);
+  await until("the compactions of the new tree", [], isSettled, { timeoutMs: TIMEOUT_MS });
   const load = await Load.start(addresses, options.znodes);
   await new Operation({ site, servers, lines, addresses, load, checksum }).run(options);
 }
