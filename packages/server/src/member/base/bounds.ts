@@ -50,7 +50,7 @@ export interface Bounds {
   readonly snapshotChunkBytes: number;
   /**
    * A learner that lacks at most so many entries gets them from the log. So does one that lacks at most so many bytes
-   * more than the state has. Any other gets a snapshot.
+   * beyond a quarter of the state's size. Any other gets a snapshot.
    */
   readonly replayedEntries: number;
   readonly replayedExtraBytes: number;

@@ -25,7 +25,7 @@ function leaderWith(logBytesMax?: number) {
     await engine.state.commit([], entries.at(-1) as LogEntry);
     await engine.log.trim(retention.trimTo);
   }
-  return { log: engine.log, retention, learner, warnings, write, check: () => runtime.advance(CHECK_MS) };
+  return { engine, log: engine.log, retention, learner, warnings, write, check: () => runtime.advance(CHECK_MS) };
 }
 
 describe("the retention of the log", () => {
@@ -52,6 +52,14 @@ describe("the retention of the log", () => {
     expect([0, 30, 40, 90].map((index) => retention.prefersSnapshot(index))).toEqual([true, true, false, false]);
     retention.hold(2, 20);
     expect([0, 30].map((index) => retention.prefersSnapshot(index))).toEqual([true, false]);
+  });
+
+  it("offers a snapshot of a large state only for a log of more than a quarter of its size, and 64 MiB", async () => {
+    const { engine, retention, write } = leaderWith(1 << 30);
+    await write(200, 1 << 20);
+    await write(100_000);
+    engine.sizes = () => ({ stateBytes: 800 << 20, stateUsedBytes: 400 << 20, logBytes: 0 });
+    expect([30, 40].map((index) => retention.prefersSnapshot(index))).toEqual([true, false]);
   });
 
   it("offers no snapshot for few entries, however large they are", async () => {

@@ -18,6 +18,9 @@ const ENTRIES_KEPT = 100_000;
  */
 const LOSSES_MAX = 12;
 
+/** A byte of the log takes about so many times as long to apply as a byte of the state takes to install. */
+const REPLAY_COST = 4;
+
 /** The claim of a snapshot's receiver on the log. */
 interface Hold {
   /** It needs the entries above this index. */
@@ -53,8 +56,8 @@ export class LogRetention {
   }
 
   /**
-   * Whether a learner whose log ends at `index` is better served by a snapshot: the state is far smaller than what it
-   * lacks. A short replay is preferred in any case, since a snapshot disconnects the learner's clients, needs disk
+   * Whether a learner whose log ends at `index` is better served by a snapshot, because that is much faster than
+   * a replay. A short replay is preferred in any case, since a snapshot disconnects the learner's clients, needs disk
    * space there, and empties the log from which it is backed up.
    */
   prefersSnapshot(index: number): boolean {
@@ -66,7 +69,7 @@ export class LogRetention {
     if (index >= this.heldIndex) return false;
     const { stateBytes, stateUsedBytes = stateBytes } = engine.sizes();
     // mutation: snapshot-of-small-state
-    return (log.bytesAfter?.(index) ?? 0) > stateUsedBytes + bounds.replayedExtraBytes;
+    return (log.bytesAfter?.(index) ?? 0) > stateUsedBytes / REPLAY_COST + bounds.replayedExtraBytes;
   }
 
   /**
