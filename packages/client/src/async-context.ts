@@ -4,12 +4,19 @@
  */
 import { AsyncResource } from "node:async_hooks";
 
+/** Without `hasRef`, Jest's `--detectOpenHandles` reports a resource as one that keeps the process alive. */
+class Context extends AsyncResource {
+  hasRef(): boolean {
+    return false;
+  }
+}
+
 /** Calls `act` in the async context that was captured. */
 export type InContext = <T>(act: () => T) => T;
 
 /** Captures the caller's async context, and keeps it in memory for as long as the result is. */
 export function captureContext(): InContext {
-  const resource = new AsyncResource("RookeryClient");
+  const resource = new Context("RookeryClient");
   // mutation: session-context
   return (act) => resource.runInAsyncScope(act);
 }

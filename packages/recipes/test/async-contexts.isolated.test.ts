@@ -1,5 +1,5 @@
 /** Whatever a short request begins and leaves running must not stay in that request's async context. */
-import { AsyncLocalStorage } from "node:async_hooks";
+import { AsyncLocalStorage, createHook } from "node:async_hooks";
 import { tracingChannel } from "node:diagnostics_channel";
 import { once } from "node:events";
 import { type CallTrace, type Client, createClient } from "@rookery/client";
@@ -188,6 +188,22 @@ it("the listeners and callbacks of background work run in the context that has p
     prepare: "start",
     commit: "start",
   });
+});
+
+it("a captured context tells a detector of open handles that it keeps no process alive", async () => {
+  const { server } = await worldOfTest();
+  const hasRef: Record<string, unknown> = {};
+  const hook = createHook({
+    init(_id, type, _trigger, resource: { hasRef?(): boolean }) {
+      if (type.startsWith("Rookery")) {
+        hasRef[type] = resource.hasRef?.();
+      }
+    },
+  }).enable();
+  onTestFinished(() => void hook.disable());
+  await using zk = createClient(server.connectString);
+  await new recipes.Mutex(zk, "/lock").withLock(noop);
+  expect(hasRef).toEqual({ RookeryClient: false, RookeryCaller: false });
 });
 
 // kills mutation: callback-is-no-holder

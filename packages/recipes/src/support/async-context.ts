@@ -7,8 +7,15 @@
  */
 import { AsyncResource } from "node:async_hooks";
 
+/** Without `hasRef`, Jest's `--detectOpenHandles` reports a resource as one that keeps the process alive. */
+class Context extends AsyncResource {
+  hasRef(): boolean {
+    return false;
+  }
+}
+
 /** Node cannot make an empty context, so this is the one in which the package was loaded. */
-const background = new AsyncResource("RookeryBackground");
+const background = new Context("RookeryBackground");
 
 /** Calls `act` outside the caller's async context. */
 export function detached<T>(act: () => T): T {
@@ -21,7 +28,7 @@ export type InContext = <T>(act: () => T) => T;
 
 /** Captures the caller's async context, and keeps it in memory for as long as the result is. */
 export function captureContext(): InContext {
-  const resource = new AsyncResource("RookeryCaller");
+  const resource = new Context("RookeryCaller");
   // mutation: caller-context
   return (act) => resource.runInAsyncScope(act);
 }
