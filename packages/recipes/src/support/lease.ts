@@ -48,8 +48,8 @@ export interface Work {
  *   of the client's server ends the lease.
  * - `timeout`: when the servers have not confirmed the session for two thirds of its timeout, which is before they can
  *   expire it. This is safe too, and the lease survives a reconnect. An outage or a blocked event loop of up to half
- *   the timeout does no harm. The client sends a `sync` ten times per timeout while it has such a lease. A znode that
- *   somebody deletes during an outage is noticed after the reconnect. The reason of the loss is `CONNECTION_LOSS`.
+ *   the timeout does not end it. The client sends a `sync` ten times per timeout while it has such a lease. A znode
+ *   that somebody deletes during an outage is noticed after the reconnect. The reason of the loss is `CONNECTION_LOSS`.
  * - `session`: when the session has ended. Short breaks do no harm. But the servers may end the session, and grant the
  *   lease to another client, some time before this client learns of it. Use this only for work that a fencing token
  *   protects, or that may be done twice.

@@ -21,7 +21,8 @@
  * 3. The leader knows of the confirmed contact. Rookery guarantees the two thirds after any answer (`expiry.ts` of the
  *    server). A ZooKeeper follower reports its clients every half tick, so its leader may know only of the request
  *    before. That is older by a tenth of the timeout while a lease is held, and by up to a third at a session's first
- *    confirmation.
+ *    confirmation. After a stalled link or a blocked event loop it is older by that silence, which can exceed the
+ *    margin. No request makes a follower report sooner, so it must not be cut off within half a tick of such a silence.
  * 4. A ZooKeeper leader that has lost its quorum completes a `sync` until it steps down. So `syncLimit` ticks must not
  *    exceed a third of the timeout.
  * 5. All servers grant the same timeout, and nobody else closes the session or deletes its znodes.
