@@ -165,8 +165,8 @@ it("the listeners and callbacks of background work run in the context that has p
   await using cache = new recipes.NodeCache(zk, "/cache");
   storage.run("change", () => cache.events.on("change", record("change")));
   await using latch = new recipes.LeaderLatch(zk, "/latch");
-  storage.run("elected", () => latch.events.once("elected", record("elected")));
-  await latch.start();
+  latch.events.once("elected", record("elected"));
+  await storage.run("start of the latch", () => latch.start());
   const partition = () => {
     record("partition")();
     return [];
@@ -183,7 +183,7 @@ it("the listeners and callbacks of background work run in the context that has p
   await expect.poll(() => Object.keys(seen)).toHaveLength(5);
   expect(seen).toEqual({
     change: "change",
-    elected: "elected",
+    elected: "start of the latch",
     partition: "partition",
     prepare: "start",
     commit: "start",
@@ -204,6 +204,27 @@ it("a captured context tells a detector of open handles that it keeps no process
   await using zk = createClient(server.connectString);
   await new recipes.Mutex(zk, "/lock").withLock(noop);
   expect(hasRef).toEqual({ RookeryClient: false, RookeryCaller: false });
+});
+
+it("a latch and a participant that a holder has started re-enter its lock", async () => {
+  const zk = await (await worldOfTest()).client();
+  const mutex = new recipes.Mutex(zk, "/lock", { reentrant: true });
+  const entered: Record<string, boolean> = {};
+  const enter = (name: string) => async () => {
+    await using lease = await mutex.tryAcquire();
+    entered[name] = lease !== undefined;
+  };
+  await using latch = new recipes.LeaderLatch(zk, "/latch");
+  latch.events.once("elected", enter("elected"));
+  const callbacks = { prepare: enter("prepare"), commit: enter("commit"), rollback: noop };
+  await using participant = new recipes.TransactionParticipant(zk, "/commits", "a", callbacks);
+  await mutex.withLock(async () => {
+    await Promise.all([latch.start(), participant.start()]);
+    const coordinator = new recipes.TransactionCoordinator(zk, "/commits");
+    await coordinator.decide(await coordinator.begin(["a"]));
+    await expect.poll(() => Object.keys(entered)).toHaveLength(3);
+  });
+  expect(entered).toEqual({ elected: true, prepare: true, commit: true });
 });
 
 // kills mutation: callback-is-no-holder

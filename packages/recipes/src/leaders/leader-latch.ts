@@ -2,7 +2,7 @@
 
 import type { EventEmitter } from "node:events";
 import { type Client, CoordinationError, checkOptions, type OptionRules, rules } from "@rookery/client";
-import { detached } from "../support/async-context.ts";
+import { captureContext, detached, type InContext } from "../support/async-context.ts";
 import { awaitCleanUp } from "../support/await-clean-up.ts";
 import { badArgument, checkRecipe, SIGNAL_RULES } from "../support/checks.ts";
 import {
@@ -18,7 +18,7 @@ import { Hold } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
 import type { Leftovers } from "../support/leftovers.ts";
 import { backgroundEmitter } from "../support/listeners.ts";
-import { notify, problemsTo, warn } from "../support/notify.ts";
+import { problemsTo, throwLater, warn } from "../support/notify.ts";
 import { type ProblemEvents, Recovery, retryingLeftovers } from "../support/recovery.ts";
 import { type Queue, Ticket } from "../support/ticket.ts";
 import { aborted, about, checkWait, follow, limit, WAIT_RULES, type WaitOptions, within } from "../support/waiting.ts";
@@ -95,6 +95,8 @@ export class LeaderLatch implements AsyncDisposable {
   private currentTicket: Ticket | undefined;
   private started: Promise<void> | undefined;
   private running: Promise<void> | undefined;
+  /** The listeners of `elected` and `failed` run in the async context of `start`. */
+  private inStarterContext: InContext = detached;
   private isSilent = false;
   /** The error that ended the latch; undefined if it was closed. */
   private failure: { readonly error: unknown } | undefined;
@@ -245,6 +247,7 @@ export class LeaderLatch implements AsyncDisposable {
 
   private async begin(options: WaitOptions): Promise<void> {
     const ended = new AbortController();
+    this.inStarterContext = captureContext();
     this.place = new Place();
     try {
       this.currentTicket = await limit(about(this.client, "starting", this.path), options, async (signal) => {
@@ -294,13 +297,13 @@ export class LeaderLatch implements AsyncDisposable {
     this.hold = hold;
     hold.signal.addEventListener("abort", () => this.onDeposed(hold.signal.reason), { once: true });
     this.changed();
-    notify(this.events, "elected", hold);
+    this.inStarterContext(() => this.notify(() => this.events.emit("elected", hold)));
   }
 
   private onDeposed(reason: CoordinationError): void {
     this.hold = undefined;
     this.changed();
-    if (!this.isSilent) notify(this.events, "deposed", reason);
+    if (!this.isSilent) this.notify(() => this.events.emit("deposed", reason));
   }
 
   private fail(error: unknown): void {
@@ -312,7 +315,16 @@ export class LeaderLatch implements AsyncDisposable {
     // The caller of `start` is notified in any case.
     if (this.events.listenerCount("failed") === 0 && this.running !== undefined)
       warn(`the latch ${this.path} has left the election`, error);
-    notify(this.events, "failed", error);
+    this.inStarterContext(() => this.notify(() => this.events.emit("failed", error)));
+  }
+
+  /** An error in a listener must not disturb the election. */
+  private notify(emit: () => void): void {
+    try {
+      emit();
+    } catch (error) {
+      throwLater(error);
+    }
   }
 
   private changed(): void {

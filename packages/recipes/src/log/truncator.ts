@@ -1,8 +1,7 @@
 import type { Client } from "@rookery/client";
-import { detached, type InContext } from "../support/async-context.ts";
+import { captureContext, detached, type InContext } from "../support/async-context.ts";
 import { expectedCodes, ifExists, retryTransient } from "../support/calls.ts";
 import { badArgument } from "../support/checks.ts";
-import { captureForCallback } from "../support/listeners.ts";
 import { throwLater, warn } from "../support/notify.ts";
 import { noteWrite } from "../support/progress.ts";
 import { deleteQuietly } from "../support/protected-create.ts";
@@ -71,7 +70,7 @@ export class Truncator {
   retainInBackground(): void {
     if (this.retention === undefined) return;
     this.retentionDue = true;
-    this.inAppenderContext = captureForCallback();
+    this.inAppenderContext = captureContext();
     if (!this.retaining) void detached(() => this.retainWhileDue());
   }
 

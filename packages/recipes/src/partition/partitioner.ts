@@ -15,7 +15,7 @@ import {
 } from "@rookery/client";
 import { ChildrenCache } from "../caches/caches.ts";
 import { PersistentNode } from "../nodes/persistent-node.ts";
-import { detached } from "../support/async-context.ts";
+import { captureContext, detached } from "../support/async-context.ts";
 import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
 import { pause } from "../support/bell.ts";
 import { expectedCodes, unwatch } from "../support/calls.ts";
@@ -24,7 +24,7 @@ import { checkDeadline } from "../support/deadline.ts";
 import { Deferred } from "../support/deferred.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import type { Leftovers } from "../support/leftovers.ts";
-import { backgroundEmitter, captureForCallback } from "../support/listeners.ts";
+import { backgroundEmitter } from "../support/listeners.ts";
 import { problemsTo } from "../support/notify.ts";
 import { deleteGuaranteed, protectedCreate } from "../support/protected-create.ts";
 import { type ProblemEvents, Recovery, retryingLeftovers } from "../support/recovery.ts";
@@ -145,7 +145,7 @@ export class SetPartitioner implements AsyncDisposable {
     this.path = path;
     this.identifier = identifier;
     this.settleMs = settleMs;
-    const inContext = captureForCallback();
+    const inContext = captureContext();
     this.partition = (...given) => inContext(() => partition(...given));
     const party = `${path === "/" ? "" : path}/party`;
     const name = `${randomUUID().replaceAll("-", "")}-${identifier}`;

@@ -15,15 +15,12 @@ export function backgroundEmitter<Events extends Record<keyof Events, unknown[]>
   const byListener = new WeakMap<object, InContext>();
   contexts.set(emitter, byListener);
   (emitter as EventEmitter).on("newListener", (_name, listener: object) => {
-    byListener.set(listener, captureForCallback());
+    // The holder of a lock may listen to work that it has not started. The listener must not re-enter then.
+    // mutation: callback-is-no-holder
+    const inContext = outsideHolders(captureContext);
+    byListener.set(listener, inContext);
   });
   return emitter;
-}
-
-/** The context for a function that background work calls. It runs beside any lock's holder, and must not re-enter. */
-export function captureForCallback(): InContext {
-  // mutation: callback-is-no-holder
-  return outsideHolders(captureContext);
 }
 
 /** Calls one of an emitter's `rawListeners`. */

@@ -9,11 +9,10 @@ import {
   type OptionRules,
   rules,
 } from "@rookery/client";
-import { detached, type InContext } from "../support/async-context.ts";
+import { captureContext, detached, type InContext } from "../support/async-context.ts";
 import { Bell, pause } from "../support/bell.ts";
 import { expectedCodes, ifExists, retryTransient, unwatch } from "../support/calls.ts";
 import { badArgument, checkRecipe, withMethods } from "../support/checks.ts";
-import { captureForCallback } from "../support/listeners.ts";
 import { throwLater, warn } from "../support/notify.ts";
 import { backoffMs, Recovery } from "../support/recovery.ts";
 import { follow, limit, type WaitOptions } from "../support/waiting.ts";
@@ -135,7 +134,7 @@ export class TransactionParticipant implements AsyncDisposable {
       throw badArgument(`The participant ${this.name} was started before.`);
     const bell = new Bell();
     this.following = Promise.resolve();
-    this.inStarterContext = captureForCallback();
+    this.inStarterContext = captureContext();
     try {
       await limit(`starting the participant ${this.name}`, options, async (signal) => {
         await this.recoveryOf("", false).run(signal, () => this.readWorkList(bell, signal));
