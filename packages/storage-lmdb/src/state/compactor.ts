@@ -39,6 +39,8 @@ export class Compactor {
   /** The step in progress, with its pause, and the size of the state before the first step. */
   #stepping: Promise<boolean> | undefined;
   #bytesAtStart = 0;
+  /** Until this time, by `performance.now()`, a commit waits for the copy's steps. */
+  #owedUntilMs = 0;
   #isStopping = false;
   #isCommitting = false;
   /** Wakes a compaction that waits for the end of a commit. */
@@ -89,10 +91,19 @@ export class Compactor {
     this.#isCommitting = true;
   }
 
-  /** The state has got these changes. If the copy cannot follow, only the compaction fails. */
+  /**
+   * The state has got these changes. If the copy cannot follow, only the compaction fails.
+   *
+   * The commit then waits until the copy has had as much time for its steps as the changes took. Scattered changes to a
+   * copy that is not in the page cache take so long that the next commit is due at once, and the copy would never end.
+   */
   async follow(changes: readonly StateChange[]): Promise<void> {
+    const beganMs = performance.now();
     // mutation: copy-follows-commits
     await this.#copy?.change(changes).catch(() => {});
+    const endedMs = performance.now();
+    // mutation: copy-gets-its-time
+    this.#owedUntilMs = endedMs + (endedMs - beganMs);
     while (this.#stepping !== undefined && this.#isBehind()) await this.#stepping.catch(() => {});
   }
 
@@ -109,6 +120,7 @@ export class Compactor {
     const copy = new StateCopy(this.#medium.nextPath(), this.#options);
     this.#copy = copy;
     this.#bytesAtStart = pages.usedBytes;
+    this.#owedUntilMs = 0;
     let reason = "the compaction was cancelled, or writes needed its disk space";
     try {
       await this.#copyRows(copy, state);
@@ -139,6 +151,7 @@ export class Compactor {
   }
 
   #isBehind(): boolean {
+    if (performance.now() < this.#owedUntilMs) return true;
     if (this.#bytesAtStart > CATCH_UP.stateBytesMax) return false;
     const newBytes = this.#medium.state().pages.usedBytes - this.#bytesAtStart;
     return this.copiedBytes < CATCH_UP.copiedPerNewByte * newBytes;
