@@ -197,7 +197,7 @@ const busy = [
   // It shows that the suite expects what ZooKeeper does, so Rookery is not its subject.
   step("busy", "behaviour/zookeeper", 20, BEHAVIOUR_SUITE, ({ seed }) => `FUZZ_SEED=${seed} tools/behaviour/run.sh zookeeper`),
   step("busy", "storage/large-tree", 30, [TORTURE, STATE, code("tree", "store/", "keeper/", "children/"), code("server", "memory-budget")], ({ scale }) => `pnpm large-tree --znodes ${1_500_000 * scale}`),
-  step("busy", "age/busy", 15, [AGEING, code("server"), CONSENSUS, ENGINE, code("tree"), code("client")], `${AGE} --parts busy`),
+  step("busy", "age/busy", 15, [AGEING, code("server"), CONSENSUS, ENGINE, code("tree"), code("client"), code("recipes")], `${AGE} --parts busy`),
   step("busy", "soak/client", 15, [code("client"), tests("client/test/leak")], "pnpm test:soak packages/client"),
   step("busy", "soak/recipes", 15, [code("client"), code("recipes"), tests("recipes/test/leak")], "pnpm test:soak packages/recipes"),
   step("busy", "age/quiet", 15, [tests(QUIET), MEMBER, CONSENSUS, code("protocol", "peer/")], `${VITEST} ${QUIET}`),

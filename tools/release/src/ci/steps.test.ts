@@ -44,7 +44,7 @@ describe("a change of one file", () => {
     ["packages/storage/src/log-on.ts", "faults/io faults/kills compat/data", "takeover/ways"],
     ["packages/credentials/src/der.ts", "certificates/chains interop/kerberos", "seeds/tier1"],
     ["packages/protocol/src/client/operations.ts", "fuzz interop/java interop/kafka", "model storage/churn"],
-    ["packages/recipes/src/locks/mutex.ts", "faults/recipes interop/recipes lock-recovery", "seeds/tier2"],
+    ["packages/recipes/src/locks/mutex.ts", "faults/recipes interop/recipes lock-recovery age/busy", "seeds/tier2"],
     ["packages/recipes/src/queues/job.ts", "soak/recipes interop/client", "soak/client soak/others compat/data"],
     ["packages/client/src/client.ts", "soak/client soak/recipes faults/client", "soak/others compat/data image"],
     ["packages/recipes/test/recipe-faults.test.ts", "faults/recipes", "interop/recipes faults/client"],
