@@ -40,9 +40,10 @@ function pages(...names) {
 }
 
 const CONSENSUS = code("consensus", "");
-/** The engine is built on the package `storage`. @param {string[]} parts */
-const engine = (...parts) =>
-  sources("packages/storage/src/", ...parts.map((part) => `packages/storage-lmdb/src/${part}`));
+/** The engine is built on the package `storage`, and on the LMDB that its manifest pins. */
+const BELOW_ENGINE = ["packages/storage/src/", "packages/storage-lmdb/package.json"];
+/** @param {string[]} parts */
+const engine = (...parts) => sources(...BELOW_ENGINE, ...parts.map((part) => `packages/storage-lmdb/src/${part}`));
 const ENGINE = engine("");
 const LOG = engine("log/", "medium", "engine");
 const STATE = engine("state/", "runs/", "prefetch/", "medium", "engine");
