@@ -51,7 +51,7 @@ export function sourcesDigest(root) {
  *
  * @param {string} root @returns {string[]}
  */
-function pinnedPackages(root) {
+export function pinnedPackages(root) {
   const directories = new Set(["apps/rookery"]);
   // The loop also visits the entries that it adds.
   for (const directory of directories) {

@@ -188,15 +188,16 @@ same "the first tag" "${tags%% *}" "v${minor%.0}.1"
 [[ $published = *@rookery/client@* && ! $published =~ @rookery/(recipes|storage|consensus) ]] || fail "wrong packages"
 update_projects "hasClientFix hasRecipesFix"
 
-heading "a patch of the consensus needs the simulator, and its own changeset"
+heading "a patch of the consensus needs the simulator, and a changeset for the binary"
 echo "// A fix." >>packages/consensus/src/index.ts
 changeset @rookery/recipes patch
 commit "Fix the consensus"
 same "searches left" "$(steps_left | grep -xE 'seeds/tier[12]' | sort | xargs)" "seeds/tier1 seeds/tier2"
 refused "the binary's sources have changed" pnpm --silent release:version
 git reset --quiet --hard
-changeset @rookery/consensus patch
+changeset rookery patch
 set_version
+git show --name-only --format= | grep -x packages/consensus/package.json || fail "the consensus has no new version"
 record_data
 commit "Release $version"
 refused "seeds/tier2" pnpm --silent release:tag

@@ -8,6 +8,7 @@ import { fileURLToPath } from "node:url";
 import { withNewestOrdered } from "./changelog.mjs";
 import { pendingChangesets, releaseProblems } from "./changesets.mjs";
 import { BINARY, publishedIn, specOf } from "./published.mjs";
+import { unnamedChanges } from "./unnamed.mjs";
 import { COPIES, withVersion } from "./versions.mjs";
 
 /** These list all their changes. The other packages are parts of the binary, and list only those of their API. */
@@ -24,8 +25,11 @@ try {
 }
 
 function setVersions() {
-  const problems = releaseProblems(pendingChangesets("."));
+  const changesets = pendingChangesets(".");
+  const problems = releaseProblems(changesets);
   if (problems.length > 0) throw new Error(problems.join("\n"));
+  const patches = unnamedChanges(".", changesets).map((name) => `"${name}": patch\n`);
+  if (patches.length > 0) writeFileSync(".changeset/unnamed-changes.md", `---\n${patches.join("")}---\n`);
   const before = publishedIn(".").map(specOf);
   execSync("changeset version", { stdio: "inherit" });
   const released = publishedIn(".").filter((one) => !before.includes(specOf(one)));

@@ -1,0 +1,32 @@
+/**
+ * A change in the server's behaviour names only `rookery`, wherever its code is. A registry's users get that code only
+ * if its package has a new version too.
+ */
+import { execFileSync } from "node:child_process";
+import { pinnedPackages } from "../../../apps/rookery/build-version.mjs";
+import { publishedIn } from "./published.mjs";
+
+/** @import { Changeset } from "./changesets.mjs" */
+
+/**
+ * The names of the binary's packages that have changed since they got their versions, and that no changeset names. There
+ * are none unless the changesets release the binary.
+ *
+ * @param {string} root @param {readonly Changeset[]} changesets @returns {string[]}
+ */
+export function unnamedChanges(root, changesets) {
+  const directories = pinnedPackages(root);
+  const pinned = publishedIn(root).filter(({ directory }) => directories.includes(directory));
+  const unnamed = pinned.filter(({ name }) => !changesets.some(({ sizes }) => sizes.has(name)));
+  if (unnamed.length === pinned.length) return [];
+  return unnamed.filter(({ directory }) => hasChanged(root, directory)).map(({ name }) => name);
+}
+
+/** @param {string} root @param {string} directory */
+function hasChanged(root, directory) {
+  /** @param {string[]} args */
+  const git = (...args) => execFileSync("git", args, { cwd: root, encoding: "utf8" }).trim();
+  const versioned = git("log", "-1", "--format=%H", '-G^  "version":', "--", `${directory}/package.json`);
+  const built = ["src", "package.json", "tsup.config.ts"].map((path) => `${directory}/${path}`);
+  return git("diff", "--name-only", versioned, "--", ...built, ":!*.test.ts") !== "";
+}
