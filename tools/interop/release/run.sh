@@ -109,13 +109,15 @@ fixes_in() {
     console.log(Object.keys(globalThis).filter((name) => /^has.*Fix$/.test(name)).sort().join(' '));")
 }
 
+clients_in() { find "$directory/$1" -path '*/@rookery/client/package.json' | wc -l; }
+
 # The project "whole" has only `rookery`, "small" has the client and the recipes, and "mixed" has all three.
 # update_projects <the fixes that each must then have>
 update_projects() {
   local project
   for project in whole small mixed; do
     (cd "$directory/$project" && on_loopback npm update --loglevel=error)
-    same "copies of the client in $project" "$(find "$directory/$project" -path '*/@rookery/client/package.json' | wc -l)" 1
+    same "copies of the client in $project" "$(clients_in "$project")" 1
   done
   same "fixes in whole" "$(fixes_in whole rookery)" "$1"
   same "fixes in small" "$(fixes_in small @rookery)" "$1"
@@ -187,6 +189,15 @@ tag_and_publish
 same "the first tag" "${tags%% *}" "v${minor%.0}.1"
 [[ $published = *@rookery/client@* && ! $published =~ @rookery/(recipes|storage|consensus) ]] || fail "wrong packages"
 update_projects "hasClientFix hasRecipesFix"
+
+heading "a later patch of the recipes shares the client of the minor release"
+fix recipes locks/mutex.ts hasLaterFix
+pass_checks >/dev/null
+set_version
+tag_and_publish
+create_project earlier "rookery@$minor"
+same "copies of the client in earlier" "$(clients_in earlier)" 1
+same "fixes in earlier" "$(fixes_in earlier rookery)" "hasLaterFix hasRecipesFix"
 
 heading "a patch of the consensus needs the simulator, and a changeset for the binary"
 echo "// A fix." >>packages/consensus/src/index.ts

@@ -42,11 +42,28 @@ function build() {
 
 /** @param {Published} one */
 function isInRegistry(one) {
-  const args = ["view", "--prefer-online", specOf(one), "version"];
+  return lookUp(specOf(one), "version") === one.version;
+}
+
+/**
+ * An earlier `rookery` accepts each patch of the recipes, and pins its client. A patch that asked for today's client would
+ * get a second copy, so it keeps the peers of its minor version.
+ *
+ * @param {Published} one @returns {object | undefined}
+ */
+function keptPeers({ name, version }) {
+  if (name !== "@rookery/recipes") return undefined;
+  return lookUp(`${name}@${version.replace(/\d+$/, "x")}`, "peerDependencies");
+}
+
+/** The field of a version in the registry, if one matches. @param {string} spec @param {string} field */
+function lookUp(spec, field) {
+  const args = ["view", "--prefer-online", "--json", "--loglevel=error", spec, field];
   const { status, stdout, stderr, error } = spawnSync("npm", args, { cwd: scratch, encoding: "utf8" });
   if (error !== undefined) throw error;
-  if (status !== 0 && !stderr.includes("E404")) throw new Error(`cannot look up ${specOf(one)}:\n${stderr}`);
-  return status === 0 && stdout.trim() === one.version;
+  if (status !== 0 && !stderr.includes("E404")) throw new Error(`cannot look up ${spec}:\n${stderr}`);
+  // npm prints a list if several versions match.
+  return status === 0 && stdout.trim() !== "" ? [JSON.parse(stdout)].flat()[0] : undefined;
 }
 
 /**
@@ -54,7 +71,8 @@ function isInRegistry(one) {
  *
  * @param {Published} one @param {{ repository: object, site: string, commit: string }} source
  */
-function prepare({ directory }, { repository, site, commit }) {
+function prepare(one, { repository, site, commit }) {
+  const { directory } = one;
   const parent = mkdtempSync(join(scratch, "package-"));
   execFileSync("pnpm", ["pack", "--out", join(parent, "packed.tgz")], { cwd: directory, encoding: "utf8" });
   execFileSync("tar", ["-xzf", "packed.tgz"], { cwd: parent });
@@ -63,7 +81,10 @@ function prepare({ directory }, { repository, site, commit }) {
   const edit = (path, change) =>
     writeFileSync(join(unpacked, path), change(readFileSync(join(unpacked, path), "utf8")));
   edit("package.json", (text) => {
-    return `${JSON.stringify({ ...JSON.parse(text), repository: { ...repository, directory } }, undefined, 2)}\n`;
+    const manifest = JSON.parse(text);
+    manifest.repository = { ...repository, directory };
+    manifest.peerDependencies = keptPeers(one) ?? manifest.peerDependencies;
+    return `${JSON.stringify(manifest, undefined, 2)}\n`;
   });
   const paths = readdirSync(unpacked, { recursive: true, encoding: "utf8" });
   for (const path of paths.filter((each) => each.endsWith(".md"))) {
