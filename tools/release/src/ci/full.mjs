@@ -156,7 +156,7 @@ const timed = [
 // biome-ignore format: a line for each step
 const wide = [
   step("wide", "mutate/tests", 60, [MUTATIONS], "cd tools/simulator && node dist/mutate.js --only tests"),
-  step("wide", "soak/others", 30, [...BACKUP, tests(".soak."), pages("backup")], ({ seed }) => `SEED=${seed} pnpm test:soak $(git ls-files '*.soak.test.ts' | grep -vE '^packages/(client|recipes)/|${QUIET}')`),
+  step("wide", "soak/others", 30, [...BACKUP, tests(".soak."), pages("backup")], ({ seed }) => `SEED=${seed} pnpm test:soak $(git ls-files '*.soak.test.ts' | grep -vE '^packages/(client|recipes)/test/leak|${QUIET}')`),
   takeover("short", ({ seed }) => `SEED=${seed} tools/interop/takeover/run.sh`, { load: "wide" }),
   step("wide", "properties", 15, [code("tree"), code("recipes"), code("node-zookeeper-client"), code("config", "text/"), ENGINE], ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${VITEST} $(git grep -l fast-check -- '*.integration.test.ts')`),
   // The gate runs the integration tests on the image's Node. The binary starts differently on others.
@@ -199,8 +199,8 @@ const busy = [
   step("busy", "behaviour/zookeeper", 20, BEHAVIOUR_SUITE, ({ seed }) => `FUZZ_SEED=${seed} tools/behaviour/run.sh zookeeper`),
   step("busy", "storage/large-tree", 30, [TORTURE, STATE, code("tree", "store/", "keeper/", "children/"), code("server", "memory-budget")], ({ scale }) => `pnpm large-tree --znodes ${1_500_000 * scale}`),
   step("busy", "age/busy", 15, [AGEING, code("server"), CONSENSUS, ENGINE, code("tree"), code("client"), code("recipes")], `${AGE} --parts busy`),
-  step("busy", "soak/client", 15, [code("client"), tests("client/test/leak")], "pnpm test:soak packages/client"),
-  step("busy", "soak/recipes", 15, [code("client"), code("recipes"), tests("recipes/test/leak")], "pnpm test:soak packages/recipes"),
+  step("busy", "soak/client", 15, [code("client"), tests("client/test/leak")], "pnpm test:soak packages/client/test/leak"),
+  step("busy", "soak/recipes", 15, [code("client"), code("recipes"), tests("recipes/test/leak")], "pnpm test:soak packages/recipes/test/leak"),
   step("busy", "age/quiet", 15, [tests(QUIET), MEMBER, CONSENSUS, code("protocol", "peer/")], `${VITEST} ${QUIET}`),
   step("busy", "age/born-old", 15, [AGEING, MEMBER, CONSENSUS, LOG, code("recipes", "counters/")], `${AGE} --parts born-old`),
   ...["kafka", "solr", "hbase", "hadoop", "patroni"].map((system) => step("busy", `interop/${system}`, 30, [suite("guides"), ...WIRE, pages(system === "hadoop" ? "hbase" : system)], `tools/interop/guides/run.sh ${system}`)),
