@@ -46,8 +46,8 @@ function isInRegistry(one) {
 }
 
 /**
- * An earlier `rookery` accepts each patch of the recipes, and pins its client. A patch that asked for today's client would
- * get a second copy, so it keeps the peers of its minor version.
+ * An earlier `rookery` accepts each patch of the recipes, and pins its client. A patch that asked for today's client
+ * would conflict with that pin, so it keeps the peers of its minor version.
  *
  * @param {Published} one @returns {object | undefined}
  */
