@@ -9,8 +9,8 @@ import { publishedIn } from "./published.mjs";
 /** @import { Changeset } from "./changesets.mjs" */
 
 /**
- * The names of the binary's packages that have changed since they got their versions, and that no changeset names. There
- * are none unless the changesets release the binary.
+ * The names of the binary's packages that have changed since they got their versions, and that no changeset names.
+ * There are none unless the changesets release the binary.
  *
  * @param {string} root @param {readonly Changeset[]} changesets @returns {string[]}
  */
