@@ -156,7 +156,7 @@ const timed = [
 // biome-ignore format: a line for each step
 const wide = [
   step("wide", "mutate/tests", 60, [MUTATIONS], "cd tools/simulator && node dist/mutate.js --only tests"),
-  step("wide", "soak/others", 30, [...BACKUP, tests(".soak."), pages("backup")], ({ seed }) => `SEED=${seed} pnpm test:soak $(git ls-files '*.soak.test.ts' | grep -vE '^packages/(client|recipes)/test/leak|${QUIET}')`),
+  step("wide", "soak/others", 30, [...BACKUP, tests(".soak."), pages("backup")], ({ seed }) => `SEED=${seed} pnpm test:soak $(git ls-files '*.soak.test.ts' | grep -vE '^packages/(client|recipes)/test/(leak|lease-ensembles)|${QUIET}')`),
   takeover("short", ({ seed }) => `SEED=${seed} tools/interop/takeover/run.sh`, { load: "wide" }),
   step("wide", "properties", 15, [code("tree"), code("recipes"), code("node-zookeeper-client"), code("config", "text/"), ENGINE], ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${VITEST} $(git grep -l fast-check -- '*.integration.test.ts')`),
   // The gate runs the integration tests on the image's Node. The binary starts differently on others.
@@ -210,7 +210,7 @@ const busy = [
   interop("release", [...PACKING, sources("apps/rookery/build-version", "apps/rookery/print-version"), files("tools/release/src/ci/")]),
   interop("drop-in", [...PACKING, code("node-zookeeper-client")], RELEASE_FILES),
   step("busy", "seeds/ensembles", 20, [SIMULATOR, CONSENSUS, ...ENSEMBLE, tests("tools/simulator/src/ensembles")], ({ seed, scale }) => `for n in $(seq 0 ${scale - 1}); do PROPERTY_SEED=$(((${seed} + 20 * n) % 1000000000)) ${VITEST} tools/simulator/src/ensembles || exit; done`),
-  step("busy", "faults/recipes", 30, [code("recipes"), tests("recipe-faults", "consumer-faults", "lock-liveness")], `FAULT_PAIRS=20 ${VITEST} packages/recipes/test/{recipe-faults,consumer-faults,lock-liveness}`),
+  step("busy", "faults/recipes", 30, [code("recipes"), tests("recipe-faults", "consumer-faults", "lock-liveness", "lease-timeout")], `FAULT_PAIRS=20 ${VITEST} packages/recipes/test/{recipe-faults,consumer-faults,lock-liveness,lease-timeout}`),
   step("busy", "faults/client", 20, [code("client"), tests("client/test/faults")], `FAULT_PAIRS=Infinity ${VITEST} packages/client/test/faults`),
   step("busy", "faults/replica", 20, [CONSENSUS, tests("consensus/src/replica")], ({ seed, scale }) => `REPLICA_SEEDS=${100 * scale} PROPERTY_SEED=${seed} ${VITEST} packages/consensus/src/replica`),
   step("busy", "faults/compactions", 20, [code("server", "member/roles/compaction"), tests("roles/compactions")], ({ seed, scale }) => `COMPACTION_SEEDS=${200 * scale} SEED=${seed} ${VITEST} roles/compactions`),
@@ -253,6 +253,7 @@ const busy = [
 // biome-ignore format: a line for each step
 const waiting = [
   step("waiting", "storage/churn", 30, [STATE, files("packages/storage-lmdb/bench/churn")], ({ seed, scale }) => `pnpm --filter @rookery/storage-lmdb churn --minutes ${20 * scale} --seed ${seed}`),
+  step("waiting", "soak/leases", 20, [code("recipes"), code("client", "session/"), SESSIONS, tests("lease-ensembles"), files("packages/recipes/test/lease-holders")], "pnpm test:soak packages/recipes/test/lease-ensembles"),
   // The gate runs kazoo against one server.
   interop("kazoo", WIRE, { load: "waiting", command: "SERVERS=3 tools/interop/kazoo/run.sh" }),
 ];
