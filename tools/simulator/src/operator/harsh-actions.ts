@@ -60,11 +60,33 @@ function* goOnStandalone(world: Machines): Story {
   survivor.file = alone.with("standaloneEnabled", "true");
   yield* rebuild(world, survivor, []);
   for (const machine of others) world.restart(machine);
-  yield* world.wait(500);
   const goesOn = (old: Machine) => world.clusterId(old.host) === source && callsInVain(world, old, survivor);
-  yield* world.until("I21", "the old servers stop for the standalone one", SETTLE_MS, () => !others.some(goesOn));
+  yield* untilStopped(world, "the old servers stop for the standalone one", others, goesOn);
   survivor.file = alone;
   world.restart(survivor);
+}
+
+/**
+ * Waits until none of these servers of a replaced ensemble goes on (I21). One that a remedy has pinned with `clusterId`
+ * must stop only after the operator has removed the setting, as the runbooks ask.
+ */
+export function* untilStopped(
+  world: Machines,
+  what: string,
+  machines: readonly Machine[],
+  goesOn: (machine: Machine) => boolean,
+): Story {
+  const mustStop = (machine: Machine) => machine.clusterId === undefined && goesOn(machine);
+  yield* world.wait(500);
+  yield* world.until("I21", what, SETTLE_MS, () => !machines.some(mustStop));
+  const pinned = machines.filter((machine) => machine.clusterId !== undefined && goesOn(machine));
+  for (const machine of pinned) {
+    machine.clusterId = undefined;
+    world.restart(machine);
+  }
+  if (pinned.length > 0) {
+    yield* untilStopped(world, `${what} without clusterId`, machines, goesOn);
+  }
 }
 
 /** Whether a running server misses a member, and calls `other` at that member's address. */

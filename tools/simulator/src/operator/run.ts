@@ -9,7 +9,7 @@ import type { Story } from "../ensembles/world.ts";
 import { ACTIONS, MORE_ACTIONS, SETTLE_MS } from "./actions.ts";
 import { ConfigFile, WILDCARD } from "./file.ts";
 import { falseStarts, replaceWrongly } from "./first-starts.ts";
-import { callsInVain, cron, HARSH_ACTIONS } from "./harsh-actions.ts";
+import { callsInVain, cron, HARSH_ACTIONS, untilStopped } from "./harsh-actions.ts";
 import type { Machine } from "./machine.ts";
 import { type Habits, Machines, PLAIN } from "./machines.ts";
 import { followRemedies } from "./remedies.ts";
@@ -140,7 +140,6 @@ function* leftoversStop(world: Machines): Story {
       return shared.includes(`${other.sid} ${other.address}`) && shared.every(isMissed) && !isInBoth;
     });
   };
-  yield* world.wait(500);
-  yield* world.until("I21", "the leftovers stop", SETTLE_MS, () => !retired.some(isExposed));
+  yield* untilStopped(world, "the leftovers stop", retired, isExposed);
   yield* followRemedies(world);
 }
