@@ -58,6 +58,17 @@ export function whyLeftOut(leader: number, missing: readonly number[], isReadOnl
   };
 }
 
+/**
+ * Keeps the advice about `clusterId` for an empty server. The leader that it has heard of may be another ensemble's,
+ * if the reporting server was empty too when the two connected.
+ * @internal
+ */
+export function withClusterIdAdvice(leftOut: Diagnosis, waiting: Diagnosis | undefined): Diagnosis {
+  const unset = waiting?.remedies.find(({ action }) => action === "unsetClusterId");
+  if (waiting === undefined || unset === undefined) return leftOut;
+  return { problem: `${leftOut.problem} ${waiting.problem}`, remedies: [unset, ...leftOut.remedies] };
+}
+
 function progressText({ applied, committed, snapshot }: Progress): string {
   switch (snapshot?.stage) {
     case "receiving":

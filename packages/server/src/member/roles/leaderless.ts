@@ -3,7 +3,13 @@
  * no client is served, and enters read-only mode if that is enabled.
  */
 import { Membership, type RoleState } from "@rookery/consensus";
-import { whyCatchingUp, whyLeftOut, whyNotEstablished, whyWithoutLease } from "../../ensemble/catching-up.ts";
+import {
+  whyCatchingUp,
+  whyLeftOut,
+  whyNotEstablished,
+  whyWithoutLease,
+  withClusterIdAdvice,
+} from "../../ensemble/catching-up.ts";
 import { whyNoLeader } from "../../ensemble/no-leader.ts";
 import { type Diagnosis, textOf } from "../../ensemble/remedy.ts";
 import type { MemberContext } from "../base/context.ts";
@@ -82,7 +88,7 @@ export class Leaderless {
     // mutation: left-out-names-leader
     if (core.reportedLeader !== 0) {
       const leftOut = whyLeftOut(this.idOf(core.reportedLeader), this.missingIds, this.role.isReadOnly);
-      return identity?.whyRefused ?? identity?.whyMissing ?? leftOut;
+      return identity?.whyRefused ?? identity?.whyMissing ?? withClusterIdAdvice(leftOut, identity?.whyNoBootstrap);
     }
     // Where disks are known to be lost, the remedy for that is more precise.
     const waiting = core.lostDisks.length === 0 ? identity?.whyNoBootstrap : undefined;
