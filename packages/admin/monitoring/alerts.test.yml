@@ -112,7 +112,10 @@ tests:
   # After two days, one backup finds a gap that is closed 20 minutes later. Two hours later a gap stays.
   - interval: 4m
     input_series:
-      - { series: 'last_backup_gap_timestamp_seconds{job="rookery",instance="1"}', values: "0x719 172800x4 0x24 180000x400" }
+      - {
+          series: 'last_backup_gap_timestamp_seconds{job="rookery",instance="1"}',
+          values: "0x719 172800x4 0x24 180000x400",
+        }
       - { series: 'last_backup_gap_timestamp_seconds{job="rookery",instance="2"}', values: "0x1150" }
     alert_rule_test:
       - { eval_time: 47h, alertname: RookeryBackupGap }

@@ -3,10 +3,12 @@
  * if its package has a new version too.
  */
 import { execFileSync } from "node:child_process";
-import { pinnedPackages } from "../../../apps/rookery/build-version.mjs";
-import { publishedIn } from "./published.mjs";
+import { fileURLToPath } from "node:url";
+import { BINARY, publishedIn } from "./published.mjs";
 
 /** @import { Changeset } from "./changesets.mjs" */
+
+const PRINT_VERSION = fileURLToPath(new URL(`../../../${BINARY}/print-version.mjs`, import.meta.url));
 
 /**
  * The names of the binary's packages that have changed since they got their versions, and that no changeset names.
@@ -15,7 +17,9 @@ import { publishedIn } from "./published.mjs";
  * @param {string} root @param {readonly Changeset[]} changesets @returns {string[]}
  */
 export function unnamedChanges(root, changesets) {
-  const directories = pinnedPackages(root);
+  const directories = execFileSync(process.execPath, [PRINT_VERSION, "--pinned-in", root], { encoding: "utf8" }).split(
+    "\n",
+  );
   const pinned = publishedIn(root).filter(({ directory }) => directories.includes(directory));
   const unnamed = pinned.filter(({ name }) => !changesets.some(({ sizes }) => sizes.has(name)));
   if (unnamed.length === pinned.length) return [];

@@ -29,7 +29,7 @@ export interface Range {
   readonly to: LogPosition;
 }
 
-/** No point in time after `sinceMs` and before `untilMs` can be restored, although incremental backups were meant to. */
+/** Incremental backups have missed the points in time after `sinceMs` and before `untilMs`. */
 export interface Gap {
   readonly sinceMs: number;
   readonly untilMs: number;

@@ -208,6 +208,6 @@ class Operation {
   }
 }
 
-export async function peerAddress(): Promise<string> {
+async function peerAddress(): Promise<string> {
   return `${HOST}:${await freePort()}:${await freePort()}`;
 }
