@@ -25,7 +25,9 @@ describe("a server that is not in the configuration", () => {
     await cluster.add(4);
     await cluster.advance(6000);
     expect(cluster.member(4).leaderless.why).toMatch(
-      new RegExp(`^There is no leader, so clients are not served. There is no connection to server ${cluster.leader}`),
+      new RegExp(
+        `^Server ${cluster.leader} is the leader, but this server has not joined it, so it serves no clients. There is no connection to server ${cluster.leader}`,
+      ),
     );
   });
 
