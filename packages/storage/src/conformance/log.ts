@@ -291,7 +291,9 @@ export function logCases(stand: Stand): void {
       for (let at = 0; at < 60; at += 4) await log.append(entries.slice(at, at + 4), 0);
       const bytes = log.bytesAfter?.(20) ?? 400_000;
       expect(bytes).toBeGreaterThanOrEqual(400_000);
-      expect(bytes).toBeLessThan(600_000);
+      // An engine may count the unused ends of its segments.
+      expect(bytes).toBeLessThan(800_000);
+      expect(bytes).toBeLessThan(log.bytesAfter?.(0) ?? 600_000);
       expect(log.bytesAfter?.(60) ?? 0).toBe(0);
     });
 
