@@ -5,7 +5,10 @@ export default defineConfig([
   // What a page runs in a browser: one file, with all that it needs.
   {
     entry: { site: "src/browser/main.ts" },
-    ...{ format: "iife", platform: "browser", target: "es2022", minify: true },
+    format: "iife",
+    platform: "browser",
+    target: "es2022",
+    minify: true,
     noExternal: [/.*/],
     outExtension: () => ({ js: ".js" }),
   },

@@ -34,7 +34,12 @@ const { build } = await import("esbuild");
 const manifest = JSON.parse(readFileSync("package.json", "utf8"));
 /** @type {import("esbuild").BuildOptions} */
 const options = {
-  ...{ bundle: true, splitting: true, platform: "node", format: "esm", target: "es2022", logLevel: "warning" },
+  bundle: true,
+  splitting: true,
+  platform: "node",
+  format: "esm",
+  target: "es2022",
+  logLevel: "warning",
   alias: Object.fromEntries([...sources].map(([name, path]) => [name, `./${path}`])),
   external: [...Object.keys(manifest.dependencies), "kerberos", "vitest"],
 };
@@ -46,8 +51,9 @@ const entries = Object.fromEntries(
 /** The server looks for this entry beside its own chunk. */
 const worker = { "io-worker": "packages/server/src/net/threads/io-worker.ts" };
 await build({ ...options, entryPoints: { ...entries, ...worker }, outdir: join(out, "lib") });
-for (const [path, conditions] of Object.entries(manifest.exports))
+for (const [path, conditions] of Object.entries(manifest.exports)) {
   if (conditions.require !== undefined) await buildCommonJs(path.slice(2), conditions);
+}
 console.error("Building Rookery (2/3): the server and its console");
 await build({
   ...options,
@@ -154,8 +160,14 @@ async function buildCommonJs(name, { types, require: target }) {
 async function buildConsole(directory) {
   const assets = join(directory, "assets");
   await build({
-    ...{ bundle: true, minify: true, format: "esm", target: "es2022", logLevel: "warning" },
-    ...{ jsx: "automatic", jsxImportSource: "preact", alias: options.alias },
+    bundle: true,
+    minify: true,
+    format: "esm",
+    target: "es2022",
+    logLevel: "warning",
+    jsx: "automatic",
+    jsxImportSource: "preact",
+    alias: options.alias,
     entryPoints: { index: "apps/console/src/main.tsx" },
     entryNames: "[name]-[hash]",
     outdir: assets,

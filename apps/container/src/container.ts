@@ -130,6 +130,7 @@ export function textOf(lines: readonly Line[]): string {
 
 /** The server lines in Rookery's own variable. Its deprecated name may hold the shell's connect string instead. */
 export function membersOf(variables: Container["variables"]): string | undefined {
-  const [members, old] = [variables.get("ROOKERY_MEMBERS"), variables.get("ROOKERY_SERVERS")];
+  const members = variables.get("ROOKERY_MEMBERS");
+  const old = variables.get("ROOKERY_SERVERS");
   return !members?.includes("=") && old?.includes("=") ? old : members;
 }

@@ -26,7 +26,9 @@ export async function importIntoStore([command, ...args]: readonly string[]): Pr
 }
 
 async function importKey(option: Option): Promise<void> {
-  const [source, path, password] = [option("-srckeystore"), option("-destkeystore"), option("-deststorepass")];
+  const source = option("-srckeystore");
+  const path = option("-destkeystore");
+  const password = option("-deststorepass");
   const { entries, trusted } = await open(source, option("-srcstorepass"));
   const [entry] = entries;
   const [certificate, ...chain] = entry?.chain ?? [];
@@ -41,7 +43,9 @@ async function importKey(option: Option): Promise<void> {
 
 /** Only the file's first certificate is trusted, as in Java. */
 async function importCertificate(option: Option): Promise<void> {
-  const [source, path, password] = [option("-file"), option("-keystore"), option("-storepass")];
+  const source = option("-file");
+  const path = option("-keystore");
+  const password = option("-storepass");
   const { raw } = await reading(source, (bytes) => new X509Certificate(bytes));
   const { entries, trusted } = existsSync(path) ? await open(path, password) : EMPTY;
   if (entries.length > 0) throw new Refusal(`${path} holds a key. Give trusted certificates a file of their own`);

@@ -46,7 +46,10 @@ export function sectionsOf(markdown: string, linkTo: (link: string) => string | 
     const id = slugger.slug(textOf(title));
     const tag = `h${heading.depth}`;
     return {
-      ...{ id, depth: heading.depth, heading: textOf(title), text: textOf(html) },
+      id,
+      depth: heading.depth,
+      heading: textOf(title),
+      text: textOf(html),
       html: `<${tag} id="${id}">${title} <a class="here" href="#${id}" aria-label="Link to this heading">#</a></${tag}>\n${html}`,
     };
   });

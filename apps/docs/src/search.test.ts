@@ -22,13 +22,15 @@ describe("the search", () => {
 
   it("prefers a section that has the typed words side by side", () => {
     const entry = (heading: string, text: string) => ({ url: "", page: "", heading, text, weight: 1 });
-    const [question, other] = [entry("What is a znode?", "A node of the tree"), entry("Znodes", "Edit a znode")];
+    const question = entry("What is a znode?", "A node of the tree");
+    const other = entry("Znodes", "Edit a znode");
     expect(new Search([other, question]).find("what is a znode")).toEqual([question, other]);
   });
 
   it("prefers a word to its completions and to similar words", () => {
     const entry = (heading: string, text: string) => ({ url: "", page: "", heading, text, weight: 1 });
-    const [exact, near] = [entry("", "Use the CLI and ulimit"), entry("Client limit", "A client limit")];
+    const exact = entry("", "Use the CLI and ulimit");
+    const near = entry("Client limit", "A client limit");
     for (const query of ["cli", "ulimit"]) expect(new Search([near, exact]).find(query)).toEqual([exact]);
   });
 });

@@ -70,7 +70,9 @@ export function readSite(sources: Sources, generated: Readonly<Record<string, st
     pages.push({ source: from, url, title: sections.find(({ depth }) => depth === 1)?.heading ?? from, sections });
   }
   const ids = new Map(pages.map((page) => [page.source, new Set(page.sections.map(({ id }) => id))]));
-  for (const { from, to, id, link } of anchors) if (ids.get(to)?.has(id) === false) dead.push(`${from}: ${link}`);
+  for (const { from, to, id, link } of anchors) {
+    if (ids.get(to)?.has(id) === false) dead.push(`${from}: ${link}`);
+  }
   return { pages, files, dead };
 }
 

@@ -35,12 +35,16 @@ describe("rookery", { timeout: 120_000 }, () => {
   });
 
   it("takeover check warns of Kerberos rules that reject clients whom ZooKeeper admits", async () => {
-    const [jaas, config] = [join(rookery.directory, "jaas.conf"), join(rookery.directory, "zoo.cfg")];
+    const jaas = join(rookery.directory, "jaas.conf");
+    const config = join(rookery.directory, "zoo.cfg");
     const module = 'com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true keyTab="k" principal="z/h@R"';
     writeFileSync(jaas, `Server { ${module}; };`);
     const lines = [
-      ...["dataDir=data", `clientPort=${await freePorts()}`, "clientPortAddress=127.0.0.1"],
-      ...[`java.security.auth.login.config=${jaas}`, "java.security.krb5.conf=absent"],
+      "dataDir=data",
+      `clientPort=${await freePorts()}`,
+      "clientPortAddress=127.0.0.1",
+      `java.security.auth.login.config=${jaas}`,
+      "java.security.krb5.conf=absent",
     ];
     const checked = (rules: string) => {
       writeFileSync(config, [...lines, `security.auth_to_local=${rules}`].join("\n"));

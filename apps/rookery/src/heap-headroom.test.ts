@@ -22,8 +22,8 @@ test.each([
 
 test("beyond V8's least growth, garbage takes at most a third of what a command leaves free", () => {
   let shareMax = 0;
-  for (let process = 128; process < 2 ** 20; process *= 1.3)
-    for (let old = 8; old < process; old *= 1.5)
+  for (let process = 128; process < 2 ** 20; process *= 1.3) {
+    for (let old = 8; old < process; old *= 1.5) {
       for (let buffers = 1; old + buffers < process; buffers *= 1.5) {
         const used = 60 + old + buffers;
         const { percent, countsBuffers } = growthIn(process, used, old, buffers);
@@ -31,6 +31,8 @@ test("beyond V8's least growth, garbage takes at most a third of what a command 
         const garbage = ((countsBuffers ? old + buffers : old) * percent) / 100;
         shareMax = Math.max(shareMax, garbage / Math.max(0, process - used - 64));
       }
+    }
+  }
   expect(shareMax).toBeGreaterThan(0.3);
   expect(shareMax).toBeLessThanOrEqual(0.334);
 });

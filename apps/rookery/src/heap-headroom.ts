@@ -78,8 +78,9 @@ export function keepHeapHeadroom(): void {
     const isUnfitted = isHeapTooLarge(memory) && processBytes < FULL_YOUNG_BYTES_MIN;
     if (isUnfitted) setFlagsFromString("--semi-space-growth-factor=1");
     let oldBytes = 0;
-    for (const { space_name: name, space_used_size: bytes } of getHeapSpaceStatistics())
+    for (const { space_name: name, space_used_size: bytes } of getHeapSpaceStatistics()) {
       if (!name.startsWith("new_")) oldBytes += bytes;
+    }
     const bufferBytes = mayCountBuffers ? getHeapStatistics().external_memory : 0;
     const { percent, countsBuffers } = growthOf({ processBytes, usedBytes: anonymousBytes(), oldBytes, bufferBytes });
     setFlagsFromString(`--heap-growing-percent=${isUnfitted ? PERCENT_MIN : percent}`);

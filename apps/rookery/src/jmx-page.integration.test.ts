@@ -6,8 +6,10 @@ const PAGE = readFileSync(new URL("../../docs/pages/jmx.md", import.meta.url), "
 /** What the dashboards and alerts of Strimzi and Confluent ask of ZooKeeper's exporter. */
 const DASHBOARDS = [
   ..."zookeeper_quorumsize zookeeper_status_quorumsize process_open_fds process_cpu_seconds_total".split(" "),
-  ...['jvm_memory_bytes_used{area="heap"}', 'jvm_memory_used_bytes{area="heap"}'],
-  ...['jvm_gc_collection_seconds_sum{gc="V8"}', 'jvm_gc_collection_seconds_count{gc="V8"}'],
+  'jvm_memory_bytes_used{area="heap"}',
+  'jvm_memory_used_bytes{area="heap"}',
+  'jvm_gc_collection_seconds_sum{gc="V8"}',
+  'jvm_gc_collection_seconds_count{gc="V8"}',
   ...[
     ..."numaliveconnections outstandingrequests minrequestlatency avgrequestlatency maxrequestlatency ticktime".split(
       " ",
@@ -31,7 +33,8 @@ it("a leader has every metric and command of the JMX page, and the metrics of ex
   const names = [...lastCells.join().matchAll(/`([^`]+)`/g)].map(([, name = ""]) => name);
   expect(names.length).toBeGreaterThan(40);
   const missing = async () => {
-    const [metrics, commands] = [await get("/metrics"), await get("/commands")];
+    const metrics = await get("/metrics");
+    const commands = await get("/commands");
     return names.filter((name) => !(name[0] === "/" ? commands.includes(name) : metrics.includes(`# TYPE ${name} `)));
   };
   await expect.poll(missing).toEqual([]);

@@ -31,15 +31,20 @@ export function unflushedIn(trace: string, root: string): string[] {
     if (call.endsWith("sync")) {
       const flushed = /<(.*?)>/.exec(line)?.[1] ?? "";
       lacking.content.delete(flushed);
-      for (const name of lacking.name) if (dirname(name) === flushed) lacking.name.delete(name);
+      for (const name of lacking.name) {
+        if (dirname(name) === flushed) lacking.name.delete(name);
+      }
     } else if (!call.startsWith("open") || (line.includes("O_CREAT") && !opened.has(path))) {
       opened.add(path);
       lacking.name.add(path);
       if (call.startsWith("open") && !line.includes("O_DSYNC")) lacking.content.add(path);
       if (!call.startsWith("rename")) continue;
       opened.delete(from);
-      for (const set of Object.values(lacking))
-        for (const old of [...set]) if (`${old}/`.startsWith(`${from}/`)) set.add(path + old.slice(from.length));
+      for (const set of Object.values(lacking)) {
+        for (const old of Array.from(set)) {
+          if (`${old}/`.startsWith(`${from}/`)) set.add(path + old.slice(from.length));
+        }
+      }
     }
   }
   return Object.entries(lacking).flatMap(([what, paths]) =>

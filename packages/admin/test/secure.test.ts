@@ -19,7 +19,8 @@ const ca = toPem(authority.certificate);
 const own = pemPair(issue(authority, { commonName: "server", hosts: ["localhost", "127.0.0.1"], ...validity }));
 const caller = pemPair(issue(authority, { commonName: "prometheus", ...validity }));
 const stranger = pemPair(createAuthority({ commonName: "stranger", ...validity }));
-const [keyStore, trustStore] = [join(directory, "server.pem"), join(directory, "ca.pem")];
+const keyStore = join(directory, "server.pem");
+const trustStore = join(directory, "ca.pem");
 writeFileSync(keyStore, own.cert + own.key);
 writeFileSync(trustStore, ca);
 
@@ -115,7 +116,8 @@ describe("the admin port over TLS", () => {
 
   it("names a caller only if the trust store for clients accepts its certificate too", async () => {
     const clients = createAuthority({ commonName: "Clients", ...validity });
-    const [both, serverTrustStore] = [join(directory, "both.pem"), join(directory, "clients.pem")];
+    const both = join(directory, "both.pem");
+    const serverTrustStore = join(directory, "clients.pem");
     writeFileSync(both, ca + toPem(clients.certificate));
     writeFileSync(serverTrustStore, toPem(clients.certificate));
     const answers = async (clientTls: SecurePortOptions["tls"]) => {

@@ -23,8 +23,9 @@ export async function contentsOfBackup({ name, open }: Part): Promise<Contents> 
       const znodeOf = state.znodeReader();
       for await (const block of readBlocks(open(), name)) {
         if (block.type !== "rows") continue;
-        for (const { table, key, value } of block.rows)
+        for (const { table, key, value } of block.rows) {
           if (table === TABLE.node) yield znodeOf(key, value as Uint8Array);
+        }
       }
     },
   };

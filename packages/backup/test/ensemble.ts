@@ -153,8 +153,9 @@ function changeOf(path: string, text: string, version: number | undefined): Chan
 export async function seenIn(engine: MemoryEngine): Promise<Seen> {
   const snapshot = engine.state.snapshot();
   const seen = new Map<string, string>();
-  for await (const { path, data } of contentsOfState(snapshot).znodes())
+  for await (const { path, data } of contentsOfState(snapshot).znodes()) {
     if (path !== "/" && !path.startsWith("/zookeeper")) seen.set(path, Buffer.from(data ?? []).toString());
+  }
   snapshot.close();
   return seen;
 }

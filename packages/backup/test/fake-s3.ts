@@ -45,7 +45,9 @@ export class FakeS3 {
   open(options: Partial<S3Options> = {}): ObjectStore {
     let tokens = 0;
     return s3Bucket({
-      ...{ bucket: "b", endpoint: "http://127.0.0.1:9000", retryDelayMs: 0 },
+      bucket: "b",
+      endpoint: "http://127.0.0.1:9000",
+      retryDelayMs: 0,
       credentials: () => ({ accessKeyId: "the-key", secretAccessKey: "the-secret", sessionToken: `token-${++tokens}` }),
       fetch: async (request) => {
         const call = await callOf(request);

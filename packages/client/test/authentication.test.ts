@@ -41,7 +41,9 @@ describe("SASL authentication", () => {
 describe("a session with Kerberos", () => {
   /** A server, and credentials whose next attempts fail with the errors in `failures`. */
   async function start() {
-    const [principal, key, keytab] = ["zookeeper/h@R", newKey(18), join(testDirectory(), "keytab")];
+    const principal = "zookeeper/h@R";
+    const key = newKey(18);
+    const keytab = join(testDirectory(), "keytab");
     writeFileSync(keytab, keytabOf([{ principal, version: 1, key }]));
     const server = await startTestServer({ sasl: { kerberos: { principal, keytab } } });
     const failures: Error[] = [];

@@ -55,7 +55,8 @@ describe("a server that talks nonsense", () => {
       async (peer) => act(peer, (await peer.request()).xid),
       async (zk, server) => {
         const states = statesOf(zk);
-        const [sent, second] = [errorOf(zk.exists("/a")), errorOf(zk.set("/a", ""))];
+        const sent = errorOf(zk.exists("/a"));
+        const second = errorOf(zk.set("/a", ""));
         const first = (await Promise.race([sent, untilState(zk, "closed")])) as object | undefined;
         if (first !== undefined && "code" in first) expect(first).toMatchObject({ code: "PROTOCOL_ERROR" });
         expect(await second).toMatchObject({ code: "PROTOCOL_ERROR", outcome: "unknown", path: "/a" });
@@ -130,8 +131,9 @@ describe("a server that talks nonsense", () => {
           });
           await using zk = await connect(server.connectString);
           const calls = [zk.exists("/a"), zk.transaction().set("/a", "").delete("/a").commit(), zk.set("/a", "")];
-          for (const outcome of await Promise.allSettled(calls))
+          for (const outcome of await Promise.allSettled(calls)) {
             if (outcome.status === "rejected") expect(outcome.reason).toMatchObject({ name: "CoordinationError" });
+          }
           expect(["closed", "connected", "suspended"]).toContain(zk.state);
         },
       ),

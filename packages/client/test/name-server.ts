@@ -15,8 +15,10 @@ export interface NameServer {
   readonly asked: string[];
 }
 
-const [A, SRV] = [1, 33];
-const [SERVFAIL, NXDOMAIN] = [2, 3];
+const A = 1;
+const SRV = 33;
+const SERVFAIL = 2;
+const NXDOMAIN = 3;
 
 export async function startNameServer(): Promise<NameServer> {
   const server: NameServer = { services: new Map(), hosts: new Set(), mode: "answers", asked: [] };

@@ -26,8 +26,9 @@ function pausable(): { environment: Environment; holdUp(ms: number): void } {
     return { stop: () => void timers.delete(timer) };
   };
   const runOverdue = () => {
-    for (const timer of [...timers].sort((one, other) => one.atMs - other.atMs))
+    for (const timer of [...timers].sort((one, other) => one.atMs - other.atMs)) {
       if (timer.atMs <= nowMs && timers.delete(timer)) timer.act();
+    }
   };
   return {
     environment: { ...realEnvironment, nowMs: () => nowMs, after },
@@ -52,8 +53,9 @@ afterEach(async () => {
   server.heal();
   await zk.close();
   await using cleaner = await connect(server.connectString);
-  for (const name of (await cleaner.getChildren("/")).children)
+  for (const name of (await cleaner.getChildren("/")).children) {
     if (name !== "zookeeper") await cleaner.deleteRecursive(`/${name}`);
+  }
 });
 
 describe("a connection that breaks", () => {
@@ -150,7 +152,8 @@ describe("silence", () => {
 
   it("a long pause of the client's process is not mistaken for a silent server", async () => {
     // More than two thirds of the session's timeout.
-    const [sessionTimeoutMs, heldMs] = [20_000, 14_000];
+    const sessionTimeoutMs = 20_000;
+    const heldMs = 14_000;
     const { environment, holdUp } = pausable();
     await using client = await connectIn(environment, server.connectString, { sessionTimeoutMs });
     const states = statesOf(client);

@@ -329,10 +329,17 @@ describe("ZooKeeper's other keys", () => {
     `;
     const { withoutEffect, values } = accepted({ file });
     expect(withoutEffect.map(({ key }) => key)).toEqual([
-      ...["snapCount", "autopurge.snapRetainCount", "autopurge.purgeInterval"],
-      ...["serverCnxnFactory", "electionAlg"],
+      "snapCount",
+      "autopurge.snapRetainCount",
+      "autopurge.purgeInterval",
+      "serverCnxnFactory",
+      "electionAlg",
       // These are settings of ensembles, and this server is standalone.
-      ...["peerType", "initLimit", "syncLimit", "quorumListenOnAllIPs", "sslQuorum"],
+      "peerType",
+      "initLimit",
+      "syncLimit",
+      "quorumListenOnAllIPs",
+      "sslQuorum",
     ]);
     expect(values).toEqual({
       authProvider: ["org.apache.zookeeper.server.auth.DigestAuthenticationProvider"],
@@ -422,9 +429,16 @@ describe("an ensemble", () => {
       group.1=1:2`;
     const { ensemble } = member(file);
     expect(ensemble).toMatchObject({
-      ...{ initLimit: 7, syncLimit: 3, electionTimeoutMs: 1500, listenOnAllIps: true, readOnly: true },
-      ...{ localSessions: true, localSessionsUpgrading: true, leaderServes: false },
-      ...{ autocreate: false, listenAttempts: 0 },
+      initLimit: 7,
+      syncLimit: 3,
+      electionTimeoutMs: 1500,
+      listenOnAllIps: true,
+      readOnly: true,
+      localSessions: true,
+      localSessionsUpgrading: true,
+      leaderServes: false,
+      autocreate: false,
+      listenAttempts: 0,
     });
     expect(ensemble?.members.map(({ weight, group }) => [weight, group])).toEqual([
       [2, 1],

@@ -176,7 +176,9 @@ function secretsOf(modules: readonly JaasModule[], java: JavaLogins, blame: (mes
   for (const entry of modules) {
     const { module, options } = entry;
     const before = users.size;
-    for (const [name, value] of options) if (name.startsWith("user_")) users.set(name.slice("user_".length), value);
+    for (const [name, value] of options) {
+      if (name.startsWith("user_")) users.set(name.slice("user_".length), value);
+    }
     // ZooKeeper does not ask the module about users either: many files name a module of Kafka's.
     if (users.size === before && !isKerberos(entry) && !module.endsWith("DigestLoginModule"))
       blame(`${module} is a Java class that cannot be loaded, and it names no user_NAME="PASSWORD"`);

@@ -43,11 +43,9 @@ export function* resolveEnsemble(
 ): Generator<Finding, Settled> {
   const lines = [...given, ...(yield* dynamicLines(read, given, chosen.origins.get("dynamicConfigFile")))];
   const of = (family: NumberedKey) => lines.filter(({ key }) => familyOf(key) === family);
-  const [server, weight, group] = [
-    highestPrecedence(of("server")),
-    highestPrecedence(of("weight")),
-    highestPrecedence(of("group")),
-  ];
+  const server = highestPrecedence(of("server"));
+  const weight = highestPrecedence(of("weight"));
+  const group = highestPrecedence(of("group"));
   // Overridden lines are validated one by one, since together they need not form an ensemble.
   const ofHidden = of("server")
     .filter((line) => !server.includes(line))

@@ -8,11 +8,29 @@ import type { Setting } from "./settings/setting.ts";
 import { SETTINGS, type SettingKey } from "./settings.ts";
 
 const PARSED_KEYS: readonly string[] = [
-  ...["dataDir", "dataLogDir", "dynamicConfigFile", "tickTime", "initLimit", "syncLimit", "peerType"],
-  ...["clientPort", "clientPortAddress", "clientPortListenBacklog", "secureClientPort", "secureClientPortAddress"],
-  ...["maxClientCnxns", "minSessionTimeout", "maxSessionTimeout", "standaloneEnabled", "reconfigEnabled"],
-  ...["localSessionsEnabled", "localSessionsUpgradingEnabled", "quorumListenOnAllIPs"],
-  ...["sslQuorum", "portUnification", "sslQuorumReloadCertFiles"],
+  "dataDir",
+  "dataLogDir",
+  "dynamicConfigFile",
+  "tickTime",
+  "initLimit",
+  "syncLimit",
+  "peerType",
+  "clientPort",
+  "clientPortAddress",
+  "clientPortListenBacklog",
+  "secureClientPort",
+  "secureClientPortAddress",
+  "maxClientCnxns",
+  "minSessionTimeout",
+  "maxSessionTimeout",
+  "standaloneEnabled",
+  "reconfigEnabled",
+  "localSessionsEnabled",
+  "localSessionsUpgradingEnabled",
+  "quorumListenOnAllIPs",
+  "sslQuorum",
+  "portUnification",
+  "sslQuorumReloadCertFiles",
 ];
 const PARSED_FAMILIES = /^(quorum\.auth|jvm\.pause|metricsProvider)\./;
 

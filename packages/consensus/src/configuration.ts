@@ -25,9 +25,10 @@ export function encodeConfigurations(configurations: readonly Configuration[]): 
   let length = HEAD_BYTES;
   for (const { members, disks = [], data = NO_DATA } of configurations) {
     if (!ascend(members)) throw new RangeError("the members of a configuration must be in the order of their sids");
-    for (const { sid, weight, group } of members)
+    for (const { sid, weight, group } of members) {
       if (!isUint32(weight) || !isUint32(group))
         throw new RangeError(`server ${sid} has weight ${weight}, group ${group}`);
+    }
     length += CONFIGURATION_BYTES + members.length * MEMBER_BYTES + disks.length * DISK_BYTES + data.length;
   }
   const bytes = new Uint8Array(length);

@@ -205,7 +205,8 @@ describe("the core", () => {
     );
     core.linkUp(0, 1);
     core.tick(core.nextWakeup);
-    for (const { message } of core.takeEffects()?.sends ?? [])
+    for (const { message } of core.takeEffects()?.sends ?? []) {
       if (message.type === "notify") expect(message.vote.sid).toBe(0);
+    }
   });
 });

@@ -600,8 +600,9 @@ export class Core {
     // This is not done in the constructor, since an ensemble of one claims its epoch at once.
     leader.claimWhenJoined();
     const since = this.context.now - 2 * this.context.config.timeouts.heartbeatMs;
-    for (const [from, { message, at }] of this.early)
+    for (const [from, { message, at }] of this.early) {
       if (at >= since && this.leader === leader) leader.join(from, message);
+    }
     this.early.clear();
   }
 

@@ -47,15 +47,17 @@ const pairs = fc.tuple(worlds, fc.nat(), fc.nat(), fc.nat(), fc.nat()).map(([log
 
 function rowsOf(log: readonly Written[]): EpochRow[] {
   const rows = [GENESIS_ROW];
-  for (const [at, { epoch, leader, counter }] of log.entries())
+  for (const [at, { epoch, leader, counter }] of log.entries()) {
     if (counter === 0) rows.push({ epoch, leader, startIndex: at + 1 });
+  }
   return rows;
 }
 
 function commonPrefix(a: readonly Written[], b: readonly Written[]): number {
   let length = 0;
   while (length < a.length && length < b.length) {
-    const [one, other] = [a[length], b[length]];
+    const one = a[length];
+    const other = b[length];
     if (one?.epoch !== other?.epoch || one?.leader !== other?.leader || one?.counter !== other?.counter) break;
     length++;
   }

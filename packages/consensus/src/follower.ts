@@ -237,8 +237,9 @@ export class Follower {
     this.looking = this.lookingVoters();
     // A log that lacks committed entries may name disks whose votes have since moved to other disks.
     // mutation: levels-need-current-log
-    if (this.verified >= message.commit)
+    if (this.verified >= message.commit) {
       for (const level of message.levels) context.witness(message.epoch, this.leader, level);
+    }
     this.commit(message.commit);
   }
 

@@ -345,7 +345,7 @@ export class Leader {
     this.phase = { state: "synchronising", open, claim: undefined, until: 0 };
     this.onSyncProgress();
     // A learner that has not acknowledged the new epoch counts for nothing in it.
-    for (const progress of [...this.learners.values()]) {
+    for (const progress of Array.from(this.learners.values())) {
       // mutation: learners-of-new-epoch
       if (claim.acks.has(progress.sid)) {
         progress.link = "outdated";
@@ -360,7 +360,9 @@ export class Leader {
     }
     const entry = this.append(ENTRY.epochStart, start, claim.epoch, 0);
     context.trace("elected", { epoch: claim.epoch, start: entry.index, inPlace });
-    for (const [sid, ack] of claim.acks) if (ack !== undefined) this.admitLearner(sid, ack);
+    for (const [sid, ack] of claim.acks) {
+      if (ack !== undefined) this.admitLearner(sid, ack);
+    }
     this.heartbeat();
     // mutation: early-join-of-observer
     for (const [sid, join] of this.earlyJoins) this.join(sid, join);
@@ -651,8 +653,9 @@ export class Leader {
     const { context, phase } = this;
     // The driver ends a transfer that stalls, so a voter's first one is moving.
     // mutation: snapshot-is-progress
-    for (const one of this.learners.values())
+    for (const one of this.learners.values()) {
       if (one.voter && one.sendingSnapshot && one.snapshotAt < 0) this.onSyncProgress();
+    }
     if (context.now >= phase.until && phase.state === "synchronising") this.giveWay("synchronisation");
     else if (context.now >= phase.until) this.checkClaim(phase.claim);
     if (this.stopped || context.now < this.heartbeatAt) return;
@@ -801,7 +804,9 @@ export class Leader {
     // previous disk.
     const levels: Level[] = this.isOwnVote(0) ? [{ sid: context.sid, index: context.log.durable }] : [];
     // mutation: levels-of-committed-voters
-    for (const { sid, votes, match } of this.learners.values()) if (votes[0]) levels.push({ sid, index: match });
+    for (const { sid, votes, match } of this.learners.values()) {
+      if (votes[0]) levels.push({ sid, index: match });
+    }
     return {
       type: "heartbeat",
       epoch: this.epoch,
@@ -819,7 +824,9 @@ export class Leader {
   startRound(sequence: number): void {
     this.readSeqSent = sequence;
     const message = this.heartbeatMessage();
-    for (const { voter, active, sid } of this.learners.values()) if (voter && active) this.context.send(sid, message);
+    for (const { voter, active, sid } of this.learners.values()) {
+      if (voter && active) this.context.send(sid, message);
+    }
   }
 
   /** The newest round of reads that a quorum has answered. */

@@ -149,6 +149,7 @@ describe("§11.1 quorum systems", () => {
 /** Like {@link expectIntersection}, but without an assertion per set, since there are many sets. */
 function expectIntersectionQuickly(members: readonly MemberSpec[]): void {
   const { isQuorum } = quorumSystemOf(members);
-  for (const has of subsetsOf(members.length))
+  for (const has of subsetsOf(members.length)) {
     if (isQuorum(has) && isQuorum((sid) => !has(sid))) expect.fail(`disjoint quorums of ${JSON.stringify(members)}`);
+  }
 }

@@ -30,7 +30,9 @@ export function quorumSystemOf(members: readonly MemberSpec[]): QuorumSystem {
     let won = 0;
     for (const { team, half } of teams) {
       let weight = 0;
-      for (const member of team) if (has(member.sid)) weight += member.weight;
+      for (const member of team) {
+        if (has(member.sid)) weight += member.weight;
+      }
       // mutation: strict-majority
       if (weight > half) won++;
     }

@@ -60,7 +60,9 @@ export class Reconfiguring {
   private hasReadyQuorum(members: readonly MemberSpec[]): boolean {
     const { context, lead } = this;
     const { membership, sid: self, translation } = context;
-    for (const { active, disk } of lead.learners.values()) if (active && disk === undefined) return false;
+    for (const { active, disk } of lead.learners.values()) {
+      if (active && disk === undefined) return false;
+    }
     const { voters, isQuorum } = quorumSystemOf(members);
     const newest = membership.inForce.length - 1;
     // A server that keeps its vote counts with the disk that has the vote, and not with another one that follows.
@@ -148,7 +150,9 @@ export class Reconfiguring {
   private disksOf({ disks = [] }: Configuration, members: readonly MemberSpec[]): Founder[] {
     const { membership, sid: self, promises } = this.context;
     const nonces = new Map(disks.map(({ sid, nonce }) => [sid, nonce]));
-    for (const sid of membership.voters) if (!nonces.has(sid)) nonces.set(sid, 0);
+    for (const sid of membership.voters) {
+      if (!nonces.has(sid)) nonces.set(sid, 0);
+    }
     for (const sid of quorumSystemOf(members).voters) {
       if (membership.isVoter(sid)) continue;
       const learner = this.lead.learners.get(sid);

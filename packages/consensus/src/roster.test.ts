@@ -10,7 +10,8 @@ function configuration(counter: number, ...sids: number[]): Configuration {
 }
 
 const given = configuration(0, 1);
-const [second, third] = [configuration(2, 2), configuration(5, 3)];
+const second = configuration(2, 2);
+const third = configuration(5, 3);
 
 function row(index: number, ...configurations: Configuration[]): ConfigurationRow {
   const kind = configurations.length === 1 ? ENTRY.reconfigDone : ENTRY.reconfig;

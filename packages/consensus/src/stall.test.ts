@@ -172,7 +172,8 @@ describe("a leader whose heartbeats arrive", () => {
       cluster.advance(ms);
       return cluster.core(5).last.epoch - before;
     };
-    const [early, late] = [epochsIn(200_000), epochsIn(200_000)];
+    const early = epochsIn(200_000);
+    const late = epochsIn(200_000);
     expect(late).toBeLessThan(early / 2);
   });
 

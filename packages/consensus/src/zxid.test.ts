@@ -11,8 +11,9 @@ describe("votes", () => {
       sid,
     });
     const ascending = [vote(1, 9, 9, 9), vote(2, 0, 9, 9), vote(2, 1, 0, 9), vote(2, 1, 1, 1), vote(2, 1, 1, 2)];
-    for (const [a, one] of ascending.entries())
+    for (const [a, one] of ascending.entries()) {
       for (const [b, other] of ascending.entries()) expect(Math.sign(compareVote(one, other))).toBe(Math.sign(a - b));
+    }
   });
 
   it("a zxid beyond 2^53 as one number is compared exactly", () => {

@@ -143,7 +143,9 @@ class Network extends Links<Way> {
 
   /** A peer may still believe in its connection to an earlier life of the server. */
   override started(sid: number): void {
-    for (const link of this.linksOf([sid])) if (this.isReachable(link)) this.break(link);
+    for (const link of this.linksOf([sid])) {
+      if (this.isReachable(link)) this.break(link);
+    }
   }
 
   /** With `silently`, the peers do not learn that the connections are gone. */
@@ -307,7 +309,9 @@ export class Cluster {
 
   private nextAt(): number {
     let at = this.clock.nextAt;
-    for (const { core } of this.servers.values()) if (core !== undefined) at = Math.min(at, core.nextWakeup);
+    for (const { core } of this.servers.values()) {
+      if (core !== undefined) at = Math.min(at, core.nextWakeup);
+    }
     return at;
   }
 
@@ -325,7 +329,9 @@ export class Cluster {
         ticked = true;
       }
       let flushed = false;
-      for (const server of this.servers.values()) if (this.flush(server)) flushed = true;
+      for (const server of this.servers.values()) {
+        if (this.flush(server)) flushed = true;
+      }
       if (ready.length === 0 && !ticked && !flushed) return;
     }
   }
@@ -542,7 +548,9 @@ export class Cluster {
         this.emit({ what: "disk", sid: server.sid, operation, done: true });
       }
       server.core?.stored(this.now, (operations.at(-1) as StoreOperation).sequence);
-      for (const operation of operations) if (operation.type === "install") this.installed(server, operation.position);
+      for (const operation of operations) {
+        if (operation.type === "install") this.installed(server, operation.position);
+      }
     };
     if (server.diskMs === Number.POSITIVE_INFINITY) {
       server.hanging.push(complete);

@@ -123,8 +123,9 @@ export class Lone {
       },
       this.now,
     );
-    for (const peer of options.links ?? members.map((member) => member.sid))
+    for (const peer of options.links ?? members.map((member) => member.sid)) {
       if (peer !== sid) this.core.linkUp(this.now, peer);
+    }
     this.flush();
   }
 

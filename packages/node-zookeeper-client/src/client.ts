@@ -226,7 +226,8 @@ export class Client extends EventEmitter {
   ): void {
     checkPath(path);
     const [version, callback] = optionalAndCallback(rest);
-    const [own, options] = [dataOf(data), versionOf(version)];
+    const own = dataOf(data);
+    const options = versionOf(version);
     checkSize(own);
     this.call(
       callback,
@@ -292,7 +293,8 @@ export class Client extends EventEmitter {
   ): void {
     checkPath(path);
     const [version, callback] = optionalAndCallback(rest);
-    const [acl, options] = [aclOf(acls), versionOf(version)];
+    const acl = aclOf(acls);
+    const options = versionOf(version);
     this.call(
       callback,
       (client) => client.setAcl(path, acl, options),
@@ -339,6 +341,7 @@ export class Client extends EventEmitter {
 }
 
 // Libraries that wrap each method in a promise find them with `for … in`.
-for (const name of Object.getOwnPropertyNames(Client.prototype))
+for (const name of Object.getOwnPropertyNames(Client.prototype)) {
   if (!["constructor", "manager", "readOf", "call"].includes(name))
     Object.defineProperty(Client.prototype, name, { enumerable: true });
+}

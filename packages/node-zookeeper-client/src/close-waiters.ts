@@ -35,9 +35,11 @@ export class CloseWaiters {
   onClosed(): void {
     for (const [event, values] of Object.entries(ARGUMENTS)) {
       // A raw listener of `once` removes itself.
-      const [listeners, raw] = [this.client.listeners(event), this.client.rawListeners(event)];
-      for (const [at, listener] of listeners.entries())
+      const listeners = this.client.listeners(event);
+      const raw = this.client.rawListeners(event);
+      for (const [at, listener] of listeners.entries()) {
         if (!this.standing.has(listener)) raw[at]?.apply(this.client, values);
+      }
     }
   }
 }

@@ -244,8 +244,9 @@ export class ConnectionManager extends EventEmitter {
 
   private announce(...states: readonly number[]): void {
     this.later(() => {
-      for (const state of states)
+      for (const state of states) {
         if (this.state !== STATES.CLOSING && this.state !== STATES.CLOSED) this.setState(state);
+      }
     });
   }
 

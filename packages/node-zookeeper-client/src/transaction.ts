@@ -52,7 +52,8 @@ export class Transaction {
   }
 
   setData(path: string, data?: Buffer | null, version?: number): this {
-    const [own, options] = [dataOf(data), versionOf(version || -1)];
+    const own = dataOf(data);
+    const options = versionOf(version || -1);
     return this.add(path, {
       addTo: (transaction) => transaction.set(path, own, options),
       resultOf: (stat) => ({ type: OPCODE.setData, stat: statOf(stat) }),

@@ -111,7 +111,7 @@ it("like the original, the package creates, reads, changes and removes znodes", 
 it("like the original, the package throws on the same invalid arguments", () =>
   compare(async (program) => {
     const client = await program.connected();
-    for (const path of [undefined, 7, "", "a", "/a/", "//a", "/a//b", "/.", "/a/..", "/./a", "/...", "/.a"])
+    for (const path of [undefined, 7, "", "a", "/a/", "//a", "/a//b", "/.", "/a/..", "/./a", "/...", "/.a"]) {
       for (const method of [
         "create",
         "mkdirp",
@@ -123,6 +123,7 @@ it("like the original, the package throws on the same invalid arguments", () =>
         "getACL",
       ] as const)
         await program.call(client, method, path);
+    }
     await program.call(client, "create", "/a", []);
     await program.call(client, "create", "/a", Buffer.alloc((1 << 20) + 1));
     await program.call(client, "mkdirp", "/a", Buffer.alloc((1 << 20) + 1));
@@ -193,7 +194,8 @@ it("like the original, the package keeps paths below a chroot", () =>
 it("like the original, the package calls each watcher once for each kind of watch", () =>
   compare(async (program) => {
     const client = await program.connected();
-    const [one, two] = [program.watcher("one"), program.watcher("two")];
+    const one = program.watcher("one");
+    const two = program.watcher("two");
     await program.call(client, "getData", "/a", two);
     for (const watcher of [one, one]) await program.call(client, "exists", "/a", watcher);
     await program.call(client, "create", "/a");
@@ -249,7 +251,8 @@ it("like the original, the package fails a call whose reply is lost, reconnects,
   compare(async (program) => {
     const client = await program.connected();
     await program.call(client, "exists", "/b", program.watcher("kept"));
-    const [lost, back] = [program.server.loseNextReply(), once(client, "connected")];
+    const lost = program.server.loseNextReply();
+    const back = once(client, "connected");
     await Promise.all([program.call(client, "create", "/a"), lost, back]);
     await program.call(client, "create", "/b");
   }));

@@ -27,7 +27,8 @@ const ENDING = /(ing|ive|ed|e|s)$/;
  * unrelated names such as `pid` and `id`.
  */
 export function isNearMiss(name: string, known: string): boolean {
-  const [a, b] = [name.toLowerCase(), known.toLowerCase()];
+  const a = name.toLowerCase();
+  const b = known.toLowerCase();
   if (a.replace(ENDING, "") === b.replace(ENDING, "")) return true;
   const words = wordsOf(name);
   if (words !== "" && words === wordsOf(known)) return true;

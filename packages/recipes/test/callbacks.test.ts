@@ -92,7 +92,8 @@ it("a cache reads gzip data, and goes on below a znode with other data", async (
 it("traces show the program's own NO_NODE as an error, and not those that recipes expect", async () => {
   const zk = await (await worldOfTest()).client();
   const channel = tracingChannel<unknown, { path: string; expectedCode?: string }>("rookery:client:call");
-  const [errors, expected]: [string[], unknown[]] = [[], []];
+  const errors: string[] = [];
+  const expected: unknown[] = [];
   const handlers = {
     start() {},
     end() {},

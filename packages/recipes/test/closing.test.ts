@@ -149,7 +149,8 @@ describe.each(Object.keys(WAITING))("after its client was closed, nothing waits:
   it.each(["with a connection", "without one"])("waiting calls end after the client was closed %s", async (how) => {
     catchWarnings("ROOKERY_UNHEARD");
     await using world = await startWorld();
-    const [zk, blocker] = [await world.client(), await world.client()];
+    const zk = await world.client();
+    const blocker = await world.client();
     const waiting = (await WAITING[name]?.(zk, blocker)) ?? [];
     for (const each of waiting) each.catch(() => {});
     await zk.sync("/");
@@ -177,7 +178,8 @@ describe("after the session of a client that does not renew it has expired", () 
   it.each(Object.keys(WAITING))("waiting calls end when the session expires and is not renewed: %s", async (name) => {
     catchWarnings("ROOKERY_UNHEARD");
     await using world = await startWorld();
-    const [zk, blocker] = [await world.client({ renewSession: false }), await world.client()];
+    const zk = await world.client({ renewSession: false });
+    const blocker = await world.client();
     const waiting = (await WAITING[name]?.(zk, blocker)) ?? [];
     const ends = Promise.all(waiting.map((each) => each.then(() => "done").catch(({ code }) => code)));
     await zk.sync("/");
@@ -209,7 +211,8 @@ describe("after the session of a client that does not renew it has expired", () 
 
 it("recipes add one listener to a signal, however many calls wait with it", async () => {
   await using world = await startWorld();
-  const [zk, blocker] = [await world.client(), await world.client()];
+  const zk = await world.client();
+  const blocker = await world.client();
   await new Mutex(blocker, "/lock").acquire();
   await new Barrier(zk, "/gate").set();
   await using cache = new TreeCache(zk, "/c");

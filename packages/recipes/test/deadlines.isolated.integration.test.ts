@@ -131,7 +131,8 @@ describe("a timeout that ends in any round trip of a call", () => {
       let result: unknown = "TIMEOUT";
       for (let trips = 0.3; result === "TIMEOUT" && trips < 16; trips++) {
         const act = await prepare(zk, `/${trips}`, rival);
-        const [startMs, timeoutMs] = [performance.now(), Math.round(trips * ROUND_TRIP_MS)];
+        const startMs = performance.now();
+        const timeoutMs = Math.round(trips * ROUND_TRIP_MS);
         result = await act({ timeoutMs }).catch(onlyTimeout);
         expect(performance.now() - startMs).toBeLessThan(timeoutMs + 0.001);
       }
@@ -144,7 +145,8 @@ describe("a timeout that ends in any round trip of a call", () => {
       let result: unknown = "TIMEOUT";
       for (let trips = 0.3; result === "TIMEOUT"; trips++) {
         const act = await prepare(zk, `/${trips}`, rival);
-        const [startMs, timeoutMs] = [performance.now(), Math.round(trips * ROUND_TRIP_MS)];
+        const startMs = performance.now();
+        const timeoutMs = Math.round(trips * ROUND_TRIP_MS);
         result = await act({ timeoutMs }).catch(onlyTimeout);
         expect(performance.now() - startMs).toBeLessThan(timeoutMs + ROUND_TRIP_MS);
       }
@@ -167,7 +169,8 @@ describe("a timeout that ends in any round trip of a call", () => {
       const results = new Set<string>();
       for (let trips = 0.3; trips < 8; trips++) {
         const queue = await after(new Queue(zk, `/${trips}`, text), (each) => each.offer("item"));
-        const [startMs, timeoutMs] = [performance.now(), Math.round(trips * ROUND_TRIP_MS)];
+        const startMs = performance.now();
+        const timeoutMs = Math.round(trips * ROUND_TRIP_MS);
         const result = await queue.take({ timeoutMs }).catch(onlyTimeout);
         expect(performance.now() - startMs).toBeLessThan(timeoutMs + (result === "item" ? ROUND_TRIP_MS : 0.001));
         expect(await queue.size()).toBe(result === "item" ? 0 : 1);

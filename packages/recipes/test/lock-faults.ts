@@ -168,7 +168,8 @@ export async function checkLock(subject: Subject, fault: Fault, count: number): 
   const calls: Promise<void>[] = [];
   const stops: AbortController[] = [];
   const served: { readonly at: number; readonly token: bigint }[] = [];
-  let [tries, waiters] = [0, 0];
+  let tries = 0;
+  let waiters = 0;
 
   const call = async (at: number, { signal }: AbortController) => {
     const isTry = at % TRY_EVERY === TRY_EVERY - 1;
@@ -202,7 +203,9 @@ export async function checkLock(subject: Subject, fault: Fault, count: number): 
     await expect.poll(() => client.stats.inFlight, POLL_OPTIONS).toBe(0);
   };
   const giveUp = () => {
-    for (const [at, stop] of stops.entries()) if (at % 2 === 1) stop.abort();
+    for (const [at, stop] of stops.entries()) {
+      if (at % 2 === 1) stop.abort();
+    }
   };
   const deleteWaiter = async () => other.delete(`${subject.queue}/${inOrder(await children(subject.queue))[3]}`);
 

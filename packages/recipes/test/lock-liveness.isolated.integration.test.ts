@@ -79,7 +79,7 @@ describe("a path that somebody tidies", () => {
 
 describe("overload", () => {
   const keepsItsRate = (kind: Kind) => async () => {
-    for (const clients of CLIENT_COUNTS)
+    for (const clients of CLIENT_COUNTS) {
       for (const factor of [4, 10])
         await inVirtualTime(SEED, async (world) => {
           const best = await bestRate(world, kind, clients);
@@ -90,6 +90,7 @@ describe("overload", () => {
             best / 2,
           );
         });
+    }
   };
   const triesWin = (kind: Kind) => async () => {
     for (const clients of CLIENT_COUNTS)
@@ -186,7 +187,8 @@ describe("overload", () => {
 });
 
 describe("one slow holder", () => {
-  const [WAIT_MS, HOLD_MS] = [2500, 4000];
+  const WAIT_MS = 2500;
+  const HOLD_MS = 4000;
 
   /**
    * Groups of callers arrive while the lock is held. Returns how long those have waited that failed early meanwhile.
@@ -216,8 +218,9 @@ describe("one slow holder", () => {
 
   // kills mutation: overload-not-holder
   it("a slow holder makes nobody give up early, although callers time out together", async () => {
-    for (const { lock } of [KINDS.mutex, KINDS.key, KINDS["write lock"], KINDS.MultiLock])
+    for (const { lock } of [KINDS.mutex, KINDS.key, KINDS["write lock"], KINDS.MultiLock]) {
       for (const clients of [1, 4]) expect(await earlyFailures(lock, clients, 3)).toEqual([]);
+    }
   });
 
   // kills mutation: overload-not-distant

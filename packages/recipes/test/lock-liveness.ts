@@ -54,14 +54,16 @@ export async function checkWinners({ client, chance, sleep }: VirtualWorld, kind
 /** A distant client gets the lock while another one keeps deleting its empty znodes. */
 export async function checkTidying({ client, chance, sleep }: VirtualWorld, kind: Kind): Promise<void> {
   const [distant, tidy] = await Promise.all([client(2 * ROUND_TRIP_MS), client(1)]);
-  let [deletions, isOver] = [0, false];
+  let deletions = 0;
+  let isOver = false;
   const tidying = async () => {
-    for (; !isOver; await sleep(chance.between(0, 12 * ROUND_TRIP_MS)))
+    for (; !isOver; await sleep(chance.between(0, 12 * ROUND_TRIP_MS))) {
       for (const znode of kind.znodes)
         await tidy.delete(`/key${znode}`).then(
           () => deletions++,
           () => {},
         );
+    }
   };
   const tidied = tidying();
   for (let caller = 0; caller < 40; caller++) await (await kind.lock(distant, "/key", caller).acquire()).release();

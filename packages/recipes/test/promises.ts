@@ -91,7 +91,9 @@ class Holders {
 
   /** Works under a lease for some time. */
   async work(lease: Lease, { chance, workMs = 5 }: Work): Promise<void> {
-    for (const each of this.held) if (each.signal.aborted) this.held.delete(each);
+    for (const each of this.held) {
+      if (each.signal.aborted) this.held.delete(each);
+    }
     if (!lease.signal.aborted) this.held.add(lease);
     must(this.held.size <= this.most, `${this.held.size} hold ${this.what} of ${this.most}`);
     if (this.most === 1)
@@ -164,7 +166,8 @@ export const GUARANTEES: Readonly<Record<string, GuaranteeCheck>> = {
   },
 
   async "one leads at a time, by latch and by selector"(work) {
-    const [latched, selected] = [new Holders("/latch", 1), new Holders("/selector", 1)];
+    const latched = new Holders("/latch", 1);
+    const selected = new Holders("/selector", 1);
     const latches = repeat(work, async (client) => {
       await using latch = new LeaderLatch(client, "/latch");
       await latch.start(within);
@@ -209,8 +212,9 @@ export const GUARANTEES: Readonly<Record<string, GuaranteeCheck>> = {
       }
     });
     const ends = await Promise.allSettled(rounds);
-    for (const end of ends)
+    for (const end of ends) {
       if (end.status === "rejected" && !isCoordinationError(end.reason, "ABORTED")) throw end.reason;
+    }
     for (const { events } of clients) events.off("state", onState);
     await expectEmpty(clients[0] as Client, "/double");
   },
@@ -292,7 +296,8 @@ export const GUARANTEES: Readonly<Record<string, GuaranteeCheck>> = {
   },
 
   async "what is counted is counted once, and an id is given once"(work) {
-    let [counted, unsure] = [0, 0];
+    let counted = 0;
+    let unsure = 0;
     const ids = new Set<bigint>();
     const generators = work.clients.map((client) => new IdGenerator(client, "/ids", { blockSize: 3 }));
     await repeat(work, async (client, at) => {
@@ -319,7 +324,8 @@ export const GUARANTEES: Readonly<Record<string, GuaranteeCheck>> = {
     );
     const configs = clients.map((client) => new Config(client, "/config", { schema }));
     const caches = clients.map((client) => new TreeCache(client, "/config"));
-    let [raised, unsure] = [0, 0];
+    let raised = 0;
+    let unsure = 0;
     await repeat(work, async (_client, at) => {
       await shared[at]?.set(`${chance.fraction()}`, within);
       unsure++;

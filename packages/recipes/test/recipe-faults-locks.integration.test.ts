@@ -69,10 +69,11 @@ describe("callers keep their order, cost linear bytes and end their tries", { ti
     sample("key", "a missing path"),
   );
 
-  if (IS_FULL)
+  if (IS_FULL) {
     for (const [name, lock] of Object.entries(LOCKS))
       it.for(Object.entries(LOCK_FAULTS))(
         `callers keep their order and linear cost, and tries end, on every ${name} with %s`,
         ([, fault]) => checkLock(lock, fault, 300),
       );
+  }
 });

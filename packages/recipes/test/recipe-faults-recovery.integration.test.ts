@@ -18,9 +18,29 @@ const COMMON = [SYSTEM_ERROR, -119, -125, -102];
  */
 const REFUSALS = [
   ...COMMON,
-  ...[
-    -2, -3, -4, -5, -6, -7, -8, -12, -13, -14, -100, -108, -112, -113, -114, -118, -120, -121, -122, -123, -127, -999,
-  ],
+
+  -2,
+  -3,
+  -4,
+  -5,
+  -6,
+  -7,
+  -8,
+  -12,
+  -13,
+  -14,
+  -100,
+  -108,
+  -112,
+  -113,
+  -114,
+  -118,
+  -120,
+  -121,
+  -122,
+  -123,
+  -127,
+  -999,
 ];
 const FOREIGN_DATA = [Buffer.of(0xff, 0xfe, 0), Buffer.from("null"), Buffer.from("{}"), Buffer.alloc(0)];
 const isExhaustive = process.env.FAULT_PAIRS !== undefined;
@@ -188,7 +208,8 @@ recovers("ServiceDiscovery", async ({ client, observer, onProblem }) => {
 });
 
 recovers("a consumer", async ({ client, observer, onProblem, onEnd }) => {
-  const [queue, producer] = [new recipes.Queue(client, "/q", numbers), new recipes.Queue(observer, "/q", numbers)];
+  const queue = new recipes.Queue(client, "/q", numbers);
+  const producer = new recipes.Queue(observer, "/q", numbers);
   queue.events.on("problem", onProblem);
   const done = new Set<number>();
   const work = (job: number) => (job < 0 ? Promise.reject(new Error("no")) : done.add(job));

@@ -163,7 +163,8 @@ describe("locks and elections", () => {
     async (run) => {
       const terms: Parameters<typeof isHeld>[] = [];
       const lead = async (lease: recipes.Lease) => {
-        const [tree, session] = [await run.tree(), run.client.sessionId];
+        const tree = await run.tree();
+        const session = run.client.sessionId;
         if (!lease.signal.aborted)
           terms.push([{ ...lease, path: lease.path, signal: new AbortController().signal }, tree, session]);
       };
@@ -526,7 +527,9 @@ describe("values", () => {
     act: ({ client, limits }, id) => new recipes.TransactionCoordinator(client, "/x").forget(id, limits),
     // Both may succeed.
     async checkRival({ tree }, { told }, other) {
-      for (const each of [told, await other]) if (each.status === "rejected") expect(each.reason.code).toBe("NO_NODE");
+      for (const each of [told, await other]) {
+        if (each.status === "rejected") expect(each.reason.code).toBe("NO_NODE");
+      }
       expect(below(await tree(), "/x/transactions")).toEqual([]);
     },
     check: onSuccess((tree) => expect(below(tree, "/x/transactions")).toEqual([])),

@@ -48,7 +48,9 @@ type Stop = () => unknown;
 /** Each starts a recipe, and resolves with the function that stops it as a program would. */
 const RUNNING: Readonly<Record<string, (zk: Client, path: string) => Promise<Stop>>> = {
   async "an item in work"(zk, path) {
-    const [stop, begun, done] = [new AbortController(), new Deferred<void>(), new Deferred<void>()];
+    const stop = new AbortController();
+    const begun = new Deferred<void>();
+    const done = new Deferred<void>();
     const queue = new Queue(zk, path);
     await queue.offerAll(["a", "b"]);
     const work = () => {
@@ -64,7 +66,9 @@ const RUNNING: Readonly<Record<string, (zk: Client, path: string) => Promise<Sto
     };
   },
   async "an item that fails"(zk, path) {
-    const [stop, begun, done] = [new AbortController(), new Deferred<void>(), new Deferred<void>()];
+    const stop = new AbortController();
+    const begun = new Deferred<void>();
+    const done = new Deferred<void>();
     const queue = new DelayQueue(zk, path);
     await queue.offer("a", { delayMs: 0 });
     const work = () => {
@@ -89,7 +93,8 @@ const RUNNING: Readonly<Record<string, (zk: Client, path: string) => Promise<Sto
     };
   },
   async "a share of work"(zk, path) {
-    const [stop, begun] = [new AbortController(), new Deferred<void>()];
+    const stop = new AbortController();
+    const begun = new Deferred<void>();
     const partitioner = new SetPartitioner(zk, path, ["a", "b"], { settleMs: 10 });
     const running = partitioner.run(async () => begun.resolve(), stop);
     await begun.promise;
@@ -176,7 +181,8 @@ const RUNNING: Readonly<Record<string, (zk: Client, path: string) => Promise<Sto
     return () => shared[Symbol.asyncDispose]();
   },
   async "a vote"(zk, path) {
-    const [begun, done] = [new Deferred<void>(), new Deferred<void>()];
+    const begun = new Deferred<void>();
+    const done = new Deferred<void>();
     const prepare = () => {
       begun.resolve();
       return done.promise;
@@ -194,7 +200,8 @@ const RUNNING: Readonly<Record<string, (zk: Client, path: string) => Promise<Sto
 
 /** Work that ends when the program is to stop. */
 async function underLock(use: (work: () => Promise<void>) => Promise<void>): Promise<Stop> {
-  const [begun, done] = [new Deferred<void>(), new Deferred<void>()];
+  const begun = new Deferred<void>();
+  const done = new Deferred<void>();
   const used = use(() => {
     begun.resolve();
     return done.promise;

@@ -188,7 +188,8 @@ function dial(member: Member, clock: Clock, port: number, link: LinkState): Even
       });
     };
   };
-  const [toServer, toClient] = [direction("requests"), direction("replies")];
+  const toServer = direction("requests");
+  const toClient = direction("replies");
   let unread = Buffer.alloc(0);
   let isReading = true;
   const pump = () => {

@@ -106,7 +106,9 @@ it("the links to servers that have gone are collected", async () => {
   await using ensemble = await startTestEnsemble();
   const leader = await ensemble.leader();
   await (await visit(leader)).close();
-  for (const server of ensemble.servers) if (server !== leader) await server.kill();
+  for (const server of ensemble.servers) {
+    if (server !== leader) await server.kill();
+  }
   expect(links.seen).toBeGreaterThanOrEqual(6);
   await expect.poll(() => links.survivors()).toEqual([]);
 });

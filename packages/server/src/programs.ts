@@ -23,8 +23,9 @@ export function startProgram(program: string, args: readonly string[], options: 
   const nothing = openSync(devNull, "r+");
   try {
     const stdio = [...options.stdio];
-    for (const name of existsSync(OWN_FILES) ? readdirSync(OWN_FILES) : [])
+    for (const name of existsSync(OWN_FILES) ? readdirSync(OWN_FILES) : []) {
       if (Number(name) >= options.stdio.length && isInherited(name)) stdio[Number(name)] = nothing;
+    }
     return spawn(program, args, { ...options, stdio: Array.from(stdio, (one) => one ?? "ignore") });
   } finally {
     closeSync(nothing);

@@ -79,7 +79,11 @@ it("a server refuses a request above jute.maxbuffer with one warning that names 
   expect(warnings).toEqual([
     {
       code: "REQUEST_TOO_LARGE",
-      ...{ setting: "jute.maxbuffer", address: "127.0.0.1", session: expect.any(String), bytes: 1001, limit: 1000 },
+      setting: "jute.maxbuffer",
+      address: "127.0.0.1",
+      session: expect.any(String),
+      bytes: 1001,
+      limit: 1000,
       port: expect.any(Number),
       message: "a request is longer than jute.maxbuffer: its connection was closed",
     },

@@ -118,7 +118,9 @@ function bodyOf(opcode: number, input: JuteReader): string {
 function resultsOf(input: JuteReader): string {
   const results: string[] = [];
   for (;;) {
-    const [type, done, code] = [input.int(), input.bool(), input.int()];
+    const type = input.int();
+    const done = input.bool();
+    const code = input.int();
     if (done) return results.join(" ");
     results.push(`${type}:${code === 0 || type === -1 ? bodyOf(type, input) : code}`);
   }

@@ -83,7 +83,7 @@ export function parseArguments(specs: OptionSpecs, given: readonly string[]): Ar
     )
       at += take(name, value, next);
     else if (isLong || specOf(name[0] ?? "") === undefined) throw unrecognized(text, specs);
-    else
+    else {
       for (let letter = 1; letter < text.length; letter++) {
         const short = text[letter] as string;
         const spec = specOf(short);
@@ -92,6 +92,7 @@ export function parseArguments(specs: OptionSpecs, given: readonly string[]): Ar
         at += take(short, rest === "" ? undefined : rest, next);
         if (spec.value !== undefined) break;
       }
+    }
   }
   return { options, words };
 }

@@ -56,7 +56,9 @@ function tokenStart(line: string): number {
       const closing = line.indexOf(quote, at + 1);
       if (closing < 0) return start;
       at = closing + 1;
-    } else while (at < line.length && !/\s/.test(line[at] as string)) at++;
+    } else {
+      while (at < line.length && !/\s/.test(line[at] as string)) at++;
+    }
     if (at === line.length) return start;
   }
 }

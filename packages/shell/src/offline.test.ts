@@ -25,7 +25,14 @@ const texts = (line: string) => splitLine(line).map(({ text }) => text);
 describe("a line", () => {
   it("a command line is split as in zkCli", () => {
     expect(texts(`  set /a 'two words' "it's" it's  x"y "open end`)).toEqual([
-      ...["set", "/a", "two words", "it's", "it's", 'x"y', "open", "end"],
+      "set",
+      "/a",
+      "two words",
+      "it's",
+      "it's",
+      'x"y',
+      "open",
+      "end",
     ]);
   });
 
@@ -105,7 +112,8 @@ it("TLS and SASL are read from Java's properties, and a file wins over CLIENT_JV
   writeFileSync(at("trust.p12"), await trustPkcs12([authority.certificate], "secret"));
   writeFileSync(at("jaas"), 'Client { a.DigestLoginModule required username="ann" password="x"; };');
   const lines = [
-    ...["client.secure=true", "ssl.hostnameVerification=false"],
+    "client.secure=true",
+    "ssl.hostnameVerification=false",
     ...["keyStore", "trustStore"].flatMap((name) => [
       `ssl.${name}.location=${at(name === "keyStore" ? "key.p12" : "trust.p12")}`,
       `ssl.${name}.password=secret`,

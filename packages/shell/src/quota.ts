@@ -117,9 +117,10 @@ export async function deleteQuota(zk: Client, path: string, signal: AbortSignal)
 async function refuseNested(zk: Client, path: string, signal: AbortSignal): Promise<void> {
   const own = `${QUOTA_ROOT}${path === "/" ? "" : path}`;
   const childrenOf = (at: string) => unlessGone(false, () => allChildren(zk, at, { signal }));
-  for await (const { path: at, value } of walk(own, { read: childrenOf }))
+  for await (const { path: at, value } of walk(own, { read: childrenOf })) {
     if (at !== own && value.children.includes(LIMITS))
       throw new Failure(`${path} has a child ${at.slice(QUOTA_ROOT.length)} which has a quota`, { path });
+  }
   const names = path.split("/").slice(1, -1);
   for (let at = QUOTA_ROOT, next = names.shift(); next !== undefined; next = names.shift()) {
     at = childPath(at, next);

@@ -21,7 +21,8 @@ export async function* join(sources: Entries, targets: Entries): AsyncGenerator<
     let hidden: string | undefined;
     while (source !== undefined || target !== undefined) {
       const order = source === undefined ? 1 : target === undefined ? -1 : comparePaths(source.path, target.path);
-      const [left, right] = [order <= 0 ? source : undefined, order >= 0 ? target : undefined];
+      const left = order <= 0 ? source : undefined;
+      const right = order >= 0 ? target : undefined;
       const { path } = (left ?? right) as Entry;
       // Read both at once, since they may be in different clusters.
       [source, target] = await Promise.all([

@@ -340,7 +340,9 @@ async function openLocked(
     const recovery: Recovery = {
       created: found === undefined,
       replayEntries: stateLost === undefined ? last.index - applied.index : 0,
-      ...{ tornBytes, tornAt, commitHint },
+      tornBytes,
+      tornAt,
+      commitHint,
       elapsedMs: Math.round(performance.now() - began),
       ...(stateLost === undefined ? undefined : { stateLost }),
       ...(logLost && { logLost }),
@@ -351,8 +353,20 @@ async function openLocked(
       disks.retainsExtents &&
       (await keepsCopySpace(metaFile, { ...space, freeBytes: await files.freeBytes(directory) }, logger));
     medium = new LmdbMedium({
-      ...{ directory, files, lock, meta: metaFile, recovered, state: opened, stateOptions, recovery, logger },
-      ...{ segmentBytes, logBytesMax, overlapMs, lowBytes, intervalMs },
+      directory,
+      files,
+      lock,
+      meta: metaFile,
+      recovered,
+      state: opened,
+      stateOptions,
+      recovery,
+      logger,
+      segmentBytes,
+      logBytesMax,
+      overlapMs,
+      lowBytes,
+      intervalMs,
       ...disks,
       retainsExtents,
       runLimits: { ...runLimitsFor(memoryLimit()), ...options.runLimits },

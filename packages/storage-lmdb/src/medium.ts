@@ -482,7 +482,8 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
    */
   async #repage(draft: StateDraft, pageBytes: number): Promise<void> {
     const { files, stateOptions } = this.#parts;
-    const [path, aside] = [this.#stateDirectory(1), this.#stateDirectory(2)];
+    const path = this.#stateDirectory(1);
+    const aside = this.#stateDirectory(2);
     await draft.finish(files, GENESIS);
     await files.removeFolder(aside);
     let source: LmdbState | undefined;

@@ -129,7 +129,9 @@ export class MemoryFiles implements Files {
   }
 
   async removeFolder(directory: string): Promise<void> {
-    for (const path of this.paths) if (path.startsWith(`${directory}/`)) await this.remove(path);
+    for (const path of this.paths) {
+      if (path.startsWith(`${directory}/`)) await this.remove(path);
+    }
   }
 
   /** Each write is durable here when it resolves. */

@@ -111,8 +111,12 @@ class Host implements EngineHost {
   ) {
     const log = new LogFiles(
       {
-        ...{ ...options, directory: "log", bytesMax: Number.POSITIVE_INFINITY },
-        ...{ identity: () => META, nextSegmentBytes: () => options.segmentBytes, onSpaceChanged: () => {} },
+        ...options,
+        directory: "log",
+        bytesMax: Number.POSITIVE_INFINITY,
+        identity: () => META,
+        nextSegmentBytes: () => options.segmentBytes,
+        onSpaceChanged: () => {},
         onFailure: (error) => this.fail(error),
       },
       recovered,

@@ -51,7 +51,9 @@ export class RunRig {
         return realFiles.open(path, mode);
       },
       syncFolder: async (directory) => {
-        for (const path of this.#unflushed) if (dirname(path) === directory) this.#unflushed.delete(path);
+        for (const path of this.#unflushed) {
+          if (dirname(path) === directory) this.#unflushed.delete(path);
+        }
       },
     };
     const sizes = { segmentBytes: 65_536, lowBytes: 8 * MIB, spaceIntervalMs: 0 };

@@ -51,9 +51,11 @@ export class FreeSpace implements SpaceBudget {
 
 function bytesOf(write: Write): number {
   let bytes = 0;
-  if (write.type === "append") for (const { payload } of write.entries) bytes += payload.length;
-  else if (write.type === "commit" || write.type === "stage")
+  if (write.type === "append") {
+    for (const { payload } of write.entries) bytes += payload.length;
+  } else if (write.type === "commit" || write.type === "stage") {
     for (const { key, value } of write.type === "commit" ? write.changes : write.rows)
       bytes += key.length + (value?.length ?? 0);
+  }
   return bytes;
 }

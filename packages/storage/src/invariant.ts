@@ -105,7 +105,9 @@ export class Pins {
   /** No entry above this index may be trimmed. */
   get lowest(): number {
     let lowest = Number.POSITIVE_INFINITY;
-    for (const { index } of this.#held) if (index < lowest) lowest = index;
+    for (const { index } of this.#held) {
+      if (index < lowest) lowest = index;
+    }
     return lowest;
   }
 

@@ -113,7 +113,9 @@ export class LogOn implements TransactionLog {
   async written(index: number): Promise<void> {
     if (this.#engine.failure) throw this.#engine.failure;
     if (index <= this.#durableIndex) return;
-    for (const { upTo, done } of this.#writing) if (upTo >= index) return done;
+    for (const { upTo, done } of this.#writing) {
+      if (upTo >= index) return done;
+    }
   }
 
   /** @param isForMedium - The medium itself asks, which it may do while it closes. */

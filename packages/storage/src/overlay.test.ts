@@ -75,7 +75,9 @@ it("an overlay merges its changes with the stored rows in order, and does not ch
     change("second");
     expect(rowsOf(snapshot, ALL)).toEqual(then);
     for (let time = 0; time < 20; time++) {
-      const [from, to, limit] = [draw(KEYS), draw(KEYS), draw(9)];
+      const from = draw(KEYS);
+      const to = draw(KEYS);
+      const limit = draw(9);
       const range = { from: keyOf(from), to: keyOf(to) };
       expect(rowsOf(overlay, range)).toEqual(expected(from, to));
       expect(rowsOf(overlay, { ...range, limit })).toEqual(expected(from, to, limit));

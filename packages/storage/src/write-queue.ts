@@ -96,7 +96,9 @@ export class WriteQueue {
       if (this.#engine.failure === undefined) void this.#write(job);
       else job.hasEnded = true;
     }
-    if (this.#isIdle()) while (this.#idle.length > 0) this.#idle.shift()?.();
+    if (this.#isIdle()) {
+      while (this.#idle.length > 0) this.#idle.shift()?.();
+    }
   };
 
   async #write(job: Job): Promise<void> {

@@ -104,11 +104,15 @@ class Contents {
         found.last = this.positionOf(write.entries.at(-1));
         break;
       case "truncate":
-        for (const index of log.keys()) if (index > write.index) log.delete(index);
+        for (const index of log.keys()) {
+          if (index > write.index) log.delete(index);
+        }
         found.last = this.positionOf(log.get(write.index) ?? found.base);
         break;
       case "trim":
-        for (const index of log.keys()) if (index <= write.base.index) log.delete(index);
+        for (const index of log.keys()) {
+          if (index <= write.base.index) log.delete(index);
+        }
         if (defect !== "forgets where its log begins") found.base = this.positionOf(write.base);
         break;
       case "commit":
@@ -155,7 +159,9 @@ class Contents {
 
   positionOf({ index, epoch, counter, chain }) {
     const position = { index, epoch, counter, chain };
-    for (const field of Object.keys(position)) if (this.defect === `keeps 31 bits of ${field}`) position[field] |= 0;
+    for (const field of Object.keys(position)) {
+      if (this.defect === `keeps 31 bits of ${field}`) position[field] |= 0;
+    }
     return position;
   }
 }
@@ -164,9 +170,13 @@ function readerOf(tables) {
   return {
     get: (table, key) => tables()[table].get(hex(key)),
     scan(table, { from, to, limit }, _values, visit) {
-      const [rows, first, end] = [tables()[table], hex(from), hex(to)];
+      const rows = tables()[table];
+      const first = hex(from);
+      const end = hex(to);
       const keys = [...rows.keys()].filter((key) => key >= first && key < end).sort();
-      for (const key of keys.slice(0, limit)) if (visit(Buffer.from(key, "hex"), rows.get(key)) === false) return;
+      for (const key of keys.slice(0, limit)) {
+        if (visit(Buffer.from(key, "hex"), rows.get(key)) === false) return;
+      }
     },
   };
 }

@@ -121,10 +121,8 @@ describe("the control znodes", () => {
 
   it("the control znodes shut out clients without the credentials, and ignore their commands", async () => {
     await using server = await startTestServer();
-    const [stranger, operator] = [
-      await boardOf(server.connectString, undefined),
-      await boardOf(server.connectString, "ann:secret"),
-    ];
+    const stranger = await boardOf(server.connectString, undefined);
+    const operator = await boardOf(server.connectString, "ann:secret");
     await stranger.open();
     expect(await stranger.issue(FINISH, await stranger.read())).toBe(true);
     expect([(await stranger.read()).command, (await operator.read()).command]).toEqual([FINISH, undefined]);

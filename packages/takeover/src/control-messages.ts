@@ -271,7 +271,9 @@ export function blockers(
     const answer = status?.answer?.question === question ? status.answer : undefined;
     if (answer === undefined) found.push(`server ${id} ${silenceOf(status)}`);
     else answers.set(id, answer);
-    for (const { level, text } of answer?.findings ?? []) if (level === "stop") found.push(`server ${id}: ${text}`);
+    for (const { level, text } of answer?.findings ?? []) {
+      if (level === "stop") found.push(`server ${id}: ${text}`);
+    }
   }
   const kinds = (of: (answer: Answer) => string | undefined) =>
     new Set([...answers.values()].flatMap((one) => of(one) ?? []));

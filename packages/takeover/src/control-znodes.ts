@@ -226,7 +226,9 @@ export class ControlZnodes {
 }
 
 function viewOf(seen: ReadonlyMap<string, Seen>, credentials: string | undefined): View {
-  const [top, command, question] = [seen.get(CONTROL_PATH), seen.get(COMMAND), seen.get(QUESTION)];
+  const top = seen.get(CONTROL_PATH);
+  const command = seen.get(COMMAND);
+  const question = seen.get(QUESTION);
   const cutover = top && cutoverOf(top.data, top.zxid, top.timeMs);
   const [proof, text = ""] = command?.data?.toString().split("\n", 2) ?? [];
   const statuses = new Map<number, Status>();

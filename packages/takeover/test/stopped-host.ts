@@ -88,19 +88,26 @@ export class StoppedHost implements Host {
   private constructor(settings: Partial<Settings>) {
     const directory = mkdtempSync(join(tmpdir(), "rookery-takeover-"));
     onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-    const [dataDir, dataLogDir] = [join(directory, "data"), join(directory, "log")];
+    const dataDir = join(directory, "data");
+    const dataLogDir = join(directory, "log");
     for (const one of [dataDir, dataLogDir]) mkdirSync(join(one, "version-2"), { recursive: true });
     this.settings = {
-      ...{ dataDir, dataLogDir, sid: 1, members: membersOf([1, 2, 3]), clientPlace: { host: "127.0.0.1", port: 1 } },
-      ...{ dynamicConfigFile: undefined, login: "a:b", stopCommand: undefined, startCommand: undefined },
-      ...{
-        comparesDigests: true,
-        flushes: true,
-        hasTtl: false,
-        isQuorumSecure: false,
-        schemes: [],
-        frameBytesMax: 1 << 20,
-      },
+      dataDir,
+      dataLogDir,
+      sid: 1,
+      members: membersOf([1, 2, 3]),
+      clientPlace: { host: "127.0.0.1", port: 1 },
+      dynamicConfigFile: undefined,
+      login: "a:b",
+      stopCommand: undefined,
+      startCommand: undefined,
+
+      comparesDigests: true,
+      flushes: true,
+      hasTtl: false,
+      isQuorumSecure: false,
+      schemes: [],
+      frameBytesMax: 1 << 20,
       ...settings,
     };
   }

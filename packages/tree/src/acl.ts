@@ -54,7 +54,9 @@ export class AclList {
     this.id = id;
     this.bytes = bytes;
     let world = 0;
-    for (const entry of this.entries) if (entry.scheme === "world" && entry.id === "anyone") world |= entry.perms;
+    for (const entry of this.entries) {
+      if (entry.scheme === "world" && entry.id === "anyone") world |= entry.perms;
+    }
     this.world = world;
   }
 
@@ -126,7 +128,9 @@ export function permits(
   path = "",
 ): boolean {
   if ((acl.world & permission) !== 0 || config.skipAcl || acl.entries.length === 0) return true;
-  for (const identity of identities) if (identity.scheme === "super") return true;
+  for (const identity of identities) {
+    if (identity.scheme === "super") return true;
+  }
   for (const entry of acl.entries) {
     if ((entry.perms & permission) === 0) continue;
     for (const identity of identities) {

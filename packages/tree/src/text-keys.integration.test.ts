@@ -53,14 +53,24 @@ describe("a map of tens of thousands of texts", () => {
       const check = () => {
         expect(map.size).toBe(expected.size);
         expect([...map.values()].sort((a, b) => a - b)).toEqual([...expected.values()].sort((a, b) => a - b));
-        for (let n = 0; n < 50_000; n++) if (map.get(name(n)) !== expected.get(name(n))) expect.fail(name(n));
+        for (let n = 0; n < 50_000; n++) {
+          if (map.get(name(n)) !== expected.get(name(n))) expect.fail(name(n));
+        }
       };
-      for (const some of [map, expected]) for (let n = 0; n < 50_000; n++) some.set(name(n), n);
+      for (const some of [map, expected]) {
+        for (let n = 0; n < 50_000; n++) some.set(name(n), n);
+      }
       check();
-      for (const some of [map, expected]) for (let n = 0; n < 50_000; n += 3) some.set(name(n), -n);
-      for (const some of [map, expected]) for (let n = 1; n < 60_000; n += 3) some.delete(name(n));
+      for (const some of [map, expected]) {
+        for (let n = 0; n < 50_000; n += 3) some.set(name(n), -n);
+      }
+      for (const some of [map, expected]) {
+        for (let n = 1; n < 60_000; n += 3) some.delete(name(n));
+      }
       check();
-      for (const some of [map, expected]) for (let n = 0; n < 50_000; n++) some.delete(name(n));
+      for (const some of [map, expected]) {
+        for (let n = 0; n < 50_000; n++) some.delete(name(n));
+      }
       check();
       for (const some of [map, expected]) some.set(name(7), 7);
       check();
@@ -109,7 +119,9 @@ it("a large TextSet keeps the order of insertion, also during deletes", () => {
   set.add("0").add("1").add("200000");
   expect([set.size, Reflect.get(Set.prototype, "size", set)]).toEqual([270_000, 2 ** 17 - 1]);
   const gone: string[] = [];
-  for (const text of set) if (set.has(text) && set.delete(text)) gone.push(text);
+  for (const text of set) {
+    if (set.has(text) && set.delete(text)) gone.push(text);
+  }
   expect(gone.join() === [...texts.slice(1), "0"].join()).toBe(true);
   expect([set.size, [...set.add("a")]]).toEqual([0, ["a"]]);
 });

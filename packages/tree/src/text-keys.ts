@@ -92,7 +92,9 @@ export class LargeMap<V> {
 
   *entries(): IterableIterator<readonly [string, V]> {
     if (this.parts === undefined) yield* this.all;
-    else for (const part of this.parts) yield* part.entries();
+    else {
+      for (const part of this.parts) yield* part.entries();
+    }
   }
 
   private partOf(key: string): LargeMap<V> {
@@ -240,7 +242,9 @@ export class TextSet extends Set<string> {
 
   override get size(): number {
     let size = super.size + (this.long?.size ?? 0);
-    if (this.more !== undefined) for (const chunk of this.more) size += chunk.size;
+    if (this.more !== undefined) {
+      for (const chunk of this.more) size += chunk.size;
+    }
     return size;
   }
 
@@ -269,7 +273,9 @@ export class TextSet extends Set<string> {
 
   private chunkOf(text: string): Set<string> | undefined {
     if (this.more === undefined) return undefined;
-    for (const chunk of this.more) if (chunk.has(text)) return chunk;
+    for (const chunk of this.more) {
+      if (chunk.has(text)) return chunk;
+    }
     return undefined;
   }
 }

@@ -306,7 +306,7 @@ describe("memory", () => {
     await member.commit();
     await member.restart();
     const held = cacheOf(member.tree).size;
-    const [one] = [member.tree.find("/p1")];
+    const one = member.tree.find("/p1");
     expect(member.tree.countDescendants(one as never)).toBe(34);
     expect(cacheOf(member.tree).size).toBe(held + 1);
     let sum = 0;

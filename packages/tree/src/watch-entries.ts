@@ -81,7 +81,9 @@ export function withModes(entries: Entries, id: number, modes: number, salt: num
 }
 
 function indexIn(list: readonly number[], id: number): number {
-  for (let at = 0; at < list.length; at++) if (idOf(list[at] as number) === id) return at;
+  for (let at = 0; at < list.length; at++) {
+    if (idOf(list[at] as number) === id) return at;
+  }
   return -1;
 }
 

@@ -27,7 +27,9 @@ class Client implements Watcher {
 
   /** Watches new paths until it is refused, and returns how many it got. */
   grow(count: number, isRestored = false): number {
-    for (let n = 0; n < count; n++) if (!this.watch(pathOf(this.name, this.next++), isRestored)) return n;
+    for (let n = 0; n < count; n++) {
+      if (!this.watch(pathOf(this.name, this.next++), isRestored)) return n;
+    }
     return count;
   }
 }
@@ -60,7 +62,9 @@ describe("the memory for watches", () => {
   it("watch memory holds a shared path once, so that a further watch takes about 20 bytes at most", () => {
     const watches = new WatchManager();
     const clients = Array.from({ length: 210 }, () => new Client("", watches));
-    for (const client of clients) for (let n = 0; n < 210; n++) client.watch(pathOf("shared", n));
+    for (const client of clients) {
+      for (let n = 0; n < 210; n++) client.watch(pathOf("shared", n));
+    }
     expect(watches.count).toBe(210 * 210);
     expect(watches.bytes / watches.count).toBeLessThan(25);
   });
@@ -75,7 +79,9 @@ describe("the memory for watches", () => {
   // kills mutation: watch-reserve
   it("watch memory has a reserve that a leak cannot take, for small holders and for restored watches", () => {
     const { client } = server();
-    const [leak, small, moved] = [client("leak"), client("small"), client("moved")];
+    const leak = client("leak");
+    const small = client("small");
+    const moved = client("moved");
     expect(leak.grow(10_000)).toBeLessThan(10_000);
     expect([small.grow(20), moved.grow(60, true), leak.grow(1), leak.isEvicted]).toEqual([20, 60, 0, false]);
   });
@@ -92,7 +98,8 @@ describe("the memory for watches", () => {
   // kills mutation: evict-larger-holder
   it("watch memory is never taken from a smaller holder for a larger one", () => {
     const { client } = server();
-    const [small, large] = [client("small"), client("large")];
+    const small = client("small");
+    const large = client("large");
     small.grow(200);
     expect(large.grow(10_000, true)).toBeLessThan(10_000);
     expect([small.isEvicted, large.isEvicted]).toEqual([false, false]);
@@ -102,7 +109,9 @@ describe("the memory for watches", () => {
     const { client } = server();
     const [many, ...huge] = [client("many"), client("a"), client("b")] as const;
     many.grow(100);
-    for (const one of huge) for (const letter of "xyz") one.watch(`/${letter.repeat(48_000)}`, true);
+    for (const one of huge) {
+      for (const letter of "xyz") one.watch(`/${letter.repeat(48_000)}`, true);
+    }
     expect(client("moved").grow(250, true)).toBe(250);
     expect([many.isEvicted, huge.some(({ isEvicted }) => isEvicted)]).toEqual([false, true]);
   });
@@ -117,7 +126,8 @@ describe("the memory for watches", () => {
       const modest = Array.from({ length: 20 }, () => client(`modest${made++}`));
       let evictions = 0;
       for (let step = 0; step < 1500; step++) {
-        const [leak, at] = [random(leaks.length), random(modest.length)];
+        const leak = random(leaks.length);
+        const at = random(modest.length);
         if (leaks[leak]?.isEvicted === true) {
           evictions++;
           finish();

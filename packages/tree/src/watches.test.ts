@@ -258,8 +258,12 @@ describe("watches of several kinds", () => {
     stand.delete("/w/x");
     expect(order).toEqual([
       ...["root 1 /w", "above 1 /w"].reverse(),
-      ...["data 1 /w/x", "above 1 /w/x", "root 1 /w/x"],
-      ...["above 2 /w/x", "root 2 /w/x", "child 2 /w/x"],
+      "data 1 /w/x",
+      "above 1 /w/x",
+      "root 1 /w/x",
+      "above 2 /w/x",
+      "root 2 /w/x",
+      "child 2 /w/x",
     ]);
   });
 

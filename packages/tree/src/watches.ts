@@ -252,8 +252,9 @@ export class WatchManager {
   /** The same paths one by one. Registrations may come and go meanwhile. */
   *eachDataPathOf(watcher: Watcher): IterableIterator<string> {
     const { index } = this;
-    for (const at of this.pathsOf(watcher))
+    for (const at of this.pathsOf(watcher)) {
       if ((index.modesOf(at, index.holders.get(watcher)) & DATA_TABLE) !== 0) yield at.path;
+    }
   }
 
   /** The registrations that a change at this path would reach. */
@@ -272,7 +273,9 @@ export class WatchManager {
 
   /** All registrations of the data table, path by path. Some may come and go meanwhile. */
   *dataWatches(): IterableIterator<[string, IterableIterator<Watcher>]> {
-    for (const at of this.index.paths.values()) if (at.dataCount > 0) yield [at.path, this.watchersAt(at, DATA_TABLE)];
+    for (const at of this.index.paths.values()) {
+      if (at.dataCount > 0) yield [at.path, this.watchersAt(at, DATA_TABLE)];
+    }
   }
 
   /**

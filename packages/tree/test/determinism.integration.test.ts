@@ -121,9 +121,10 @@ async function run(draws: readonly Draw[]): Promise<void> {
       propose(leader, d, sessions);
       while (leader.inFlight.length > d.path % 4) entries.push(takeNext(leader));
     }
-    for (const entry of entries)
+    for (const entry of entries) {
       for (const [at, { member, days }] of members.entries())
         await follow(member, entry, days(d.afterwards[at] as number));
+    }
     digests.set(leader.tree.applied.index, leader.tree.digest);
   }
   await leader.commit();

@@ -39,7 +39,8 @@ class History {
 
   constructor(seed: number) {
     this.chance = Chance.stream(seed, "history");
-    const [cacheBytesMax, childrenHeldMax] = [this.chance.one([0, 3000, 1 << 20]), this.chance.one([0, 1, 2, 100])];
+    const cacheBytesMax = this.chance.one([0, 3000, 1 << 20]);
+    const childrenHeldMax = this.chance.one([0, 1, 2, 100]);
     this.member = new Member({ tree: { cacheBytesMax, childrenHeldMax, step: this.chance.one([1, 1, 3]) } });
     Reflect.set(this.reference.tree, "mayBeRow", () => false);
     this.member.proposeSession(1n);
@@ -83,7 +84,9 @@ class History {
     for (;;) {
       const taking = tree.takingCommit();
       let taken = taking.next();
-      for (; taken.done !== true; taken = taking.next()) if (this.chance.happens(0.3)) yield;
+      for (; taken.done !== true; taken = taking.next()) {
+        if (this.chance.happens(0.3)) yield;
+      }
       const stored = engine.state.commit(taken.value.changes, taken.value.applied);
       await new Promise(setImmediate);
       yield;

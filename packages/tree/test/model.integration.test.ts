@@ -22,30 +22,27 @@ const IDENTITIES: readonly (readonly Identity[])[] = [[], [ALICE], [BOB], [ALICE
 
 const PATHS = ["/a", "/b", "/a/x", "/a/y", "/a/x/p", "/b/x", "/b/x/p", "/b/x/p/q"];
 const ODD_PATHS = [
-  ...[
-    "/",
-    "//a",
-    "//a/x",
-    "//a/x/p",
-    "/a/",
-    "/a//x",
-    "//",
-    "",
-    "x",
-    "x/a",
-    "/a/./x",
-    "/a/..",
-    "/a/x\0",
-    "/\0",
-    "/a\ue000",
-  ],
-  ...[
-    "/zookeeper",
-    "/zookeeper/config",
-    "/zookeeper/quota",
-    "/zookeeper/config/x",
-    "/zookeeper/quota/zookeeper_limits",
-  ],
+  "/",
+  "//a",
+  "//a/x",
+  "//a/x/p",
+  "/a/",
+  "/a//x",
+  "//",
+  "",
+  "x",
+  "x/a",
+  "/a/./x",
+  "/a/..",
+  "/a/x\0",
+  "/\0",
+  "/a\ue000",
+
+  "/zookeeper",
+  "/zookeeper/config",
+  "/zookeeper/quota",
+  "/zookeeper/config/x",
+  "/zookeeper/quota/zookeeper_limits",
   "/deep".repeat(300),
 ];
 
@@ -112,8 +109,9 @@ class Run {
     const { member } = this;
     member.timeMs += d.small * 7;
     if (d.kind < 58) this.ask(d);
-    else if (d.kind < 72) for (let left = 1 + (d.small % 4); left > 0 && this.line.length > 0; left--) this.applyNext();
-    else if (d.kind < 76) await member.startCommit();
+    else if (d.kind < 72) {
+      for (let left = 1 + (d.small % 4); left > 0 && this.line.length > 0; left--) this.applyNext();
+    } else if (d.kind < 76) await member.startCommit();
     else if (d.kind < 80) await member.landCommit();
     else if (d.kind < 84) await member.finishCommit();
     else if (d.kind < 87) this.closeSession(d);

@@ -89,7 +89,9 @@ export class Model {
   }
 
   closeSession(session: bigint, zxid: bigint): void {
-    for (const [path, node] of [...this.nodes]) if (node.owner === session) this.remove(path, zxid);
+    for (const [path, node] of Array.from(this.nodes)) {
+      if (node.owner === session) this.remove(path, zxid);
+    }
     this.sessions.delete(session);
   }
 
@@ -147,7 +149,9 @@ export class Model {
   private multi(asks: readonly Ask[], who: ModelWho, zxid: bigint, timeMs: number): ModelOutcome {
     const before = new Map(this.nodes);
     const slots: { type: number; code: number; path?: string; stat?: Stat }[] = [];
-    for (const ask of asks) if (ask.op === "create" && !isFlag(ask.flags ?? 0)) return { code: -5 };
+    for (const ask of asks) {
+      if (ask.op === "create" && !isFlag(ask.flags ?? 0)) return { code: -5 };
+    }
     for (const [at, ask] of asks.entries()) {
       try {
         const path = this.one(ask, who, zxid, timeMs, true);
@@ -315,7 +319,9 @@ function suffix(n: number): string {
 function valid(path: string | null): string {
   if (path === null || !path.startsWith("/")) throw new Refused(-8);
   if (path === "/") return path;
-  for (const part of path.slice(1).split("/")) if (part === "" || part === "." || part === "..") throw new Refused(-8);
+  for (const part of path.slice(1).split("/")) {
+    if (part === "" || part === "." || part === "..") throw new Refused(-8);
+  }
   // biome-ignore lint/suspicious/noControlCharactersInRegex: the rule is about them
   if (/[\u0000-\u001f\u007f-\u009f\ud800-\uf8ff\ufff0-\uffff]/.test(path)) throw new Refused(-8);
   return path;

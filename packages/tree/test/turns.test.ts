@@ -114,7 +114,8 @@ describe("a transaction that takes several turns", () => {
       follower.creation("/zookeeper/quota/a/zookeeper_limits", "count=5"),
       follower.creation("/zookeeper/quota/a/zookeeper_stats"),
     ];
-    const [atOnce, inTurns] = [build(), build()];
+    const atOnce = build();
+    const inTurns = build();
     for (const change of changes(atOnce)) atOnce.apply(change);
     let steps = 0;
     for (const change of changes(inTurns)) {
@@ -160,7 +161,8 @@ describe("while others write", () => {
   it("a commit that takes several time slices holds the state of its first", async () => {
     await fc.assert(
       fc.asyncProperty(runs, async ([before, between, later]) => {
-        const [one, other] = [new Follower(), new Follower()];
+        const one = new Follower();
+        const other = new Follower();
         for (const follower of [one, other]) {
           for (const parent of [0, 1, 2]) follower.create(`/p${parent}`);
           for (const each of before) make(follower, each);

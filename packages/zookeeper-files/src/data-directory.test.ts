@@ -76,7 +76,9 @@ describe("the data of a ZooKeeper server", { timeout: 120_000 }, () => {
 
   it("comes with a warning when all of the log is missing", async () => {
     expect((await readZooKeeper({ dataDir: directory })).warnings).toEqual([]);
-    for (const name of await readdir(directory)) if (name.startsWith("log.")) await rm(join(directory, name));
+    for (const name of await readdir(directory)) {
+      if (name.startsWith("log.")) await rm(join(directory, name));
+    }
     expect((await readZooKeeper({ dataDir: directory })).warnings).toEqual([expect.stringContaining("--log-dir")]);
   });
 

@@ -151,8 +151,9 @@ function checksumOf(path: string | Uint8Array, data: Uint8Array | null, stored: 
 function addTouched(paths: Set<string>, tree: Tree, transaction: Transaction): void {
   const { change } = transaction;
   const withParent = (path: string) => paths.add(path).add(parentOf(path) || "/");
-  if (change.type === "closeSession")
+  if (change.type === "closeSession") {
     for (const path of tree.sessions.get(sessionIdOf(transaction))?.ephemerals ?? []) withParent(path);
+  }
   for (const one of change.type === "multi" ? change.operations : [change as Operation]) {
     if (one.type === "create" || one.type === "delete") withParent(one.path);
     else if (one.type === "setData" || one.type === "setAcl") paths.add(one.path);

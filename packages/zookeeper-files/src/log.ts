@@ -136,6 +136,10 @@ function corruptionError(name: string, at: number, what: string): BackupError {
 
 function decode(transaction: Buffer): ZkTransaction {
   const reader = new JuteReader(transaction);
-  const [session, cxid, zxid, timeMs, type] = [reader.long(), reader.int(), reader.long(), reader.long(), reader.int()];
+  const session = reader.long();
+  const cxid = reader.int();
+  const zxid = reader.long();
+  const timeMs = reader.long();
+  const type = reader.int();
   return { session, cxid, zxid, timeMs, type, body: transaction.subarray(reader.position) };
 }

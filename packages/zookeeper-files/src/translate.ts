@@ -94,7 +94,9 @@ function readChange(type: number, body: JuteReader): Change {
       return { type: "createSession", timeoutMs: body.int() };
     case OpCode.closeSession:
       // Only some releases list the ephemerals. Without a list all of them are deleted, which has the same effect.
-      if (body.remaining > 0 && !isAtDigest(body)) for (let left = body.count(); left > 0; left--) body.skipBuffer();
+      if (body.remaining > 0 && !isAtDigest(body)) {
+        for (let left = body.count(); left > 0; left--) body.skipBuffer();
+      }
       return { type: "closeSession", paths: [] };
     case OpCode.multi: {
       const parts: (readonly [type: number, body: Buffer])[] = [];
@@ -117,7 +119,9 @@ function readOperation(type: number, body: JuteReader): Operation {
     case OpCode.create2:
     case OpCode.createContainer:
     case OpCode.createTTL: {
-      const [path, data, acl] = [body.text(), body.buffer(), aclIn(body)];
+      const path = body.text();
+      const data = body.buffer();
+      const acl = aclIn(body);
       const isEphemeral = (type === OpCode.create || type === OpCode.create2) && body.bool();
       const parentCversion = body.int();
       const ttlMs = type === OpCode.createTTL ? Number(body.long()) : 0;

@@ -275,10 +275,13 @@ export class ZkTree {
    */
   settle(): void {
     for (const [session, paths] of this.#ephemerals) {
-      if (!this.sessions.has(session)) for (const path of [...paths]) this.#delete(path, 0n);
+      if (!this.sessions.has(session)) {
+        for (const path of Array.from(paths)) this.#delete(path, 0n);
+      }
     }
-    for (const path of ["/zookeeper", QUOTA, CONFIG])
+    for (const path of ["/zookeeper", QUOTA, CONFIG]) {
       if (this.find(path) === undefined) this.put(path, emptyNode(path === CONFIG ? READ_ONLY_ACL : OPEN_ACL));
+    }
     // mutation: keep-config-acl
     const config = this.find(CONFIG) as ZkNode;
     config.data = new Uint8Array(0);

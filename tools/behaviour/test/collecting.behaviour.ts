@@ -31,7 +31,8 @@ describe.concurrent("containers", () => {
     await c.ok(create(`${root}/c/x`));
     await c.pipeline(exists(`${root}/c`, true), getChildren(root, true));
     const before = (await c.call(remove(`${root}/c/x`))).zxid;
-    const [deleted, children] = [await c.notification(), await c.notification()];
+    const deleted = await c.notification();
+    const children = await c.notification();
     expect([deleted.event, children.event]).toEqual([`deleted ${root}/c`, `children ${root}`]);
     expect(deleted.zxid).toBeGreaterThan(before);
     expect(children.zxid).toBe(deleted.zxid);
@@ -61,7 +62,8 @@ describe.concurrent("containers", () => {
     await c.ok(multi([create(`${root}/c`, { flags: FLAGS.container }), create(`${root}/c/x`), remove(`${root}/c/x`)]));
     const events: string[] = [];
     while (events.length < 4) events.push((await c.notification()).event);
-    const [made, child] = [`created ${root}/c`, `children ${root}/c`];
+    const made = `created ${root}/c`;
+    const child = `children ${root}/c`;
     expect(events).toEqual([made, child, child, `deleted ${root}/c`]);
   });
 

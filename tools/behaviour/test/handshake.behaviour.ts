@@ -88,7 +88,8 @@ describe("opening a session", () => {
   });
 
   test("two sessions have different ids and passwords", async ({ connect }) => {
-    const [a, b] = [await connect(), await connect()];
+    const a = await connect();
+    const b = await connect();
     expect(a.id).not.toBe(b.id);
     expect(a.session.password.equals(b.session.password)).toBe(false);
   });
@@ -257,7 +258,8 @@ describe.concurrent("expiry", () => {
   });
 
   test("ephemerals of several sessions go with their own session only", async ({ connect, c, root }) => {
-    const [short, long] = [await connect({ timeoutMs: 4000 }), await connect({ timeoutMs: 20_000 })];
+    const short = await connect({ timeoutMs: 4000 });
+    const long = await connect({ timeoutMs: 20_000 });
     await short.ok(create(`${root}/short`, { flags: FLAGS.ephemeral }));
     await long.ok(create(`${root}/long`, { flags: FLAGS.ephemeral }));
     await c.ok(exists(`${root}/short`, true));

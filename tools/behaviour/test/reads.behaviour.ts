@@ -146,7 +146,8 @@ describe("getACL", () => {
 
 describe("what belongs to a session", () => {
   test("R7 getEphemerals lists the caller's own, by plain prefix", async ({ connect, root }) => {
-    const [mine, other] = [await connect(), await connect()];
+    const mine = await connect();
+    const other = await connect();
     await mine.ok(create(`${root}/s1`));
     await mine.ok(create(`${root}/s1/e`, { flags: FLAGS.ephemeral }));
     await mine.ok(create(`${root}/e`, { flags: FLAGS.ephemeral }));

@@ -30,7 +30,9 @@ describe("settings", () => {
     root,
   }) => {
     await c.ok(create(`${root}/a`, { data: "12345" }));
-    const [none, data, list] = [getData(`${root}/none`), getData(`${root}/a`), getChildren(root)];
+    const none = getData(`${root}/none`);
+    const data = getData(`${root}/a`);
+    const list = getChildren(root);
     expect(await c.err(multiRead([none, data, list]))).toBe("OK");
     expect(await c.err(multiRead([none, none, none, none]))).toBe("BADARGUMENTS");
     await c.ok(setData(`${root}/a`, "123456"));

@@ -165,7 +165,8 @@ describe("one-shot watches", () => {
   });
 
   test("watching twice tells once, and each client is told on its own", async ({ connect, c, root }) => {
-    const [a, b] = [await connect(), await connect()];
+    const a = await connect();
+    const b = await connect();
     await a.pipeline(getData(root, true), getData(root, true), exists(root, true));
     await b.ok(getData(root, true));
     await c.ok(setData(root, "x"));
@@ -442,7 +443,8 @@ describe("setWatches", () => {
 
   test("without READ, tells only of what is gone", async ({ connect, c, root }) => {
     const a = await connect();
-    const [hidden, gone] = [`${root}/hidden`, `${root}/gone`];
+    const hidden = `${root}/hidden`;
+    const gone = `${root}/gone`;
     await c.ok(create(hidden, { acl: [anyone(ALL & ~READ)] }));
     await a.ok(setWatches(0n, { data: [hidden, gone], exist: [hidden], child: [hidden] }));
     expect(a.seen()).toEqual([`deleted ${gone}`]);
@@ -623,7 +625,8 @@ describe("removing and checking watches", () => {
       );
       await a.err(removeWatches(root, WATCHER.any));
     }
-    const [yes, no] = ["OK", "NOWATCHER"];
+    const yes = "OK";
+    const no = "NOWATCHER";
     expect(left).toEqual({
       children: { children: no, data: yes, any: yes, persistent: yes, recursive: yes },
       data: { children: yes, data: no, any: yes, persistent: yes, recursive: yes },

@@ -263,7 +263,8 @@ describe("four-letter words", () => {
   test("wchs counts the data watches", async ({ throwaway }) => {
     const server = await throwaway();
     expect(await fourLetterWord(server.port, "wchs")).toBe("0 connections watching 0 paths\nTotal watches:0\n");
-    const [a, b] = [await Client.open(server.port), await Client.open(server.port)];
+    const a = await Client.open(server.port);
+    const b = await Client.open(server.port);
     await a.pipeline(getData("/", true), exists("/none", true), getChildren("/", true));
     await b.pipeline(getData("/", true));
     expect(await fourLetterWord(server.port, "wchs")).toBe("2 connections watching 2 paths\nTotal watches:3\n");

@@ -44,7 +44,8 @@ it("names a removed export and a changed parameter type", SLOW, async () => {
 it("names an archive that the server cannot read, and passes the intact one beside it", SLOW, async () => {
   const releases = temporaryDirectory("rookery-releases-");
   cpSync(join(RELEASES, "ed334a1"), join(releases, "ed334a1"), { recursive: true });
-  const [archive, cwd] = [join(releases, "ed334a1/data/stopped.tar.xz"), temporaryDirectory("rookery-archive-")];
+  const archive = join(releases, "ed334a1/data/stopped.tar.xz");
+  const cwd = temporaryDirectory("rookery-archive-");
   await outputOf(["tar", "-xJf", archive], { cwd });
   truncateSync(join(cwd, "1/meta"), 10);
   await outputOf(["tar", "--sparse", "-cJf", archive, "1"], { cwd });

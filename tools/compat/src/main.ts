@@ -51,7 +51,9 @@ async function main(): Promise<number> {
   if (values.help) return print(HELP, 0);
   if (!/^[1-9]\d?$/.test(values.jobs)) throw new Error(`--jobs must be from 1 to 99, not ${values.jobs}`);
   if (values.all && values.quick) throw new Error("--all and --quick exclude each other");
-  const [root, parent, jobs] = [resolve(values.checkout), resolve(values.releases), Number(values.jobs)];
+  const root = resolve(values.checkout);
+  const parent = resolve(values.releases);
+  const jobs = Number(values.jobs);
   if (positionals[0] === "add") {
     if (positionals.length !== 2) throw new Error("add takes one commit");
     return addRelease(positionals[1] as string, parent, jobs);
@@ -71,8 +73,9 @@ async function main(): Promise<number> {
     settingsChecks,
     reusedValuesChecks,
   ].flatMap((checksOf) => checksOf(releases));
-  for (const selector of positionals)
+  for (const selector of positionals) {
     if (!checks.some((check) => matches(check, selector))) throw new Error(`no check matches ${selector}: see --list`);
+  }
   const matching = checks.filter(
     (check) => positionals.length === 0 || positionals.some((each) => matches(check, each)),
   );

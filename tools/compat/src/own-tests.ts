@@ -86,7 +86,9 @@ async function runTests(context: Context, release: Release, subjects: readonly s
       ),
   ]);
   const accepted = Object.keys(release.accepted ?? {});
-  for (const line of failures) if (!accepted.some((start) => line.startsWith(start))) context.report(line);
+  for (const line of failures) {
+    if (!accepted.some((start) => line.startsWith(start))) context.report(line);
+  }
   if (status !== 0 && failures.length === 0) context.report(`vitest ended with ${status}:\n${stderr}`);
   if (numPassedTests < PASSED_MIN) context.report(`only ${numPassedTests} tests passed, in ${include.length} files`);
 }
@@ -104,10 +106,12 @@ async function install(context: Context, { commit }: Release, subjects: readonly
   await outputOf(["tar", "-xf", "sources.tar"], { cwd: context.directory });
   for (const tool of tools.filter((each) => present.includes(each)))
     symlinkSync(context.path(tool), context.path("node_modules/@rookery", basename(tool)));
-  for (const directory of THIRD_PARTY.map((each) => join(context.root, each)))
-    for (const name of readdirSync(directory).filter((each) => !each.startsWith(".")))
+  for (const directory of THIRD_PARTY.map((each) => join(context.root, each))) {
+    for (const name of readdirSync(directory).filter((each) => !each.startsWith("."))) {
       if (!existsSync(context.path("node_modules", name)))
         symlinkSync(join(directory, name), context.path("node_modules", name));
+    }
+  }
   const directories = subjects.filter((each) => present.includes(each));
   // With its name and exports, a package would import itself.
   for (const directory of directories) context.write(join(directory, "package.json"), '{ "type": "module" }\n');

@@ -124,8 +124,9 @@ async function replaceDisk(servers: readonly Server[], needsVouching: boolean): 
   const modes = await Promise.all(servers.map(({ port }) => modeOf(port, 30_000)));
   const server = servers[modes.indexOf("follower")] as Server;
   await server.kill();
-  for (const name of readdirSync(server.dataDir))
+  for (const name of readdirSync(server.dataDir)) {
     if (name !== "myid") rmSync(join(server.dataDir, name), { recursive: true });
+  }
   if (needsVouching) writeFileSync(join(server.dataDir, "initialize"), "");
   await server.start().serving();
   await until("the new disk to vote", [server.process], async () => (await modeOf(server.port, 30_000)) === "follower");

@@ -20,10 +20,16 @@ const lib = join(process.argv[2] ?? "", "lib");
 /** With a heap flag, the server does not restart itself, which would leave the emulator. @type {Build} */
 const arm64 = (args) => [
   "qemu-aarch64-static",
-  ...["-cpu", "neoverse-n1", join(lib, "node"), "--max-old-space-size=1024"],
+  "-cpu",
+  "neoverse-n1",
+  join(lib, "node"),
+  "--max-old-space-size=1024",
   // Optimised code would have to be compiled, and then translated, which costs more than it saves.
-  ...["--no-opt", "--no-maglev", "--no-sparkplug"],
-  ...[join(lib, "node_modules/rookery/dist/main.js"), ...args],
+  "--no-opt",
+  "--no-maglev",
+  "--no-sparkplug",
+  join(lib, "node_modules/rookery/dist/main.js"),
+  ...args,
 ];
 /** @type {Build} */
 const x64 = rookeryCommand;
@@ -89,8 +95,9 @@ async function stop(server) {
 /** Starts a server again without its data. @param {Server} server @param {Build} build */
 async function replace(server, build) {
   await stop(server);
-  for (const name of readdirSync(server.dataDir))
+  for (const name of readdirSync(server.dataDir)) {
     if (name !== "myid") rmSync(join(server.dataDir, name), { recursive: true });
+  }
   await start(server, build);
   await server.process.waitFor("SNAPSHOT_INSTALLED", { ...SLOW, stream: "output" });
   await check(server);

@@ -8,7 +8,9 @@ import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it } from "vitest";
 
 /** Settings that take any text, and a number. */
-const [A, B, N] = ["-Dzookeeper.letAnySaslUserDoX", "-Dzookeeper.ensembleAuthName", "-Djute.maxbuffer"];
+const A = "-Dzookeeper.letAnySaslUserDoX";
+const B = "-Dzookeeper.ensembleAuthName";
+const N = "-Djute.maxbuffer";
 
 const SCRIPTS = process.env.ZOOKEEPER_SCRIPTS ?? `${process.env.ZOOKEEPER_SOURCE}/bin`;
 const OUR_SCRIPTS = join(import.meta.dirname, "../../../packaging/bin");

@@ -129,7 +129,8 @@ export interface SetUp {
 /** Resolves with the client port, which is the secure one if there is TLS. Undefined if the server does not start. */
 export async function serve(target: Target, setUp: SetUp): Promise<number | undefined> {
   const { jaas, krb5, lines = [], properties = [], hasTls = false } = setUp;
-  const [port, securePort] = [await freePort(), await freePort()];
+  const port = await freePort();
+  const securePort = await freePort();
   const tls = [
     `secureClientPort=${securePort}`,
     "secureClientPortAddress=127.0.0.1",

@@ -14,7 +14,9 @@ const zk = await connect(`${process.env.SERVICE}:2181`, {
 await zk.create("/written", "");
 await zk.create("/session", "", { mode: "ephemeral" });
 const acknowledged = [];
-let [reported, longestMs, last] = [0, 0, performance.now()];
+let reported = 0;
+let longestMs = 0;
+let last = performance.now();
 
 createServer(async (request, response) => {
   try {

@@ -117,7 +117,8 @@ async function compare(name, words, input) {
 
 /** The lines from the first that differs. @param {string} expected @param {string} got */
 function differences(expected, got) {
-  const [theirs, ours] = [expected.split("\n"), got.split("\n")];
+  const theirs = expected.split("\n");
+  const ours = got.split("\n");
   const from = theirs.findIndex((line, at) => line !== ours[at]);
   const first = from < 0 ? theirs.length : from;
   const show = (/** @type {string[]} */ lines) =>

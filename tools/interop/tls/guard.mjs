@@ -28,9 +28,20 @@ const certs = (name) => outputOf(rookeryCommand(["certs", "--dir", join(director
 await certs("certs");
 await certs("others");
 const server = start([
-  ...[process.execPath, "--expose-gc", "--import", new URL("monitor.mjs", import.meta.url).href, main, "serve"],
-  ...["--config", join(directory, "certs", "server.cfg"), "--data-dir", join(directory, "data"), "--log-level=error"],
-  ...["--secure-client-port=0", "--secure-client-port-address=127.0.0.1", "--max-client-cnxns=0"],
+  process.execPath,
+  "--expose-gc",
+  "--import",
+  new URL("monitor.mjs", import.meta.url).href,
+  main,
+  "serve",
+  "--config",
+  join(directory, "certs", "server.cfg"),
+  "--data-dir",
+  join(directory, "data"),
+  "--log-level=error",
+  "--secure-client-port=0",
+  "--secure-client-port-address=127.0.0.1",
+  "--max-client-cnxns=0",
 ]);
 const port = Number((await server.waitFor(/:(\d+) \(TLS\)/))[1]);
 

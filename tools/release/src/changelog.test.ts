@@ -31,12 +31,20 @@ ${OLDER}`;
 describe("a changelog", () => {
   it("lists the newest release's entries by urgency, whatever their size, and leaves older releases alone", () => {
     expect(withNewestOrdered(WRITTEN, "A note.").split("\n\n")).toEqual([
-      ...["# a", "## 2.0.0", "A note."],
-      ...["### Security", "- A hole."],
-      ...["### Lost data and locks", "- A loss."],
-      ...["### Actions to take", "- A break.\n- A step."],
-      ...["### Features", "- A feature.", "  - Its detail."],
-      ...["### Fixes", "- A fix.\n- Another fix."],
+      "# a",
+      "## 2.0.0",
+      "A note.",
+      "### Security",
+      "- A hole.",
+      "### Lost data and locks",
+      "- A loss.",
+      "### Actions to take",
+      "- A break.\n- A step.",
+      "### Features",
+      "- A feature.",
+      "  - Its detail.",
+      "### Fixes",
+      "- A fix.\n- Another fix.",
       ...OLDER.split("\n\n"),
     ]);
   });

@@ -109,7 +109,8 @@ it("gives the same archive for manifests that differ only in the order of their 
     for (const file of files) utimesSync(join(directory, file), 1, 1);
     return execSync(`tar czf - ${files.join(" ")}`, { cwd: directory });
   };
-  const [sorted, unsorted] = [archiveWith({ a: "1", bb: "2" }), archiveWith({ bb: "2", a: "1" })];
+  const sorted = archiveWith({ a: "1", bb: "2" });
+  const unsorted = archiveWith({ bb: "2", a: "1" });
   expect(reproducible(unsorted).equals(reproducible(sorted))).toBe(true);
   expect(gunzipSync(reproducible(unsorted)).equals(gunzipSync(sorted))).toBe(true);
 });

@@ -102,8 +102,9 @@ function removeReplaced({ directory, root }) {
     .filter((path) => existsSync(path))
     .map((path) => readFileSync(path, "utf8"))
     .join("\n");
-  for (const name of readdirSync(join(root, "vendor")))
+  for (const name of readdirSync(join(root, "vendor"))) {
     if (OUR_ARCHIVE.test(name) && !named.includes(name)) rmSync(join(root, "vendor", name));
+  }
 }
 
 /** The nearest workspace that has the directory as a member. @param {string} directory */
@@ -143,7 +144,9 @@ function depend(files, directory, archives) {
     const section = SECTIONS.find((each) => manifest[each]?.[top] !== undefined) ?? "dependencies";
     for (const [name, archive] of archives) {
       const own = manifest.dependencies?.[name] === undefined ? section : "dependencies";
-      for (const other of SECTIONS) if (other !== own) delete manifest[other]?.[name];
+      for (const other of SECTIONS) {
+        if (other !== own) delete manifest[other]?.[name];
+      }
       manifest[own] = { ...manifest[own], [name]: `file:${pathFrom(directory, archive)}` };
     }
   });

@@ -263,7 +263,8 @@ export class Checker {
       throw new Violation("I12", `${member.sid} holds ${core.durable} durable, its disk ${member.disk.log.lastIndex}`);
     }
     if (core.configurationRows.at(-1)?.index !== view.rows.at(-1)?.index) {
-      const [theirs, ours] = [core.configurationRows.at(-1)?.index, view.rows.at(-1)?.index];
+      const theirs = core.configurationRows.at(-1)?.index;
+      const ours = view.rows.at(-1)?.index;
       throw new Violation(
         "I11",
         `${member.sid} goes by the configuration of entry ${theirs}, its log has that of ${ours}`,

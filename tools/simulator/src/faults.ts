@@ -68,9 +68,10 @@ export class Faults {
         world.network.replay(fault.peer, fault.member, fault.count);
         break;
       case "reconfigure":
-        for (const member of leaders(world))
+        for (const member of leaders(world)) {
           if (!fault.voters.some((sid) => world.losses.isUnaware(member, sid)))
             world.workload.reconfigure(member, membersOf(fault));
+        }
         break;
       case "renew":
         this.renew(world.member(fault.member), fault.downMs);
@@ -102,8 +103,9 @@ export class Faults {
 
   /** Any fault of a disk may leave it empty while its server has only its own line. See {@link startAlone}. */
   private completeLinesOfEmpty(): void {
-    for (const [member, lines] of this.completeLines)
+    for (const [member, lines] of this.completeLines) {
       if (member.lines.length === 1 && member.disk.log.memberRecords.length === 0) member.lines = lines;
+    }
   }
 
   private cut(from: readonly number[], to: readonly number[], ms: number, loud: boolean): void {

@@ -20,8 +20,9 @@ export class Hash {
         this.mix(value ? 2 : 1);
         break;
       case "object":
-        if (value instanceof Uint8Array) for (const byte of value) this.mix(byte);
-        else if (value !== null) {
+        if (value instanceof Uint8Array) {
+          for (const byte of value) this.mix(byte);
+        } else if (value !== null) {
           // Take the fields in the order of their names, since a message that has passed through the wire has them in
           // another order.
           for (const key of Object.keys(value).sort()) this.add(key, (value as Record<string, unknown>)[key]);

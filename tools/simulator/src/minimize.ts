@@ -31,7 +31,9 @@ export function minimize(plan: Plan, rule: string, runsMax = 1500, fails = break
       const candidate = simplify(best);
       if (JSON.stringify(candidate) !== JSON.stringify(best)) attempt(candidate);
     }
-    for (const at of [0.25, 0.5, 0.75, 0.9]) if (attempt(shorter(best, at))) break;
+    for (const at of [0.25, 0.5, 0.75, 0.9]) {
+      if (attempt(shorter(best, at))) break;
+    }
     withoutFaults(() => best, attempt);
     for (let member = best.voters + best.observers; member > 1; member--) attempt(without(best, member));
   }

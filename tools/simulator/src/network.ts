@@ -81,7 +81,9 @@ export class Network extends Links<Direction, Rates> {
   /** Called when a process is gone. Its own end forgets the connections, and the others learn of the break. */
   stopped(sid: number): void {
     for (const link of this.linksOf([sid])) {
-      for (const { from, to } of link.lanes) if (from === sid) this.markDown(sid, to);
+      for (const { from, to } of link.lanes) {
+        if (from === sid) this.markDown(sid, to);
+      }
       this.break(link);
     }
   }

@@ -311,7 +311,8 @@ export function planOf(seed: number, swarm?: Swarm): Plan {
     quiet: { everybody: chance.happens(0.4), others: chance.one(["down", "cut", "deaf", "mute"] as const) },
   };
   const edges = stream(seed, "edges");
-  const [partly, hung] = [edges.happens(0.12), edges.happens(0.15)];
+  const partly = edges.happens(0.12);
+  const hung = edges.happens(0.15);
   if (partly) drawn = { ...drawn, quiet: { ...drawn.quiet, everybody: false, others: "partly" } };
   if (hung) drawn = { ...drawn, quiet: { ...drawn.quiet, hung } };
   const localCommits = localCommitsOf(seed);

@@ -44,12 +44,16 @@ export class Quiet {
       member.draining = undefined;
     }
     const { others } = world.plan.quiet;
-    if (others === "down") for (const member of this.others) world.crash(member, "stays away");
+    if (others === "down") {
+      for (const member of this.others) world.crash(member, "stays away");
+    }
     world.network.rates = CALM;
     world.network.heal();
     // Make the cuts of the quiet phase only now that all links are healed.
     if (others === "partly") this.leaveOneLink();
-    else if (others !== "down") for (const member of this.others) this.cut(member, others);
+    else if (others !== "down") {
+      for (const member of this.others) this.cut(member, others);
+    }
     for (const member of this.healed) {
       world.start(member);
       if (member !== this.hung) world.disks.completeWrite(member);

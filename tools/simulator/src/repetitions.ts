@@ -61,6 +61,8 @@ export class Repetitions {
 
   /** Called when everything that `sid` has decided is sent. */
   afterTurn(sid: number): void {
-    for (const key of this.permits) if (key >> 8 === sid) this.permits.delete(key);
+    for (const key of this.permits) {
+      if (key >> 8 === sid) this.permits.delete(key);
+    }
   }
 }

@@ -35,7 +35,9 @@ export function quickRanges(ranges: readonly Range[]): Range[] {
 }
 
 export function* seedsIn(ranges: readonly Range[]): Generator<number> {
-  for (const [first, last, step] of ranges) for (let seed = first; seed <= last; seed += step) yield seed;
+  for (const [first, last, step] of ranges) {
+    for (let seed = first; seed <= last; seed += step) yield seed;
+  }
 }
 
 /**

@@ -59,8 +59,9 @@ export function* grown(world: World, needsPermit: boolean, size: readonly [numbe
 
 export function* bootstraps(world: World, hosts: readonly number[]): Story {
   yield* world.until("L1", `hosts ${hosts} bootstrap`, SETTLE_MS, () => {
-    for (const member of hosts.map((host) => world.member(host)))
+    for (const member of hosts.map((host) => world.member(host))) {
       if (member?.base.options.ensemble?.autocreate === false) member.identity?.permit();
+    }
     return hosts.every((host) => world.votes(host));
   });
 }

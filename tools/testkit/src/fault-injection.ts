@@ -202,8 +202,9 @@ function rivalPlans(steps: number, isAfterFaults: boolean): Plan[] {
 /** Creates the children of the root that the call has created in `open`, as an operator would, and locks the root. */
 async function lockRoot(observer: FaultClient, open: Tree): Promise<void> {
   const present = await treeOf(observer);
-  for (const [path, { data }] of open)
+  for (const [path, { data }] of open) {
     if (path.lastIndexOf("/") === 0 && !present.has(path)) await observer.create(path, Buffer.from(data, "latin1"));
+  }
   await observer.setAcl("/", READ_ONLY);
 }
 
@@ -314,11 +315,12 @@ async function runOnce<Client extends FaultClient, Result, Prepared>(
     for (const id of proxy.disowned) await expire(id);
     const ending = { told, prepared, before, atEnd, sessionAtEnd };
     if (rival !== undefined) return { steps, tree: atEnd, outcome: await checkRival(ending) };
-    if (told.status === "rejected" && (told.reason as { outcome?: string } | undefined)?.outcome === "not-applied")
+    if (told.status === "rejected" && (told.reason as { outcome?: string } | undefined)?.outcome === "not-applied") {
       for (const tree of [atEnd, await run.tree()]) {
         const changed = changes(before, tree, expired).filter((path) => scenario.mayChange?.(path) !== true);
         if (changed.length > 0) throw new Error(`the outcome is not-applied, but ${changed.join(", ")} changed`);
       }
+    }
     if (!isRefused) await scenario.check(run, ending);
     else if (told.status === "fulfilled" || told.reason?.code !== "NO_AUTH") throw new Error("NO_AUTH was expected");
     return { steps, tree: atEnd, outcome: "" };
@@ -430,7 +432,7 @@ class Timeouts {
   }
 
   fire(slot: number): void {
-    for (const [timer, due] of [...this.pending]) {
+    for (const [timer, due] of Array.from(this.pending)) {
       if (due.slot !== slot || !this.pending.has(timer)) continue;
       clearTimeout(timer as NodeJS.Timeout);
       due.act();

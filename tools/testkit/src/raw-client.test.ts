@@ -54,7 +54,9 @@ it("matches pipelined replies in order, lets authentication overtake them, and k
   const server = await startServer();
   const client = await RawClient.open(server.port);
   const read = () => client.call(OpCode.getData, { path: "/a", watch: false });
-  const [first, second, auth] = [read(), read(), client.auth("digest", "a:b")];
+  const first = read();
+  const second = read();
+  const auth = client.auth("digest", "a:b");
   const data = (text: string) => (out: JuteWriter) =>
     getDataResponse.encode(out, { data: Buffer.from(text), stat: STAT });
   server.peer().reply(1, { body: data("one") });

@@ -94,7 +94,9 @@ async function runOnce<Client extends RecoveryClient>(scenario: RecoveryScenario
   const over = new AbortController();
   const restored = new AbortController();
   let restoring: Promise<void> | undefined;
-  let [rounds, steps, problems] = [0, 0, 0];
+  let rounds = 0;
+  let steps = 0;
+  let problems = 0;
 
   const until = async (condition: () => unknown, signal = over.signal) => {
     while (!(await condition())) await sleep(POLL_MS, undefined, { signal });
@@ -169,8 +171,9 @@ async function spoil(observer: RecoveryClient, data: Uint8Array): Promise<() => 
       const next = dataOf(path, now);
       if (next !== undefined) await observer.set(path, next, { version });
     });
-    for (const each of await Promise.allSettled(writes))
+    for (const each of await Promise.allSettled(writes)) {
       if (each.status === "rejected" && !["NO_NODE", "BAD_VERSION"].includes(each.reason.code)) throw each.reason;
+    }
   };
   const before = await treeOf(observer);
   await write(before, () => data);

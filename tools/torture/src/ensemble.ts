@@ -94,7 +94,9 @@ export class Ensemble {
     this.#options = options;
     this.#members = members;
     this.#portOf = portOf;
-    if (options.isDirect !== true) for (const { server } of members) this.#present.add(server);
+    if (options.isDirect !== true) {
+      for (const { server } of members) this.#present.add(server);
+    }
   }
 
   /** Writes the configurations and opens the links. Starts no server. */

@@ -559,7 +559,9 @@ async function stutter(ensemble: Ensemble, server: number, lastsMs: number): Pro
 async function flapLinks(ensemble: Ensemble, all: readonly number[], chance: Chance, lastsMs: number): Promise<void> {
   const until = performance.now() + lastsMs;
   while (performance.now() < until) {
-    for (const [from, to] of allPairs(all)) if (chance.happens(0.3)) ensemble.links.cut(from, to);
+    for (const [from, to] of allPairs(all)) {
+      if (chance.happens(0.3)) ensemble.links.cut(from, to);
+    }
     await sleep(chance.between(100, 800));
     ensemble.links.heal();
     await sleep(chance.between(0, 400));

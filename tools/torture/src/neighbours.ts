@@ -47,7 +47,9 @@ export async function noisyNeighbours(
     }
     if (pairs.every(({ noisy }) => noisy.written === 0)) problems.push("no write of a noisy client was acknowledged");
   } finally {
-    for (const { noisy, quiet } of pairs) for (const writer of [noisy, quiet]) writer.stop();
+    for (const { noisy, quiet } of pairs) {
+      for (const writer of [noisy, quiet]) writer.stop();
+    }
     await Promise.all(writing);
   }
   return problems;

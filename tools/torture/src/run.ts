@@ -145,7 +145,9 @@ export async function run(options: RunOptions): Promise<boolean> {
     ensemble.setAlone(1, isStandalone);
     const grows = !isStandalone && target.growth === undefined && Chance.stream(seed, "growth").happens(0.5);
     if (grows) await grow(ensemble, seed);
-    else for (const { server } of ensemble.members) ensemble.start(server);
+    else {
+      for (const { server } of ensemble.members) ensemble.start(server);
+    }
     await recovered(ensemble, seed);
     const missing = await makeDirectories(ensemble, seed);
     if (grows && missing > 0) onIncident(`${missing} znodes that server 1 had alone are gone since others joined it`);

@@ -63,7 +63,9 @@ export function soundEvidence(seed: number, operations = 400): Evidence {
       current.operation.returned = now;
     }
   }
-  for (const { id, end } of sessions) if (end !== "live") store.expire(id);
+  for (const { id, end } of sessions) {
+    if (end !== "live") store.expire(id);
+  }
   return {
     history,
     sessions,
@@ -123,7 +125,9 @@ class Store {
 
   expire(owner: string): void {
     this.zxid += 1;
-    for (const [path, node] of this.nodes) if (node.owner === owner) this.nodes.delete(path);
+    for (const [path, node] of this.nodes) {
+      if (node.owner === owner) this.nodes.delete(path);
+    }
   }
 
   #outcome(call: Call, session: Session): Outcome {

@@ -264,7 +264,8 @@ export function describeSchedule(faults: readonly Fault[]): string {
 }
 
 export function mayOverlap(a: FaultKind, b: FaultKind): boolean {
-  const [one, other]: [KindRules, KindRules] = [FAULT_KINDS[a], FAULT_KINDS[b]];
+  const one: KindRules = FAULT_KINDS[a];
+  const other: KindRules = FAULT_KINDS[b];
   return one.area !== other.area && one.alone !== true && other.alone !== true;
 }
 

@@ -40,8 +40,9 @@ export async function check(words: readonly string[]): Promise<number> {
   const { commit, why } = await revisionToCompare(git, against);
   progress(`comparing with ${commit.slice(0, 10)} (${why})`);
   const accepted = await acceptedSlower(git, commit);
-  for (const word of accepted)
+  for (const word of accepted) {
     if (!CASES.includes(word)) progress(`a commit says "Slower: ${word}"; the cases are ${CASES.join(", ")}`);
+  }
 
   const peers = await peersOf([commit, "rookery"]);
   const options = { ...readFlags([], PAIR_FLAGS), seconds, data };

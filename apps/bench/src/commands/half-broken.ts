@@ -108,8 +108,9 @@ async function planBehind(
     for (const [at, targets] of own.entries()) {
       const isOwn = at + 1 === id;
       const ports = isOwn ? targets : await twoPorts();
-      if (!isOwn)
+      if (!isOwn) {
         for (const [which, port] of ports.entries()) await links.add(id, at + 1, port, targets[which] as number);
+      }
       lines[`server.${at + 1}`] = [HOST, ...ports].join(":");
     }
     const all = { initLimit: 10, syncLimit: 5, ...settings, ...lines };

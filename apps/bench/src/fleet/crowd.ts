@@ -27,7 +27,9 @@ export function until(isDone: () => boolean): Promise<void> {
 }
 
 function poll(): void {
-  for (const [resolve, isDone] of waiting) if (isDone() && waiting.delete(resolve)) resolve();
+  for (const [resolve, isDone] of waiting) {
+    if (isDone() && waiting.delete(resolve)) resolve();
+  }
   if (waiting.size > 0) setTimeout(poll, POLL_MS);
 }
 

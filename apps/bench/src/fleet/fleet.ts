@@ -182,7 +182,8 @@ export class Fleet {
   #hosts(): readonly Host[] {
     const ensemble = this.#ensemble;
     const { observers, placement } = this.#job.scenario;
-    const [leader, followers] = [ensemble.withRole("leader"), ensemble.withRole("follower")];
+    const leader = ensemble.withRole("leader");
+    const followers = ensemble.withRole("follower");
     const shuffled = (ids: readonly number[]) => this.#chance.shuffled(ids);
     const voters = placement === "leader" ? [...leader, ...shuffled(followers)] : shuffled([...leader, ...followers]);
     return (observers > 0 ? shuffled(ensemble.withRole("observer")) : voters).map((id) => ensemble.distant(id));

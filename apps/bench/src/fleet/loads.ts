@@ -150,13 +150,16 @@ function replicas(root: string, count: number): Traffic {
  */
 function* insertsInto(table: string, seed: number): Generator<Uint8Array, never> {
   const chance = Chance.stream(seed, "replicas");
-  const [r1, r2, lock] = [`${table}/replicas/r1`, `${table}/replicas/r2`, `${table}/block_numbers/202601/block-`];
+  const r1 = `${table}/replicas/r1`;
+  const r2 = `${table}/replicas/r2`;
+  const lock = `${table}/block_numbers/202601/block-`;
   const queued = (prefix: string) => creation(prefix, ENTRY, CreateFlag.PERSISTENT_SEQUENTIAL);
   const old: string[][] = [];
   for (let n = 0; ; n++) {
     const suffix = `${n}`.padStart(10, "0");
     const block = `${table}/blocks/202601_${`${chance.fraction()}`.slice(2).padEnd(31, "0")}${suffix}`;
-    const [part, entry] = [`parts/202601_${n}_${n}_0`, `${table}/log/log-${suffix}`];
+    const part = `parts/202601_${n}_${n}_0`;
+    const entry = `${table}/log/log-${suffix}`;
     yield multi([creation(block), deletion(block), creation(lock, undefined, CreateFlag.EPHEMERAL_SEQUENTIAL)]);
     const committed = [creation(block, Buffer.from(part)), creation(`${r1}/${part}`, SMALL)];
     yield multi([queued(`${table}/log/log-`), deletion(lock + suffix), ...committed]);

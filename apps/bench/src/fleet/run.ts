@@ -86,7 +86,8 @@ class Run {
     const before = { at: now(), threads: this.#usage.sample(), answered: fleet.answered };
     const steps = [];
     for (const step of scenario.steps) {
-      const [name, from] = [describeStep(step), now()];
+      const name = describeStep(step);
+      const from = now();
       const timeoutMs = (step.type === "cost" ? fleet.feeds.length : 1) * patienceMs;
       const isDone = await this.#attempt(`the step "${name}"`, timeoutMs, () =>
         this.#take(step, this.#job.requests?.hold),

@@ -46,7 +46,8 @@ export function drawScenario(seed: number): Scenario {
 export function readSeeds(text: string): readonly number[] {
   return text.split(",").flatMap((part) => {
     const [, from, to = from] = /^(\d+)(?:\.\.(\d+))?$/.exec(part) ?? [];
-    const [first, last] = [Number(from), Number(to)];
+    const first = Number(from);
+    const last = Number(to);
     if (!(first <= last && last <= SEED_MAX && last - first < SEEDS_MAX)) {
       throw new UsageError(`seeds from 0 to ${SEED_MAX}, as 7 or 1..30 or 3,8, and at most ${SEEDS_MAX} in a range`);
     }

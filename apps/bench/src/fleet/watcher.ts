@@ -51,7 +51,9 @@ export class Watcher {
   get isCurrent(): boolean {
     if (!this.client.isConnected || this.#inFlight > 0) return false;
     for (const { latest } of this.#feeds) {
-      for (const [path, version] of latest) if ((this.#versions.get(path) ?? -1) < version) return false;
+      for (const [path, version] of latest) {
+        if ((this.#versions.get(path) ?? -1) < version) return false;
+      }
     }
     return true;
   }
@@ -70,7 +72,9 @@ export class Watcher {
 
   #forget(): void {
     this.#versions.clear();
-    for (const { reads } of this.#feeds) for (const path of reads.keys()) this.#unread.add(path);
+    for (const { reads } of this.#feeds) {
+      for (const path of reads.keys()) this.#unread.add(path);
+    }
   }
 
   #resume(): void {

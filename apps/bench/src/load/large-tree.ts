@@ -26,7 +26,8 @@ export async function fillTree(address: Address, tree: LargeTree): Promise<void>
 
 /** Overwrites so many random znodes, which fragments a server's files as a long life does. */
 export async function ageTree(address: Address, tree: LargeTree, writes: number): Promise<void> {
-  const [data, random] = [payload(tree.size), xorshift(-1)];
+  const data = payload(tree.size);
+  const random = xorshift(-1);
   await sendInMultis(address, tree, writes, () => ({
     type: OpCode.setData,
     request: { path: randomPath(tree, random), data, version: -1 },
@@ -39,7 +40,8 @@ export async function ageTree(address: Address, tree: LargeTree, writes: number)
  * @param random - From 0 up to, not including, 1.
  */
 export function scatteredWrites(tree: LargeTree, random: () => number): Requests {
-  const [out, data] = [new JuteWriter(65_536), payload(tree.size)];
+  const out = new JuteWriter(65_536);
+  const data = payload(tree.size);
   return {
     take(count) {
       for (let at = 0; at < count; at++) {

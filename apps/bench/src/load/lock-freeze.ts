@@ -34,7 +34,9 @@ export async function measureFreeze({ address, process: server }: Server, path: 
   await zk.ensurePath(path);
   const { read } = new ReadWriteLock(zk, path);
   const calls: Promise<void>[] = [];
-  let [timeouts, ended, lastSlowMs] = [0, 0, 0];
+  let timeouts = 0;
+  let ended = 0;
+  let lastSlowMs = 0;
   let failure: unknown;
   const call = async (dueMs: number) => {
     const onLease = () => {
@@ -53,10 +55,12 @@ export async function measureFreeze({ address, process: server }: Server, path: 
   const nextDueMs = () => startMs + (calls.length * 1000) / perSecond;
   /** Resolves with the CPU time for each caller that has arrived, in milliseconds. */
   const load = async (ms: number) => {
-    const [cpu, count] = [process.cpuUsage(), calls.length];
-    for (const endMs = performance.now() + ms; performance.now() < endMs; await sleep(TICK_MS))
+    const cpu = process.cpuUsage();
+    const count = calls.length;
+    for (const endMs = performance.now() + ms; performance.now() < endMs; await sleep(TICK_MS)) {
       // The clock is read once, so that a starved process still gets to its replies.
       for (const nowMs = performance.now(); nextDueMs() <= nowMs; ) calls.push(call(nextDueMs()));
+    }
     const { user, system } = process.cpuUsage(cpu);
     return (user + system) / 1000 / (calls.length - count);
   };

@@ -60,7 +60,8 @@ describe("a count has risen", () => {
 });
 
 describe("counts are measured", () => {
-  const [same, risen] = [pair({}), pair({ promises: 13 })];
+  const same = pair({});
+  const risen = pair({ promises: 13 });
 
   it.each([
     ["once if none has risen", [same, risen, risen], 1, []],

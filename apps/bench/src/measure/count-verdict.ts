@@ -73,7 +73,8 @@ export function risenCounts(pairs: readonly CountPair[]): readonly string[] {
 }
 
 function hasRisen({ of, share, slack }: Metric, pair: CountPair, role: string): boolean {
-  const [before, after] = [pair.before[role], pair.after[role]];
+  const before = pair.before[role];
+  const after = pair.after[role];
   if (before === undefined || after === undefined) throw new Error(`there are no counts of the ${role}`);
   return of(after) > of(before) * (1 + share) + slack;
 }

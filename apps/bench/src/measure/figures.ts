@@ -77,7 +77,8 @@ function median(samples: readonly number[]): number {
 
 /** Counts, such as disconnects, can be 0 on both sides. */
 function ratioOf({ values }: Reading): number {
-  const [reference, judged] = [values[0], values.at(-1)] as [number, number];
+  const reference = values[0] as number;
+  const judged = values.at(-1) as number;
   return reference === judged ? 1 : judged / reference;
 }
 

@@ -30,11 +30,13 @@ beforeEach(() => {
 const COMPARISON = { name: "a", quantities: [RATE, CPU] };
 
 it("warms all systems equally until the JVM has stopped compiling, and then gives each one slice a round", async () => {
-  const [jvm, node] = [system(1, 8000), system(2)];
+  const jvm = system(1, 8000);
+  const node = system(2);
   const readings = await measurePairs(COMPARISON, [jvm, node], { seconds: 0.4, steady: 60 });
   expect(jvm.slices).toEqual([4000, 4000, 4000, 200, 200]);
   expect(node.slices).toEqual(jvm.slices);
-  const [rate, cpu] = [{ values: [1000, 2000], isCold: false }, { values: [1000, 500] }];
+  const rate = { values: [1000, 2000], isCold: false };
+  const cpu = { values: [1000, 500] };
   expect(readings).toMatchObject([rate, rate, cpu, cpu]);
 });
 

@@ -34,7 +34,8 @@ function bytesOf(line: string): Buffer {
 
 /** One writer never fills a socket's buffer, so each call sends complete frames. */
 function countFrames(bytes: Buffer, framing: Framing): number {
-  let [frames, offset] = [0, 0];
+  let frames = 0;
+  let offset = 0;
   for (; offset + 4 <= bytes.length; frames++) offset += framing(bytes, offset);
   if (offset !== bytes.length) throw new Error(`cannot count peer messages: ${bytes.length} bytes end within a frame`);
   return frames;

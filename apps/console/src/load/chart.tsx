@@ -141,9 +141,10 @@ function times(_: uPlot, values: readonly number[]): string[] {
 function isolatedIndexes(self: uPlot, series: number): number[] {
   const values = self.data[series] ?? [];
   const found: number[] = [];
-  for (let at = 0; at < values.length; at++)
+  for (let at = 0; at < values.length; at++) {
     if (typeof values[at] === "number" && typeof values[at - 1] !== "number" && typeof values[at + 1] !== "number")
       found.push(at);
+  }
   return found;
 }
 
@@ -174,7 +175,8 @@ function drawLabels(self: uPlot, labels: readonly string[], colours: Colours, fo
   placed.sort((a, b) => a.y - b.y);
   // Move overlapping labels apart, and keep them within the chart.
   for (let at = 1; at < placed.length; at++) {
-    const [before, label] = [placed[at - 1], placed[at]];
+    const before = placed[at - 1];
+    const label = placed[at];
     if (before !== undefined && label !== undefined) label.y = Math.max(label.y, before.y + LABEL_PX * ratio);
   }
   const last = placed.at(-1);

@@ -20,7 +20,8 @@ const POLL_MS = 2000;
 const TOP_MS = 3000;
 
 export function LoadScreen({ address: { query } }: { readonly address: Address }) {
-  const [from, to] = [Number(query.get("from") ?? Number.NaN), Number(query.get("to") ?? Number.NaN)];
+  const from = Number(query.get("from") ?? Number.NaN);
+  const to = Number(query.get("to") ?? Number.NaN);
   const isFixed = from < to;
   const asked = RANGES.find(([name]) => name === query.get("range"));
   const [range, lengthMs] = asked ?? RANGES[1];

@@ -27,7 +27,9 @@ const listeners = new Set<() => void>();
 function recordReachability(answers: boolean): void {
   const before = lostSince;
   lostSince = answers ? undefined : (lostSince ?? Date.now());
-  if (before !== lostSince) for (const listener of listeners) listener();
+  if (before !== lostSince) {
+    for (const listener of listeners) listener();
+  }
 }
 
 export function useLostSince(): number | undefined {

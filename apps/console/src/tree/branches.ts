@@ -119,8 +119,9 @@ export class Branches {
       const rows = parent.rows.filter(({ name }) => name !== nameOf(path));
       this.branches.set(parentOf(path), { ...parent, rows, total: Math.max(0, parent.total - 1) });
     }
-    for (const known of [...this.branches.keys()])
+    for (const known of Array.from(this.branches.keys())) {
       if (known === path || known.startsWith(`${path}/`)) this.branches.delete(known);
+    }
     this.open.delete(path);
   }
 

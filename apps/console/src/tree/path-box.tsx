@@ -121,7 +121,9 @@ export function PathBox({ path, onGo }: { readonly path: string | undefined; rea
 /** The longest common prefix. */
 function commonPrefix(texts: readonly string[]): string {
   let [common = ""] = texts;
-  for (const text of texts) while (!text.startsWith(common)) common = common.slice(0, -1);
+  for (const text of texts) {
+    while (!text.startsWith(common)) common = common.slice(0, -1);
+  }
   return common;
 }
 

@@ -42,7 +42,9 @@ export function TreeList({ tree, selected, onOpen }: TreeListProps) {
   const shown = lines.slice(view.first, view.last);
   useEffect(() => {
     tree.see(shown);
-    for (const line of shown) if (line.kind === "more") tree.more(line.path);
+    for (const line of shown) {
+      if (line.kind === "more") tree.more(line.path);
+    }
   });
 
   const bring = useCallback((row: number) => {

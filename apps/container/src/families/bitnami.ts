@@ -9,7 +9,8 @@ const SEPARATOR = /[;,\s]/;
 export function bitnami({ variables, read, memory }: Container): Plan {
   // NAME_FILE names a file with the value of NAME.
   const get: Get = (name) => {
-    const [value, path] = [variables.get(name), variables.get(`${name}_FILE`)];
+    const value = variables.get(name);
+    const path = variables.get(`${name}_FILE`);
     return path === undefined ? value : read(path).replace(/^\uFEFF|[\r\n]+$/g, "") || undefined;
   };
   const hasAuth = isOn(get, "ZOO_ENABLE_AUTH");
@@ -109,7 +110,8 @@ function stores(get: Get, variable: string, key: string): readonly Line[] {
 }
 
 function clientSection(get: Get, name: string, variable: string): string {
-  const [user, password] = [get(`${variable}_USER`), get(`${variable}_PASSWORD`)];
+  const user = get(`${variable}_USER`);
+  const password = get(`${variable}_PASSWORD`);
   if (user === undefined) return "";
   if (password === undefined) throw new Refusal(`${variable}_USER needs ${variable}_PASSWORD`);
   return section(name, [`username=${JSON.stringify(user)}`, `password=${JSON.stringify(password)}`]);

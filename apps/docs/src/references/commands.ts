@@ -27,8 +27,9 @@ async function commandSections(rookery: Rookery, path: readonly string[]): Promi
   const heading = `${path.length > 1 ? "###" : "##"} ${["rookery", ...path].join(" ")}`;
   const sections = [`${heading}\n\n${path[0] === "serve" ? withoutSettings(help) : fenced(help)}`];
   const [, commands = ""] = /^Commands:\n([\s\S]*?)(?:\n\n|(?![\s\S]))/m.exec(help) ?? [];
-  for (const name of namesIn(commands))
+  for (const name of namesIn(commands)) {
     if (name !== "help") sections.push(...(await commandSections(rookery, [...path, name])));
+  }
   return sections;
 }
 

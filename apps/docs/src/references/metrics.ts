@@ -57,7 +57,9 @@ export function metricsReference(exposition: string): string {
 function familiesOf(exposition: string): readonly Family[] {
   const matches = exposition.matchAll(/^# HELP (\S+) (.*)\n# TYPE \S+ (\S+)\n[^\s{]+(?:\{(.*)\})?/gm);
   const families = [...matches].map(([, name = "", help = "", type = "", labels = ""]) => ({
-    ...{ name, help, type },
+    name,
+    help,
+    type,
     labels: [...labels.matchAll(/(\w+)="/g)].map(([, label = ""]) => label).filter((label) => label !== "quantile"),
   }));
   return [...new Map(families.map((family) => [family.name, family])).values()].sort((a, b) =>

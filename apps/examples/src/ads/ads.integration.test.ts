@@ -94,7 +94,9 @@ function turnsOf(node: string, lines: readonly string[], diedAt: number): Turn[]
     const leaves = /leaves slot (\d+) .* at (\d+)/.exec(line);
     const nothing = /serves nothing at (\d+)/.exec(line);
     if (serves !== null) {
-      const [slot, generation, from] = [Number(serves[1]), Number(serves[2]), Number(serves[4])];
+      const slot = Number(serves[1]);
+      const generation = Number(serves[2]);
+      const from = Number(serves[4]);
       const turn = { slot, node, generation, token: BigInt(serves[3] as string), from, until: diedAt };
       current.set(slot, turn);
       turns.push(turn);

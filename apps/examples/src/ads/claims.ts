@@ -129,7 +129,9 @@ export class Claims implements AsyncDisposable {
     const session = this.client.sessionId;
     const slots = [...this.held.keys()];
     const stats = await Promise.all(slots.map((slot) => this.client.exists(this.pathOf(slot), { signal })));
-    for (const [at, slot] of slots.entries()) if (stats[at]?.ephemeralOwner !== session) this.held.delete(slot);
+    for (const [at, slot] of slots.entries()) {
+      if (stats[at]?.ephemeralOwner !== session) this.held.delete(slot);
+    }
     if (this.client.state !== "connected" || this.client.sessionId !== session) return;
     this.isVerified = true;
     for (const slot of this.held.keys()) this.told("serves", slot);

@@ -106,7 +106,7 @@ export class CacheClient implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.discovery.close();
-    for (const address of [...this.connections.keys()]) this.disconnect(address);
+    for (const address of Array.from(this.connections.keys())) this.disconnect(address);
   }
 
   /** Tries the key's node, and then the next ones on the ring. Undefined if none answers. */
@@ -153,8 +153,12 @@ export class CacheClient implements AsyncDisposable {
     const nodes = this.instances.instances.filter(({ enabled }) => enabled);
     this.ring = ringOf(nodes);
     const known = new Set(nodes.map(addressOf));
-    for (const address of this.connections.keys()) if (!known.has(address)) this.disconnect(address);
-    for (const address of this.downUntil.keys()) if (!known.has(address)) this.downUntil.delete(address);
+    for (const address of this.connections.keys()) {
+      if (!known.has(address)) this.disconnect(address);
+    }
+    for (const address of this.downUntil.keys()) {
+      if (!known.has(address)) this.downUntil.delete(address);
+    }
     const others = SAMPLE.filter((key) => before.get(key)?.id !== this.ring.get(key)?.id);
     this.options.onRing?.({ nodes: nodes.map(({ id }) => id), moved: others.length / SAMPLE.length });
   }

@@ -61,7 +61,8 @@ async function load(root: string, context: ProgramContext): Promise<void> {
     await Promise.all(keys.map((key) => cache.through(key, source)));
     if (performance.now() - reportedMs >= REPORT_MS) {
       const { hits, misses, fallbacks } = cache.stats;
-      const [hit, missed] = [hits - before.hits, misses - before.misses];
+      const hit = hits - before.hits;
+      const missed = misses - before.misses;
       const share = ((hit * 100) / (hit + missed)).toFixed(1);
       out(`${hit + missed} reads, ${share} % cached, ${fallbacks - before.fallbacks} calls served by fallback nodes`);
       before = cache.stats;

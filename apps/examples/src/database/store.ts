@@ -118,7 +118,9 @@ class Store {
         this.feed(socket, request.id, request.epochs);
         return;
       case "stored":
-        for (const follower of this.followers) if (follower.socket === socket) follower.stored = request.entries;
+        for (const follower of this.followers) {
+          if (follower.socket === socket) follower.stored = request.entries;
+        }
         this.acknowledge();
         return;
       default:

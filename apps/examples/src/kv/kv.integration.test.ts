@@ -39,8 +39,9 @@ describe("the example kv", () => {
     await Promise.all(late);
     const restarted = [1, 2, 3].map(start);
     await Promise.all(restarted.map((member) => member.waitForLine(/recovered: state at entry [1-9]/)));
-    for (const sid of [1, 2, 3])
+    for (const sid of [1, 2, 3]) {
       for (const [key, body] of written) await expect.poll(() => ask(sid, key)).toEqual({ status: 200, body });
+    }
 
     await expect.poll(async () => (await ask(1, "colour", { method: "DELETE" })).status).toBeOneOf([204, 404]);
     await expect.poll(async () => (await ask(2, "colour")).status).toBe(404);

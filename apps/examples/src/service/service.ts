@@ -59,8 +59,9 @@ export async function runService({ name, ...context }: ProgramContext & { readon
   }
 
   async function follow(stop: AbortSignal) {
-    for await (const change of config.changes({ signal: stop }))
+    for await (const change of config.changes({ signal: stop })) {
       if (change.type === "changed") out(`${name} has ${change.values.workers} workers now.`);
+    }
   }
 
   const onFailure = (error: unknown, { attempt }: ItemContext) => {

@@ -25,7 +25,8 @@ export function tokenProvider(secret: string, nowMs = Date.now): AuthenticationP
     identify(credentials) {
       const [, claim = "", name = "", expiresMs = "", signature = ""] =
         /^((\w+)\.(\d+))\.([\w-]+)$/.exec(Buffer.from(credentials).toString()) ?? [];
-      const [right, given] = [Buffer.from(signatureOf(secret, claim)), Buffer.from(signature)];
+      const right = Buffer.from(signatureOf(secret, claim));
+      const given = Buffer.from(signature);
       const isSigned = right.length === given.length && timingSafeEqual(right, given);
       return isSigned && Number(expiresMs) > nowMs() ? name : undefined;
     },

@@ -37,8 +37,9 @@ Adds a job, runs it under a lock, and prints the OpenTelemetry spans of each att
     );
 
     const spans = exporter.getFinishedSpans();
-    for (const job of spans.filter(({ name }) => name.startsWith("process ")))
+    for (const job of spans.filter(({ name }) => name.startsWith("process "))) {
       for (const line of linesOf(job, spans)) context.out(line);
+    }
   },
 });
 

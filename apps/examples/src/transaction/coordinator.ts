@@ -53,7 +53,9 @@ export async function recover(options: RecoverOptions): Promise<void> {
   const { keepMs, signal, out } = options;
   await using client = await openClient(options);
   const found = await new TransactionCoordinator(client, PATH).recover({ keepMs, signal });
-  for (const [what, ids] of Object.entries(found)) for (const id of ids) out(`${id}: ${what}.`);
+  for (const [what, ids] of Object.entries(found)) {
+    for (const id of ids) out(`${id}: ${what}.`);
+  }
   if (Object.values(found).every((ids) => ids.length === 0)) out("There is nothing to recover.");
 }
 

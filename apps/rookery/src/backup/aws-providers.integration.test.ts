@@ -75,7 +75,10 @@ async function verify(variables: (endpoint: string) => Record<string, string>) {
   ]);
   const env = {
     ...Object.fromEntries([...inherited.map((name) => [name, undefined]), ...endpoints]),
-    ...{ HOME: at.directory, AWS_EC2_METADATA_DISABLED: "true", AWS_REGION: "eu-west-1", ...variables(endpoint) },
+    HOME: at.directory,
+    AWS_EC2_METADATA_DISABLED: "true",
+    AWS_REGION: "eu-west-1",
+    ...variables(endpoint),
   };
   const command = new Process([process.execPath, MAIN, "verify", "s3://backups/zk/"], { cwd: at.directory, env });
   await command.ended;

@@ -95,7 +95,9 @@ function kill(child: ChildProcess): void {
   const processes = process.platform === "linux" ? listProcesses() : [];
   const doomed = new Set([child.pid]);
   for (const one of doomed) {
-    for (const { pid, parent } of processes) if (parent === one) doomed.add(pid);
+    for (const { pid, parent } of processes) {
+      if (parent === one) doomed.add(pid);
+    }
     orUndefined(() => process.kill(one, "SIGKILL"));
   }
 }

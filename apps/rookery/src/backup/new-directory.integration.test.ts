@@ -73,8 +73,9 @@ describe("a restore", () => {
     for (const moved of [["log"], whole]) {
       await mkdir(join(directory, "unfinished"));
       await writeFile(join(directory, "unfinished", "moved"), whole.join("\n"));
-      for (const name of whole)
+      for (const name of whole) {
         if (!moved.includes(name)) await rename(join(directory, name), join(directory, "unfinished", name));
+      }
       expect(
         await serve({ flags: { dataDir: directory }, numberedFlags: {}, configPath: undefined, showConfig: false }),
       ).toBe(3);

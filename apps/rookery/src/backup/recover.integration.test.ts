@@ -56,7 +56,8 @@ async function isRecordedAsClone(directory: string): Promise<boolean | undefined
 describe("rookery recover", () => {
   it("recover makes a new ensemble, and keeps the old data, its log in dataLogDir, and other files", async () => {
     const work = testDirectory();
-    const [directory, logs] = [join(work, "data"), join(work, "logs")];
+    const directory = join(work, "data");
+    const logs = join(work, "logs");
     const before = await visit(directory, "/kept", logs);
     writeFileSync(join(directory, "server.pem"), "");
     const copy = join(work, "copy");
@@ -88,7 +89,8 @@ describe("rookery recover", () => {
 
   it("recover warns, before it changes anything, of a peer that accepts connections and does not answer", async () => {
     const work = testDirectory();
-    const [directory, config] = [join(work, "data"), join(work, "zoo.cfg")];
+    const directory = join(work, "data");
+    const config = join(work, "zoo.cfg");
     await visit(directory, "/kept");
     await using peer = createServer((socket) => socket.destroy()).listen(0, "127.0.0.1");
     await once(peer, "listening");
@@ -166,7 +168,8 @@ describe("a state without its log", () => {
   /** A stopped server with the znode /kept, whose log is in dataLogDir. */
   async function stopped() {
     const work = testDirectory();
-    const [directory, logs] = [join(work, "data"), join(work, "logs")];
+    const directory = join(work, "data");
+    const logs = join(work, "logs");
     await visit(directory, "/kept", logs);
     return { work, directory, logs };
   }

@@ -159,7 +159,9 @@ async function withBackup<T>(
 }
 
 async function headOf(bytes: AsyncIterable<Uint8Array>): Promise<Head> {
-  for await (const block of readBlocks(bytes, BACKUP)) if (block.type === "head") return block.head;
+  for await (const block of readBlocks(bytes, BACKUP)) {
+    if (block.type === "head") return block.head;
+  }
   throw new Error("a backup begins with its head");
 }
 
@@ -204,7 +206,8 @@ async function moveAside(directory: string, suffix: string): Promise<void> {
   );
   for (const name of await readdir(directory)) {
     if (isDefault ? !SERVER_DATA.test(name) : NOT_ENGINE_DATA.test(name)) continue;
-    const [from, to] = [join(directory, name), join(aside, name)];
+    const from = join(directory, name);
+    const to = join(aside, name);
     if (name === "log" && (await lstat(from)).isSymbolicLink()) await moveLinked(from, to, suffix);
     else await rename(from, to);
   }

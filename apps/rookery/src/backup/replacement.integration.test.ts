@@ -9,7 +9,8 @@ const headers = { authorization: "digest operator:any" };
 
 describe("the admin command restore", () => {
   it("the admin command restore resets a standalone server to a snapshot, and saves the previous data", async () => {
-    const [port, adminPort] = [await freePorts(), await freePorts()];
+    const port = await freePorts();
+    const adminPort = await freePorts();
     const flags = [`--client-port=${port}`, `--admin-server-port=${adminPort}`, "--data-dir=data"];
     const { child, ended, problems } = await at.start(...flags, "--admin-rate-limiter-interval-in-ms=0");
     const ask = (name: string, body?: string | Buffer) =>

@@ -161,8 +161,9 @@ async function* whileSpaceLasts(
 
 /** Removes the partial snapshots of a server that died. No other process writes to this directory. */
 async function removeDrafts(directory: string): Promise<void> {
-  for (const name of await readdir(directory))
+  for (const name of await readdir(directory)) {
     if (name.endsWith(".part")) await rm(join(directory, name), { force: true });
+  }
 }
 
 /** The snapshots in the directory, the oldest first. */

@@ -27,8 +27,16 @@ function openShell(servers: string, timeoutMs = 10_000) {
   const stream = new PassThrough({ encoding: "utf8" });
   const output = new Output({ out: stream, err: stream, outIsTerminal: false, errIsTerminal: false, colour: false });
   const shell = new Shell({
-    ...{ servers, timeoutMs, output, version: "1.2.3", connectOptions: {} },
-    ...{ readOnly: false, keepsTrying: false, isInteractive: false, json: false, quiet: false },
+    servers,
+    timeoutMs,
+    output,
+    version: "1.2.3",
+    connectOptions: {},
+    readOnly: false,
+    keepsTrying: false,
+    isInteractive: false,
+    json: false,
+    quiet: false,
   });
   const says = async (line: string): Promise<string> => {
     await shell.execute(line);

@@ -119,7 +119,9 @@ async function takenPorts(request: DevRequest): Promise<readonly number[]> {
   for (const sid of sidsOf(request)) {
     const { client, peer } = portsOf(request, sid);
     // No server listens on its election port.
-    for (const port of request.servers === 1 ? [client] : [client, peer]) if (!(await isFree(port))) taken.push(port);
+    for (const port of request.servers === 1 ? [client] : [client, peer]) {
+      if (!(await isFree(port))) taken.push(port);
+    }
   }
   return taken.sort((a, b) => a - b);
 }
@@ -291,7 +293,9 @@ class LocalEnsemble {
 
   /** A second signal kills the servers instead of waiting for them. */
   #onSignal(): void {
-    if (this.#stopping !== undefined) for (const server of this.#servers) server.kill();
+    if (this.#stopping !== undefined) {
+      for (const server of this.#servers) server.kill();
+    }
     this.#stop();
   }
 

@@ -12,8 +12,9 @@ const EVENTUALLY = { timeout: 120_000, interval: 200 };
 /** Deletes the state and the log, as a cleanup job would. */
 function deleteFiles(name: string): void {
   const directory = join(rookery.directory, name);
-  for (const path of readdirSync(directory, { recursive: true, encoding: "utf8" }))
+  for (const path of readdirSync(directory, { recursive: true, encoding: "utf8" })) {
     if (/\.(mdb|wal|log)$/.test(path)) rmSync(join(directory, path), { force: true });
+  }
 }
 
 it("a server whose state is deleted rejects writes, and its data can be read, backed up and saved", async () => {

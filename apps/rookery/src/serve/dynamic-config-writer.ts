@@ -25,7 +25,8 @@ export function followReconfigs({ admin, stopped }: RunningServer, sources: Conf
     if (!admin.serving) return void setTimeout(update, RETRY_MS).unref();
     const changed = admin.nextConfigChange?.();
     try {
-      const [before, config] = [seen, admin.configFileText?.()];
+      const before = seen;
+      const config = admin.configFileText?.();
       seen = config;
       if (config !== undefined && config !== before) await writeConfigFiles(config, sources);
     } catch (error) {

@@ -57,7 +57,10 @@ describe("why a server did not start", () => {
   describe("in an ensemble", () => {
     const own = {
       ...({ sid: 2, role: "participant", host: "10.0.0.2", peerPort: 2888, electionPort: 3888 } as const),
-      ...{ clientHost: undefined, clientPort: 2181, weight: 1, group: 0 },
+      clientHost: undefined,
+      clientPort: 2181,
+      weight: 1,
+      group: 0,
     };
     const whyOf = (thrown: Error, port?: number) =>
       whyNotStarted(port === undefined ? thrown : Object.assign(thrown, { port }), { ...attempt, own });

@@ -54,7 +54,9 @@ export async function act(step: Step, flags: Flags): Promise<number> {
   process.once("SIGHUP", () => interrupted.abort());
   try {
     const host = await hostOf(request, configuration, openLog(configuration.values.logLevel ?? "warn"), stopping);
-    if (step === "check") for (const text of admissionNotes(configuration)) host.say(`note ${text}`);
+    if (step === "check") {
+      for (const text of admissionNotes(configuration)) host.say(`note ${text}`);
+    }
     return (await run(step, flags, host, interrupted.signal)) === false ? FAILED : OK;
   } catch (error) {
     if (interrupted.signal.aborted) {

@@ -127,7 +127,8 @@ function endSession({ port, body }: Asked): Answer {
 }
 
 async function setLimits({ port, body }: Asked): Promise<Answer> {
-  const [target, limits] = [fieldOf(body, "target"), fieldOf(body, "limits")];
+  const target = fieldOf(body, "target");
+  const limits = fieldOf(body, "limits");
   if (target === undefined || limits === undefined)
     return new Refusal(
       'the body must be {"target": "address:10.0.0.7", "limits": {"requestsPerSecond": 500}}; null removes',

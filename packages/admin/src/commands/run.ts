@@ -28,7 +28,9 @@ export class Commands {
 
   constructor(commands: readonly Command[]) {
     this.all = commands;
-    for (const command of commands) for (const name of command.names) this.byName.set(name, command);
+    for (const command of commands) {
+      for (const name of command.names) this.byName.set(name, command);
+    }
   }
 
   find(name: string): Command | undefined {

@@ -147,7 +147,9 @@ function leader({ port }: Asked): Answer {
 
 function monitor({ port }: Asked): Answer {
   const answer: { [key: string]: Json } = {};
-  for (const metric of port.metrics()) for (const [key, value] of valuesOf(metric)) answer[key] = jsonOf(value);
+  for (const metric of port.metrics()) {
+    for (const [key, value] of valuesOf(metric)) answer[key] = jsonOf(value);
+  }
   return answer;
 }
 
@@ -277,7 +279,9 @@ function zabState({ port }: Asked): Answer {
 }
 
 function* mapped<T, R>(items: Iterable<T>, map: (item: T) => R, where: (item: T) => boolean = all): Generator<R> {
-  for (const item of items) if (where(item)) yield map(item);
+  for (const item of items) {
+    if (where(item)) yield map(item);
+  }
 }
 
 function all(): boolean {

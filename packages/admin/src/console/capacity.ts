@@ -13,8 +13,9 @@ export class Capacity {
 
   answer(port: AdminPort): CapacityAnswer {
     const gauges: Record<string, number> = {};
-    for (const metric of port.metrics())
+    for (const metric of port.metrics()) {
       if (metric.kind === "gauge" && metric.key === undefined) gauges[metric.name] = metric.value;
+    }
     return { now: this.nowMs(), gauges, trend: this.disk.trend, compaction: this.compaction };
   }
 

@@ -150,7 +150,8 @@ export function addConsole(
   get("load", ({ req }) => {
     const now = nowMs();
     const last = Number(req.query("last") ?? 900_000);
-    const [from, to] = [Number(req.query("from") ?? now - last), Number(req.query("to") ?? now)];
+    const from = Number(req.query("from") ?? now - last);
+    const to = Number(req.query("to") ?? now);
     if (!(from <= to)) throw new Refused("bad request", "from and to must be times, from the earlier one.");
     return samples.answer(now, from, Math.min(to, now));
   });

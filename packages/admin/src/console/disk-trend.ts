@@ -45,6 +45,7 @@ export class DiskTrend {
 /** The least-squares slope, in bytes per millisecond. */
 function slopeOf(samples: readonly Sample[]): number {
   const mean = (of: (sample: Sample) => number) => samples.reduce((sum, each) => sum + of(each), 0) / samples.length;
-  const [ms, bytes] = [mean(({ atMs }) => atMs), mean(({ availableBytes }) => availableBytes)];
+  const ms = mean(({ atMs }) => atMs);
+  const bytes = mean(({ availableBytes }) => availableBytes);
   return mean((each) => (each.atMs - ms) * (each.availableBytes - bytes)) / mean((each) => (each.atMs - ms) ** 2);
 }

@@ -94,7 +94,7 @@ export class History {
       this.lostSince.set(sid, atMs);
       if (tells) this.mark(atMs, "lost", sid, `server ${sid} does not answer`);
     }
-    for (const sid of [...this.lostSince.keys()]) {
+    for (const sid of Array.from(this.lostSince.keys())) {
       if (missing.includes(sid)) continue;
       this.lostSince.delete(sid);
       this.mark(atMs, "back", sid, `server ${sid} is connected`);

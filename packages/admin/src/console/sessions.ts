@@ -49,7 +49,9 @@ export async function session(
   });
   if (found === undefined) throw new Refused("missing", "This session is over.");
   const ephemerals: string[] = [];
-  for (const path of found.ephemerals) if (ephemerals.push(path) === EPHEMERALS_MAX) break;
+  for (const path of found.ephemerals) {
+    if (ephemerals.push(path) === EPHEMERALS_MAX) break;
+  }
   return {
     now: nowMs,
     session: rowOf(found, await connectionsOf(port), own, nowMs),

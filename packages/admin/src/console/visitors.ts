@@ -109,8 +109,12 @@ export class Visitors {
   /** Ends logins and sessions that have long been unused. Call it periodically. */
   sweep(): void {
     const nowMs = this.nowMs();
-    for (const [token, visitor] of this.visitors) if (nowMs - visitor.usedMs > VISITOR_MS) this.logout(token);
-    for (const visitor of this.all()) if (nowMs - visitor.usedMs > CLIENT_MS) closeClient(visitor);
+    for (const [token, visitor] of this.visitors) {
+      if (nowMs - visitor.usedMs > VISITOR_MS) this.logout(token);
+    }
+    for (const visitor of this.all()) {
+      if (nowMs - visitor.usedMs > CLIENT_MS) closeClient(visitor);
+    }
   }
 
   /** Ends all sessions with the server, which stops or has stopped. Logins stay. */

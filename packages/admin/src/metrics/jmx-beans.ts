@@ -33,9 +33,10 @@ const MEMBER_TYPES: Readonly<Record<string, string>> = { leader: "Leader", follo
 
 export function valuesOf(metrics: Iterable<Metric>): MetricValues {
   const values = new Map<string, number>();
-  for (const metric of metrics)
+  for (const metric of metrics) {
     if (metric.kind !== "text" && metric.key === undefined)
       values.set(metric.name, metric.kind === "summary" ? metric.value.max : metric.value);
+  }
   return values;
 }
 

@@ -19,8 +19,9 @@ export function* jvmSamples(values: MetricValues): Generator<Sample> {
     process_max_fds: values.get("max_file_descriptor_count"),
     jvm_threads_current: threadCount(),
   };
-  for (const [name, value] of Object.entries(gauges))
+  for (const [name, value] of Object.entries(gauges)) {
     if (value !== undefined) yield { name, type: "gauge", help, value };
+  }
   collections ??= countCollections();
   const labels = 'gc="V8"';
   yield { name: "jvm_gc_collection_seconds_count", type: "counter", help, labels, value: collections.count };

@@ -199,8 +199,12 @@ export class BackupDirectory {
       const { kind, position, end, takenMs } = verified;
       if (kind === "full") this.#lineages.set(head.clusterId, verified.lineage);
       const known = facts ?? {
-        ...{ kind, clusterId: head.clusterId, from: position, to: end },
-        ...{ sinceMs: kind === "full" ? takenMs : 0, untilMs: takenMs },
+        kind,
+        clusterId: head.clusterId,
+        from: position,
+        to: end,
+        sinceMs: kind === "full" ? takenMs : 0,
+        untilMs: takenMs,
       };
       return { backup: { ...known, name, bytes: size }, verified };
     } finally {
@@ -238,7 +242,9 @@ export class BackupDirectory {
 }
 
 async function headOf({ name, open }: Part): Promise<Head> {
-  for await (const block of readBlocks(open(), name)) if (block.type === "head") return block.head;
+  for await (const block of readBlocks(open(), name)) {
+    if (block.type === "head") return block.head;
+  }
   throw new BackupError("DAMAGED", `${name} has no beginning.`);
 }
 

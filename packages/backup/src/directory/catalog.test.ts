@@ -171,8 +171,13 @@ describe("the catalog of a backup directory", () => {
 
   it("retention keeps the last full backups, and every file that a later point in time needs", () => {
     const catalog = new Catalog([
-      ...[full(10, 0), increment(10, 20, 10), full(25, 20), increment(20, 40, 30), increment(40, 40, 40)],
-      ...[full(40, 50), increment(40, 40, 60)],
+      full(10, 0),
+      increment(10, 20, 10),
+      full(25, 20),
+      increment(20, 40, 30),
+      increment(40, 40, 40),
+      full(40, 50),
+      increment(40, 40, 60),
     ]);
     expect(namesOf(catalog.surplus(2, "a".repeat(16)))).toEqual(["full 10", "10-20"]);
     expect(namesOf(catalog.surplus(1, "a".repeat(16)))).toEqual(["full 25", "full 10", "10-20", "20-40", "40-40"]);

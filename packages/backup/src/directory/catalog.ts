@@ -385,8 +385,9 @@ export class History {
     let untilMs = hasTail(full) ? 0 : full.untilMs;
     let open: Backup[] = [];
     for (let next = 0; ; ) {
-      for (; next < increments.length && (increments[next] as Backup).from.index <= to.index; next++)
+      for (; next < increments.length && (increments[next] as Backup).from.index <= to.index; next++) {
         if ((increments[next] as Backup).to.index >= to.index) open.push(increments[next] as Backup);
+      }
       let best: Backup | undefined;
       const { index, chain } = to;
       open = open.filter((one) => {
@@ -420,8 +421,9 @@ export class History {
   #certainMs(path: readonly Backup[], to: LogPosition, untilMs: number): number {
     const { sinceMs } = path[0] as Backup;
     let missingMs = Number.POSITIVE_INFINITY;
-    for (const full of this.fulls)
+    for (const full of this.fulls) {
       if (full.from.index > to.index && full.sinceMs > sinceMs) missingMs = Math.min(missingMs, full.sinceMs);
+    }
     if (missingMs >= untilMs - CLOCK_SKEW_MS) return untilMs;
     return path.reduce((ms, one) => (one.untilMs <= missingMs ? Math.max(ms, one.untilMs) : ms), sinceMs);
   }

@@ -26,7 +26,9 @@ async function crashed(tail: number, crashSecond = 10) {
   const objects = new Map<string, Buffer>();
   const directory = new BackupDirectory(memoryStore(objects));
   return {
-    ...{ ensemble, objects, folder: directory },
+    ensemble,
+    objects,
+    folder: directory,
     ofDeposed: (options?: RunOptions) => backUp(directory, stopped(at(9000)), options),
     ofLeader: (second: number, options?: RunOptions) => backUp(directory, ensemble.sourceAt(1, at(second)), options),
     restored: (until: Until = {}) =>

@@ -54,7 +54,9 @@ async function read(
     if (block.type === "rows") onProgress(block.rows.reduce((sum, { value }) => sum + (value?.length ?? 0), 0));
     if (block.type !== "entries") continue;
     onProgress(block.entries.reduce((sum, { payload }) => sum + payload.length, 0));
-    for (const { index, chain } of block.entries) if (ends.has(index)) chains.set(index, chain);
+    for (const { index, chain } of block.entries) {
+      if (ends.has(index)) chains.set(index, chain);
+    }
   }
   const verified = check.finish();
   // The file's contents take precedence over its name.

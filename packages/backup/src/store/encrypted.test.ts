@@ -24,7 +24,8 @@ const TEXT = Buffer.from("a backup ".repeat(30_000));
 
 describe("an encrypted backup store", () => {
   it("a backup is encrypted to public keys, and decrypted with the secret key of any of them", async () => {
-    const [ann, bob] = [await newKey(), await newKey()];
+    const ann = await newKey();
+    const bob = await newKey();
     const server = encryptedStore(localDirectory(directory), { recipients: [ann.recipient, bob.recipient] });
     await server.write("a", chunks(TEXT));
     expect((await server.list()).map(({ name }) => name)).toEqual(["a.age"]);
@@ -37,7 +38,8 @@ describe("an encrypted backup store", () => {
   });
 
   it("a missing, wrong or malformed key is reported, and no secret key is shown", async () => {
-    const [own, other] = [await newKey(), await newKey()];
+    const own = await newKey();
+    const other = await newKey();
     await encryptedStore(localDirectory(directory), { recipients: [own.recipient] }).write("a", chunks(TEXT));
     const read = (identities: string[]) =>
       bytesOf(encryptedStore(localDirectory(directory), { identities }).read("a.age"));

@@ -161,8 +161,9 @@ export class S3Client {
     const region = this.#region;
     const error = errorIn(response.status, response.text);
     let { message } = error;
-    for (const secret of Object.values(this.#signer?.credentials ?? {}))
+    for (const secret of Object.values(this.#signer?.credentials ?? {})) {
       if (typeof secret === "string" && secret !== "") message = message.replaceAll(secret, "…");
+    }
     const home = regionIn(response) ?? region;
     const advice = home === region ? adviceFor(error) : `The bucket is in the region ${home}, and not in ${region}.`;
     const reason = `${error.code}${message && `: ${message}`}`;

@@ -15,9 +15,19 @@ export type Remedy = "retry" | "renew credentials" | "drop condition" | "none";
 
 /** Transient errors, whose status may be below 500. A wrong checksum means that bytes changed in transit. */
 const TRANSIENT: ReadonlySet<string> = new Set([
-  ...["InternalError", "ServiceUnavailable", "SlowDown", "RequestTimeout", "RequestLimitExceeded"],
-  ...["Throttling", "ThrottlingException", "KMS.ThrottlingException", "OperationAborted", "ConditionalRequestConflict"],
-  ...["IncompleteBody", "BadDigest", "XAmzContentSHA256Mismatch"],
+  "InternalError",
+  "ServiceUnavailable",
+  "SlowDown",
+  "RequestTimeout",
+  "RequestLimitExceeded",
+  "Throttling",
+  "ThrottlingException",
+  "KMS.ThrottlingException",
+  "OperationAborted",
+  "ConditionalRequestConflict",
+  "IncompleteBody",
+  "BadDigest",
+  "XAmzContentSHA256Mismatch",
 ]);
 const EXPIRED: ReadonlySet<string> = new Set(["ExpiredToken", "TokenRefreshRequired", "InvalidToken"]);
 

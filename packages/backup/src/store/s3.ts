@@ -172,7 +172,11 @@ class S3Bucket implements ObjectStore {
       if (error.code !== "REFUSED") throw error;
     });
     const { text } = await this.#client.send({
-      ...{ method: "POST", key, query: { uploads: "" }, headers: { [WRITER]: writer }, signal },
+      method: "POST",
+      key,
+      query: { uploads: "" },
+      headers: { [WRITER]: writer },
+      signal,
       isComplete: (text) => Boolean(element(text, "UploadId")),
     });
     const uploadId = element(text, "UploadId") as string;

@@ -56,8 +56,9 @@ export function objectStoreSuite(subject: ObjectStoreSubject): void {
       );
       const lucky = written.flatMap(({ status }, at) => (status === "fulfilled" ? [texts[at]] : []));
       expect(lucky).toEqual([await textOf(store, "one")]);
-      for (const result of written)
+      for (const result of written) {
         if (result.status === "rejected") expect(result.reason).toMatchObject({ code: "EXISTS" });
+      }
       expect(await store.list()).toHaveLength(1);
     });
 

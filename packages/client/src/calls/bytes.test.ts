@@ -23,7 +23,8 @@ describe("a copy of bytes", () => {
   });
 
   it("transferring a copy of reply data to another thread detaches no other copy", () => {
-    const [one, other] = [leanCopy(Buffer.alloc(100, 1)), leanCopy(Buffer.alloc(100, 2))];
+    const one = leanCopy(Buffer.alloc(100, 1));
+    const other = leanCopy(Buffer.alloc(100, 2));
     try {
       structuredClone(one, { transfer: [one.buffer as ArrayBuffer] });
     } catch {

@@ -132,9 +132,10 @@ export function sessionOptions(options: ConnectOptions): SessionOptions {
   checkOptions("connect", options, CONNECT_RULES);
   // An unknown option is an error, and programs rely on that: an ignored setting, such as `ssl`, would weaken the whole
   // session.
-  for (const [name, value] of Object.entries(options))
+  for (const [name, value] of Object.entries(options)) {
     if (value !== undefined && !Object.hasOwn(CONNECT_RULES, name))
       throw badArgument(unknownName(name, "an option of connect", Object.keys(CONNECT_RULES).sort()));
+  }
   checkOptions("retry", options.retry, POLICY_RULES);
   const { session, tls, sasl, auth = [] } = options;
   return {

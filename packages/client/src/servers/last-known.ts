@@ -40,7 +40,9 @@ export class LastKnown<T> {
 
   /** Forgets all other names. */
   keepOnly(names: readonly string[]): void {
-    for (const name of this.entries.keys()) if (!names.includes(name)) this.entries.delete(name);
+    for (const name of this.entries.keys()) {
+      if (!names.includes(name)) this.entries.delete(name);
+    }
   }
 }
 

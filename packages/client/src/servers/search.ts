@@ -100,17 +100,17 @@ export class Search {
 
   /** Ends the attempts that are under way. If a server is still needed, the next round begins at once. */
   interrupt(error: Error): void {
-    for (const attempt of [...this.attempts]) attempt.end(error);
+    for (const attempt of Array.from(this.attempts)) attempt.end(error);
   }
 
   /** Ends the pause between two rounds. */
   wake(): void {
-    for (const end of [...this.pauses]) end();
+    for (const end of Array.from(this.pauses)) end();
   }
 
   /** Ends attempts at servers that are not in the list. */
   keepOnly(hosts: readonly Host[]): void {
-    for (const attempt of [...this.attempts]) endUnlessIn(hosts, attempt);
+    for (const attempt of Array.from(this.attempts)) endUnlessIn(hosts, attempt);
   }
 
   /**
@@ -118,12 +118,13 @@ export class Search {
    * asked for a session.
    */
   granted(connection: Connection): void {
-    for (const attempt of [...this.attempts])
+    for (const attempt of Array.from(this.attempts)) {
       if (attempt !== connection) {
         const error = new Error(`${connection.name} was faster than ${attempt.name}`);
         this.overtaken.add(error);
         attempt.end(error);
       }
+    }
   }
 
   /** Called when the handshake with this server has succeeded. */

@@ -32,7 +32,8 @@ export function moveOf(
   own: string,
   random: () => number,
 ): Move | undefined {
-  const [known, wanted] = [new Set(before), new Set(after)];
+  const known = new Set(before);
+  const wanted = new Set(after);
   const kept = [...wanted].filter((server) => known.has(server));
   const added = [...wanted].filter((server) => !known.has(server));
   const hasGrown = wanted.size > known.size;

@@ -84,7 +84,9 @@ describe("servers", () => {
     for (let round = 0; round < 3; round++) {
       const before = zk.server;
       const suspended = untilState(zk, "suspended");
-      for (const fake of Object.values(fakes)) for (const { socket } of fake.peers) socket.destroy();
+      for (const fake of Object.values(fakes)) {
+        for (const { socket } of fake.peers) socket.destroy();
+      }
       await suspended;
       await untilState(zk, "connected");
       expect(zk.server).not.toBe(before);

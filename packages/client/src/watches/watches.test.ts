@@ -53,7 +53,8 @@ describe("Watches", () => {
 
   it("removing a watcher reports whether it was the last one of a server-side watch", () => {
     const watches = new Watches();
-    const [one, two] = [watcher([]), watcher([])];
+    const one = watcher([]);
+    const two = watcher([]);
     watches.add("data", "/a", one);
     watches.add("data", "/a", two);
     expect(watches.remove("data", "/a", one)).toBe(false);
@@ -65,7 +66,9 @@ describe("Watches", () => {
   it("watches are listed once each, in batches of bounded size", () => {
     const watches = new Watches();
     const paths = Array.from({ length: 500 }, (_, at) => `/é${at}`);
-    for (const path of paths) for (const kind of ["data", "persistent"] as const) watches.add(kind, path, watcher([]));
+    for (const path of paths) {
+      for (const kind of ["data", "persistent"] as const) watches.add(kind, path, watcher([]));
+    }
     watches.add("child", `/${"x".repeat(2000)}`, watcher([]));
     const parts = watches.lists(1000);
     for (const { data, exist, child, persistent, recursive } of parts) {

@@ -66,7 +66,9 @@ export class Watches {
 
   get size(): number {
     let size = 0;
-    for (const kind of KINDS) for (const watchers of this.tables[kind].values()) size += watchers.size;
+    for (const kind of KINDS) {
+      for (const watchers of this.tables[kind].values()) size += watchers.size;
+    }
     return size;
   }
 
@@ -96,20 +98,28 @@ export class Watches {
   ): void {
     // A watcher that waits for several kinds is notified once.
     const notified = new Set<Watcher>();
-    for (const watchers of oneShot) if (watchers !== undefined) for (const watcher of watchers) notified.add(watcher);
+    for (const watchers of oneShot) {
+      if (watchers !== undefined) {
+        for (const watcher of watchers) notified.add(watcher);
+      }
+    }
     const { persistent, recursive } = this.tables;
     for (const watcher of persistent.get(path) ?? []) notified.add(watcher);
-    if (recursive.size > 0 && type !== "childrenChanged")
-      for (let at: string | undefined = path; at !== undefined; at = above(at))
+    if (recursive.size > 0 && type !== "childrenChanged") {
+      for (let at: string | undefined = path; at !== undefined; at = above(at)) {
         for (const watcher of recursive.get(at) ?? []) notified.add(watcher);
+      }
+    }
     for (const watcher of notified) watcher.onEvent(type, path);
   }
 
   /** Notifies the persistent watches on these paths that they may have missed events. */
   notifyGap(reason: GapEvent["reason"], lists: Pick<WatchLists, "persistent" | "recursive">): void {
-    for (const kind of ["persistent", "recursive"] as const)
-      for (const path of lists[kind])
-        for (const watcher of [...(this.tables[kind].get(path) ?? [])]) watcher.onGap(path, reason);
+    for (const kind of ["persistent", "recursive"] as const) {
+      for (const path of lists[kind]) {
+        for (const watcher of Array.from(this.tables[kind].get(path) ?? [])) watcher.onGap(path, reason);
+      }
+    }
   }
 
   /** Ends the one-shot watches when their session expires, and all watches when the client is closed. */
@@ -120,7 +130,9 @@ export class Watches {
       dropped.push(...this.tables[kind]);
       this.tables[kind].clear();
     }
-    for (const [path, watchers] of dropped) for (const watcher of watchers) watcher.onGap(path, reason);
+    for (const [path, watchers] of dropped) {
+      for (const watcher of watchers) watcher.onGap(path, reason);
+    }
   }
 
   /**

@@ -38,8 +38,9 @@ function inputOf(script: string | undefined, variables: Files = {}, others: File
   const at = (name: string) => join(root, "conf", name);
   chmodSync(root, 0o755);
   mkdirSync(at(""));
-  for (const [name, text] of Object.entries({ ...INCLUDED, ...others, "java.env": script }))
+  for (const [name, text] of Object.entries({ ...INCLUDED, ...others, "java.env": script })) {
     if (text !== undefined) writeFileSync(at(name), text, { mode: 0o644 });
+  }
   const file = { path: at("zoo.cfg"), text: "" };
   return { at, flags: {}, variables: { PATH: process.env.PATH, ...variables }, file, read };
 }

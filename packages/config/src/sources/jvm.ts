@@ -18,8 +18,13 @@ import { evaluateScripts } from "./scripts/evaluate.ts";
 
 /** In the order of the JVM's command line, where the last one wins. */
 const VARIABLES = [
-  ...["JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "KAFKA_OPTS", "EXTRA_ARGS"],
-  ...["SERVER_JVMFLAGS", "JVMFLAGS", "_JAVA_OPTIONS"],
+  "JAVA_TOOL_OPTIONS",
+  "JDK_JAVA_OPTIONS",
+  "KAFKA_OPTS",
+  "EXTRA_ARGS",
+  "SERVER_JVMFLAGS",
+  "JVMFLAGS",
+  "_JAVA_OPTIONS",
 ];
 /** Java itself splits these into words, and removes quotes. */
 const JAVA_VARIABLE = /_OPTIONS$/;

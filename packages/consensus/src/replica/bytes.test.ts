@@ -31,7 +31,8 @@ it("a replica keeps the bytes that it was given, whatever the program does with 
     key.fill(0);
     command.fill(0);
   });
-  const [command, key] = [Uint8Array.of(7), KEY.slice()];
+  const command = Uint8Array.of(7);
+  const key = KEY.slice();
   const proposed = replica.propose(command);
   command.fill(0);
   await proposed;

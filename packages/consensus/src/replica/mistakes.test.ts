@@ -6,14 +6,22 @@ import { REPLICA_TABLES, Replica, type ReplicaMessage } from "../index.ts";
 function ensemble(carry: (message: ReplicaMessage) => unknown = structuredClone) {
   const replicas = new Map<number, Replica<void>>();
   return async (sid: number, engine: Partial<MemoryEngineOptions> = {}) => {
-    if (replicas.has(sid)) for (const [other, replica] of replicas) if (other !== sid) replica.linkDown(sid);
+    if (replicas.has(sid)) {
+      for (const [other, replica] of replicas) {
+        if (other !== sid) replica.linkDown(sid);
+      }
+    }
     let serve = () => {};
     const serves = new Promise<void>((resolve) => {
       serve = resolve;
     });
     const storage = openMemoryEngine({ tables: REPLICA_TABLES, sid, ...engine });
     const replica = await Replica.open<void>({
-      ...{ sid, members: [1, 2, 3], storage, chainOf, apply() {} },
+      sid,
+      members: [1, 2, 3],
+      storage,
+      chainOf,
+      apply() {},
       clock: { nowMs: () => 0, random: () => sid / 4, after: () => () => {} },
       send: (to, message) => queueMicrotask(() => replicas.get(to)?.receive(sid, carry(message) as ReplicaMessage)),
       onRole: ({ canServe }) => canServe && serve(),

@@ -94,14 +94,17 @@ class World {
   }
 
   async heal(): Promise<void> {
-    for (const sid of SIDS) if (!this.replicas.has(sid)) await this.start(sid);
-    for (const [a, one] of this.replicas)
+    for (const sid of SIDS) {
+      if (!this.replicas.has(sid)) await this.start(sid);
+    }
+    for (const [a, one] of this.replicas) {
       for (const [b, other] of this.replicas) {
         if (a >= b || this.links.has(linkName(a, b))) continue;
         this.links.set(linkName(a, b), {});
         one.linkUp(b);
         other.linkUp(a);
       }
+    }
   }
 
   async run(ms: number): Promise<void> {

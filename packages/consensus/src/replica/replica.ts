@@ -187,8 +187,9 @@ export class Replica<Result> {
   private turn(): void {
     const { core } = this;
     for (let effects = core.takeEffects(); effects !== undefined; effects = core.takeEffects()) this.carryOut(effects);
-    for (const [cookie, { index = Number.POSITIVE_INFINITY, resolve }] of this.reads)
+    for (const [cookie, { index = Number.POSITIVE_INFINITY, resolve }] of this.reads) {
       if (index <= this.applied && this.reads.delete(cookie)) resolve();
+    }
     this.cancelTick?.();
     if (Number.isFinite(core.nextWakeup))
       this.cancelTick = this.options.clock.after(Math.max(1, core.nextWakeup - this.now), () =>

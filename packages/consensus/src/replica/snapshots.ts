@@ -19,13 +19,14 @@ const ABOVE_ALL_KEYS = new Uint8Array(KEY_BYTES_MAX + 1).fill(0xff);
 /** The parts of a snapshot. Rows ascend by table and key, as an installation needs them. */
 export function* partsOf(snapshot: ReplicaSnapshot, transfer: number): Generator<SnapshotPart, void, undefined> {
   let part = 0;
-  for (let table = 0; table <= CONSENSUS_TABLE; table++)
+  for (let table = 0; table <= CONSENSUS_TABLE; table++) {
     for (let from: Uint8Array | undefined = FIRST_KEY; from !== undefined; ) {
       const { rows, next } = readRows(snapshot, table, from);
       from = next;
       const isLast = table === CONSENSUS_TABLE && next === undefined;
       yield { type: "snapshotPart", transfer, part: part++, position: snapshot.applied, rows, isLast };
     }
+  }
 }
 
 function readRows(snapshot: ReplicaSnapshot, table: number, from: Uint8Array): { rows: Row[]; next?: Uint8Array } {

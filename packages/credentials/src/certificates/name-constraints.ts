@@ -28,7 +28,8 @@ export function permitsNames(
   // A minimum or maximum distance, which RFC 5280 forbids.
   if (constraints.children.some(({ children }) => children.some((tree) => tree.children.length > 1))) return false;
   const bases = (tag: number) => partOf(constraints, tag)?.children.map((tree) => child(tree, 0)) ?? [];
-  const [permitted, excluded] = [bases(0xa0), bases(0xa1)];
+  const permitted = bases(0xa0);
+  const excluded = bases(0xa1);
   const names = namesOf(certificate, isLeaf, isAnchor);
   if (names.length * (permitted.length + excluded.length) > COMPARISONS_MAX) return false;
   return names.every((name) => {
@@ -50,7 +51,8 @@ function namesOf({ subject, extensions }: Certificate, isLeaf: boolean, isAnchor
   const isHost = (text: string) => (isLeaf && DOTTED_HOST.test(text)) || (!isAnchor && ANY_HOST.test(text));
   if (subject.children.length > 0) add(Form.directory, subject.raw);
   for (const attribute of subject.children.flatMap(({ children }) => children)) {
-    const [type, text] = [oidOf(child(attribute, 0)), textOf(child(attribute, 1))];
+    const type = oidOf(child(attribute, 0));
+    const text = textOf(child(attribute, 1));
     if (type === MAIL) add(Form.mail, Buffer.from(text));
     if (type !== COMMON_NAME) continue;
     if (isIP(text) !== 0 && lacks(Form.address)) add(Form.address, addressBytes(text));

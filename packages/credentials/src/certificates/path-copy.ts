@@ -63,7 +63,9 @@ export function shapeOfPath([leaf, ...authorities]: Path): string {
   const isConstrained = authorities.some(({ extensions }) => extensions.find(Extension.nameConstraints) !== undefined);
   if (authorities.length === 0 || isConstrained || leaf.isSelfIssued) return `${leaf.id} ${ids}`;
   const hash = createHash("sha256").update(leaf.issuer.raw);
-  for (const raw of keptExtensions(leaf)) if (oidOf(child(readDer(raw), 0)) !== Extension.hosts) hash.update(raw);
+  for (const raw of keptExtensions(leaf)) {
+    if (oidOf(child(readDer(raw), 0)) !== Extension.hosts) hash.update(raw);
+  }
   return `${hash.digest("hex")} ${ids}`;
 }
 

@@ -55,6 +55,8 @@ function mapped(
 ): Set<string> {
   const expected = new Set(valid);
   for (const [from] of pairs) expected.delete(from);
-  for (const [from, to] of allowsMapping ? pairs : []) if (valid.has(from) || valid.has(ANY)) expected.add(to);
+  for (const [from, to] of allowsMapping ? pairs : []) {
+    if (valid.has(from) || valid.has(ANY)) expected.add(to);
+  }
   return expected;
 }

@@ -185,7 +185,8 @@ export class GssapiServer implements SaslExchange {
     if (numberOf(transited.get(0)) !== 1 || body.length > TRANSITED_BYTES_MAX)
       throw new SaslError(`the Kerberos ticket of ${owner} has a list of realms that cannot be read`);
     const { capaths = {}, principal } = this.service;
-    const [from, to] = [realmOf(owner), realmOf(principal)];
+    const from = realmOf(owner);
+    const to = realmOf(principal);
     const path = (Object.hasOwn(capaths, from) && capaths[from]) || hierarchicalPath(from, to);
     const others = transitedRealms(body.toString(), from, to).filter((realm) => ![from, to, ...path].includes(realm));
     if (others.length > 0)

@@ -104,7 +104,8 @@ export async function requestTgt(keytab: Keytab, { conf, ask, nowMs }: KdcPorts)
  */
 export async function serviceTicket(first: Ticket, service: string, ports: KdcPorts): Promise<Ticket> {
   const name = service.slice(0, service.lastIndexOf("@"));
-  let [granter, realm] = [first, realmOf(service)];
+  let granter = first;
+  let realm = realmOf(service);
   for (let hops = 0; hops <= REALMS_MAX; hops++) {
     if (realmOfTgt(granter) !== realm) {
       granter = await tgtTowards(realm, granter, realmOf(first.client), ports);

@@ -38,8 +38,9 @@ export function readKrb5Conf(paths: string, files: Files, onMissing?: (path: str
       const [, directory, included] = /^include(dir)?\s+([^=].*)$/.exec(line) ?? [];
       const [, section] = /^\[(.+?)\]/.exec(line) ?? [];
       const [, key, value = ""] = /^([^#;=\s]+?)\*?\s*=\s*(.*)$/.exec(line) ?? [];
-      if (included !== undefined) for (const one of directory ? filesIn(included) : [included]) take(one, true);
-      else if (section !== undefined) keyPath = [section.trim().toLowerCase()];
+      if (included !== undefined) {
+        for (const one of directory ? filesIn(included) : [included]) take(one, true);
+      } else if (section !== undefined) keyPath = [section.trim().toLowerCase()];
       else if (line.startsWith("}")) keyPath.pop();
       else if (key !== undefined && value.startsWith("{")) keyPath.push(key);
       else if (key !== undefined) {

@@ -20,7 +20,8 @@ afterAll(() => rmSync(directory, { recursive: true }));
 const SERVICE = "zookeeper/h1@US.CORP.TEST";
 const BOB = "bob@EU.CORP.TEST";
 const NOW = Date.parse("2026-05-04T03:02:01Z");
-const [AES, RC4] = [newKey(18), newKey(23)];
+const AES = newKey(18);
+const RC4 = newKey(23);
 writeFileSync(join(directory, "keytab"), keytabOf([AES, RC4].map((key) => ({ principal: SERVICE, version: 1, key }))));
 const keytab = new Keytab(join(directory, "keytab"), SERVICE);
 
@@ -92,7 +93,8 @@ describe("a service under krb5.conf", () => {
   });
 
   it("the replay cache keeps an authenticator for as long as a larger clock skew admits it", () => {
-    const [accept, token] = [serviceWith("clockskew = 900"), tokenOf({})];
+    const accept = serviceWith("clockskew = 900");
+    const token = tokenOf({});
     accept(token, NOW - 900_000);
     expect(() => accept(token, NOW + 900_000)).toThrow("used before");
   });

@@ -17,7 +17,8 @@ export function configuredPath(conf: Krb5Conf, from: string, to: string): readon
 
 /** The realms between two, up to their common parent domain and down again. */
 export function hierarchicalPath(from: string, to: string): readonly string[] {
-  const [up, down] = [withParents(from), withParents(to)];
+  const up = withParents(from);
+  const down = withParents(to);
   const common = up.find((realm) => down.includes(realm));
   const path = [...up.filter((realm) => !down.includes(realm)), ...(common === undefined ? [] : [common])];
   return [...path, ...down.filter((realm) => !up.includes(realm)).reverse()].slice(1, -1);

@@ -14,7 +14,8 @@ export function parseTicketCache(bytes: Buffer): readonly Ticket[] {
   const principal = () => {
     // This skips the type of the name.
     take(4);
-    const [count, realm] = [number(), data()];
+    const count = number();
+    const realm = data();
     const parts: Buffer[] = [];
     while (parts.length < count) parts.push(data());
     return `${parts.join("/")}@${realm}`;
@@ -29,7 +30,8 @@ export function parseTicketCache(bytes: Buffer): readonly Ticket[] {
   principal();
   const tickets: Ticket[] = [];
   while (at < bytes.length) {
-    const [client, service] = [principal(), principal()];
+    const client = principal();
+    const service = principal();
     if (version === 0x0503) take(2);
     const session = { type: number(2), key: data() };
     // The end is the third of four times. Five bytes of flags, the addresses and the rights follow.

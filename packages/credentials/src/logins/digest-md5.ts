@@ -54,7 +54,9 @@ export function directives(text: string): ReadonlyMap<string, string> {
  * Java does the same.
  */
 function hashed(text: string): Buffer {
-  for (let i = 0; i < text.length; i++) if (text.charCodeAt(i) > 0xff) return Buffer.from(text, "utf8");
+  for (let i = 0; i < text.length; i++) {
+    if (text.charCodeAt(i) > 0xff) return Buffer.from(text, "utf8");
+  }
   return Buffer.from(text, "latin1");
 }
 
@@ -118,7 +120,8 @@ export class DigestMd5Server implements SaslExchange {
     const known = this.passwordOf(user);
     // An unknown user must cost as much time as a wrong password.
     const password = known ?? randomBytes(16).toString("hex");
-    const [nonce, cnonce] = [bytes("nonce"), bytes("cnonce")];
+    const nonce = bytes("nonce");
+    const cnonce = bytes("cnonce");
     const authzid = directive.has("authzid") ? bytes("authzid") : undefined;
     const proof: Proof = { user, password, realm, nonce, cnonce, uri, authzid };
     const right = Buffer.from(proofOf(proof, "AUTHENTICATE:"));
@@ -149,7 +152,8 @@ export class DigestMd5Client {
     const nonce = directive.get("nonce");
     if (nonce === undefined || directive.get("realm") !== realm) throw new SaslError("not a DIGEST-MD5 challenge");
     const uri = `${service}/${realm}`;
-    const [user, password] = [this.user, this.password];
+    const user = this.user;
+    const password = this.password;
     const bytes = (text: string) => Buffer.from(text, "latin1");
     this.proof = {
       user,

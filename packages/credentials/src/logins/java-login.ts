@@ -85,7 +85,8 @@ export class JavaLogins {
   /** The credentials with which a section authenticates to others. Undefined if it has none. */
   loginOf(modules: readonly JaasModule[]): Login | undefined {
     const logins = modules.flatMap((module): Login[] => {
-      const [user, password] = [module.options.get("username"), module.options.get("password")];
+      const user = module.options.get("username");
+      const password = module.options.get("password");
       if (user !== undefined && password !== undefined) return [{ user, password }];
       if (!isKerberos(module)) return [];
       const { keytab, ...rest } = this.kerberosOf(module);

@@ -47,12 +47,10 @@ function decryptBlock(words: Uint16Array, block: Buffer, out: Buffer): void {
   for (let round = 15; round >= 0; round--) {
     for (let i = 3; i >= 0; i--) {
       const shift = SHIFTS[i] as number;
-      const [value, a, b, c] = [r[i], r[(i + 3) & 3], r[(i + 2) & 3], r[(i + 1) & 3]] as [
-        number,
-        number,
-        number,
-        number,
-      ];
+      const value = r[i] as number;
+      const a = r[(i + 3) & 3] as number;
+      const b = r[(i + 2) & 3] as number;
+      const c = r[(i + 1) & 3] as number;
       const turned = (value >> shift) | (value << (16 - shift));
       r[i] = turned - (words[4 * round + i] as number) - (a & b) - (~a & c);
     }

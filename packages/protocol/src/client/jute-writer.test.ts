@@ -115,7 +115,9 @@ describe("JuteWriter", () => {
   });
 
   it("passes large memory on to one other writer, and only after its own writer has released it", () => {
-    const [first, second, third] = [new JuteWriter(), new JuteWriter(), new JuteWriter()];
+    const first = new JuteWriter();
+    const second = new JuteWriter();
+    const third = new JuteWriter();
     const large = (out: JuteWriter) => {
       out.reuse();
       out.raw(Buffer.alloc(200_000));

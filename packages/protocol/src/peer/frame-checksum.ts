@@ -36,8 +36,9 @@ export function checksumAround(body: Uint8Array, views: readonly Uint8Array[]): 
 /** What a checksum adds to that of `bytes` further bytes: its product with x to the power of their bits. */
 function shifted(checksum: number, bytes: number): number {
   let result = checksum;
-  for (let left = bytes, power = 1 << (31 - 8); left > 0; left >>>= 1, power = product(power, power))
+  for (let left = bytes, power = 1 << (31 - 8); left > 0; left >>>= 1, power = product(power, power)) {
     if ((left & 1) === 1) result = product(result, power);
+  }
   return result;
 }
 

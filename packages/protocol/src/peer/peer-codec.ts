@@ -249,7 +249,8 @@ function envelopeOf(message: Exclude<WireMessage, { type: HandCodedType }>): pee
       };
     case "hail": {
       const founders = message.founders.map(({ sid, nonce }) => ({ sid, nonce: longOfNumber(nonce) }));
-      const [nonce, configHash] = [longOfNumber(message.nonce), longOfNumber(message.configHash)];
+      const nonce = longOfNumber(message.nonce);
+      const configHash = longOfNumber(message.configHash);
       const { vouched } = message;
       const vouching = vouched === undefined ? UNSAID : vouched ? VOUCHED : NOT_VOUCHED;
       const guest = message.guest === true;
@@ -267,9 +268,11 @@ function envelopeOf(message: Exclude<WireMessage, { type: HandCodedType }>): pee
     }
     case "ackEpoch": {
       const { epoch, last } = message;
-      const [leaderBoot, commit] = [longOfNumber(message.leaderBoot), longOfNumber(message.commit)];
+      const leaderBoot = longOfNumber(message.leaderBoot);
+      const commit = longOfNumber(message.commit);
       const epochs = message.epochs.map(rowOf);
-      const [newcomer, guest] = [message.newcomer === true, longOfNumber(message.guest ?? 0)];
+      const newcomer = message.newcomer === true;
+      const guest = longOfNumber(message.guest ?? 0);
       const disk = longOfNumber(message.disk ?? 0);
       return { ackEpoch: { epoch, leaderBoot, last: shapeOf(last), commit, epochs, newcomer, guest, disk } };
     }
@@ -302,12 +305,14 @@ function envelopeOf(message: Exclude<WireMessage, { type: HandCodedType }>): pee
     }
     case "snapshotRequest": {
       const { position, table, key, credits } = message;
-      const [rows, checksum] = [longOfNumber(message.rows), longOfNumber(message.checksum)];
+      const rows = longOfNumber(message.rows);
+      const checksum = longOfNumber(message.checksum);
       return { snapshotRequest: { position: shapeOf(position), table, key, rows, checksum, credits } };
     }
     case "snapshotChunk": {
       const { position, rows, done } = message;
-      const [count, checksum] = [longOfNumber(message.count), longOfNumber(message.checksum)];
+      const count = longOfNumber(message.count);
+      const checksum = longOfNumber(message.checksum);
       return { snapshotChunk: { position: shapeOf(position), rows, count, checksum, done } };
     }
     case "snapshotCredit":

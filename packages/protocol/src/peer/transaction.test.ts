@@ -35,7 +35,8 @@ describe("encodeTransaction", () => {
     const change = fc.record({ path, data: fc.option(fc.uint8Array({ maxLength: 300 })), version: fc.integer() });
     fc.assert(
       fc.property(head, change, (given, setData) => {
-        const [session, timeMs] = [longOfParts(given.sessionHigh, given.sessionLow), longOfNumber(given.timeMs)];
+        const session = longOfParts(given.sessionHigh, given.sessionLow);
+        const timeMs = longOfNumber(given.timeMs);
         expect(writeSetData(given, setData)).toEqual(encodeTransaction({ session, xid: given.xid, timeMs, setData }));
       }),
       { numRuns: 2000 },

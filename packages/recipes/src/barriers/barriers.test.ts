@@ -38,7 +38,8 @@ async function children(client: Client, path: string): Promise<readonly string[]
 
 describe("a barrier", () => {
   it("a barrier blocks all waiters until it is removed", async () => {
-    const [a, b] = [await newClient(), await newClient()];
+    const a = await newClient();
+    const b = await newClient();
     const barrier = new Barrier(a, "/gates/one");
     await barrier.set();
     await barrier.set();
@@ -64,7 +65,8 @@ describe("a barrier", () => {
   });
 
   it("a wait at a barrier survives a lost connection and an expired session", async () => {
-    const [a, b] = [await newClient(), await newClient()];
+    const a = await newClient();
+    const b = await newClient();
     await new Barrier(a, "/gate").set();
     const wait = new Barrier(b, "/gate").wait();
     await b.sync("/");
@@ -140,7 +142,8 @@ describe("a double barrier", () => {
   });
 
   it("a double barrier counts a member once although the reply to its creation was lost", async () => {
-    const [a, b] = [await newClient(), await newClient()];
+    const a = await newClient();
+    const b = await newClient();
     await a.ensurePath("/party");
     void server.loseNextReply({ opcode: OPCODE.create, session: a.sessionId });
     const entering = new DoubleBarrier(a, "/party", 2).enter();
@@ -151,7 +154,8 @@ describe("a double barrier", () => {
   });
 
   it("a double barrier lets a waiting member enter again when its session has expired", async () => {
-    const [a, b] = [await newClient(), await newClient()];
+    const a = await newClient();
+    const b = await newClient();
     const entering = new DoubleBarrier(a, "/party", 2).enter();
     await vi.waitFor(async () => expect(await children(b, "/party")).toHaveLength(1));
     const before = await children(b, "/party");
@@ -165,8 +169,10 @@ describe("a double barrier", () => {
   });
 
   it("a double barrier treats a member that died as one that has left", async () => {
-    const [a, b] = [await newClient(), await newClient()];
-    const [one, two] = [new DoubleBarrier(a, "/party", 2), new DoubleBarrier(b, "/party", 2)];
+    const a = await newClient();
+    const b = await newClient();
+    const one = new DoubleBarrier(a, "/party", 2);
+    const two = new DoubleBarrier(b, "/party", 2);
     await Promise.all([one.enter(), two.enter()]);
     await b.close();
     await one.leave();
@@ -192,7 +198,8 @@ describe("a double barrier", () => {
   });
 
   it("a double barrier goes on to the next round although the reply to a leave was lost", async () => {
-    const [a, b] = [await newClient(), await newClient()];
+    const a = await newClient();
+    const b = await newClient();
     const rounds = async (barrier: DoubleBarrier, onLeave: (round: number) => void) => {
       for (let round = 0; round < 3; round++) {
         await barrier.enter({ timeoutMs: 20_000 });
@@ -210,7 +217,8 @@ describe("a double barrier", () => {
   });
 
   it("a double barrier does not let a member pass that arrives while the last one is leaving", async () => {
-    const [a, b] = [await newClient(), await newClient()];
+    const a = await newClient();
+    const b = await newClient();
     const one = new DoubleBarrier(a, "/party", 1);
     await one.enter();
     // The other member gets an old answer when it joins.
@@ -227,7 +235,9 @@ describe("a double barrier", () => {
   });
 
   it("a double barrier lets a member whose session expired during the wait pass only with a new znode", async () => {
-    const [a, b, c] = [await newClient(), await newClient(), await newClient()];
+    const a = await newClient();
+    const b = await newClient();
+    const c = await newClient();
     const entering = new DoubleBarrier(a, "/party", 2).enter();
     await vi.waitFor(async () => expect(await children(b, "/party")).toHaveLength(1));
     server.refuseConnections(true);

@@ -587,7 +587,9 @@ export abstract class Cache implements AsyncDisposable {
       if (this.hasEnded || (client.state !== "connected" && client.state !== "read-only")) continue;
       const { walk } = this;
       const paths = [...unread].slice(0, this.readsMax);
-      for (const path of paths) if (unread.delete(path)) unread.add(path);
+      for (const path of paths) {
+        if (unread.delete(path)) unread.add(path);
+      }
       const results = await Promise.all(paths.map((path) => this.isReadable(path)));
       if (results.includes(true) && walk === this.walk && !this.hasEnded) this.startWalk("refused");
     }
@@ -617,7 +619,9 @@ export abstract class Cache implements AsyncDisposable {
   private onWalked(): void {
     this.walkLeft--;
     if (this.walkLeft > 0) return;
-    for (const [path, { walk }] of this.entries) if (walk !== this.walk) this.remove(path);
+    for (const [path, { walk }] of this.entries) {
+      if (walk !== this.walk) this.remove(path);
+    }
     const { state } = this.client;
     this.current = state === "connected" || state === "read-only" ? "live" : "stale";
     if (this.wasInitialized) {

@@ -546,7 +546,8 @@ export class Config<Schema extends ConfigSchema> implements AsyncDisposable {
     const changed: (keyof Schema & string)[] = [];
     let complete = true;
     for (const name of this.names) {
-      const [what, next] = [refused.get(name), fresh.get(name)];
+      const what = refused.get(name);
+      const next = fresh.get(name);
       if (what === undefined) {
         refusedChanges.onTaken(name);
         this.wrong.delete(name);

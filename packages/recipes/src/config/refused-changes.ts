@@ -68,12 +68,13 @@ export class RefusedChanges {
   heldBack(refused: Iterable<string>, candidates: readonly string[]): Map<string, string> {
     const causes = new Map([...refused].map((name) => [name, name]));
     // A value that waits holds back the rest of its own transactions. The loop visits the entries that it adds.
-    for (const [blocked, cause] of causes)
+    for (const [blocked, cause] of causes) {
       for (const name of candidates) {
         const last = this.pending.get(name)?.last;
         if (!causes.has(name) && this.pending.get(blocked)?.all.some((span) => overlap(span, last)))
           causes.set(name, cause);
       }
+    }
     return new Map([...causes].filter(([name, cause]) => name !== cause));
   }
 }

@@ -155,7 +155,8 @@ describe("an atomic value", () => {
   });
 
   it("an atomic value is not overwritten after it was deleted and created again, although the versions are equal", async () => {
-    const [client, other] = [await newClient(), await newClient()];
+    const client = await newClient();
+    const other = await newClient();
     await client.create("/value", "a");
     const value = new AtomicValue(client, "/value", { codec: textCodec });
     /** Replaces the znode after `client` has read it and before it writes. */
@@ -257,8 +258,10 @@ describe("a counter", () => {
 
 describe("an id generator", () => {
   it("an id generator gives out each id once across clients, in ascending order", async () => {
-    const [a, b] = [await newClient(), await newClient()];
-    const [one, two] = [new IdGenerator(a, "/ids", { blockSize: 7 }), new IdGenerator(b, "/ids", { blockSize: 5 })];
+    const a = await newClient();
+    const b = await newClient();
+    const one = new IdGenerator(a, "/ids", { blockSize: 7 });
+    const two = new IdGenerator(b, "/ids", { blockSize: 5 });
     expect(await one.next()).toBe(1n);
     const take = (generator: IdGenerator) => Promise.all(Array.from({ length: 40 }, () => generator.next()));
     const [ofOne, ofTwo] = await Promise.all([take(one), take(two)]);
@@ -302,7 +305,8 @@ describe("an id generator", () => {
 
 describe("a shared value", () => {
   it("a shared value is created with its initial value, and seen by all when it changes", async () => {
-    const [a, b] = [await newClient(), await newClient()];
+    const a = await newClient();
+    const b = await newClient();
     const options = { initial: "one", codec: textCodec };
     await using here = await new SharedValue(a, "/v", options).start();
     await using there = await new SharedValue(b, "/v", { ...options, initial: "other" }).start();
@@ -313,7 +317,8 @@ describe("a shared value", () => {
   });
 
   it("a shared value is set only if it has not changed since it was seen", async () => {
-    const [a, b] = [await newClient(), await newClient()];
+    const a = await newClient();
+    const b = await newClient();
     await using here = await new SharedCount(a, "/v").start();
     await using there = await new SharedCount(b, "/v").start();
     const { version } = here.current;
@@ -325,7 +330,8 @@ describe("a shared value", () => {
   });
 
   it("a shared value yields its changes, and only the last of those that came faster than the loop", async () => {
-    const [a, b] = [await newClient(), await newClient()];
+    const a = await newClient();
+    const b = await newClient();
     await using here = await new SharedCount(a, "/v").start();
     const other = new AtomicValue(b, "/v", { codec: int32Codec });
     const seen: number[] = [];
@@ -345,7 +351,8 @@ describe("a shared value", () => {
   });
 
   it("a shared value is read again after a broken connection, an expired session and a deletion", async () => {
-    const [a, b] = [await newClient(), await newClient()];
+    const a = await newClient();
+    const b = await newClient();
     await using here = await new SharedCount(a, "/v").start();
     const other = new AtomicValue(b, "/v", { codec: int32Codec });
     server.refuseConnections(true);
@@ -370,7 +377,8 @@ describe("a shared value", () => {
     const loop = async (signal?: AbortSignal) => {
       for await (const _ of shared.changes({ signal }));
     };
-    const [closed, aborted] = [loop(), loop(stop.signal)];
+    const closed = loop();
+    const aborted = loop(stop.signal);
     stop.abort(new Error("enough"));
     await expect(aborted).rejects.toMatchObject({ code: "ABORTED", cause: new Error("enough") });
     await shared.close();
@@ -399,7 +407,8 @@ describe("a shared value", () => {
   });
 
   it("a shared value keeps following after the client was overloaded for a while", async () => {
-    const [client, other] = [await world.client({ waitingMax: 10 }), await newClient()];
+    const client = await world.client({ waitingMax: 10 });
+    const other = await newClient();
     await using shared = new SharedValue(client, "/limit", { initial: "1", codec: textCodec });
     await shared.start();
     server.refuseConnections(true);
@@ -407,7 +416,9 @@ describe("a shared value", () => {
     await server.expireSession(client.sessionId);
     const full: Promise<unknown>[] = [];
     const onState = (state: SessionState) => {
-      if (state === "expired") for (let at = 0; at < 20; at++) full.push(client.exists("/").catch(() => {}));
+      if (state === "expired") {
+        for (let at = 0; at < 20; at++) full.push(client.exists("/").catch(() => {}));
+      }
     };
     client.events.on("state", onState);
     server.refuseConnections(false);

@@ -80,7 +80,9 @@ describe("strategies", () => {
     const before = keys.map((key) => of(key));
     expect(new Set(before)).toEqual(new Set(["a", "b", "c"]));
     const without = keys.map((key) => of(key, [a, c]));
-    for (const [at, id] of before.entries()) if (id !== "b") expect(without[at]).toBe(id);
+    for (const [at, id] of before.entries()) {
+      if (id !== "b") expect(without[at]).toBe(id);
+    }
     expect(() => strategy.choose(instances, undefined)).toThrow("give one to get or use");
   });
 });
@@ -115,7 +117,9 @@ describe("hash ring", () => {
   it("a hash ring distributes keys roughly by weight", () => {
     const ring = new HashRing(["small", "large"], { id, weight: (node) => (node === "large" ? 3 : 1) });
     let large = 0;
-    for (let n = 0; n < 4000; n++) if (ring.get(`key ${n}`) === "large") large++;
+    for (let n = 0; n < 4000; n++) {
+      if (ring.get(`key ${n}`) === "large") large++;
+    }
     expect(large / 4000).toBeGreaterThan(0.65);
     expect(large / 4000).toBeLessThan(0.85);
   });

@@ -29,7 +29,9 @@ describe("a leader latch", () => {
   });
 
   it("a leader latch lets the first participant lead until it is closed, and then the next", async () => {
-    const [a, b, c] = [await latch("a"), await latch("b"), await latch("c")];
+    const a = await latch("a");
+    const b = await latch("b");
+    const c = await latch("c");
     for (const each of [a, b, c]) await each.start();
     const first = await a.awaitLeadership();
     expect([a.isLeader, b.isLeader, c.isLeader]).toEqual([true, false, false]);
@@ -55,7 +57,8 @@ describe("a leader latch", () => {
   });
 
   it("a leader latch reports its own close or not, depending on closeMode", async () => {
-    const [a, b] = [await latch("a"), await latch("b", { closeMode: "notify" })];
+    const a = await latch("a");
+    const b = await latch("b", { closeMode: "notify" });
     const told = [listenTo(a), listenTo(b)];
     for (const each of [a, b]) {
       await each.start();
@@ -155,7 +158,8 @@ describe("a leader latch", () => {
   });
 
   it("a leader latch steps down when its lease is released, and queues again", async () => {
-    const [a, b] = [await latch("a"), await latch("b")];
+    const a = await latch("a");
+    const b = await latch("b");
     await a.start();
     const lease = await a.awaitLeadership();
     await b.start();
@@ -169,7 +173,8 @@ describe("a leader latch", () => {
   });
 
   it("a leader latch leaves no orphan when the reply to its create is lost", async () => {
-    const [a, b] = [await latch("a"), await latch("b")];
+    const a = await latch("a");
+    const b = await latch("b");
     await a.start();
     await a.close();
     void world.server.loseNextReply({ opcode: OPCODE.create });
@@ -181,7 +186,9 @@ describe("a leader latch", () => {
   });
 
   it("a leader latch leaves nothing behind when it is closed while it queues or starts", async () => {
-    const [a, b, c] = [await latch("a"), await latch("b"), await latch("c")];
+    const a = await latch("a");
+    const b = await latch("b");
+    const c = await latch("c");
     await a.start();
     await a.awaitLeadership();
     await b.start();
@@ -200,7 +207,8 @@ describe("a leader latch", () => {
   });
 
   it("a leader latch keeps its place when a wait for leadership is given up", async () => {
-    const [a, b] = [await latch("a"), await latch("b")];
+    const a = await latch("a");
+    const b = await latch("b");
     await a.start();
     await b.start();
     await expect(b.awaitLeadership({ timeoutMs: 20 })).rejects.toMatchObject({ code: "TIMEOUT" });
@@ -213,7 +221,8 @@ describe("a leader latch", () => {
 
   it("a leader latch notifies its listeners when it fails, and not when it is closed", async () => {
     const client = await world.client();
-    const [one, two] = [new LeaderLatch(client, PATH), new LeaderLatch(client, PATH)];
+    const one = new LeaderLatch(client, PATH);
+    const two = new LeaderLatch(client, PATH);
     const told: unknown[] = [];
     for (const { events } of [one, two]) events.on("failed", (error) => told.push(error));
     await (await latch("first")).start();

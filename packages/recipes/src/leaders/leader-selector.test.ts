@@ -63,7 +63,8 @@ describe("a leader selector", () => {
         },
         { id, autoRequeue: true },
       );
-    const [a, b] = [await make("a"), await make("b")];
+    const a = await make("a");
+    const b = await make("b");
     const first = a.run();
     await expect.poll(() => a.isLeader).toBe(true);
     const second = b.run();
@@ -78,7 +79,8 @@ describe("a leader selector", () => {
   });
 
   it("a leader selector lists the participants and the leader", async () => {
-    const [a, b] = [await selector(untilLost, { id: "a" }), await selector(untilLost, { id: "b" })];
+    const a = await selector(untilLost, { id: "a" });
+    const b = await selector(untilLost, { id: "b" });
     const running = a.run();
     await expect.poll(() => a.isLeader).toBe(true);
     const waiting = b.run();
@@ -156,7 +158,8 @@ describe("a leader selector", () => {
   });
 
   it("a leader selector leaves nothing behind when it is given up, whether it waits or leads", async () => {
-    const [a, b] = [await selector(untilLost), await selector(untilLost)];
+    const a = await selector(untilLost);
+    const b = await selector(untilLost);
     const controller = new AbortController();
     const leading = a.run({ signal: controller.signal });
     leading.catch(() => {});

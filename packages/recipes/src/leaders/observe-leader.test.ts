@@ -8,7 +8,8 @@ const NOBODY = { done: false, value: undefined };
 
 async function open() {
   const world = await worldOfTest();
-  const [zk, candidates] = [await world.client(), await world.client()];
+  const zk = await world.client();
+  const candidates = await world.client();
   const stop = new AbortController();
   const join = async (id: string) => {
     const latch = new LeaderLatch(candidates, "/e/leader", { id });
@@ -21,7 +22,8 @@ async function open() {
 it("an observer yields each leader of latches, and undefined while there is none", async () => {
   const { world, candidates, join, leaders } = await open();
   expect(await leaders.next()).toEqual(NOBODY);
-  const [a, b] = [await join("a"), await join("b")];
+  const a = await join("a");
+  const b = await join("b");
   const { path, token } = await a.awaitLeadership();
   expect((await leaders.next()).value).toEqual({ id: "a", path, token, session: candidates.sessionId, isLeader: true });
   const next = leaders.next();
@@ -57,7 +59,8 @@ it("an observer follows a selector, and watches nothing but the leader's znode",
 it("an observer with followData yields each value that the leader proclaims, and no request for revocation", async () => {
   const { zk, join } = await open();
   const leaders = observeLeader(zk, "/e/leader", { followData: true });
-  const [a, b] = [await join("a"), await join("b")];
+  const a = await join("a");
+  const b = await join("b");
   const { path, token } = await a.awaitLeadership();
   expect((await leaders.next()).value?.id).toBe("a");
   await a.proclaim("a:1");
@@ -76,7 +79,8 @@ it("an observer with followData yields each value that the leader proclaims, and
 
 it("only a leader proclaims, and its value ends with its znode", async () => {
   const { join } = await open();
-  const [a, b] = [await join("a"), await join("b")];
+  const a = await join("a");
+  const b = await join("b");
   const lease = await a.awaitLeadership();
   await expect(b.proclaim("b:1")).rejects.toThrow("only the leader");
   await expect(a.proclaim("__REVOKE__")).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
@@ -107,7 +111,9 @@ it("a leader that is deposed while it proclaims learns that the outcome is unkno
 
 it("an observer survives a broken connection and an expired session", async () => {
   const { world, zk, join, leaders } = await open();
-  const [a, b] = [await join("a"), await join("b"), await join("c")];
+  const a = await join("a");
+  const b = await join("b");
+  await join("c");
   expect((await leaders.next()).value?.id).toBe("a");
   await world.server.dropConnections({ session: zk.sessionId });
   await a.close();

@@ -109,7 +109,8 @@ it("a call that is aborted already creates nothing", async () => {
 
 it("the lock of a key is tried without waiting, and excludes withLock", async () => {
   const { world, zk } = await open();
-  const [ours, theirs] = [new Locks(zk, "/l"), new Locks(await world.client(), "/l")];
+  const ours = new Locks(zk, "/l");
+  const theirs = new Locks(await world.client(), "/l");
   const lock = ours.get("a/b");
   expect(lock.path).toBe("/l/a%2Fb");
   expect(await zk.exists("/l")).toBeUndefined();

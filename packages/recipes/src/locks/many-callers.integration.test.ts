@@ -92,7 +92,8 @@ describe("the cost of a call does not grow with the number of callers", () => {
 
   it("the cost per call is constant for callers that time out", async () => {
     const { client, children } = await worldOfTest();
-    const [zk, holder] = [await client(), await client()];
+    const zk = await client();
+    const holder = await client();
     const run = async (path: string, count: number) => {
       await new Mutex(holder, path).acquire();
       // Calls that time out together, once all are in the queue.
@@ -143,7 +144,9 @@ describe("in a long queue", () => {
   it("readers, writers and downgrades of three sessions exclude each other while connections break", async () => {
     const { server, client, expectNothingLeft } = await worldOfTest();
     const clients = await Promise.all(times(3, () => client({ sessionTimeoutMs: 40_000 })));
-    let [readers, writers, turns] = [0, 0, 0];
+    let readers = 0;
+    let writers = 0;
+    let turns = 0;
     const work = async (zk: Client) => {
       if (++turns % 50 === 0) await server.dropConnections({ session: zk.sessionId });
       for (let trip = 0; trip < 3; trip++) await zk.exists("/").catch(() => {});
@@ -174,7 +177,8 @@ describe("in a long queue", () => {
   // kills mutation: roster-downgrade
   it("a writer waits for the reader that Curator's downgrade leaves, which has a name of its own", async () => {
     const { client, children } = await worldOfTest();
-    const [zk, curator] = [await client(), await client()];
+    const zk = await client();
+    const curator = await client();
     const writer = await new ReadWriteLock(curator, "/l").write.acquire();
     const lock = new ReadWriteLock(zk, "/l");
     const stop = new AbortController();
@@ -228,7 +232,8 @@ describe("in a long queue", () => {
 
   it("a caller whose znode was deleted does not get the lock with it", async () => {
     const { client, children } = await worldOfTest();
-    const [zk, admin] = [await client(), await client()];
+    const zk = await client();
+    const admin = await client();
     const mutex = new Mutex(zk, "/l");
     const done = new Deferred<void>();
     const paths: string[] = [];

@@ -155,7 +155,9 @@ export class MultiLock implements Lock {
         if (signal.aborted || !attempt.signal.aborted) throw error;
       } finally {
         for (const each of unfollow) each();
-        if (result === undefined) for (const lease of held.values()) lease.release().catch(() => {});
+        if (result === undefined) {
+          for (const lease of held.values()) lease.release().catch(() => {});
+        }
       }
     }
   }

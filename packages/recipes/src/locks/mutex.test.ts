@@ -167,10 +167,8 @@ describe("a mutex", () => {
   });
 
   it("a mutex names its holder in a timeout error", async () => {
-    const [holder, other] = [
-      new Mutex(await world.client(), PATH, { id: "worker 7" }),
-      new Mutex(await world.client(), PATH),
-    ];
+    const holder = new Mutex(await world.client(), PATH, { id: "worker 7" });
+    const other = new Mutex(await world.client(), PATH);
     const lease = await holder.acquire();
     const message = expect.stringMatching(/longer than 20 ms: it is held by "worker 7", session 0x.*, \/locks\/one\//);
     // The call does not wait for a server that is slow to report who the holder is.
@@ -181,7 +179,8 @@ describe("a mutex", () => {
   });
 
   it("a mutex asks only one holder to release it although the reply was lost", async () => {
-    const [worker, asker] = [await world.client(), await world.client()];
+    const worker = await world.client();
+    const asker = await world.client();
     const first = await new Mutex(worker, PATH).acquire();
     first.revocation.addEventListener("abort", () => first.release());
     const next = new Mutex(worker, PATH).acquire();

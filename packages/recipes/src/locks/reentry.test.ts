@@ -117,7 +117,8 @@ describe("re-entrant objects with one path", () => {
 
   it("a task that outlives the function queues at the servers, behind the guest that still holds", async () => {
     const { world, key } = await keyed();
-    const [entered, done] = [new Deferred<void>(), new Deferred<void>()];
+    const entered = new Deferred<void>();
+    const done = new Deferred<void>();
     const { path, tasks } = await key().withLock(async ({ path }) => {
       const first = key().withLock(() => {
         entered.resolve();
@@ -284,7 +285,8 @@ describe("re-entrant objects with one path", () => {
 
 it("a timeout says when the caller's own client holds the lock", async () => {
   const world = await worldOfTest();
-  const [zk, other] = [await world.client(), await world.client()];
+  const zk = await world.client();
+  const other = await world.client();
   const locks = (client = zk) => [
     new Mutex(client, "/m"),
     new Semaphore(client, "/s", { limit: 1 }),

@@ -128,7 +128,8 @@ describe("a semaphore", () => {
   it("a semaphore leaves nothing behind when waiting is given up, in the queue or at its head", async () => {
     const [a, b, c] = (await semaphores(3, { limit: 1 })) as [Semaphore, Semaphore, Semaphore];
     const lease = await a.acquire();
-    const [ofHead, ofSecond] = [new AbortController(), new AbortController()];
+    const ofHead = new AbortController();
+    const ofSecond = new AbortController();
     const head = b.acquire(ofHead);
     head.catch(() => {});
     await queued(1);

@@ -246,7 +246,9 @@ export class Semaphore implements Lock {
       throw error;
     } finally {
       for (const each of unfollow) each();
-      if (leases === undefined) for (const ticket of tickets) ticket.leaveSoon();
+      if (leases === undefined) {
+        for (const ticket of tickets) ticket.leaveSoon();
+      }
     }
   }
 

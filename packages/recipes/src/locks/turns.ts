@@ -34,13 +34,14 @@ export class Turns {
   }
 
   private advance(): void {
-    for (const wake of this.waiters)
+    for (const wake of this.waiters) {
       if (this.isClosed) wake(undefined);
       else if (this.isTaken) return;
       else {
         this.isTaken = true;
         wake(this.endTurn);
       }
+    }
   }
 
   private readonly endTurn = (): void => {

@@ -51,11 +51,12 @@ function values(entries: readonly LogEntry<string>[]): string[] {
 
 async function take<T>(entries: AsyncIterable<T>, count: number): Promise<T[]> {
   const taken: T[] = [];
-  if (count > 0)
+  if (count > 0) {
     for await (const entry of entries) {
       taken.push(entry);
       if (taken.length === count) break;
     }
+  }
   return taken;
 }
 

@@ -135,9 +135,10 @@ export class GroupMember implements AsyncDisposable {
     await limit(`joining ${group.path}`, options, async (signal) => {
       await using changes = group.changes({ signal });
       await Promise.all([node.ready({ signal }), group.ready({ signal })]);
-      while (!group.members().has(id))
+      while (!group.members().has(id)) {
         if ((await changes.next()).done === true)
           throw new CoordinationError("CLOSED", `${group.path} is not followed any more`);
+      }
     });
   }
 

@@ -128,7 +128,8 @@ export class Backlog {
 
   /** The entry's index, or its insertion point. */
   private indexOf(entry: Entry): number {
-    let [low, high] = [0, this.entries.length];
+    let low = 0;
+    let high = this.entries.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (compare(this.entries[middle] as Entry, entry) > 0) low = middle + 1;

@@ -78,7 +78,8 @@ export class Consumer<T> implements Worker<T> {
     try {
       await Promise.all([this.dispatch().catch(onError), background?.(this.stop).catch(onError)]);
       this.backlog.close();
-      const [handled, settled] = [Promise.all(this.handling.values()), Promise.all(this.running.values())];
+      const handled = Promise.all(this.handling.values());
+      const settled = Promise.all(this.running.values());
       await awaitCleanUp(client, `consuming ${path}`, undefined, settled, handled);
     } finally {
       client.events.off("state", onState);
@@ -125,13 +126,14 @@ export class Consumer<T> implements Worker<T> {
     const { backlog, running, stop } = this;
     const recovery = new Recovery(this.host.client, this.report);
     await recovery.run(stop, () => backlog.open(stop));
-    while (!stop.aborted)
+    while (!stop.aborted) {
       if (this.suspect !== undefined || running.size >= this.slots()) await this.slotFree();
       else
         await this.beginNext().then(
           () => recovery.onSuccess(),
           (error) => recovery.after(error, stop),
         );
+    }
   }
 
   private async beginNext(): Promise<void> {

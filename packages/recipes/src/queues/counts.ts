@@ -22,7 +22,8 @@ export function countItems(
   lockChildren: readonly string[],
   nowMs: number,
 ): Omit<QueueCounts, "failed"> {
-  const [locked, withState] = [new Set(lockChildren), new Set(lockChildren.map(itemOfState))];
+  const locked = new Set(lockChildren);
+  const withState = new Set(lockChildren.map(itemOfState));
   const counts = { waiting: 0, delayed: 0, active: 0, retrying: 0 };
   for (const name of items) {
     if (locked.has(name)) counts.active++;

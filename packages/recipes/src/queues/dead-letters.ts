@@ -113,8 +113,9 @@ export class DeadLetters<T> {
     const read = async (names: readonly string[]) =>
       (await Promise.all(names.map((name) => this.read(name, signal)))).filter((letter) => letter !== undefined);
     const names: string[] = [];
-    for await (const name of childrenAfter(this.host.client, this.host.failedPath, after, signal))
+    for await (const name of childrenAfter(this.host.client, this.host.failedPath, after, signal)) {
       if (originalName(name) !== undefined && names.push(name) === size) yield await read(names.splice(0));
+    }
     yield await read(names);
   }
 

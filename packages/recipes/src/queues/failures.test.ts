@@ -14,7 +14,8 @@ afterEach(() => {
 describe("an item whose handler throws", () => {
   it("an item whose handler throws stays locked by the next consumer when the reply to its release was lost", async () => {
     const { client, server } = await worldOfTest();
-    const [zk, other] = [await client(), await client()];
+    const zk = await client();
+    const other = await client();
     const queue = new Queue(zk, "/queue");
     await queue.offer("bad");
     const stop = new AbortController();
@@ -206,7 +207,9 @@ it("the concurrency can change while a queue is consumed", async () => {
   await queue.offerAll(["a", "b", "c", "d"]);
   const stop = new AbortController();
   const done = new Deferred<void>();
-  let [slots, working, most] = [0, 0, 0];
+  let slots = 0;
+  let working = 0;
+  let most = 0;
   const work = async () => {
     most = Math.max(most, ++working);
     await done.promise;

@@ -78,10 +78,13 @@ describe("an interruption", () => {
 
   it("an interruption is no crash once it is reported, although another consumer has taken over", async () => {
     const { client } = await worldOfTest();
-    const [a, b] = [await client(), await client()];
-    const [first, second] = [new Queue(a, "/q", text), new Queue(b, "/q", text)];
+    const a = await client();
+    const b = await client();
+    const first = new Queue(a, "/q", text);
+    const second = new Queue(b, "/q", text);
     await first.offer("job");
-    const [stopFirst, stopSecond] = [new AbortController(), new AbortController()];
+    const stopFirst = new AbortController();
+    const stopSecond = new AbortController();
     const takenOver = new Deferred<void>();
     let other: Promise<void> | undefined;
     const takeOver = async () => {
@@ -105,9 +108,11 @@ describe("an interruption", () => {
   // kills mutation: job-fence
   it("an interrupted handler's late success deletes neither the item nor the lock of the consumer that took over", async () => {
     const { client } = await worldOfTest();
-    const [a, b] = [await client(), await client()];
+    const a = await client();
+    const b = await client();
     await new Queue(b, "/q").offer("job");
-    const [stopFirst, stopSecond] = [new AbortController(), new AbortController()];
+    const stopFirst = new AbortController();
+    const stopSecond = new AbortController();
     const takenOver = new Deferred<void>();
     let other: Promise<void> | undefined;
     // The event of the deletion is still on its way when the first handler ends.
@@ -241,7 +246,8 @@ describe("a priority queue is listed once", () => {
 
   it("a consumer lists a priority queue once, while jobs keep coming", async () => {
     const { client } = await worldOfTest();
-    const [zk, producer] = [await client(), new PriorityQueue(await client(), "/q", text)];
+    const zk = await client();
+    const producer = new PriorityQueue(await client(), "/q", text);
     await producer.offerAll(["a", "b", "c"]);
     const count = listings(zk);
     const stop = new AbortController();
@@ -256,7 +262,8 @@ describe("a priority queue is listed once", () => {
 
   it("take lists a priority queue once, while items of known priorities keep coming", async () => {
     const { client } = await worldOfTest();
-    const [zk, producer] = [await client(), new PriorityQueue(await client(), "/q", text)];
+    const zk = await client();
+    const producer = new PriorityQueue(await client(), "/q", text);
     await producer.offerAll(["a", "b", "c"]);
     await producer.offer("urgent", { priority: 1 });
     const count = listings(zk);
@@ -287,7 +294,8 @@ describe("dead letters", () => {
 
   it("dead letters keep an item that does not fit into one request together with its error", async () => {
     const queue = new Queue(await (await worldOfTest()).client({ requestBytesMax: 10_000 }), "/q", text);
-    const [item, error] = ["i".repeat(9000), "e".repeat(3000)];
+    const item = "i".repeat(9000);
+    const error = "e".repeat(3000);
     await queue.offer(item);
     const stop = new AbortController();
     queue.events.once("failed", () => stop.abort());
@@ -402,7 +410,8 @@ describe("a job queue", () => {
     const seen: string[] = [];
     const consume = (each: JobQueue<string>) => each.consume((job) => void seen.push(job), stop);
     // One worker finds the schedule due in its cache, and reads it only after another has fired it.
-    const [isDue, isFired] = [new Deferred<void>(), new Deferred<void>()];
+    const isDue = new Deferred<void>();
+    const isFired = new Deferred<void>();
     const exists = late.client.exists.bind(late.client);
     vi.spyOn(late.client, "exists").mockImplementation(async (path, options) => {
       if (path === "/q/schedules" && options?.signal !== undefined) {

@@ -114,8 +114,9 @@ export class LiveBacklog {
       const item = itemOfState(name);
       return item !== undefined && this.lockChildren.has(name) && !this.items.has(item) && !this.isLocked(item);
     });
-    for (const name of orphans.slice(0, SWEEP_MAX))
+    for (const name of orphans.slice(0, SWEEP_MAX)) {
       if (!this.hasGap) await client.delete(`${locksPath}/${name}`, { signal, expectedCodes }).catch(() => {});
+    }
   }
 
   private onEvent(event: WatchEvent): void {
@@ -129,7 +130,8 @@ export class LiveBacklog {
   private apply({ type, path }: NodeEvent): void {
     if (type !== "created" && type !== "deleted") return;
     const at = path.lastIndexOf("/");
-    const [parent, name] = [path.slice(0, at), path.slice(at + 1)];
+    const parent = path.slice(0, at);
+    const name = path.slice(at + 1);
     if (parent === this.host.path) {
       if (type === "deleted") this.items.delete(name);
       else this.items.add(name);

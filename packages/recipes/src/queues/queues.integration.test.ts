@@ -71,7 +71,9 @@ describe("a queue", () => {
   });
 
   it("a queue gives each item to exactly one taker", async () => {
-    const [a, b, c] = [await newClient(), await newClient(), await newClient()];
+    const a = await newClient();
+    const b = await newClient();
+    const c = await newClient();
     const items = Array.from({ length: 40 }, (_, index) => String(index));
     const taking = [a, a, b, b].map(async (client) => {
       const taken: string[] = [];
@@ -84,7 +86,8 @@ describe("a queue", () => {
   });
 
   it("take gets an item that another client had locked, as soon as it is free again", async () => {
-    const [a, b] = [await newClient(), await newClient()];
+    const a = await newClient();
+    const b = await newClient();
     await textQueue(b).offer("a");
     const [name] = await names(b, "/q");
     const lock = `/q-locks/${name}`;
@@ -103,7 +106,8 @@ describe("a queue", () => {
   });
 
   it("take waits for an item, also across an expired session", async () => {
-    const [a, b] = [await newClient(), await newClient()];
+    const a = await newClient();
+    const b = await newClient();
     const taking = textQueue(a).take();
     await vi.waitFor(async () => expect(await b.exists("/q")).toBeDefined());
     await a.sync("/");
@@ -235,7 +239,8 @@ describe("a queue", () => {
   });
 
   it("a queue makes producers wait while it is full", async () => {
-    const [a, b] = [await newClient(), await newClient()];
+    const a = await newClient();
+    const b = await newClient();
     const queue = textQueue(a, { maxItems: 2 });
     await queue.offerAll(["a", "b"]);
     await expect(queue.offer("x", { timeoutMs: 10 })).rejects.toMatchObject({
@@ -318,7 +323,8 @@ describe("a consumer", () => {
   });
 
   it("a consumer handles as many items at a time as its concurrency allows, including later ones", async () => {
-    const [a, b] = [await newClient(), await newClient()];
+    const a = await newClient();
+    const b = await newClient();
     const stop = new AbortController();
     let active = 0;
     let most = 0;
@@ -378,7 +384,8 @@ describe("a consumer", () => {
   it.each(["delete", "release"] as const)(
     "a consumer releases its lock although the client was overloaded when the handler ended: %s",
     async (decision) => {
-      const [a, b] = [await world.client({ waitingMax: 1 }), await newClient()];
+      const a = await world.client({ waitingMax: 1 });
+      const b = await newClient();
       await textQueue(b).offer("a");
       const stop = new AbortController();
       let tried: Mock | undefined;
@@ -404,7 +411,8 @@ describe("a consumer", () => {
   );
 
   it("a consumer leaves its item to another consumer when it dies", async () => {
-    const [a, b] = [await newClient(), await newClient()];
+    const a = await newClient();
+    const b = await newClient();
     await textQueue(b).offer("a");
     let lost: AbortSignal | undefined;
     const dying = textQueue(a).consume((_item, { signal }) => {
@@ -433,7 +441,8 @@ describe("a consumer", () => {
   });
 
   it("a consumer aborts the handler when the session has expired, and does not delete an item that another has taken over", async () => {
-    const [a, b] = [await newClient(), await newClient()];
+    const a = await newClient();
+    const b = await newClient();
     await textQueue(b).offer("a");
     const stop = new AbortController();
     const seen: string[] = [];
@@ -472,7 +481,8 @@ describe("a consumer", () => {
   it.each(["connection", "session"] as const)(
     "a consumer begins no item whose lock was lost before, and keeps the order: %s",
     async (lost) => {
-      const [a, b] = [await newClient(), await newClient()];
+      const a = await newClient();
+      const b = await newClient();
       await textQueue(b).offerAll(["1", "2", "3"]);
       const read = server.loseNextReply({ opcode: OPCODE.getData, session: a.sessionId });
       if (lost === "session") server.refuseConnections(true);
@@ -757,7 +767,8 @@ describe("a delay queue", () => {
 
 describe("a queue by ids", () => {
   it("an id queue returns the next item of a Curator batch when another client took the first", async () => {
-    const [a, b] = [await newClient(), await newClient()];
+    const a = await newClient();
+    const b = await newClient();
     await b.ensurePath("/q");
     await b.create("/q/queue-", frameAll([Buffer.from("1"), Buffer.from("2")]), { sequential: true });
     const faster: (string | undefined)[] = [];

@@ -150,7 +150,8 @@ export class Taker<T> {
     // In a FIFO queue new items go to the end, so the cached names are still the first.
     if (layout.rank === undefined) return true;
     const [stat, locked] = await Promise.all([this.stat(path, signal), this.locks(undefined, signal)]);
-    const [from, to] = [creationsBelow(known), stat && creationsBelow(stat)];
+    const from = creationsBelow(known);
+    const to = stat && creationsBelow(stat);
     if (stat?.czxid !== known.czxid || from === undefined || to === undefined) return false;
     // Each item that others have taken costs a read, too.
     if ((to - from) * prefixes.length + items.size + to - from - stat.numChildren > READS_MAX) return false;
@@ -202,7 +203,9 @@ export class Taker<T> {
   private async replace(found: Found, rest: Uint8Array | undefined, signal: AbortSignal): Promise<boolean> {
     const { host } = this;
     const { name, version, state } = found;
-    const [item, lock, idPath] = [`${host.path}/${name}`, `${host.locksPath}/${name}`, idPathOf(host, name)];
+    const item = `${host.path}/${name}`;
+    const lock = `${host.locksPath}/${name}`;
+    const idPath = idPathOf(host, name);
     const hasId = idPath !== undefined && (await this.stat(idPath, signal)) !== undefined;
     try {
       await commitOnce(

@@ -18,7 +18,8 @@ it("a schedule's next time is in the future, also within the hour that repeats",
 });
 
 it("a schedule's stored time holds unless both the leader's clock and the reader's contradict it", () => {
-  const [hourMs, firedMs] = [3_600_000, Date.UTC(2030, 0, 1, 8)];
+  const hourMs = 3_600_000;
+  const firedMs = Date.UTC(2030, 0, 1, 8);
   const hourly = { cron: "0 * * * *", nextMs: firedMs + hourMs };
   expect(plausibleNextTime(hourly, firedMs - 5 * hourMs, firedMs)).toBe(hourly.nextMs);
   expect(plausibleNextTime(hourly, firedMs, firedMs - 5 * hourMs)).toBe(hourly.nextMs);

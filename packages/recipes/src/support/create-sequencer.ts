@@ -245,7 +245,8 @@ class CreateSequencer {
 
 /** The index of the first entry whose rank is not below that of `place`. */
 function indexOf(entries: readonly Entry[], { rank }: Place): number {
-  let [low, high] = [0, entries.length];
+  let low = 0;
+  let high = entries.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if ((entries[middle] as Entry).request.place.rank < rank) low = middle + 1;

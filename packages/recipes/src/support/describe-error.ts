@@ -40,8 +40,9 @@ export function withCauses(error: unknown): unknown[] {
     const direct = ["cause", "error", "suppressed"].map((name) => property(each, name));
     const errors = property(each, "errors");
     const listed = Array.from({ length: ERRORS_MAX }, (_, at) => property(errors, String(at)));
-    for (const cause of [...direct, ...listed])
+    for (const cause of [...direct, ...listed]) {
       if (cause !== undefined && cause !== null && found.size < ERRORS_MAX) found.add(cause);
+    }
   }
   return [...found];
 }

@@ -156,6 +156,6 @@ export class Feed<T> {
     if (this.end !== undefined) return;
     this.end = { error };
     if (error !== undefined && !isReported && this.readers.size === 0) warn("nothing is followed any more", error);
-    for (const reader of [...this.readers]) reader.finish(error);
+    for (const reader of Array.from(this.readers)) reader.finish(error);
   }
 }

@@ -80,7 +80,8 @@ it("an exactly-once write that is given up while it waits its turn writes nothin
   const stop = new AbortController();
   const add = (signal?: AbortSignal) =>
     writer.commit((all) => all.create("/list/item-", "", { sequential: true }), signal);
-  const [first, second] = [add(), add(stop.signal)];
+  const first = add();
+  const second = add(stop.signal);
   stop.abort(new Error("enough"));
   await expect(second).rejects.toThrow("enough");
   await first;

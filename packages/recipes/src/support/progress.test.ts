@@ -37,7 +37,8 @@ it("setData reports an unknown outcome if its node is closed while the write is 
 it("leave reports an unknown outcome if the client closes while the others are still in", async () => {
   const world = await worldOfTest();
   const zk = await world.client();
-  const [first, second] = [new DoubleBarrier(zk, "/b", 2), new DoubleBarrier(await world.client(), "/b", 2)];
+  const first = new DoubleBarrier(zk, "/b", 2);
+  const second = new DoubleBarrier(await world.client(), "/b", 2);
   await Promise.all([first.enter(), second.enter()]);
   const leaving = first.leave().catch((error: unknown) => error);
   await expect.poll(async () => (await world.children("/b")).length).toBe(2);

@@ -126,7 +126,9 @@ export class TicketTracker {
   evictAfter(rank: number): void {
     const from = this.own.findLastIndex((ticket) => ticket.rank <= rank) + 1;
     // Go from the last to the first, so that no ticket is woken by the end of its predecessor.
-    for (const ticket of this.own.slice(from).reverse()) if (!ticket.isGranted) ticket.leaveSoon();
+    for (const ticket of this.own.slice(from).reverse()) {
+      if (!ticket.isGranted) ticket.leaveSoon();
+    }
   }
 
   /** Records that a ticket of this session has been deleted. */
@@ -188,7 +190,9 @@ export class TicketTracker {
         mayLackReader ? this.hasNoNewChild(listing) : true,
       ]);
       if (!exists) return "gone";
-      for (const [at, name] of names.entries()) if (!found[at]) listing.remove(name);
+      for (const [at, name] of names.entries()) {
+        if (!found[at]) listing.remove(name);
+      }
       const nearest = names[found.lastIndexOf(true)];
       const isOnlyBlocker = blockers.length === 0 && found.indexOf(true) === found.lastIndexOf(true);
       if (nearest !== undefined) return { behind: nearest, isOnlyBlocker };
@@ -289,7 +293,8 @@ export class TicketTracker {
 /** The index of the first ticket whose sequence number is not below that of `name`. */
 function indexOf(tickets: readonly OwnTicket[], name: string): number {
   const sequence = sequenceOf(name);
-  let [low, high] = [0, tickets.length];
+  let low = 0;
+  let high = tickets.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (sequenceOf((tickets[middle] as OwnTicket).name) < sequence) low = middle + 1;

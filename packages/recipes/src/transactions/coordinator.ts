@@ -285,7 +285,9 @@ export class TransactionCoordinator {
     for (let at = 0; at < ids.length; at += PARALLEL) {
       const part = ids.slice(at, at + PARALLEL);
       const found = await Promise.all(part.map((id) => ifExists(this.ledger.status(id, signal))));
-      for (const status of found) if (status !== undefined) all.push(status);
+      for (const status of found) {
+        if (status !== undefined) all.push(status);
+      }
     }
     return all.sort((a, b) => (a.zxid < b.zxid ? -1 : 1));
   }

@@ -243,8 +243,9 @@ export class Ledger {
         const decision = isUnanimous ? "commit" : "abort";
         const transaction = client.transaction();
         transaction.create(path, decision, { acl });
-        if (isUnanimous)
+        if (isUnanimous) {
           for (const name of participants) transaction.check(`${this.votes(id)}/${name}`, { version: 0 });
+        }
         try {
           await transaction.commit({ signal });
           noteWrite(signal);
@@ -335,8 +336,9 @@ export class Ledger {
         const transaction = client.transaction();
         for (const name of found.votes.keys()) transaction.delete(`${this.votes(id)}/${name}`);
         for (const name of found.acknowledged) transaction.delete(`${this.acks(id)}/${name}`);
-        for (const name of found.participants)
+        for (const name of found.participants) {
           if (!found.acknowledged.has(name)) transaction.delete(`${this.workListOf(name)}/${id}`);
+        }
         transaction.delete(this.votes(id)).delete(this.acks(id)).delete(this.decisionPath(id));
         transaction.delete(this.transaction(id));
         try {

@@ -190,11 +190,12 @@ export class TransactionParticipant implements AsyncDisposable {
       await this.ledger.ensureWorkList(this.name, signal);
       found = await retryTransient(this.ledger.client, signal, read);
     }
-    for (const id of found.children)
+    for (const id of found.children) {
       if (!this.work.has(id)) {
         const done = detached(() => this.runTransaction(id)).finally(() => this.work.delete(id));
         this.work.set(id, done);
       }
+    }
   }
 
   /** Drives a transaction to its end. Never rejects: an unfinished transaction stays on the list. */

@@ -30,8 +30,15 @@ describe("the members of an ensemble", () => {
     expect(warnings).toEqual([]);
     expect(members.map(({ member }) => member.sid)).toEqual([1, 2, 3, 10]);
     expect(members.at(-1)?.member).toEqual({
-      ...{ sid: 10, role: "observer", host: "c", peerPort: 1, electionPort: 2 },
-      ...{ clientHost: undefined, clientPort: 5, weight: 1, group: 0 },
+      sid: 10,
+      role: "observer",
+      host: "c",
+      peerPort: 1,
+      electionPort: 2,
+      clientHost: undefined,
+      clientPort: 5,
+      weight: 1,
+      group: 0,
     });
   });
 

@@ -84,7 +84,9 @@ function bestOf(configurations: Configurations, voters: readonly number[], broke
     if (failures <= best) return;
     const link = broken.find(([one, other]) => set.has(one) && set.has(other));
     if (link === undefined) best = failures;
-    else for (const end of link) search(new Set([...set].filter((sid) => sid !== end)));
+    else {
+      for (const end of link) search(new Set([...set].filter((sid) => sid !== end)));
+    }
   };
   if (configurations.length > 0) search(new Set(voters));
   return best;

@@ -53,7 +53,8 @@ describe("a server whose lines differ from its log", () => {
 });
 
 describe("a reconfig that moves a member", () => {
-  const [before, after] = [on("a", "b", "c"), on("a", "b", "d")];
+  const before = on("a", "b", "c");
+  const after = on("a", "b", "d");
 
   // kills mutation: reconfig-moves
   it.each([

@@ -68,7 +68,9 @@ export class Locations {
     }
     // mutation: outdated-hints
     if (!this.isRelocated(members)) return;
-    for (const member of members) if (!this.lines.has(member.sid)) this.outdated.add(keyOf(member));
+    for (const member of members) {
+      if (!this.lines.has(member.sid)) this.outdated.add(keyOf(member));
+    }
   }
 
   /** The members, at the addresses that this server calls. */

@@ -254,7 +254,8 @@ describe("the advice after a meeting", () => {
 
   it("the advice keeps the restore with the newest data, if none has had a leader", () => {
     const at = (counter: number) => ({ last: { index: 9, epoch: 5, counter } });
-    const [newer, older] = [stuck("restored", 1, at(9)), stuck("recovered", 3, at(8))];
+    const newer = stuck("restored", 1, at(9));
+    const older = stuck("recovered", 3, at(8));
     expect(actionsOf(adviceOf(newer, older))).toEqual(["empty", "rejoin"]);
     expect(actionsOf(adviceOf(older, newer))).toEqual(["rejoin", "empty"]);
   });
@@ -319,7 +320,8 @@ describe("the advice after a meeting", () => {
   });
 
   it("the advice tells a server without data to stop a second machine with a member's id, which would call it again", () => {
-    const [state, own] = [initialState(), stuck("restored", 1, { last: { index: 0, epoch: 0, counter: 0 } })];
+    const state = initialState();
+    const own = stuck("restored", 1, { last: { index: 0, epoch: 0, counter: 0 } });
     step(state, own, { type: "hail", from: 3, clusterId: "restored" });
     step(state, own, { type: "meet", peer: helloOf(stuck("recovered", 3)) });
     expect(whyMissing(state, own)?.remedies).toMatchObject([{ action: "stopTwin", sid: 3 }, { action: "rejoin" }]);
@@ -367,7 +369,8 @@ describe("the advice after a meeting", () => {
   });
 
   it("the advice tells an empty server to start over, once the server that had data is empty too", () => {
-    const [state, empty] = [initialState(), viewOf(undefined, 1)];
+    const state = initialState();
+    const empty = viewOf(undefined, 1);
     step(state, empty, { type: "hello", peer: helloOf(viewOf("source", 3)), dialled: true });
     step(state, empty, { type: "hail", from: 3, clusterId: "source" });
     expect(whyNoBootstrap(state, empty)?.problem).toContain("server 3 has the data");

@@ -59,7 +59,9 @@ export function idIn(view: View, sid: number): number {
   // An epoch's first entry has only internal ids, and an edit may have removed the line. Servers are usually numbered
   // consecutively, so an id near this server's own is taken.
   const own = settings.members.find((member) => member.sid === settings.sid)?.id ?? settings.sid;
-  for (let id = Math.max(0, own - NEARBY_IDS); id <= own + NEARBY_IDS; id++) if (sidOf(id) === sid) return id;
+  for (let id = Math.max(0, own - NEARBY_IDS); id <= own + NEARBY_IDS; id++) {
+    if (sidOf(id) === sid) return id;
+  }
   return sid;
 }
 

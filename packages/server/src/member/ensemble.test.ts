@@ -38,7 +38,8 @@ describe("requests at a follower (specification §3.5)", () => {
   it("a follower keeps a session's reads and writes in order, and lets no other session wait for them", async () => {
     const cluster = await Cluster.start();
     const [follower] = two(cluster.followers);
-    const [client, other] = [await cluster.open(follower), await cluster.open(follower)];
+    const client = await cluster.open(follower);
+    const other = await cluster.open(follower);
     cluster.hold(cluster.leader, follower);
     client.send(
       requests.create(1, "/a", "one"),
@@ -59,7 +60,8 @@ describe("requests at a follower (specification §3.5)", () => {
   it("a follower sends the event before any reply that shows the change", async () => {
     const cluster = await Cluster.start();
     const [follower] = two(cluster.followers);
-    const [writer, watcher] = [await cluster.open(cluster.leader), await cluster.open(follower)];
+    const writer = await cluster.open(cluster.leader);
+    const watcher = await cluster.open(follower);
     await cluster.ask(writer, requests.create(1, "/a", "old"));
     expect(await cluster.ask(watcher, requests.get(1, "/a", true))).toEqual(['1: "old"']);
     cluster.hold(cluster.leader, follower);
@@ -85,7 +87,8 @@ describe("requests at a follower (specification §3.5)", () => {
   it("a follower shows another server's earlier write after a sync, and need not without one", async () => {
     const cluster = await Cluster.start();
     const [follower] = two(cluster.followers);
-    const [writer, reader] = [await cluster.open(cluster.leader), await cluster.open(follower)];
+    const writer = await cluster.open(cluster.leader);
+    const reader = await cluster.open(follower);
     cluster.hold(cluster.leader, follower);
     expect(await cluster.ask(writer, requests.create(1, "/a"))).toEqual(["1: /a"]);
     expect(await cluster.ask(reader, requests.exists(1, "/a"))).toEqual(["1: error -101"]);
@@ -149,7 +152,8 @@ describe("requests at a follower (specification §3.5)", () => {
   it("the leader checks permissions with the identities that the client proved to the follower", async () => {
     const cluster = await Cluster.start();
     const [follower, other] = two(cluster.followers);
-    const [owner, stranger] = [await cluster.open(follower), await cluster.open(other)];
+    const owner = await cluster.open(follower);
+    const stranger = await cluster.open(other);
     const made = await cluster.ask(
       owner,
       requests.auth(-4, "digest", "owner:secret"),
@@ -220,7 +224,8 @@ describe("requests at a follower (specification §3.5)", () => {
 
   it("a follower answers in order what the leader decides over several turns", async () => {
     const cluster = await Cluster.start({ ports: { bounds: { decidedMax: 1 } } });
-    const [here, there] = [await cluster.open(cluster.leader), await cluster.open(two(cluster.followers)[0])];
+    const here = await cluster.open(cluster.leader);
+    const there = await cluster.open(two(cluster.followers)[0]);
     const names = Array.from({ length: 20 }, (_, n) => n + 1);
     there.send(...names.map((n) => requests.create(n, `/f${n}`)));
     await cluster.settle();
@@ -233,7 +238,8 @@ describe("requests at a follower (specification §3.5)", () => {
   it("a follower does not revalidate a session behind other clients' writes once its client has moved to another server", async () => {
     const cluster = await Cluster.start({ ports: { bounds: { forwardedBytesMax: 0 } } });
     const [follower, other] = two(cluster.followers);
-    const [writer, client] = [await cluster.open(follower), await cluster.open(other)];
+    const writer = await cluster.open(follower);
+    const client = await cluster.open(other);
     cluster.hold(follower, cluster.leader);
     writer.send(requests.create(1, "/a"));
     await cluster.settle();
@@ -251,8 +257,9 @@ describe("requests at a follower (specification §3.5)", () => {
     const cluster = await Cluster.start({ options: { globalOutstandingLimit: 10 } });
     const clients = await everywhere(cluster);
     const count = 200;
-    for (const client of clients)
+    for (const client of clients) {
       for (let xid = 1; xid <= count; xid++) client.send(requests.create(xid, `/n${client.sid}-${xid}`));
+    }
     await cluster.settle();
     for (const client of clients) {
       const answers = client.take();
@@ -654,7 +661,8 @@ describe("when the leader dies (specification §12)", () => {
   it("a follower that stops or crashes disturbs nobody but its own clients", async () => {
     const cluster = await Cluster.start();
     const [first, second] = two(cluster.followers);
-    const [own, others] = [await cluster.open(first), await cluster.open(second)];
+    const own = await cluster.open(first);
+    const others = await cluster.open(second);
     await cluster.stop(first);
     expect(own.closed).toBe("ended");
     expect(await cluster.ask(others, requests.create(1, "/a"))).toEqual(["1: /a"]);
@@ -733,9 +741,10 @@ describe("servers that are not equally fast", () => {
       ["opened", "1: /of1", '2: ""'],
     ]);
     expect(fresh.take()).toEqual(["opened", "1: /fresh"]);
-    for (const sid of cluster.sids)
+    for (const sid of cluster.sids) {
       for (const path of ["/of0", "/of1", "/fresh"])
         expect(cluster.member(sid).base.tree.find(path), path).toBeDefined();
+    }
   });
 
   it("no client waits for a request that a leader could not hold while it read its log", async () => {
@@ -779,8 +788,9 @@ describe("when an epoch has no zxids left (§10 of the consensus design)", () =>
     const cluster = await Cluster.start({ ports: { limits: { counterMax: 20 } } });
     const clients = await everywhere(cluster);
     const epoch = clients.map(() => cluster.member(1).base.tree.applied.epoch)[0] as number;
-    for (let xid = 1; xid <= 50; xid++)
+    for (let xid = 1; xid <= 50; xid++) {
       for (const client of clients) client.send(requests.create(xid, `/n${client.sid}-${xid}`));
+    }
     await cluster.advance(1000);
     for (const client of clients) {
       expect(client.take()).toHaveLength(50);
@@ -826,7 +836,8 @@ describe("observers", () => {
   it("observers serve reads, forward writes and hold sessions", async () => {
     const cluster = await Cluster.start({ voters: 3, observers: 1 });
     expect(cluster.member(4).role.mode).toBe("observer");
-    const [client, writer] = [await cluster.open(4), await cluster.open(cluster.leader)];
+    const client = await cluster.open(4);
+    const writer = await cluster.open(cluster.leader);
     await cluster.ask(client, requests.exists(1, "/a", true));
     await cluster.ask(writer, requests.create(1, "/a", "x"));
     expect(client.take()).toEqual(["event 1 /a"]);
@@ -1040,10 +1051,8 @@ describe("a session that is resumed (§2.3 of the specification)", () => {
     for (let xid = 1; xid <= 30; xid++) writer.send(requests.create(xid, `/n${xid}`));
     await cluster.settle();
     expect(cluster.member(leader).replication.role.epoch).toBe(epoch + 1);
-    const [there, here] = [
-      await cluster.connect(follower, { session: dead }),
-      await cluster.connect(leader, { session: dead }),
-    ];
+    const there = await cluster.connect(follower, { session: dead });
+    const here = await cluster.connect(leader, { session: dead });
     await cluster.advance(100);
     expect([there, here].map((client) => client.closed)).toEqual(["", "destroyed"]);
     cluster.network.pass = (message) => message;
@@ -1140,7 +1149,8 @@ describe("a server that must not go on", () => {
   it("a server stops when its disk fails, and the others go on", async () => {
     const cluster = await Cluster.start();
     const [follower, other] = two(cluster.followers);
-    const [own, client] = [await cluster.open(follower), await cluster.open(other)];
+    const own = await cluster.open(follower);
+    const client = await cluster.open(other);
     cluster.engine(follower).failNext("log");
     expect(await cluster.ask(client, requests.create(1, "/a"))).toEqual(["1: /a"]);
     expect(cluster.failure(follower)).toMatchObject({ code: "FAILED" });

@@ -187,7 +187,7 @@ export class Failover {
     this.held.delete(client);
     const open = [...client.waiting].filter((one) => one.isWrite).filter((write) => writes.open.has(write));
     // mutation: resend-writes
-    for (const write of [...open]) writes.sendAgain(write);
+    for (const write of Array.from(open)) writes.sendAgain(write);
     // mutation: resend-syncs
     syncs.askAgain(client);
     client.outbox.endHold();

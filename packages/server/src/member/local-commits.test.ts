@@ -12,7 +12,8 @@ async function start(settings: ClusterOptions = {}) {
   await cluster.advance(1000);
   const { leader } = cluster;
   const [follower, other] = cluster.followers as [number, number];
-  const [writer, reader] = [await cluster.open(follower), await cluster.open(leader)];
+  const writer = await cluster.open(follower);
+  const reader = await cluster.open(leader);
   const stall = () => {
     cluster.network.pass = (message) => (message.type === "appendAck" ? undefined : message);
   };

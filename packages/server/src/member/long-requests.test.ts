@@ -43,7 +43,8 @@ describe.each(["leader", "follower"] as const)("a long multi of a client of the 
   // kills mutation: finish-forwarded-batch
   it("a long multi is decided over many event-loop iterations, and before the writes that come meanwhile", async () => {
     const { cluster, open, sids } = await start();
-    const [client, other] = [await open(sids[where]), await open(sids.leader)];
+    const client = await open(sids[where]);
+    const other = await open(sids.leader);
     const { core } = cluster.member(sids.leader).replication;
     const { index } = core.last;
     client.send(CREATES, op.remove("/0"));
@@ -59,7 +60,8 @@ describe.each(["leader", "follower"] as const)("a long multi of a client of the 
   // kills mutation: undo-abandoned-multi
   it("a long multi leaves no trace if its session moves away in the middle", async () => {
     const { cluster, open, sids } = await start();
-    const [client, other] = [await open(sids[where]), await open(sids.leader)];
+    const client = await open(sids[where]);
+    const other = await open(sids.leader);
     const [elsewhere = 0] = cluster.others(sids.leader, sids.follower);
     client.send(CREATES);
     let moving: ReturnType<Cluster["connect"]> | undefined;
@@ -80,7 +82,8 @@ describe("a long multiRead", () => {
     "a long multiRead shows one point in time, whatever is written meanwhile (ClickHouse: %s)",
     async (isKeeper) => {
       const { cluster, open, sids } = await start();
-      const [reader, writer] = [await open(sids.follower), await open(sids.leader)];
+      const reader = await open(sids.follower);
+      const writer = await open(sids.leader);
       if (isKeeper) await reader.ask(op.get("/keeper/feature_flags"));
       await writer.ask(op.create("/a", { data: "0" }));
       const set = (data: number): Op => [
@@ -99,7 +102,8 @@ describe("a long multiRead", () => {
 
   it("a long multiRead delays nothing once its client has disconnected", async () => {
     const { cluster, open, sids } = await start();
-    const [reader, other] = [await open(sids.leader), await open(sids.leader)];
+    const reader = await open(sids.leader);
+    const other = await open(sids.leader);
     const { tree } = cluster.member(sids.leader).base;
     reader.send(op.multiRead(...range(400).map(() => op.get("/"))));
     await passes(cluster.runtime, 100, () => tree.isHeld && reader.connection.disconnect());

@@ -41,7 +41,8 @@ describe("order (specification §3.5)", () => {
 
   it("an event is sent before the reply to the write that caused it, and before any read that could show it", async () => {
     const { connect, send, runtime } = await rig();
-    const [watcher, writer] = [await connect(), await connect()];
+    const watcher = await connect();
+    const writer = await connect();
     send(watcher, ask.exists(1, "/a", true), ask.children(2, "/", true));
     send(writer, ask.exists(1, "/a", true));
     for (const one of [watcher, writer]) one.take();
@@ -104,7 +105,8 @@ describe("bounds", () => {
 
   it("at globalOutstandingLimit, only clients with outstanding requests are held back", async () => {
     const { connect, send, engine, runtime } = await rig({ globalOutstandingLimit: 10 });
-    const [busy, other] = [await connect(), await connect()];
+    const busy = await connect();
+    const other = await connect();
     engine.hold();
     expect(dispatched({ send }, busy, (xid) => ask.create(xid, `/n${xid}`))).toBe(10);
     send(other, ask.get(1, "/"));
@@ -117,7 +119,9 @@ describe("bounds", () => {
   // kills mutation: light-clients
   it("the server reads a client with a few small writes in flight, although a flood has used up globalOutstandingLimit", async () => {
     const { connect, send, engine } = await rig({ globalOutstandingLimit: 500 });
-    const [flood, light, large] = [await connect(), await connect(), await connect()];
+    const flood = await connect();
+    const light = await connect();
+    const large = await connect();
     engine.hold();
     const taken = (client: typeof flood, data: Buffer) =>
       dispatched({ send }, client, (xid) => ask.set(xid, "/", data));
@@ -172,7 +176,8 @@ describe("sessions", () => {
 
   it("sessions expire with their ephemerals within a tick of their timeout, and not while they are heard", async () => {
     const { connect, send, runtime, member } = await rig();
-    const [quiet, alive] = [await connect({ timeoutMs: 4000 }), await connect({ timeoutMs: 4000 })];
+    const quiet = await connect({ timeoutMs: 4000 });
+    const alive = await connect({ timeoutMs: 4000 });
     send(quiet, ask.create(1, "/e", "", 1));
     await runtime.settle();
     send(alive, ask.exists(1, "/e", true));
@@ -420,7 +425,8 @@ describe("what one client may cost the others", () => {
   it("the events of one batch are sent as soon as they are many, and a client that does not read them is dropped", async () => {
     const { connect, send, runtime } = await rig({ outputBytesPause: 1000, outputBytesMax: 4000 });
     const path = `/${"n".repeat(200)}`;
-    const [watcher, writer] = [await connect(), await connect()];
+    const watcher = await connect();
+    const writer = await connect();
     send(writer, ask.create(1, path));
     await runtime.settle();
     send(watcher, request(1, OpCode.addWatch, { path, mode: 0 }));

@@ -407,7 +407,7 @@ export class Member {
       if (isGraceful) await this.waitBounded(2 * base.options.tickTimeMs, this.replication.drained());
       base.longWork.finishApplying();
     }
-    for (const client of [...connections.clients]) connections.finish(client);
+    for (const client of Array.from(connections.clients)) connections.finish(client);
     role.leading?.stop();
     await this.replication.stop();
     await this.snapshots.stop();
@@ -445,7 +445,7 @@ export class Member {
   private failed(error: Error): void {
     this.stopTimers();
     this.role.leading?.stop();
-    for (const client of [...this.connections.clients]) this.connections.drop(client, "the member failed");
+    for (const client of Array.from(this.connections.clients)) this.connections.drop(client, "the member failed");
     this.base.longWork.stop();
     void this.replication.stop();
     this.onFailed(error);

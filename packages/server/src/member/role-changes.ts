@@ -90,7 +90,9 @@ export class RoleChanges {
         this.parts.failover.reclaim();
       }
       if (follows) this.handOver.end();
-      if (leads) for (const { from, message } of early) this.onPeerMessage(from, message);
+      if (leads) {
+        for (const { from, message } of early) this.onPeerMessage(from, message);
+      }
     }
     this.parts.leaderless.onRole(state);
     if (state.canPropose && role.leading !== undefined) {

@@ -29,7 +29,8 @@ async function flood(multis: number, msOfCommit: (rows: number) => number, every
   let waitedMsMax = 0;
   for (let xid = 100; xid < 100 + multis; xid++) {
     const paths = Array.from({ length: 500 }, (_, at) => `/p0/${hashOf(500 * xid + at)}`);
-    const [sentMs, { index }] = [runtime.monotonicMs(), tree.applied];
+    const sentMs = runtime.monotonicMs();
+    const { index } = tree.applied;
     client.send(requests.multi(xid, ...paths.map((path) => ({ type: "create", path }) as const)));
     do await cluster.advance(everyMs);
     while (tree.applied.index === index && runtime.monotonicMs() - sentMs < 30_000);

@@ -194,7 +194,9 @@ export class Writes {
 
   /** This member does not learn the outcome of these clients' writes. */
   forgetOf(isLost: (client: Client) => boolean): void {
-    for (const write of this.open.all()) if (isLost(write.client as Client)) this.discarded(write);
+    for (const write of this.open.all()) {
+      if (isLost(write.client as Client)) this.discarded(write);
+    }
   }
 
   // ── Local sessions ─────────────────────────────────────────────────────────────────────────────────────────

@@ -23,8 +23,14 @@ afterEach(() => release());
 
 function start(peerPort: number, clientPort: number, namesHost = true): Promise<RunningServer> {
   const member: EnsembleMember = {
-    ...{ sid: 1, role: "participant", weight: 1, group: 0 },
-    ...{ host: "127.0.0.1", peerPort, electionPort: peerPort, clientPort },
+    sid: 1,
+    role: "participant",
+    weight: 1,
+    group: 0,
+    host: "127.0.0.1",
+    peerPort,
+    electionPort: peerPort,
+    clientPort,
     clientHost: namesHost ? "127.0.0.1" : undefined,
   };
   const ensemble = {

@@ -138,7 +138,8 @@ export class Listener {
     const { options, sid } = this.member.base;
     const { clientPort, clientPortAddress, secureClientPort, secureClientPortAddress = clientPortAddress } = options;
     const lineIn = (ensemble: EnsembleOptions | undefined) => ensemble?.members.find((member) => member.sid === sid);
-    const [given, line] = [lineIn(options.ensemble), lineIn(this.member.membership.ensemble)];
+    const given = lineIn(options.ensemble);
+    const line = lineIn(this.member.membership.ensemble);
     const kinds = [
       { moved: this.moved.plain, secure: false, own: { host: clientPortAddress, port: clientPort } },
       { moved: this.moved.secure, secure: true, own: { host: secureClientPortAddress, port: secureClientPort } },

@@ -24,7 +24,9 @@ export class OtherPorts {
       this.servers.delete(key);
       if (server.listening) server.close();
     }
-    for (const [key, endpoint] of wanted) if (!this.servers.has(key)) void this.open(key, endpoint);
+    for (const [key, endpoint] of wanted) {
+      if (!this.servers.has(key)) void this.open(key, endpoint);
+    }
   }
 
   private async open(key: string, endpoint: ListenAddress): Promise<void> {

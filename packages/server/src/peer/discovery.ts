@@ -132,9 +132,10 @@ export class Discovery {
     const line = peers.get(this.leader)?.member;
     if (line === undefined) return;
     const leader = { sid: line.sid, addresses: endpointsOf(line) };
-    for (const { sid, connections } of peers.all())
+    for (const { sid, connections } of peers.all()) {
       if (!peers.members.some((member) => member.sid === sid))
         connections.control?.send(encodePeerMessage({ type: "ping", leader }));
+    }
   }
 
   private sendMembers(): void {

@@ -21,7 +21,9 @@ export class Interruptions {
    */
   isLasting(source: number | string, nowMs: number): boolean {
     const { series } = this;
-    for (const [key, { lastMs }] of series) if (nowMs - lastMs > FORGOTTEN_MS) series.delete(key);
+    for (const [key, { lastMs }] of series) {
+      if (nowMs - lastMs > FORGOTTEN_MS) series.delete(key);
+    }
     const firstMs = series.get(source)?.firstMs ?? nowMs;
     // So many sources are no restart.
     if (!series.has(source) && series.size >= SOURCES_MAX) return true;

@@ -229,7 +229,9 @@ export class Links {
     const { waiting, waitingLost } = peer;
     this.forget(peer);
     if (waitingLost) connection.destroy(`more than ${this.options.bounds.outputBytesMax} bytes waited for it`);
-    else for (const frame of waiting) connection.send(frame);
+    else {
+      for (const frame of waiting) connection.send(frame);
+    }
   }
 
   private sendBulk(peer: Peer, frame: Buffer): void {

@@ -59,8 +59,9 @@ export class Names {
 
   /** Forgets an address at which another server was found. */
   forget(name: string, address: string): void {
-    for (const known of [this.lastGoodAddresses, this.callers])
+    for (const known of [this.lastGoodAddresses, this.callers]) {
       if (known.get(name)?.address === address) known.delete(name);
+    }
   }
 
   /** Takes the place of the system's look-up in `net.connect`. */

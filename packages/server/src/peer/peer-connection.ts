@@ -273,7 +273,9 @@ export class PeerConnection {
     if (this.ended || output === undefined) return;
     this.wroteSinceCheck = true;
     if (frame instanceof Uint8Array) output.add(frame);
-    else for (const part of frame) output.add(part);
+    else {
+      for (const part of frame) output.add(part);
+    }
     const waiting = output.pendingBytes;
     if (waiting > this.owner.bounds.outputBytesMax) this.destroy(`${waiting} bytes wait to be sent`);
     else if (waiting > this.congestedBytes) this.congestion = true;

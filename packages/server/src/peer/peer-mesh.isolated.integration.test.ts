@@ -437,7 +437,8 @@ describe("a member that is known by a name", () => {
     const [a = 0, b = 0] = await freePorts(2);
     const members = [member(1, a), member(2, b), { ...member(3, 1), host: "three.invalid" }];
     // The system's own look-up.
-    const [one, two] = [station(1, members), station(2, members)];
+    const one = station(1, members);
+    const two = station(2, members);
     await started(one, two);
     await Promise.all([one.hears("up 2"), two.hears("up 1")]);
     const found = new Promise<void>((resolve) => {

@@ -97,7 +97,9 @@ export class PeerMesh implements PeerNetwork {
       discovery.repeat();
       this.attempts.tick();
     });
-    for (const peer of peers.all()) if (links.dials(peer.sid)) links.dialControl(peer);
+    for (const peer of peers.all()) {
+      if (links.dials(peer.sid)) links.dialControl(peer);
+    }
     discovery.start();
   }
 
@@ -106,7 +108,9 @@ export class PeerMesh implements PeerNetwork {
   }
 
   disconnect(sid: number, reason: string): void {
-    for (const connection of this.links.connections) if (connection.sid === sid) connection.destroy(reason);
+    for (const connection of this.links.connections) {
+      if (connection.sid === sid) connection.destroy(reason);
+    }
   }
 
   passOn(rival: Older): void {
@@ -187,7 +191,9 @@ export class PeerMesh implements PeerNetwork {
     this.timer?.stop();
     this.discovery.stop();
     this.options.security?.close();
-    for (const { diallers } of this.peers.all()) for (const dialler of Object.values(diallers)) dialler.stop();
+    for (const { diallers } of this.peers.all()) {
+      for (const dialler of Object.values(diallers)) dialler.stop();
+    }
     const released = [...this.links.connections].map((connection) => {
       connection.destroy("this server stops");
       return connection.whenClosed();
@@ -233,7 +239,9 @@ export class PeerMesh implements PeerNetwork {
 
   private onAccepted(socket: Socket): void {
     let strangers = 0;
-    for (const { established, dialled } of this.links.connections) if (!established && !dialled) strangers++;
+    for (const { established, dialled } of this.links.connections) {
+      if (!established && !dialled) strangers++;
+    }
     if (this.closing === undefined && strangers < PENDING_HANDSHAKES_MAX) {
       this.links.accept(socket);
       return;
@@ -301,9 +309,11 @@ export class PeerMesh implements PeerNetwork {
     const dialledSid = isAnnouncement ? 0 : sid;
     if (refusal.isRemote) this.admission.onRefused(code, refusal.hello, connection.dialled ? dialledSid : undefined);
     if (code === "announcement" || isAnnouncement) return;
-    if (this.admission.isWaiting)
-      for (const other of this.links.connections)
+    if (this.admission.isWaiting) {
+      for (const other of this.links.connections) {
         if (other.established) other.destroy("another process has this server's id");
+      }
+    }
     const other = sid === 0 ? (hello?.fromSid ?? 0) : sid;
     if (host !== undefined) this.names.forget(host, address);
     const { runtime, logger } = this.options;

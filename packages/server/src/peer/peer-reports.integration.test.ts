@@ -60,7 +60,8 @@ describe("the last failed attempt", () => {
 
   it("tells both servers whose certificate has expired", async () => {
     const { lines } = await twoLines();
-    const [one, two] = [station(1, lines, await tls()), station(2, lines, await tls(validity(-9, -1)))] as const;
+    const one = station(1, lines, await tls());
+    const two = station(2, lines, await tls(validity(-9, -1)));
     for (const { mesh } of [one, two]) await mesh.start();
     await eventually(() => one.mesh.failedAttemptOf(2)?.error).toMatch(/^the handshake failed: .*has expired/);
     await eventually(() => two.mesh.failedAttemptOf(1)?.error).toMatch(/^it rejects this server: .*has expired/);
@@ -82,7 +83,8 @@ describe("the last failed attempt", () => {
 
 it("a peer's report counts until it changes or its connection ends, and a peer without one is silent", async () => {
   const { lines } = await twoLines();
-  const [one, two] = [station(1, lines), station(2, lines)] as const;
+  const one = station(1, lines);
+  const two = station(2, lines);
   two.mesh.report("its disk is full");
   for (const { mesh } of [one, two]) await mesh.start();
   await eventually(() => one.mesh.stateOf(2)).toEqual({ connected: [1], problem: "its disk is full" });

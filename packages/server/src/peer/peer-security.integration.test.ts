@@ -71,7 +71,8 @@ describe("TLS between members", () => {
     const [a = 0, b = 0] = await freePorts(2);
     const old = station(1, [member(1, a), member(2, b)], await security("TLS"));
     const recovered = station(sid, [{ ...line, peerPort: a }, member(sid, b)], await security("TLS"));
-    const [source, successor] = ["e".repeat(16), "f".repeat(16)] as const;
+    const source = "e".repeat(16);
+    const successor = "f".repeat(16);
     const lineage = { sources: [source], epoch: 9, isClone: false, replaces: [source] };
     const guard = { isNew: false, rejectionReason: () => undefined, meet: () => "", onStopping: () => {} };
     recovered.mesh.guardWith({ ...guard, introduction: { clusterId: successor, lineage } });
@@ -140,7 +141,8 @@ describe("TLS between members", () => {
       const trust = certificates.file(`${name}-ca.pem`, toPem(ca.certificate));
       return { own, keys: certificates.store(`${name}.pem`, own), trust };
     };
-    const [called, calling] = [side("called", "1.3.6.1.5.5.7.3.1"), side("calling", "1.3.6.1.5.5.7.3.2")];
+    const called = side("called", "1.3.6.1.5.5.7.3.1");
+    const calling = side("calling", "1.3.6.1.5.5.7.3.2");
     let made = 0;
     const stores = { trustStore: called.trust, serverTrustStore: calling.trust, clientKeyStore: calling.keys };
     const split = (tls: TlsOptions = {}) => security("TLS", called.own, { ...stores, checkHostNames: false, ...tls });
@@ -265,7 +267,8 @@ describe("TLS between members", () => {
       return { security: new PeerSecurity(identity, true, false, runtimeOf(1)), renew };
     };
     const expired = certificates.issue({ commonName: "old", hosts: ["127.0.0.1"], ...validity(-9, -1) });
-    const [one, two] = [await changing("one.pem", expired), await changing("two.pem", expired)];
+    const one = await changing("one.pem", expired);
+    const two = await changing("two.pem", expired);
     // Only the first reaches the other. If both called at once, the losing connection would go down.
     const [a = 0, b = 0, closed = 0] = await freePorts(3);
     const first = station(1, [member(1, a), member(2, b)], { security: one.security });

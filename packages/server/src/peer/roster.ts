@@ -86,7 +86,7 @@ export class Roster {
     const before = new Map(this.members.map((member) => [member.sid, addressKeyOf(member)]));
     this.configuration = configuration;
     this.members = configuration.filter(isCallable);
-    for (const peer of [...this.peers.values()]) {
+    for (const peer of Array.from(this.peers.values())) {
       if (this.isMember(peer.sid) && !this.areObservers(peer.sid)) continue;
       peer.member = undefined;
       for (const dialler of Object.values(peer.diallers)) dialler.suspend();

@@ -14,8 +14,11 @@ const ZERO: readonly string[] = [...ZERO_COUNTERS, ...ZERO_SUMMARIES, ...ZERO_LA
 /** Metrics that need sockets, the admin port, a real disk or a long set-up, by the test that changes them. */
 const MOVED_ELSEWHERE: Readonly<Record<string, readonly string[]>> = {
   "packages/admin/src/snapshots.test.ts": [
-    ...["snapshot_error_count", "snapshot_rate_limited_count"],
-    ...["restore_error_count", "restore_rate_limited_count", "restore_time"],
+    "snapshot_error_count",
+    "snapshot_rate_limited_count",
+    "restore_error_count",
+    "restore_rate_limited_count",
+    "restore_time",
   ],
   "packages/admin/src/insecure-connections.test.ts": ["insecure_admin_count"],
   "packages/admin/test/overload.integration.test.ts": ["large_requests_rejected"],
@@ -23,7 +26,9 @@ const MOVED_ELSEWHERE: Readonly<Record<string, readonly string[]>> = {
   "packages/server/src/member/ensemble.test.ts": ["digest_mismatches_count"],
   "packages/server/src/member/state/boot.test.ts": ["disks_replaced"],
   "packages/server/src/secure/client-tls.test.ts": [
-    ...["tls_handshake_exceeded", "outstanding_tls_handshake", "unsuccessful_handshake"],
+    "tls_handshake_exceeded",
+    "outstanding_tls_handshake",
+    "unsuccessful_handshake",
     "non_mtls_local_conn_count",
   ],
   "packages/server/src/server.test.ts": ["sessionless_connections_expired"],
@@ -154,7 +159,8 @@ const SCENES: Readonly<Record<string, readonly [ClusterOptions, (watched: Watche
       const { cluster } = watched;
       const { leader } = cluster;
       const [follower, other] = cluster.followers as [number, number];
-      const [client, near] = [await cluster.open(follower), await cluster.open(leader)];
+      const client = await cluster.open(follower);
+      const near = await cluster.open(leader);
       watched.slowDown();
       cluster.member(follower).base.stats.reset();
       await watched.advance(50);

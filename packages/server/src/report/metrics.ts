@@ -237,7 +237,9 @@ function* quotaGauges({ member }: Report): Generator<Metric> {
       sums.set(name, byKey.set(namespace, (byKey.get(namespace) ?? 0) + value));
     }
   }
-  for (const [name, byKey] of sums) for (const [key, value] of byKey) yield { name, key, kind: "gauge", value };
+  for (const [name, byKey] of sums) {
+    for (const [key, value] of byKey) yield { name, key, kind: "gauge", value };
+  }
 }
 
 function* operationCounters(stats: Stats): Iterable<readonly [string, number]> {

@@ -9,9 +9,10 @@ import type { Report } from "./report.ts";
 
 export function mntr(report: Report): string {
   let text = "";
-  for (const metric of metrics(report))
+  for (const metric of metrics(report)) {
     for (const [key, value] of valuesOf(metric))
       text += `zk_${key}\t${typeof value === "string" ? value : formatMetricValue(value)}\n`;
+  }
   return text;
 }
 

@@ -331,11 +331,26 @@ describe("four-letter words of a server in use", () => {
     const added = names.filter((name) => !reference.has(name) && !name.startsWith("zk_op_count_"));
     const limited = ["cache", "heap", "long_reply", "process", "unread", "watch"].map((name) => `${name}_memory_bytes`);
     const own = [
-      ...["behind_ms", "disk_low", "disks_replaced", "fit", "flushing_ms", "format", "leads", "max_sequence_counter"],
-      ...["serving", "slow_flush_count", "ttl_node_created_count", "ttl_node_deleted_count"],
-      ...["compacting", ...["avg", "min", "max", "cnt", "sum"].map((prefix) => `${prefix}_compaction_time`)],
-      ...["io_threads", "io_thread_utilization_percent", "main_thread_utilization_percent"],
-      ...["write_memory_bytes", ...limited, ...limited.map((name) => `${name}_max`)],
+      "behind_ms",
+      "disk_low",
+      "disks_replaced",
+      "fit",
+      "flushing_ms",
+      "format",
+      "leads",
+      "max_sequence_counter",
+      "serving",
+      "slow_flush_count",
+      "ttl_node_created_count",
+      "ttl_node_deleted_count",
+      "compacting",
+      ...["avg", "min", "max", "cnt", "sum"].map((prefix) => `${prefix}_compaction_time`),
+      "io_threads",
+      "io_thread_utilization_percent",
+      "main_thread_utilization_percent",
+      "write_memory_bytes",
+      ...limited,
+      ...limited.map((name) => `${name}_max`),
     ];
     expect(added.sort()).toEqual(own.map((name) => `zk_${name}`).sort());
     expect(names.filter((name) => name.startsWith("zk_op_count_")).length).toBe(24);

@@ -27,7 +27,9 @@ export async function loadKerberos(variables: NodeJS.ProcessEnv): Promise<Kerber
     )) as {
       readonly default?: KerberosPackage;
     } & KerberosPackage;
-    for (const [key, value] of Object.entries(variables)) if (value !== undefined) process.env[key] = value;
+    for (const [key, value] of Object.entries(variables)) {
+      if (value !== undefined) process.env[key] = value;
+    }
     return loaded.default ?? loaded;
   } catch {
     return undefined;

@@ -49,8 +49,9 @@ export function validateProvider(value: unknown): string | undefined {
     return "has no scheme: a name of letters, digits, dots, dashes and underscores";
   if (BUILT_IN_SCHEMES.includes(scheme)) return `has the scheme ${scheme}, which is built in`;
   if (typeof identify !== "function") return "has no function identify(credentials, client)";
-  for (const [name, optional] of Object.entries({ isValidId, permits }))
+  for (const [name, optional] of Object.entries({ isValidId, permits })) {
     if (optional !== undefined && typeof optional !== "function") return `has a ${name} that is not a function`;
+  }
   return undefined;
 }
 

@@ -484,7 +484,8 @@ describe("a server with TLS", () => {
     const dave = forge("dave", issuing);
     const tls = { ...trusting([root], listOf(root) + listOf(issuing)), reload: true };
     const knock = await CLIENT_PORT.open(tls);
-    const [hers, his] = [await knock([alice, issuing]), await knock([dave, issuing])];
+    const hers = await knock([alice, issuing]);
+    const his = await knock([dave, issuing]);
     files.file(`${count}.crl`, listOf(root) + listOf(issuing, [dave]));
     const again = async () => (await knock([dave, issuing], { session: his.session })).verdict;
     await expect.poll(again, { interval: 200 }).toContain("been revoked");

@@ -79,7 +79,8 @@ it.each([write(1).length, 10_000, 45_000, 30_001])(
   "a connection reads no further chunk while large requests wait for memory, and loses no byte (chunks of %i bytes)",
   async (size) => {
     const { open, engine, settle } = await start();
-    const [first, second] = [await open(), await open()];
+    const first = await open();
+    const second = await open();
     const bytes = Buffer.concat([write(1), write(2), write(3)]);
     const chunks = Array.from({ length: Math.ceil(bytes.length / size) }, (_, n) =>
       bytes.subarray(n * size, (n + 1) * size),

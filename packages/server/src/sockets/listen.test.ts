@@ -62,7 +62,10 @@ describe("listening", () => {
     expect(said).toEqual([
       {
         code: "LISTEN_RETRY",
-        ...{ address: "127.0.0.1", port, reason: "the port is still in use", attempt: 1 },
+        address: "127.0.0.1",
+        port,
+        reason: "the port is still in use",
+        attempt: 1,
         message: "cannot bind the port yet; retrying indefinitely (electionPortBindRetry)",
       },
     ]);

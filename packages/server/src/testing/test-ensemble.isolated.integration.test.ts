@@ -94,7 +94,8 @@ it("a test ensemble may have one server", async () => {
 it("a test ensemble loses a reply at one server only", async () => {
   const ensemble = await start();
   const [one, two] = ensemble.servers as [TestServer, TestServer];
-  const [client, other] = [await open(one), await open(two)];
+  const client = await open(one);
+  const other = await open(two);
   const lost = one.loseNextReply();
   expect(await other.create("/a")).toMatchObject({ error: 0 });
   expect(await client.create("/b")).toBeUndefined();

@@ -118,7 +118,8 @@ describe("the gate's relay", () => {
 describe("dropConnections", () => {
   it("dropConnections closes one session's connection, and the session lives on", async () => {
     const server = await start();
-    const [one, other] = [await open(server), await open(server)];
+    const one = await open(server);
+    const other = await open(server);
     await one.create("/mine", EPHEMERAL);
     expect(await server.dropConnections({ session: one.id })).toBe(1);
     await one.closed;
@@ -159,7 +160,8 @@ describe("refuseConnections", () => {
 describe("pause", () => {
   it("pause holds back both directions until resume", async () => {
     const server = await start();
-    const [client, other] = [await open(server), await open(server)];
+    const client = await open(server);
+    const other = await open(server);
     server.pause();
     const answer = client.create("/a");
     const newcomer = RawClient.open(server.port);
@@ -178,7 +180,8 @@ describe("pause", () => {
 
   it("pause can hold back only one direction", async () => {
     const server = await start();
-    const [client, other] = [await open(server), await open(server)];
+    const client = await open(server);
+    const other = await open(server);
     const { innerPort = 0 } = server as LocalServer;
     const inner = await RawClient.open(innerPort);
     let heard = 0;
@@ -260,7 +263,8 @@ describe("loseNextReply", () => {
 
   it("loseNextReply waits for the given opcode and session, and acts once", async () => {
     const server = await start();
-    const [one, other] = [await open(server), await open(server)];
+    const one = await open(server);
+    const other = await open(server);
     const lost = server.loseNextReply({ opcode: OpCode.create, session: one.id });
     expect(await other.create("/a")).toMatchObject({ error: 0 });
     expect(await one.exists("/a")).toMatchObject({ error: 0 });
@@ -297,7 +301,8 @@ describe("loseNextReply", () => {
 describe("expireSession", () => {
   it("expireSession removes the ephemerals, watches and connection, and the client learns of it when it reconnects", async () => {
     const server = await start();
-    const [client, other] = [await open(server), await open(server)];
+    const client = await open(server);
+    const other = await open(server);
     await client.create("/mine", EPHEMERAL);
     await other.exists("/mine", true);
     await server.expireSession(client.id);

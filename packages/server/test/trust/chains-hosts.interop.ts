@@ -13,8 +13,17 @@ const HOSTS = ["localhost", "zk1.example.org", "ZK1.Example.org", "a.zk1.example
 const ADDRESSES = ["127.0.0.1", "10.0.0.1", "::1"];
 const NAMES = [
   ...HOSTS,
-  ...["*.example.org", "zk*.example.org", "*1.example.org", "zk1*1.example.org", "*.local", "*", ".example.org"],
-  ...["alice", "127.0.0.1", "zk1.example.org\0.evil.org", "z\u212a.local"],
+  "*.example.org",
+  "zk*.example.org",
+  "*1.example.org",
+  "zk1*1.example.org",
+  "*.local",
+  "*",
+  ".example.org",
+  "alice",
+  "127.0.0.1",
+  "zk1.example.org\0.evil.org",
+  "z\u212a.local",
 ];
 
 /** Java and ZooKeeper accept these, and RFC 6125 and OpenSSL do not: a wildcard below the first label. */
@@ -26,8 +35,13 @@ const SUBJECTS = [
   "O=example",
   ...[...NAMES, ...LOOSE].flatMap((name) => [`CN=${name}`, `CN=${name}/O=example`, `O=example+CN=${name}`]),
   ...["localhost", "*.example.org", "127.0.0.1"].flatMap((name) => [
-    ...[`CN=${name}/CN=alice`, `CN=alice/CN=${name}`, `CN=${name}/CN=alice/O=example`],
-    ...[`CN=${name}/CN=zk1.example.org`, `CN=${name}/CN=a+CN=b`, `CN=${name}+CN=0`, `CN=a/CN=${name}+O=example`],
+    `CN=${name}/CN=alice`,
+    `CN=alice/CN=${name}`,
+    `CN=${name}/CN=alice/O=example`,
+    `CN=${name}/CN=zk1.example.org`,
+    `CN=${name}/CN=a+CN=b`,
+    `CN=${name}+CN=0`,
+    `CN=a/CN=${name}+O=example`,
   ]),
 ];
 const dns = (name: string) => text(0x82, name);

@@ -25,12 +25,10 @@ process.on("SIGUSR2", () => { gc(); setTimeout(() => { gc();
 }, 100); });`;
 
 const directory = temporaryDirectory("rookery-memory-");
-const [securePort, adminPort, peerPort, electionPort] = [
-  await freePort(),
-  await freePort(),
-  await freePort(),
-  await freePort(),
-];
+const securePort = await freePort();
+const adminPort = await freePort();
+const peerPort = await freePort();
+const electionPort = await freePort();
 const root = forge("root", undefined, [authority()]);
 const padded = [authority(), extension("1.2.3", octets(Buffer.alloc(25_000)))];
 const foreign = forge("foreign", undefined, padded);
@@ -46,17 +44,28 @@ function file(name: string, content: string): string {
 
 beforeAll(async () => {
   const own = pemPair(forge(HOST, root, [extension(Extension.hosts, sequence(text(0x82, "localhost")))]));
-  const [keys, trust] = [file("own.pem", own.key + own.cert), file("trust.pem", toPem(root.certificate))];
+  const keys = file("own.pem", own.key + own.cert);
+  const trust = file("trust.pem", toPem(root.certificate));
   const logins = 'Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_alice="secret"; };';
   server = await startServer({
     id: 1,
     env: { NODE_OPTIONS: `--expose-gc --require ${file("reporter.cjs", REPORTER)}` },
     settings: {
-      ...{ standaloneEnabled: false, initLimit: 10, syncLimit: 5, "server.1": `${HOST}:${peerPort}:${electionPort}` },
-      ...{ secureClientPort: securePort, "ssl.keyStore.location": keys, "ssl.trustStore.location": trust },
-      ...{ sslQuorum: true, "ssl.quorum.keyStore.location": keys, "ssl.quorum.trustStore.location": trust },
-      ...{ "admin.enableServer": true, "admin.serverPort": adminPort, "admin.portUnification": true },
-      ...{ "admin.needClientAuth": true, "java.security.auth.login.config": file("jaas.conf", logins) },
+      standaloneEnabled: false,
+      initLimit: 10,
+      syncLimit: 5,
+      "server.1": `${HOST}:${peerPort}:${electionPort}`,
+      secureClientPort: securePort,
+      "ssl.keyStore.location": keys,
+      "ssl.trustStore.location": trust,
+      sslQuorum: true,
+      "ssl.quorum.keyStore.location": keys,
+      "ssl.quorum.trustStore.location": trust,
+      "admin.enableServer": true,
+      "admin.serverPort": adminPort,
+      "admin.portUnification": true,
+      "admin.needClientAuth": true,
+      "java.security.auth.login.config": file("jaas.conf", logins),
     },
   });
 }, 120_000);

@@ -19,7 +19,9 @@ export const getAcl: Command = {
   async run({ options, words: [path = ""], zk, line, signal }) {
     const { acl, stat } = await zk.getAcl(checkPath(path), { signal });
     for (const { scheme, id, perms } of acl) line(`'${scheme},'${id}\n: ${permsText(perms)}`);
-    if (options.has("s")) for (const each of statLines(stat)) line(each);
+    if (options.has("s")) {
+      for (const each of statLines(stat)) line(each);
+    }
     return { path, acl: acl.map(aclText), stat: statJson(stat) };
   },
 };
@@ -45,7 +47,9 @@ export const setAcl: Command = {
     checkPath(path);
     if (!options.has("R")) {
       const stat = await zk.setAcl(path, acl, { version, signal });
-      if (options.has("s")) for (const each of statLines(stat)) line(each);
+      if (options.has("s")) {
+        for (const each of statLines(stat)) line(each);
+      }
       return { path, stat: statJson(stat) };
     }
     let count = 0;

@@ -247,14 +247,16 @@ export const diff: Command = {
     /** The first ACL that is masked on one side only. The client's rights differ there, so the hashes may too. */
     let undecided: Failure | undefined;
     try {
-      const [a, b] = [await endpointOf(left, run, opened), await endpointOf(right, run, opened)];
+      const a = await endpointOf(left, run, opened);
+      const b = await endpointOf(right, run, opened);
       for await (const pair of join(entriesAt(a, signal, false), entriesAt(b, signal, false))) {
         if (++seen % PROGRESS_EVERY === 0) progress(`${seen} znodes compared, at ${pair.path}`);
         const [source, target] = [pair.source, pair.target].map((each) =>
           each?.isEphemeral === true ? undefined : each,
         );
-        for (const each of [source, target])
+        for (const each of [source, target]) {
           if (each?.problem !== undefined && each.isMasked !== true) throw unreadable(each);
+        }
         if (source === undefined && target === undefined) continue;
         const hidden = source && target && [source, target].find(({ isMasked }) => isMasked);
         const visible = (entry: Entry | undefined) => (entry && hidden ? withMaskedHashes(entry) : entry);

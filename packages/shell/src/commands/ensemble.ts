@@ -20,7 +20,9 @@ export const config: Command = {
       : await read({});
     const text = result.isNull === true ? "null" : result.data.toString();
     line(options.has("c") ? clientAddresses(text) : text);
-    if (options.has("s")) for (const each of statLines(result.stat)) line(each);
+    if (options.has("s")) {
+      for (const each of statLines(result.stat)) line(each);
+    }
     return configJson(result);
   },
 };
@@ -88,7 +90,9 @@ export const reconfig: Command = {
       signal,
     });
     line(`Committed new configuration:\n${result.data}`);
-    if (options.has("s")) for (const each of statLines(result.stat)) line(each);
+    if (options.has("s")) {
+      for (const each of statLines(result.stat)) line(each);
+    }
     return configJson(result);
   },
 };

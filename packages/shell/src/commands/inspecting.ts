@@ -58,7 +58,9 @@ function levelOf(root: string, path: string): number {
   if (path === root) return 0;
   const below = path.slice(root === "/" ? 0 : root.length);
   let level = 0;
-  for (let at = 0; at < below.length; at++) if (below[at] === "/") level++;
+  for (let at = 0; at < below.length; at++) {
+    if (below[at] === "/") level++;
+  }
   return level;
 }
 

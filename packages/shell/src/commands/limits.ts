@@ -60,7 +60,9 @@ async function changed({ zk, signal, note }: Run, change: Change | undefined): P
       if (!isCoordinationError(error, "NO_NODE")) throw error;
     });
     const { limits: before, problems } = readLimits(found?.data ?? null);
-    if (attempt === 1) for (const problem of problems) note(`Ignored in ${path}: ${problem}`);
+    if (attempt === 1) {
+      for (const problem of problems) note(`Ignored in ${path}: ${problem}`);
+    }
     if (change === undefined) return before;
     try {
       const after = changeLimits(before, change.target, change.values);

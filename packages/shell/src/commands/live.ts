@@ -145,8 +145,16 @@ function rowOf({ address, atMs, stats, problem }: Sample, before: Sample | undef
   const perSecond = seconds > 0 && received >= 0 ? Math.round(received / seconds) : 0;
   const { mode, latencyMs, outstanding, connections, znodes, watches, dataBytes } = stats;
   const text = rowText([
-    ...[server, mode, perSecond, latencyMs.avg.toFixed(1), Math.round(latencyMs.max), outstanding, connections, znodes],
-    ...[watches ?? "-", dataBytes === undefined ? "-" : byteText(dataBytes)],
+    server,
+    mode,
+    perSecond,
+    latencyMs.avg.toFixed(1),
+    Math.round(latencyMs.max),
+    outstanding,
+    connections,
+    znodes,
+    watches ?? "-",
+    dataBytes === undefined ? "-" : byteText(dataBytes),
   ]);
   return { json: { server, requestsPerSecond: perSecond, ...stats }, text };
 }

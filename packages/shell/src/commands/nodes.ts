@@ -197,7 +197,9 @@ export const set: Command = {
   async run({ options, words: [path = "", text = ""], zk, line, signal }) {
     const data = options.has("b") ? fromBase64(text) : text;
     const stat = await zk.set(checkPath(path), data, { version: versionOf(options), signal });
-    if (options.has("s")) for (const each of statLines(stat)) line(each);
+    if (options.has("s")) {
+      for (const each of statLines(stat)) line(each);
+    }
     return { path, stat: statJson(stat) };
   },
 };
@@ -227,7 +229,9 @@ export const get: Command = {
     if (options.has("x")) line(hexDump(shown));
     else if (options.has("b")) line(shown.toString("base64"));
     else if (!isJson) output.bytes(shown);
-    if (options.has("s")) for (const each of statLines(stat)) line(each);
+    if (options.has("s")) {
+      for (const each of statLines(stat)) line(each);
+    }
     return { path, data: dataJson(data, isNull), stat: statJson(stat) };
   },
 };
@@ -245,9 +249,10 @@ export const ls: Command = {
   examples: { "ls /": "", "ls -s /app": "with the Stat of /app", "ls -R /app": "all descendants" },
   async run(run) {
     const { options, words, zk, line, signal, output } = run;
-    if (options.has("?"))
+    if (options.has("?")) {
       for (const each of ["usage: ls [options] path", " -?   help", " -R   recurse", " -s   stat", " -w   watch"])
         line(each);
+    }
     if (words.length < 1) throw new Failure(`ls ${ls.usage}`, { hint: "`ls /` lists the root." });
     const path = words[0] as string;
     const isWatched = watches(run, "ls", "[-w] path");
@@ -258,7 +263,9 @@ export const ls: Command = {
       : await allChildren(zk, path, { signal });
     const names = [...children].sort();
     line(`[${names.map((name) => output.part(name)).join(", ")}]`);
-    if (options.has("s")) for (const each of statLines(stat)) line(each);
+    if (options.has("s")) {
+      for (const each of statLines(stat)) line(each);
+    }
     return { path, children: names, stat: statJson(stat) };
   },
 };

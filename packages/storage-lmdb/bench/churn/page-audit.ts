@@ -36,7 +36,8 @@ export function auditPages(path: string): PageAudit {
     return content;
   };
   try {
-    const [first, second] = [read(0), read(1)];
+    const first = read(0);
+    const second = read(1);
     const meta = second.readBigUInt64LE(152) > first.readBigUInt64LE(152) ? second : first;
     const ledger = new Ledger(Number(meta.readBigUInt64LE(144)) + 1);
     ledger.use(0, 2);
@@ -48,7 +49,8 @@ export function auditPages(path: string): PageAudit {
         const content = read(page);
         for (let at = 0; at < content.readUInt16LE(20); at += 2) {
           const node = content.subarray(HEADER_BYTES + content.readUInt16LE(HEADER_BYTES + at));
-          const [length, flags] = [node.readUInt32LE(0), node.readUInt16LE(4)];
+          const length = node.readUInt32LE(0);
+          const flags = node.readUInt16LE(4);
           const data = node.subarray(8 + node.readUInt16LE(6));
           if (content.readUInt16LE(18) & BRANCH) open.push(length + flags * 2 ** 32);
           else if (flags & SUB_TREE) walk(data);
@@ -108,6 +110,8 @@ class Ledger {
 
   #count(counts: Uint8Array, first: number, count: number): void {
     if (first < 0 || first + count > counts.length) this.#outside++;
-    else for (let page = first; page < first + count; page++) counts[page] = Math.min(2, (counts[page] as number) + 1);
+    else {
+      for (let page = first; page < first + count; page++) counts[page] = Math.min(2, (counts[page] as number) + 1);
+    }
   }
 }

@@ -52,11 +52,13 @@ export function applyTo(rows: Rows, commit: Commit, version: number): StateChang
 
 /** Compares the SHA-256 of all stored keys and values with that of the model, and returns it. */
 export function verify(reader: StateReader, rows: Rows, what: string): string {
-  const [stored, expected] = [createHash("sha256"), createHash("sha256")];
+  const stored = createHash("sha256");
+  const expected = createHash("sha256");
   reader.scan(0, ALL, (key, value) => void stored.update(key).update(` ${value.length} `).update(value));
   for (const [key, { version, bytes }] of [...rows].sort(([a], [b]) => (a < b ? -1 : 1)))
     expected.update(`${key} ${bytes} `).update(dataOf(key, version, bytes));
-  const [found, wanted] = [stored.digest("hex"), expected.digest("hex")];
+  const found = stored.digest("hex");
+  const wanted = expected.digest("hex");
   if (found !== wanted) throw new Error(`${what} has checksum ${found}, expected ${wanted}`);
   return found;
 }

@@ -41,7 +41,11 @@ async function formats(): Promise<number[]> {
 /** The values as the first release reads them: it knows no checksums. */
 async function valuesOfOld(state = "state"): Promise<string[]> {
   const root = open<Buffer, Buffer>({
-    ...{ path: join(directory, state), noSubdir: false, encoding: "binary", keyEncoding: "binary", maxDbs: 8 },
+    path: join(directory, state),
+    noSubdir: false,
+    encoding: "binary",
+    keyEncoding: "binary",
+    maxDbs: 8,
     readOnly: true,
   });
   const table = root.openDB<Buffer, Buffer>({ name: "t", encoding: "binary", keyEncoding: "binary" });

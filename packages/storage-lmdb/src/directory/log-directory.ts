@@ -98,7 +98,8 @@ export async function placeLog(directory: string, wanted: string | undefined, lo
  * @throws {@link StorageError} `UNUSABLE` when the log cannot be found, or is not this directory's.
  */
 export async function filesToRead(directory: string, mayLackLog = false): Promise<UnwrittenFiles> {
-  const [link, aside] = [join(directory, "log"), join(directory, ASIDE)];
+  const link = join(directory, "log");
+  const aside = join(directory, ASIDE);
   const name = !(await exists(link)) && (await exists(aside)) ? aside : link;
   const isAbsent = mayLackLog ? (await unlessMissing(fs.stat(name))) === undefined : !(await exists(name));
   if (!isAbsent && (await fs.lstat(name)).isSymbolicLink())

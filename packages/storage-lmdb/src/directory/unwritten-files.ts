@@ -47,8 +47,9 @@ export class UnwrittenFiles implements Files {
     const listing = this.#files.list(this.#stored(directory));
     const stored = (await (this.#madeDirectories.has(directory) ? unlessMissing(listing) : listing)) ?? [];
     const names = new Set(stored.filter((name) => !this.#isGone(join(directory, name))));
-    for (const [path, content] of this.#names)
+    for (const [path, content] of this.#names) {
       if (content !== undefined && dirname(path) === directory) names.add(path.slice(directory.length + sep.length));
+    }
     return [...names];
   }
 

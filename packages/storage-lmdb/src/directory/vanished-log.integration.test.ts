@@ -229,7 +229,9 @@ describe("an engine whose log vanishes", () => {
     await (
       await openLmdbEngine({ directory: join(root, "other"), logDirectory, tables, segmentBytes: 8 * 16_384 })
     ).close();
-    for (const name of names().slice(1)) if (name !== "owner") rmSync(join(directory, "log", name));
+    for (const name of names().slice(1)) {
+      if (name !== "owner") rmSync(join(directory, "log", name));
+    }
     const before = names();
     await logOf(engine).checkFiles();
     await expect(append(engine, 4)).rejects.toThrow("another data directory");

@@ -13,7 +13,8 @@ import { isUnused, segmentNumberOf, sideNumberOf } from "./segment-names.ts";
 const PAYLOAD = Buffer.alloc(3000, "entry");
 const ONE = { entriesMax: 1, bytesMax: 1 };
 /** The two outcomes of a power cut: all names as they were last, or as they were last synced. */
-const [NEWEST, SYNCED] = [() => 0, () => 0.9];
+const NEWEST = () => 0;
+const SYNCED = () => 0.9;
 const tick = () => new Promise(setImmediate);
 const FIRST_SEED = Number(process.env.SEED ?? 1);
 const SEEDS = Array.from({ length: Number(process.env.HOUSEKEEPING_SEEDS ?? 40) }, (_, at) => FIRST_SEED + at);
@@ -335,7 +336,9 @@ describe("a log whose files another program touches", () => {
       }
       await beside(Promise.resolve(renaming));
       // What changes during one check is found by the next.
-      if (!isEarly) for (const _ of [1, 2]) await beside(subject.check());
+      if (!isEarly) {
+        for (const _ of [1, 2]) await beside(subject.check());
+      }
       await writeFor(() => chance.happens(0.1));
       if (!isEarly && chance.happens(0.5)) await Promise.all(appends);
       else {

@@ -32,7 +32,9 @@ it("a log that is corrupt is read up to there, and continues from there when it 
   await file.read(bytes, 0, bytes.length, 0);
   // Records begin behind the header, at multiples of eight, with two magic bytes.
   const starts = [];
-  for (let at = 4096; at < bytes.length; at += 8) if (bytes.readUInt16LE(at) === 0x4b52) starts.push(at);
+  for (let at = 4096; at < bytes.length; at += 8) {
+    if (bytes.readUInt16LE(at) === 0x4b52) starts.push(at);
+  }
   await file.write(Buffer.of(0xff), 0, 1, (starts[6] as number) + 16);
   await file.close();
 

@@ -35,8 +35,9 @@ export class LogReader {
 
   /** Closes the kept files, except those of these segments and of reads in progress. */
   async release(except: readonly Segment[]): Promise<void> {
-    for (const [segment, file] of this.#kept)
+    for (const [segment, file] of this.#kept) {
       if (!except.includes(segment) && !this.isReading(segment) && this.#kept.delete(segment)) await file.close();
+    }
   }
 
   /** Reads entries from `from` on. Stops at `to`, or when it has `bytesMax` bytes, but reads at least one entry. */

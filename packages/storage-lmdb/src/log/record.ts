@@ -232,7 +232,9 @@ export function decodeSegmentHeader(block: Buffer): SegmentHeader | undefined {
 }
 
 export function isZero(bytes: Uint8Array, from: number, to: number): boolean {
-  for (let at = from; at < to; at++) if (bytes[at] !== 0) return false;
+  for (let at = from; at < to; at++) {
+    if (bytes[at] !== 0) return false;
+  }
   return true;
 }
 

@@ -143,7 +143,11 @@ export async function recoverLog(input: RecoveryInput): Promise<Recovered> {
   const last = positionOf(entries.at(-1) ?? read.last);
   const bad = read.last.index + 1;
   const end = endOf({
-    ...{ ...behind, bad, last: last.index, applied: applied.index, hasTornHeader: found.tornHeader !== undefined },
+    ...behind,
+    bad,
+    last: last.index,
+    applied: applied.index,
+    hasTornHeader: found.tornHeader !== undefined,
     // mutation: side-files-prove
     proven: Math.max(acked, clean?.last.index ?? 0, ...sides.map(({ ackedThrough }) => ackedThrough)),
     isMarked: clean?.sequence === tail.header.sequence && clean.last.index === last.index && clean.offset === offset,

@@ -18,7 +18,9 @@ export async function recoverRemainder(input: RecoveryInput): Promise<Recovered 
     if (missingOf(error) === undefined) throw error;
     const logLost = { knownEnd: clean?.last };
     const remove = async (isMeant: (name: string) => boolean): Promise<void> => {
-      for (const name of await files.list(directory)) if (isMeant(name)) await files.remove(join(directory, name));
+      for (const name of await files.list(directory)) {
+        if (isMeant(name)) await files.remove(join(directory, name));
+      }
     };
     const recoverWithout = async (behind: readonly string[] = []): Promise<Recovered> => {
       await remove((name) => behind.includes(join(directory, name)) || sideNumberOf(name) !== undefined);

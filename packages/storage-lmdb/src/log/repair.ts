@@ -68,7 +68,9 @@ export class LogRepair {
       if (!(await this.#isIntact(segment, isFinished))) lost = segment;
     }
     let side: string | undefined;
-    for (const file of writer.sideFiles) if (!(await leadsTo(files, file))) side = files.pathOf(file.path);
+    for (const file of writer.sideFiles) {
+      if (!(await leadsTo(files, file))) side = files.pathOf(file.path);
+    }
     const isSpareGone = spare !== undefined && !(await leadsTo(files, spare));
     const isBroken = lost !== undefined || side !== undefined || isSpareGone || this.#lost === active;
     if (isBroken && !(await this.mayRepair())) return this.#host.onMisplaced(this.#log.directory);

@@ -112,7 +112,9 @@ describe("an append during a flush", () => {
     await end(0);
     files.onWrite = undefined;
     await log.close();
-    for (const path of files.paths) if (path.includes("side")) await files.remove(path);
+    for (const path of files.paths) {
+      if (path.includes("side")) await files.remove(path);
+    }
     expect(await recovered(files)).toEqual(chains(entries));
   });
 
@@ -163,7 +165,8 @@ describe("a corrupt record", () => {
     timeout: 120_000,
   }, async () => {
     const { files, log, held, entries, append, end } = await heldLog();
-    let [refused, mended] = [0, 0];
+    let refused = 0;
+    let mended = 0;
     /** How far the writes reach that have ended, the furthest first. */
     const ends = [0, 0];
     // Writes end in each order. Each moment is that of a crash, and each record on the medium is corrupt once.

@@ -138,8 +138,9 @@ export async function readSides(files: Files, directory: string, newest: Segment
 export function cutSides(files: Files, directory: string, newest: SegmentHeader, index: number): Promise<void> {
   return eachSide(files, directory, (file, bytes) => {
     const kept = Buffer.alloc(bytes.length);
-    for (const [record, at] of recordsIn(bytes, newest))
+    for (const [record, at] of recordsIn(bytes, newest)) {
       if (record.entry.index <= index) bytes.copy(kept, at, at, at + record.bytes);
+    }
     return file.write(kept, 0);
   });
 }

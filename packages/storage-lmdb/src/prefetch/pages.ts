@@ -94,8 +94,9 @@ export function childrenIn(branch: Buffer, { from, to }: KeyRange, more: number)
 /** The nodes whose values have pages of their own. */
 export function bigNodesOf(leaf: Buffer): Node[] {
   const nodes: Node[] = [];
-  for (let at = 0, count = countOf(leaf, LEAF); at < count; at++)
+  for (let at = 0, count = countOf(leaf, LEAF); at < count; at++) {
     if ((leaf.readUInt16LE(offsetOf(leaf, at) + 4) & BIG_DATA) !== 0) nodes.push(nodeOf(leaf, at));
+  }
   return nodes;
 }
 

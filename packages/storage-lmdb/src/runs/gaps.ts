@@ -30,7 +30,9 @@ export class Gaps {
     this.#committing = changes;
     if (changes.length === 0) return;
     const kept: Gap[] = [];
-    for (const gap of this.#gaps) if (kept.length < GAPS_MAX) kept.push(...this.#partsOf(gap));
+    for (const gap of this.#gaps) {
+      if (kept.length < GAPS_MAX) kept.push(...this.#partsOf(gap));
+    }
     this.#gaps = kept;
   }
 

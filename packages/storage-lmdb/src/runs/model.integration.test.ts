@@ -144,13 +144,16 @@ class Model {
   check(reader: StateReader, rows: Rows): void {
     const { chance } = this;
     for (let count = 0; count < 200; count++) {
-      const [table, key] = [chance.below(2), keyOf(chance.below(KEYS))];
+      const table = chance.below(2);
+      const key = keyOf(chance.below(KEYS));
       const value = reader.get(table, Buffer.from(key));
       if ((value && textOf(value)) !== rows[table]?.get(key)) expect.fail(`get of ${key} in table ${table}`);
     }
     const table = chance.below(2);
     const first = chance.below(KEYS);
-    const [from, to, limit] = [keyOf(first), keyOf(first + chance.below(300)), chance.one([0, 1, 7, 1000])];
+    const from = keyOf(first);
+    const to = keyOf(first + chance.below(300));
+    const limit = chance.one([0, 1, 7, 1000]);
     const range = { from: Buffer.from(from), to: Buffer.from(to), limit };
     const wanted = sorted(rows, table).filter(([key]) => key >= from && key < to);
     const keys: string[] = [];
@@ -169,7 +172,8 @@ class Model {
 
   /** Deletes nearly all rows of a range, in an order that scatters each commit's share. */
   async deleteMany(): Promise<void> {
-    const [table, first] = [this.chance.below(2), this.chance.below(KEYS / 2)];
+    const table = this.chance.below(2);
+    const first = this.chance.below(KEYS / 2);
     for (let pass = 0; pass < 4; pass++) {
       const keys = sorted(this.rows, table).filter(([key], at) => key > keyOf(first) && at % (4 - pass) === 0);
       await this.commit(keys.slice(0, -1).map(([key]) => ({ table, key: Buffer.from(key), value: undefined })));
@@ -192,7 +196,9 @@ class Model {
   /** Scattered or adjacent rows. A few keys change often, so that runs and changes in place meet. */
   #changes(): StateChange[] {
     const { chance } = this;
-    const [table, first, stride] = [chance.below(2), chance.below(KEYS), chance.one([1, 0, 0, 50])];
+    const table = chance.below(2);
+    const first = chance.below(KEYS);
+    const stride = chance.one([1, 0, 0, 50]);
     const deleted = chance.one([0, 0.2, 1]);
     return Array.from({ length: chance.one([1, 20, 60, 200]) }, (_, at) => {
       const number = stride === 0 ? chance.below(KEYS) : stride === 1 ? (first + at) % KEYS : 50 * chance.below(30);

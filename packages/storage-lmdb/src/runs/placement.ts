@@ -44,7 +44,9 @@ export async function split(changes: readonly StateChange[], base: Placing): Pro
     while (changes[end]?.table === table && leaf.holds((changes[end] as StateChange).key)) end++;
     const isDense = end - from >= dense || leaf.isOnlyLeaf;
     // One look-up stands for the next rows too, so that scattered changes need few of them.
-    if (!isDense) while (end - from < dense && changes[end]?.table === table) end++;
+    if (!isDense) {
+      while (end - from < dense && changes[end]?.table === table) end++;
+    }
     if (isDense) leaves++;
     if (slices.isOver(end - from)) await slices.next();
     for (; from < end; from++) {

@@ -88,7 +88,9 @@ export class RunSet {
     this.list = results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));
     await Promise.all(opening);
     for (const [at, run] of this.list.entries()) run.addToFilter(this.list[at - 1]);
-    for (const id of ids) if (!runs.some((run) => run.id === id)) await this.#remove(runPath(this.#directory, id));
+    for (const id of ids) {
+      if (!runs.some((run) => run.id === id)) await this.#remove(runPath(this.#directory, id));
+    }
   }
 
   get isFailing(): boolean {
@@ -178,7 +180,8 @@ export class RunSet {
     for (let top = merge.top(); top !== undefined; merge.next(), top = merge.top()) {
       const { run, row } = top;
       if (rows++ === PREFETCH.rows || bytes >= PREFETCH.bytes) return { reads, next: run.index.keyOf(row) };
-      const [from, to] = [run.index.valueAt(row), run.index.valueAt(row + 1)];
+      const from = run.index.valueAt(row);
+      const to = run.index.valueAt(row + 1);
       if (to > from) reads.set(run, [reads.get(run)?.[0] ?? from, to]);
       bytes += to - from;
     }

@@ -80,7 +80,9 @@ export class Sweep {
   async dropOldest(): Promise<boolean> {
     const { runSet } = this.#state;
     const [oldest] = runSet.list;
-    while (oldest !== undefined && (await this.#step()) !== undefined) if (runSet.list[0] !== oldest) return true;
+    while (oldest !== undefined && (await this.#step()) !== undefined) {
+      if (runSet.list[0] !== oldest) return true;
+    }
     return false;
   }
 

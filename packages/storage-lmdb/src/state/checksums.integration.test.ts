@@ -64,7 +64,7 @@ async function age(): Promise<void> {
   const root = openRaw();
   for (const name of tables) {
     const table = root.openDB<Buffer, Buffer>({ name, encoding: "binary", keyEncoding: "binary" });
-    for (const { key, value } of [...table.getRange({})]) void table.put(key, value.subarray(0, -4));
+    for (const { key, value } of Array.from(table.getRange({}))) void table.put(key, value.subarray(0, -4));
   }
   await root.openDB({ name: "@engine", encoding: "binary", keyEncoding: "binary" }).remove(Buffer.from("sums"));
   await root.close();

@@ -60,16 +60,17 @@ export function openEnvironment(
       ...BINARY,
       overlappingSync: false,
       noSync: !durable,
+      // biome-ignore-start lint/nursery/noUselessSpread: lmdb's typings leave these options out.
       // A page fault blocks the event loop, and with read-ahead it reads up to megabytes for one row.
       // `prefetch/read-ahead.ts` serves scans instead.
       ...{ noReadAhead: true },
       // lmdb does not expose the promise of an implicit batch, so its failure would be an unhandled rejection.
-      // lmdb's typings leave this option out.
       ...{ eventTurnBatching: false },
       // By default, lmdb's thread begins to read a batch after 1,000 writes, while JavaScript still adds to it. It
       // reads without a memory barrier (DoWrites in lmdb's src/writer.cpp), which is safe only on x86. For the same
       // reason, callers await each batch before they begin the next.
       ...{ batchStartThreshold: Number.POSITIVE_INFINITY },
+      // biome-ignore-end lint/nursery/noUselessSpread: see above.
       pageSize: pageBytes,
       maxDbs: names.length + 4,
     }),

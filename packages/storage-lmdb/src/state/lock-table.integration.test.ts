@@ -20,7 +20,8 @@ it.skipIf(!existsSync("/dev/shm"))("an engine maps no file of its directory for 
 it.skipIf(process.platform === "win32")(
   "a lock table in memory leaves no file behind, and one without that memory is in the directory",
   async () => {
-    const [directory, memory] = [testDirectory(), testDirectory()];
+    const directory = testDirectory();
+    const memory = testDirectory();
     const write = async (where: string, value: number) => {
       const db = withLockTable(directory, (path) => open<number, string>({ path, noSubdir: false }), where);
       const before = db.get("key");

@@ -171,12 +171,14 @@ export class Tables implements ScanSource {
     checksums = this.checksumsIn(transaction),
   ): void {
     if (!values) {
-      for (const key of this.#table(table).getKeys(rangeOf(range, transaction)))
+      for (const key of this.#table(table).getKeys(rangeOf(range, transaction))) {
         if (visit(key, NO_VALUE) === false) return;
+      }
       return;
     }
-    for (const { key, value } of this.#table(table).getRange(rangeOf(range, transaction)))
+    for (const { key, value } of this.#table(table).getRange(rangeOf(range, transaction))) {
       if (visit(key, this.verified(table, key, value, checksums)) === false) return;
+    }
   }
 
   /** Sizes of the tables' trees. */

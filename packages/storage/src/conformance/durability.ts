@@ -222,8 +222,9 @@ async function damage(subject: Subject, directory: string, what: Marked, end: "c
     await subject.damage(directory, text);
     return true;
   }
-  for (const form of [Buffer.from(text), Buffer.from(text, "hex")])
+  for (const form of [Buffer.from(text), Buffer.from(text, "hex")]) {
     if ((await flipInFiles(directory, form)).places > 0) return true;
+  }
   try {
     await subject.damage?.(directory, text);
     return subject.damage !== undefined;

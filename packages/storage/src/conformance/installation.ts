@@ -176,7 +176,8 @@ export function installationCases(stand: Stand): void {
     it("keeps nothing of a row's buffers once it is put", async () => {
       const engine = await lagging();
       const installation = await engine.install(target);
-      const [key, value] = [Buffer.from("k1"), Buffer.from("first")];
+      const key = Buffer.from("k1");
+      const value = Buffer.from("first");
       await installation.put([{ table: 0, key, value }]);
       key.write("k2");
       value.write("other");

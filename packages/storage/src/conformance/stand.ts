@@ -99,7 +99,9 @@ export function contents(reader: StateReader, table: number): string[] {
 
 export function same(a: Uint8Array | undefined, b: Uint8Array): boolean {
   if (a?.length !== b.length) return false;
-  for (let at = 0; at < b.length; at++) if (a[at] !== b[at]) return false;
+  for (let at = 0; at < b.length; at++) {
+    if (a[at] !== b[at]) return false;
+  }
   return true;
 }
 

@@ -72,11 +72,13 @@ describe("a cutover after which neither side has a quorum", () => {
     async (seed) => {
       const dice = seededRandom(seed);
       const promises = (["never", "never", "while it waits", "as it stops"] as const)[dice(4)];
-      const [promiseAtMs, hasCommand] = [dice(30) * 1000, dice(6) > 0];
+      const promiseAtMs = dice(30) * 1000;
+      const hasCommand = dice(6) > 0;
       const host = await taken({ order: hasCommand ? "go" : undefined });
       vi.useFakeTimers({ toFake: ["performance"] });
       const stop = new AbortController();
-      let [engine, startedMs] = [undefined as StorageEngine | undefined, 0];
+      let engine = undefined as StorageEngine | undefined;
+      let startedMs = 0;
       // A member whose write fails has promised nothing.
       const promiseIfPowered = async (opened: StorageEngine) => (host.writesLeft > 0 ? promise(opened) : undefined);
       // Each attempt to connect takes ten seconds.
@@ -169,7 +171,8 @@ describe("a rollback after which ZooKeeper does not start", () => {
       [host.isZooKeeperRunning, hasVoted] = [true, true];
       writeFileSync(join(snapshotDirectory(host.settings), "acceptedEpoch"), ZOOKEEPERS_EPOCH);
     };
-    let [starts, writes] = [0, 0];
+    let starts = 0;
+    let writes = 0;
     const { write } = host.files;
     host.files.write = async (...all) => {
       if (starts > 0 && writes++ === supervisorAt && !(await isFenced(host.settings))) vote();

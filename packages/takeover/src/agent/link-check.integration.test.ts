@@ -27,7 +27,8 @@ const AUTHORITY = createAuthority({ commonName: "CA", ...VALID });
 
 function tlsFor(host: string, signer = AUTHORITY): Security {
   const directory = testDirectory();
-  const [keyStore, trustStore] = [join(directory, "key.pem"), join(directory, "ca.pem")];
+  const keyStore = join(directory, "key.pem");
+  const trustStore = join(directory, "ca.pem");
   const { cert, key } = pemPair(issue(signer, { commonName: host, hosts: [host], ...VALID }));
   writeFileSync(keyStore, cert + key);
   writeFileSync(trustStore, toPem(AUTHORITY.certificate));

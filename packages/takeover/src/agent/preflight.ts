@@ -211,7 +211,8 @@ async function checkMembers(settings: Settings, client: Client): Promise<readonl
     if (!isCoordinationError(error, "NO_AUTH")) throw error;
   });
   if (config === undefined) return [stop(lacksRight(settings, "read", "/zookeeper/config"))];
-  const [ours, theirs] = [votesText(members), votesText(membersOfConfig(config.data))];
+  const ours = votesText(members);
+  const theirs = votesText(membersOfConfig(config.data));
   if (ours === theirs) return [ok(`the settings name the ${members.length} servers that ZooKeeper has`)];
   return [
     stop(

@@ -157,8 +157,9 @@ function tooLarge(what: string, { frameBytesMax }: Capacity): Error {
 
 function ttlIn(payload: Uint8Array): string | undefined {
   const { change } = decodeTransaction(payload);
-  for (const one of change.type === "multi" ? change.operations : [change])
+  for (const one of change.type === "multi" ? change.operations : [change]) {
     if (one.type === "create" && one.kind === KIND.ttl) return one.path;
+  }
   return undefined;
 }
 

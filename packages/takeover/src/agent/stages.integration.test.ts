@@ -257,7 +257,8 @@ describe("a stopped server without the baseline zxid, while the others serve", (
 
   /** Checks invariant T4: a blank voter is fenced while its baseline zxid is set. */
   async function expectFencedUnderItsCutover(host: StoppedHost): Promise<void> {
-    const [record, cutover] = [await readRecord(host.settings.dataDir), await cutoverNow()];
+    const record = await readRecord(host.settings.dataDir);
+    const cutover = await cutoverNow();
     if (cutover === undefined || ![record?.secret, record?.base?.mark.secret].includes(cutover.secret)) return;
     expect(host.epochText("currentEpoch")).toMatch(/^0 .* in epoch 1/);
     expect(readdirSync(logDirectory(host.settings))).toContain(BLOCKING_LOG);
@@ -313,7 +314,8 @@ describe("a stopped server without the baseline zxid, while the others serve", (
     const blank = await pod({ members, sid: 3 });
     await serve(blank);
     const { zxid, secret } = (await cutoverNow()) as Cutover;
-    const [epoch, counter] = [Number(BigInt(zxid) >> 32n), Number(BigInt(zxid) & 0xffff_ffffn)];
+    const epoch = Number(BigInt(zxid) >> 32n);
+    const counter = Number(BigInt(zxid) & 0xffff_ffffn);
     const before = Array.from({ length: counter - 1 }, (_, n) => written(at(epoch, n + 1)));
     const log = [
       ...before,

@@ -14,13 +14,29 @@ const PURE_IMPORTS = [
 ];
 
 const IMPURE_NAMES = new Set([
-  ...["Date", "performance", "setTimeout", "setInterval", "setImmediate", "queueMicrotask", "AbortSignal", "Promise"],
-  ...["process", "globalThis", "global", "require", "fetch", "WebSocket", "console", "crypto", "random"],
+  "Date",
+  "performance",
+  "setTimeout",
+  "setInterval",
+  "setImmediate",
+  "queueMicrotask",
+  "AbortSignal",
+  "Promise",
+  "process",
+  "globalThis",
+  "global",
+  "require",
+  "fetch",
+  "WebSocket",
+  "console",
+  "crypto",
+  "random",
 ]);
 
 /** What a module does that a pure one must not, and the modules of this package that it loads. */
 function inspect(source: string): { readonly faults: string[]; readonly loads: string[] } {
-  const [faults, loads] = [[] as string[], [] as string[]];
+  const faults = [] as string[];
+  const loads = [] as string[];
   const visit = (node: ts.Node): void => {
     if (ts.isImportDeclaration(node) || ts.isExportDeclaration(node)) {
       const from = (node.moduleSpecifier as ts.StringLiteral | undefined)?.text;

@@ -117,7 +117,8 @@ it("a member aborts a rollback for which it had to reopen its ports, and does no
     (id): Status => ({ id, address: `host-${id}:2181`, stage: "preparing", order: "back" }),
   );
   const view = viewOf({ kind: "prepare", id: "back", servers: [1, 2, 3], early: [1, 3] }, statuses);
-  const [closePorts, issueCommand] = [vi.fn(), vi.fn()];
+  const closePorts = vi.fn();
+  const issueCommand = vi.fn();
   const replies: Replies = {
     closePorts,
     issueCommand,

@@ -46,7 +46,8 @@ export function serversIn(text: string): readonly EnsembleMember[] {
 
 /** Compares two texts. A server may have 0.0.0.0 in its own line, which does not count as a difference. */
 function haveSameLines(one: string, other: string): boolean {
-  const [ours, theirs] = [linesIn(one), linesIn(other)];
+  const ours = linesIn(one);
+  const theirs = linesIn(other);
   const isOwn = (value: string) => isEveryAddress(value.split(":", 1)[0] ?? "") || /^\[[0:]+\]/.test(value);
   const matches = ([key, value]: readonly [string, string]) => {
     const their = theirs.get(key);

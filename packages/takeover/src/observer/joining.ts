@@ -125,7 +125,8 @@ export class Synchronizer {
   }
 
   #end(): SyncResult {
-    const [tree, zxid] = [this.#tree, this.#zxid];
+    const tree = this.#tree;
+    const zxid = this.#zxid;
     const config = effectiveText(this.#config, this.#reported, { ...this.#joiner, zxid });
     if (tree === undefined) {
       if (config !== this.#config) throw new TakeoverError("STALE", "the leader has other server lines than before");

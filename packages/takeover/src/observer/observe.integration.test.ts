@@ -26,7 +26,11 @@ async function observing(own: Partial<ObserverHost> = {}, others: readonly numbe
   const ensemble = { ...ENSEMBLE_DEFAULTS, sid: 0, members, initLimit: 600, syncLimit: 600 };
   const emit = (fields: object, message: string) => void events.emit(message, fields);
   const host: ObserverHost = {
-    ...{ id: 200, ensemble, tickTimeMs: 100, reconfigEnabled: false, comparesDigests: true },
+    id: 200,
+    ensemble,
+    tickTimeMs: 100,
+    reconfigEnabled: false,
+    comparesDigests: true,
     logger: { ...SILENT, info: emit, warn: emit },
     emptyEngine: async () => openMemoryEngine({ tables: STATE_TABLES, sid: 200 }),
     async startMember(engine, ensemble, peers) {
@@ -47,7 +51,11 @@ async function observing(own: Partial<ObserverHost> = {}, others: readonly numbe
   /** Ends a join by SNAP, and resolves when the new member serves. */
   const serving = (call: Call) => Promise.all([once(events, "serving"), call.upToDate()]);
   return {
-    ...{ leader, events, ended, serving, stop },
+    leader,
+    events,
+    ended,
+    serving,
+    stop,
     /** Joins a leader of epoch 1 that has /a. */
     async joined() {
       const call = await leader.greet(1);

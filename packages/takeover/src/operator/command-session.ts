@@ -55,7 +55,9 @@ export class CommandSession {
 
   /** Writes continuously while `act` runs. Resolves to the longest time without an acknowledged write. */
   async measured(act: () => Promise<unknown>): Promise<number> {
-    let [lastMs, longestMs, isOver] = [performance.now(), 0, false];
+    let lastMs = performance.now();
+    let longestMs = 0;
+    let isOver = false;
     const probe = async (): Promise<boolean> => {
       const isAcknowledged = await this.control.probe().then(
         () => true,

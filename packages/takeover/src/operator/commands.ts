@@ -118,7 +118,9 @@ export class Commands {
         say(
           `server ${id}  ${answer.text}${isMember(status) && status?.problem !== undefined ? ` But: ${status.problem}` : ""}`,
         );
-      for (const { level, text } of answer?.findings ?? []) if (level !== "ok") say(`  ${level.padEnd(5)}${text}`);
+      for (const { level, text } of answer?.findings ?? []) {
+        if (level !== "ok") say(`  ${level.padEnd(5)}${text}`);
+      }
     }
     if (side === "Rookery") {
       say(
@@ -133,7 +135,9 @@ export class Commands {
         `stop Server ${id} has missed the rollback. Stop \`rookery serve\` there, and run: rookery takeover return --here`,
       );
     const found = blockers(serversOf(this.#session.host.settings), ids, view.statuses, question);
-    for (const blocker of found) if (!blocker.startsWith("server ")) say(`stop ${blocker}`);
+    for (const blocker of found) {
+      if (!blocker.startsWith("server ")) say(`stop ${blocker}`);
+    }
     const isReady = found.length === 0;
     say(`The ensemble is ZooKeeper's. ${isReady ? "Next: rookery takeover go." : "It cannot be taken over yet."}`);
     return isReady;

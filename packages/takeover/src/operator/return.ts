@@ -69,8 +69,9 @@ async function watchReturn(
       10 * pauseOfReturn(first.statuses.get(servers[0] ?? 0)?.answer ?? { znodes: 0, stateBytes: 0 }, false);
     for (let left = endpoints; left.length > 0; await sleep(4 * POLL_MS, undefined, { signal: session.signal })) {
       const all = await Promise.all(left.map(([, address]) => srvrOf(session.host, address)));
-      for (const [at, [one]] of left.entries())
+      for (const [at, [one]] of left.entries()) {
         if (all[at]?.isRookery === false) say(`server ${one}  is ZooKeeper, and serves`);
+      }
       left = left.filter((_, at) => all[at]?.isRookery !== false);
       if (all.some((one) => one?.isRookery === true))
         await refuseStay(session, await session.control.read().catch(() => view));

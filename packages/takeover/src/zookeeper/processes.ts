@@ -38,9 +38,10 @@ export async function serversOn(dataDir: string): Promise<readonly number[]> {
 export async function isOpenInJava(directory: string): Promise<boolean> {
   const own = await identityOf(directory);
   for (const [pid] of await javaProcesses()) {
-    for (const target of await openFiles(pid))
+    for (const target of await openFiles(pid)) {
       if (basename(target).startsWith("log.") && (await identityOf(pathSeenBy(pid, join(target, "..")))) === own)
         return true;
+    }
   }
   return false;
 }

@@ -82,8 +82,9 @@ export function oldServer(settings: () => Settings, isSecret: (name: string) => 
       const child = startDetached(startCommand, quote, onFailure);
       // A supervisor may end the command together with this process. It may also be the server itself, and never end.
       const hasEnded = () => child.pid === undefined || child.exitCode !== null || child.signalCode !== null;
-      for (const endMs = Date.now() + STOP_MS; !hasEnded() && Date.now() < endMs; await sleep(50))
+      for (const endMs = Date.now() + STOP_MS; !hasEnded() && Date.now() < endMs; await sleep(50)) {
         if ((await serversOn(dataDir)).length > 0) return;
+      }
     },
     async isUp() {
       // A server opens its election port when it has loaded its data and read its epochs.
@@ -147,7 +148,9 @@ async function portInUse(settings: Settings): Promise<HostPort | undefined> {
     settings.clientPlace,
     ...(line === undefined ? [] : [{ host: line.host, port: line.electionPort }]),
   ];
-  for (const endpoint of endpoints) if (await isPortInUse(endpoint)) return endpoint;
+  for (const endpoint of endpoints) {
+    if (await isPortInUse(endpoint)) return endpoint;
+  }
   return undefined;
 }
 
@@ -172,7 +175,8 @@ function run(command: string, quote: Quoter): Promise<string | undefined> {
       timeout: STOP_MS,
       env: ownVariables(),
     }) as ChildProcessByStdio<null, null, Readable>;
-    let [output, isCut] = ["", false];
+    let output = "";
+    let isCut = false;
     child.stderr.setEncoding("utf8").on("data", (text: string) => {
       isCut ||= output.length + text.length > OUTPUT_BYTES_MAX;
       output = (output + text).slice(-OUTPUT_BYTES_MAX);

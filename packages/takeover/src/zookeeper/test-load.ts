@@ -164,8 +164,9 @@ async function digestAt(endpoint: HostPort, dataDir: string, stop: AbortSignal):
   const signal = AbortSignal.any([stop, AbortSignal.timeout(SESSION_MS)]);
   const client = await connect(formatHostPort(endpoint), { signal });
   await client.close({ timeoutMs: ANSWER_MS }).catch(() => {});
-  for (const { path } of (await zooKeeperFiles({ dataDir })).logs)
+  for (const { path } of (await zooKeeperFiles({ dataDir })).logs) {
     for await (const transaction of readLog(createReadStream(path), path)) return fromZooKeeper(transaction).digest;
+  }
   throw refusal("In the test load, ZooKeeper opened a session and did not log it.");
 }
 

@@ -9,8 +9,9 @@ const NAMES = Array.from({ length: 20 }, (_, n) => `n${n}`).sort();
 /** A member whose store alone has the children of `/0`, `/1` and so on. */
 async function memberWith(parents: number, replyCacheBytesMax = 1 << 20): Promise<Member> {
   const member = new Member({ tree: { step: 1, replyCacheBytesMax } });
-  for (let n = 0; n < parents; n++)
+  for (let n = 0; n < parents; n++) {
     for (const path of [`/${n}`, ...NAMES.map((name) => `/${n}/${name}`)]) member.do({ op: "create", path });
+  }
   await member.commit();
   await member.restart();
   return member;
@@ -62,8 +63,11 @@ describe("long lists", () => {
   it("long child lists are shared by their readers, also when the one that began leaves", async () => {
     const member = await memberWith(2);
     const alone = finish(listing(member, "/1")).steps;
-    const [first, second] = [listing(member, "/0"), listing(member, "/0")];
-    for (let left = 5; left > 0; left--) for (const reader of [first, second]) reader.next();
+    const first = listing(member, "/0");
+    const second = listing(member, "/0");
+    for (let left = 5; left > 0; left--) {
+      for (const reader of [first, second]) reader.next();
+    }
     first.return(undefined);
     member.do({ op: "create", path: "/0/a" });
     const { steps, value } = finish(second);

@@ -171,7 +171,9 @@ export class Listings {
 
   /** Must be called for every child that is created or deleted. */
   note(parent: Znode, name: string, exists: boolean): void {
-    if (this.followers.size > 0) for (const changed of this.followers.get(keyOf(parent.path)) ?? []) changed(name);
+    if (this.followers.size > 0) {
+      for (const changed of this.followers.get(keyOf(parent.path)) ?? []) changed(name);
+    }
     const encoded = this.encoded.size === 0 ? undefined : this.encoded.get(parent.id);
     // mutation: stale-list
     if (encoded !== undefined) {

@@ -25,7 +25,9 @@ export function keeperResults(
   const input = new JuteReader(record);
   let at = 0;
   return keeperWritesOf(opcode, input).map(({ opcode: type, position }) => {
-    if (type === KeeperOpCode.removeRecursive) while (applied[at]?.type === OpCode.delete) at++;
+    if (type === KeeperOpCode.removeRecursive) {
+      while (applied[at]?.type === OpCode.delete) at++;
+    }
     const result = applied[at++] as OperationResult;
     if (type < KeeperOpCode.checkNotExists) return result;
     input.position = position;

@@ -82,7 +82,9 @@ export class Subtrees {
       const size = found.size + this.proposed.seen(node).numChildren;
       if (!this.proposed.mayDelete(node)) return ErrorCode.NOAUTH;
       if (size > most) return ErrorCode.NOTEMPTY;
-      if (found.size < size) for (const name of this.appliedBelow(node)) this.add(`${node.path}/${name}`, found);
+      if (found.size < size) {
+        for (const name of this.appliedBelow(node)) this.add(`${node.path}/${name}`, found);
+      }
       if (found.size < size) {
         coming ??= this.proposedBelow(top);
         for (const path of coming.get(node.path) ?? []) this.add(path, found);

@@ -234,7 +234,9 @@ describe("a multiRead", () => {
       request.bool(false);
     }
     writeMultiHeader(request, -1, true, -1);
-    const [frame, out, config] = [request.take(), new JuteWriter(), { ...CONFIG, ...limits }];
+    const frame = request.take();
+    const out = new JuteWriter();
+    const config = { ...CONFIG, ...limits };
     expect(answerRead(OpCode.multiRead, new JuteReader(frame), out, tree, new Listener(), config)).toBe(code);
     const later = endOf(answerInTurns(OpCode.multiRead, frame, tree, new Listener(), config));
     expect([later.code, later.pieces.length > 0, out.position > 0]).toEqual([code, code === 0, code === 0]);
@@ -270,7 +272,8 @@ describe("watches above a member's bounds", () => {
 
   it("watches are limited by bytes in total, and by number for each watcher", () => {
     const made = new Member({ tree: { watches: { bytesMax: 1000, perWatcherMax: 2 } } });
-    const [one, other] = [new Listener(), new Listener()];
+    const one = new Listener();
+    const other = new Listener();
     const watch = (reader: Listener, path: string) => readPath(made, OpCode.exists, path, reader, true).code;
     expect([watch(one, "/a"), watch(one, "/b"), watch(one, "/c")]).toEqual([-101, -101, -127]);
     expect([watch(other, "/a"), watch(other, "/b")]).toEqual([-101, -127]);

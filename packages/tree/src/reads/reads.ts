@@ -660,7 +660,9 @@ function getEphemerals(input: JuteReader, out: JuteWriter, tree: Tree, reader: R
   const held = reader.treeSession?.ephemerals;
   if (mayWait && held !== undefined && held.size > EPHEMERALS_AT_ONCE_STEPS * tree.step) return LATER;
   const paths: string[] = [];
-  for (const path of held ?? []) if (isAsked(path)) paths.push(path);
+  for (const path of held ?? []) {
+    if (isAsked(path)) paths.push(path);
+  }
   out.int(paths.length);
   for (const path of paths) out.string(path);
   return ErrorCode.OK;

@@ -71,8 +71,9 @@ export function* measure(state: StateReader, scanner: Scanner, count: number): G
   });
   cut();
   const names = new Map<number, string>();
-  for (const { parent } of found)
+  for (const { parent } of found) {
     for (let id = parent; id !== 0 && !names.has(id); id = parents.get(id) ?? 0) names.set(id, "");
+  }
   let missing = names.size;
   yield* scanner.rows(state, TABLE.node, ALL_KEYS, (key, value) => {
     if (!hasChildrenIn(value) || !names.has(idIn(value))) return missing > 0;

@@ -55,7 +55,9 @@ describe("the register of lists", () => {
     const { state } = member.engine;
     const scan = state.scan.bind(state);
     state.scan = (table, range, visit) => {
-      for (let count = 0; count < 100_000; count++) if (range.onSkipped?.(range.from) === false) return;
+      for (let count = 0; count < 100_000; count++) {
+        if (range.onSkipped?.(range.from) === false) return;
+      }
       scan(table, range, visit);
     };
     expect(member.tree.everyAcl(() => true, 10)).toBe(true);

@@ -99,7 +99,9 @@ export class AclRegister {
   every(test: (list: AclList) => boolean, limit: number): boolean {
     let left = limit;
     const passes = (list: AclList) => --left >= 0 && test(list);
-    for (const list of this.byId.values()) if ((list === this.open || list.uses > 0) && !passes(list)) return false;
+    for (const list of this.byId.values()) {
+      if ((list === this.open || list.uses > 0) && !passes(list)) return false;
+    }
     let result = true;
     this.store.scan(TABLE.acl, { from: aclIdKey(0), to: aclIdKey(this.nextId) }, (key, value) => {
       const id = Buffer.from(key).readUIntBE(1, 6);
@@ -138,8 +140,9 @@ export class AclRegister {
   shed(): void {
     const { fetched } = this;
     if (fetched.length === 0) return;
-    for (let list = fetched.pop(); list !== undefined; list = fetched.pop())
+    for (let list = fetched.pop(); list !== undefined; list = fetched.pop()) {
       if (list.held === 0 && !list.dirty && !list.committing) this.drop(list);
+    }
   }
 
   private drop(list: AclList): void {

@@ -81,7 +81,8 @@ describe("a cache that is past its open size", () => {
   it("holds the names of children only if they were listed", async () => {
     const { member, cache } = await written();
     for (const path of ["/listed", "/unlisted", "/listed/a", "/unlisted/a"]) member.do({ op: "create", path });
-    const [listed, unlisted] = [cache.read("/listed"), cache.read("/unlisted")] as [Znode, Znode];
+    const listed = cache.read("/listed") as Znode;
+    const unlisted = cache.read("/unlisted") as Znode;
     member.tree.childrenOf(listed);
     await member.commit();
     for (const path of ["/listed/b", "/unlisted/b"]) member.do({ op: "create", path });

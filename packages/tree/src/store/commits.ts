@@ -151,7 +151,9 @@ export class Commits {
     };
     // A znode that has changed again since the commit in flight began is in both lists. One for which the commit has
     // ended is in the store, or a row has replaced it there.
-    for (const node of this.committingNodes) if ((node.flags & BOTH) === this.committing) add(node);
+    for (const node of this.committingNodes) {
+      if ((node.flags & BOTH) === this.committing) add(node);
+    }
     for (const node of this.dirtyNodes) add(node);
     // mutation: count-has-rows
     const unstoredRows = hasCommit ? [this.dirtyRows] : [this.dirtyRows, this.committingRows];

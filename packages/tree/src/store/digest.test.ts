@@ -88,7 +88,7 @@ describe("the digest", () => {
 
   it("the digest does not look at data that did not change", () => {
     const member = inhabited();
-    const [node] = [member.tree.find("/a")];
+    const node = member.tree.find("/a");
     expect(node?.dataHash).toBeTypeOf("number");
     const { dataHash } = node as { dataHash: number };
     member.do({ op: "create", path: "/a/b" });

@@ -106,7 +106,8 @@ describe("a small persistent znode", () => {
     const member = new Member();
     member.do({ op: "create", path: "/p" });
     member.do({ op: "create", path: "/p/kept", data: bytes("data") });
-    const [objects, dirty] = [cacheOf(member.tree).size, member.tree.dirtyCount];
+    const objects = cacheOf(member.tree).size;
+    const dirty = member.tree.dirtyCount;
     for (let n = 0; n < 100; n++) member.do({ op: "create", path: `/p/${n}` });
     expect([cacheOf(member.tree).size, member.tree.dirtyCount]).toEqual([objects, dirty + 100]);
     for (let n = 0; n < 100; n++) member.do({ op: "delete", path: `/p/${n}` });

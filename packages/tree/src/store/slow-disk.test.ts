@@ -45,7 +45,8 @@ async function run(
   };
   const { state } = member.engine;
   const slowed = <Reader extends Pick<typeof state, "get" | "scan" | "scanKeys">>(reader: Reader): Reader => {
-    const [get, scan] = [reader.get.bind(reader), reader.scan.bind(reader)];
+    const get = reader.get.bind(reader);
+    const scan = reader.scan.bind(reader);
     reader.get = (table, key) => {
       touch(table, key);
       return get(table, key);
@@ -68,7 +69,8 @@ async function run(
   slowed(state).snapshot = () => slowed(snapshot());
   const steps = work(member);
   for (let longestMs = 0, skippedMax = 0; ; ) {
-    const [beganMs, skippedBefore] = [nowMs, skipped];
+    const beganMs = nowMs;
+    const skippedBefore = skipped;
     const { done, value } = steps.next();
     longestMs = Math.max(longestMs, nowMs - beganMs);
     skippedMax = Math.max(skippedMax, skipped - skippedBefore);
@@ -87,7 +89,8 @@ function recordOf(rest: (out: JuteWriter) => void, head?: (out: JuteWriter) => v
 
 function reading(opcode: number, record: Buffer): Work {
   return function* ({ tree }) {
-    const [out, reader] = [new JuteWriter(), new Listener()];
+    const out = new JuteWriter();
+    const reader = new Listener();
     let code = answerRead(opcode, new JuteReader(record), out, tree, reader, CONFIG, true);
     let pieces: readonly Buffer[] = [out.take()];
     yield;
@@ -173,7 +176,8 @@ describe("on a slow disk", () => {
   // kills mutation: scan-by-time, slow-list, slow-fetch
   it("work that reads many rows yields after a few accesses, and has the same result", async () => {
     for (const [name, work] of Object.entries(WORK)) {
-      const [slow, fast] = [await run(work, ACCESS_MS), await run(work, 0)];
+      const slow = await run(work, ACCESS_MS);
+      const fast = await run(work, 0);
       expect.soft(slow.totalMs, name).toBeGreaterThan(40 * ACCESS_MS);
       expect.soft(slow.longestMs, name).toBeLessThanOrEqual(ACCESSES_MAX * ACCESS_MS);
       expect.soft(slow.result, name).toEqual(fast.result);
@@ -184,7 +188,8 @@ describe("on a slow disk", () => {
     "%s crosses the rows of a mass delete in steps, and has the same result",
     async (name) => {
       const work = WORK[name] as Work;
-      const [after, before] = [await run(work, 0, "", 20_000), await run(work, 0)];
+      const after = await run(work, 0, "", 20_000);
+      const before = await run(work, 0);
       expect(after.skippedMax).toBeGreaterThan(0);
       expect(after.skippedMax).toBeLessThanOrEqual(8000);
       expect(after.result).toEqual(before.result);
@@ -235,7 +240,8 @@ describe("on a slow disk", () => {
 
   it.each(["a list", "a list in a multiRead"])("%s of names that are too long for a key yields too", async (name) => {
     const work = WORK[name] as Work;
-    const [slow, fast] = [await run(work, ACCESS_MS, "x".repeat(2000)), await run(work, 0, "x".repeat(2000))];
+    const slow = await run(work, ACCESS_MS, "x".repeat(2000));
+    const fast = await run(work, 0, "x".repeat(2000));
     expect(slow.longestMs).toBeLessThanOrEqual(ACCESSES_MAX * ACCESS_MS);
     expect(slow.result).toEqual(fast.result);
   });
@@ -272,8 +278,9 @@ describe("on a slow disk", () => {
     const member = new Member({ tree: { step: 2 } });
     member.createSession(1n);
     const paths = Array.from({ length: 12 }, (_, at) => `/d${at}`);
-    for (const path of paths)
+    for (const path of paths) {
       for (const end of ["", "/a", "/b", "/c", "/d", "/e"]) member.do({ op: "create", path: path + end });
+    }
     await member.commit();
     await member.restart();
     const { tree, engine } = member;

@@ -251,7 +251,9 @@ export function* rowsOfState({ root, sessions, consensus, unconfirmedRoot }: New
  */
 function newestOf(sessions: Iterable<bigint>): bigint {
   let newest = 0n;
-  for (const id of sessions) if (BigInt.asUintN(56, id) > BigInt.asUintN(56, newest)) newest = id;
+  for (const id of sessions) {
+    if (BigInt.asUintN(56, id) > BigInt.asUintN(56, newest)) newest = id;
+  }
   return newest;
 }
 

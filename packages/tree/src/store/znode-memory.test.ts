@@ -52,7 +52,8 @@ it.each<[string, (node: Znode) => unknown]>([
   ["another record", (node) => encodeRecord(node, acl.id + 1, 7, undefined)],
 ])("a record stays as it is when its znode gets %s", (_, change) => {
   for (const bytes of [100, 4050, 4096, 20_000]) {
-    const [recorded, other] = [created(Buffer.alloc(bytes, 1)), created(Buffer.alloc(bytes, 1))];
+    const recorded = created(Buffer.alloc(bytes, 1));
+    const other = created(Buffer.alloc(bytes, 1));
     const record = encodeRecord(recorded, acl.id, 0, undefined);
     const before = Buffer.from(record);
     for (const node of [recorded, other]) change(node);

@@ -735,7 +735,8 @@ it("a multi that is decided in steps begins again when its index is taken by ano
 
 describe("the root's ACL", () => {
   const claim: Ask = { op: "setAcl", path: "/", acl: ALICE_ONLY };
-  const [alice, superUser] = [requester(1n, ALICE), requester(1n, SUPER)];
+  const alice = requester(1n, ALICE);
+  const superUser = requester(1n, SUPER);
 
   it("the root's ACL is unconfirmed from a client's claim until a super user sets it, also across restarts", async () => {
     const made = member();

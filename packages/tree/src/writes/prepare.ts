@@ -243,7 +243,9 @@ export class Preparer {
     for (const { sessionHigh, sessionLow, change } of inFlight) {
       if (sessionHigh !== who.sessionHigh || sessionLow !== who.sessionLow) continue;
       const operations = change.type === "multi" ? change.operations : [change];
-      for (const one of operations) if (one.type === "create" && one.kind === KIND.ephemeral) paths.add(one.path);
+      for (const one of operations) {
+        if (one.type === "create" && one.kind === KIND.ephemeral) paths.add(one.path);
+      }
     }
     const alive: string[] = [];
     for (const path of paths) {
@@ -520,7 +522,8 @@ export class Preparer {
       return { type: "multi", operations };
     } finally {
       for (let at = 0; at < undo.length; at += 2) {
-        const [speculation, before] = [undo[at] as Speculation, undo[at + 1] as Speculation | AclList];
+        const speculation = undo[at] as Speculation;
+        const before = undo[at + 1] as Speculation | AclList;
         if (before instanceof Speculation) speculation.copy(before);
         else {
           speculation.index = 0;

@@ -39,8 +39,11 @@ export async function gitInstall(context: Context, names: Names, releases: reado
   const copy = context.mkdir("clone");
   symlinkSync(copy, context.path("node_modules/rookery"));
   const files = await outputOf(["git", "ls-files", "--cached", "--others", "--exclude-standard"], { cwd: root });
-  for (const [file] of files.matchAll(/^(apps\/(rookery|console)\/.*|packages\/.*|tools\/git-install\/.*|[^/\n]+)$/gm))
+  for (const [file] of files.matchAll(
+    /^(apps\/(rookery|console)\/.*|packages\/.*|tools\/git-install\/.*|[^/\n]+)$/gm,
+  )) {
     if (!/\.test\.tsx?$/.test(file) && existsSync(join(root, file))) cpSync(join(root, file), join(copy, file));
+  }
   symlinkSync(join(root, "node_modules"), join(copy, "node_modules"));
   const { scripts, bin } = JSON.parse(readFileSync(join(copy, "package.json"), "utf8"));
   const env = { npm_config_user_agent: "npm/10.0.0 node" };
@@ -48,9 +51,10 @@ export async function gitInstall(context: Context, names: Names, releases: reado
 
   const entries = Object.entries(entriesOfPackage(copy, "rookery"));
   names.add("git install", ...entries.map(([entry]) => `import ${entry}`));
-  for (const [command, file] of Object.entries<string>(bin))
+  for (const [command, file] of Object.entries<string>(bin)) {
     if (/^\d+\.\d+\.\d+/.test(await outputOf([process.execPath, join(copy, file), "--version"])))
       names.add("git install", `command ${command}`);
+  }
   const current = Object.fromEntries(entries.map(([entry, file]) => [`@${entry}`, file]));
   const declared = new Names();
   const exports = await compare(context, declared, releases, current, (entry) =>
@@ -103,9 +107,10 @@ async function compare(
     released.push(Object.fromEntries(entries.filter(([entry]) => specifierOf(entry) !== undefined)));
   }
   const analysis = await analyse(current, released);
-  for (const [entry, lines] of analysis.names)
+  for (const [entry, lines] of analysis.names) {
     if (entry.endsWith("/package.json")) names.add(entry.slice(0, -"/package.json".length), EXPORTS_MANIFEST);
     else names.add(entry, ...lines);
+  }
 
   // Only vitest can import a conformance suite.
   const modules = Object.keys(current).filter((entry) => !/\/(conformance|package\.json)$/.test(entry));
@@ -118,9 +123,11 @@ async function compare(
     names.add(entry, ...Object.keys(exports[specifierOf(entry) ?? ""] ?? {}).map((name) => `value ${name}`));
   for (const [at, { commit, accepted = {} }] of releases.entries()) {
     const { breaks = [], values = [] } = analysis.released[at] ?? {};
-    for (const [entry, expected] of values.filter(([entry]) => modules.includes(entry)))
-      for (const name of expected)
+    for (const [entry, expected] of values.filter(([entry]) => modules.includes(entry))) {
+      for (const name of expected) {
         if (!names.has(entry, `value ${name}`)) breaks.push(`${entry}: ${name} is not exported at run time`);
+      }
+    }
     const starts = [...REPORT_ARTIFACTS, ...Object.keys(accepted)];
     for (const line of breaks) {
       // A shared type is reported under the first entry point that leads to it, so `accepted` may leave that out.

@@ -66,13 +66,15 @@ export class Comparison {
       const bound = (type: ts.Type) => checker.getBaseConstraintOfType(type) ?? checker.getUnknownType();
       return isGeneric(bound(old)) || isGeneric(bound(now)) ? [] : this.breaks(bound(old), bound(now), flow, path);
     }
-    const [from, to] = [primitiveOf(source), primitiveOf(target)];
+    const from = primitiveOf(source);
+    const to = primitiveOf(target);
     if (from !== undefined || to !== undefined) {
       const needsBrand = to !== undefined && to !== target && from === source;
       return !needsBrand && checker.isTypeAssignableTo(from ?? source, to ?? target) ? [] : changed();
     }
     if (isForeign(old) || isForeign(now)) {
-      const [before, after] = [this.#argumentsOf(old), this.#argumentsOf(now)];
+      const before = this.#argumentsOf(old);
+      const after = this.#argumentsOf(now);
       const isList = (type: ts.Type) => checker.isArrayType(type);
       const isMutable = (type: ts.Type) => type.getProperty("push") !== undefined;
       if (isList(old) && isList(now) && isMutable(target) && !isMutable(source)) return changed();
@@ -87,7 +89,8 @@ export class Comparison {
 
   /** Every case must remain. A result may get another case of a kind that it had, such as a new error code. */
   #unions(old: ts.Type, now: ts.Type, flow: Flow, path: string): string[] | undefined {
-    const [before, after] = [casesOf(old), casesOf(now)];
+    const before = casesOf(old);
+    const after = casesOf(now);
     const fits = (was: ts.Type, is: ts.Type) => this.breaks(was, is, flow, path).length === 0;
     const found: string[] = [];
     for (const was of before) {
@@ -108,7 +111,8 @@ export class Comparison {
 
   #objects(old: ts.Type, now: ts.Type, flow: Flow, path: string): string[] {
     const checker = this.#checker;
-    const [before, after] = [membersOf(old), membersOf(now)];
+    const before = membersOf(old);
+    const after = membersOf(now);
     const found: string[] = [];
     for (const [name, was] of before) {
       const is = after.get(name);
@@ -127,14 +131,16 @@ export class Comparison {
       if (now.getSymbol()?.members?.has(is.escapedName) || !this.#hasUnknownBase(old))
         found.push(`${path}.${name} is new and required`);
     }
-    const [values, valuesNow] = [old.getStringIndexType(), now.getStringIndexType()];
+    const values = old.getStringIndexType();
+    const valuesNow = now.getStringIndexType();
     if (values !== undefined)
       found.push(...(valuesNow ? this.breaks(values, valuesNow, flow, `${path}[]`) : [`${path}[] was removed`]));
-    for (const kind of [ts.SignatureKind.Call, ts.SignatureKind.Construct])
+    for (const kind of [ts.SignatureKind.Call, ts.SignatureKind.Construct]) {
       for (const was of checker.getSignaturesOfType(old, kind).filter(({ declaration }) => isPublic(declaration))) {
         const overloads = checker.getSignaturesOfType(now, kind).map((is) => this.#signatures(was, is, flow, path));
         found.push(...(overloads.sort((a, b) => a.length - b.length)[0] ?? [`${path} can no longer be called`]));
       }
+    }
     return found;
   }
 
@@ -147,14 +153,16 @@ export class Comparison {
       });
     const found = old.typeParameters === undefined ? [] : typeParameterBreaks(old.declaration, now.declaration, path);
     // A callback may ignore a new argument. Users call everything else, also the methods that they implement.
-    if (flow === "out" || old.declaration?.kind === ts.SyntaxKind.MethodSignature)
+    if (flow === "out" || old.declaration?.kind === ts.SyntaxKind.MethodSignature) {
       for (const { name } of required(now).slice(required(old).length))
         found.push(`${path}(${name}) is newly required`);
+    }
     for (const [at, { name }] of old.parameters.entries()) {
       const where = `${path}(${name})`;
       if (at >= now.parameters.length) found.push(`${where} was removed`);
       else {
-        const [was, is] = [old.getTypeParameterAtPosition(at), now.getTypeParameterAtPosition(at)];
+        const was = old.getTypeParameterAtPosition(at);
+        const is = now.getTypeParameterAtPosition(at);
         found.push(...this.breaks(was, is, flow === "in" ? "out" : "in", where));
       }
     }
@@ -188,7 +196,8 @@ export class Comparison {
 
 /** Users who write type arguments must be able to write as many as before. */
 export function typeParameterBreaks(old: ts.Node | undefined, now: ts.Node | undefined, path: string): string[] {
-  const [before, after] = [typeParametersOf(old), typeParametersOf(now)];
+  const before = typeParametersOf(old);
+  const after = typeParametersOf(now);
   const required = (list: typeof before) => list.filter((each) => each.default === undefined).length;
   const isCompatible = after.length >= before.length && required(after) <= required(before);
   return isCompatible ? [] : [`${path} takes another number of type arguments`];

@@ -26,7 +26,9 @@ export class Declarations {
     // Several entry points may lead to one break. The first one names it.
     const found = new Map<string, string>();
     const report = (entry: string, lines: readonly string[]) => {
-      for (const line of lines) if (!found.has(line)) found.set(line, `${entry}: ${line}`);
+      for (const line of lines) {
+        if (!found.has(line)) found.set(line, `${entry}: ${line}`);
+      }
     };
     const types: [entry: string, name: string, old: ts.Type, now: ts.Type][] = [];
     for (const [entry, file] of Object.entries(released)) {

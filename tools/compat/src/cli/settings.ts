@@ -42,16 +42,18 @@ export async function expectConfig(
   const { status, stdout, stderr } = await context.run(["serve", ...args, "--show-config"], options);
   if (status !== 0 || stderr !== "") context.report(`--show-config ended with ${status}: ${stderr}`);
   const shown = new Map([...stdout.matchAll(/^([^#\n][^=\n]*)=(.*)/gm)].map(([, key, value]) => [key, value]));
-  for (const [key, value] of Object.entries(expected))
+  for (const [key, value] of Object.entries(expected)) {
     if (shown.get(key) !== value && !stdout.includes(`\n# ${key}: hidden (`))
       context.report(`${key} is ${shown.get(key)}, not ${value}`);
+  }
   return stdout;
 }
 
 async function checkSettings(context: Context, rows: readonly string[][]): Promise<void> {
   const listed = await context.output(["settings"]);
-  for (const name of rows.flatMap((row) => row.slice(0, 3)))
+  for (const name of rows.flatMap((row) => row.slice(0, 3))) {
     if (!listed.includes(`\`${name}`)) context.report(`rookery settings does not list ${name}`);
+  }
   const given = (column: number) => Object.fromEntries(rows.map((row) => [row[column], row[3]]));
   const assignments = (column: number) => Object.entries(given(column)).map((entry) => entry.join("="));
   const servers = Object.entries(SERVERS).map((entry) => entry.join("="));
@@ -74,7 +76,8 @@ async function checkSettings(context: Context, rows: readonly string[][]): Promi
   await expectConfig(context, members, expected, { env: { ROOKERY_CONFIG: "zoo.cfg" } });
   context.step = "";
   const defaults = (await expectConfig(context, [], {})) + (await expectConfig(context, members, {}));
-  for (const [key, , , , value] of rows)
+  for (const [key, , , , value] of rows) {
     if (value && !defaults.includes(`\n# ${key}: ${value} (`))
       context.report(`the default of ${key} is no longer ${value}`);
+  }
 }

@@ -48,8 +48,9 @@ const KINDS: Record<Kind, (opened: Opened, ids: readonly number[]) => Promise<vo
   async alone(opened) {
     await opened.context.output(["backup", "stopped.backup", "--data-dir", "1"]);
     const paths = await pathsIn(opened, "stopped.backup");
-    for (const { path } of opened.compared(opened.znodes))
+    for (const { path } of opened.compared(opened.znodes)) {
       if (!paths.includes(path)) opened.context.report(`a backup of the stopped server lacks ${path}`);
+    }
     await standalone(opened, "kill");
   },
 
@@ -95,7 +96,9 @@ const KINDS: Record<Kind, (opened: Opened, ids: readonly number[]) => Promise<vo
     const { context } = opened;
     const { ensembles = [], moments = {} } = opened.archive;
     const { stdout } = await context.run(["verify", "backups/"]);
-    for (const id of ensembles) if (!stdout.includes(id)) context.report(`verify does not name the ensemble ${id}`);
+    for (const id of ensembles) {
+      if (!stdout.includes(id)) context.report(`verify does not name the ensemble ${id}`);
+    }
     if ((await context.run(["restore", "backups/", "--data-dir", "any"])).status !== 1)
       context.report("restore is not refused, although the directory has backups of two ensembles");
     for (const [at, [name, flags]] of Object.entries(moments).entries()) {
@@ -108,7 +111,9 @@ const KINDS: Record<Kind, (opened: Opened, ids: readonly number[]) => Promise<vo
     await opened.write(await context.standalone("second"));
     await context.output(["backup", "backups/", "--data-dir", "second", "--incremental"]);
     const after = readdirSync(context.path("backups"));
-    for (const name of before) if (!after.includes(name)) context.report(`${name} was removed`);
+    for (const name of before) {
+      if (!after.includes(name)) context.report(`${name} was removed`);
+    }
     await opened.expectRestored("newest", ["--ensemble", ...ensembles.slice(-1)]);
   },
 

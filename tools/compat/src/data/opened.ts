@@ -32,9 +32,10 @@ export class Opened {
   }
 
   async expectTree(servers: readonly Serving[], expected = this.znodes): Promise<void> {
-    for (const { port } of servers)
+    for (const { port } of servers) {
       for (const line of differences(this.compared(expected), this.compared(await this.#dump(port))))
         this.context.report(servers.length > 1 ? `port ${port}: ${line}` : line);
+    }
   }
 
   /** Restores `backups/` into a new data directory, and serves that. */
@@ -80,9 +81,10 @@ export class Opened {
     }
     const client = await context.client(port);
     await client.call(OpCode.sync, { path: "/" });
-    for (const { path, owner } of this.compared(this.znodes))
+    for (const { path, owner } of this.compared(this.znodes)) {
       if (owner !== "0" && (await client.exists(path))?.error !== ErrorCode.NONODE)
         context.report(`${path} outlived its session`);
+    }
     for (const [prefix, next] of archive.next ?? []) {
       const created = await create(client, prefix, "", CreateFlag.PERSISTENT_SEQUENTIAL);
       if (created !== next) context.report(`the next sequential znode is ${created}, not ${next}`);

@@ -17,8 +17,13 @@ export async function dump(client: RawClient, path = "/"): Promise<Znode[]> {
   const znode = {
     path,
     data: data === null ? null : createHash("sha256").update(data).digest("hex").slice(0, 32),
-    ...{ czxid: hex(czxid), mzxid: hex(mzxid), pzxid: hex(pzxid), owner: hex(ephemeralOwner) },
-    ...{ ctime: Number(ctime), mtime: Number(mtime), ...counts },
+    czxid: hex(czxid),
+    mzxid: hex(mzxid),
+    pzxid: hex(pzxid),
+    owner: hex(ephemeralOwner),
+    ctime: Number(ctime),
+    mtime: Number(mtime),
+    ...counts,
     acl: acl.map(({ perms, scheme, id }) => `${perms}:${scheme}:${id}`),
   };
   // A takeover's own znodes come and go while they are read, and no check compares them.
@@ -35,7 +40,8 @@ export function differences(expected: readonly Znode[], found: readonly Znode[])
     present.delete(znode.path);
     if (now === undefined) return [`${short(znode.path)} is missing`];
     return Object.keys(znode).flatMap((field) => {
-      const [was, is] = [JSON.stringify(znode[field]), JSON.stringify(now[field])];
+      const was = JSON.stringify(znode[field]);
+      const is = JSON.stringify(now[field]);
       return was === is ? [] : [`${short(znode.path)}: ${field} was ${was}, is ${is}`];
     });
   });

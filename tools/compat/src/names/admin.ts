@@ -15,14 +15,16 @@ const ALIASES =
   "crst conf config cons env envi gtmk icfg isro lsnp lead mntr orst obsr srvr srst stat sysp wchc wchp wchs";
 
 export async function adminCommands(context: Context, names: Names, admin: Routes, clientPort: number): Promise<void> {
-  for (const path of ["/livez", "/readyz", "/livez?verbose", "/readyz?verbose"])
+  for (const path of ["/livez", "/readyz", "/livez?verbose", "/readyz?verbose"]) {
     for (const [line] of (await admin.record("GET", path)).text.matchAll(/.+/g))
       names.add("admin port", `GET ${path} says ${line}`);
+  }
   // A snapshot commits the state, however long that takes. Without a commit, `largest_znodes` would list nothing.
   await (await admin.fetch("/commands/snapshot", { headers: AS_SUPER })).arrayBuffer();
-  for (const [, path = ""] of (await admin.record("GET", "/commands")).text.matchAll(/href="(\/commands\/\w+)"/g))
+  for (const [, path = ""] of (await admin.record("GET", "/commands")).text.matchAll(/href="(\/commands\/\w+)"/g)) {
     if (!/\/(restore|snapshot|shed_connections|end_session|close_connection|monitor)$/.test(path))
       await admin.record("GET", path);
+  }
   for (const path of ALIASES.split(" ").map((alias) => `/commands/${alias}`))
     names.add("admin port", `GET ${path} is that of ${JSON.parse(await admin.text(path)).command}`);
   const monitored = JSON.parse(await admin.text("/commands/monitor"));
@@ -77,7 +79,8 @@ export async function consoleApi(names: Names, routes: Routes, sessionId: bigint
     `session?id=${sessionId.toString(16)}`,
   ])
     await routes.record("GET", `/console/api/${query}`, { headers, as: `/console/api/${query.split("?")[0]}` });
-  const [path, data] = ["/by-console", { form: "text", value: "x" }];
+  const path = "/by-console";
+  const data = { form: "text", value: "x" };
   const bodies = {
     create: { path, data, kind: "persistent", sequential: false },
     versions: { paths: [path] },
@@ -94,8 +97,9 @@ export async function consoleApi(names: Names, routes: Routes, sessionId: bigint
 export async function snapshotAndRestore(names: Names, admin: Routes): Promise<void> {
   const snapshot = await admin.fetch("/commands/snapshot", { headers: AS_SUPER });
   names.add("admin port", `GET /commands/snapshot answers ${snapshot.status}`);
-  for (const name of ["last_zxid", "snapshot_size"])
+  for (const name of ["last_zxid", "snapshot_size"]) {
     if (snapshot.headers.has(name)) names.add("admin port", `GET /commands/snapshot has the header ${name}`);
+  }
   const headers = { ...AS_SUPER, "content-type": "application/octet-stream" };
   const restored = await admin.fetch("/commands/restore", {
     method: "POST",

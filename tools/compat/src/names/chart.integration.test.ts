@@ -19,8 +19,9 @@ async function rendered(values: string, chart = CHART): Promise<string> {
 /** A copy of the chart with one file replaced or added. */
 function chartWith(path: string, text: string): string {
   const chart = testDirectory();
-  for (const name of readdirSync(CHART, { recursive: true, encoding: "utf8" }))
+  for (const name of readdirSync(CHART, { recursive: true, encoding: "utf8" })) {
     if (statSync(join(CHART, name)).isFile()) cpSync(realpathSync(join(CHART, name)), join(chart, name));
+  }
   writeFileSync(join(chart, path), text);
   return chart;
 }
@@ -43,8 +44,16 @@ describe("the chart", { timeout: 700_000 }, () => {
       monitoring: { serviceMonitor: true, labels: { tier: 1 } }`);
     for (const part of [
       ...yesOrNo.flatMap(([, key, name]) => [`${key}=yes\n`, `{"name":"${name}","value":"no"}`]),
-      ...['image: "r:20261226"', "reconfigEnabled=true", "jute.maxbuffer=4194304", "ratio=0.5", '"value":"12345678"'],
-      ...['storage: "10000000000"', '"scrape":"true"', '"pool":"20261226"', '"value":"true"', 'tier: "1"'],
+      'image: "r:20261226"',
+      "reconfigEnabled=true",
+      "jute.maxbuffer=4194304",
+      "ratio=0.5",
+      '"value":"12345678"',
+      'storage: "10000000000"',
+      '"scrape":"true"',
+      '"pool":"20261226"',
+      '"value":"true"',
+      'tier: "1"',
     ])
       expect(text).toContain(part);
     expect(text).not.toMatch(/\de\+\d|(: |- )(no|123)( ?[,}]|$)|"(scrape|value)":true|"pool":\d/m);

@@ -30,9 +30,10 @@ export async function commands(context: Context, names: Names): Promise<void> {
   names.add("command digest", `says ${await context.output(["digest"], { input: "ann:secret\n" })}`.trim());
   await context.output(["certs", "--dir", "certs", "--client", "ann", "--host", "zk.example.org", "--days", "30"]);
   names.add("command certs", ...readdirSync(context.path("certs")).map((name) => `writes ${name}`));
-  for (const name of ["server.cfg", "ann.properties"])
+  for (const name of ["server.cfg", "ann.properties"]) {
     for (const [key] of readFileSync(context.path("certs", name), "utf8").matchAll(/^[^#\n][^=\n]*(?==)/gm))
       names.add("command certs", `${name} has ${key}`);
+  }
 }
 
 async function help(context: Context, names: Names, ...command: string[]): Promise<void> {
@@ -56,7 +57,8 @@ async function help(context: Context, names: Names, ...command: string[]): Promi
 }
 
 async function exitCodes(context: Context, names: Names): Promise<void> {
-  const [closed, taken] = [await context.ports(), await context.ports()];
+  const closed = await context.ports();
+  const taken = await context.ports();
   const other = createServer().listen(taken, "127.0.0.1");
   context.defer(() => other.close());
   await once(other, "listening");
@@ -98,9 +100,10 @@ async function jvmFlags(context: Context, names: Names): Promise<void> {
     return [name, `-Xmx1g -Dzookeeper.${key}=7000 ${next === undefined ? "" : `-Dzookeeper.${next}=6000`}`];
   });
   const shown = await context.output(["serve", "--show-config"], { env: Object.fromEntries(env) });
-  for (const [at, [name, key]] of JVM_VARIABLES.entries())
+  for (const [at, [name, key]] of JVM_VARIABLES.entries()) {
     if (shown.includes(`\n${key}=7000\n`))
       names.add("flags for a JVM", `count in ${name}${at === 0 ? "" : `, and win over ${JVM_VARIABLES[at - 1]?.[0]}`}`);
+  }
   for (const name of ["java.env", "zookeeper-env.sh"]) {
     context.write(`with-${name}/${name}`, 'SIZE=3000000\nexport SERVER_JVMFLAGS="-Djute.maxbuffer=$SIZE"\n');
     const config = context.write(`with-${name}/zoo.cfg`, "tickTime=2000\n");
@@ -140,5 +143,7 @@ async function s3(context: Context, names: Names): Promise<void> {
     AWS_REGION: "/its-region/s3/",
     AWS_ACCESS_KEY_ID: "Credential=ITSKEY/",
   };
-  for (const [what, sign] of Object.entries(signs)) if (requests.includes(sign)) names.add("s3://", `${what} counts`);
+  for (const [what, sign] of Object.entries(signs)) {
+    if (requests.includes(sign)) names.add("s3://", `${what} counts`);
+  }
 }

@@ -58,9 +58,10 @@ export async function ensemble(context: Context, names: Names): Promise<void> {
   for (const { command, ...answer } of jsonLines(stdout))
     names.add(`shell --json ${command}, in an ensemble`, ...keysOf(answer));
   await Promise.all(servers.map((server) => server.stop()));
-  for (const id of [1, 2])
+  for (const id of [1, 2]) {
     for (const entry of jsonLines(readFileSync(context.path(`audit${id}.json`), "utf8")))
       names.add("audit log, json", ...keysOf(entry));
+  }
 }
 
 export async function autoJoin(context: Context, names: Names): Promise<void> {

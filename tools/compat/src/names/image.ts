@@ -59,7 +59,9 @@ export async function image(context: Context, names: Names): Promise<void> {
     context.write(`opt/kafka/${name}`, `that of ${name}\n`);
   const main = join(context.root, "apps/container/dist/main.js");
   for (const [at, [container, variables]] of Object.entries(CONTAINERS).entries()) {
-    const [conf, memory, data] = [`conf${at}`, `memory${at}`, `data${at}`];
+    const conf = `conf${at}`;
+    const memory = `memory${at}`;
+    const data = `data${at}`;
     context.mkdir(conf);
     // ROOKERY_DATA_DIR keeps it away from the image's own directories.
     const env = [
@@ -75,11 +77,14 @@ export async function image(context: Context, names: Names): Promise<void> {
     if (status !== 0) continue;
     if (!stderr.includes("no effect")) names.add(section, "all its variables count");
     // The names of files other than zoo.cfg may change. Whether the log has a volume depends on the machine.
-    for (const directory of [conf, memory, data].map((name) => context.path(name)).filter(existsSync))
-      for (const file of readdirSync(directory))
-        for (const [line] of readFileSync(join(directory, file), "utf8").matchAll(/^[^#\n].*/gm))
+    for (const directory of [conf, memory, data].map((name) => context.path(name)).filter(existsSync)) {
+      for (const file of readdirSync(directory)) {
+        for (const [line] of readFileSync(join(directory, file), "utf8").matchAll(/^[^#\n].*/gm)) {
           if (!line.includes(memory) && !/^dataLogDir=\/(?!its)/.test(line))
             names.add(section, file === "myid" ? `myid is ${line}` : line);
+        }
+      }
+    }
   }
   for (const [, instruction, values = ""] of readFileSync(join(context.root, "Dockerfile"), "utf8").matchAll(
     /^(USER|VOLUME|EXPOSE) (.*)$/gm,

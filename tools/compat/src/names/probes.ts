@@ -47,8 +47,9 @@ export function nameChecks(releases: readonly Release[]): Check[] {
         context.report("no release has a list of these names, so there is nothing to compare");
       const found = new Names();
       await probe.collect(context, found, releases);
-      for (const release of releases)
+      for (const release of releases) {
         for (const line of listOf(release, probe).missingIn(found)) context.report(`${release.commit}: ${line}`);
+      }
     },
   }));
 }

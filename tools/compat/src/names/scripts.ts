@@ -30,7 +30,9 @@ export async function scripts(context: Context, names: Names): Promise<void> {
   };
   context.defer(atExit(killServer));
   await run("zkServer.sh", ["start"], /STARTED/);
-  for (const [name, path] of Object.entries(files)) if (existsSync(path)) names.add("zkServer.sh", `${name} counts`);
+  for (const [name, path] of Object.entries(files)) {
+    if (existsSync(path)) names.add("zkServer.sh", `${name} counts`);
+  }
   await run("zkCli.sh", ["-server", `127.0.0.1:${port}`, "-waitforconnection", "ls", "/"], /\[zookeeper\]/);
   await run("zkServer.sh", ["--config", env.ZOOCFGDIR, "status"], /Mode: \w+/);
   await run("zkServer.sh", ["start"], /already running as process/);

@@ -54,7 +54,7 @@ export function keysOfWord(text: string): string[] {
     .filter((line) => !/^\t?\/|_(read|write)_per_namespace/.test(line) || /^ ?\/[\d.]+:/.test(line));
   const keyOf = (line: string) => /^(zk_\w+(?=\t)|[a-zA-Z][\w.]*(?==)|[A-Z][\w /-]*(?=: ))/.exec(line)?.[0];
   const keys = new Set(lines.map((line) => keyOf(line) ?? masked(line).replace(/lop=\w+/, "lop=WORD")));
-  for (const family of FAMILIES)
+  for (const family of FAMILIES) {
     for (const key of [...keys].filter((key) => key.startsWith(`zk_${family[0]}_`))) {
       const metric = key.replace(`zk_${family[0]}_`, "");
       const members = family.map((each) => `zk_${each}_${metric}`);
@@ -62,6 +62,7 @@ export function keysOfWord(text: string): string[] {
       for (const member of members) keys.delete(member);
       keys.add(`zk_*_${metric} with ${family.join(", ")}`);
     }
+  }
   return [...keys];
 }
 

@@ -30,7 +30,9 @@ const OFFLINE_COMMANDS = {
 
 export async function standalone(context: Context, names: Names): Promise<void> {
   const port = await context.ports(4);
-  const [adminPort, metricsPort, securePort] = [port + 1, port + 2, port + 3];
+  const adminPort = port + 1;
+  const metricsPort = port + 2;
+  const securePort = port + 3;
   await context.output(["certs", "--dir", "certs", "--client", "ann"]);
   const tls = readFileSync(context.path("certs/server.cfg"), "utf8").matchAll(/^([^#\n][^=\n]*)=(.*)/gm);
   context.write("badges.mjs", PROVIDER);
@@ -111,9 +113,10 @@ export async function standalone(context: Context, names: Names): Promise<void> 
   for (const args of [
     ["state", "data", "--json", "--path", "/app"],
     ["log", "data", "--json"],
-  ])
+  ]) {
     for (const { type, ...fields } of jsonLines(await context.output(args)))
       names.add(`command ${args[0]} --json`, "ends with 0", `type ${type}`, ...keysOf(fields));
+  }
   for (const [name, command] of Object.entries(OFFLINE_COMMANDS))
     names.add(`command ${name} on data`, `ends with ${(await context.run(command.split(" "))).status}`);
 }

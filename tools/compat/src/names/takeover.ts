@@ -9,7 +9,9 @@ import { keysOf, keysOfWord, metricsIn, Routes } from "./shapes.ts";
 
 export async function takeover(context: Context, names: Names): Promise<void> {
   const first = await context.ports(10);
-  const [adminPort, wordPort, observerPort] = [first + 2, first + 3, first + 5];
+  const adminPort = first + 2;
+  const wordPort = first + 3;
+  const observerPort = first + 5;
   const [host] = (await createHosts(context, first, [1], { standaloneEnabled: false })) as [Host];
   const exits = "with ZooKeeper, exit codes of takeover";
   const run = async (when: string, ...commands: string[]) => {
@@ -27,7 +29,8 @@ export async function takeover(context: Context, names: Names): Promise<void> {
     "--client-port-address=127.0.0.1",
   );
   await untilServing(observer, observerPort, { mode: "observer" });
-  const [through, direct] = [await context.client(observerPort, { auth: null }), await context.client(host.port)];
+  const through = await context.client(observerPort, { auth: null });
+  const direct = await context.client(host.port);
   await create(through, "/through", "the observer");
   await direct.call(OpCode.sync, { path: "/" });
   const { data } = await direct.call(OpCode.getData, { path: "/through", watch: false });

@@ -34,7 +34,8 @@ leftOut("kazoo's Semaphore", "leases stand directly below its path, and its lock
 function keyCases(): void {
   it("both exclude each other on the escaped key, also after ours has deleted its znode", async () => {
     const path = freshPath("keys");
-    const [locks, keyPath] = [new Locks(world.zk, path), `${path}/a%2Fb`];
+    const locks = new Locks(world.zk, path);
+    const keyPath = `${path}/a%2Fb`;
     const theirs = lockOf(await world.curator.open("mutex", keyPath));
     await locks.withLock("a/b", () => {});
     await eventually(() => world.zk.exists(keyPath), undefined);

@@ -76,10 +76,12 @@ function begin(plan) {
 /** @param {Plan} plan */
 function statusesOf(plan) {
   if (plan.record === undefined) throw new Error("has no record, and always runs every step");
-  const [results, keys] = [readRecord(join(plan.root, plan.record)), keysNow(plan)];
+  const results = readRecord(join(plan.root, plan.record));
+  const keys = keysNow(plan);
   return new Map(
     plan.steps.flatMap(({ name, isRequired }) => {
-      const [result, key] = [results.get(name), keys.get(name)];
+      const result = results.get(name);
+      const key = keys.get(name);
       return isRequired ? [] : [/** @type {const} */ ([name, { result, key, status: statusOf(result, key) }])];
     }),
   );
@@ -113,7 +115,8 @@ function printStatus(plan, steps) {
 /** @param {Plan} plan @param {readonly Step[]} selected @param {boolean} again */
 async function run(plan, selected, again) {
   const beganMs = performance.now();
-  const [seed, scale] = [numberIn("SEED", 999_999_999), numberIn("SCALE", 50)];
+  const seed = numberIn("SEED", 999_999_999);
+  const scale = numberIn("SCALE", 50);
   const variables = OTHER_SUBJECTS.flatMap((name) => (process.env[name] ? `${name}=${process.env[name]} ` : []));
   const before = plan.record === undefined || variables.length > 0 ? undefined : statusesOf(plan);
   if (plan.record !== undefined && before === undefined) console.log(`With ${variables.join("")}nothing is recorded.`);
@@ -137,7 +140,8 @@ async function run(plan, selected, again) {
   });
   /** Only a run that repeats a failure may replace it in the record. @param {Step} step */
   const missesFailure = (step) => {
-    const [failed, now] = [failedSearchOf(step), searchOf(step)];
+    const failed = failedSearchOf(step);
+    const now = searchOf(step);
     if (failed === undefined) return false;
     return (uses(step, "seed") && now.seed !== failed.seed) || (uses(step, "scale") && now.scale < failed.scale);
   };

@@ -89,7 +89,8 @@ const AGE = "node tools/torture/dist/age.js";
 const QUIET = "member/quiet.isolated.soak";
 const VITEST = "pnpm exec vitest run";
 const UNIT_TESTS = `${VITEST} --project 'unit*' packages apps/rookery`;
-const [OLDEST_NODE, NEWEST_NODE] = ["20.19.0", "26.10.0"];
+const OLDEST_NODE = "20.19.0";
+const NEWEST_NODE = "26.10.0";
 /** `pnpm release` clears the directory that another step would be reading. */
 const RELEASE_FILES = { holds: "dist/release" };
 const FIXED_PORTS = { holds: "fixed ports" };

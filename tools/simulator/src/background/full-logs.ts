@@ -150,7 +150,9 @@ function limitLog(world: World, host: number, bytesMax: number): { bytesMax: num
   const sizeOf = ({ payload }: LogEntry) => payload.length + OVERHEAD_BYTES;
   const freeBytes = () => {
     let left = limit.bytesMax;
-    for (const [index, size] of sizes) if (index >= log.firstIndex && index <= log.last.index) left -= size;
+    for (const [index, size] of sizes) {
+      if (index >= log.firstIndex && index <= log.last.index) left -= size;
+    }
     return left;
   };
   const append = log.append.bind(log);

@@ -26,7 +26,9 @@ function* outage(world: World, host: number, path: string): Story {
   yield* world.write(host, `${path}-before`);
   const isPartition = chance.happens(0.7);
   if (isPartition) isolate(world, host);
-  else for (const other of others) world.process(other).crash("is killed");
+  else {
+    for (const other of others) world.process(other).crash("is killed");
+  }
   const cutUs = world.now;
   yield* world.until(RULE, `host ${host} is read-only`, DELAY_MS + NOTICE_MS, () => isReadOnly(world, host));
   world.check(RULE, world.now - cutUs < 990 * DELAY_MS && `host ${host} is read-only before an election could end`);

@@ -36,7 +36,9 @@ describe("servers that came by autoJoin", () => {
           yield* world.until("L8", `the members are ${members}`, 2 * AUTO_LEAVE_MS + SETTLE_MS, areMembers);
           yield* world.wait(WATCH_MS);
           world.check("L8", !areMembers() && "a server of the lines is removed");
-          for (const host of away) if (chance.happens(0.5)) world.process(host).renew();
+          for (const host of away) {
+            if (chance.happens(0.5)) world.process(host).renew();
+          }
           for (const host of away) world.start(host);
           yield* allVote(world, all);
         }

@@ -37,10 +37,16 @@ describe("the servers of the lines, when all of them return with empty disks", (
         world.invariants.set("I20", () => othersThan(world, id, all));
         for (const host of initial) world.process(host).renew();
         // A server that has not served since its start invites nobody.
-        if (chance.happens(0.5)) for (const host of later) world.start(host);
+        if (chance.happens(0.5)) {
+          for (const host of later) world.start(host);
+        }
         if (guard !== "call") links.cut(initial, later, true);
         // The others call again after a pause, which a new process does not cut short.
-        else for (const a of initial) for (const b of later) links.flap(a, b, chance.between(1, 800_000));
+        else {
+          for (const a of initial) {
+            for (const b of later) links.flap(a, b, chance.between(1, 800_000));
+          }
+        }
         for (const host of initial) world.start(host, guard === "clusterId" ? { clusterId: id } : {});
         yield* world.wait(WATCH_MS);
         links.heal();

@@ -132,7 +132,9 @@ describe("an ensemble that meets foreign servers", () => {
         for (let faults = chance.between(1, 3); faults > 0; faults--) {
           const host = chance.happens(0.7) ? original : chance.one(others);
           if (chance.happens(0.5)) world.process(host).crash("is killed");
-          else for (const other of all) links.flap(host, other, chance.between(1, 1_500_000));
+          else {
+            for (const other of all) links.flap(host, other, chance.between(1, 1_500_000));
+          }
           yield* world.wait(chance.between(1, 1500));
           world.process(host).start();
           yield* world.until("I23", "all keep their votes", SETTLE_MS, () => all.every((each) => world.votes(each)));

@@ -47,7 +47,9 @@ describe("an ensemble that is upgraded, rolled back and upgraded again, while di
         for (let disks = chance.below(3); disks > 0; disks--) yield* replaceDisk();
         yield* roll(rolledBack, false);
         yield* world.wait(MEET_MS);
-        if (clocksJump) for (const host of all) world.process(host).jumpClock(10 * ROLLBACK_WINDOW_MS);
+        if (clocksJump) {
+          for (const host of all) world.process(host).jumpClock(10 * ROLLBACK_WINDOW_MS);
+        }
         if (chance.happens(0.5)) yield* replaceDisk();
         const isUpgraded = () => areVoters() && formats().every((format) => format === FORMAT);
         yield* world.until("L9", "the format changes", 2 * ROLLBACK_WINDOW_MS + SETTLE_MS, isUpgraded);

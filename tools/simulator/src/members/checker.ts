@@ -478,8 +478,9 @@ export class Checker {
       if (path !== "/" && data !== node.data)
         throw new Violation("state", `${path} is ${data} at ${sid} and must be ${node.data}`);
     }
-    for (const id of tree.sessions.keys())
+    for (const id of tree.sessions.keys()) {
       if (!this.model.sessions.has(id)) throw new Violation("state", `${sid} has session ${hex(id)}, which is over`);
+    }
     if (tree.sessions.size !== this.model.sessions.size)
       throw new Violation(
         "state",
@@ -531,7 +532,9 @@ function statDiffers(stat: Stat, node: Node): string | undefined {
     ["dataLength", stat.dataLength, Buffer.byteLength(node.data)],
     ["ephemeralOwner", stat.ephemeralOwner, node.owner],
   ];
-  for (const [field, is, must] of facts) if (is !== must) return `${field} is ${is} and must be ${must}`;
+  for (const [field, is, must] of facts) {
+    if (is !== must) return `${field} is ${is} and must be ${must}`;
+  }
   return undefined;
 }
 

@@ -104,9 +104,10 @@ function flappingServer(plan: MembersPlan, chance: Stream): Partial<MembersPlan>
   const upMs = chance.between(200, 900);
   const faults: MemberFault[] = [{ atMs: START_MS, kind: "clientsCrash", member, silent: chance.happens(0.5) }];
   if (chance.happens(0.5)) faults.push({ atMs: START_MS + 10, kind: "crashLoop", member, upMs, ms });
-  else
+  else {
     for (let atMs = START_MS + 10; atMs < START_MS + ms; atMs += upMs)
       faults.push({ atMs, kind: "flap", member, peer: 0, ms: chance.below(50) });
+  }
   return { sessionTicks, faultsMs: START_MS + ms, faults };
 }
 

@@ -205,12 +205,14 @@ export class Faults {
         world.inProcess(sid, world.now, () => victim.serving?.replication.transfer());
         return;
       case "clientsMove":
-        for (const client of world.clients)
+        for (const client of world.clients) {
           if (world.wires.get(client.number)?.process === victim) client.move(fault.closes);
+        }
         return;
       case "clientsCrash":
-        for (const client of world.clients)
+        for (const client of world.clients) {
           if (world.wires.get(client.number)?.process === victim) client.crash(fault.silent);
+        }
         return;
       case "clockJump":
         victim.jumpClock(fault.ms);
@@ -274,8 +276,9 @@ export class Faults {
     const rest = this.world.processes.filter((process) => process !== victim && process.damaged === "").map(ballotOf);
     if (!isQuorumOfAll(newest.configurations, rest)) return undefined;
     // The leader may begin such a change before it can know of the loss.
-    for (const voters of this.askedVoters.values())
+    for (const voters of this.askedVoters.values()) {
       if (voters.includes(victim.sid) && voters.length <= 2) return undefined;
+    }
     return newest.configurations.at(-1)?.members.map(({ sid }) => sid);
   }
 

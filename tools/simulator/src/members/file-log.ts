@@ -76,7 +76,11 @@ export class FileLog {
     if (start !== undefined) notes.start = { ...start, begun: true };
     const log = new LogFiles(
       {
-        ...{ ...where, bytesMax, overlapMs: 0, onSpaceChanged: () => {}, pause: timing.access },
+        ...where,
+        bytesMax,
+        overlapMs: 0,
+        onSpaceChanged: () => {},
+        pause: timing.access,
         identity: () => disk.meta as Meta,
         nextSegmentBytes: () => segmentBytes,
         onFailure: (error) => engine.fail(error),

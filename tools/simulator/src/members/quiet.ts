@@ -165,11 +165,12 @@ export class QuietPhase {
       1000 * (plan.sessionTicks + 4) * plan.tickMs + 1_000_000,
       () => stray().length === 0,
       () => {
-        for (const { number, session } of alive)
+        for (const { number, session } of alive) {
           if (!checker.model.sessions.has(session))
             this.world.fail(
               new Violation("sessions", `client ${number}'s ${hex(session)} is gone, with nothing wrong`),
             );
+        }
         this.awaitProbesExpiry([...sessions.keys()].filter((id) => !held.has(id)));
       },
       () => stray().map(hex).join(" "),

@@ -289,8 +289,9 @@ export class World implements Host, WorldView {
   onGone(process: Process): void {
     this.tally.crashes++;
     this.backlogs.delete(process.sid);
-    for (const { wire, process: other } of this.wires.values())
+    for (const { wire, process: other } of this.wires.values()) {
       if (other === process) wire.processGone(this.chance.happens(0.3));
+    }
   }
 
   onFailed(process: Process, error: Error): void {
@@ -340,7 +341,9 @@ export class World implements Host, WorldView {
     new Deadlines(this).start();
     if (plan.tolerance !== undefined) new ToleranceChecker(this, plan.tolerance).start();
     this.after(plan.faultsMs * 1000, () => this.quietPhase.heal());
-    if (plan.commitMs > 0) for (const process of this.processes) this.writeStates(process);
+    if (plan.commitMs > 0) {
+      for (const process of this.processes) this.writeStates(process);
+    }
   }
 
   /**

@@ -20,8 +20,17 @@ const CHECK = "packages/consensus/spec/check.sh";
 /** The model's settings: all properties, and no bound that a trace could reach. */
 const SETTINGS = {
   localCommits: "1",
-  ...{ oneLeader: "1", durability: "1", availability: "1", stableVote: "1", permit: "1", singleEntries: "1" },
-  ...{ epochsMax: `${EPOCHS_MAX}`, writesMax: "99", faultsMax: "99", resizesMax: "99", movesMax: "99" },
+  oneLeader: "1",
+  durability: "1",
+  availability: "1",
+  stableVote: "1",
+  permit: "1",
+  singleEntries: "1",
+  epochsMax: `${EPOCHS_MAX}`,
+  writesMax: "99",
+  faultsMax: "99",
+  resizesMax: "99",
+  movesMax: "99",
 };
 
 const SCENARIOS = { plain: {}, edits: { singleEditsMax: "99" }, markers: { markers: "1" } };

@@ -17,7 +17,8 @@ it("waits", () => vi.waitFor(() => expect(value).toBe(1), 10));
 
 it("counts a time-out as a kill only if the mutation is marked as one that hangs", async () => {
   const root = temporaryDirectory("rookery-mutant-");
-  const [file, source] = [join(root, "a.test.js"), join(root, "value.js")];
+  const file = join(root, "a.test.js");
+  const source = join(root, "value.js");
   symlinkSync(join(REPOSITORY, "node_modules"), join(root, "node_modules"));
   writeFileSync(file, SUITE);
   writeFileSync(source, "export const value = 1;");

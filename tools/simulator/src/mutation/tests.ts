@@ -75,8 +75,9 @@ export class Tests {
     const install: Plugin = {
       name: "mutant-in-projects",
       config({ test }) {
-        for (const project of test?.projects ?? [])
+        for (const project of test?.projects ?? []) {
           if (typeof project === "object" && "test" in project) project.plugins = [load, project.plugins];
+        }
       },
     };
     const options = { root: this.root, watch: false, reporters: [{}], bail: 1, maxWorkers: 1 };

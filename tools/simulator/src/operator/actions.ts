@@ -54,7 +54,9 @@ function crash(world: Machines): void {
 }
 
 function startAll(world: Machines): void {
-  for (const machine of world.production) if (!world.isUp(machine) && isListed(world, machine)) world.restart(machine);
+  for (const machine of world.production) {
+    if (!world.isUp(machine) && isListed(world, machine)) world.restart(machine);
+  }
 }
 
 function partition(world: Machines): void {
@@ -236,7 +238,9 @@ function* clone(world: Machines): Story {
   }
   if (isRecovered)
     yield* restoreOn(world, world.twinOf(survivor), world.process(survivor.host).copyDisk(), { isClone: true });
-  for (const original of production) if (isListed(world, original)) world.restart(world.twinOf(original));
+  for (const original of production) {
+    if (isListed(world, original)) world.restart(world.twinOf(original));
+  }
 }
 
 /**
@@ -317,7 +321,9 @@ export function* failOver(world: Machines, name: (lost: readonly Machine[]) => v
 }
 
 function powerUpRetired(world: Machines): void {
-  for (const machine of world.inUse("retired")) if (!world.isUp(machine)) world.restart(machine);
+  for (const machine of world.inUse("retired")) {
+    if (!world.isUp(machine)) world.restart(machine);
+  }
 }
 
 // ── Helpers ──────────────────────────────────────────────────────────────────────────────────────────────────

@@ -13,7 +13,9 @@ export function* falseStarts(world: Machines, machines: readonly Machine[]): Sto
   yield* startWrongly(world, mistaken);
   for (const { host } of mistaken) world.process(host).crash("is stopped");
   // With db.autocreate=false, a standalone server's data stays under its own id unless it has a file initialize.
-  for (const { host, sid } of mistaken) if (sid === 1) world.process(host).vouched = true;
+  for (const { host, sid } of mistaken) {
+    if (sid === 1) world.process(host).vouched = true;
+  }
 }
 
 /**

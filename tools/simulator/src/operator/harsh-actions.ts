@@ -33,7 +33,9 @@ function* failOverByName(world: Machines): Story {
     const heirs = chance.happens(0.5) ? lost : chance.some(lost, lost.length);
     for (const [at, { address, host }] of lost.entries()) {
       world.twinOf(heirs[at] as Machine).address = address;
-      for (const old of lost) if (chance.happens(0.7)) old.names.set(address, host);
+      for (const old of lost) {
+        if (chance.happens(0.7)) old.names.set(address, host);
+      }
     }
   });
 }
@@ -120,7 +122,9 @@ function* drill(world: Machines): Story {
   yield* restoreOn(world, copy, backup, { isClone: observers.length === 0 });
   world.restart(copy);
   yield* world.wait(BESIDE_MS);
-  for (const machine of world.production) if (world.isUp(machine) && chance.happens(0.5)) world.restart(machine);
+  for (const machine of world.production) {
+    if (world.isUp(machine) && chance.happens(0.5)) world.restart(machine);
+  }
   yield* world.wait(BESIDE_MS);
   release(world, [copy]);
   lender.address = address;
@@ -250,7 +254,8 @@ function* restoreEverywhere(world: Machines): Story {
   );
   for (const { host } of survivors) world.process(host).crash("is stopped");
   const disks = survivors.map(({ host }) => world.process(host).copyDisk());
-  const [isRecovery, replaces] = [chance.happens(0.5), chance.happens(0.7)];
+  const isRecovery = chance.happens(0.5);
+  const replaces = chance.happens(0.7);
   world.hasLostDisks = true;
   for (const [at, machine] of survivors.entries())
     yield* restoreOn(world, machine, disks[isRecovery ? at : 0] as MemoryDisk, { replaces: isRecovery || replaces });

@@ -22,7 +22,9 @@ export function* followRemedies(world: Machines): Story {
   world.links.heal();
   // A leader that is still paused would look healthy, and hide the need for a remedy.
   while (world.all.some(({ host }) => world.process(host).pausedUntil > world.now)) yield;
-  for (const machine of world.production) if (!world.isUp(machine)) start(world, machine);
+  for (const machine of world.production) {
+    if (!world.isUp(machine)) start(world, machine);
+  }
   let idleRounds = 0;
   const earlierAdvice = new Set<string>();
   for (let round = 0; round < ROUNDS_MAX; round++) {

@@ -87,8 +87,9 @@ export function* bootstrap(world: Machines, size?: number, setting?: string): St
     machine.file = world.withLines(file, [...new Set([...voters, machine].map(({ id }) => id))]);
   }
   if (world.habits.isBeginner === true) yield* falseStarts(world, voters);
-  for (const machine of world.production)
+  for (const machine of world.production) {
     if (voters.includes(machine) || (growth === "autoJoin" && chance.happens(0.7))) world.restart(machine);
+  }
   yield* world.until("L1", "the servers bootstrap", SETTLE_MS, () => {
     for (const { host } of voters) world.member(host)?.identity?.permit();
     return voters.every(({ host }) => world.votes(host));
@@ -108,7 +109,9 @@ export function* bootstrap(world: Machines, size?: number, setting?: string): St
 function* leftoversStop(world: Machines): Story {
   const retired = world.inUse("retired");
   if (retired.length === 0) return;
-  for (const machine of retired) if (!world.isUp(machine)) world.restart(machine);
+  for (const machine of retired) {
+    if (!world.isUp(machine)) world.restart(machine);
+  }
   const isExposed = (machine: Machine) => {
     const old = world.member(machine.host);
     const id = old?.identity?.own;

@@ -78,7 +78,9 @@ export class SimulatedMesh extends PeerMesh {
     super.handlers = {
       onLinkUp: (sid) => handlers.onLinkUp(sid),
       onLinkDown: (sid) => {
-        for (const [host, peer] of this.connected) if (peer.sid === sid) this.connected.delete(host);
+        for (const [host, peer] of this.connected) {
+          if (peer.sid === sid) this.connected.delete(host);
+        }
         handlers.onLinkDown(sid);
       },
       onTurnEnd: () => handlers.onTurnEnd(),

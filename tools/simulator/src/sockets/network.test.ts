@@ -54,10 +54,15 @@ function connected() {
     return socket;
   };
   for (const host of [1, 2]) network.listen(host, KERNEL_BYTES, watch);
-  const [control, pulse] = [dial("control"), dial("pulse")];
+  const control = dial("control");
+  const pulse = dial("pulse");
   expect(run()).toEqual(["2: hello at 0", "2: hello at 0"]);
   return {
-    ...{ network, control, pulse, dial, run },
+    network,
+    control,
+    pulse,
+    dial,
+    run,
     send: (socket: SimulatedSocket, ...ids: number[]) =>
       write(socket, ...ids.map((id) => encodePeerMessage({ type: "readIndex", id }))),
     strike: (action: ConnectionFault["action"], afterMessages: number) =>

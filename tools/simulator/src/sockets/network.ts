@@ -139,7 +139,9 @@ export class Network implements Medium {
   /** Called when a process is gone. Its kernel closes its sockets. */
   stopped(host: number): void {
     this.unlisten(host);
-    for (const socket of this.sockets) if (socket.host === host) socket.release();
+    for (const socket of this.sockets) {
+      if (socket.host === host) socket.release();
+    }
   }
 
   /** The host's connections vanish without a packet. Once it is back, it resets those that are still in use. */
@@ -176,7 +178,9 @@ export class Network implements Medium {
       route.cuts = Math.max(0, route.cuts - 1);
       route.delay(this.now);
     }
-    for (const { ends } of this.connections) for (const { output } of ends) output?.plan();
+    for (const { ends } of this.connections) {
+      for (const { output } of ends) output?.plan();
+    }
   }
 
   /** Resets the connections between two hosts, and refuses new ones for `us` microseconds. */
@@ -245,7 +249,9 @@ export class Network implements Medium {
       route.narrowing.untilUs = 0;
       Object.assign(route.refusedUntil, { all: 0, control: 0, pulse: 0, bulk: 0 });
     }
-    for (const { ends } of this.connections) for (const { output } of ends) output?.heal();
+    for (const { ends } of this.connections) {
+      for (const { output } of ends) output?.heal();
+    }
   }
 
   // ── Connections ────────────────────────────────────────────────────────────────────────────────────────────
@@ -297,8 +303,9 @@ export class Network implements Medium {
   private forget(socket: SimulatedSocket): void {
     this.sockets.delete(socket);
     if (socket.output !== undefined) this.closedUs = this.now;
-    for (const connection of this.connections)
+    for (const connection of this.connections) {
       if (connection.ends.every(({ destroyed }) => destroyed)) this.connections.delete(connection);
+    }
   }
 }
 

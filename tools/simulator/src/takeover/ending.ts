@@ -78,7 +78,9 @@ function* comesToServe(world: World): Script<boolean> {
   for (; world.now < beganMs + RECOVERY_MS + STABLE_MS; yield 1000) {
     const term = world.members.term ?? world.zooKeepers.term;
     const isOpen = world.hosts.some(({ server }) => server?.mode !== undefined && server.admitsClients);
-    for (const host of world.hosts) if (!isOpen || mayBeLeftOut(host)) dueSinceMs.set(host, world.now);
+    for (const host of world.hosts) {
+      if (!isOpen || mayBeLeftOut(host)) dueSinceMs.set(host, world.now);
+    }
     isStable = term !== undefined && isOpen && world.now - Math.max(term.sinceMs, beganMs) >= STABLE_MS;
     // Otherwise a host whose vote goes back and forth would be awaited only until its stage excuses it.
     const relapsed = awaited.find((host) => host.record?.stage === "returning" && !isFaultyMember(host));

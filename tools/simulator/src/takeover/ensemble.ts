@@ -74,7 +74,9 @@ export class SimulatedEnsemble implements Ensemble {
   dropUnreachable(): void {
     const { term } = this;
     if (term === undefined) return;
-    for (const server of this.#servers) if (!this.#talk(term.leader, server)) server.term = undefined;
+    for (const server of this.#servers) {
+      if (!this.#talk(term.leader, server)) server.term = undefined;
+    }
     if (!term.leader.isAlive || !this.#isQuorum(this.#servers.filter((one) => one.term === term))) this.#endTerm();
   }
 
@@ -90,8 +92,9 @@ export class SimulatedEnsemble implements Ensemble {
     const { view, owners } = changed ?? previous;
     const transaction = { previous, index: previous.index + 1, epoch: term.epoch, zxid, view, owners };
     disk.last = transaction;
-    for (const server of this.#servers)
+    for (const server of this.#servers) {
       if (server.term === term) world.after(world.latency(), () => this.#append(term, server, transaction));
+    }
     return { transaction, isDone: changed !== undefined };
   }
 
@@ -112,7 +115,9 @@ export class SimulatedEnsemble implements Ensemble {
     const hasChanged = transaction.view !== disk.applied.view;
     if (transaction.index > disk.last.index) disk.last = transaction;
     disk.applied = transaction;
-    if (hasChanged) for (const host of this.#world.hosts) host.program?.session?.onChange(server);
+    if (hasChanged) {
+      for (const host of this.#world.hosts) host.program?.session?.onChange(server);
+    }
   }
 
   *#elect(): Script<void> {
@@ -159,8 +164,9 @@ export class SimulatedEnsemble implements Ensemble {
         // Rookery's leader opens a higher epoch. ZooKeeper's leader does not admit such a server.
       } else if (this.side === "Rookery") return void this.#endTerm();
     }
-    for (const [id, owner] of leader.disk.last.owners)
+    for (const [id, owner] of leader.disk.last.owners) {
       if (owner.isExpired(term.sinceMs)) this.propose(removeStatus(id));
+    }
   }
 
   #promise(server: Server, epoch: number): void {

@@ -44,13 +44,29 @@ export class SimulatedHost implements Host {
       sid: at + 1,
       role: at < plan.voters ? ("participant" as const) : ("observer" as const),
       host: `host-${at + 1}`,
-      ...{ peerPort: 2888, electionPort: 3888, clientHost: undefined, clientPort: CLIENT_PORT, weight: 1, group: 0 },
+      peerPort: 2888,
+      electionPort: 3888,
+      clientHost: undefined,
+      clientPort: CLIENT_PORT,
+      weight: 1,
+      group: 0,
     }));
     this.settings = {
-      ...{ dataDir: "/data", dataLogDir: undefined, dynamicConfigFile: undefined, sid: id, members },
-      ...{ clientPlace: { host: `host-${id}`, port: CLIENT_PORT }, login: "a:b", schemes: [], frameBytesMax: 1 << 20 },
-      ...{ stopCommand: undefined, startCommand: undefined },
-      ...{ comparesDigests: true, flushes: true, hasTtl: false, isQuorumSecure: false },
+      dataDir: "/data",
+      dataLogDir: undefined,
+      dynamicConfigFile: undefined,
+      sid: id,
+      members,
+      clientPlace: { host: `host-${id}`, port: CLIENT_PORT },
+      login: "a:b",
+      schemes: [],
+      frameBytesMax: 1 << 20,
+      stopCommand: undefined,
+      startCommand: undefined,
+      comparesDigests: true,
+      flushes: true,
+      hasTtl: false,
+      isQuorumSecure: false,
     };
   }
 
@@ -145,7 +161,7 @@ export class SimulatedHost implements Host {
 
   /** Carries out the restarts that are still to come. */
   flushRestarts(): void {
-    for (const restart of [...this.#restarts]) this.#restart(restart);
+    for (const restart of Array.from(this.#restarts)) this.#restart(restart);
   }
 
   #soon(restart: () => void): void {

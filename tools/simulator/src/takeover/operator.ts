@@ -46,8 +46,9 @@ export class Operator {
     yield* this.rollBack();
     if (plan.story !== "again") return;
     yield dice.between(5000, 15_000);
-    for (const host of hosts)
+    for (const host of hosts) {
       if (host.record?.stage === "returned" && host.program === undefined) host.run(finishStopped);
+    }
     yield* this.#try((...all) => this.#go(...all, false));
   }
 
@@ -76,7 +77,8 @@ export class Operator {
     const { dice, hosts } = this.#world;
     for (let left = dice.between(1, 3); left > 0; left--) {
       yield dice.around(3000);
-      const [host, how] = [dice.one(hosts), dice.one(["release", "return"] as const)];
+      const host = dice.one(hosts);
+      const how = dice.one(["release", "return"] as const);
       host.isReturnedByHand ||= how === "return";
       host.endProgram(`for ${how} --here`);
       host.run((agent) => giveBackStopped(agent, how));

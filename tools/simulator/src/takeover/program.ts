@@ -102,7 +102,9 @@ export class SimulatedProgram implements Program {
     const { world } = host;
     if (!WRITES.has(call.name)) return void this.#call(id, call);
     // Writes of clients are under way at the steps that matter.
-    if (world.dice.happens(0.4)) for (const side of [world.zooKeepers, world.members]) side.propose(CLIENT_WRITE);
+    if (world.dice.happens(0.4)) {
+      for (const side of [world.zooKeepers, world.members]) side.propose(CLIENT_WRITE);
+    }
     world.after(world.latency() + world.stall(), () => {
       if (!this.#isAlive()) return;
       if (host.writesLeft-- <= 0) return world.faults.crash(host, call.name);

@@ -87,7 +87,9 @@ export class Site {
   /** Gives a stopped server an empty disk. */
   wipe(id: Id): void {
     const { dataDir } = this.server(id);
-    for (const name of readdirSync(dataDir)) if (name !== "myid") rmSync(join(dataDir, name), { recursive: true });
+    for (const name of readdirSync(dataDir)) {
+      if (name !== "myid") rmSync(join(dataDir, name), { recursive: true });
+    }
   }
 
   /** A request to the admin port, as the superuser. With a body, it is a POST. */

@@ -152,7 +152,9 @@ export function valuesSeen(steps: readonly Step[]): ReadonlySet<number> {
   for (const { operation } of steps) {
     const { outcome } = operation;
     if (outcome.type === "seen" && outcome.znode !== undefined) values.add(outcome.znode.value);
-    if (outcome.type === "pairSeen") for (const { value } of outcome.znodes) values.add(value);
+    if (outcome.type === "pairSeen") {
+      for (const { value } of outcome.znodes) values.add(value);
+    }
   }
   return values;
 }

@@ -43,7 +43,9 @@ describe("the pump", () => {
   it("concurrent clients share one time budget per iteration, and are served in the order of their arrival", async () => {
     const { clients, send, served, iterations } = await fleet(200);
     const took = await iterations((iteration) => {
-      if (iteration === 0) for (const client of clients) send(client, ask.get(1, "/"));
+      if (iteration === 0) {
+        for (const client of clients) send(client, ask.get(1, "/"));
+      }
     });
     expect(Math.max(...took)).toBeLessThanOrEqual(1.5);
     expect(served).toEqual(range(200));
@@ -57,8 +59,9 @@ describe("the pump", () => {
   ])("beside %i ms of other work (accepting: %s), waiting clients get %i ms", async (otherMs, accepts, shareMs) => {
     const { clients, send, member, runtime, iterations } = await fleet(200);
     const took = await iterations((iteration) => {
-      if (iteration === 0) for (const client of clients) send(client, ask.get(1, "/"));
-      else runtime.stall(otherMs);
+      if (iteration === 0) {
+        for (const client of clients) send(client, ask.get(1, "/"));
+      } else runtime.stall(otherMs);
       if (accepts) member.pump.accepted();
     });
     expect(took.slice(1, 4)).toEqual(Array(3).fill(otherMs + shareMs));
@@ -68,7 +71,9 @@ describe("the pump", () => {
     const { clients, send, runtime, iterations } = await fleet(200);
     const neighbour = new Turn(runtime);
     const took = await iterations((iteration) => {
-      if (iteration === 0) for (const client of clients) send(client, ask.get(1, "/"));
+      if (iteration === 0) {
+        for (const client of clients) send(client, ask.get(1, "/"));
+      }
       neighbour.run(() => runtime.stall(3));
       neighbour.chargeClients();
     });
@@ -80,7 +85,9 @@ describe("the pump", () => {
     for (const xid of [1, 2]) {
       runtime.stall(100);
       const took = await iterations((iteration) => {
-        if (iteration === 0) for (const client of clients) send(client, ask.get(xid, "/"));
+        if (iteration === 0) {
+          for (const client of clients) send(client, ask.get(xid, "/"));
+        }
       });
       expect(Math.max(...took)).toBeLessThanOrEqual(1.5);
     }
@@ -91,7 +98,9 @@ describe("the pump", () => {
     const { clients, send, member, iterations } = await fleet(100);
     const took = await iterations((iteration) => {
       if (iteration < 20) member.pump.accepted();
-      if (iteration === 0) for (const client of clients) send(client, ask.get(1, "/"));
+      if (iteration === 0) {
+        for (const client of clients) send(client, ask.get(1, "/"));
+      }
     });
     expect([Math.max(...took.slice(0, 20)), took[25]]).toEqual([0.25, 1]);
   });
@@ -103,7 +112,9 @@ describe("the pump", () => {
     runtime.stall(100);
     for (const { client } of flood) client.stats.answered(0, -1, -1, -1, runtime.ms, 0);
     await iterations((iteration) => {
-      if (iteration === 0) for (const client of [...flood, quiet]) send(client, ask.get(1, "/"));
+      if (iteration === 0) {
+        for (const client of [...flood, quiet]) send(client, ask.get(1, "/"));
+      }
     });
     expect(served.indexOf(0)).toBeLessThan(10);
   });
@@ -114,7 +125,9 @@ describe("the pump", () => {
     await iterations((iteration) => iteration === 0 && send(quiet, ask.set(1, "/", Buffer.alloc(5000))));
     const readAtOnce = (asking: readonly HandTransport[]) =>
       iterations((iteration) => {
-        if (iteration === 0) for (const client of asking) send(client, ask.get(2, "/"));
+        if (iteration === 0) {
+          for (const client of asking) send(client, ask.get(2, "/"));
+        }
       });
     await readAtOnce(herd);
     runtime.stall(100);
@@ -155,7 +168,8 @@ describe("the pump", () => {
 
 it("a client with a deep pipeline yields to the others", async () => {
   const { connect, send, runtime } = await rig();
-  const [deep, other] = [await connect(), await connect()];
+  const deep = await connect();
+  const other = await connect();
   for (const client of [deep, other]) client.take();
   const clock = runtime.monotonicMs.bind(runtime);
   runtime.monotonicMs = () => {
@@ -200,7 +214,8 @@ it("a request waits for the credentials before it, also when the throttle has he
     throttledRequestsMax: 1,
     authenticationProviders: [provider],
   });
-  const [writer, client] = [await connect(), await connect()];
+  const writer = await connect();
+  const client = await connect();
   client.take();
   engine.hold();
   send(writer, ask.create(1, "/a"));

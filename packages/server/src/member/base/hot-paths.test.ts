@@ -14,7 +14,9 @@ it("HotPaths finds a hot path among thousands that were written once, and counts
 
 it("HotPaths stays bounded, and a path that becomes hot displaces those that were hot before", () => {
   const paths = new HotPaths();
-  for (let at = 0; at < 512; at++) for (let count = 0; count < 20; count++) paths.count(`/old-${at}`, "reads", 1);
+  for (let at = 0; at < 512; at++) {
+    for (let count = 0; count < 20; count++) paths.count(`/old-${at}`, "reads", 1);
+  }
   expect(paths.hottest().map(({ reads }) => reads)).toEqual(Array(512).fill(20));
   for (let at = 0; at < 40_000; at++) {
     paths.count(`/once-${at}`, "writes", 1);

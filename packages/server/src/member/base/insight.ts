@@ -140,7 +140,9 @@ export class Insight {
 
   /** The names of top-level znodes stay, as in ZooKeeper, so that no metric disappears. */
   reset(): void {
-    for (const sums of [this.reads, this.writes]) for (const summary of sums.values()) summary.reset();
+    for (const sums of [this.reads, this.writes]) {
+      for (const summary of sums.values()) summary.reset();
+    }
     this.paths.clear();
     this.parents.clear();
     this.slowest = [];

@@ -40,7 +40,9 @@ describe("long work", () => {
   // kills mutation: reads-wait-for-transaction
   it("a session with many ephemerals ends over many turns, and every read sees all of them or none", async () => {
     const made = await small();
-    const [holder, other, writer] = [await made.connect(), await made.connect(), await made.connect()];
+    const holder = await made.connect();
+    const other = await made.connect();
+    const writer = await made.connect();
     // Names that were listed stay in memory, so that each later list is answered at once.
     made.send(other, ask.children(4, "/"));
     await createAll(made, holder, EPHEMERAL);
@@ -60,13 +62,15 @@ describe("long work", () => {
 
   it("a long child list is answered in request order, whatever is written meanwhile", async () => {
     const made = await small();
-    const [client, writer] = [await made.connect(), await made.connect()];
+    const client = await made.connect();
+    const writer = await made.connect();
     await createAll(made, writer);
     await made.runtime.advance(6000);
     // What is in memory is listed at once: a restart leaves it in the store alone.
     await made.member.stop();
     const again = await rig({}, made.engine.crash(), { bounds: { step: 1 } });
-    const [reader, other] = [await again.connect(), await again.connect()];
+    const reader = await again.connect();
+    const other = await again.connect();
     for (const one of [client, reader, other]) one.take();
     for (const request of [ask.children(1, "/p"), ask.ping(), ask.get(2, "/p")]) again.send(reader, request);
     again.send(other, ask.create(1, "/p/new"));
@@ -88,7 +92,8 @@ describe("long work", () => {
     await made.runtime.advance(6000);
     await made.member.stop();
     const again = await rig({}, made.engine.crash(), { bounds: { step: 1 } });
-    const [reader, other] = [await again.connect(), await again.connect()];
+    const reader = await again.connect();
+    const other = await again.connect();
     for (const one of [reader, other]) one.take();
     const operations = ["/p", "/q", "/p"].map((path) => ({
       type: OpCode.getChildren,
@@ -115,7 +120,8 @@ describe("long work", () => {
 
   it("many watches are set over many turns, and each change is notified once, also when a write follows them", async () => {
     const made = await small();
-    const [client, other] = [await made.connect(), await made.connect()];
+    const client = await made.connect();
+    const other = await made.connect();
     await createAll(made, other);
     const watches = request(1, OpCode.setWatches, {
       relativeZxid: 0n,
@@ -142,7 +148,9 @@ describe("long work", () => {
 
   it("the watches of a disconnected client are removed, and other watchers still get their events", async () => {
     const made = await small();
-    const [leaver, other, writer] = [await made.connect(), await made.connect(), await made.connect()];
+    const leaver = await made.connect();
+    const other = await made.connect();
+    const writer = await made.connect();
     made.send(leaver, ...many.map((n) => ask.exists(n, `/a${n}`, true)));
     made.send(other, ask.exists(1, "/a299", true));
     for (const client of [other, writer]) client.take();
@@ -204,7 +212,9 @@ describe("requests that wait for their client's turn", () => {
   it("waiting requests are counted over all clients, and clients go on when there is capacity again", async () => {
     const engine = openMemoryEngine({ tables: STATE_TABLES, disk: new MemoryDisk() });
     const { connect, send, runtime } = await rig({}, engine, { bounds: { allHeldBytesMax: 100 } });
-    const [one, other, third] = [await connect(), await connect(), await connect()];
+    const one = await connect();
+    const other = await connect();
+    const third = await connect();
     engine.hold();
     send(one, ask.create(1, "/a"));
     send(one, ask.get(2, `/${"x".repeat(200)}`), ask.get(3, "/"));

@@ -11,5 +11,7 @@ export const NAMESPACE_SWEEP_MS = 60_000;
  */
 export function sweepNamespaces(metrics: Map<string, unknown>, exists: (name: string) => boolean): void {
   if (metrics.size < NAMESPACES_MAX) return;
-  for (const name of metrics.keys()) if (!exists(name)) metrics.delete(name);
+  for (const name of metrics.keys()) {
+    if (!exists(name)) metrics.delete(name);
+  }
 }

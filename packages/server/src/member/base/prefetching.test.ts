@@ -117,7 +117,8 @@ describe("on a cold disk", () => {
       ["setWatches", request(1, OpCode.setWatches, watches), "1: ok"],
     ])("%s", async (_, frame, line) => {
       const { cluster, disks } = await coldCluster(1);
-      const [client, other] = [await cluster.open(1), await cluster.open(1)];
+      const client = await cluster.open(1);
+      const other = await cluster.open(1);
       expect(await cluster.ask(client, frame, requests.exists(2, "/hot"), ping())).toEqual(["-2: ok"]);
       expect(await cluster.ask(other, requests.exists(1, "/hot"))).toEqual(["1: ok"]);
       disks[0]?.release();
@@ -128,7 +129,8 @@ describe("on a cold disk", () => {
 
   it("on a cold disk, a write keeps its place behind a read, and holds up neither pings nor other clients", async () => {
     const { cluster, disks } = await coldCluster(1);
-    const [client, other] = [await cluster.open(1), await cluster.open(1)];
+    const client = await cluster.open(1);
+    const other = await cluster.open(1);
     const write = requests.multi(2, { type: "set", path: "/hot" });
     expect(await cluster.ask(client, requests.exists(1, "/a/b/c"), write, requests.exists(3, "/a/b/d"))).toEqual([]);
     expect(await cluster.ask(client, ping())).toEqual(["-2: ok"]);
@@ -195,7 +197,8 @@ describe("on a cold disk", () => {
   it("a client whose read hangs is disconnected, so that it tries another server", async () => {
     const { cluster } = await coldCluster(1);
     const open = () => cluster.open(1, { timeoutMs: 20_000 });
-    const [client, other] = [await open(), await open()];
+    const client = await open();
+    const other = await open();
     client.send(requests.exists(1, "/a/b/c"));
     await cluster.until(() => client.closed !== "");
     expect(cluster.member(1).role.health.why).toBe("its disk does not answer reads");
@@ -263,7 +266,8 @@ describe("on a cold disk", () => {
   it("on a cold disk, a read between two writes sees only the first", async () => {
     const { cluster, disks } = await coldCluster(1);
     const client = await cluster.open(1);
-    const [before, after] = [requests.create(1, "/hot/1"), requests.create(3, "/hot/3")];
+    const before = requests.create(1, "/hot/1");
+    const after = requests.create(3, "/hot/3");
     const operations = [...reads, { type: OpCode.getChildren, request: read("/hot") }];
     const replies: Buffer[] = [];
     client.onReply = (frame) => replies.push(Buffer.from(frame));
@@ -283,7 +287,8 @@ describe("on a cold disk", () => {
     const { cluster, disks } = await coldCluster(3);
     const { leader } = cluster;
     const [follower, other] = cluster.followers as [number, number];
-    const [own, forwarded] = [await cluster.open(leader), await cluster.open(follower)];
+    const own = await cluster.open(leader);
+    const forwarded = await cluster.open(follower);
     forwarded.send(requests.multi(1, { type: "delete", path: "/a/b/c" }, { type: "set", path: "/a/b/d" }));
     own.send(requests.create(1, "/a/e"));
     for (const sid of [follower, leader, other]) {

@@ -34,8 +34,9 @@ export class ReplicationTimes {
 
   onRole({ role, canServe }: RoleState): void {
     const isLearner = role === "following" || role === "observing";
-    if (!canServe)
+    if (!canServe) {
       for (const stopwatch of [this.quorumAck, this.ackCreation, this.commitPropagation]) stopwatch.cancel();
+    }
     if (isLearner && canServe && this.syncingSinceMs !== undefined) {
       const name = role === "following" ? "follower_sync_time" : "observer_sync_time";
       this.stats.metrics[name].add(this.nowMs() - this.syncingSinceMs);

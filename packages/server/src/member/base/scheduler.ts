@@ -101,7 +101,9 @@ export class Scheduler<Item extends Scheduled> {
     const items: Item[] = [];
     for (let at = 0, before = -1; items.length > before && items.length < count; at++) {
       before = items.length;
-      for (const flow of flows) if (at < flow.items.length) items.push(flow.items.at(at) as Item);
+      for (const flow of flows) {
+        if (at < flow.items.length) items.push(flow.items.at(at) as Item);
+      }
     }
     return items.slice(0, count);
   }
@@ -178,7 +180,9 @@ export class Scheduler<Item extends Scheduled> {
       for (const item of items?.drain() ?? []) (isRemoved(item) ? removed : items)?.push(item);
     };
     if (key !== undefined) sift(this.flows.get(key)?.items);
-    else for (const { items } of [...this.flows.values(), { items: this.reserved }]) sift(items);
+    else {
+      for (const { items } of [...this.flows.values(), { items: this.reserved }]) sift(items);
+    }
     return removed;
   }
 

@@ -138,7 +138,9 @@ export class Stats {
   rotate(nowMs: number, intervalMs: number): void {
     if (nowMs - this.rotatedMs < intervalMs) return;
     this.rotatedMs = nowMs;
-    for (const value of Object.values(this.metrics)) if (value instanceof Latency) value.rotate();
+    for (const value of Object.values(this.metrics)) {
+      if (value instanceof Latency) value.rotate();
+    }
     for (const { ack, queueTime } of this.followers.values()) {
       ack.rotate();
       queueTime.rotate();

@@ -43,7 +43,8 @@ async function told(client: HandTransport, { send, runtime }: Rig, ...frames: Bu
 describe("SASL", () => {
   it("a sasl ACL admits the authenticated user, and nobody else", async () => {
     const server = await rig({ sasl: { users } });
-    const [bob, eve] = [await server.connect(), await server.connect()];
+    const bob = await server.connect();
+    const eve = await server.connect();
     expect(await login(server, bob, "bob", "bobsecret")).toEqual(["1: zxid 0 err 0 +105", "2: zxid 0 err 0 +44"]);
     const made = await told(bob, server, create(3, "/mine", "auth", ""), ask.get(4, "/mine"));
     expect(made).toEqual(["3: zxid 3 err 0 +9", "4: zxid 3 err 0 +72"]);
@@ -76,7 +77,8 @@ describe("SASL", () => {
 
   it("SASL can be required before any other request", async () => {
     const server = await rig({ sasl: { users }, enforceAuthSchemes: ["sasl"] });
-    const [bob, eve] = [await server.connect(), await server.connect()];
+    const bob = await server.connect();
+    const eve = await server.connect();
     await login(server, bob, "bob", "bobsecret");
     expect(await told(bob, server, ask.exists(3, "/no"))).toEqual(["3: zxid 2 err -101"]);
     expect(await told(eve, server, ask.exists(3, "/no"))).toEqual(["3: zxid 0 err -124"]);
@@ -85,7 +87,9 @@ describe("SASL", () => {
 
   it("SASL supports super users, and an ACL id that matches every authenticated user", async () => {
     const server = await rig({ sasl: { users, superUsers: ["super"], anyUserId: "everybody" } });
-    const [bob, admin, eve] = [await server.connect(), await server.connect(), await server.connect()];
+    const bob = await server.connect();
+    const admin = await server.connect();
+    const eve = await server.connect();
     await login(server, bob, "bob", "bobsecret");
     await login(server, admin, "super", "adminsecret");
     await told(admin, server, create(3, "/a", "sasl", "alice"), create(4, "/b", "sasl", "everybody"));

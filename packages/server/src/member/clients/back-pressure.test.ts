@@ -142,7 +142,9 @@ describe("a client that reads slowly", () => {
 
   it("a slow reader keeps its connection while others need the memory, and one that reads nothing is closed", async () => {
     const { slow, send, runtime, member, warnings } = await start(2, { longReplyBytesMax: VALUE / 2 });
-    const [steady, stalled, waiting] = [await slow(), await slow(), await slow()];
+    const steady = await slow();
+    const stalled = await slow();
+    const waiting = await slow();
     send(stalled, ask.get(1, "/v0"));
     Object.assign(member.base.options, { longReplyBytesMax: 1.5 * VALUE });
     send(steady, ...range(40).map((xid) => ask.get(xid, "/v1")));
@@ -262,7 +264,8 @@ it("the events of one transaction are sent before those of all clients exceed th
 
 it("events cannot wait: above unreadBytesMax, the client with the most is closed", async () => {
   const { slow, send, writer, runtime, memory, warnings } = await start(0, { unreadBytesMax: 200_000 });
-  const [some, all] = [await slow(), await slow()];
+  const some = await slow();
+  const all = await slow();
   const path = (name: string) => `/${name.repeat(1000)}`;
   send(some, request(1, OpCode.addWatch, { path: path("a"), mode: 0 }));
   send(all, request(1, OpCode.addWatch, { path: "/", mode: 1 }));

@@ -40,7 +40,8 @@ async function start(limits: LimitsDocument, options: Partial<ServerOptions> = {
 describe("a rate limit", () => {
   it("a rate limit delays the requests of its clients, in order, and neither their pings nor other clients", async () => {
     const { open, send, runtime, warnings } = await start({ "address:10.0.0.0/24": { requestsPerSecond: 10 } });
-    const [noisy, quiet] = [await open(), await open("10.0.1.1")];
+    const noisy = await open();
+    const quiet = await open("10.0.1.1");
     send(noisy, ...times(30, (n) => ask.get(n, "/")), ask.ping());
     send(quiet, ...times(30, (n) => ask.get(n, "/")));
     expect([xids(noisy), xids(quiet).length]).toEqual([[...times(10, (n) => n), -2], 30]);
@@ -55,7 +56,8 @@ describe("a rate limit", () => {
     const { open, send, runtime, member } = await start({ "identity:*": { requestsPerSecond: 20 } });
     const first = await open("10.0.0.1", LOGIN, ...times(20, (n) => ask.get(n, "/")));
     member.connections.closed(first.client);
-    const [one, other] = [await open("10.0.0.2", LOGIN), await open("10.0.0.3", LOGIN)];
+    const one = await open("10.0.0.2", LOGIN);
+    const other = await open("10.0.0.3", LOGIN);
     const bob = await open("10.0.0.2", ask.auth(-4, "digest", "bob:secret"));
     for (const client of [one, other, bob]) send(client, ...times(client === one ? 200 : 20, (n) => ask.get(n, "/")));
     await runtime.advance(1020);
@@ -134,7 +136,9 @@ describe("a rate limit", () => {
 describe("the watches of a chroot", () => {
   it("a chroot's watch limit covers all its connections, but no client that also works outside it", async () => {
     const { open, send, runtime } = await start({ "chroot:/app": { watches: 3 } });
-    const [one, other, roamer] = [await open(), await open(), await open("10.0.0.1", ask.get(1, "/apple"))];
+    const one = await open();
+    const other = await open();
+    const roamer = await open("10.0.0.1", ask.get(1, "/apple"));
     const watch = (client: HandTransport, count: number) => {
       send(client, ...times(count, (n) => ask.exists(n, `/app/${n}`, true)));
       return codes(client);
@@ -210,9 +214,11 @@ describe("a refused ephemeral", () => {
 describe("a connection above the limit", () => {
   it("a connection above its address's limit gets no session, but a session may replace its own connection", async () => {
     const { open, connect, set, member } = await start({});
-    const [first, second] = [await open(), await open()];
+    const first = await open();
+    const second = await open();
     await set("address:*", { connections: 1 });
-    const [third, elsewhere] = [await open(), await open("10.0.0.2")];
+    const third = await open();
+    const elsewhere = await open("10.0.0.2");
     const again = await connect({ id: first.sessionId, password: first.password });
     expect([second, third, elsewhere, again].map(({ closed }) => closed)).toEqual(["", "destroyed", "", ""]);
     expect(member.base.tree.sessions.size).toBe(3);

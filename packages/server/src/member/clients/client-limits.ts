@@ -79,7 +79,9 @@ class ClientMeter implements Metered {
   take(what: Resource, count: number, isForced = false): boolean {
     const full = isForced ? undefined : this.allowances.find((allowance) => !allowance.hasCapacity(what, count));
     if (full !== undefined) this.report(full, what);
-    else for (const allowance of this.allowances) allowance.note(what, count);
+    else {
+      for (const allowance of this.allowances) allowance.note(what, count);
+    }
     return full === undefined;
   }
 
@@ -186,7 +188,9 @@ export class ClientLimits {
       meter.chroots ?? [],
       this.base.turn.nowMs,
     );
-    for (const allowance of before) if (!meter.allowances.includes(allowance)) allowance.members.delete(meter);
+    for (const allowance of before) {
+      if (!meter.allowances.includes(allowance)) allowance.members.delete(meter);
+    }
     for (const allowance of meter.allowances) {
       if (allowance.members.has(meter)) continue;
       const { members, limits } = allowance;
@@ -208,7 +212,8 @@ export class ClientLimits {
   admitsEphemerals(client: Client, buffer: Buffer, start: number, end: number): boolean {
     const meter = this.meters.get(client);
     if (meter === undefined || meter.allowances.every(({ limits }) => limits.ephemerals === undefined)) return true;
-    const [xid, opcode] = [buffer.readInt32BE(start), buffer.readInt32BE(start + 4)];
+    const xid = buffer.readInt32BE(start);
+    const opcode = buffer.readInt32BE(start + 4);
     // Only Keeper's decoder knows all that ClickHouse puts into a multi.
     const meant = opcode === OpCode.multi && client.dialect.isKeeper ? KeeperOpCode.multi : opcode;
     const count = ephemeralsIn(meant, this.input.reset(buffer, start + 8, end));

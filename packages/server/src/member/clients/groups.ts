@@ -31,17 +31,22 @@ export class Groups<Member extends ResourceHolder> {
       this.allowances.set(target, allowance);
       found.add(allowance);
     };
-    for (const range of this.ranges) if (ipMatches(address, range)) take(`address:${range}`);
+    for (const range of this.ranges) {
+      if (ipMatches(address, range)) take(`address:${range}`);
+    }
     if (found.size === 0) take(`address:${address}`, "address:*");
-    for (const one of identities)
+    for (const one of identities) {
       if (one.scheme !== "ip") take(`identity:${one.scheme}:${shownUser(one)}`, "identity:*");
+    }
     for (const chroot of chroots) take(`chroot:${chroot}`);
     return [...found];
   }
 
   /** Forgets unused allowances. One that is in debt stays, so that a reconnect gains nothing. */
   sweep(nowMs: number): void {
-    for (const [target, allowance] of this.allowances) if (allowance.isUnused(nowMs)) this.allowances.delete(target);
+    for (const [target, allowance] of this.allowances) {
+      if (allowance.isUnused(nowMs)) this.allowances.delete(target);
+    }
   }
 }
 
@@ -79,7 +84,9 @@ export function firstPathOf(frame: Buffer): string | undefined {
     if (opcode === OpCode.multi || opcode === OpCode.multiRead) input.skip(9);
     else if (opcode === OpCode.setWatches || opcode === OpCode.setWatches2) {
       input.skip(8);
-      for (let lists = 5; input.int() === 0; ) if (--lists === 0) return undefined;
+      for (let lists = 5; input.int() === 0; ) {
+        if (--lists === 0) return undefined;
+      }
     } else if (input.remaining === 0 || kindOf(kinOf(opcode)) === "identity") return undefined;
     const path = input.string();
     return path?.startsWith("/") === true ? path : undefined;

@@ -102,7 +102,8 @@ describe("Keeper's reads", () => {
         await cluster.restart(1);
         await cluster.untilAllServe();
       }
-      const [reader, writer] = [await open(), await open()];
+      const reader = await open();
+      const writer = await open();
       let written = 0;
       const write = () => {
         writer.send(multi(remove(`/p/${written}`), create(`/p/${written}`, EPHEMERAL)));

@@ -87,7 +87,8 @@ it("a request that is never answered closes its connection with an error, althou
   const errors: object[] = [];
   const logger = { ...SILENT, error: (fields: object) => void errors.push(fields) };
   const { connect, send, engine, runtime } = await rig({}, undefined, { logger });
-  const [client, idle] = [await connect(), await connect()];
+  const client = await connect();
+  const idle = await connect();
   engine.hold();
   send(client, ask.create(1, "/a"));
   client.take();

@@ -137,7 +137,8 @@ describe("a local session that is upgraded", () => {
     const cluster = await Cluster.start({ ensemble: { ...UPGRADING.ensemble, readOnly: true } });
     const [sid] = cluster.followers as [number];
     const { leader } = cluster;
-    const [client, plain] = [await cluster.open(sid), await cluster.open(sid)];
+    const client = await cluster.open(sid);
+    const plain = await cluster.open(sid);
     cluster.hold(leader, sid);
     client.send(requests.create(1, "/e", "", EPHEMERAL));
     await cluster.settle();

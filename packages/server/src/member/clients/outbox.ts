@@ -261,7 +261,9 @@ export class Outbox implements ReplyParts {
     const { transport, queue } = this;
     this.consume(this.lentBytes);
     if (transport.lend !== undefined) transport.lend(this.lendFirst(queue.length));
-    else for (const { bytes } of queue) transport.write(bytes);
+    else {
+      for (const { bytes } of queue) transport.write(bytes);
+    }
     this.clear();
   }
 

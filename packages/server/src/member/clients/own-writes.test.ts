@@ -18,7 +18,9 @@ it("open writes keep their order in each session, also where sessions share a ha
         if (action === "add") {
           model.push(proposalOf(undefined, SESSIONS[pick % SESSIONS.length], xid, 1, 0));
           writes.add(model.at(-1) as Proposal);
-        } else for (const write of model.splice(pick % Math.max(1, model.length), 1)) writes.remove(write);
+        } else {
+          for (const write of model.splice(pick % Math.max(1, model.length), 1)) writes.remove(write);
+        }
         for (const session of SESSIONS)
           expect(writes.oldestOf(session.high, session.low)?.xid).toBe(
             model.find((one) => one.session === session)?.xid,

@@ -57,7 +57,7 @@ export class Replies {
 
   /** Answers the reads that were delayed while the member could not answer. */
   resume(): void {
-    for (const client of [...this.delayed]) {
+    for (const client of Array.from(this.delayed)) {
       if (this.resumesNext) return;
       this.delayed.delete(client);
       if (client.state !== "closed") this.answerWaiting(client);

@@ -42,7 +42,9 @@ export class Announcements {
   }
 
   private get isFormatInFlight(): boolean {
-    for (const { transaction } of this.parts.inFlight.proposed) if (transaction?.change.type === "format") return true;
+    for (const { transaction } of this.parts.inFlight.proposed) {
+      if (transaction?.change.type === "format") return true;
+    }
     return false;
   }
 

@@ -88,8 +88,9 @@ export class AutoJoin {
     const { learners } = this.replication.core;
     const members = this.membership.ensemble?.members ?? [];
     // A server that is added again gets the full timeout again.
-    for (const sid of this.absentSinceMs.keys())
+    for (const sid of this.absentSinceMs.keys()) {
       if (!members.some((member) => member.sid === sid)) this.absentSinceMs.delete(sid);
+    }
     for (const { sid } of members) {
       // mutation: lines-stay
       const stays = options.ensemble?.members.some((member) => member.sid === sid) ?? true;

@@ -20,7 +20,9 @@ class Compacting {
     const made = new Compacting(await Cluster.start(options));
     for (const sid of made.cluster.sids) made.equip(sid);
     made.cluster.runtime.every(1000, () => {
-      for (const sid of made.due) if (made.cluster.isRunning(sid)) made.request(sid);
+      for (const sid of made.due) {
+        if (made.cluster.isRunning(sid)) made.request(sid);
+      }
     });
     return made;
   }
@@ -66,7 +68,9 @@ describe("compactions in an ensemble", () => {
       const { cluster, due } = ensemble;
       ensemble.durationMs = () => chance.one([10, 1000, 4000, 15_000]);
       for (let step = 0; step < 20; step++) {
-        for (const sid of cluster.sids) if (chance.happens(0.4)) due.add(sid);
+        for (const sid of cluster.sids) {
+          if (chance.happens(0.4)) due.add(sid);
+        }
         const leader = cluster.leader || 1;
         const victim = chance.one([leader, ...ensemble.running, chance.one(cluster.sids)]);
         const other = victim === leader ? chance.one(cluster.others(leader)) : leader;

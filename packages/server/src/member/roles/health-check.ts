@@ -38,8 +38,9 @@ export function checkHealth(
   replication.setHealthy(health.isHealthy);
   replication.setHasDiskSpace(engine.space === "ok");
   if (health.readsHang) {
-    for (const client of connections.clients)
+    for (const client of connections.clients) {
       if (client.inbox.isPrefetching) connections.drop(client, "its requests wait for a disk that does not answer");
+    }
   }
   // mutation: overdue-lease-closes
   if (role.isLeaseOverdue && [...connections.clients].some(({ state }) => state !== "new")) {

@@ -59,7 +59,8 @@ describe("beside a client that floods the leader", () => {
     "beside a flood from the %s, a write at the %s waits only for what is in the log",
     async (noisyAt, quietAt) => {
       const { cluster, sids, stall, release, flood } = await start();
-      const [noisy, quiet] = [await cluster.open(sids[noisyAt]), await cluster.open(sids[quietAt])];
+      const noisy = await cluster.open(sids[noisyAt]);
+      const quiet = await cluster.open(sids[quietAt]);
       stall();
       await flood(noisy);
       await cluster.ask(quiet, requests.create(1, "/quiet"));
@@ -71,7 +72,8 @@ describe("beside a client that floods the leader", () => {
 
   it.each([0, 2])("each server has its own share of globalOutstandingLimit, with %i observers", async (observers) => {
     const { cluster, sids, stall, release } = await start({ observers, options: { globalOutstandingLimit: 20 } });
-    const [remote, local] = [await cluster.open(sids.follower), await cluster.open(sids.leader)];
+    const remote = await cluster.open(sids.follower);
+    const local = await cluster.open(sids.leader);
     const { core } = cluster.member(sids.leader).replication;
     const writes = range(100).map((n) => requests.create(n + 1, `/n${n}`));
     stall();
@@ -100,7 +102,8 @@ describe("beside a client that floods the leader", () => {
     const { cluster, sids, stall, release, flood } = await start();
     cluster.network.pass = withoutNewFields;
     const noisy = await cluster.open(sids.follower);
-    const [beside, quiet] = [await cluster.open(sids.follower), await cluster.open(sids.other)];
+    const beside = await cluster.open(sids.follower);
+    const quiet = await cluster.open(sids.other);
     stall();
     await flood(noisy);
     for (const client of [beside, quiet]) await cluster.ask(client, requests.create(1, `/${client.sid}`));
@@ -251,7 +254,8 @@ describe("a session that reconnects", () => {
 
 it("a follower closes its clients when a request is lost, although later answers may overtake", async () => {
   const { cluster, sids, stall } = await start();
-  const [noisy, client] = [await cluster.open(sids.follower), await cluster.open(sids.follower)];
+  const noisy = await cluster.open(sids.follower);
+  const client = await cluster.open(sids.follower);
   stall();
   await cluster.ask(noisy, multi(1), multi(2), multi(3));
   cluster.network.pass = (message) => (message.type === "forward" ? undefined : message);

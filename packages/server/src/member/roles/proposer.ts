@@ -277,7 +277,9 @@ export class Proposer {
   }
 
   private close(session: ServerSession, xid: number): Transaction {
-    for (const [sid, last] of this.lastSessionByServer) if (last === session) this.lastSessionByServer.delete(sid);
+    for (const [sid, last] of this.lastSessionByServer) {
+      if (last === session) this.lastSessionByServer.delete(sid);
+    }
     this.sessions.beginClose(session);
     return this.preparer.prepareClose(
       session.id,
@@ -301,7 +303,9 @@ export class Proposer {
   }
 
   private *transactionsInFlight(): IterableIterator<Transaction> {
-    for (const { transaction } of this.inFlight.proposed) if (transaction !== undefined) yield transaction;
+    for (const { transaction } of this.inFlight.proposed) {
+      if (transaction !== undefined) yield transaction;
+    }
   }
 
   /** Proposes a change that no session has asked for. */

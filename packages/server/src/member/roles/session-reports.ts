@@ -75,8 +75,9 @@ export class SessionReports {
     this.calledMs = nowMs;
     const isRecent = ({ heardMs, timeoutMs }: ServerSession) => nowMs - heardMs < timeoutMs;
     for (const session of connections.disconnected.splice(0)) left.add(session);
-    for (const session of left)
+    for (const session of left) {
       if (session.gone || session.client !== undefined || !isRecent(session)) left.delete(session);
+    }
     const { leader, epoch, canServe } = this.replication.role;
     if (leader === 0 || leader === base.sid) return;
     const isKnown = receiver?.leader === leader && receiver.epoch === epoch && receiver.canServe === canServe;
@@ -97,9 +98,10 @@ export class SessionReports {
 
   private sessionsWhere(isWanted: (session: ServerSession) => boolean): ServerSession[] {
     const found = [...this.left].filter(isWanted);
-    for (const { session } of this.connections.clients)
+    for (const { session } of this.connections.clients) {
       if (session !== undefined && !session.isLocal && (isWanted(session) || isBeingCreated(session)))
         found.push(session);
+    }
     return found;
   }
 

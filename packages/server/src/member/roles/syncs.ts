@@ -56,7 +56,9 @@ export class Syncs {
   tick(): void {
     const clients = [...this.unanswered];
     this.unanswered.clear();
-    for (const client of clients) if (!client.outbox.isHeld) this.askAgain(client);
+    for (const client of clients) {
+      if (!client.outbox.isHeld) this.askAgain(client);
+    }
   }
 
   private ask(client: Client, syncs: readonly HeldRequest[]): void {
@@ -92,7 +94,9 @@ export class Syncs {
     if (waiters.length === 0) return;
     const { index } = this.base.tree.applied;
     this.waiters = waiters.filter((waiter) => waiter.index > index);
-    for (const waiter of waiters) if (waiter.index <= index) waiter.then();
+    for (const waiter of waiters) {
+      if (waiter.index <= index) waiter.then();
+    }
   }
 
   /** Drops all waiters, after a role change. */

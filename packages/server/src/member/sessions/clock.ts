@@ -57,16 +57,17 @@ export class SessionClock<T extends Timed> {
     this.checkedMs = nowMs;
     if (lateMs <= this.tickMs / 2) return;
     // mutation: pause-credit
-    for (const bucket of this.buckets.values())
+    for (const bucket of this.buckets.values()) {
       for (const session of bucket)
         session.heardMs = Math.min(session.heardMs + lateMs, Math.max(session.heardMs, nowMs));
+    }
   }
 
   /** Removes and returns the expired sessions, at most `countMax`. The next call returns the rest. */
   expire(nowMs: number, countMax = Number.POSITIVE_INFINITY): T[] {
     this.advance(nowMs);
     const expired: T[] = [];
-    for (const [dueMs, bucket] of [...this.buckets]) {
+    for (const [dueMs, bucket] of Array.from(this.buckets)) {
       if (dueMs > nowMs) continue;
       for (const session of bucket) {
         if (expired.length >= countMax) return expired;

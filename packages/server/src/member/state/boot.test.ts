@@ -183,7 +183,9 @@ describe("a voter whose disk was restored from an old copy", () => {
     await cluster.advance(2000);
     cluster.crash(restored);
     cluster.replaceDisk(restored, backup);
-    for (const sid of cluster.sids) if (!cluster.isRunning(sid) && sid !== restored) await cluster.restart(sid);
+    for (const sid of cluster.sids) {
+      if (!cluster.isRunning(sid) && sid !== restored) await cluster.restart(sid);
+    }
     await cluster.untilAllServe();
     await cluster.restart(restored);
     await cluster.until(() => cluster.failure(restored) !== undefined, 5000);
@@ -282,16 +284,14 @@ describe("a configuration", () => {
   const member = { role: "participant" as const, weight: 1, group: 0 };
 
   it("a configuration does not depend on the order of its servers", () => {
-    const [a, b] = [
-      configurationOf([
-        { sid: 2, ...member },
-        { sid: 1, ...member },
-      ]),
-      configurationOf([
-        { sid: 1, ...member },
-        { sid: 2, ...member },
-      ]),
-    ];
+    const a = configurationOf([
+      { sid: 2, ...member },
+      { sid: 1, ...member },
+    ]);
+    const b = configurationOf([
+      { sid: 1, ...member },
+      { sid: 2, ...member },
+    ]);
     expect(a).toEqual(b);
     expect(configHash(a)).toBe(configHash(b));
   });

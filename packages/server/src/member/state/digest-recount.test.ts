@@ -33,7 +33,9 @@ it("a digest recount gives up its snapshot when writes need the disk space, and 
     return { stop: () => timers.delete(call) };
   };
   const tick = () => {
-    for (const call of [...timers]) if (timers.delete(call)) call();
+    for (const call of Array.from(timers)) {
+      if (timers.delete(call)) call();
+    }
     return { open: snapshots.map(({ isOpen }) => isOpen), digest: tree.digest };
   };
   recountDigest({ tree, engine: { state }, runtime: { after } } as unknown as MemberContext);

@@ -20,8 +20,9 @@ function health(): Health {
 /** Samples every 100 ms until `toMs`, and returns when the verdict changed. */
 function watch(of: Health, fromMs: number, toMs: number, condition: (nowMs: number) => Condition): number[] {
   const changes: number[] = [];
-  for (let nowMs = fromMs + 100; nowMs <= toMs; nowMs += 100)
+  for (let nowMs = fromMs + 100; nowMs <= toMs; nowMs += 100) {
     if (of.sample(nowMs, condition(nowMs))) changes.push(nowMs);
+  }
   return changes;
 }
 

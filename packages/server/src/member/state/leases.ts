@@ -184,8 +184,9 @@ export class Leases {
       peer.coveredMs = Math.max(peer.coveredMs, coveredAt);
       peer.connection.reportDueMs = peer.coveredMs + lateMs;
       if (peer.isPunctual && overtakes !== true) this.core.setReceivedUntil(from, Math.floor(coveredAt + lateMs));
-    } else if (peer !== undefined && peer.bootId === undefined && electionTimeoutMs !== undefined)
+    } else if (peer !== undefined && peer.bootId === undefined && electionTimeoutMs !== undefined) {
       if (this.core.learners.get(from)?.active === true) this.onUndatedReport(from, peer, nowMs, lateMs);
+    }
   }
 
   /** A process that repeats its reports stays the same across connections. Any other is a new one on each. */

@@ -121,8 +121,9 @@ describe("a log that holds less than a burst of writes", () => {
       cluster.crash(leader);
     }
     for (const sid of followers) limitLog(cluster.engine(sid));
-    if (restarts) for (const sid of [leader, ...followers]) await cluster.restart(sid);
-    else client.send(requests.create(1, "/".padEnd(2 * LOG_BYTES, "x")));
+    if (restarts) {
+      for (const sid of [leader, ...followers]) await cluster.restart(sid);
+    } else client.send(requests.create(1, "/".padEnd(2 * LOG_BYTES, "x")));
     await cluster.advance(5000);
     const { core } = cluster.member(leader).replication;
     expect([core.role.role, core.last.index > core.commit]).toEqual(["leading", true]);

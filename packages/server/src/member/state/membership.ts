@@ -142,8 +142,9 @@ export class Membership {
   private call(configurations: readonly Configuration[]): void {
     const members = new Map<number, EnsembleMember>();
     // The newest address of a server counts.
-    for (const configuration of configurations)
+    for (const configuration of configurations) {
       for (const member of membersOf(configuration)) members.set(member.sid, member);
+    }
     this.base.peers?.connectTo?.(this.locations.locate([...members.values()]));
   }
 

@@ -343,7 +343,9 @@ export class Replication implements Driver {
   }
 
   private flushAhead(): void {
-    if (this.ahead.length > 0) for (const { to, message } of this.ahead.splice(0)) this.send(to, message);
+    if (this.ahead.length > 0) {
+      for (const { to, message } of this.ahead.splice(0)) this.send(to, message);
+    }
   }
 
   /** A broken invariant is a bug. The member stops before it can do harm. */
@@ -370,9 +372,10 @@ export class Replication implements Driver {
         if (message.type === "append" && peers.congested(to)) this.core.pause(to);
       }
       // mutation: backlog-is-dropped
-      if (effects.backlogged !== undefined)
+      if (effects.backlogged !== undefined) {
         for (const sid of effects.backlogged)
           peers.disconnect?.(sid, "the leader has given way, and drops its backlog");
+      }
     }
     if (fatal !== undefined) {
       this.fail(new ConsensusError(fatal));

@@ -227,7 +227,7 @@ export class SnapshotSender {
 
   /** Ends all transfers. */
   closeAll(): void {
-    for (const sending of [...this.transfers.values()]) this.close(sending);
+    for (const sending of Array.from(this.transfers.values())) this.close(sending);
     this.preparing.clear();
     this.holds?.releaseAll();
   }

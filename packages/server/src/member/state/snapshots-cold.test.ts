@@ -9,7 +9,8 @@ it("a transfer whose rows come slowly waits for the engine's read-ahead before i
   for (let xid = 1; xid <= 30; xid++) await cluster.ask(client, requests.create(xid, `/n${xid}`));
   await cluster.rows(cluster.leader);
   const { runtime, engine } = cluster.member(cluster.leader).base;
-  const [open, now] = [engine.state.snapshot.bind(engine.state), runtime.monotonicMs.bind(runtime)];
+  const open = engine.state.snapshot.bind(engine.state);
+  const now = runtime.monotonicMs.bind(runtime);
   const events: string[] = [];
   let stalledMs = 0;
   vi.spyOn(runtime, "monotonicMs").mockImplementation(() => now() + stalledMs);

@@ -46,8 +46,10 @@ interface Unsent {
 }
 
 export function createChannel(ringBytes: number): readonly [ChannelEnd, ChannelEnd] {
-  const [there, back] = [createRing(ringBytes), createRing(ringBytes)];
-  const [messages, wakeups] = [new MessageChannel(), new MessageChannel()];
+  const there = createRing(ringBytes);
+  const back = createRing(ringBytes);
+  const messages = new MessageChannel();
+  const wakeups = new MessageChannel();
   return [
     { incoming: back, outgoing: there, messages: messages.port1, wakeups: wakeups.port1 },
     { incoming: there, outgoing: back, messages: messages.port2, wakeups: wakeups.port2 },

@@ -68,7 +68,9 @@ export class IoThreads {
         for (const { channel } of threads) channel.post({ type: "certificates", files });
       };
     this.ready = this.flushed().then(() => {
-      for (const { failure } of threads) if (failure !== undefined) throw failure;
+      for (const { failure } of threads) {
+        if (failure !== undefined) throw failure;
+      }
     });
     // The listener may fail before it awaits the threads.
     this.ready.catch(() => {});
@@ -226,7 +228,7 @@ class IoThread implements Receiver<MainMessage> {
     const wasExpected = this.state === "terminating";
     this.state = "exited";
     this.channel.close();
-    for (const id of [...this.sockets.keys()]) this.onClosed(id);
+    for (const id of Array.from(this.sockets.keys())) this.onClosed(id);
     for (const resolve of this.pongs.splice(0)) resolve();
     if (wasExpected) return;
     const reason = cause?.message ?? `exit code ${code}`;

@@ -51,8 +51,9 @@ it("a chunk has exactly the requested bytes, however often the arena wraps aroun
 it("the arena stores a shared value once, for any number of readers at any position", () => {
   const { sendChunk, counts } = arenaOf(4 << 20);
   const value = patterned(new Chance(1), 200_000);
-  for (let reader = 0; reader < 20; reader++)
+  for (let reader = 0; reader < 20; reader++) {
     for (let at = 0; at < value.length; at += 16_384 + reader)
       sendChunk([{ bytes: value.subarray(0), isShared: true }], at, 16_384 + reader);
+  }
   expect(counts.storedBytes).toBeLessThan(1.01 * value.length);
 });

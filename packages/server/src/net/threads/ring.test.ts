@@ -28,7 +28,8 @@ it("the ring delivers each accepted record once, intact and in order, and refuse
   fc.assert(
     fc.property(ring, fc.array(step, { minLength: 50, maxLength: 200 }), ({ size, position }, steps) => {
       const memory = createRing(size, position);
-      const [writer, reader] = [new RingWriter(memory), new RingReader(memory)];
+      const writer = new RingWriter(memory);
+      const reader = new RingReader(memory);
       const model: Written[] = [];
       for (const [number, next] of steps.entries()) {
         if (next === "read") {
@@ -48,7 +49,8 @@ it("the ring delivers each accepted record once, intact and in order, and refuse
 
 it("the ring keeps a record's memory until its delivery has returned", () => {
   const memory = createRing(64);
-  const [writer, reader] = [new RingWriter(memory), new RingReader(memory)];
+  const writer = new RingWriter(memory);
+  const reader = new RingReader(memory);
   const write = (fill: string) => writer.write(1, 0, 0, Buffer.alloc(16, fill), 0, 16);
   expect([write("a"), write("b"), write("c")]).toEqual([true, true, false]);
   reader.read(() => expect(write("c")).toBe(false));
@@ -60,8 +62,10 @@ it("the ring never leaves a record with a sleeping reader, and wakes a reader on
   fc.assert(
     fc.property(fc.array(action, { minLength: 20, maxLength: 100 }), (actions) => {
       const memory = createRing(4096);
-      const [writer, reader] = [new RingWriter(memory), new RingReader(memory)];
-      let [isAwake, unread] = [false, 0];
+      const writer = new RingWriter(memory);
+      const reader = new RingReader(memory);
+      let isAwake = false;
+      let unread = 0;
       for (const next of [...actions, "flush"]) {
         if (next === "write") unread += Number(writer.write(1, 0, 0, Buffer.alloc(0), 0, 0));
         else if (next === "read" && isAwake) unread -= Number(reader.read(() => {}));

@@ -133,7 +133,9 @@ function recordBytesOf(payloadBytes: number): number {
 /** `fill` is one `memcpy`. `set` and `copy` may access shared memory with slower atomic operations. */
 export function copyBytes(source: Buffer, start: number, end: number, target: Buffer, at: number): void {
   if (end - start > LOOPED_BYTES_MAX) target.fill(source.subarray(start, end), at, at + end - start);
-  else for (let from = start, to = at; from < end; ) target[to++] = source[from++] as number;
+  else {
+    for (let from = start, to = at; from < end; ) target[to++] = source[from++] as number;
+  }
 }
 
 /** A copy with memory of its own, which keeps nothing else alive. */

@@ -8,7 +8,8 @@ const close = (xid: number) => frame(xid, OpCode.closeSession);
 /** One write is on its way and its flush does not end, so that everything else waits for its turn. */
 async function busy(options: Partial<ServerOptions>) {
   const made = await rig({ throttledRequestsMax: 1, ...options });
-  const [writer, other] = [await made.connect(), await made.connect()];
+  const writer = await made.connect();
+  const other = await made.connect();
   made.engine.hold();
   made.send(writer, ask.create(1, "/a"));
   await made.runtime.settle();
