@@ -7,15 +7,15 @@ import { ROOKERY_COMMANDS } from "./commands/rookery.ts";
 import { Commands } from "./commands/run.ts";
 import { ZOOKEEPER_COMMANDS } from "./commands/zookeeper.ts";
 import { addConsole, type Console } from "./console/console.ts";
-import type { AdminEnv, Attached } from "./env.ts";
-import { guard } from "./guard.ts";
+import { guard } from "./cross-origin-guard.ts";
 import { healthOf } from "./health.ts";
 import { subjectOf } from "./http.ts";
 import { type Json, writeJson } from "./json.ts";
 import { answerMetrics } from "./metrics/app.ts";
 import type { AdminOptions } from "./options.ts";
+import type { AdminEnv, Attached } from "./route-context.ts";
 import { addSnapshots } from "./snapshots.ts";
-import { textOf } from "./turns.ts";
+import { textOf } from "./time-slices.ts";
 
 /** The longest body of a request, in bytes. */
 const BODY_MAX = 1 << 20;

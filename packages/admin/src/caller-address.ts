@@ -1,7 +1,7 @@
 /** The address from which a request comes, for the commands and the console alike. */
 import type { Context } from "hono";
-import type { AdminEnv } from "./env.ts";
 import type { AdminOptions } from "./options.ts";
+import type { AdminEnv } from "./route-context.ts";
 
 export function callerAddress(
   { req, env }: Context<AdminEnv>,

@@ -8,8 +8,8 @@ import { getRequestListener } from "@hono/node-server";
 import type { SecurePort } from "@rookery/server";
 import { DescriptorBudget, listenOnce } from "@rookery/server/internal";
 import type { Hono } from "hono";
-import type { AdminEnv } from "./env.ts";
-import { Share } from "./share.ts";
+import { Share } from "./event-loop-budget.ts";
+import type { AdminEnv } from "./route-context.ts";
 
 // An import would read all exports of the module, and so load the WebSocket client at each start.
 const { createServer } = process.getBuiltinModule("node:http");

@@ -4,10 +4,10 @@
  */
 import type { AdminPort } from "@rookery/server";
 import { makeApp } from "./app.ts";
-import type { Attached, Standby } from "./env.ts";
 import { type HttpServer, serveHttp } from "./http.ts";
 import { makeMetricsApp } from "./metrics/app.ts";
 import { type AdminOptions, DEFAULT_ADMIN_OPTIONS, DEFAULT_METRICS_OPTIONS, type MetricsOptions } from "./options.ts";
+import type { Attached, Standby } from "./route-context.ts";
 
 export interface AdminServer {
   readonly address: { readonly host: string; readonly port: number };

@@ -8,10 +8,10 @@ import type { AdminScope } from "@rookery/server";
 import type { Context, Hono } from "hono";
 import type { Verdict } from "./authentication.ts";
 import { PERMIT_ERRORS } from "./commands/run.ts";
-import { type AdminEnv, type Attached, BadSnapshotError, type TakenSnapshot } from "./env.ts";
 import { type JsonObject, writeJson } from "./json.ts";
 import type { AdminOptions } from "./options.ts";
-import { textOf } from "./turns.ts";
+import { type AdminEnv, type Attached, BadSnapshotError, type TakenSnapshot } from "./route-context.ts";
+import { textOf } from "./time-slices.ts";
 
 const ENSEMBLE =
   "The servers of an ensemble hold the same log, so the data of one cannot be replaced while the others run. Stop all of them. Make a new " +

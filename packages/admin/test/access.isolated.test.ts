@@ -8,8 +8,8 @@ import { makeApp } from "../src/app.ts";
 import { ROOKERY_COMMANDS } from "../src/commands/rookery.ts";
 import { ZOOKEEPER_COMMANDS } from "../src/commands/zookeeper.ts";
 import { CONSOLE_HEADER } from "../src/console/api.ts";
-import type { Attached } from "../src/env.ts";
 import { type AdminOptions, DEFAULT_ADMIN_OPTIONS } from "../src/options.ts";
+import type { Attached } from "../src/route-context.ts";
 
 // secure.test.ts covers how a connection gets its subject.
 vi.mock("../src/http.ts", () => ({ subjectOf: (socket: { subject?: string }) => socket.subject }));

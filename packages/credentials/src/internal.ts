@@ -20,7 +20,7 @@ export { isAllowList, parseKerberosName } from "./kerberos/kerberos-name.ts";
 export { Keytab } from "./kerberos/keytab.ts";
 export { realmOfHost } from "./kerberos/krb5-conf.ts";
 export { RC4 } from "./kerberos/rc4.ts";
-export { clientWith, keytabOf, newKey } from "./kerberos/staged.ts";
+export { clientWith, keytabOf, newKey } from "./kerberos/test-kdc.ts";
 export { fromKdc } from "./kerberos/tickets.ts";
 export {
   CLIENT_SCOPE,

@@ -19,7 +19,7 @@ export type { PeerHandlers, PeerNetwork } from "./ensemble/peers.ts";
 export { changeLimits, LIMITS_PATH, type LimitsDocument, LimitsError, readLimits } from "./limits-document.ts";
 export { type Logger, SILENT } from "./logger.ts";
 export type { PathLoad } from "./member/base/hot-paths.ts";
-export type { ToleranceSummary } from "./member/roles/resilience.ts";
+export type { ToleranceSummary } from "./member/roles/failure-tolerance.ts";
 export {
   DEFAULT_OPTIONS,
   type EnsembleMember,

@@ -28,7 +28,6 @@ export { IdentityReader } from "./member/base/identities.ts";
 export type { Client } from "./member/clients/client.ts";
 export { Member, type MemberPorts } from "./member/member.ts";
 export { isMove } from "./member/sessions/rules.ts";
-export { othersIn, publishedIn } from "./member/state/belonging.ts";
 export {
   clusterIdOf,
   foundersId,
@@ -38,11 +37,12 @@ export {
   writeEpochs,
   writeMembers,
 } from "./member/state/boot.ts";
+export { othersIn, publishedIn } from "./member/state/disk-ensemble.ts";
 export { type Intent, lineageIn, lineageOfRow, rowOfLineage } from "./member/state/lineage.ts";
 export { fetchState } from "./member/state/lost-state.ts";
 export { isChange, keepsMembers } from "./member/state/membership.ts";
+export { countsAsEmpty } from "./member/state/misconfigured-first-start.ts";
 export { ConsensusError } from "./member/state/replication.ts";
-export { countsAsEmpty } from "./member/state/unused.ts";
 export { budgetOf } from "./memory-budget.ts";
 export { DescriptorBudget } from "./net/descriptor-budget.ts";
 export { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type ServerOptions } from "./options.ts";

@@ -19,7 +19,6 @@ export {
   StorageError,
   type StorageErrorCode,
 } from "./engine.ts";
-export { type EngineOnOptions, engineOn } from "./engine-on.ts";
 export {
   type EntryKind,
   EPOCH_START,
@@ -34,6 +33,7 @@ export {
   type TransactionLog,
 } from "./log.ts";
 export type { Medium, MediumReader, MediumSnapshot, Write } from "./medium.ts";
+export { type EngineOnOptions, engineOn } from "./medium-engine.ts";
 export { type MemoryEngine, type MemoryEngineOptions, openMemoryEngine } from "./memory.ts";
 export { type Flush, type FlushOperation, type Lane, MemoryDisk, type Survivors } from "./memory-medium.ts";
 export {

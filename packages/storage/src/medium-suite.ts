@@ -9,8 +9,8 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { storageEngineSuite } from "./conformance.ts";
 import type { StorageEngine } from "./engine.ts";
-import { engineOn } from "./engine-on.ts";
 import type { Medium, Write } from "./medium.ts";
+import { engineOn } from "./medium-engine.ts";
 
 export interface MediumSubject {
   readonly name: string;

@@ -6,9 +6,9 @@
  * demand.
  */
 import { type Space, type StorageEngine, StorageError } from "./engine.ts";
-import { EngineOn } from "./engine-on.ts";
 import { checkIdentity, newMeta } from "./identity.ts";
 import { invariant } from "./invariant.ts";
+import { EngineOn } from "./medium-engine.ts";
 import { type Flush, FREE_BYTES, type Lane, MemoryDisk, MemoryMedium, type Survivors } from "./memory-medium.ts";
 
 export interface MemoryEngineOptions {

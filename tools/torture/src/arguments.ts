@@ -12,8 +12,8 @@ import {
   whether,
   wholeNumber,
 } from "@rookery/testkit/flags";
+import { SPOILS } from "./falsifications.ts";
 import { FAULT_KINDS, type FaultKind, SURVIVABLE_KINDS } from "./schedule.ts";
-import { SPOILS } from "./spoils.ts";
 
 const KINDS = someOf("", Object.keys(FAULT_KINDS));
 

@@ -9,11 +9,11 @@ import { Chance } from "@rookery/testkit/chance";
 import { atExit } from "@rookery/testkit/cleanup";
 import { run, start } from "@rookery/testkit/process";
 import type { Ensemble, Member } from "./ensemble.ts";
+import { touchFiles } from "./file-faults.ts";
 import { abandonedLock, countedWrites, dyingCrowd, flood } from "./floods.ts";
 import { noisyNeighbours } from "./neighbours.ts";
 import type { PoweredDisk } from "./power.ts";
 import type { Fault } from "./schedule.ts";
-import { touchFiles } from "./touches.ts";
 import { acknowledgesMore, happens, newLeader, released, SERVES_TIMEOUT_MS, serves } from "./waits.ts";
 
 /** Large enough for what a run writes, and small enough to be filled at once. */

@@ -4,8 +4,8 @@ import { exitOnSignals } from "@rookery/testkit/cleanup";
 import { UsageError } from "@rookery/testkit/flags";
 import { NotRun } from "@rookery/testkit/process";
 import { HELP, readArguments } from "./arguments.ts";
+import { SPOILS } from "./falsifications.ts";
 import { run } from "./run.ts";
-import { SPOILS } from "./spoils.ts";
 
 const FAILED = 1;
 const INVALID_INVOCATION = 2;

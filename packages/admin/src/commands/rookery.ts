@@ -4,7 +4,7 @@
  */
 import { type AdminPort, LimitsError } from "@rookery/server";
 import { type JsonObject, List } from "../json.ts";
-import { stepsInSlices } from "../turns.ts";
+import { stepsInSlices } from "../time-slices.ts";
 import { addressText } from "./addresses.ts";
 import { type Answer, type Asked, type Command, queryCommand, Refusal } from "./command.ts";
 

@@ -5,9 +5,9 @@
  */
 import type { AdminPort, MemberSample } from "@rookery/server";
 import type { Role, ServerMetrics, ServerState } from "./api.ts";
+import { ask, readMntr, readSrvr, readWell, type SrvrReport } from "./four-letter-words.ts";
 import type { History } from "./history.ts";
 import { whyNotServing } from "./refusal.ts";
-import { ask, readMntr, readSrvr, readWell, type SrvrReport } from "./words.ts";
 
 const POLL_INTERVAL_MS = 1000;
 const ANSWER_TIMEOUT_MS = 1500;

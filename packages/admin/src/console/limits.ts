@@ -1,8 +1,8 @@
 /** Changes the run-time limits for an operator. */
 import { type AdminPort, LimitsError } from "@rookery/server";
 import type { LimitsAnswer } from "./api.ts";
-import { fieldsOf } from "./asked.ts";
 import { Refused } from "./refusal.ts";
+import { fieldsOf } from "./request-fields.ts";
 
 export async function setLimits(port: AdminPort, body: unknown): Promise<LimitsAnswer> {
   const { target, limits } = fieldsOf(body);

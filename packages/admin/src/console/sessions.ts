@@ -3,10 +3,10 @@
  * missing for clients of other servers.
  */
 import type { AdminPort, ConnectionFacts, SessionFacts } from "@rookery/server";
-import { inSlices } from "../turns.ts";
+import { inSlices } from "../time-slices.ts";
 import { EPHEMERALS_MAX, SESSIONS_MAX, type SessionAnswer, type SessionRow, type SessionsAnswer } from "./api.ts";
-import { fieldsOf, textIn } from "./asked.ts";
 import { notServing, Refused } from "./refusal.ts";
+import { fieldsOf, textIn } from "./request-fields.ts";
 
 type Connections = ReadonlyMap<bigint, ConnectionFacts>;
 

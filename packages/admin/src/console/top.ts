@@ -3,7 +3,7 @@
  * the tree.
  */
 import type { AdminPort } from "@rookery/server";
-import { inSlices, stepsInSlices } from "../turns.ts";
+import { inSlices, stepsInSlices } from "../time-slices.ts";
 import type { TopAnswer } from "./api.ts";
 
 const ROWS_MAX = 20;

@@ -5,7 +5,7 @@
  */
 import type { Acl, Client, Stat } from "@rookery/client";
 import type { ConsolePort, Identities, ZnodeFacts } from "@rookery/server";
-import { stepsInSlices } from "../turns.ts";
+import { stepsInSlices } from "../time-slices.ts";
 import {
   type ChangedAnswer,
   type ChildrenAnswer,
@@ -18,10 +18,10 @@ import {
   type ZnodeData,
   type ZnodeRow,
 } from "./api.ts";
-import { aclIn, bytesOf, dataIn, fieldsOf, oneOf, pathIn, versionIn, wholeIn } from "./asked.ts";
-import { meaningOf } from "./line.ts";
 import type { DemandOperator } from "./operator.ts";
+import { meaningOf } from "./recipe-contenders.ts";
 import { Refused } from "./refusal.ts";
+import { aclIn, bytesOf, dataIn, fieldsOf, oneOf, pathIn, versionIn, wholeIn } from "./request-fields.ts";
 
 /** ZooKeeper's permissions. */
 const PERMISSION = { read: 1, write: 2, create: 4, delete: 8, admin: 16 } as const;

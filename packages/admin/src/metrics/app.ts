@@ -1,10 +1,10 @@
 /** `/metrics`, on the admin port and on a port of its own. */
 import type { Metric } from "@rookery/server";
 import { type Context, Hono } from "hono";
-import type { AdminEnv, Attached, Standby } from "../env.ts";
-import { guard } from "../guard.ts";
+import { guard } from "../cross-origin-guard.ts";
 import type { MetricsOptions } from "../options.ts";
-import { textOf } from "../turns.ts";
+import type { AdminEnv, Attached, Standby } from "../route-context.ts";
+import { textOf } from "../time-slices.ts";
 import { beanSamples, valuesOf } from "./jmx-beans.ts";
 import { jvmSamples } from "./jmx-jvm.ts";
 import { processSamples, type Sample } from "./process.ts";

@@ -6,7 +6,7 @@ import { SaslError } from "../logins/exchange.ts";
 import { GssapiServer, ReplayCache } from "./gssapi.ts";
 import { decrypt, encrypt, nFold, sign } from "./kerberos-crypto.ts";
 import { Keytab, parseKeytab } from "./keytab.ts";
-import { type Asked, clientWith, keytabOf, newKey } from "./staged.ts";
+import { type Asked, clientWith, keytabOf, newKey } from "./test-kdc.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "rookery-keytab-"));
 afterAll(() => rmSync(directory, { recursive: true }));

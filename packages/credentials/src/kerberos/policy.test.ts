@@ -12,7 +12,7 @@ import { makeEncryptedData, makeFields, makeName, makeRealm, makeTime, principal
 import { Keytab } from "./keytab.ts";
 import { readKrb5Conf } from "./krb5-conf.ts";
 import { policyOf, requestedTypes } from "./policy.ts";
-import { type Asked, clientWith, keytabOf, newKey } from "./staged.ts";
+import { type Asked, clientWith, keytabOf, newKey } from "./test-kdc.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "rookery-policy-"));
 afterAll(() => rmSync(directory, { recursive: true }));

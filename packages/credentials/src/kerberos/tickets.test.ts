@@ -18,7 +18,7 @@ import { makeEncryptedData, makeFields, makeName, makeRealm, makeTime, USAGE } f
 import { Keytab } from "./keytab.ts";
 import { readKrb5Conf } from "./krb5-conf.ts";
 import { rc4 } from "./rc4.ts";
-import { clientWith, keytabOf, newKey } from "./staged.ts";
+import { clientWith, keytabOf, newKey } from "./test-kdc.ts";
 import { fromKdc, Tickets } from "./tickets.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "rookery-tickets-"));

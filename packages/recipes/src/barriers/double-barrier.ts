@@ -12,12 +12,12 @@ import {
   type WatchEvent,
   type Zxid,
 } from "@rookery/client";
-import { Bell } from "../support/bell.ts";
+import { Bell } from "../support/auto-reset-event.ts";
 import { expectedCodes, ifExists, isInterruption, retryTransient, unwatch } from "../support/calls.ts";
 import { checkRecipe, POSITIVE_INTEGER } from "../support/checks.ts";
 import { checkDeadline } from "../support/deadline.ts";
+import { noteWrite, withBackgroundWrite } from "../support/multi-step-outcome.ts";
 import type { AnyTransaction } from "../support/once.ts";
-import { noteWrite, withBackgroundWrite } from "../support/progress.ts";
 import { deleteGuaranteed } from "../support/protected-create.ts";
 import { abortable, about, checkWait, limit, type WaitOptions } from "../support/waiting.ts";
 import { whenGone } from "../support/when-gone.ts";

@@ -22,8 +22,8 @@ import {
   type WatchEvent,
 } from "@rookery/client";
 import { detached } from "../support/async-context.ts";
+import { pause } from "../support/auto-reset-event.ts";
 import { awaitCleanUp } from "../support/await-clean-up.ts";
-import { pause } from "../support/bell.ts";
 import { expectedCodes, hasEnded, isInterruption, retryTransient } from "../support/calls.ts";
 import { POSITIVE_INTEGER, syncResult } from "../support/checks.ts";
 import { pagedChildren } from "../support/children.ts";

@@ -10,12 +10,12 @@ import {
   TransactionError,
 } from "@rookery/client";
 import { Mutex } from "../locks/mutex.ts";
-import { pause } from "../support/bell.ts";
+import { pause } from "../support/auto-reset-event.ts";
 import { expectedCodes, ifExists, retryTransient } from "../support/calls.ts";
 import { badArgument, CODEC, checkRecipe, INFINITY, OWN_PATH, PATH, syncResult } from "../support/checks.ts";
 import { bytesCodec, type Codec, encodeWith } from "../support/codec.ts";
+import { noteWrite } from "../support/multi-step-outcome.ts";
 import { type AnyTransaction, onceWriter } from "../support/once.ts";
-import { noteWrite } from "../support/progress.ts";
 import { runSerially } from "../support/run-serially.ts";
 import { addUnchanged, creationsBelow, isUnguarded } from "../support/same-node.ts";
 import { ABSENT, addSetIfUnchanged, nextVersion, VERSION_MIN } from "../support/versions.ts";

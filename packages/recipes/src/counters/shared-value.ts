@@ -12,13 +12,13 @@ import {
   type Zxid,
 } from "@rookery/client";
 import { detached } from "../support/async-context.ts";
-import { Bell } from "../support/bell.ts";
+import { Bell } from "../support/auto-reset-event.ts";
 import { createIfMissing, expectedCodes, ifExists, retryTransient, unwatch } from "../support/calls.ts";
 import { badArgument, CODEC, checkRecipe, OWN_PATH, SIGNAL_RULES, WITHOUT_CODEC } from "../support/checks.ts";
 import { type Codec, encodeWith, int32Codec } from "../support/codec.ts";
 import { backgroundEmitter } from "../support/listeners.ts";
+import { noteWrite } from "../support/multi-step-outcome.ts";
 import { problemsTo } from "../support/notify.ts";
-import { noteWrite } from "../support/progress.ts";
 import { type ProblemEvents, Recovery } from "../support/recovery.ts";
 import { about, limit, type WaitOptions } from "../support/waiting.ts";
 import { AtomicValue, type Versioned } from "./atomic-value.ts";

@@ -14,10 +14,10 @@ import {
 import { limitNamingHolder } from "../support/contenders.ts";
 import { Place } from "../support/create-sequencer.ts";
 import { checkDeadline } from "../support/deadline.ts";
-import { Hold } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
 import type { Leftovers } from "../support/leftovers.ts";
 import { backgroundEmitter } from "../support/listeners.ts";
+import { Hold } from "../support/lock-lease.ts";
 import { problemsTo, throwLater, warn } from "../support/notify.ts";
 import { type ProblemEvents, Recovery, retryingLeftovers } from "../support/recovery.ts";
 import { type Queue, Ticket } from "../support/ticket.ts";

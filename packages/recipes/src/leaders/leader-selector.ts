@@ -20,9 +20,9 @@ import {
   contenderOptions,
 } from "../support/contender-options.ts";
 import { checkDeadline } from "../support/deadline.ts";
-import { Hold } from "../support/hold.ts";
 import type { Lease } from "../support/lease.ts";
 import type { Leftovers } from "../support/leftovers.ts";
+import { Hold } from "../support/lock-lease.ts";
 import { problemsTo } from "../support/notify.ts";
 import { hasTemporaryCause, type ProblemEvents, Recovery, retryingLeftovers } from "../support/recovery.ts";
 import { contend, type Queue } from "../support/ticket.ts";

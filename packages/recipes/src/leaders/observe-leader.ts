@@ -1,6 +1,6 @@
 /** Follows who leads an election, without taking part in it. */
 import { type Client, type OptionRules, rules } from "@rookery/client";
-import { Bell } from "../support/bell.ts";
+import { Bell } from "../support/auto-reset-event.ts";
 import { connected, expectedCodes, ifExists, unwatch } from "../support/calls.ts";
 import { checkRecipe, SIGNAL_RULES } from "../support/checks.ts";
 import { contender } from "../support/contenders.ts";

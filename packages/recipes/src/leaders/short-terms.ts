@@ -1,5 +1,5 @@
 /** Paces a participant whose terms end at once, so that it does not write to the servers as fast as it can. */
-import { pause } from "../support/bell.ts";
+import { pause } from "../support/auto-reset-event.ts";
 import { backoffMs } from "../support/recovery.ts";
 
 /** A term that lasts this long has done some work, and is a pause in itself. In milliseconds. */

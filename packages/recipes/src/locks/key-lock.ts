@@ -3,14 +3,14 @@
  */
 import { type Client, checkArgument, isCoordinationError, onAbort, rules } from "@rookery/client";
 import { type Contender, contenders } from "../support/contenders.ts";
-import { Hold, type LockLease } from "../support/hold.ts";
 import type { Lease, Work } from "../support/lease.ts";
+import { Hold, type LockLease } from "../support/lock-lease.ts";
 import type { Ticket } from "../support/ticket.ts";
 import { about, checkWait, limit, type WaitOptions } from "../support/waiting.ts";
 import { KeptKeys } from "./kept-keys.ts";
+import { partsOf } from "./multi-lock-parts.ts";
 import type { Mutex, MutexOptions } from "./mutex.ts";
 import { endHolder, runAsHolder, warnOfAcquired } from "./nesting.ts";
-import { partsOf } from "./parts.ts";
 import { holdOf, type Lock, QueueLock } from "./queue-lock.ts";
 import { Chains, type Run } from "./reentry.ts";
 

@@ -3,8 +3,8 @@
 import { type Client, checkArgument, pathSegment, rules } from "@rookery/client";
 import { checkRecipe } from "../support/checks.ts";
 import { contenderOptions } from "../support/contender-options.ts";
-import type { LockLease } from "../support/hold.ts";
 import type { Work } from "../support/lease.ts";
+import type { LockLease } from "../support/lock-lease.ts";
 import { childPath } from "../support/ticket-names.ts";
 import type { WaitOptions } from "../support/waiting.ts";
 import { type KeyLock, LockOfKey, withKey } from "./key-lock.ts";

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { OPCODE, startWorld, untilAborted, type World } from "../../test/world.ts";
-import type { LockLease } from "../support/hold.ts";
+import type { LockLease } from "../support/lock-lease.ts";
 import { plainName } from "../support/protected-create.ts";
 import { MultiLock } from "./multi-lock.ts";
 import { Mutex } from "./mutex.ts";

@@ -4,7 +4,7 @@ import { type Client, type OptionRules, rules } from "@rookery/client";
 import { checkRecipe } from "../support/checks.ts";
 import { CONTENDER_RULES } from "../support/contender-options.ts";
 import { contenders } from "../support/contenders.ts";
-import type { LockLease } from "../support/hold.ts";
+import type { LockLease } from "../support/lock-lease.ts";
 import type { Ticket } from "../support/ticket.ts";
 import { about, limit, type WaitOptions } from "../support/waiting.ts";
 import { holdOf, type LockOptions, QueueLock, requestRevocation } from "./queue-lock.ts";

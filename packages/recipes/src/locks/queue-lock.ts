@@ -11,15 +11,15 @@ import { type CheckedContender, type ContenderOptions, contenderOptions } from "
 import { type Contender, contenders, limitNamingHolder } from "../support/contenders.ts";
 import { placeOf } from "../support/create-sequencer.ts";
 import { endOf, inTime, timeoutError } from "../support/deadline.ts";
-import { Hold, type LockLease } from "../support/hold.ts";
 import type { Lease, Work } from "../support/lease.ts";
+import { Hold, type LockLease } from "../support/lock-lease.ts";
 import { contend, type Queue, REVOKE, type Ticket } from "../support/ticket.ts";
 import { about, checkWait, follow, limit, type WaitOptions } from "../support/waiting.ts";
-import { tryUnlessBlocked } from "./lost-tries.ts";
+import { partsOf } from "./multi-lock-parts.ts";
 import { warningIfNested } from "./nesting.ts";
-import { partsOf } from "./parts.ts";
 import type { Reentry, Run } from "./reentry.ts";
 import type { DoubleFunction, LeaseFunction, UnionFunction, WorkFunction } from "./signatures.ts";
+import { tryUnlessBlocked } from "./try-lock-livelock.ts";
 
 /**
  * A lock with one holder, or with a limited number of holders: a mutex, half of a read-write lock, a semaphore, a

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { OPCODE, startWorld, untilAborted, type World } from "../../test/world.ts";
-import type { LockLease } from "../support/hold.ts";
+import type { LockLease } from "../support/lock-lease.ts";
 import { ReadWriteLock } from "./read-write-lock.ts";
 
 const PATH = "/locks/table";

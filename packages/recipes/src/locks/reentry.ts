@@ -10,19 +10,19 @@
  */
 
 import { type Client, CoordinationError, isCoordinationError, type SessionState, type Zxid } from "@rookery/client";
+import { Bell } from "../support/auto-reset-event.ts";
 import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
-import { Bell } from "../support/bell.ts";
 import { badArgument } from "../support/checks.ts";
 import { type ContenderOptions, contenderOptions } from "../support/contender-options.ts";
-import type { LockLease } from "../support/hold.ts";
 import type { LossPolicy } from "../support/lease.ts";
-import { errorOfCall } from "../support/progress.ts";
+import type { LockLease } from "../support/lock-lease.ts";
+import { errorOfCall } from "../support/multi-step-outcome.ts";
 import { backoffMs } from "../support/recovery.ts";
 import { childPath } from "../support/ticket-names.ts";
 import { checkWait, follow, type WaitOptions, within } from "../support/waiting.ts";
 import { isAwaitedBy, markAwaiter } from "./awaiters.ts";
+import { Turns } from "./in-process-lock.ts";
 import { endHolder, type Holder, holdersAround, isHolderOf, runAsHolder, warnOfInference } from "./nesting.ts";
-import { Turns } from "./turns.ts";
 
 /** Calls `act` in a chain. The chain consists of what `act` calls and starts. */
 export type Run = <T>(act: () => T | Promise<T>) => T | Promise<T>;

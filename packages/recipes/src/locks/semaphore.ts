@@ -20,16 +20,16 @@ import {
 import { type Contender, contenders, limitNamingHolder } from "../support/contenders.ts";
 import { type Place, placeOf } from "../support/create-sequencer.ts";
 import { inTime } from "../support/deadline.ts";
-import { Hold, isReliable, type LockLease } from "../support/hold.ts";
 import type { Work } from "../support/lease.ts";
-import { errorOfCall } from "../support/progress.ts";
+import { Hold, isReliable, type LockLease } from "../support/lock-lease.ts";
+import { errorOfCall } from "../support/multi-step-outcome.ts";
 import { contend, type Queue, Ticket } from "../support/ticket.ts";
 import { childPath, queueKey } from "../support/ticket-names.ts";
 import { aborted, about, follow, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
-import { partsOf } from "./parts.ts";
+import { partsOf } from "./multi-lock-parts.ts";
 import { type Lock, withLease } from "./queue-lock.ts";
+import { type Capacity, superviseTry } from "./semaphore-try.ts";
 import type { DoubleFunction, LeaseFunction, UnionFunction, WorkFunction } from "./signatures.ts";
-import { type Capacity, superviseTry } from "./tries.ts";
 
 export interface SemaphoreOptions extends ContenderOptions {
   /** How many leases there are: a number that all users of the path agree on, or the znode that holds the number. */

@@ -8,7 +8,7 @@ import {
   type WatchListener,
   type Zxid,
 } from "@rookery/client";
-import { pause } from "../support/bell.ts";
+import { pause } from "../support/auto-reset-event.ts";
 import { expectedCodes, ifExists, retryTransient } from "../support/calls.ts";
 import { decodeHead, encodeHead, type Head, type Layout } from "./layout.ts";
 

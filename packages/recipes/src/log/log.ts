@@ -29,7 +29,7 @@
 
 import { randomBytes } from "node:crypto";
 import { type Client, CoordinationError, checkArgument, checkOptions, rules } from "@rookery/client";
-import { Bell } from "../support/bell.ts";
+import { Bell } from "../support/auto-reset-event.ts";
 import { retryTransient, unwatch } from "../support/calls.ts";
 import { badArgument, checkRecipe } from "../support/checks.ts";
 import { encodeWith } from "../support/codec.ts";

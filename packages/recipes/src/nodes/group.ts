@@ -18,7 +18,7 @@ import { ifExists, limitsOf } from "../support/calls.ts";
 import { checkRecipe, NAME, POSITIVE_INTEGER, WITHOUT_ACL } from "../support/checks.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { Leftovers } from "../support/leftovers.ts";
-import { withBackgroundWrite } from "../support/progress.ts";
+import { withBackgroundWrite } from "../support/multi-step-outcome.ts";
 import { childPath } from "../support/ticket-names.ts";
 import { checkWait, limit, type WaitOptions, within } from "../support/waiting.ts";
 import { PersistentNode } from "./persistent-node.ts";

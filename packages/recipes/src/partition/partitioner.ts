@@ -16,8 +16,8 @@ import {
 import { ChildrenCache } from "../caches/caches.ts";
 import { PersistentNode } from "../nodes/persistent-node.ts";
 import { captureContext, detached } from "../support/async-context.ts";
+import { pause } from "../support/auto-reset-event.ts";
 import { awaitCleanUp, NO_TIMEOUT } from "../support/await-clean-up.ts";
-import { pause } from "../support/bell.ts";
 import { expectedCodes, unwatch } from "../support/calls.ts";
 import { checkRecipe, ITERABLE, POSITIVE_INTEGER, SIGNAL_RULES, WITHOUT_ACL } from "../support/checks.ts";
 import { checkDeadline } from "../support/deadline.ts";

@@ -13,7 +13,7 @@ import {
   type OptionRules,
   rules,
 } from "@rookery/client";
-import { Bell } from "../support/bell.ts";
+import { Bell } from "../support/auto-reset-event.ts";
 import { retryTransient, unwatch } from "../support/calls.ts";
 import {
   badArgument,
@@ -34,11 +34,11 @@ import { about, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.t
 import type { AttemptContext, ConsumeOptions, Handler, QueueEvents } from "./consume-options.ts";
 import { Consumer } from "./consumer.ts";
 import { countItems, type QueueCounts } from "./counts.ts";
+import type { FailedItem } from "./dead-letter-format.ts";
 import { DeadLetters } from "./dead-letters.ts";
-import type { FailedItem } from "./failed.ts";
-import { commitOnce, type QueueHost, type Write } from "./host.ts";
 import { isItem, type Layout } from "./layout.ts";
 import { OFFER_RULES, offerOptions } from "./offer-options.ts";
+import { commitOnce, type QueueHost, type Write } from "./queue-context.ts";
 import { Taker } from "./taker.ts";
 
 export interface QueueOptions<T> {

@@ -4,17 +4,17 @@
  */
 
 import { CoordinationError, checkArgument, offAbort, onAbort, rules, type SessionState } from "@rookery/client";
+import { Bell } from "../support/auto-reset-event.ts";
 import { awaitCleanUp } from "../support/await-clean-up.ts";
-import { Bell } from "../support/bell.ts";
 import { hasEnded } from "../support/calls.ts";
 import { problemsTo } from "../support/notify.ts";
 import { backoffMs, Recovery } from "../support/recovery.ts";
 import { abortable } from "../support/waiting.ts";
 import { type ConsumeOptions, type ConsumeSettings, consumeSettings, type Handler } from "./consume-options.ts";
 import { Cooldowns } from "./cooldowns.ts";
-import { isItemError, type QueueHost } from "./host.ts";
 import { Job, SESSION_ENDS, type Worker } from "./job.ts";
 import { LiveBacklog } from "./live-backlog.ts";
+import { isItemError, type QueueHost } from "./queue-context.ts";
 import { type Refusal, Run } from "./run.ts";
 
 /** How often a `concurrency` function is called while all slots are taken, in milliseconds. */

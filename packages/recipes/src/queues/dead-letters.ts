@@ -6,10 +6,10 @@ import { CoordinationError, isCoordinationError, ownBytes, type Zxid } from "@ro
 import { expectedCodes, ifExists, retryTransient } from "../support/calls.ts";
 import { syncResult } from "../support/checks.ts";
 import { childrenAfter } from "../support/children.ts";
-import { noteWrite } from "../support/progress.ts";
-import { type FailedItem, originalName, REASON, readReason } from "./failed.ts";
-import { commitOnce, idPathOf, isConflict, type QueueHost, type Write } from "./host.ts";
+import { noteWrite } from "../support/multi-step-outcome.ts";
+import { type FailedItem, originalName, REASON, readReason } from "./dead-letter-format.ts";
 import { prefixOf } from "./layout.ts";
+import { commitOnce, idPathOf, isConflict, type QueueHost, type Write } from "./queue-context.ts";
 
 export type Selection<T> = ((failure: FailedItem<T>) => boolean) | undefined;
 

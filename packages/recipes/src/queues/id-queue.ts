@@ -2,7 +2,7 @@
 
 import type { Client } from "@rookery/client";
 import { badArgument } from "../support/checks.ts";
-import { noteWrite } from "../support/progress.ts";
+import { noteWrite } from "../support/multi-step-outcome.ts";
 import { limit, type WaitOptions } from "../support/waiting.ts";
 import { BaseQueue, type Putable, type QueueOptions } from "./base-queue.ts";
 import { IDS } from "./layout.ts";

@@ -10,8 +10,8 @@ export type {
   QueueEvents,
 } from "./consume-options.ts";
 export type { QueueCounts } from "./counts.ts";
+export type { FailedItem } from "./dead-letter-format.ts";
 export { type DelayOptions, DelayQueue } from "./delay-queue.ts";
-export type { FailedItem } from "./failed.ts";
 export { IdQueue } from "./id-queue.ts";
 export { type JobOptions, JobQueue, type ScheduleOptions } from "./job-queue.ts";
 export { type PriorityOptions, PriorityQueue } from "./priority-queue.ts";

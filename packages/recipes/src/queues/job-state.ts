@@ -10,7 +10,7 @@
 import { isCoordinationError, type Stat } from "@rookery/client";
 import { expectedCodes, ifExists, retryTransient } from "../support/calls.ts";
 import { RUNS_MAX } from "./consume-options.ts";
-import type { QueueHost } from "./host.ts";
+import type { QueueHost } from "./queue-context.ts";
 import { latestPlausibleMs } from "./timing.ts";
 
 export interface JobState {

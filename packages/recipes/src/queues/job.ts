@@ -24,9 +24,9 @@ import { SessionTrust } from "../support/session-trust.ts";
 import { jobs } from "../support/tracing.ts";
 import type { AttemptContext, ConsumeSettings, FailureDecision, Handler, JobEvent } from "./consume-options.ts";
 import type { Cooldowns } from "./cooldowns.ts";
-import { failedName, REASON, reasonOf } from "./failed.ts";
-import { isItemError, type QueueHost, type Write } from "./host.ts";
+import { failedName, REASON, reasonOf } from "./dead-letter-format.ts";
 import { prefixOf } from "./layout.ts";
+import { isItemError, type QueueHost, type Write } from "./queue-context.ts";
 import type { Run } from "./run.ts";
 import { StallDetector } from "./stall-detector.ts";
 

@@ -4,12 +4,12 @@
  * the lock decides who gets an item.
  */
 import type { NodeEvent, Watch, WatchEvent, Zxid } from "@rookery/client";
-import { Bell } from "../support/bell.ts";
+import { Bell } from "../support/auto-reset-event.ts";
 import { expectedCodes, retryTransient } from "../support/calls.ts";
 import { allChildren } from "../support/children.ts";
 import { Backlog } from "./backlog.ts";
-import { ensureQueue, type QueueHost } from "./host.ts";
 import { itemOfState, statePath } from "./job-state.ts";
+import { ensureQueue, type QueueHost } from "./queue-context.ts";
 
 /**
  * An idle consumer lists the queue again after this many milliseconds. Servers send no events for znodes that it may

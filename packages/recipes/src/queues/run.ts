@@ -9,12 +9,12 @@
 
 import { randomUUID } from "node:crypto";
 import { type CreateResult, isCoordinationError, type SessionId, type Stat, type Zxid } from "@rookery/client";
-import { pause } from "../support/bell.ts";
+import { pause } from "../support/auto-reset-event.ts";
 import { expectedCodes, ifExists, isInterruption, retryTransient, withGrace } from "../support/calls.ts";
 import type { AnyTransaction } from "../support/once.ts";
 import { nextVersion } from "../support/versions.ts";
-import { idPathOf, isConflict, type QueueHost, type Write } from "./host.ts";
 import { encodeState, type JobState, NO_STATE, readState, type StoredState, statePath } from "./job-state.ts";
+import { idPathOf, isConflict, type QueueHost, type Write } from "./queue-context.ts";
 
 /** Why a run has not begun. */
 export type Refusal =

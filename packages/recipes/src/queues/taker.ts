@@ -4,14 +4,14 @@
  * cheaper way to update them.
  */
 import type { Stat } from "@rookery/client";
-import type { Bell } from "../support/bell.ts";
+import type { Bell } from "../support/auto-reset-event.ts";
 import { expectedCodes, ifExists, retryTransient } from "../support/calls.ts";
 import { watchedChildren } from "../support/children.ts";
 import { creationsBelow } from "../support/same-node.ts";
 import { Backlog } from "./backlog.ts";
-import { commitOnce, ensureQueue, idPathOf, isConflict, isItemError, type QueueHost } from "./host.ts";
 import { readState, type StoredState, statePath } from "./job-state.ts";
 import { frameAll, prefixOf } from "./layout.ts";
+import { commitOnce, ensureQueue, idPathOf, isConflict, isItemError, type QueueHost } from "./queue-context.ts";
 
 export interface Taken<T> {
   readonly item: { readonly value: T } | undefined;

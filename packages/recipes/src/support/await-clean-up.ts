@@ -7,7 +7,7 @@
  */
 import type { Client } from "@rookery/client";
 import { msLeft } from "./deadline.ts";
-import { withBackgroundWrite } from "./progress.ts";
+import { withBackgroundWrite } from "./multi-step-outcome.ts";
 import { TIMER_MS_MAX, type WaitOptions, within } from "./waiting.ts";
 
 /** How long the clean-ups of one client wait for servers that do not answer, all of them together, in milliseconds. */

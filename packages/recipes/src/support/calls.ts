@@ -13,7 +13,7 @@ import {
   type WatchListener,
 } from "@rookery/client";
 import { detached } from "./async-context.ts";
-import { noteWrite } from "./progress.ts";
+import { noteWrite } from "./multi-step-outcome.ts";
 
 /** How long to wait for a reply that is on its way, in milliseconds. */
 const GRACE_MS = 250;

@@ -12,10 +12,10 @@
  */
 import { type Client, type CreateResult, isCoordinationError, offAbort, onAbort } from "@rookery/client";
 import { captureContext, type InContext } from "./async-context.ts";
-import { pause } from "./bell.ts";
+import { pause } from "./auto-reset-event.ts";
 import { connected, hasEnded, isInterruption } from "./calls.ts";
-import { Patience } from "./patience.ts";
-import { noteWrite } from "./progress.ts";
+import { Patience } from "./load-shedding.ts";
+import { noteWrite } from "./multi-step-outcome.ts";
 import { backoffMs } from "./recovery.ts";
 import { queueKey } from "./ticket-names.ts";
 

@@ -19,7 +19,7 @@ import {
   TransactionError,
 } from "@rookery/client";
 import { deleteGuaranteed } from "../support/protected-create.ts";
-import { pause } from "./bell.ts";
+import { pause } from "./auto-reset-event.ts";
 import { hasEnded, isInterruption, withGrace } from "./calls.ts";
 import { checkDeadline } from "./deadline.ts";
 import { ABSENT, nextVersion } from "./versions.ts";

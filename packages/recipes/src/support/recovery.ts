@@ -6,7 +6,7 @@
  * that waiting does not cure, such as `NO_AUTH`. That is a mistake in the set-up, and the caller gets it.
  */
 import { type Client, isCoordinationError } from "@rookery/client";
-import { Bell } from "./bell.ts";
+import { Bell } from "./auto-reset-event.ts";
 import { hasEnded, isInterruption, isOutage } from "./calls.ts";
 import { withCauses } from "./describe-error.ts";
 import { Leftovers } from "./leftovers.ts";

@@ -17,8 +17,8 @@ import {
 } from "@rookery/client";
 import { detached } from "./async-context.ts";
 import { expectedCodes, ifExists } from "./calls.ts";
+import { isEphemeral } from "./ephemeral-owner.ts";
 import { Listing } from "./listing.ts";
-import { isEphemeral } from "./owner.ts";
 import { creationsBelow } from "./same-node.ts";
 import { childPath, isTicketName, isWriter, queueKey, sequenceOf } from "./ticket-names.ts";
 

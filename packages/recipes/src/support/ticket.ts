@@ -28,7 +28,7 @@ import { findHolder } from "./contenders.ts";
 import { enter, Place } from "./create-sequencer.ts";
 import { provesTurn, readParent, skipFastPathOnce } from "./fast-path.ts";
 import { Leftovers } from "./leftovers.ts";
-import type { Standing } from "./patience.ts";
+import type { Standing } from "./load-shedding.ts";
 import { deleteGuaranteed, protectedCreate } from "./protected-create.ts";
 import { childPath, isReader } from "./ticket-names.ts";
 import { type OwnTicket, type Position, TicketTracker } from "./ticket-tracker.ts";

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type Client, CoordinationError } from "@rookery/client";
 import { describe, expect, it } from "vitest";
-import { Bell, pause } from "./bell.ts";
+import { Bell, pause } from "./auto-reset-event.ts";
 import { isInterruption, retryTransient } from "./calls.ts";
 import { abortable, aborted, limit, within } from "./waiting.ts";
 

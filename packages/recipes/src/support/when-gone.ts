@@ -1,5 +1,5 @@
 import type { Client } from "@rookery/client";
-import { Bell } from "./bell.ts";
+import { Bell } from "./auto-reset-event.ts";
 import { retryTransient, unwatch } from "./calls.ts";
 
 /** Resolves when there is no znode at the path, or at once if there is none already. @throws The signal's reason. */

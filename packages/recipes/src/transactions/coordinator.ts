@@ -2,10 +2,10 @@
 
 import { randomUUID } from "node:crypto";
 import { type Acl, type Client, checkArgument, checkOptions, type OptionRules, rules } from "@rookery/client";
-import { Bell } from "../support/bell.ts";
+import { Bell } from "../support/auto-reset-event.ts";
 import { expectedCodes, ifExists, retryTransient, unwatch } from "../support/calls.ts";
 import { badArgument, checkRecipe } from "../support/checks.ts";
-import { noteWrite } from "../support/progress.ts";
+import { noteWrite } from "../support/multi-step-outcome.ts";
 import { about, type CallDescription, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import { checkName, type Decision, Ledger, type TransactionStatus } from "./ledger.ts";
 

@@ -35,12 +35,12 @@ import {
   TransactionError,
   type Zxid,
 } from "@rookery/client";
-import type { Bell } from "../support/bell.ts";
+import type { Bell } from "../support/auto-reset-event.ts";
 import { expectedCodes, ifExists, retryTransient, unwatch } from "../support/calls.ts";
 import { badArgument } from "../support/checks.ts";
 import { allChildren } from "../support/children.ts";
+import { noteWrite } from "../support/multi-step-outcome.ts";
 import { type AnyTransaction, onceWriter } from "../support/once.ts";
-import { noteWrite } from "../support/progress.ts";
 
 /** The outcome of a transaction, and also what a participant votes for. */
 export type Decision = "commit" | "abort";

@@ -10,7 +10,7 @@ import {
   rules,
 } from "@rookery/client";
 import { captureContext, detached, type InContext } from "../support/async-context.ts";
-import { Bell, pause } from "../support/bell.ts";
+import { Bell, pause } from "../support/auto-reset-event.ts";
 import { expectedCodes, ifExists, retryTransient, unwatch } from "../support/calls.ts";
 import { badArgument, checkRecipe, withMethods } from "../support/checks.ts";
 import { throwLater, warn } from "../support/notify.ts";

@@ -2,7 +2,7 @@
 import { quorumSystemOf } from "@rookery/consensus";
 import { type Introduction, NO_CLUSTER } from "../ensemble/peers.ts";
 import type { EnsembleMember } from "../options.ts";
-import { addedVoters } from "./growth.ts";
+import { addedVoters } from "./standalone-to-ensemble.ts";
 import { awaitsFirstLeader, lineageOf, type State, writesOf } from "./state.ts";
 import { addressHash, type View } from "./view.ts";
 

@@ -19,7 +19,7 @@ import type { RequestThrottle } from "./admission/gates/throttle.ts";
 import { ClockReadCounter } from "./base/clock-reads.ts";
 import type { MemberContext } from "./base/context.ts";
 import { batchOf, prefetches, wantedByTransaction } from "./base/prefetching.ts";
-import { BUDGET } from "./base/turn.ts";
+import { BUDGET } from "./base/time-slicing.ts";
 import type { Client, Proposal, ServerSession, Sessions } from "./clients/client.ts";
 import type { Connections } from "./clients/connections.ts";
 import type { InFlight } from "./clients/in-flight.ts";

@@ -2,11 +2,11 @@
 import { ErrorCode, kindOf, kinOf, OpCode } from "@rookery/protocol/client";
 import type { MemberContext } from "./base/context.ts";
 import type { Authentication } from "./clients/authentication.ts";
+import { Keeper } from "./clients/clickhouse-detection.ts";
 import type { Client, ServerSession } from "./clients/client.ts";
 import type { ClientLimits } from "./clients/client-limits.ts";
 import type { Connections } from "./clients/connections.ts";
 import type { Request } from "./clients/inbox.ts";
-import { Keeper } from "./clients/keeper.ts";
 import type { Replies } from "./clients/replies.ts";
 import type { Handshakes } from "./handshakes.ts";
 import type { Role } from "./roles/role.ts";

@@ -7,7 +7,7 @@ import { StorageError } from "@rookery/storage";
 import type { Transaction, TreeCommit } from "@rookery/tree";
 import type { Timer } from "../ports.ts";
 import type { MemberContext } from "./base/context.ts";
-import { BUDGET } from "./base/turn.ts";
+import { BUDGET } from "./base/time-slicing.ts";
 import { commitReasonOf, dirtyShareAt, replayMicrosOf, replayZnodesAt } from "./commit-pacing.ts";
 import type { Syncs } from "./roles/syncs.ts";
 import type { LogRetention } from "./state/log-retention.ts";

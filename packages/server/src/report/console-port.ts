@@ -9,7 +9,7 @@ import { isLocalCaller, isLoopback } from "../ensemble/addresses.ts";
 import type { LatencyCounts } from "../member/base/latency-counts.ts";
 import type { Client } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
-import type { ToleranceSummary } from "../member/roles/resilience.ts";
+import type { ToleranceSummary } from "../member/roles/failure-tolerance.ts";
 import { isEveryAddress } from "../sockets/listen.ts";
 import { hasAuthentication } from "./permit.ts";
 import type { Report } from "./report.ts";

@@ -41,7 +41,7 @@ describe("a change of one file", () => {
   it.each([
     ["packages/consensus/src/leader.ts", "seeds/tier1 faults/replica torture/ensemble", "interop/kafka image model"],
     ["packages/storage-lmdb/src/log/log.ts", "faults/io faults/kills compat/data seeds/tier2", "takeover/ways debian"],
-    ["packages/storage/src/log-on.ts", "faults/io faults/kills compat/data", "takeover/ways"],
+    ["packages/storage/src/medium-log.ts", "faults/io faults/kills compat/data", "takeover/ways"],
     ["packages/storage-lmdb/package.json", "faults/io faults/kills compat/data storage/churn", "takeover/ways"],
     ["packages/credentials/src/der.ts", "certificates/chains interop/kerberos", "seeds/tier1"],
     ["packages/protocol/src/client/operations.ts", "fuzz interop/java interop/kafka", "model storage/churn"],

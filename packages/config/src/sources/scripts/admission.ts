@@ -4,7 +4,7 @@ import { basename, dirname, resolve } from "node:path";
 import { type Finding, warning } from "../../input.ts";
 import { includedWords } from "./commands.ts";
 import type { Script, ScriptContext } from "./context.ts";
-import { isStrangers, isWorldWritable } from "./ownership.ts";
+import { belongsToStranger, isWorldWritable } from "./ownership.ts";
 import { plainValues } from "./plain.ts";
 import { protectionsOff } from "./protection.ts";
 import { refusal } from "./refusal.ts";
@@ -46,11 +46,11 @@ export function admit(path: string, names: readonly string[], context: ScriptCon
 
   const script = { path, text: textForBash(file.text ?? "") };
   // Other programs have files with the name `environment` too.
-  const isOfOtherProgram = isDebians(path) && isReadable && !JVM_MENTION.test(script.text);
+  const isOfOtherProgram = isDebianEnvironment(path) && isReadable && !JVM_MENTION.test(script.text);
   if (isOfOtherProgram) return NO_SCRIPT;
 
   const seen = [script, ...includedBy(script, context)];
-  const hasRunAlready = context.isSourced && !isDebians(path);
+  const hasRunAlready = context.isSourced && !isDebianEnvironment(path);
   if (hasRunAlready) return { seen, findings: [] };
   if (context.isIgnored) {
     const finding = warning("JVM_SCRIPT_NOT_RUN", `ignoreEnvScripts is set, so this script is not run: ${path}`);
@@ -66,14 +66,14 @@ function textForBash(text: string): string {
   return lines.replace(ENCODING_MARKS, "");
 }
 
-function isDebians(path: string): boolean {
+function isDebianEnvironment(path: string): boolean {
   return basename(path) === "environment";
 }
 
 /** A script that cannot be read may set any protection. */
 function judgeUnreadable(path: string, reason: string): Finding {
   // A file of this name may as well be a systemd unit's EnvironmentFile, which only root needs to read.
-  if (isDebians(path))
+  if (isDebianEnvironment(path))
     return warning("JVM_SCRIPT_UNREADABLE", `this file cannot be read, so any JAVA_OPTS in it are missing: ${path}`);
   return refusal(path, `cannot be read: ${reason}`);
 }
@@ -82,7 +82,7 @@ function judgeOwnership(script: Script, names: readonly string[], context: Scrip
   const { path } = script;
   // A file that only the caller's `read` knows has no owner.
   if (!existsSync(path)) return { script, findings: [] };
-  if (isStrangers(path, context.configPath)) return { findings: [judgeStrangers(script, names, context)] };
+  if (belongsToStranger(path, context.configPath)) return { findings: [judgeStrangers(script, names, context)] };
 
   const hasPosixModes = process.getuid !== undefined;
   if (hasPosixModes && isWorldWritable(path)) {

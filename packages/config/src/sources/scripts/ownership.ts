@@ -10,7 +10,7 @@ const WRITABLE_BY_OTHERS = 0o002;
  * to, the script and each link that leads to it must belong to root, to the caller or to the owner of zoo.cfg.
  * Otherwise it is a stranger's. zkEnv.sh has the same rule.
  */
-export function isStrangers(scriptPath: string, configPath: string): boolean {
+export function belongsToStranger(scriptPath: string, configPath: string): boolean {
   const trusted = [ROOT, process.geteuid?.()];
   if (existsSync(configPath)) trusted.push(statSync(configPath).uid);
   const entries = [...linksOn(basename(scriptPath), dirname(scriptPath)), realPathOf(scriptPath)];

@@ -11,10 +11,10 @@ import type { Runtime } from "../../ports.ts";
 import { Refusals } from "../../refusals.ts";
 import { aclSchemes } from "../../sasl/acl-schemes.ts";
 import { type Bounds, DEFAULT_BOUNDS } from "./bounds.ts";
-import { Insight } from "./insight.ts";
+import { Insight } from "./load-statistics.ts";
 import { LongWork } from "./long-work.ts";
 import { Stats } from "./stats.ts";
-import { Turn } from "./turn.ts";
+import { Turn } from "./time-slicing.ts";
 
 export interface ContextPorts {
   readonly engine: StorageEngine;

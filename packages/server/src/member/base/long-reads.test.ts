@@ -3,7 +3,7 @@ import { OpCode } from "@rookery/protocol/client";
 import { expect, it } from "vitest";
 import { ask, HandRuntime, request, rig } from "../../../test/harness.ts";
 import { LongWork, READS_MAX } from "./long-work.ts";
-import { Turn } from "./turn.ts";
+import { Turn } from "./time-slicing.ts";
 
 const range = (length: number) => Array.from({ length }, (_, n) => n);
 

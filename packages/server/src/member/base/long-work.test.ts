@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { ask, frame, type HandTransport, type Rig, request, rig } from "../../../test/harness.ts";
 import type { Runtime } from "../../ports.ts";
 import { LongWork } from "./long-work.ts";
-import { Turn } from "./turn.ts";
+import { Turn } from "./time-slicing.ts";
 
 const EPHEMERAL = 1;
 const many = Array.from({ length: 300 }, (_, n) => n);

@@ -4,7 +4,7 @@
  */
 import { Fifo } from "@rookery/protocol/internal";
 import { Scheduler } from "./scheduler.ts";
-import { BUDGET, type Turn } from "./turn.ts";
+import { BUDGET, type Turn } from "./time-slicing.ts";
 
 /**
  * The lane `apply` goes before the others, which take turns. All writes wait for `fetch`, so it shares no lane with

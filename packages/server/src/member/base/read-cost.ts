@@ -4,7 +4,7 @@
  */
 import { OpCode } from "@rookery/protocol/client";
 import type { Tree } from "@rookery/tree";
-import { pathIn } from "./insight.ts";
+import { pathIn } from "./load-statistics.ts";
 import { UNKNOWN_STEPS } from "./long-work.ts";
 
 /**

@@ -6,7 +6,7 @@
 import { Fifo } from "@rookery/protocol/internal";
 import type { Transport } from "../../ports.ts";
 import type { MemberContext } from "../base/context.ts";
-import { BUDGET } from "../base/turn.ts";
+import { BUDGET } from "../base/time-slicing.ts";
 import { Client, type HeldRequest, type ServerSession, type Sessions } from "./client.ts";
 import { Inbox } from "./inbox.ts";
 import { Liveness } from "./liveness.ts";

@@ -10,9 +10,9 @@ import { ErrorCode, isKeeperRead, kinOf, OpCode } from "@rookery/protocol/client
 import { answerInTurns, answerKeeperInTurns, type LongAnswer } from "@rookery/tree";
 import { ClockReadCounter } from "../base/clock-reads.ts";
 import type { MemberContext } from "../base/context.ts";
-import { pathIn } from "../base/insight.ts";
+import { pathIn } from "../base/load-statistics.ts";
 import { stepsOfRead } from "../base/read-cost.ts";
-import { BUDGET } from "../base/turn.ts";
+import { BUDGET } from "../base/time-slicing.ts";
 import type { Client, HeldRequest, Proposal } from "./client.ts";
 import type { Connections } from "./connections.ts";
 import { KEEPER_REPLY_BYTES_ALLOWED } from "./keeper-frames.ts";

@@ -4,7 +4,7 @@
  */
 import { isKeeperRead, OpCode } from "@rookery/protocol/client";
 import type { Tree } from "@rookery/tree";
-import { pathIn } from "../base/insight.ts";
+import { pathIn } from "../base/load-statistics.ts";
 import { wantedByRequest } from "../base/prefetching.ts";
 import type { Client } from "./client.ts";
 

@@ -11,7 +11,7 @@ import { ClockReadCounter } from "../base/clock-reads.ts";
 import type { MemberContext } from "../base/context.ts";
 import { IdentityReader } from "../base/identities.ts";
 import { Scheduler } from "../base/scheduler.ts";
-import { BUDGET } from "../base/turn.ts";
+import { BUDGET } from "../base/time-slicing.ts";
 import type { Client, Proposal, ServerSession, Sessions } from "../clients/client.ts";
 import type { InFlight } from "../clients/in-flight.ts";
 import type { Owners } from "../sessions/owners.ts";

@@ -9,7 +9,7 @@ import {
   whyNotEstablished,
   whyWithoutLease,
   withClusterIdAdvice,
-} from "../../ensemble/catching-up.ts";
+} from "../../ensemble/catch-up-diagnosis.ts";
 import { whyNoLeader } from "../../ensemble/no-leader.ts";
 import { type Diagnosis, textOf } from "../../ensemble/remedy.ts";
 import type { MemberContext } from "../base/context.ts";

@@ -5,7 +5,7 @@
 import { quorumSystemOf } from "@rookery/consensus";
 import { type Diagnosis, textOf } from "../../ensemble/remedy.ts";
 import type { MemberContext } from "../base/context.ts";
-import { recordedConfiguration } from "../state/belonging.ts";
+import { recordedConfiguration } from "../state/disk-ensemble.ts";
 import type { Replication } from "../state/replication.ts";
 import type { Role } from "./role.ts";
 

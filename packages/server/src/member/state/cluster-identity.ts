@@ -13,7 +13,6 @@ import {
 } from "../../ensemble/peers.ts";
 import { type Diagnosis, textOf } from "../../ensemble/remedy.ts";
 import { exists } from "../../identity/bootstrap.ts";
-import { whyNotGrown } from "../../identity/growth.ts";
 import { introductionOf } from "../../identity/introduction.ts";
 import { type Effect, type Event, step } from "../../identity/machine.ts";
 import {
@@ -24,12 +23,13 @@ import {
   whyNoBootstrap,
   whyRefused,
 } from "../../identity/messages.ts";
+import { whyNotGrown } from "../../identity/standalone-to-ensemble.ts";
 import { type Contact, initialState, writesOf } from "../../identity/state.ts";
 import { idIn, type View } from "../../identity/view.ts";
 import type { EnsembleMember, EnsembleOptions } from "../../options.ts";
 import type { MemberContext } from "../base/context.ts";
-import { recordedMembers } from "./belonging.ts";
 import { clusterIdOf } from "./boot.ts";
+import { recordedMembers } from "./disk-ensemble.ts";
 import { LastWrite } from "./last-write.ts";
 import { lineageIn } from "./lineage.ts";
 import type { Membership } from "./membership.ts";

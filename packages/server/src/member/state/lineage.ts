@@ -8,7 +8,7 @@ import { LINEAGE_KEY, TABLE, Tree } from "@rookery/tree";
 import { isWildcard } from "../../ensemble/addresses.ts";
 import { NO_CLUSTER } from "../../ensemble/peers.ts";
 import { addressHash } from "../../identity/view.ts";
-import { recordedMembers } from "./belonging.ts";
+import { recordedMembers } from "./disk-ensemble.ts";
 
 /** How many successive restores are recorded. */
 const SOURCES_MAX = 16;

@@ -6,7 +6,7 @@ import type { Position } from "@rookery/consensus";
 import type { PeerMessage } from "@rookery/protocol/peer";
 import { INSTALL_BYTES_MAX, type Installation, type StateChange, StorageError } from "@rookery/storage";
 import { allowedFormatIn, EPOCH_MEMBERS_KEY, STATE_TABLES, TABLE } from "@rookery/tree";
-import type { SnapshotProgress } from "../../ensemble/catching-up.ts";
+import type { SnapshotProgress } from "../../ensemble/catch-up-diagnosis.ts";
 import type { Timer } from "../../ports.ts";
 import { readMembers } from "./boot.ts";
 import { Checksum, decodeRows } from "./snapshot-rows.ts";

@@ -5,7 +5,7 @@
  */
 import type { RoleState } from "@rookery/consensus";
 import type { PeerMessage } from "@rookery/protocol/peer";
-import type { SnapshotProgress } from "../../ensemble/catching-up.ts";
+import type { SnapshotProgress } from "../../ensemble/catch-up-diagnosis.ts";
 import { SnapshotReceiver } from "./snapshot-receiver.ts";
 import { SnapshotSender } from "./snapshot-sender.ts";
 import type { LogHolds, Ports, SnapshotTransport } from "./snapshot-transfer.ts";

@@ -4,8 +4,8 @@ import { openMemoryEngine } from "@rookery/storage";
 import { applyTransaction, STATE_TABLES, Tree } from "@rookery/tree";
 import { describe, expect, it } from "vitest";
 import { CONFIG_PATH } from "../../ensemble/configuration-data.ts";
-import { othersOf, refuseOthersData, withRecordedMembers } from "./belonging.ts";
 import { configurationOf } from "./boot.ts";
+import { othersOf, refuseOthersData, withRecordedMembers } from "./disk-ensemble.ts";
 
 const ALONE = { sid: 1, nonce: 11, founders: [{ sid: 1, nonce: 11 }], belongs: true };
 const voters = (...sids: number[]) =>

@@ -2,9 +2,9 @@
 
 import type { Client } from "@rookery/client";
 import type { ConsolePort, Identities } from "@rookery/server";
-import { stepsInSlices } from "../turns.ts";
+import { stepsInSlices } from "../time-slices.ts";
 import { type Contender, LINE_MAX, type Meaning } from "./api.ts";
-import { recipeOf, spanOf } from "./meaning.ts";
+import { recipeOf, spanOf } from "./recipe-detection.ts";
 
 /** How many children's names are read. A longer queue is not described. */
 const NAMES_MAX = 5000;

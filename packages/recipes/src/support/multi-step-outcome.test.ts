@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { worldOfTest } from "../../test/world.ts";
 import { AtomicValue, DoubleBarrier, PersistentNode, ReadWriteLock } from "../index.ts";
 import { textCodec } from "./codec.ts";
-import { noteWrite } from "./progress.ts";
+import { noteWrite } from "./multi-step-outcome.ts";
 import { limit } from "./waiting.ts";
 
 const READ_AND_CREATE = 1 | 4;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { runChecks } from "./checks/run-checks.ts";
+import { SPOILS, selfCheck } from "./falsifications.ts";
 import { soundEvidence } from "./sample.ts";
-import { SPOILS, selfCheck } from "./spoils.ts";
 
 const options = { sample: 100, staleSyncs: undefined };
 

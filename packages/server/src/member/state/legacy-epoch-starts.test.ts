@@ -4,7 +4,7 @@ import { type Change, encodeTransaction, STATE_TABLES } from "@rookery/tree";
 import { describe, expect, it } from "vitest";
 import { Cluster, requests } from "../../../test/cluster.ts";
 import { configurationOf } from "./boot.ts";
-import { withVotingFound } from "./voting.ts";
+import { withVotingFound } from "./legacy-epoch-starts.ts";
 
 const SIDS = [1, 2, 3];
 

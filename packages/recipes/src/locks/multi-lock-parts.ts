@@ -1,6 +1,7 @@
 /** What a MultiLock knows of this package's locks. It is kept beside them, since programs subclass them. */
-import type { LockLease } from "../support/hold.ts";
+
 import type { Lease } from "../support/lease.ts";
+import type { LockLease } from "../support/lock-lease.ts";
 import type { Queue } from "../support/ticket.ts";
 import type { Reentry } from "./reentry.ts";
 

@@ -14,9 +14,9 @@ import { checkIdentity, newMeta } from "./identity.ts";
 import { type InstallationMedium, StagedInstallation } from "./installation.ts";
 import { checkInstall, invariant } from "./invariant.ts";
 import type { LogEntry, LogPosition } from "./log.ts";
-import { LogOn } from "./log-on.ts";
 import type { Medium, Write } from "./medium.ts";
-import { StateOn } from "./state-on.ts";
+import { LogOn } from "./medium-log.ts";
+import { StateOn } from "./medium-state.ts";
 import { type Done, WriteQueue } from "./write-queue.ts";
 
 export interface EngineOnOptions {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { recipeOf } from "./meaning.ts";
+import { recipeOf } from "./recipe-detection.ts";
 
 const ID = "1f2b0c1d-6c1e-4a5e-9b53-0d8a3c0b1000";
 

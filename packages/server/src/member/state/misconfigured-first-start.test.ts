@@ -5,7 +5,7 @@ import { STATE_TABLES } from "@rookery/tree";
 import { describe, expect, it } from "vitest";
 import { membersIn } from "../../ensemble/ensemble-text.ts";
 import { startServer } from "../../server.ts";
-import { countsAsEmpty } from "./unused.ts";
+import { countsAsEmpty } from "./misconfigured-first-start.ts";
 
 const THREE = membersIn("server.1=a:1:2\nserver.2=b:1:2\nserver.3=c:1:2");
 const ONE_AND_OBSERVER = membersIn("server.1=a:1:2\nserver.2=b:1:2:observer");

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { Share } from "./share.ts";
+import { Share } from "./event-loop-budget.ts";
 
 it("Share queues work beyond its time budget, and runs a queued probe first", async () => {
   let nowMs = 0;

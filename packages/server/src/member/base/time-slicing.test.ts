@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { HandRuntime } from "../../../test/harness.ts";
-import { BUDGET, type Budget, Turn } from "./turn.ts";
+import { BUDGET, type Budget, Turn } from "./time-slicing.ts";
 
 /** Work that must yield soon once the pass is spent. */
 const SHORT: Budget = { leastMs: 0.1, mostMs: 1 };

@@ -7,7 +7,7 @@
  */
 import type { Client } from "@rookery/client";
 import { detached } from "../support/async-context.ts";
-import { Bell } from "../support/bell.ts";
+import { Bell } from "../support/auto-reset-event.ts";
 
 export interface Capacity {
   readonly free: number;

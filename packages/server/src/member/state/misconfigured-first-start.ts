@@ -8,8 +8,8 @@ import type { StorageEngine } from "@rookery/storage";
 import { decodeTransaction, STAT, sessionIdOf, Tree, type Znode } from "@rookery/tree";
 import { CONFIG_PATH } from "../../ensemble/configuration-data.ts";
 import type { EnsembleOptions, ServerOptions } from "../../options.ts";
-import { EPOCHS_SKIPPED, recordedMembers } from "./belonging.ts";
 import { rowsOf } from "./boot.ts";
+import { EPOCHS_SKIPPED, recordedMembers } from "./disk-ensemble.ts";
 import { lineageIn } from "./lineage.ts";
 
 const CACHE_BYTES = 1 << 20;
