@@ -212,7 +212,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
       case "trim":
         return this.log.removed();
       case "commit":
-        return this.#commit(write.changes, write.applied);
+        return this.#commit(write.applied);
       case "meta":
         return this.#meta.write({ meta: write.meta });
       case "stage":
@@ -231,12 +231,12 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     return 0;
   }
 
-  async #commit(changes: readonly StateChange[], applied: LogPosition): Promise<void> {
+  async #commit(applied: LogPosition): Promise<void> {
     const plan = this.#plan;
     this.#plan = undefined;
     invariant(plan !== undefined, () => "a commit that was not planned");
     await plan.commit(applied, this.log.offsetAfter(applied.index));
-    await this.compactor.follow(changes);
+    await this.compactor.follow(plan.placed);
     this.compactor.endCommit();
     this.diskSpace.committed();
   }
@@ -264,10 +264,18 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
    */
   async #activateCopy(): Promise<void> {
     const number = this.#meta.record.state + 1;
+    const next = new LmdbState({ ...this.#parts.stateOptions, path: stateDirectory(this.name, number) });
+    try {
+      await next.recover();
+    } catch (error) {
+      await next.close();
+      throw error;
+    }
     try {
       await this.#meta.write({ state: number });
-      this.#switchTo(new LmdbState({ ...this.#parts.stateOptions, path: stateDirectory(this.name, number) }), number);
+      this.#switchTo(next, number);
     } catch (error) {
+      await next.close().catch(() => {});
       this.engine?.fail(error as Error);
     }
   }
@@ -318,7 +326,10 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
       runBytesMax: () => (this.lostFile === undefined ? spaceForRun(this.diskSpace.meter.usage, this.#parts) : -1),
       isCompacting: () => this.compactor.isRunning,
       isInPlace: async () => (await this.fileWatch?.isInPlace()) === true,
-      onStep: () => this.diskSpace.committed(),
+      onStep: (changes, dropped) => {
+        this.diskSpace.committed();
+        return this.compactor.followSweep(changes, dropped);
+      },
       onFailure: (error) => this.engine?.fail(error),
     });
   }
@@ -399,10 +410,11 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     try {
       while (!this.#isOver && (await this.#state.addChecksums())) await this.#pause(SCRUB_PAUSE_MS.migrating);
       if (check !== NO_CHECK) await warm(this.#parts.files, this.statePath, warmBytesMax(), () => !this.#isOver);
-      for (let beganMs = performance.now(); !this.#isOver && check.next().done !== true; beganMs = performance.now()) {
-        // Steps that wait for the disk leave most of its time to clients.
-        await this.#pause(Math.max(SCRUB_PAUSE_MS.checking, 4 * (performance.now() - beganMs)));
-        await this.#state.prefetchCheck();
+      for (let prefetchMs = 0; !this.#isOver; prefetchMs = await this.#state.prefetchCheck()) {
+        const beganMs = performance.now();
+        if (check.next().done === true) break;
+        // The check leaves most of the time of the disk and of the event loop to clients.
+        await this.#pause(Math.max(SCRUB_PAUSE_MS.checking, 4 * (prefetchMs + performance.now() - beganMs)));
       }
     } catch (error) {
       if (this.#isOver || this.#isCorrupt) return;

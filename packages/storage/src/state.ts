@@ -68,7 +68,7 @@ export interface PrefetchOptions {
 }
 
 export interface StateStore extends StateReader {
-  /** Whether reads have lately blocked on a slow disk. Readers should {@link prefetch} their rows then. */
+  /** Whether many reads have lately waited for the disk. Readers should {@link prefetch} their rows then. */
   readonly isCold?: boolean;
   /**
    * Brings the first rows of a range into memory without blocking the thread, so that reading them soon after does not

@@ -287,10 +287,10 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     },
   );
 
-  it.skipIf(!existsSync("/proc/self/task"))("the thread pool for storage has eight threads", async () => {
+  it.skipIf(!existsSync("/proc/self/task"))("the thread pool for storage has twelve threads", async () => {
     const server = await start("--client-port=0");
     const fewer = await start({ UV_THREADPOOL_SIZE: "2" }, "--client-port=0", "--data-dir=other");
-    expect(threads(server.child.pid) - threads(fewer.child.pid)).toBe(6);
+    expect(threads(server.child.pid) - threads(fewer.child.pid)).toBe(10);
   });
 });
 

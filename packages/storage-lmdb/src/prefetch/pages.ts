@@ -65,6 +65,11 @@ export function rootIn(bytes: Buffer, tree: number): number {
   return Math.min(Number(bytes.readBigUInt64LE(tree + 40)), 2 ** 40);
 }
 
+/** The number of levels in the record of a tree. An empty tree has none. */
+export function depthIn(tree: Buffer): number {
+  return Math.min(tree.readUInt16LE(6), DEPTH_MAX);
+}
+
 /** The child of a branch that would hold a key. */
 export function childIndexOf(branch: Buffer, key: Uint8Array): number {
   // The first key of a branch is not stored.

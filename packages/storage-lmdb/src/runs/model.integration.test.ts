@@ -14,6 +14,7 @@ import { keyOf, MIB } from "../../test/small-disk.ts";
 import { openLmdbEngine, readLmdbEngine } from "../index.ts";
 import { LARGE_PAGE_BYTES, PAGE_BYTES } from "../space/commit-space.ts";
 import { openEnvironment } from "../state/environment.ts";
+import { StateCopy } from "../state/state-copy.ts";
 import { END, LEAST, Tables } from "../state/tables.ts";
 import { Merge } from "./merge.ts";
 
@@ -82,11 +83,7 @@ class Model {
   /** Reads, a snapshot and a power cut during the commit must find all of it, or none. */
   async commit(changes = [...this.#changes(), ...this.#changes()]): Promise<void> {
     const { rig, chance } = this;
-    const after = this.rows.map((rows) => new Map(rows));
-    for (const { table, key, value } of changes) {
-      if (value === undefined) after[table]?.delete(`${key}`);
-      else after[table]?.set(`${key}`, textOf(value));
-    }
+    const after = this.#after(changes);
     const before = rig.engine.state.applied.index;
     const byIndex = new Map([
       [before, expectedOf(this.rows)],
@@ -138,6 +135,21 @@ class Model {
       expect(rowsOf(engine.state) === byIndex.get(engine.state.applied.index), "after a power cut").toBe(true);
     }
     rmSync(cut, { recursive: true });
+  }
+
+  async commitWithoutLooks(): Promise<void> {
+    const changes = [...this.#changes(), ...this.#changes()];
+    this.rows = this.#after(changes);
+    await this.rig.commit(changes);
+  }
+
+  #after(changes: readonly StateChange[]): Rows {
+    const after = this.rows.map((rows) => new Map(rows));
+    for (const { table, key, value } of changes) {
+      if (value === undefined) after[table]?.delete(`${key}`);
+      else after[table]?.set(`${key}`, textOf(value));
+    }
+    return after;
   }
 
   /** Gets and short scans. */
@@ -226,9 +238,15 @@ const ACTIONS: readonly ((model: Model) => unknown)[] = [
   ({ rig, chance }) => rig.setFreeBytes(chance.happens(0.25) ? 15 * MIB : AMPLE_BYTES),
   async (model) => {
     if (model.chance.happens(0.5)) return;
+    // The copy makes slow progress, so that commits and their sweeps meet it at any row.
+    const { step } = StateCopy.prototype;
+    using _steps = vi.spyOn(StateCopy.prototype, "step").mockImplementation(async function (this: StateCopy, source) {
+      await sleep(5);
+      return step.call(this, source);
+    });
     const compacting = model.rig.engine.compact?.();
     // A power cut in a compaction has its own tests.
-    await model.rig.commit([]);
+    for (let left = model.chance.between(1, 8); left > 0; left--) await model.commitWithoutLooks();
     await compacting;
   },
   async (model) => {

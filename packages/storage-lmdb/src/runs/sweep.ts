@@ -9,8 +9,10 @@
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import { placingOf } from "../prefetch/leaves.ts";
 import type { CommitPlanner, WrittenState } from "../state/commit-planner.ts";
+import type { StoredChange } from "../state/environment.ts";
 import type { Exclusive } from "../state/exclusive.ts";
 import { BEHIND, debtOf, pauseMsAfter, type RunLimits, rowsOwedPerRow } from "./pacing.ts";
+import type { Run } from "./run.ts";
 import { MANIFEST_KEY } from "./run-set.ts";
 import { type Step, StepReader } from "./sweep-step.ts";
 
@@ -32,7 +34,8 @@ export interface SweepHost {
   isCompacting(): boolean;
   /** Whether the state's path still leads to the file that the sweep writes. */
   isInPlace(): Promise<boolean>;
-  onStep(): void;
+  /** The changes are valid until it resolves. It never rejects. */
+  onStep(changes: readonly StoredChange[], dropped: readonly Run[]): Promise<void>;
   onFailure(error: Error): void;
 }
 
@@ -109,7 +112,7 @@ export class Sweep {
   #isDue(): boolean {
     const { host } = this;
     const oldest = this.#state.runSet.list[0];
-    // A snapshot pins each page that a step rewrites, and a compaction's copy has no runs. Commits still catch up.
+    // A snapshot pins each page that a step rewrites, and a compaction must repeat the step. Commits still catch up.
     if (oldest === undefined || this.#isStopped || this.#state.hasSnapshots || host.isCompacting()) return false;
     // mutation: drain-when-short
     if (host.runBytesMax() < 0) return true;
@@ -157,7 +160,7 @@ export class Sweep {
     runs.cursor = step.cursor;
     this.#isCold = diskReads() > readsBefore;
     if (dropped.length > 0) await runs.discard(dropped, await this.host.isInPlace());
-    this.host.onStep();
+    await this.host.onStep(step.changes, dropped);
     return rows;
   }
 

@@ -68,12 +68,17 @@ export interface CommittedState extends WrittenState {
 export interface Plan {
   /** @param logOffset - Where the log's records after `applied` begin. */
   commit(applied: LogPosition, logOffset: LogOffset): Promise<void>;
+  readonly placed: Placed;
 }
 
-interface Prepared extends Placement {
-  readonly partRows: number | undefined;
-  /** It is durable, and does not count yet. */
+/** Where the changes of a commit go. */
+export interface Placed extends Placement {
+  /** It has the changes of `inRun`. It is durable before the commit, which makes it count. */
   readonly run: Run | undefined;
+}
+
+interface Prepared extends Placed {
+  readonly partRows: number | undefined;
 }
 
 export class Committer {
@@ -126,6 +131,7 @@ export class Committer {
     }
     this.#state.runSet.gaps.exclude(sorted);
     return {
+      placed: prepared,
       commit: async (applied, logOffset) => {
         // After a failure the lock stays held: the tables may have a part of the commit, so nothing may be swept.
         await this.#commit(prepared, applied, logOffset).catch((error: Error) => {

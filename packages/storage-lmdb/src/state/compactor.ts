@@ -1,14 +1,16 @@
 /**
  * Online compaction. LMDB's file never shrinks, so the state is copied to a new one while commits continue. The copy
- * reads the live state, and so pins no pages. Each commit is repeated on the rows that are copied already. Freezing the
- * base instead would need runs for all changes, and a disk that is nearly full, which needs compaction most, has none.
+ * reads the live state, and so pins no pages. It repeats each commit, and each step of the sweep. Freezing the base
+ * instead would need runs for all changes, and a disk that is nearly full, which needs compaction most, has none.
  *
  * **Invariant**: the copy replaces the state between two commits, when both have the same rows. Until the meta record
  * names it, it is a directory that the next start removes.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { StateChange } from "@rookery/storage";
 import { pauseMsAfter } from "../runs/pacing.ts";
+import type { Run } from "../runs/run.ts";
+import type { Placed } from "./committer.ts";
+import type { StoredChange } from "./environment.ts";
 import type { LmdbState } from "./state.ts";
 import { type CopyOptions, StateCopy } from "./state-copy.ts";
 
@@ -23,7 +25,7 @@ export interface Compacted {
   /** The directory of the next state. */
   nextPath(): string;
   isAllowed(): boolean;
-  /** Never rejects: a failure ends the engine. */
+  /** Rejects if the copy cannot be opened. A later failure ends the engine. */
   activateCopy(): Promise<void>;
   /** Whether writes wait for the space that the compaction frees. */
   isUrgent(): boolean;
@@ -92,19 +94,26 @@ export class Compactor {
   }
 
   /**
-   * The state has got these changes. If the copy cannot follow, only the compaction fails.
+   * The state has got this commit. If the copy cannot follow, only the compaction fails.
    *
-   * The commit then waits until the copy has had as much time for its steps as the changes took. Scattered changes to a
-   * copy that is not in the page cache take so long that the next commit is due at once, and the copy would never end.
+   * The commit then waits until the copy has had as much time for its steps as repeating took. Scattered changes in
+   * place, in a copy that is not in the page cache, take so long that the next commit is due at once, and the copy would
+   * never end.
    */
-  async follow(changes: readonly StateChange[]): Promise<void> {
+  async follow(commit: Placed): Promise<void> {
     const beganMs = performance.now();
     // mutation: copy-follows-commits
-    await this.#copy?.change(changes).catch(() => {});
+    await this.#copy?.change(commit).catch(() => {});
     const endedMs = performance.now();
     // mutation: copy-gets-its-time
     this.#owedUntilMs = endedMs + (endedMs - beganMs);
     while (this.#stepping !== undefined && this.#isBehind()) await this.#stepping.catch(() => {});
+  }
+
+  /** The sweep has made a step. Never rejects. */
+  async followSweep(changes: readonly StoredChange[], dropped: readonly Run[]): Promise<void> {
+    // mutation: copy-follows-sweep
+    await this.#copy?.sweep(changes, dropped).catch(() => {});
   }
 
   endCommit(): void {
@@ -174,7 +183,7 @@ export class Compactor {
       });
     }
     if (this.#isStopping || !this.#medium.isAllowed()) return false;
-    const switching = copy.finish(state.applied).then(() => this.#medium.activateCopy());
+    const switching = copy.finish(state.applied, state.runSet).then(() => this.#medium.activateCopy());
     this.#switching = switching
       .catch(() => {})
       .then(() => {

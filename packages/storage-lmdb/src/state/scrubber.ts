@@ -1,24 +1,24 @@
 /** Reads every record of the state, so that corruption is found before a client needs the record. */
-import type { KeyRange, MediumReader, PrefetchOptions } from "@rookery/storage";
+import type { KeyRange, MediumReader } from "@rookery/storage";
 import { END, LEAST } from "./tables.ts";
 
 /** Limits for one step. It takes about a millisecond, unless pages must be read from the disk. */
 const STEP = { rows: 250, bytes: 256 * 1024, ms: 2 };
 
 export interface Scrubbed {
-  readonly isClosed: boolean;
-  prefetch(table: number, range: KeyRange, options: PrefetchOptions): Promise<Uint8Array | undefined>;
+  isClosed(): boolean;
+  readonly scan: MediumReader["scan"];
+  /** With the values. Resolves to the key from which rows are not prefetched, if any. */
+  prefetch(table: number, range: KeyRange): Promise<Uint8Array | undefined>;
 }
 
 export class Scrubber {
   readonly #state: Scrubbed;
-  readonly #scan: MediumReader["scan"];
   readonly #tables: number;
   /** Where the next step begins, and the key before which those rows have been prefetched. */
   #next: { readonly table: number; readonly from: Uint8Array; to: Uint8Array | undefined } | undefined;
 
-  constructor(state: Scrubbed, scan: MediumReader["scan"], tables: number) {
-    this.#scan = scan;
+  constructor(state: Scrubbed, tables: number) {
     this.#state = state;
     this.#tables = tables;
   }
@@ -39,11 +39,11 @@ export class Scrubber {
           isCut = ++count === STEP.rows || bytes > STEP.bytes || performance.now() > untilMs;
           return !isCut;
         };
-        this.#scan(table, { from, to: to ?? END, onSkipped: examine }, true, examine);
+        this.#state.scan(table, { from, to: to ?? END, onSkipped: examine }, true, examine);
         from = last && isCut ? Buffer.concat([last, LEAST]) : to;
         this.#next = from && { table, from, to: isCut ? to : undefined };
         yield;
-        if (this.#state.isClosed) return;
+        if (this.#state.isClosed()) return;
       }
     }
   }
@@ -52,6 +52,6 @@ export class Scrubber {
   async prefetch(): Promise<void> {
     const next = this.#next;
     if (next === undefined || next.to !== undefined) return;
-    next.to = await this.#state.prefetch(next.table, { from: next.from, to: END }, { withValues: true });
+    next.to = await this.#state.prefetch(next.table, { from: next.from, to: END });
   }
 }

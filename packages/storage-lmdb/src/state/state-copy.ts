@@ -1,7 +1,17 @@
-/** Copies a state into a new file without free pages, a few milliseconds at a time. */
+/**
+ * Copies a state into a new file without free pages, a few milliseconds at a time.
+ *
+ * The copy of a live state repeats each write in the way that the source has made it: a run as a run, and changes in
+ * place as changes in place. Otherwise each scattered change would read and rewrite a leaf of the copy. Runs from before
+ * the copy began are not repeated, since its steps read through them.
+ */
 import type { LogPosition, MediumReader, MediumSnapshot, StateChange } from "@rookery/storage";
 import type { Files } from "../directory/files.ts";
 import type { Logger } from "../logger.ts";
+import { Run, runPath } from "../runs/run.ts";
+import type { RunSet } from "../runs/run-set.ts";
+import type { Placed } from "./committer.ts";
+import type { StoredChange } from "./environment.ts";
 import type { StateOptions } from "./state.ts";
 import { StateDraft } from "./state-draft.ts";
 import { END, LEAST } from "./tables.ts";
@@ -35,6 +45,8 @@ export class StateCopy {
   #table = 0;
   #from: Buffer = LEAST;
   #unflushedBytes = 0;
+  /** The source's runs of which the copy has a file, with the same id. */
+  readonly #runs = new Set<Run>();
   /** Steps and changes run one after the other. After a failure, all reject. */
   #work: Promise<unknown>;
 
@@ -58,24 +70,36 @@ export class StateCopy {
     return this.#table < stateOptions.tables.length;
   }
 
-  /** Repeats changes that the source has got. Later steps find those of rows that are not copied yet. */
-  change(changes: readonly StateChange[]): Promise<void> {
+  /** Repeats a commit of the source. */
+  change({ inPlace, inRun, run }: Placed): Promise<void> {
     return this.#then(async (draft) => {
-      for (let from = 0; from < changes.length; from += STEP.rows) {
-        const passed = changes.slice(from, from + STEP.rows).filter((change) => this.#hasPassed(change));
-        await this.#assertSpace(passed, 2 * this.#pageBytes);
-        await draft.change(passed);
-        this.#unflushedBytes += passed.length * this.#pageBytes;
-        await this.#flushIfDue();
+      await this.#repeat(draft, inPlace, (change) => draft.stored(change));
+      if (run === undefined) return;
+      await this.#assertSpace(inRun, 0);
+      // mutation: copy-repeats-runs
+      this.#runs.add(run);
+      await (await Run.write(this.#options.files, this.path, run.head.id, inRun)).done();
+    });
+  }
+
+  /** Repeats a step of the source's sweep, after which the source has dropped some runs. */
+  sweep(changes: readonly StoredChange[], dropped: readonly Run[]): Promise<void> {
+    return this.#then(async (draft) => {
+      await this.#repeat(draft, changes, (change) => change);
+      for (const run of dropped) {
+        if (this.#runs.delete(run)) await this.#options.files.remove(runPath(this.path, run.head.id));
       }
     });
   }
 
-  /** Makes the copy durable as a state at `applied`, and closes it. */
-  finish(applied: LogPosition): Promise<void> {
+  /**
+   * Makes the copy durable as a state at `applied`, and closes it.
+   * @param runSet - That of a live source.
+   */
+  finish(applied: LogPosition, runSet?: RunSet): Promise<void> {
     const { files, directory } = this.#options;
     return this.#then(async (draft) => {
-      await draft.finish(files, applied);
+      await draft.finish(files, applied, this.#runs.size === 0 ? undefined : runSet?.manifestOf([...this.#runs]));
       await files.syncFolder(directory);
     });
   }
@@ -103,6 +127,22 @@ export class StateCopy {
     await this.#assertSpace([], 0);
     await files.makeFolder(this.path);
     this.#draft = new StateDraft(this.path, stateOptions.tables, stateOptions.hasChecksums(), this.#pageBytes);
+  }
+
+  /** Makes sorted changes in place. Later steps find those of rows that are not copied yet. */
+  async #repeat<Change extends StateChange>(
+    draft: StateDraft,
+    changes: readonly Change[],
+    stored: (change: Change) => StoredChange,
+  ): Promise<void> {
+    for (let from = 0; from < changes.length; from += STEP.rows) {
+      const passed = changes.slice(from, from + STEP.rows).filter((change) => this.#hasPassed(change));
+      if (passed.length === 0) return;
+      await this.#assertSpace(passed, 2 * this.#pageBytes);
+      await draft.change(passed.map(stored));
+      this.#unflushedBytes += passed.length * this.#pageBytes;
+      await this.#flushIfDue();
+    }
   }
 
   async #flushIfDue(): Promise<void> {

@@ -2,6 +2,9 @@
 import { join } from "node:path";
 import type { LogPosition, StateChange } from "@rookery/storage";
 import type { Files } from "../directory/files.ts";
+import { placingOf } from "../prefetch/leaves.ts";
+import { Prefetcher } from "../prefetch/prefetcher.ts";
+import { MANIFEST_KEY } from "../runs/run-set.ts";
 import { Checksums } from "./checksums.ts";
 import {
   APPLIED_KEY,
@@ -10,9 +13,11 @@ import {
   type Environment,
   encodePosition,
   openEnvironment,
+  type StoredChange,
   type Table,
   writeChanges,
 } from "./environment.ts";
+import { Tables } from "./tables.ts";
 
 /**
  * An unfinished state. It gets rows in order, and then the position that they belong to. It does not count until the
@@ -25,6 +30,8 @@ export class StateDraft {
   readonly #path: string;
   readonly #environment: Environment;
   readonly #checksums: Checksums;
+  readonly #tables: Tables;
+  readonly #prefetcher: Prefetcher;
   #closing: Promise<void> | undefined;
 
   constructor(path: string, tables: readonly string[], hasChecksums: boolean, pageBytes: number) {
@@ -32,6 +39,8 @@ export class StateDraft {
     this.#path = path;
     this.#checksums = Checksums.uniform(tables, hasChecksums);
     this.#environment = openEnvironment(path, tables, false, pageBytes);
+    this.#tables = new Tables({ path, tables, onCorruption: () => {} }, this.#environment, this.#checksums);
+    this.#prefetcher = new Prefetcher(join(path, "data.mdb"), pageBytes);
   }
 
   get fileBytes(): number {
@@ -56,10 +65,19 @@ export class StateDraft {
     await committed(Promise.all(all).then((results) => results.every(Boolean)));
   }
 
-  /** Changes rows that {@link put} has passed. */
-  change(changes: readonly StateChange[]): Promise<void> {
-    const stored = changes.map((change) => this.#checksums.stored(change));
-    return writeChanges(this.#environment, stored);
+  /** A change as this draft stores it. */
+  stored(change: StateChange): StoredChange {
+    return this.#checksums.stored(change);
+  }
+
+  /** Changes rows that {@link put} has passed. The changes must be sorted. */
+  async change(changes: readonly StoredChange[]): Promise<void> {
+    const { leafOf } = placingOf(this.#tables, this.#prefetcher);
+    const leaves = new Set<number>();
+    for (const { table, key } of changes) leaves.add((await leafOf(table, key)).page);
+    // LMDB would fault each 4 KiB of a cold leaf by itself, one after the other.
+    await this.#prefetcher.prefetchPages([...leaves]);
+    await writeChanges(this.#environment, changes);
   }
 
   /** Flushes the rows so far, so that {@link finish} has less to flush. */
@@ -67,12 +85,16 @@ export class StateDraft {
     return files.syncFile(join(this.#path, "data.mdb"));
   }
 
-  /** Makes the rows durable, as a state at `position`, and closes the draft. */
-  async finish(files: Files, position: LogPosition): Promise<void> {
+  /**
+   * Makes the rows durable, as a state at `position`, and closes the draft.
+   * @param manifest - Names the sorted runs that the caller has written into the draft's directory.
+   */
+  async finish(files: Files, position: LogPosition, manifest?: Buffer): Promise<void> {
     const table = this.#environment.tables.length;
     await writeChanges(this.#environment, [
       { table, key: APPLIED_KEY, value: encodePosition(position) },
       { table, key: CHECKSUMS_KEY, value: this.#checksums.encode() },
+      { table, key: MANIFEST_KEY, value: manifest },
     ]);
     await this.close();
     await this.flush(files);
@@ -80,7 +102,7 @@ export class StateDraft {
   }
 
   close(): Promise<void> {
-    this.#closing ??= this.#environment.root.close();
+    this.#closing ??= this.#prefetcher.close().then(() => this.#environment.root.close());
     return this.#closing;
   }
 }

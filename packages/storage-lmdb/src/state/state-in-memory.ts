@@ -1,6 +1,7 @@
 /** A stored state whose changes stay in memory, for a directory that may only be read. */
 import type { LogPosition, StateChange } from "@rookery/storage";
 import { Overlay } from "@rookery/storage/internal";
+import { allInPlace } from "../runs/placement.ts";
 import { MANIFEST_KEY } from "../runs/run-set.ts";
 import { withoutChecksum } from "./checksums.ts";
 import type { Plan } from "./committer.ts";
@@ -36,7 +37,10 @@ export class StateInMemory extends LmdbState {
   }
 
   override async plan(changes: readonly StateChange[]): Promise<Plan> {
-    return { commit: async (applied) => this.#change(changes, applied) };
+    return {
+      placed: { ...allInPlace(changes), run: undefined },
+      commit: async (applied) => this.#change(changes, applied),
+    };
   }
 
   override allowRuns(): void {}

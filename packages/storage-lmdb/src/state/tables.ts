@@ -11,7 +11,7 @@ import {
 } from "@rookery/storage";
 import { invariant } from "@rookery/storage/internal";
 import type { RangeOptions, Transaction } from "lmdb";
-import { rootIn } from "../prefetch/pages.ts";
+import { depthIn, rootIn } from "../prefetch/pages.ts";
 import type { TreeShape } from "../space/commit-space.ts";
 import { Checksums, withoutChecksum } from "./checksums.ts";
 import {
@@ -155,7 +155,7 @@ export class Tables implements ScanSource {
   treeOf(table: number, transaction = this.pinned): { readonly root: number; readonly depth: number } {
     const name = Buffer.from(`${this.#options.tables[table]}\0`);
     const tree = (this.environment.root as unknown as Table).getBinaryFast(name, transaction && { transaction });
-    return tree === undefined ? { root: -1, depth: 0 } : { root: rootIn(tree, 0), depth: tree.readUInt16LE(6) };
+    return tree === undefined ? { root: -1, depth: 0 } : { root: rootIn(tree, 0), depth: depthIn(tree) };
   }
 
   rootOf(table: number, transaction = this.pinned): number {
