@@ -49,6 +49,8 @@ export const HELP: Readonly<Record<string, string>> = {
   process_memory_bytes_max: "The memory limit of the container, or the machine's memory.",
   quorum_size: "Servers that vote.",
   serving: "1 while this server answers clients.",
+  state_cold_percent:
+    "For how much of the last minute many reads missed the page cache. Near 100, more memory or more IOPS would help.",
   state_commits_in_place:
     "1 while commits cannot use sorted runs: within the rollback window, or when disk space, inodes or descriptors are short.",
   state_runs: "Sorted runs, which hold scattered changes until the sweep merges them into the state's file.",

@@ -225,7 +225,7 @@ export class Member {
       connection: new ConnectionGate(base.bounds, connections),
       writeCapacity: new WriteCapacityGate(base, connections, inFlight, replication),
       rateLimit: new RateLimitGate(base, connections.wakeups, limits),
-      prefetch: new PrefetchGate(base, connections.wakeups, authentication),
+      prefetch: new PrefetchGate(base, role, connections.wakeups, authentication),
       throttle: this.throttle,
       replyMemory: new ReplyMemoryGate(base, connections),
     };

@@ -124,6 +124,7 @@ function gauges(report: Report): Record<string, number> {
     fit: member.role.health.isHealthy ? 1 : 0,
     disk_low: member.base.engine.space === "ok" ? 0 : 1,
     format: member.formats.inUse,
+    state_cold_percent: member.base.coldShare.percent,
     behind_ms: Math.round(member.role.health.behindMs),
     flushing_ms: Math.round(member.role.health.flushingMs),
     max_sequence_counter: member.role.leading?.proposer.sequences.highest ?? 0,

@@ -11,6 +11,7 @@ import type { Runtime } from "../../ports.ts";
 import { Refusals } from "../../refusals.ts";
 import { aclSchemes } from "../../sasl/acl-schemes.ts";
 import { type Bounds, DEFAULT_BOUNDS } from "./bounds.ts";
+import { ColdShare } from "./cold-share.ts";
 import { Insight } from "./load-statistics.ts";
 import { LongWork } from "./long-work.ts";
 import { Stats } from "./stats.ts";
@@ -39,6 +40,7 @@ export class MemberContext {
   readonly insight = new Insight();
   /** How many prefetches are under way, and how many parts of prefetches the store has ever finished. */
   readonly prefetching = { pending: 0, parts: 0 };
+  readonly coldShare = new ColdShare();
   readonly turn: Turn;
   readonly longWork: LongWork;
   /** When the member started, by the wall clock. */

@@ -35,6 +35,11 @@ class ColdDisk {
     };
   }
 
+  /** How many prefetches wait. */
+  get inFlight(): number {
+    return this.waiting?.length ?? 0;
+  }
+
   evict(): void {
     this.fetched.clear();
   }
@@ -244,6 +249,41 @@ describe("on a cold disk", () => {
     await cluster.until(() => client.lines.length === 128);
     expect(appends.mock.calls.length).toBeLessThanOrEqual(4);
     for (const { mock } of prefetches) expect(mock.calls.length).toBeLessThanOrEqual(4);
+  });
+
+  const paths = Array.from({ length: 20 }, (_, at) => `/hot${at}`);
+  const each = (type: typeof OpCode.getData | typeof OpCode.getChildren) =>
+    paths.map((path) => ({ type, request: read(path) }));
+  it.each([
+    ["pipelined reads", paths.map((path, at) => requests.exists(at + 1, path))],
+    ["a multiRead", [request(1, OpCode.multiRead, { operations: each(OpCode.getData) })]],
+    ["listings", [request(1, OpCode.multiRead, { operations: each(OpCode.getChildren) })]],
+    ["restored watches", [request(1, OpCode.setWatches, { ...watches, dataWatches: paths })]],
+  ])("one connection keeps several reads in flight for %s", async (_, frames) => {
+    const { cluster, disks } = await coldCluster(1);
+    await cluster.ask(await cluster.open(1), ...frames);
+    expect(disks[0]?.inFlight).toBe(8);
+  });
+
+  it.each(["leader", "follower"])("each server prefetches a write once that a client sends to a %s", async (role) => {
+    const { cluster, disks } = await coldCluster(3);
+    const client = await cluster.open(role === "leader" ? cluster.leader : (cluster.followers[0] as number));
+    for (const disk of disks) disk.release();
+    const prefetches = cluster.sids.map((sid) => vi.spyOn(cluster.member(sid).base.tree, "prefetch"));
+    expect(await cluster.ask(client, requests.multi(1, { type: "set", path: "/a/b/c" }))).toEqual(["1: 5:0"]);
+    await cluster.advance(1000);
+    expect(prefetches.map(({ mock }) => mock.calls.length)).toEqual([1, 1, 1]);
+  });
+
+  it("a server that is cold for a minute reports once that its working set exceeds the page cache", async () => {
+    const { cluster } = await coldCluster(1);
+    const { base } = cluster.member(1);
+    const warnings = vi.spyOn(base.logger, "warn");
+    const reports = () => warnings.mock.calls.filter(([, text]) => text.includes("exceeds the page cache")).length;
+    await cluster.advance(30_000);
+    expect([reports(), base.coldShare.percent]).toEqual([0, 0]);
+    await cluster.advance(180_000);
+    expect([reports(), base.coldShare.percent]).toEqual([1, 100]);
   });
 
   // kills mutation: prefetch-parent

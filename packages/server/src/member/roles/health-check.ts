@@ -9,7 +9,7 @@ import type { Role } from "./role.ts";
 
 /** @param committingMs - How long the state commit under way has taken, in milliseconds; 0 if there is none. */
 export function checkHealth(
-  { engine, tree, logger, turn, prefetching, checkMs }: MemberContext,
+  { engine, tree, logger, turn, prefetching, coldShare, checkMs }: MemberContext,
   role: Role,
   replication: Replication,
   connections: Connections,
@@ -35,6 +35,12 @@ export function checkHealth(
       { code: "SERVER_UNHEALTHY", why: health.why },
       `this server is unhealthy and should not lead: ${health.why}`,
     );
+  if (coldShare.sample(tree.isCold, checkMs)) {
+    logger.warn(
+      { code: "WORKING_SET_EXCEEDS_MEMORY", coldPercent: coldShare.percent },
+      "the working set exceeds the page cache, so requests wait for the disk; more memory or more IOPS would help",
+    );
+  }
   replication.setHealthy(health.isHealthy);
   replication.setHasDiskSpace(engine.space === "ok");
   if (health.readsHang) {
