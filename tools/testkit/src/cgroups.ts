@@ -1,8 +1,9 @@
 /** Limits on a server's memory and disk. A process enters a cgroup by writing its id to `cgroup.procs` there. */
+import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, rmdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { atExit, sendSignal } from "./cleanup.mjs";
-import { NotRun } from "./process.mjs";
+import { type Command, NotRun } from "./process.mjs";
 
 export interface Cgroup {
   readonly path: string;
@@ -51,6 +52,27 @@ export function createReadThrottle(name: string, directory: string, iops: number
     const needs = "root, cgroups of version 1, and a directory on a whole block device";
     throw new NotRun(`needs ${needs}: ${(cause as Error).message}`);
   }
+}
+
+/** The command that runs another within a cgroup. */
+export function inCgroup({ path }: Cgroup, command: Command): Command {
+  return ["sh", "-c", 'echo $$ > "$0/cgroup.procs" && exec "$@"', path, ...command];
+}
+
+/** Takes the files of a directory out of the page cache, as a reboot does. */
+export function dropCaches(directory: string): void {
+  execFileSync("find", [
+    directory,
+    "-type",
+    "f",
+    "-exec",
+    "dd",
+    "if={}",
+    "iflag=nocache",
+    "count=0",
+    "status=none",
+    ";",
+  ]);
 }
 
 /** The directory of this process's cgroup. Undefined unless the controller has version 1. */

@@ -1,5 +1,5 @@
 /** A tree like Pinot's: tables of 500 segments. Its requests go to random znodes, so they share no page. */
-import { JuteWriter, type MultiOperation, OpCode } from "@rookery/protocol/client";
+import { getDataRequest, JuteWriter, type MultiOperation, OpCode, requestHeader } from "@rookery/protocol/client";
 import type { Address } from "../commands/arguments.ts";
 import { create, multi, send, set } from "./bulk.ts";
 import { xorshift } from "./generator.ts";
@@ -40,13 +40,34 @@ export async function ageTree(address: Address, tree: LargeTree, writes: number)
  * @param random - From 0 up to, not including, 1.
  */
 export function scatteredWrites(tree: LargeTree, random: () => number): Requests {
-  const out = new JuteWriter(65_536);
   const data = payload(tree.size);
+  return encodedAsSent((out) => set(out, randomPath(tree, random), data));
+}
+
+/** Like {@link scatteredWrites}. */
+export function scatteredReads(tree: LargeTree, random: () => number): Requests {
+  return readsOf(() => randomPath(tree, random));
+}
+
+/** Reads of the tree's top, which is always cached. */
+export function cachedReads(): Requests {
+  return readsOf(() => "/segments");
+}
+
+function readsOf(path: () => string): Requests {
+  return encodedAsSent((out) => {
+    requestHeader.encode(out, { xid: 1, type: OpCode.getData });
+    getDataRequest.encode(out, { path: path(), watch: false });
+  });
+}
+
+function encodedAsSent(encode: (out: JuteWriter) => void): Requests {
+  const out = new JuteWriter(65_536);
   return {
     take(count) {
       for (let at = 0; at < count; at++) {
         const mark = out.beginFrame();
-        set(out, randomPath(tree, random), data);
+        encode(out);
         out.endFrame(mark);
       }
       return out.take();

@@ -25,11 +25,15 @@ export interface Slice {
   readonly ms: number;
   /** Of each operation. */
   readonly latencies: Histogram;
+  /** What else was measured meanwhile, by name. */
+  readonly more?: Readonly<Record<string, number>>;
 }
 
 /** A system, with the clients of one load. */
 export interface Loaded {
   readonly usage: Pick<Usage, "sample">;
+  /** Makes a system that stands still between its slices ready for the next. Nothing counts until it resolves. */
+  resume?(): Promise<unknown>;
   /** Loads it for about so long. Resolves when nothing is under way any more. */
   slice(ms: number): Promise<Slice>;
 }
@@ -130,15 +134,19 @@ async function warmUp(name: string, systems: readonly Loaded[], secondsMax: numb
 
 /** A system's CPU time is that of the whole round, so work that it defers into another's slice counts. */
 async function measureRound(systems: readonly Loaded[], ms: number, isQuiet = false) {
-  const run = (system: Loaded) => {
+  const before = new Map(systems.map((system) => [system, system.usage.sample()]));
+  const run = async (system: Loaded) => {
+    if (system.resume !== undefined) {
+      await system.resume();
+      before.set(system, system.usage.sample());
+    }
     const sampler = setInterval(() => system.usage.sample(), SAMPLE_MS);
     return system.slice(ms).finally(() => clearInterval(sampler));
   };
-  const before = systems.map(({ usage }) => usage.sample());
   const slices = await (isQuiet ? Promise.all(systems.map(run)) : inRandomOrder(systems, run));
-  return systems.map(({ usage }, at) => ({
+  return systems.map((system, at) => ({
     ...(slices[at] as Slice),
-    ...cpuBetween(before[at] as Threads, usage.sample()),
+    ...cpuBetween(before.get(system) as Threads, system.usage.sample()),
   }));
 }
 

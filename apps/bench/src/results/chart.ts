@@ -3,8 +3,8 @@ import { type Figure, MARGIN } from "../measure/figures.ts";
 import { P50 } from "../measure/pairs.ts";
 import type { PartName, Results } from "./results.ts";
 
-/** In the order of the page. */
-const HEADINGS: Readonly<Record<PartName, string>> = {
+/** In the order of the page. ZooKeeper serves no tree that is larger than its memory. */
+const HEADINGS: Readonly<Record<Exclude<PartName, "beyondMemory">, string>> = {
   standalone: "Small requests on one server",
   ensemble: "Small requests on three servers",
   tls: "With TLS",

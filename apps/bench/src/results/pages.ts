@@ -23,9 +23,14 @@ export function withResults(page: string, results: Results): string {
     if (!Object.hasOwn(PARTS, name)) throw new Error(`unknown results "${name}"`);
     const part = results[name as PartName];
     if (part === undefined) return "Not measured yet.";
+    const command = `\`pnpm bench ${part.command}\``;
+    if (part.figures.every(({ values }) => values.length === 1)) {
+      const rows = rowsOf(part.figures).map((row) => row.slice(0, 3));
+      return `${table(["", "", "Rookery"], rows, 2)}\n\n${command}`;
+    }
     const systems = ["ZooKeeper", ...(part.command.includes("--etcd") ? ["etcd"] : []), "Rookery"];
     const heading = ["", "", ...systems, "Rookery ÷ ZooKeeper", "Rookery is"];
-    return `${table(heading, rowsOf(part.figures), 2)}\n\n\`pnpm bench ${part.command}\``;
+    return `${table(heading, rowsOf(part.figures), 2)}\n\n${command}`;
   };
   return page.replace(
     /<!-- results: (\w+) -->\n[\s\S]*?<!-- end -->/g,

@@ -9,6 +9,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { dropCaches } from "@rookery/testkit/cgroups";
 import { atExit } from "@rookery/testkit/cleanup";
 import { NotRun, type Process, start } from "@rookery/testkit/process";
 import { makeDirectory } from "./processes.ts";
@@ -81,12 +82,24 @@ export class SlowDisk {
     this.#pinning ??= start([compiled("pin-files"), this.directory]);
   }
 
+  /** Takes its files out of the page cache, as a reboot does. */
+  evict(): void {
+    must("sync", "--file-system", this.directory);
+    dropCaches(this.directory);
+  }
+
+  /** The requests that it has answered, and the bytes of the writes. */
+  counts(): Readonly<Record<"reads" | "writes" | "writtenBytes", number>> {
+    // Source: Linux, Documentation/block/stat.rst.
+    const fields = readFileSync(join(this.#sysfs, "stat"), "latin1").trim().split(/ +/);
+    return { reads: Number(fields[0]), writes: Number(fields[4]), writtenBytes: Number(fields[6]) * SECTOR_BYTES };
+  }
+
   /** Resolves when nothing writes to it in the background any more, or after a minute. */
   async untilQuiet(): Promise<void> {
     const writtenBytes = () => {
       must("sync", "--file-system", this.directory);
-      // Source: Linux, Documentation/block/stat.rst.
-      return Number(readFileSync(join(this.#sysfs, "stat"), "latin1").trim().split(/ +/)[6]) * SECTOR_BYTES;
+      return this.counts().writtenBytes;
     };
     for (let pauses = 0; pauses < QUIET.pausesMax; pauses++) {
       const before = writtenBytes();

@@ -1,5 +1,4 @@
 /** Limits a server's memory and disk with control groups of version 1, below those of this process. */
-import { execFileSync } from "node:child_process";
 import { createCgroup, createReadThrottle } from "@rookery/testkit/cgroups";
 
 export interface GroupLimits {
@@ -18,20 +17,4 @@ export function limitedBy(name: string, limits: GroupLimits): readonly [string, 
   ].map(({ path }) => path);
   const script = 'echo $$ > "$1/cgroup.procs" && echo $$ > "$2/cgroup.procs" && shift 2 && exec "$@"';
   return ["sh", "-c", script, "sh", ...groups];
-}
-
-/** Takes the files of a directory out of the page cache, as a reboot does. */
-export function dropCaches(directory: string): void {
-  execFileSync("find", [
-    directory,
-    "-type",
-    "f",
-    "-exec",
-    "dd",
-    "if={}",
-    "iflag=nocache",
-    "count=0",
-    "status=none",
-    ";",
-  ]);
 }

@@ -4,13 +4,14 @@
  */
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
+import { dropCaches } from "@rookery/testkit/cgroups";
 import { Chance } from "@rookery/testkit/chance";
 import { exitOnSignals, temporaryDirectory } from "@rookery/testkit/cleanup";
 import { describeFlags, readFlags, text, UsageError, type Values, wholeNumber } from "@rookery/testkit/flags";
 import { NotRun } from "@rookery/testkit/process";
 import { fourLetterWord, planEnsemble, rookery, type Server } from "@rookery/testkit/server";
 import { CHILDREN, createTree, kindsOf, use } from "./clients.ts";
-import { dropCaches, limitedBy } from "./control-groups.ts";
+import { limitedBy } from "./control-groups.ts";
 
 const MIB = 2 ** 20;
 const FLAGS = {

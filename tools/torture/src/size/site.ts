@@ -1,9 +1,9 @@
 /** The machines of the size check: each server and each command has its own memory limit, and each server a volume. */
 import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { type Cgroup, createCgroup } from "@rookery/testkit/cgroups";
+import { type Cgroup, createCgroup, inCgroup } from "@rookery/testkit/cgroups";
 import { freePort, HOST } from "@rookery/testkit/ports";
-import { type Command, type Ended, NotRun, start, until } from "@rookery/testkit/process";
+import { type Ended, NotRun, start, until } from "@rookery/testkit/process";
 import { modeOf, rookery, rookeryCommand, Server, type Settings } from "@rookery/testkit/server";
 import { PoweredDisk } from "../power.ts";
 import { commandMib, SERVER_MIB, volumeMib } from "./manual.ts";
@@ -105,10 +105,6 @@ export class Site {
     if (silenceMs > SILENCE_MS_MAX) throw running.error(`showed no progress for ${secondsText(silenceMs)}`);
     return ended;
   }
-}
-
-export function inCgroup({ path }: Cgroup, command: Command): Command {
-  return ["sh", "-c", 'echo $$ > "$0/cgroup.procs" && exec "$@"', path, ...command];
 }
 
 /** Gives a stopped server an empty data directory. */

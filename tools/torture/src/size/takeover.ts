@@ -1,12 +1,12 @@
 /** Rookery takes over a large, busy ZooKeeper ensemble, and gives it back, as from-zookeeper.md says. */
 import { join } from "node:path";
-import { createCgroup } from "@rookery/testkit/cgroups";
+import { createCgroup, inCgroup } from "@rookery/testkit/cgroups";
 import { type Process, run, start, until } from "@rookery/testkit/process";
 import { planEnsemble, rookeryCommand, type Server } from "@rookery/testkit/server";
 import { zookeeper } from "@rookery/testkit/zookeeper";
 import { Load } from "./load.ts";
 import type { SizeOptions } from "./operation.ts";
-import { inCgroup, TIMEOUT_MS } from "./site.ts";
+import { TIMEOUT_MS } from "./site.ts";
 import { demand, Steps, secondsText } from "./steps.ts";
 import { compareTree, createTree, WIDE, WIDE_CHILDREN, withClient } from "./tree.ts";
 
