@@ -8,6 +8,7 @@ import { setLimits } from "../../report/set-limits.ts";
 
 /** A disk on which each prefetch waits for the test. It records the reads that would have blocked. */
 class ColdDisk {
+  isCold = true;
   readonly blocked: string[] = [];
   private readonly fetched = new Set<string>();
   private waiting: (() => void)[] | undefined = [];
@@ -19,7 +20,7 @@ class ColdDisk {
       const name = Buffer.from(key).toString("latin1");
       if (table === TABLE.node && !this.fetched.has(name)) this.blocked.push(name);
     };
-    Object.defineProperty(state, "isCold", { value: true });
+    Object.defineProperty(state, "isCold", { get: () => this.isCold });
     state.get = (table, key) => {
       check(table, key);
       return get(table, key);
@@ -273,6 +274,23 @@ describe("on a cold disk", () => {
     expect(await cluster.ask(client, requests.multi(1, { type: "set", path: "/a/b/c" }))).toEqual(["1: 5:0"]);
     await cluster.advance(1000);
     expect(prefetches.map(({ mock }) => mock.calls.length)).toEqual([1, 1, 1]);
+  });
+
+  it("the leader prefetches a write that it has queued while the store was warm", async () => {
+    const { cluster, disks } = await coldCluster(1);
+    const disk = disks[0] as ColdDisk;
+    const client = await cluster.open(1);
+    const { leading } = cluster.member(1).role;
+    if (leading === undefined) expect.fail("the server does not lead");
+    disk.isCold = false;
+    const capacity = vi.spyOn(leading.proposer, "hasCapacity").mockReturnValue(false);
+    expect(await cluster.ask(client, requests.multi(1, { type: "set", path: "/a/b/c" }))).toEqual([]);
+    capacity.mockRestore();
+    disk.isCold = true;
+    leading.resume();
+    disk.release();
+    expect(await cluster.ask(client)).toEqual(["1: 5:0"]);
+    expect(disk.blocked).toEqual([]);
   });
 
   it("a server that is cold for a minute reports once that its working set exceeds the page cache", async () => {

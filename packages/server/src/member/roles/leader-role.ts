@@ -145,7 +145,8 @@ export class LeaderRole implements LeaderTasks {
   private queued(proposal: Proposal, frame: Buffer): OwnWork {
     this.inFlight.undecided++;
     this.inFlight.forwardedBytes += frame.length;
-    return { kind: "own", cost: estimateOf(proposal.opcode, frame.length), proposal, frame };
+    const cost = estimateOf(proposal.opcode, frame.length);
+    return { kind: "own", cost, proposal, frame, isPrefetched: this.base.tree.isCold };
   }
 
   private dequeued({ proposal, frame }: OwnWork): void {

@@ -13,6 +13,8 @@ export interface OwnWork {
   readonly cost: number;
   readonly proposal: Proposal;
   readonly frame: Buffer;
+  /** The store was cold when it arrived, so the prefetch gate has seen to its znodes. */
+  readonly isPrefetched: boolean;
 }
 
 export interface ForwardedWork {
