@@ -6,9 +6,10 @@
  * the copy began are not repeated, since its steps read through them.
  */
 import type { LogPosition, MediumReader, MediumSnapshot, StateChange } from "@rookery/storage";
+import { hasSpareDescriptors } from "@rookery/storage/internal";
 import type { Files } from "../directory/files.ts";
 import type { Logger } from "../logger.ts";
-import { Run, runPath } from "../runs/run.ts";
+import { Run } from "../runs/run.ts";
 import type { RunSet } from "../runs/run-set.ts";
 import type { Placed } from "./committer.ts";
 import type { StoredChange } from "./environment.ts";
@@ -45,8 +46,11 @@ export class StateCopy {
   #table = 0;
   #from: Buffer = LEAST;
   #unflushedBytes = 0;
-  /** The source's runs of which the copy has a file, with the same id. */
-  readonly #runs = new Set<Run>();
+  /**
+   * The copy's runs, by those of the source, which have the same ids. They stay open, so that the descriptors are there
+   * when the copy is opened as a state.
+   */
+  readonly #runs = new Map<Run, Run>();
   /** Steps and changes run one after the other. After a failure, all reject. */
   #work: Promise<unknown>;
 
@@ -76,9 +80,9 @@ export class StateCopy {
       await this.#repeat(draft, inPlace, (change) => draft.stored(change));
       if (run === undefined) return;
       await this.#assertSpace(inRun, 0);
+      if (!hasSpareDescriptors()) throw new Error("too few file descriptors are free for a copy");
       // mutation: copy-repeats-runs
-      this.#runs.add(run);
-      await (await Run.write(this.#options.files, this.path, run.head.id, inRun)).done();
+      this.#runs.set(run, await Run.write(this.#options.files, this.path, run.head.id, inRun));
     });
   }
 
@@ -87,7 +91,11 @@ export class StateCopy {
     return this.#then(async (draft) => {
       await this.#repeat(draft, changes, (change) => change);
       for (const run of dropped) {
-        if (this.#runs.delete(run)) await this.#options.files.remove(runPath(this.path, run.head.id));
+        const own = this.#runs.get(run);
+        if (own === undefined) continue;
+        this.#runs.delete(run);
+        await own.done();
+        await this.#options.files.remove(own.path);
       }
     });
   }
@@ -99,8 +107,10 @@ export class StateCopy {
   finish(applied: LogPosition, runSet?: RunSet): Promise<void> {
     const { files, directory } = this.#options;
     return this.#then(async (draft) => {
-      await draft.finish(files, applied, this.#runs.size === 0 ? undefined : runSet?.manifestOf([...this.#runs]));
+      const runs = [...this.#runs.keys()];
+      await draft.finish(files, applied, runs.length === 0 ? undefined : runSet?.manifestOf(runs));
       await files.syncFolder(directory);
+      await this.#closeRuns();
     });
   }
 
@@ -116,8 +126,14 @@ export class StateCopy {
     this.#work = working.then(() => Promise.reject(new Error("the copy was given up")));
     this.#work.catch(() => {});
     await working;
+    await this.#closeRuns();
     await this.#draft?.close().catch(() => {});
     await this.#options.files.removeFolder(this.path).catch(() => {});
+  }
+
+  async #closeRuns(): Promise<void> {
+    for (const run of this.#runs.values()) await run.done();
+    this.#runs.clear();
   }
 
   async #begin(): Promise<void> {
