@@ -3,13 +3,14 @@ import { type Figure, MARGIN } from "../measure/figures.ts";
 import { P50 } from "../measure/pairs.ts";
 import type { PartName, Results } from "./results.ts";
 
-/** In the order of the page. ZooKeeper serves no tree that is larger than its memory. */
-const HEADINGS: Readonly<Record<Exclude<PartName, "beyondMemory">, string>> = {
+/** In the order of the page. */
+export const HEADINGS: Readonly<Record<PartName, string>> = {
   standalone: "Small requests on one server",
   ensemble: "Small requests on three servers",
   tls: "With TLS",
   zones: "Across availability zones",
   disk: "A large tree on a slow disk",
+  beyondMemory: "A tree larger than memory",
   failover: "When a server is killed",
   fleet: "Imitated applications",
   memory: "A million znodes",
@@ -36,17 +37,17 @@ function speedOf({ better, ratio }: Figure): number {
   return better === "more" ? median : 1 / median;
 }
 
-/** A speed below 1 is rounded down, so that it never reads as a tie. */
+/** A speed below 1 is rounded as in the tables, but never up to a tie. */
 function labelOf(figure: Figure): string {
   const speed = speedOf(figure);
-  const number = speed < 1 ? (Math.floor(speed * 100) / 100).toFixed(2) : speed.toFixed(1);
+  const number = speed < 1 ? Math.min(speed, 0.99).toFixed(2) : speed.toFixed(1);
   return `${number}${figure.verdict === "unclear" ? ", unclear" : ""}${figure.isCold ? " †" : ""}`;
 }
 
 /** Bars begin at 1 on a logarithmic axis: half the speed is as long as twice. */
 export function chartOf(results: Results): string {
   const rows = Object.entries(HEADINGS).flatMap(([part, heading]) => {
-    const figures = speedsOf(results[part as PartName]?.figures ?? []);
+    const figures = speedsOf(results[part as PartName]?.figures ?? []).filter(({ values }) => values.length > 1);
     return figures.length === 0 ? [] : [heading, ...figures];
   });
   const powers = rows.flatMap((row) => (typeof row === "string" ? [] : Math.log2(speedOf(row))));

@@ -1,6 +1,6 @@
 /** The generated parts of the benchmarks page and of the README. */
 import { amount, rowsOf, verdictText } from "../report/table.ts";
-import { chartOf } from "./chart.ts";
+import { chartOf, HEADINGS } from "./chart.ts";
 import { PARTS, type PartName, type Results } from "./results.ts";
 
 /** Paths are relative to the repository's root. */
@@ -65,14 +65,20 @@ function method(results: Results): string {
   const parts = Object.entries(results).map(([name, { build, machine }]) => {
     const { date, cores, processor, memoryGib, system, node, java } = machine;
     const details = [memoryGib && `${memoryGib} GiB`, system, node && `Node ${node}`, java].filter(Boolean);
-    return { name, build, text: `on ${date}, with ${[`${cores} cores (${processor})`, ...details].join(", ")}` };
+    const host = [`${cores} cores (${processor})`, ...details].join(", ");
+    return { heading: HEADINGS[name as PartName], run: [build, date, host].join("\n"), date, host };
   });
-  const runs = unique(parts.map(({ build, text }) => `${build}\n${text}`)).map((run) =>
-    parts.filter(({ build, text }) => run === `${build}\n${text}`),
-  );
-  if (runs.length === 1) return `All results are from one build, and were measured ${parts[0]?.text}.`;
-  const lines = runs.map((run) => `- ${run.map(({ name }) => name).join(", ")}: ${run[0]?.text}`);
-  return `These results are from different builds or runs:\n\n${lines.join("\n")}`;
+  const runs = unique(parts.map(({ run }) => run)).map((run) => parts.filter((part) => part.run === run));
+  if (runs.length === 1) {
+    return `All results are from one build, and were measured on ${parts[0]?.date}, with ${parts[0]?.host}.`;
+  }
+  const lists = unique(parts.map(({ host }) => host)).map((host) => {
+    const lines = runs
+      .filter(([first]) => first?.host === host)
+      .map((run) => `- On ${run[0]?.date}: ${run.map(({ heading }) => heading).join("; ")}`);
+    return `With ${host}:\n\n${lines.join("\n")}`;
+  });
+  return ["These results are from different builds or runs.", ...lists].join("\n\n");
 }
 
 /** @param labels - So many columns are text, and the others are aligned to the right. */
