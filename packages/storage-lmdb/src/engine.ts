@@ -1,34 +1,28 @@
-/** Opens a data directory: recovers the log and the state that the last process left, and builds the engine. */
-import { randomBytes } from "node:crypto";
+/** Opens a data directory: locks it, lets `engine-recovery.ts` recover its data, and builds the engine. */
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { getSystemErrorName } from "node:util";
-import {
-  GENESIS,
-  type Meta,
-  type ReadOptions,
-  type Recovery,
-  type StorageEngine,
-  StorageError,
-} from "@rookery/storage";
-import { checkIdentity, EngineOn, invariant, memoryLimit, newMeta } from "@rookery/storage/internal";
+import { type ReadOptions, type Recovery, type StorageEngine, StorageError } from "@rookery/storage";
+import { EngineOn, invariant, memoryLimit } from "@rookery/storage/internal";
 import { unlessCovered } from "./directory/covered.ts";
-import { checkSidesAfterCrash } from "./directory/file-watch.ts";
-import { type Files, realFiles, tryToCreate, unlessMissing, withoutLogFlushes } from "./directory/files.ts";
+import { type Files, realFiles, withoutLogFlushes } from "./directory/files.ts";
 import { type Lock, lockDirectory, lockForReading } from "./directory/lock.ts";
 import { filesToRead, placeLog } from "./directory/log-directory.ts";
-import { FORMAT_WITH_CHECKSUMS, FORMAT_WITH_WAL_SUFFIX, MetaFile, storedRecord } from "./directory/meta.ts";
-import { NO_STATE, stateDirectory, statesBeside } from "./directory/state-directories.ts";
-import { isFull, type Recovered, recoverLog } from "./log/recovery.ts";
-import { recoverRemainder } from "./log/remainder.ts";
+import { FORMAT_WITH_CHECKSUMS, MetaFile, storedRecord } from "./directory/meta.ts";
+import {
+  inspectDirectory,
+  inspectState,
+  newNonce,
+  type Opening,
+  type RecoveredDirectory,
+  type Resources,
+  recoverDirectory,
+} from "./engine-recovery.ts";
 import type { Logger } from "./logger.ts";
-import { DISCARDED, LmdbMedium } from "./medium.ts";
+import { LmdbMedium } from "./medium.ts";
 import { type RunLimits, runLimitsFor } from "./runs/pacing.ts";
 import { keepsCopySpace } from "./space/copy-space.ts";
-import { NEW_DIRECTORY_BYTES_MIN } from "./space/disk-space.ts";
-import { disksOf } from "./space/disks.ts";
-import { checkDataFile } from "./state/data-file.ts";
-import { hasDataFile } from "./state/environment.ts";
+import { type Disks, disksOf } from "./space/disks.ts";
 import { LmdbState, type StateOptions } from "./state/state.ts";
 import { StateInMemory } from "./state/state-in-memory.ts";
 
@@ -100,12 +94,6 @@ export interface LmdbEngineOptions {
   /** Tests make these small. @internal */
   readonly runLimits?: Partial<RunLimits>;
 }
-
-/**
- * How long the engine checks records of the state before it is open, in milliseconds. It checks the rest in the
- * background. A state of more than `rows` takes longer than that, so its start waits only `largeMs`.
- */
-const CHECK = { ms: 200, rows: 250_000, largeMs: 20 };
 
 /**
  * Opens, or creates, the storage of one member, and recovers what the last process left. The time depends on how much
@@ -190,6 +178,7 @@ async function filesFor(
   return forceSync === false ? withoutLogFlushes(files, join(directory, "log")) : files;
 }
 
+/** Inspects the directory, recovers it, and assembles the engine. After a failure, nothing but the lock is open. */
 async function openLocked(
   options: LmdbEngineOptions,
   allFiles: Files,
@@ -198,300 +187,121 @@ async function openLocked(
   openState = inDirectory,
   { mayLackLog = false, mustBeIntact = false } = {},
 ): Promise<StorageEngine> {
+  const { folder: directory, segmentBytes = 64 * 1024 * 1024 } = options;
+  invariant(segmentBytes % 4096 === 0 && segmentBytes >= SEGMENT_BYTES_MIN, () => `segments of ${segmentBytes} bytes`);
+  const resources: EngineResources = { metaFile: undefined };
+  const files = unlessCovered(allFiles, () => resources.medium?.fileWatch?.isCovered());
+  resources.metaFile = await MetaFile.read(files, join(directory, "meta"));
+  const found = resources.metaFile?.record;
+  const opening = { options, files, segmentBytes, mayLackLog, mustBeIntact, found, resources };
+  try {
+    const inspected = await inspectDirectory(opening);
+    const disks = await disksOf(files, directory, join(directory, "log"));
+    const stateOptions = stateOptionsOf(opening, disks);
+    const openStateAt = (path: string, isNew: boolean) => openState({ ...stateOptions, path }, isNew);
+    const inspectedState = await inspectState(opening, inspected, openStateAt);
+    const recovered = await recoverDirectory(opening, inspected, inspectedState, openStateAt);
+    const recovery = { ...recovered.recovery, elapsedMs: Math.round(performance.now() - began) };
+    const isReadOnly = openState !== inDirectory;
+    return await assemble(opening, { ...recovered, recovery, lock, disks, stateOptions, isReadOnly });
+  } catch (error) {
+    await resources.medium?.fileWatch?.close();
+    await resources.log?.active.close();
+    await resources.state?.close();
+    await resources.metaFile?.close();
+    throw error;
+  }
+}
+
+interface EngineResources extends Resources {
+  medium?: LmdbMedium;
+}
+
+interface EngineOpening extends Opening {
+  readonly options: LmdbEngineOptions;
+  readonly resources: EngineResources;
+}
+
+interface EngineParts extends RecoveredDirectory {
+  readonly recovery: Recovery;
+  readonly lock: Lock;
+  readonly disks: Disks;
+  readonly stateOptions: Omit<StateOptions, "path">;
+  readonly isReadOnly: boolean;
+}
+
+/** The state is opened before the medium exists, so its callbacks look the medium up at each call. */
+function stateOptionsOf({ options, files, resources }: EngineOpening, disks: Disks): Omit<StateOptions, "path"> {
+  const { folder: directory, tables, logger } = options;
+  return {
+    tables,
+    files,
+    onFailure: (error: StorageError) => resources.medium?.engine?.fail(error),
+    onRunsFailing: (error: Error) =>
+      logger?.warn({ code: "RUN_WRITE_FAILED", error }, "cannot write a sorted run; committing in place"),
+    beforeWrite: (bytes: number) => resources.medium?.diskSpace.reclaimer.enforceReaders(bytes),
+    freeBytes: () => resources.medium?.diskSpace.meter.freeForState() ?? files.freeBytes(directory),
+    copiesOnWrite: disks.copiesOnWrite,
+    hasChecksums: () => (resources.metaFile?.format ?? FORMAT_WITH_CHECKSUMS) >= FORMAT_WITH_CHECKSUMS,
+    onCorruption: (error: StorageError) => resources.medium?.onCorruption(error),
+    onShortage: (lackOf: () => Promise<number>) => resources.medium?.diskSpace.reclaimer.duringCommit(lackOf),
+  };
+}
+
+/** Builds the engine on a recovered directory, and starts its background work. */
+async function assemble(
+  { options, files, segmentBytes, resources }: EngineOpening,
+  { metaFile, log, state, check, recovery, lock, disks, stateOptions, isReadOnly }: EngineParts,
+): Promise<StorageEngine> {
   const {
     folder: directory,
     tables,
-    segmentBytes = 64 * 1024 * 1024,
-    logBytesMax = 512 * 1024 * 1024,
     logger,
+    logBytesMax = 512 * 1024 * 1024,
+    lowBytes = 64 * 1024 * 1024,
+    spaceIntervalMs: intervalMs = 1000,
+    overlapMs = 0.5,
   } = options;
-  invariant(segmentBytes % 4096 === 0 && segmentBytes >= SEGMENT_BYTES_MIN, () => `segments of ${segmentBytes} bytes`);
-  const logDirectory = join(directory, "log");
-  const metaPath = join(directory, "meta");
-  let medium: LmdbMedium | undefined;
-  const files = unlessCovered(allFiles, () => medium?.fileWatch?.isCovered());
-  let metaFile = await MetaFile.read(files, metaPath);
-  const found = metaFile?.record;
-  let state: LmdbState | undefined;
-  let recovered: (Recovered & Pick<Recovery, "logLost">) | undefined;
-  try {
-    let number = found?.state ?? 0;
-    const statePath = stateDirectory(directory, number);
-    const identity = identify(found?.meta, options);
-    if (found === undefined && (await files.freeBytes(directory)) < NEW_DIRECTORY_BYTES_MIN) {
-      // LMDB maps its file into memory. On a full disk, a write to that memory would end the process.
-      throw new StorageError(
-        "FULL",
-        `no disk space in ${directory} for a new data directory. Free some disk space and start again.`,
-      );
-    }
-    /** Directories of installations that did not finish, and of states that a finished installation replaced. */
-    const otherStates = await statesBeside(files, directory, statePath);
-    if (found === undefined && otherStates.length > 0) {
-      throw new StorageError(
-        "CORRUPT",
-        `${directory} holds ${otherStates.join(", ")} but no meta record, so nothing in it can be trusted; nothing was changed. ` +
-          "Restore the whole directory, not parts of it, or choose an empty one.",
-      );
-    }
-    await files.makeFolder(logDirectory);
-    await files.makeFolder(statePath);
-    await files.syncFolder(directory);
-    for (const path of [directory, logDirectory, statePath]) await tryToWrite(files, path);
-    // LMDB ends the process with a signal when it cannot open one of these files.
-    for (const name of ["lock.mdb", "data.mdb"])
-      await (await unlessMissing(files.open(join(statePath, name), "existing")))?.close();
-    await files.removeFolder(join(directory, NO_STATE));
-    const broken = await checkDataFile(files, statePath, found?.clean === undefined).catch((error: Error) => {
-      if (found === undefined || !isCorrupt(error)) throw error;
-      return error.message;
-    });
-
-    const disks = await disksOf(files, directory, logDirectory);
-    const stateOptions = {
-      tables,
-      files,
-      onFailure: (error: StorageError) => medium?.engine?.fail(error),
-      onRunsFailing: (error: Error) =>
-        logger?.warn({ code: "RUN_WRITE_FAILED", error }, "cannot write a sorted run; committing in place"),
-      beforeWrite: (bytes: number) => medium?.diskSpace.reclaimer.enforceReaders(bytes),
-      freeBytes: () => medium?.diskSpace.meter.freeForState() ?? files.freeBytes(directory),
-      copiesOnWrite: disks.copiesOnWrite,
-      hasChecksums: () => (metaFile?.format ?? FORMAT_WITH_CHECKSUMS) >= FORMAT_WITH_CHECKSUMS,
-      onCorruption: (error: StorageError) => medium?.onCorruption(error),
-      onShortage: (lackOf: () => Promise<number>) => medium?.diskSpace.reclaimer.duringCommit(lackOf),
-    };
-    // Do not give LMDB a corrupt file: it would crash.
-    let opened = broken === undefined ? openState({ ...stateOptions, path: statePath }, false) : undefined;
-    state = opened;
-    let check = opened?.checking();
-    const checkMs = (opened?.rows ?? 0) > CHECK.rows ? CHECK.largeMs : CHECK.ms;
-    const damage =
-      found?.damage ??
-      broken ??
-      (await corruptionIn(() => opened?.recover())) ??
-      (await corruptionWithin(mustBeIntact ? Number.POSITIVE_INFINITY : checkMs, check as Check));
-    const applied = damage === undefined && opened !== undefined ? opened.applied : GENESIS;
-    if (found === undefined && applied.index > 0) {
-      throw new StorageError(
-        "CORRUPT",
-        `${directory} holds a state up to entry ${applied.index} but no meta record, so its log cannot be trusted either; ` +
-          "nothing was changed. Restore the whole directory, not parts of it, or choose an empty one.",
-      );
-    }
-    // Recovery removes everything that only the older slot of the record names. An installation may have ended before
-    // both slots named its state, so make both name it now.
-    if (found?.start?.begun === false) await metaFile?.write({});
-    const logInput = {
-      files,
-      directory: logDirectory,
-      segmentBytes,
-      meta: found?.meta,
-      identity: { ...identity, nonce: metaFile?.logNonce ?? identity.nonce },
-      clean: found?.clean,
-      start: found?.start,
-      newestSegment: found?.newestSegment,
-      applied,
-      logOffset: damage === undefined ? opened?.logOffset : undefined,
-      hasWalSuffix: (metaFile?.format ?? 0) >= FORMAT_WITH_WAL_SUFFIX,
-    };
-    const mayLackSides = await checkSidesAfterCrash(files, logDirectory, found, { mayLackLog, mustBeIntact }, logger);
-    let stateLost: string | undefined;
-    const recover = mayLackLog && damage === undefined ? recoverRemainder : recoverLog;
-    recovered = await recover(logInput).catch((error: Error) => {
-      if (damage === undefined) throw error;
-      if (!options.stateElsewhere || !isCorrupt(error)) throw beyondRepair(directory, damage, error);
-      stateLost = damage;
-      return recoverLog({ ...logInput, applied: undefined }).catch((cause: Error) => {
-        throw beyondRepair(directory, damage, cause);
-      });
-    });
-    // mutation: verify-reports-repairs
-    if (mustBeIntact)
-      refuseRepairs(directory, hasDataFile(statePath) ? damage : "data.mdb is missing or empty", metaFile);
-    if (damage !== undefined || opened === undefined) {
-      // If the log holds every entry since the first, an empty state is enough, since the entries are replayed into it.
-      // If not, the corrupt state stays until an installation replaces it.
-      const what = stateLost === undefined ? "rebuilding it from the log" : "it must be fetched from another server";
-      if (damage !== DISCARDED)
-        logger?.warn({ code: "STATE_CORRUPT", folder: directory, damage }, `the state is corrupt: ${what}`);
-      await opened?.close();
-      check = undefined;
-      const path = stateLost === undefined ? stateDirectory(directory, ++number) : join(directory, NO_STATE);
-      await files.removeFolder(path);
-      await files.makeFolder(path);
-      opened = openState({ ...stateOptions, path }, true);
-      state = opened;
-      await files.syncFolder(path);
-      await files.syncFolder(directory);
-    }
-    if (metaFile === undefined) {
-      await files.syncFolder(statePath);
-      // Create the record last: a directory counts as created once its record is there.
-      metaFile = await MetaFile.create(files, directory, metaPath, identity);
-    } else {
-      await renewRecord(metaFile, identity, number, stateLost, recovered);
-    }
-    for (const name of await statesBeside(files, directory, stateDirectory(directory, number))) {
-      await files.removeFolder(join(directory, name));
-    }
-    const { last, tornBytes, tornAt, commitHint } = recovered;
-    const logLost = recovered.logLost ?? (mayLackSides ? { knownEnd: undefined } : undefined);
-    const recovery: Recovery = {
-      created: found === undefined,
-      replayEntries: stateLost === undefined ? last.index - applied.index : 0,
-      tornBytes,
-      tornAt,
-      commitHint,
-      elapsedMs: Math.round(performance.now() - began),
-      ...(stateLost === undefined ? undefined : { stateLost }),
-      ...(logLost && { logLost }),
-    };
-    const { lowBytes = 64 * 1024 * 1024, spaceIntervalMs: intervalMs = 1000, overlapMs = 0.5 } = options;
-    const space = { directory, isNew: found === undefined, usedBytes: opened.pages.usedBytes, lowBytes };
-    const retainsExtents =
-      disks.retainsExtents &&
-      (await keepsCopySpace(metaFile, { ...space, freeBytes: await files.freeBytes(directory) }, logger));
-    medium = new LmdbMedium({
-      directory,
-      files,
-      lock,
-      meta: metaFile,
-      recovered,
-      state: opened,
-      stateOptions,
-      recovery,
-      logger,
-      segmentBytes,
-      logBytesMax,
-      overlapMs,
-      lowBytes,
-      intervalMs,
-      ...disks,
-      retainsExtents,
-      runLimits: { ...runLimitsFor(memoryLimit()), ...options.runLimits },
-      stateElsewhere: options.stateElsewhere === true,
-      isReadOnly: openState !== inDirectory,
-    });
-    const { diskSpace } = medium;
-    const every = (call: () => void) => diskSpace.watch(call);
-    const engine = new EngineOn(medium, { tables, drawNonce: newNonce, every }, diskSpace);
-    medium.engine = engine;
-    await diskSpace.begin();
-    if (openState === inDirectory) await medium.enableFormat();
-    medium.fileWatch?.start(medium.log, intervalMs);
-    if (stateLost === undefined && openState === inDirectory) void medium.scrub(check ?? opened.checking());
-    return engine;
-  } catch (error) {
-    await medium?.fileWatch?.close();
-    await recovered?.active.close();
-    await state?.close();
-    await metaFile?.close();
-    throw error;
-  }
-}
-
-/** Updates the meta record to what recovery made of the directory. */
-async function renewRecord(
-  file: MetaFile,
-  identity: Meta,
-  state: number,
-  damage: string | undefined,
-  { segments }: Recovered,
-): Promise<void> {
-  const { meta, start, clean } = file.record;
-  const newestSegment = segments.at(-1)?.header.sequence;
-  const isSame = meta.nonce === identity.nonce && start?.begun !== false && file.record.state === state;
-  // The clean-shutdown marker must be removed before the log is written to. A new nonce must be stored, so that no
-  // second one is drawn. The member acts on the record from now on, so one corrupt slot must not lose it.
-  if (
-    !clean &&
-    isSame &&
-    file.record.damage === damage &&
-    file.record.newestSegment === newestSegment &&
-    file.wasInBothSlots
-  )
-    return;
-  await file.write({ meta: identity, state, start: start && { ...start, begun: true }, damage, newestSegment });
-}
-
-/**
- * Checks records of the state for `ms` milliseconds. Returns what is wrong with a record, if it finds a corrupt one.
- */
-function corruptionWithin(ms: number, check: Check): Promise<string | undefined> {
-  const until = performance.now() + ms;
-  return corruptionIn(() => {
-    while (performance.now() < until && check.next().done !== true);
+  const space = { directory, isNew: recovery.created, usedBytes: state.pages.usedBytes, lowBytes };
+  const retainsExtents =
+    disks.retainsExtents &&
+    (await keepsCopySpace(metaFile, { ...space, freeBytes: await files.freeBytes(directory) }, logger));
+  const medium = new LmdbMedium({
+    directory,
+    files,
+    lock,
+    meta: metaFile,
+    recovered: log,
+    state,
+    stateOptions,
+    recovery,
+    logger,
+    segmentBytes,
+    logBytesMax,
+    overlapMs,
+    lowBytes,
+    intervalMs,
+    ...disks,
+    retainsExtents,
+    runLimits: { ...runLimitsFor(memoryLimit()), ...options.runLimits },
+    stateElsewhere: options.stateElsewhere === true,
+    isReadOnly,
   });
-}
-
-/** Runs a check of the state. Returns its message if it reports corruption. */
-async function corruptionIn(check: () => unknown): Promise<string | undefined> {
-  try {
-    await check();
-  } catch (error) {
-    if (isCorrupt(error as Error)) return (error as Error).message;
-    throw error;
-  }
-  return undefined;
-}
-
-function refuseRepairs(directory: string, damage: string | undefined, metaFile: MetaFile | undefined): void {
-  if (damage !== undefined)
-    throw new StorageError(
-      "CORRUPT",
-      `the state in ${directory} is corrupt. The log has every entry, so the next start rebuilds it. Check the disk. (${damage})`,
-    );
-  // After a crash, the same may be a torn write.
-  if (metaFile?.hadCorruptSlot === true && metaFile.record.clean !== undefined)
-    throw new StorageError(
-      "CORRUPT",
-      `one of the two copies in ${join(directory, "meta")} is corrupt. The next start rewrites it from the other. Check the disk.`,
-    );
-}
-
-function isCorrupt(error: Error): boolean {
-  return error instanceof StorageError && error.code === "CORRUPT";
-}
-
-function beyondRepair(directory: string, damage: string, cause: Error): Error {
-  if (!isCorrupt(cause)) return cause;
-  return new StorageError(
-    "CORRUPT",
-    `the state in ${directory} is corrupt, and its log does not hold everything, so that it cannot be rebuilt from that. ` +
-      `Nothing was changed. (${damage})`,
-    { cause },
-  );
-}
-
-type Check = Generator<void, void>;
-
-/** The member's identity: the stored one, or a new one made from the options. */
-function identify(stored: Meta | undefined, options: LmdbEngineOptions): Meta {
-  if (stored === undefined) return newMeta(options, newNonce());
-  checkIdentity(stored, options, options.folder);
-  return stored.nonce === 0 ? { ...stored, nonce: newNonce() } : stored;
-}
-
-/** Draws a random number from 1 to 2^53−1. */
-function newNonce(): number {
-  for (;;) {
-    const nonce = Number(randomBytes(8).readBigUInt64LE() >> 11n);
-    if (nonce > 0) return nonce;
-  }
+  resources.medium = medium;
+  const { diskSpace } = medium;
+  const every = (call: () => void) => diskSpace.watch(call);
+  const engine = new EngineOn(medium, { tables, drawNonce: newNonce, every }, diskSpace);
+  medium.engine = engine;
+  await diskSpace.begin();
+  if (!isReadOnly) await medium.enableFormat();
+  medium.fileWatch?.start(medium.log, intervalMs);
+  if (recovery.stateLost === undefined && !isReadOnly) void medium.scrub(check ?? state.checking());
+  return engine;
 }
 
 async function mustBeDirectory(directory: string): Promise<void> {
   if ((await stat(directory)).isDirectory()) return;
   throw Object.assign(new Error("not a directory"), { code: "ENOTDIR" });
-}
-
-/** Finds a directory without write access at the start, and not later. One without a free inode may still be usable. */
-async function tryToWrite(files: Files, directory: string): Promise<void> {
-  await tryToCreate(files, directory).catch((error: Error) => {
-    // mutation: probe-needs-no-inode
-    if (!isFull(error)) throw error;
-  });
 }
 
 /** Turns a system error about an unusable directory into an error that says what to do. */
