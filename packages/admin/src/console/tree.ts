@@ -24,7 +24,7 @@ import { Refused } from "./refusal.ts";
 import { aclIn, bytesOf, dataIn, fieldsOf, oneOf, pathIn, versionIn, wholeIn } from "./request-fields.ts";
 
 /** ZooKeeper's permissions. */
-const PERMISSION = { read: 1, write: 2, create: 4, delete: 8, admin: 16 } as const;
+export const PERMISSION = { read: 1, write: 2, create: 4, delete: 8, admin: 16 } as const;
 /** The identities of a visitor whose password and address no ACL names. */
 const UNKNOWN_VISITOR: Identities = [
   { scheme: "digest", id: "" },
