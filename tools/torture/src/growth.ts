@@ -8,7 +8,7 @@ import { Chance } from "@rookery/testkit/chance";
 import { type CheckResults, runChecks } from "./checks/run-checks.ts";
 import { Ensemble } from "./ensemble.ts";
 import type { Evidence } from "./evidence.ts";
-import { wipe } from "./faults.ts";
+import { wipe } from "./faults/disk.ts";
 import { gather, Incidents, makeDirectories, recovered, SESSION_TIMEOUT_MS } from "./final-state.ts";
 import { Recorder } from "./recorder.ts";
 import { progress } from "./report.ts";
