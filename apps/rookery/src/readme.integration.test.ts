@@ -8,21 +8,28 @@ import { ask, ELECTION_TIMEOUT, useRookery } from "../test/processes.ts";
 const ROOT = new URL("../../../", import.meta.url);
 const [section = ""] =
   /^## Kill the leader\n[\s\S]*?^## /m.exec(readFileSync(new URL("README.md", ROOT), "utf8")) ?? [];
-const [[dev] = [], [connect = "", ...before] = [], after = []] = [...section.matchAll(/```sh\n([\s\S]*?)\n```/g)].map(
-  ([, block = ""]) => block.split("\n"),
-);
+const [[install] = [], [dev] = [], [connect = "", ...before] = [], after = []] = [
+  ...section.matchAll(/```sh\n([\s\S]*?)\n```/g),
+].map(([, block = ""]) => block.split("\n"));
 
 const { startDev } = useRookery();
 
+// tools/interop/routes runs that command.
+it("Rookery is installed as in the quick start", () => {
+  const quickStart = readFileSync(new URL("apps/docs/pages/quick-start.md", ROOT), "utf8");
+  expect(quickStart).toContain(`\`\`\`sh\n${install}\n\`\`\``);
+});
+
 it("a follower's client keeps its connection and its ephemeral znode when the leader is killed", async () => {
-  expect(dev).toBe("node apps/rookery/dist/main.js dev");
+  expect(dev).toBe("rookery dev");
   const ensemble = await startDev("--", ELECTION_TIMEOUT, "--pre-alloc-size=4096");
   const [announcement, leader] = await ensemble.said(/server (\d) leads/);
   expect(section).toContain(`\`${announcement.replace(/\d/, "3")}\``);
 
   const port = ensemble.clientPort + (leader === "1" ? 1 : 0);
-  const [, main = "", ...words] = connect.replace("2181", `${port}`).split(" ");
-  const shell = start([process.execPath, fileURLToPath(new URL(main, ROOT)), ...words]);
+  const [program, ...words] = connect.replace("2181", `${port}`).split(" ");
+  expect(program).toBe("rookery");
+  const shell = start([process.execPath, fileURLToPath(new URL("apps/rookery/dist/main.js", ROOT)), ...words]);
   onTestFinished(() => shell.kill().then(() => {}));
   shell.write(`${before.join("\n")}\n`);
   await shell.waitFor("Created /me", { stream: "stderr" });
