@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# Compose files for three of ZooKeeper's images, run with Rookery's: run.sh [alone|official|bitnami|pem|confluent]...
+# The manual's Compose file, and those for three of ZooKeeper's images, run with Rookery's: run.sh [manual|alone|official|bitnami|pem|confluent]...
 # shellcheck source=tools/interop/lib.sh
 . "$(dirname "$0")/../lib.sh"
 if [ -z "${IN_OWN_NETWORK:-}" ]; then
   need_podman
   [[ $(docker-compose version --short 2>/dev/null) = [2-9]* ]] || fetch_by_conda docker-compose docker-compose=5.5.1
   need ip iproute2
+  need curl curl
   need_java
   fetch_jars
   [ -n "${IMAGE:-}" ] || build_image
@@ -20,11 +21,12 @@ set -E
 trap 'echo "WRONG: line $LINENO: $BASH_COMMAND" >&2; compose logs --tail 15 >&2' ERR
 trap 'down || true; kill $service; rm -rf "$WORK"' EXIT
 
-compose() { docker-compose --project-name "rookery-trial-$$" --file "$interop/image/$name.yaml" "$@"; }
+compose() { docker-compose --project-name "rookery-trial-$$" --file "$file" "$@"; }
 quietly() { "$@" >"$WORK/said" 2>&1 || { cat "$WORK/said" && return 1; }; }
 down() { quietly compose down --volumes; }
 on() { compose exec -T "$1" timeout 90 bash -c "$2" </dev/null; }
 zk() { on "$1" "zkCli.sh -q -waitforconnection $2" 2>&1; }
+from_host() { timeout 90 node "$ROOKERY_MAIN" shell -q -waitforconnection -server "$@"; }
 has() { grep "$@" >/dev/null; }
 fails() { ! "$@"; }
 right() { echo "right: $name: $1"; }
@@ -41,6 +43,26 @@ zookeeper() {
   kill $pid
   wait $pid || true
   chown -R 1000:1000 "$directory"
+}
+
+# The file and the commands are read from the page.
+manual() {
+  local page=$repo/apps/docs/pages/image.md commands
+  file=$WORK/compose.yaml
+  block_of "$page" yaml ROOKERY_MEMBERS | sed "s|image: rookery$|image: $IMAGE|" >"$file"
+  commands=$(block_of "$page" sh "docker compose up")
+  eval "${commands//docker compose/compose}" </dev/null >"$WORK/out"
+  tail -n 1 "$WORK/out" | has -x world
+  right "the page's commands work"
+  from_host 127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183 set /hello again
+  on zk-3 'rookery shell -q -waitforconnection -server zk-1:2181,zk-2:2181,zk-3:2181 ls /' | has hello
+  curl -sf --max-time 60 http://127.0.0.1:8082/ | has '<title>'
+  curl -sf --max-time 60 http://127.0.0.1:8082/console/api/state | has '"role":"leader"'
+  right "two servers take writes through the published ports, and the console answers"
+  quietly compose down
+  quietly compose up --detach
+  for port in 2181 2182 2183; do from_host "127.0.0.1:$port" get /hello | has -x again; done
+  right "new containers go on with the volumes"
 }
 
 alone() {
@@ -128,9 +150,10 @@ confluent() {
   right "three servers begin, and KAFKA_OPTS counts"
 }
 
-[ $# -gt 0 ] || set -- alone official bitnami pem confluent
+[ $# -gt 0 ] || set -- manual alone official bitnami pem confluent
 timeout 60 sh -c "until [ -S $WORK/podman.sock ]; do sleep 0.1; done"
 for name; do
+  file=$interop/image/$name.yaml
   $name
   down
 done

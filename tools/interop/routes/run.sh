@@ -92,3 +92,6 @@ cd "$clone"
 npm_config_prefix=$directory/global follow "$repo/apps/docs/pages/quick-start.md" "npm install"
 "$directory/global/bin/rookery" --version
 ROOKERY_MAIN=$directory/global/bin/rookery page_test apps/rookery/src/pages -t quick-start.md
+
+heading "the quick start: kazoo and Curator"
+"$interop/routes/clients.sh"
