@@ -64,10 +64,10 @@ describe("the case of five", () => {
     };
     const times = new Map([
       ["cut", timeOf('writes "lost"')],
-      ["silent", timeOf("4 leaves: the leader is silent")],
-      ["leads", timeOf("4 serves clients, leading in epoch 3")],
-      ["steps", timeOf("0 leaves: no quorum is heard")],
-      ["back", timeOf("0 serves clients, following in epoch 3")],
+      ["silent", timeOf("5 leaves: the leader is silent")],
+      ["leads", timeOf("5 serves clients, leading in epoch 3")],
+      ["steps", timeOf("1 leaves: no quorum is heard")],
+      ["back", timeOf("1 serves clients, following in epoch 3")],
     ]);
     const picture = readFileSync(PICTURE, "utf8");
     const drawn = picture.replace(/(data-time="(\w+)">)[\d.]+/g, (_, before: string, name: string) => {
@@ -79,7 +79,7 @@ describe("the case of five", () => {
     else expect(picture).toBe(drawn);
     expect([...times.keys()]).toEqual([]);
     const page = readFileSync(CASE, "utf8");
-    for (const line of ["4 leaves: the leader is silent", "0 leaves: no quorum is heard"])
+    for (const line of ["5 leaves: the leader is silent", "1 leaves: no quorum is heard"])
       expect(page).toContain(timeOf(line));
   });
 });

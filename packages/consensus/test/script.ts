@@ -10,11 +10,10 @@
  *    1.000  a client of 1 writes "a": entry 2, zxid 1/1
  * ```
  *
- * The commands follow. NAME is the name of a server, TIME is in milliseconds.
+ * The commands follow. NAME is the id of a server, TIME is in milliseconds.
  *
- * - `cluster N [observers=N] [guests=N] [replaces=1] [first=NAME] [heartbeat=TIME] [election=TIME] [latency=TIME]
- *   [disk=TIME] [LIMIT=N …]`: must be the first command. With `replaces`, lost disks are replaced. Names count from
- *   `first`, which is 1 by default. sids always count from 1.
+ * - `cluster N [observers=N] [guests=N] [replaces=1] [heartbeat=TIME] [election=TIME] [latency=TIME] [disk=TIME]
+ *   [LIMIT=N …]`: must be the first command. With `replaces`, lost disks are replaced.
  * - `start [NAME …]`, `crash NAME` (connections close), `poweroff NAME` (they do not)
  * - `advance TIME`, `elect` (until a leader serves), `until NAME PHASE`
  * - `propose NAME TEXT`, `read NAME COOKIE`, `transfer NAME [TO]`, `members NAME NAME …` (asks the first to change them
@@ -66,7 +65,6 @@ export function rerun(text: string): string {
 class Session {
   private cluster: Cluster | undefined;
   private printer = new Printer(String);
-  private first = 1;
 
   beginBlock(): void {
     this.printer.beginBlock();
@@ -92,7 +90,6 @@ class Session {
       given.delete(key);
       return value === undefined ? undefined : numberOf(value);
     };
-    this.first = take("first") ?? 1;
     const observers = take("observers") ?? 0;
     const guests = take("guests") ?? 0;
     const replaces = take("replaces") ?? 0;
@@ -287,13 +284,13 @@ class Session {
   }
 
   private sid(name: string | undefined): number {
-    const sid = numberOf(name) - this.first + 1;
+    const sid = numberOf(name);
     this.running.server(sid);
     return sid;
   }
 
   private name(sid: number): string {
-    return String(sid + this.first - 1);
+    return String(sid);
   }
 }
 
