@@ -39,11 +39,11 @@ export function Keys() {
   }, []);
   return (
     <>
-      <button type="button" class="keys" onClick={() => dialog.current?.showModal()} title="The keys that work here: ?">
-        Keys
+      <button type="button" class="keys" onClick={() => dialog.current?.showModal()} title="Keyboard shortcuts (?)">
+        Shortcuts
       </button>
       <dialog ref={dialog} aria-labelledby="keys-title">
-        <h2 id="keys-title">Keys</h2>
+        <h2 id="keys-title">Keyboard shortcuts</h2>
         <dl class="keys-list">
           {KEYS.map(([key, what]) => (
             <div key={key}>

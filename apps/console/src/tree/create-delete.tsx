@@ -59,7 +59,7 @@ export function CreateForm({ parent, onDone, onCancel }: CreateProps) {
         Kind
         <select value={kind} onChange={(event) => setKind(event.currentTarget.value as CreateRequest["kind"])}>
           <option value="persistent">persistent: stays until it is deleted</option>
-          <option value="container">container: goes with its last child</option>
+          <option value="container">container: deleted after its last child</option>
           <option value="ttl">with a time to live</option>
         </select>
       </label>

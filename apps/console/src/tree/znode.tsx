@@ -175,7 +175,7 @@ function Fact({ name, children }: { readonly name: string; readonly children: Co
 const KINDS = {
   persistent: "persistent",
   ephemeral: "ephemeral",
-  container: "container: goes with its last child",
+  container: "container: deleted after its last child",
   ttl: "with a time to live",
 } as const;
 

@@ -49,7 +49,7 @@ describe("the console's history", () => {
     ]);
     expect(told(history)).toEqual([
       "0 server 1 started",
-      "5 server 2 lost the leadership: no leader",
+      "5 server 2 is no longer the leader, and none is elected yet",
       "5 server 2 does not answer",
       "6.2 server 3 was elected",
       "9 server 2 is connected",

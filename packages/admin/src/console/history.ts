@@ -83,7 +83,9 @@ export class History {
     if (this.reigns.length > LEADER_PERIODS_MAX) this.reigns.shift();
     if (current === undefined) return;
     const text =
-      leader === 0 ? `server ${current.leader} lost the leadership: no leader` : `server ${leader} was elected`;
+      leader === 0
+        ? `server ${current.leader} is no longer the leader, and none is elected yet`
+        : `server ${leader} was elected`;
     this.mark(from, "election", leader === 0 ? current.leader : leader, text);
   }
 
