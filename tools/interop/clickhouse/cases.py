@@ -59,6 +59,20 @@ class ClickHouse(unittest.TestCase):
         self.assertEqual({"multiRead", "createIfNotExists within", "removeRecursive"} - tap.seen, set())
         self.assertEqual(shell(port, "ls", "/"), "[root, zookeeper]")
 
+    def test_commits_and_rolls_back_experimental_transactions(self):
+        for release in ("25.8", "26.9"):
+            with self.subTest(release), Stand() as stand:
+                [port] = stand.keepers(ON)
+                settings = "<allow_experimental_transactions>1</allow_experimental_transactions>"
+                query = stand.engine([port], release=release, settings=settings)
+                query("CREATE TABLE d.t (x UInt64) ENGINE = MergeTree ORDER BY x")
+                for value, end in ((1, "COMMIT"), (2, "ROLLBACK")):
+                    query("BEGIN TRANSACTION")
+                    query(f"INSERT INTO d.t SELECT {value}")
+                    query(end)
+                self.assertEqual(query("SELECT x FROM d.t"), "1")
+                self.assertIn("csn-", shell(port, "ls", "/clickhouse/txn/log"))
+
     def refuses(self, setting, provoke):
         """`provoke` prepares a server with this setting, and returns a query that must fail, and one that must then return 1."""
         for extensions in ("", ON):

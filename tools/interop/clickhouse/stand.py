@@ -95,11 +95,11 @@ class Stand(contextlib.ExitStack):
         until(lambda: all("Mode" in srvr(port) for port in ports))
         return ports
 
-    def engine(self, keepers, more="", release="26.9"):
+    def engine(self, keepers, more="", release="26.9", settings=""):
         """The engine of a recent ClickHouse. Returns a function that runs a query in it."""
         directory = self.directory()
         (directory / "config.xml").write_text(
-            f"<clickhouse>{zookeeper_xml(keepers, more)}<keeper_map_path_prefix>/maps</keeper_map_path_prefix></clickhouse>"
+            f"<clickhouse>{zookeeper_xml(keepers, more)}{settings}<keeper_map_path_prefix>/maps</keeper_map_path_prefix></clickhouse>"
         )
         python = f"{os.environ['ENGINES']}/{release}/bin/python"
         process = self.start(directory, [python, HERE / "engine.py", directory], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
