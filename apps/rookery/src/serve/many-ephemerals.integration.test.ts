@@ -5,7 +5,7 @@
 import { OpCode } from "@rookery/protocol/client";
 import { RawClient } from "@rookery/testkit/client";
 import { expect, it } from "vitest";
-import { createZnode, ELECTION_TIMEOUT, readZnode, useRookery } from "../../test/processes.ts";
+import { ask, createZnode, ELECTION_TIMEOUT, readZnode, useRookery } from "../../test/processes.ts";
 
 /** Together 2.3 MB, which is more than twice the default `jute.maxbuffer`. */
 const EPHEMERALS = 2300;
@@ -19,6 +19,7 @@ it("three servers remove 2.3 MB of ephemeral names of a dead session, and serve 
   const ensemble = await startDev("--", ELECTION_TIMEOUT);
   await ensemble.said("Ready.");
   const ports = [0, 1, 2].map((offset) => ensemble.clientPort + offset);
+  for (const port of ports) await expect.poll(() => ask(port, "srvr"), EVENTUALLY).toMatch(/^Mode: (leader|follower)/m);
   const owner = await RawClient.open(ensemble.clientPort, { timeoutMs: 10_000 });
   await owner.create("/owned");
   const paths = Array.from({ length: EPHEMERALS }, (_, index) => `/owned/${index}-`.padEnd(PATH_BYTES, "x"));
