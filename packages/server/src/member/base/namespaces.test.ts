@@ -1,5 +1,7 @@
+import { OpCode } from "@rookery/protocol/client";
 import { expect, it } from "vitest";
 import { Cluster, requests } from "../../../test/cluster.ts";
+import { request } from "../../../test/harness.ts";
 import { NAMESPACE_SWEEP_MS } from "./namespaces.ts";
 
 /** The namespaces that have metrics a sweep after so many came and went, between "old" and "new". */
@@ -38,4 +40,19 @@ it("the statistics keep only the start of a long path that was written", async (
   const { paths, writes } = cluster.member(1).base.insight;
   expect(Math.max(...paths.hottest().map(({ path }) => path.length))).toBe(1024);
   expect(writes.get("x".repeat(1023))?.sum).toBe(5000);
+});
+
+it("a listing that takes several time slices counts as a read of its namespace", async () => {
+  const cluster = await Cluster.start({ voters: 1 });
+  const client = await cluster.open(1);
+  const paths = Array.from({ length: 5000 }, (_, at) => `/wide/${at}`);
+  await cluster.ask(client, requests.create(1, "/wide"), ...paths.map((path) => requests.create(2, path)));
+  await cluster.rows(1);
+  cluster.crash(1);
+  await cluster.restart(1);
+  await cluster.untilAllServe();
+  const reader = await cluster.open(1);
+  reader.send(request(1, OpCode.getChildren, { path: "/wide", watch: false }));
+  await cluster.until(() => reader.lines.length === 1);
+  expect(cluster.member(1).base.insight.reads.get("wide")?.count).toBe(1);
 });

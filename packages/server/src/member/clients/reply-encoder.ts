@@ -127,6 +127,8 @@ export class ReplyEncoder {
       this.rejections.rejectRead(client, xid, opcode);
     } else {
       this.replyInChunks(client, xid, answer);
+      const { insight } = this.base;
+      if (frame !== undefined && insight.shouldSample) insight.read(opcode, frame, 0, bytes - HEADER_BYTES);
     }
   }
 
