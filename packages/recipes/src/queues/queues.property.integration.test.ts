@@ -41,10 +41,11 @@ it("a queue loses no acknowledged item under faults, and gives each to at most o
               if (error.outcome === "unknown") unknownTakes++;
             }
         });
-        await producing;
-        await whenDone();
-        await emptied(clients[0] as Client);
-        stop.abort();
+        // After a failure, the takers must not go on with closed clients.
+        await producing
+          .then(whenDone)
+          .then(() => emptied(clients[0] as Client))
+          .finally(() => stop.abort());
         await Promise.all(taking);
         expect(new Set(taken).size).toBe(taken.length);
         const lost = [...acknowledged].filter((item) => !taken.includes(item));
@@ -72,10 +73,11 @@ it("a queue gives each acknowledged item to a consumer at least once under fault
             { signal: stop.signal, concurrency: 2 },
           ),
         );
-        await producing;
-        await whenDone();
-        await emptied(clients[0] as Client);
-        stop.abort();
+        // After a failure, the takers must not go on with closed clients.
+        await producing
+          .then(whenDone)
+          .then(() => emptied(clients[0] as Client))
+          .finally(() => stop.abort());
         await Promise.all(consuming);
         expect([...acknowledged].filter((item) => !seen.includes(item))).toEqual([]);
         for (const item of seen) expect(acknowledged.has(item) || unknown.has(item)).toBe(true);
