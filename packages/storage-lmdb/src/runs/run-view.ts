@@ -10,8 +10,10 @@ import { KIND } from "./run-index.ts";
 /** The result of `get` is valid until the next call. */
 const shared = Buffer.allocUnsafeSlow(LARGE_BYTES + CHECKSUM_BYTES);
 
-/** Both report a fault to the engine, and throw it. */
+/** `readSync` and `corrupt` report a fault to the engine, and throw it. */
 export interface RunReads {
+  /** A scan has read the values of a run up to this offset. */
+  onScanned(run: Run, at: number): void;
   /** See {@link Run.readSync}. */
   readSync(run: Run, into: Buffer, at: number): void;
   corrupt(table: number, key: Uint8Array): never;
@@ -77,6 +79,7 @@ export class RunView implements MediumReader {
     const length = index.valueAt(row + 1) - at;
     const stored = isShared ? shared.subarray(0, length) : Buffer.allocUnsafe(length);
     this.#reads.readSync(run, stored, at);
+    if (!isShared) this.#reads.onScanned(run, at + length);
     // mutation: check-run-values
     return withoutChecksum(key, stored) ?? this.#reads.corrupt(index.tableOf(row), key);
   }
