@@ -19,7 +19,7 @@ try {
   const { repository } = JSON.parse(readFileSync("package.json", "utf8"));
   const source = { repository, site: siteOf(repository), commit: taggedCommit(".") };
   const missing = publishedIn(".").filter((one) => !isInRegistry(one));
-  if (missing.length > 0) build();
+  if (missing.length > 0) build(missing);
   for (const one of missing) {
     // npm would warn of each setting that pnpm hands to its scripts.
     const flags = ["--access=public", "--ignore-scripts", "--loglevel=error"];
@@ -33,9 +33,10 @@ try {
   rmSync(scratch, { recursive: true });
 }
 
-/** The declarations come second, because a build clears them. */
-function build() {
-  for (const task of [["build", "--filter=rookery", "--filter=./packages/*"], ["declarations"]]) {
+/** The declarations come second, because a build clears them. @param {readonly Published[]} packages */
+function build(packages) {
+  const filters = packages.map(({ name }) => `--filter=${name}`);
+  for (const task of [["build", ...filters], ["declarations"]]) {
     execFileSync("pnpm", ["exec", "turbo", "run", ...task, "--output-logs=errors-only"], { stdio: "inherit" });
   }
 }

@@ -44,8 +44,8 @@ for (const { directory } of packages) {
 /** A hash of all inputs of a program. @param {ts.Program} program */
 function digestOf(program) {
   const hash = createHash("sha256").update(JSON.stringify([ts.version, program.getCompilerOptions()]));
-  // The manifests say which files a package may import.
-  hash.update(JSON.stringify(packages));
+  // The manifests say which files a package may import. A release's new versions change no declaration.
+  hash.update(JSON.stringify(packages, (key, value) => (key === "version" ? undefined : value)));
   for (const file of program.getSourceFiles()) hash.update(`${file.fileName} ${file.impliedNodeFormat} ${file.text}\0`);
   return hash.digest("hex");
 }
