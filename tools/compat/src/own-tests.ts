@@ -13,7 +13,9 @@ import type { Check } from "./runner.ts";
 /** What the tests of a check cover, as directories of the repository. The packages are those that applications call. */
 const SUBJECTS = {
   examples: ["apps/examples"],
-  tests: ["packages/client", "packages/recipes", "packages/admin"],
+  tests: ["packages/client", "packages/admin"],
+  // A patch of the recipes needs only these.
+  "recipe-tests": ["packages/recipes"],
 } as const;
 /** Tests that search for faults or leaks, or measure time. Their successors run in this checkout. */
 const SEARCHES = /\b(soak|leak|faults|promises|one-way|sleep|property|flood|overload)\.[\w.]*test\.ts$/;

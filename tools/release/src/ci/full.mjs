@@ -136,6 +136,25 @@ function kubernetes(name, script, subject, load = "busy") {
   return step(load, `kubernetes/${name}`, 30, all, `tools/interop/kubernetes/${script}`, RELEASE_FILES);
 }
 
+/**
+ * The tests of earlier releases. Each release has inherited most of them, so those in between run only in a longer
+ * search.
+ *
+ * @param {string} group @param {Rule[]} subject Beside the client and the test server, which all of them use.
+ */
+function ownTests(group, subject) {
+  const all = [COMPAT, code("client"), code("server", "testing/"), ...subject];
+  /** @type {Step["command"]} */
+  const command = ({ scale }) => `pnpm compat --all ${scale === 1 ? `${group}/5f04ab2 ${group}/previous` : group}`;
+  return step("busy", `compat/${group}`, 30, all, command, FIXED_PORTS);
+}
+
+/** The property tests with a fresh seed. @param {string} pathspec As git takes it. @returns {Step["command"]} */
+function properties(pathspec) {
+  const paths = `$(git grep -l fast-check -- '${pathspec}' | grep '[.]integration[.]test[.]ts$')`;
+  return ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${VITEST} ${paths}`;
+}
+
 // biome-ignore format: a line for each step
 const timed = [
   step("alone", "bench", 20, [sources("apps/bench/"), CONNECTIONS, MEMBER, CONSENSUS, LOG, STATE, code("tree"), code("protocol")], `[ "$(git rev-parse --is-shallow-repository)" = false ] || git fetch --quiet --unshallow; pnpm bench check --against ${PREVIOUS}`),
@@ -159,13 +178,14 @@ const wide = [
   step("wide", "mutate/tests", 60, [MUTATIONS], "cd tools/simulator && node dist/mutate.js --only tests"),
   step("wide", "soak/others", 30, [...BACKUP, tests(".soak."), pages("backup")], ({ seed }) => `SEED=${seed} pnpm test:soak $(git ls-files '*.soak.test.ts' | grep -vE '^packages/(client|recipes)/test/(leak|lease-ensembles)|${QUIET}')`),
   takeover("short", ({ seed }) => `SEED=${seed} tools/interop/takeover/run.sh`, { load: "wide" }),
-  step("wide", "properties", 15, [code("tree"), code("recipes"), code("node-zookeeper-client"), code("config", "text/"), ENGINE], ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${VITEST} $(git grep -l fast-check -- '*.integration.test.ts')`),
+  step("wide", "properties/recipes", 15, [code("recipes")], properties("packages/recipes")),
+  step("wide", "properties/others", 15, [code("tree"), code("node-zookeeper-client"), code("config", "text/"), ENGINE], properties(":!packages/recipes")),
   // The gate runs the integration tests on the image's Node. The binary starts differently on others.
   step("wide", "node/image", 30, [...START, isManifest], ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${UNIT_TESTS}`),
   step("wide", "node/oldest", 30, [...START, isManifest, code("server", "net/threads/")], `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process net/threads/io-threads packages/storage-sqlite`, { node: OLDEST_NODE }),
   step("wide", "node/newest", 30, [...START, isManifest, code("storage-sqlite"), COMPAT], `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process && pnpm compat sqlite`, { node: NEWEST_NODE }),
   step("wide", "compat/data", 30, [COMPAT, ENGINE, code("storage-sqlite"), code("tree", "store/"), code("protocol", "peer/"), ...BACKUP], "pnpm compat --all data", FIXED_PORTS),
-  step("wide", "compat/others", 30, [COMPAT, isApiReport, CHART, code("config"), code("rookery"), code("protocol", "peer/"), code("server", "peer/", "report/")], 'pnpm compat --all $(node tools/compat/dist/main.js --list | grep -vE "^(data|examples|tests)/")', FIXED_PORTS),
+  step("wide", "compat/others", 30, [COMPAT, isApiReport, CHART, code("config"), code("rookery"), code("protocol", "peer/"), code("server", "peer/", "report/")], 'pnpm compat --all $(node tools/compat/dist/main.js --list | grep -vE "^(data|examples|tests|recipe-tests)/")', FIXED_PORTS),
 ];
 
 // biome-ignore format: a line for each step
@@ -194,8 +214,9 @@ const busy = [
   takeover("applications"),
   interop("arm64", [...PACKING, sources("packaging/debian/"), ENGINE, ...BACKUP], { load: "alone", ...RELEASE_FILES }),
   takeover("kerberos", "ARCHIVE=1 tools/interop/takeover/run.sh kerberos", RELEASE_FILES),
-  // Each release has inherited most of its tests, so those in between run only in a longer search.
-  ...["examples", "tests"].map((group) => step("busy", `compat/${group}`, 30, [COMPAT, code("client"), code("recipes"), code("admin"), code("server", "testing/")], ({ scale }) => `pnpm compat --all ${scale === 1 ? `${group}/5f04ab2 ${group}/previous` : group}`, FIXED_PORTS)),
+  ownTests("examples", [code("recipes"), code("admin")]),
+  ownTests("tests", [code("admin")]),
+  ownTests("recipe-tests", [code("recipes")]),
   // It shows that the suite expects what ZooKeeper does, so Rookery is not its subject.
   step("busy", "behaviour/zookeeper", 20, BEHAVIOUR_SUITE, ({ seed }) => `FUZZ_SEED=${seed} tools/behaviour/run.sh zookeeper`),
   step("busy", "storage/large-tree", 30, [TORTURE, STATE, code("tree", "store/", "keeper/", "children/"), code("server", "memory-budget")], ({ scale }) => `pnpm large-tree --znodes ${1_500_000 * scale}`),
@@ -225,8 +246,10 @@ const busy = [
   step("busy", "interop/tls-3", 20, [suite("tls"), ...TLS, code("server", "peer/")], "tools/interop/tls/run.sh servers"),
   step("busy", "io-threads", 20, [code("server", "net/", "sockets/", "secure/")], ({ seed }) => `${THREADS} PROPERTY_SEED=${seed} ${VITEST} packages/server/src/net packages/server/src/secure`),
   step("busy", "site", 15, [sources("apps/docs/"), isDocument], "pnpm site"),
-  interop("authentication", [...SASL, code("credentials"), code("tree", "acl"), files("tools/behaviour/DIFFERENCES.md")], { command: ({ seed }) => `SEED=${seed} tools/interop/authentication/run.sh` }),
-  interop("client", [code("client"), code("recipes")], { load: "wide" }),
+  interop("authentication", [...SASL, code("credentials"), code("tree", "acl"), files("tools/behaviour/DIFFERENCES.md")], { command: ({ seed }) => `SEED=${seed} tools/interop/authentication/run.sh --exclude '**/scripts.*'` }),
+  step("busy", "interop/start-scripts", 30, [suite("authentication"), code("config", "sources/"), sources("packaging/bin/")], "tools/interop/authentication/run.sh scripts"),
+  interop("client", [code("client")], { load: "wide", command: "tools/interop/client/run.sh client" }),
+  step("wide", "interop/recipes-on-zookeeper", 30, [suite("client"), code("client"), code("recipes")], "tools/interop/client/run.sh recipes"),
   interop("java", SEMANTICS, { command: "SERVERS=3 tools/interop/java/run.sh" }),
   interop("go", WIRE, { command: "SERVERS=3 tools/interop/go/run.sh" }),
   step("busy", "behaviour/observer", 20, [...BEHAVIOUR_SUITE, code("server", "member/roles/", "member/writes")], "tools/behaviour/run.sh observer"),
