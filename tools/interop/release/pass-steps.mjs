@@ -23,4 +23,6 @@ for (const name of left) {
   const result = { key: keys.get(name), commit: "rehearsal", seconds: 0, seed: "-", scale: 1 };
   writeResult(join(clone, FULL.record), [...keys.keys()], name, result);
 }
-console.log(`${left.length} steps were left, with ${Math.ceil(total / 60)} recorded minutes.`);
+const unrecorded = left.filter((name) => !results.has(name)).length;
+const rest = unrecorded === 0 ? "" : `, and ${unrecorded} of them without a recorded time`;
+console.log(`${left.length} steps were left, with ${Math.ceil(total / 60)} recorded minutes${rest}.`);

@@ -30,7 +30,7 @@ start_registry() {
   : >"$verdaccio/.complete"
   cat >"$directory/verdaccio.yaml" <<YAML
 storage: $directory/storage
-uplinks: { upstream: { url: "$(npm config get registry)", timeout: 120s } }
+uplinks: { upstream: { url: "$(npm config get registry)", timeout: 120s, maxage: 1h } }
 packages:
   "{rookery,@rookery/*}": { access: \$all, publish: \$all }
   "**": { access: \$all, proxy: upstream }
@@ -131,6 +131,13 @@ create_project() {
   (cd "$directory/$1" && on_loopback npm install --loglevel=error "${@:2}")
 }
 
+# roll_back <project> <package@version>...: to the minor release, whose client has no fix.
+roll_back() {
+  (cd "$directory/$1" && on_loopback npm install --loglevel=error "${@:2}" && on_loopback npm dedupe --loglevel=error)
+  same "copies of the client in $1" "$(clients_in "$1")" 1
+  same "fixes in $1" "$(fixes_in "$1" rookery)" hasRecipesFix
+}
+
 start_registry
 clone_checkout "$clone"
 cd "$clone"
@@ -152,6 +159,7 @@ pass_checks | tail -n 1
 tag_and_publish
 same "the first tag" "${tags%% *}" "v$version"
 minor=$version
+minor_client=$(node -p 'require("./packages/client/package.json").version')
 
 heading "the README's program, with the package from the registry"
 create_project whole rookery
@@ -189,6 +197,10 @@ tag_and_publish
 same "the first tag" "${tags%% *}" "v${minor%.0}.1"
 [[ $published = *@rookery/client@* && ! $published =~ @rookery/(recipes|storage|consensus) ]] || fail "wrong packages"
 update_projects "hasClientFix hasRecipesFix"
+
+heading "a rollback of rookery, as in upgrades.md"
+roll_back whole "rookery@$minor"
+roll_back mixed "rookery@$minor" "@rookery/client@$minor_client"
 
 heading "a later patch of the recipes shares the client of the minor release"
 fix recipes locks/mutex.ts hasLaterFix
