@@ -208,7 +208,7 @@ const busy = [
   takeover("observer"),
   kubernetes("takeover", "takeover.sh", [...TAKEOVER, pages("takeover")]),
   takeover("restarts"),
-  step("busy", "image", 30, [suite("image"), IMAGE, ...PACKING, code("config")], "tools/interop/image/run.sh", RELEASE_FILES),
+  step("busy", "image", 30, [suite("image"), IMAGE, ...PACKING, code("config"), pages("image")], "tools/interop/image/run.sh", RELEASE_FILES),
   takeover("pods"),
   step("busy", "debian", 30, [suite("package"), sources("packaging/debian/", "packaging/bin/"), ...PACKING, ...START, code("config", "sources/")], "tools/interop/package/run.sh", RELEASE_FILES),
   takeover("applications"),
