@@ -310,11 +310,32 @@ describe("the advice after a meeting", () => {
     expect(advice && textOf(advice)).toMatch(/ensemble source \(clusterId\).*remove or correct the setting/);
   });
 
+  it.each([
+    { missing: [], actions: ["wait", "unsetClusterId", "alignLines"] },
+    { missing: [2], actions: ["wait", "unsetClusterId", "connect", "alignLines"] },
+  ])("the advice tells an empty voter how to reach the ensemble in its settings: %j", ({ missing, actions }) => {
+    const settings = { sid: 1, members: HOME, vouched: false, clusterId: "source" };
+    expect(actionsOf(whyNoBootstrap(initialState(), viewOf(undefined, 1, HOME, { settings, missing })))).toEqual(
+      actions,
+    );
+  });
+
+  it("the advice doubts clusterId again when the last connection to that ensemble has ended", () => {
+    const settings = { sid: 1, members: HOME, vouched: false, clusterId: "source" };
+    const state = initialState();
+    const empty = viewOf(undefined, 1, HOME, { settings });
+    step(state, empty, { type: "hello", peer: helloOf(viewOf("source", 3)), dialled: true });
+    step(state, empty, { type: "hail", from: 3, clusterId: "source" });
+    expect(actionsOf(whyNoBootstrap(state, empty))).not.toContain("unsetClusterId");
+    step(state, empty, { type: "linkDown", sid: 3 });
+    expect(actionsOf(whyNoBootstrap(state, empty))).toContain("unsetClusterId");
+  });
+
   it("the advice tells an empty observer that the ensemble in its settings may be gone", () => {
     const settings = { sid: 4, members: HOME, vouched: false, clusterId: "source" };
     const actionsAs = (kind: Kind | undefined, missing: number[]) =>
       actionsOf(whyNoBootstrap(initialState(), viewOf(kind, 4, HOME, { settings, hasBegun: true, missing })));
-    expect(actionsAs(undefined, [1])).toEqual(["wait", "unsetClusterId", "connect"]);
+    expect(actionsAs(undefined, [1])).toEqual(["wait", "unsetClusterId", "connect", "alignLines"]);
     expect(actionsAs(undefined, [])).toEqual(["wait", "unsetClusterId", "alignLines"]);
     expect(actionsAs("source", [1])).toEqual([]);
   });

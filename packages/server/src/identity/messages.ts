@@ -106,23 +106,29 @@ export function whyRefused({ abandonedBy, duplicateMs }: State, view: View): Dia
 
 /** Why this empty server bootstraps no ensemble. Undefined if it may, or has no need to. */
 export function whyNoBootstrap(state: State, view: View): Diagnosis | undefined {
-  const { witness, isPermitted } = state;
+  const { witness, linked, isPermitted } = state;
   const { settings, hasBegun } = view;
   const wait: Remedy = { action: "wait" };
-  if (!hasBegun && witness !== undefined) return whyEnsembleExists(state, view, witness);
   // An observer needs no bootstrap, so it has begun even with an empty disk. The setting can still keep it out.
-  if (settings.clusterId !== undefined && view.own === undefined && view.last.index === 0) {
-    const problem = `This server is empty and waits for a leader of ensemble ${settings.clusterId} (clusterId). It bootstraps no other.`;
-    const remedies: Remedy[] = [wait, { action: "unsetClusterId" }];
-    // The voters do not report a missing observer, so it must ask for the connection itself.
-    const servers = idsIn(view, view.missing);
-    if (hasBegun) remedies.push(servers.length > 0 ? { action: "connect", servers } : { action: "alignLines" });
-    return { problem, remedies };
-  }
+  const isPinned = settings.clusterId !== undefined && view.own === undefined && view.last.index === 0;
+  // Only a present connection to that ensemble shows that the setting and the lines lead to it.
+  if (isPinned && (hasBegun || linked.size === 0)) return whyPinned(view);
+  if (!hasBegun && witness !== undefined) return whyEnsembleExists(state, view, witness);
   if (hasBegun) return undefined;
   if (settings.autocreate !== false || settings.vouched || isPermitted) return undefined;
   const problem = "This server is empty and waits for a leader of an existing ensemble (db.autocreate is false).";
   return { problem, remedies: [wait, { action: "bootstrap" }, { action: "alignLines" }] };
+}
+
+/** An ensemble neither calls nor reports a server that is none of its voters, so this one must ask for the connection. */
+function whyPinned(view: View): Diagnosis {
+  const problem = `This server is empty and waits for a leader of ensemble ${view.settings.clusterId} (clusterId). It bootstraps no other.`;
+  const servers = idsIn(view, view.missing);
+  const connect: Remedy[] = servers.length === 0 ? [] : [{ action: "connect", servers }];
+  return {
+    problem,
+    remedies: [{ action: "wait" }, { action: "unsetClusterId" }, ...connect, { action: "alignLines" }],
+  };
 }
 
 /** Other members of the ensemble of server `witness` may still have its data, so only an operator can start over. */
