@@ -24,6 +24,7 @@ describe("a server that is not in the configuration", () => {
     cluster.cut([cluster.leader, 4]);
     await cluster.add(4);
     await cluster.advance(6000);
+    expect(cluster.member(4).replication.core.lostDisks).toEqual([]);
     expect(cluster.member(4).leaderless.why).toMatch(
       new RegExp(
         `^Server ${cluster.leader} is the leader, but this server has not joined it, so it serves no clients. There is no connection to server ${cluster.leader}`,
