@@ -145,6 +145,19 @@ describe("an ensemble that meets another", () => {
     expect(meetings({ ...own, hasJustStarted: false }, copy).source).toContain("restored");
   });
 
+  it.each([
+    { knownFrom: "its state", members: on("0.0.0.0", "b", "c", "d") },
+    { knownFrom: "a reconfig", members: on("earlier", "b", "c", "d") },
+  ])(
+    "a server with a wildcard in its own line does not trust the address from $knownFrom at its start",
+    ({ members }) => {
+      const settings = { sid: 1, members: on("0.0.0.0", "b", "c", "d"), vouched: false };
+      const otherLines = () => on("earlier", "b", "c", "d");
+      const own = { missing: [2, 3], serving: false, hasJustStarted: true, settings, members, otherLines };
+      expect(meetings(own, (kind) => viewOf(kind, 3))).toEqual(RECORDED);
+    },
+  );
+
   it("a guest does not stop for a copy that has a running server at the guest's address", () => {
     const guest = { missing: [2, 3], voters: [2, 3], serving: false, members: on("", "b", "c", "d") };
     expect(meetings(guest, (kind) => viewOf(kind, 3))).toEqual(RECORDED);

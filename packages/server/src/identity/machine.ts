@@ -142,7 +142,7 @@ function onMeet(state: State, view: View, peer: Contact): readonly Effect[] {
     voterAddresses: addressesOf((sid) => voters.includes(sid)),
     presentAddresses: [...addressesOf((sid) => isPresent(state, view, sid)), ...asGuest],
   });
-  if (relation === "foreign" || settings.clusterId !== undefined || isUnproved(relation, view, members))
+  if (relation === "foreign" || settings.clusterId !== undefined || isUnproved(relation, view))
     return [refuse(hasSameAncestor ? "related" : "foreign")];
   const other = { fromSid: peer.fromSid, clusterId: peer.clusterId, missing: peer.missing };
   // mutation: leftover-stops
@@ -160,16 +160,15 @@ function onMeet(state: State, view: View, peer: Contact): readonly Effect[] {
 }
 
 /** Whether the relation may only follow from what this server has not learned from its own ensemble yet. */
-function isUnproved(
-  relation: Relation,
-  { last, settings, hasJustStarted, serving }: View,
-  members: View["members"],
-): boolean {
+function isUnproved(relation: Relation, { last, members, settings, hasJustStarted, serving }: View): boolean {
   // Without a log, it cannot know whether its ensemble was restored.
   // mutation: empty-log-proves-nothing
   if (relation === "overlooked" && last.index === 0) return true;
-  // With a wildcard in its own line, it knows its address only when a leader has let it apply its log.
-  const isNowhere = members.some(({ sid, host }) => sid === settings.sid && WILDCARDS.includes(host));
+  // With a wildcard in its own line, it knows its address only when a leader has let it apply its log. The
+  // stored state may have an earlier one.
+  const isNowhere = [...members, ...settings.members].some(
+    ({ sid, host }) => sid === settings.sid && WILDCARDS.includes(host),
+  );
   // mutation: wildcard-waits
   return relation === "displaced" && isNowhere && hasJustStarted === true && !serving;
 }
