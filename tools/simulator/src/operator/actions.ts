@@ -167,18 +167,27 @@ function wipe(world: Machines): void {
 }
 
 /**
- * The file lasts until its server serves or restarts. With it, an empty server would bootstrap where its lines allow:
- * "Empty servers bootstrap".
+ * The file lasts until its server serves or restarts. With it, an empty server would bootstrap if no other voter of its
+ * lines holds it back: "Empty servers bootstrap".
  */
 function* createInitialize(world: Machines): Story {
   const machine = world.chance.one(world.production);
   const { file, id, host } = machine;
-  if (!file.ids.some((other) => other !== id && !file.isObserver(other) && file.get(`weight.${other}`) !== "0")) return;
+  const voters = file.ids.filter((one) => one !== id && !file.isObserver(one) && file.get(`weight.${one}`) !== "0");
+  if (voters.every((other) => agreesToBootstrap(world, world.withId(other)))) return;
   const process = world.process(host);
   process.vouched = true;
   world.restart(machine);
   yield* world.wait(world.chance.between(100, 3000));
   process.vouched = false;
+}
+
+/** Whether an empty server runs with a file `initialize`, or has taken the first step of a bootstrap with one. */
+function agreesToBootstrap(world: Machines, { host }: Machine): boolean {
+  const { meta } = world.process(host).copyDisk();
+  if (meta?.belongs === true) return false;
+  const hasBegun = meta?.founders.some(({ nonce }) => nonce === meta.nonce) === true;
+  return hasBegun || world.member(host)?.base.options.ensemble?.vouched === true;
 }
 
 /**
