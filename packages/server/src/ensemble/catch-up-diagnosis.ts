@@ -26,7 +26,10 @@ const WAIT: Remedy = { action: "wait" };
 export function whyCatchingUp(progress: Progress): Diagnosis {
   const who = progress.leader === progress.self ? "This server" : `Server ${progress.leader}`;
   const problem = `${who} is the leader. This server serves no clients until it has caught up. ${progressText(progress)}`;
-  return { problem, remedies: [WAIT] };
+  const { snapshot, leader } = progress;
+  // The receiver opens the connection for a snapshot, although the leader may have opened the others.
+  const hasNothing = snapshot?.stage === "receiving" && snapshot.receivedBytes === 0;
+  return { problem, remedies: hasNothing ? [WAIT, { action: "checkRoute", server: leader }] : [WAIT] };
 }
 
 /** For a follower that cannot know how current its data is. */

@@ -36,6 +36,8 @@ export type Remedy =
   | { readonly action: "alignLines" }
   /** Check that the lines of these servers lead to the right machines, and that those have the right data. */
   | { readonly action: "checkLines"; readonly servers: readonly number[] }
+  /** Make sure that this server can call that one. A connection in the other direction does not show that. */
+  | { readonly action: "checkRoute"; readonly server: number }
   /** Follow the advice of these servers, whose ensemble is the one to keep. */
   | { readonly action: "askOthers"; readonly servers: readonly number[] }
   /** Give this server a vote in the lines of all servers. */
@@ -130,6 +132,11 @@ function instructionOf(remedy: Remedy): string {
       return (
         `Check that the line of server ${remedy.servers.join(", ")} leads to the right machine, and that each server has the right ` +
         `${DIRECTORIES}. If so, choose one ensemble for all servers: they cannot tell which one has the right data.`
+      );
+    case "checkRoute":
+      return (
+        `If nothing arrives, check that this server's line for server ${remedy.server} has that server's address, and that the ` +
+        "firewall lets this server connect to it."
       );
     case "askOthers":
       return `That ensemble takes precedence: follow what "rookery status" reports for server ${remedy.servers.join(", ")}, unless you choose this one.`;

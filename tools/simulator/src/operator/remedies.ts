@@ -156,6 +156,8 @@ function perform(world: Machines, machine: Machine, remedy: Remedy): boolean {
     case "connect":
     case "checkLines":
       return remedy.servers.filter((id) => connect(world, machine, world.withId(id))).length > 0;
+    case "checkRoute":
+      return connect(world, machine, world.withId(remedy.server));
     case "restoreLines": {
       const observers = remedy.servers.includes(machine.id) ? [] : [machine.id];
       let file = world.withLines(machine.file, remedy.servers, observers);
