@@ -97,8 +97,11 @@ export class Bootstrap {
     const logged = context.log.last.index === 0 ? undefined : context.translation.logged.at(-1);
     const known = logged === undefined ? promises.founders : (logged.disks ?? []);
     // A guest's server lines name the guest itself, and may name other servers that never had a vote to lose.
+    // Once it has its vote, it judges like any member, and as it would after a restart.
+    // mutation: former-guest-judges
+    const isGuest = context.guest && !promises.belongs;
     // mutation: guest-not-lost
-    const wasMember = (sid: number) => !context.guest || logged?.members.some((one) => one.sid === sid) === true;
+    const wasMember = (sid: number) => !isGuest || logged?.members.some((one) => one.sid === sid) === true;
     return membership.voters.filter((sid) => {
       const disk = sid === self ? promises : this.hails.get(sid);
       if (disk === undefined) return false;

@@ -87,6 +87,30 @@ describe("a server whose disk was lost (§13.4)", () => {
     for (const sid of cluster.sids) expect(cluster.core(sid).lostDisks).toEqual(expected);
   });
 
+  // kills mutation: former-guest-judges
+  it("a replacement disk that has got its vote reports the empty voters of its lines, as it does after a restart", () => {
+    const given = { 1: ensembleOf(3), 2: ensembleOf(3), 3: ensembleOf(3) };
+    const cluster = new Cluster({ members: ensembleOf(4), given, replacesDisks: true });
+    cluster.start(1, 2, 3);
+    cluster.elect();
+    cluster.advance(500);
+    lose(cluster, 1);
+    given[1] = ensembleOf(4);
+    cluster.start(1);
+    cluster.advanceUntil(() => cluster.core(1).promises.belongs);
+    cluster.crash(2);
+    cluster.crash(3);
+    cluster.start(4);
+    const reported = () => {
+      cluster.advance(5000);
+      return cluster.core(1).lostDisks.map(({ sid }) => sid);
+    };
+    expect(reported()).toEqual([4]);
+    cluster.crash(1);
+    cluster.start(1);
+    expect(reported()).toEqual([4]);
+  });
+
   it("a replacement disk that is emptied again while it gets its vote gets it once more", () => {
     const cluster = ensemble(3);
     const [lost] = followersOf(cluster) as [number];
