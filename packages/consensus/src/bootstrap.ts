@@ -92,7 +92,10 @@ export class Bootstrap {
     const { context } = this;
     const { roster, membership, promises, sid: self } = context;
     const all = [...this.hails.values()];
-    if (!promises.belongs && !all.some(({ belongs }) => belongs)) return [];
+    // An observer's disk is never marked as belonging, but its log shows as well that there is an ensemble.
+    // mutation: observer-reports-lost
+    const hasObserved = !membership.isVoter(self) && context.log.last.index > 0;
+    if (!promises.belongs && !hasObserved && !all.some(({ belongs }) => belongs)) return [];
     // A vouched-for disk without a log knows only the disks of the initial members.
     const logged = context.log.last.index === 0 ? undefined : context.translation.logged.at(-1);
     const known = logged === undefined ? promises.founders : (logged.disks ?? []);

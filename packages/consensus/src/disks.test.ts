@@ -87,6 +87,16 @@ describe("a server whose disk was lost (§13.4)", () => {
     for (const sid of cluster.sids) expect(cluster.core(sid).lostDisks).toEqual(expected);
   });
 
+  // kills mutation: observer-reports-lost
+  it("an observer knows whose disks are missing, also if no voter with data is left", () => {
+    const cluster = ensemble(3, { members: ensembleOf(3, 1) });
+    const voters = [1, 2, 3];
+    lose(cluster, ...voters);
+    cluster.start(1, 2);
+    cluster.advance(5000);
+    expect(cluster.core(4).lostDisks.map(({ sid }) => sid)).toEqual([1, 2]);
+  });
+
   // kills mutation: former-guest-judges
   it("a replacement disk that has got its vote reports the empty voters of its lines, as it does after a restart", () => {
     const given = { 1: ensembleOf(3), 2: ensembleOf(3), 3: ensembleOf(3) };
