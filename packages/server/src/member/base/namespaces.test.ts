@@ -45,7 +45,7 @@ it("the statistics keep only the start of a long path that was written", async (
 it("a listing that takes several time slices counts as a read of its namespace", async () => {
   const cluster = await Cluster.start({ voters: 1 });
   const client = await cluster.open(1);
-  const paths = Array.from({ length: 5000 }, (_, at) => `/wide/${at}`);
+  const paths = Array.from({ length: 10_000 }, (_, at) => `/wide/${at}`);
   await cluster.ask(client, requests.create(1, "/wide"), ...paths.map((path) => requests.create(2, path)));
   await cluster.rows(1);
   cluster.crash(1);
