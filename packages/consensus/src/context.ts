@@ -96,6 +96,7 @@ export class Context {
   /** This member's disk has too little free space for new data. */
   full = false;
   private seed: number;
+  private readonly firstOwnEpoch: number | undefined;
 
   constructor(config: CoreConfig, boot: BootState, now: number) {
     this.config = config;
@@ -108,6 +109,7 @@ export class Context {
     this.vouched = boot.vouched || (belongs && !isFounder && boot.last.index === 0);
     this.vouchedEmpty = this.vouched && boot.promises.acceptedEpoch === 0 && boot.last.index === 0;
     this.restoredEpoch = boot.awaitsMembers === true ? boot.last.epoch : -1;
+    this.firstOwnEpoch = boot.firstOwnEpoch;
     this.mayBootstrap = boot.mayBootstrap ?? (boot.autocreate !== false || boot.vouched);
     this.now = now;
     this.stall = new Stall(config.timeouts);
@@ -164,9 +166,9 @@ export class Context {
   }
 
   private translate(): Translation {
-    const { config, sid, promises, log, format, commit } = this;
+    const { config, sid, promises, log, format, commit, firstOwnEpoch } = this;
     const { rows: epochs, configurations } = log;
-    const rows = { sid, promises, epochs, configurations, commit, lastIndex: log.last.index };
+    const rows = { sid, promises, epochs, configurations, firstOwnEpoch, commit, lastIndex: log.last.index };
     return new Translation(config.configuration, rows, format);
   }
 

@@ -30,6 +30,8 @@ export interface LoggedRows {
   readonly promises: Pick<Promises, "nonce" | "founders" | "belongs">;
   readonly epochs: readonly EpochRow[];
   readonly configurations: readonly ConfigurationRow[];
+  /** As in `BootState`. */
+  readonly firstOwnEpoch?: number | undefined;
 }
 
 /** Whether the server lines give these members, and not an entry of the log. */
@@ -41,7 +43,8 @@ export function isGiven({ version }: Configuration): boolean {
  * The newest members that the log names. Undefined if only earlier versions have written the log, and it has no
  * reconfiguration.
  */
-export function loggedMembers({ sid, promises, epochs, configurations }: LoggedRows): LoggedMembers | undefined {
+export function loggedMembers(rows: LoggedRows): LoggedMembers | undefined {
+  const { sid, promises, epochs, configurations, firstOwnEpoch = Number.POSITIVE_INFINITY } = rows;
   const row = configurations.at(-1);
   const changed = row && configurationsOf(row).at(-1);
   if (changed !== undefined && !isGiven(changed)) return changed;
@@ -52,7 +55,11 @@ export function loggedMembers({ sid, promises, epochs, configurations }: LoggedR
   // A disk that has joined no ensemble may hold a log that was restored from a backup. That log names other disks.
   const isAlone = founders.every((founder) => founder.sid === sid && founder.nonce === nonce);
   if (!isAlone || names(named, sid, nonce)) return named;
-  return belongs ? aloneWith(sid, nonce) : undefined;
+  if (!belongs) return undefined;
+  // An epoch of its own ensemble does not name it if an edit has removed it.
+  // mutation: removed-founder-is-not-alone
+  if (start !== undefined && start.epoch >= firstOwnEpoch) return named;
+  return aloneWith(sid, nonce);
 }
 
 /** The members that the start of an epoch names, if it names any. */

@@ -213,6 +213,11 @@ export interface BootState {
    * but is no candidate until its log has a later epoch (§13.7).
    */
   readonly awaitsMembers?: boolean | undefined;
+  /**
+   * The epochs from this one on are those of the disk's own ensemble. Earlier ones came with restored data. Without it,
+   * a sole founder takes each epoch start that does not name it for a restored one (§13.7).
+   */
+  readonly firstOwnEpoch?: number | undefined;
   /** Whether servers with empty disks may bootstrap an ensemble without that marker. True by default. */
   readonly autocreate?: boolean | undefined;
   /**

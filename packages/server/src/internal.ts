@@ -37,11 +37,11 @@ export {
   writeEpochs,
   writeMembers,
 } from "./member/state/boot.ts";
-export { othersIn, publishedIn } from "./member/state/disk-ensemble.ts";
 export { type Intent, lineageIn, lineageOfRow, rowOfLineage } from "./member/state/lineage.ts";
 export { fetchState } from "./member/state/lost-state.ts";
 export { isChange, keepsMembers } from "./member/state/membership.ts";
 export { countsAsEmpty } from "./member/state/misconfigured-first-start.ts";
+export { othersIn, publishedIn } from "./member/state/offline-membership.ts";
 export { ConsensusError } from "./member/state/replication.ts";
 export { budgetOf } from "./memory-budget.ts";
 export { DescriptorBudget } from "./net/descriptor-budget.ts";

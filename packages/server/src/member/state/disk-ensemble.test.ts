@@ -5,7 +5,7 @@ import { applyTransaction, STATE_TABLES, Tree } from "@rookery/tree";
 import { describe, expect, it } from "vitest";
 import { CONFIG_PATH } from "../../ensemble/configuration-data.ts";
 import { configurationOf } from "./boot.ts";
-import { othersOf, refuseOthersData, withRecordedMembers } from "./disk-ensemble.ts";
+import { firstOwnEpochOf, othersOf, refuseOthersData, withRecordedMembers } from "./disk-ensemble.ts";
 
 const ALONE = { sid: 1, nonce: 11, founders: [{ sid: 1, nonce: 11 }], belongs: true };
 const voters = (...sids: number[]) =>
@@ -27,6 +27,18 @@ describe("the data of a server", () => {
     const epochs = [startOf(1, [1, 2, 3], { 1: 99, 2: 98, 3: 97 })];
     const fresh = { ...ALONE, founders: [], belongs: false };
     for (const meta of [ALONE, fresh]) expect(othersOf({ meta, epochs, configurations: [] })).toEqual([]);
+  });
+
+  // kills mutation: removed-founder-is-not-alone
+  it.each([
+    ["an edit has removed", 7, undefined, [2, 3]],
+    ["an edit has removed after a restore", 7, 5, [2, 3]],
+    ["holds a restored log", 7, 8, []],
+    ["holds a log that an earlier release has restored", 1006, undefined, []],
+  ])("the others of a sole founder that %s", (_, acceptedEpoch, restoredIn, others) => {
+    const lineage = restoredIn === undefined ? undefined : ({ epoch: restoredIn } as Lineage);
+    const firstOwnEpoch = firstOwnEpochOf({ acceptedEpoch }, lineage);
+    expect(othersOf({ meta: ALONE, epochs: [startOf(7, [2, 3])], configurations: [], firstOwnEpoch })).toEqual(others);
   });
 
   it("data of an earlier release belongs to the initial members, if it records no others", () => {

@@ -12,45 +12,42 @@ import {
   quorumSystemOf,
 } from "@rookery/consensus";
 import type { Lineage } from "@rookery/protocol/peer";
-import { type Meta, type StorageEngine, StorageError } from "@rookery/storage";
-import { Tree } from "@rookery/tree";
+import { type Meta, StorageError } from "@rookery/storage";
+import type { Tree } from "@rookery/tree";
 import { CONFIG_PATH } from "../../ensemble/configuration-data.ts";
 import { membersIn } from "../../ensemble/ensemble-text.ts";
 import type { EnsembleMember } from "../../options.ts";
-import { configurationOf, rowsOf } from "./boot.ts";
+import { configurationOf } from "./boot.ts";
 
 /** A restore skips at least so many epochs. */
 export const EPOCHS_SKIPPED = 1000;
-const CACHE_BYTES = 1 << 20;
 
 /** What a disk records about its ensemble. */
 export interface DiskMembership {
   readonly meta: Pick<Meta, "sid" | "nonce" | "founders" | "belongs">;
   readonly epochs: readonly EpochRow[];
   readonly configurations: readonly ConfigurationRow[];
+  readonly firstOwnEpoch?: number;
 }
 
 /**
  * The other voters of the disk's ensemble. Empty if this server is the only one, or if its data was restored and has
  * not been served yet.
  */
-export function othersOf({ meta, epochs, configurations }: DiskMembership): readonly number[] {
+export function othersOf({ meta, ...rows }: DiskMembership): readonly number[] {
   const { sid, founders } = meta;
   if (founders.length === 0) return [];
-  const named = loggedMembers({ sid, promises: meta, epochs, configurations });
+  const named = loggedMembers({ sid, promises: meta, ...rows });
   const voters = named === undefined ? founders.map((founder) => founder.sid) : quorumSystemOf(named.members).voters;
   return voters.filter((one) => one !== sid);
 }
 
-/** {@link othersOf}, for the data of a server that does not run. */
-export async function othersIn(engine: StorageEngine): Promise<readonly number[]> {
-  const tree = new Tree(engine.state, { cacheBytesMax: CACHE_BYTES });
-  return othersOf({ meta: engine.meta, ...(await rowsOf(engine, tree)) });
-}
-
-/** The lines in /zookeeper/config, for the data of a server that does not run. */
-export function publishedIn({ state }: StorageEngine): readonly EnsembleMember[] {
-  return recordedMembers(new Tree(state, { cacheBytesMax: CACHE_BYTES }));
+/**
+ * Epochs before this one came with restored data. Releases that recorded no restore left only the skipped epochs as a
+ * sign of one.
+ */
+export function firstOwnEpochOf({ acceptedEpoch }: Pick<Meta, "acceptedEpoch">, lineage: Lineage | undefined): number {
+  return Math.max(lineage?.epoch ?? 0, acceptedEpoch - EPOCHS_SKIPPED + 2);
 }
 
 /** Refuses to serve an ensemble member's data standalone, which would accept writes that the other members lack. */
@@ -74,10 +71,10 @@ export function hasOnlyJoined(epochs: readonly EpochRow[], meta: Meta, lineage?:
 }
 
 /** Whether these are the epochs of restored or imported data, without one that began since. */
-function hasHadNoLeader(epochs: readonly EpochRow[], { acceptedEpoch }: Meta, lineage: Lineage | undefined): boolean {
+function hasHadNoLeader(epochs: readonly EpochRow[], meta: Meta, lineage: Lineage | undefined): boolean {
   const last = epochs.at(-1);
   if (last === undefined || epochs.some(({ members }) => members !== undefined)) return false;
-  return last.epoch < (lineage?.epoch ?? 0) || acceptedEpoch - last.epoch >= EPOCHS_SKIPPED - 1;
+  return last.epoch < firstOwnEpochOf(meta, lineage);
 }
 
 /**
