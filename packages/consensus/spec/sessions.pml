@@ -1,5 +1,5 @@
 /*
- * A session whose connections outlive their leader: the rules K1 to K6 of the server's member/sessions/rules.ts. One client writes through two
+ * A session whose connections outlive their leader: the rules K1 to K6 of the server's member/sessions/failover-rules.ts. One client writes through two
  * servers. The consensus is a log whose uncommitted end an election may cut anywhere. Two servers take turns to lead,
  * so a message can reach a later term of the leader that it was meant for.
  */

@@ -5,7 +5,7 @@
 import type { Client } from "@rookery/client";
 import { describe, expect, it } from "vitest";
 import { LeaderLatch, LeaderSelector, Locks, MultiLock, Mutex, ReadWriteLock, Semaphore } from "../src/index.ts";
-import { lookUpAfterMs } from "../src/support/load-shedding.ts";
+import { lookUpAfterMs } from "../src/support/waiter-load-shedding.ts";
 import { bestRate, checkTidying, checkWinners, type Kind, offer, times } from "./lock-liveness.ts";
 import { inVirtualTime, type VirtualWorld } from "./virtual-world.ts";
 

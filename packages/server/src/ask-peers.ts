@@ -6,7 +6,7 @@
 import { randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { StorageEngine } from "@rookery/storage";
-import { NO_CLUSTER } from "./ensemble/peers.ts";
+import { NO_CLUSTER } from "./ensemble/peer-network-interface.ts";
 import { SILENT } from "./logger.ts";
 import { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions } from "./options.ts";
 import { RUNTIME } from "./runtime.ts";

@@ -15,7 +15,7 @@ export { STATE_TABLES } from "@rookery/tree";
 export { SERVER_USER } from "./audit/audit.ts";
 export type { AuditEvent, AuditedOperation, AuditLog } from "./audit/event.ts";
 export { type AuditSink, type AuditSinkOptions, openAuditSink } from "./audit/sink.ts";
-export type { PeerHandlers, PeerNetwork } from "./ensemble/peers.ts";
+export type { PeerHandlers, PeerNetwork } from "./ensemble/peer-network-interface.ts";
 export { changeLimits, LIMITS_PATH, type LimitsDocument, LimitsError, readLimits } from "./limits-document.ts";
 export { type Logger, SILENT } from "./logger.ts";
 export type { PathLoad } from "./member/base/hot-paths.ts";
@@ -27,6 +27,7 @@ export {
   type ServerOptions,
   type SettledOptions,
 } from "./options.ts";
+export type { AdminScope, Permit } from "./report/admin-authorization.ts";
 export type {
   AdminEvent,
   AdminPort,
@@ -51,18 +52,17 @@ export type { Ended } from "./report/control.ts";
 export type { Check } from "./report/health.ts";
 export type { Counted, Metric, Quantiles } from "./report/metrics.ts";
 export { formatMetricValue, type MetricValue, type Told, told, valuesOf } from "./report/mntr.ts";
-export type { AdminScope, Permit } from "./report/permit.ts";
 export { FOUR_LETTER_WORDS } from "./report/word-names.ts";
-export { type SaslOptions, type SaslSecrets, SaslSetupError } from "./sasl/login.ts";
-export type { PeerCredentials, PeerSaslOptions } from "./sasl/peer-login.ts";
 export {
   type Access,
   type AuthenticatingClient,
   type AuthenticationProvider,
   objectionToProvider,
   validateProvider,
-} from "./sasl/provider.ts";
-export { openSecurePort, type SecurePort, type SecurePortOptions } from "./secure/secure-port.ts";
+} from "./sasl/authentication-provider.ts";
+export { type SaslOptions, type SaslSecrets, SaslSetupError } from "./sasl/login.ts";
+export type { PeerCredentials, PeerSaslOptions } from "./sasl/peer-login.ts";
+export { openSecurePort, type SecurePort, type SecurePortOptions } from "./secure/admin-port-tls.ts";
 export {
   type ClientAuth,
   type SettledTlsOptions,

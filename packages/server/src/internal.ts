@@ -9,25 +9,26 @@ export { isKerberos, JavaLogins, KERBEROS_PROPERTIES, type KerberosLogin } from 
 export { openMemoryEngine } from "@rookery/storage";
 export { anonymousBytes } from "@rookery/storage/internal";
 export { askPeers } from "./ask-peers.ts";
+export { runProgram, startProgram } from "./child-processes.ts";
 export { addressesOf, isCallable } from "./ensemble/addresses.ts";
-export { configWriteOf, membersOf, newestOf } from "./ensemble/configuration-data.ts";
+export { configWriteOf, membersOf, newestOf } from "./ensemble/config-entry-payload.ts";
 export { membersIn } from "./ensemble/ensemble-text.ts";
 export { type MemberEntry, membership, sidOf } from "./ensemble/members.ts";
 export {
   NO_HANDLERS,
   type PeerHandlers,
   type PeerNetwork,
-} from "./ensemble/peers.ts";
+} from "./ensemble/peer-network-interface.ts";
 export { type Loss, type Remedy, textOf } from "./ensemble/remedy.ts";
-export { SupersededError } from "./identity/messages.ts";
-export { standaloneGuard } from "./identity/standalone.ts";
-export { ancestorsOf, isSuccessor } from "./identity/succession.ts";
-export { LOG_LEVELS, logLevelOf } from "./log-levels.ts";
+export { ancestorsOf, isSuccessor } from "./identity/ensemble-conflict.ts";
+export { SupersededError } from "./identity/operator-messages.ts";
+export { standaloneGuard } from "./identity/replaced-ensemble-handshake.ts";
+export { LOG_LEVELS, logLevelOf } from "./log-level-aliases.ts";
 export type { Bounds } from "./member/base/bounds.ts";
-export { IdentityReader } from "./member/base/identities.ts";
+export { IdentityReader } from "./member/base/identity-codec.ts";
 export type { Client } from "./member/clients/client.ts";
 export { Member, type MemberPorts } from "./member/member.ts";
-export { isMove } from "./member/sessions/rules.ts";
+export { isMove } from "./member/sessions/failover-rules.ts";
 export {
   clusterIdOf,
   foundersId,
@@ -37,20 +38,19 @@ export {
   writeEpochs,
   writeMembers,
 } from "./member/state/boot.ts";
-export { type Intent, lineageIn, lineageOfRow, rowOfLineage } from "./member/state/lineage.ts";
-export { fetchState } from "./member/state/lost-state.ts";
+export { fetchState } from "./member/state/corrupt-state-recovery.ts";
 export { isChange, keepsMembers } from "./member/state/membership.ts";
 export { countsAsEmpty } from "./member/state/misconfigured-first-start.ts";
 export { othersIn, publishedIn } from "./member/state/offline-membership.ts";
 export { ConsensusError } from "./member/state/replication.ts";
+export { type Intent, lineageIn, lineageOfRow, rowOfLineage } from "./member/state/restore-record.ts";
 export { budgetOf } from "./memory-budget.ts";
 export { DescriptorBudget } from "./net/descriptor-budget.ts";
 export { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type ServerOptions } from "./options.ts";
 export { meshSettingsOf } from "./peer/mesh-options.ts";
 export { PeerMesh, type PeerMeshOptions } from "./peer/peer-mesh.ts";
-export type { Runtime, Timer, Transport } from "./ports.ts";
-export { runProgram, startProgram } from "./programs.ts";
 export { RUNTIME } from "./runtime.ts";
+export type { Runtime, Timer, Transport } from "./runtime-interfaces.ts";
 export { kerberosOf, PeerLogin, serviceAt } from "./sasl/peer-login.ts";
 export { checkTlsSettings, loadMaterial } from "./secure/material.ts";
 export { isSecurePortIdle } from "./secure/tls-options.ts";

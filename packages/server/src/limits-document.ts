@@ -7,7 +7,7 @@
  * before an upgrade.
  */
 import { isIpAclId, pathProblem } from "@rookery/protocol/client";
-import { LOG_LEVELS, logLevelOf } from "./log-levels.ts";
+import { LOG_LEVELS, logLevelOf } from "./log-level-aliases.ts";
 
 export const LIMITS_PATH = "/zookeeper/config/limits";
 

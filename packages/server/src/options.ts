@@ -3,9 +3,9 @@
  * options.
  */
 
+import type { AuthenticationProvider } from "./sasl/authentication-provider.ts";
 import type { SaslOptions } from "./sasl/login.ts";
 import type { PeerSaslOptions } from "./sasl/peer-login.ts";
-import type { AuthenticationProvider } from "./sasl/provider.ts";
 import { TLS_DEFAULTS, type TlsOptions } from "./secure/tls-options.ts";
 
 /** One `server.N` line. */

@@ -1,5 +1,5 @@
 /** The real clock, timers and event loop of this process. */
-import type { Runtime } from "./ports.ts";
+import type { Runtime } from "./runtime-interfaces.ts";
 
 export const RUNTIME: Runtime = {
   wallMs: () => Date.now(),

@@ -16,12 +16,12 @@ import { INSTANT, NO_DICE, PeerLinks } from "@rookery/stage";
 import { MemoryDisk, type MemoryEngine, openMemoryEngine, type Survivors } from "@rookery/storage";
 import { ENSEMBLE_DEFAULTS } from "@rookery/testkit/ensemble-options";
 import { STATE_TABLES } from "@rookery/tree";
-import { NO_HANDLERS, type PeerNetwork } from "../src/ensemble/peers.ts";
+import { NO_HANDLERS, type PeerNetwork } from "../src/ensemble/peer-network-interface.ts";
 import { type Logger, SILENT } from "../src/logger.ts";
 import type { Client } from "../src/member/clients/client.ts";
 import { Member, type MemberPorts } from "../src/member/member.ts";
 import { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type ServerOptions } from "../src/options.ts";
-import type { Runtime } from "../src/ports.ts";
+import type { Runtime } from "../src/runtime-interfaces.ts";
 import { ask, eventLine, HandRuntime, request, SessionTransport } from "./harness.ts";
 
 // ── Network ──────────────────────────────────────────────────────────────────────────────────────────────────

@@ -8,7 +8,7 @@ import { onTestFinished } from "vitest";
 import { type Logger, openSecurePort, SILENT, STATE_TABLES, startServer, type TlsOptions } from "../src/index.ts";
 import { PeerSecurity } from "../src/peer/peer-security.ts";
 import { RUNTIME } from "../src/runtime.ts";
-import { TlsIdentity } from "../src/secure/tls-identity.ts";
+import { TlsIdentity } from "../src/secure/key-store-reloader.ts";
 
 const HOST = "127.0.0.1";
 export const SERVED = "served";

@@ -19,7 +19,7 @@ import { SILENT } from "../src/logger.ts";
 import type { Client } from "../src/member/clients/client.ts";
 import { Member, type MemberPorts } from "../src/member/member.ts";
 import { DEFAULT_OPTIONS, type ServerOptions } from "../src/options.ts";
-import type { Runtime, Transport } from "../src/ports.ts";
+import type { Runtime, Transport } from "../src/runtime-interfaces.ts";
 
 export class HandRuntime implements Runtime {
   private readonly clock = new Clock();

@@ -4,7 +4,7 @@ import { createServer, type Server } from "node:net";
 import { afterEach } from "vitest";
 import type { EnsembleMember } from "../src/options.ts";
 import { PeerMesh, type PeerMeshOptions } from "../src/peer/peer-mesh.ts";
-import type { Runtime } from "../src/ports.ts";
+import type { Runtime } from "../src/runtime-interfaces.ts";
 import { reservePorts } from "../src/testing/reserved-ports.ts";
 
 /** How long a test waits for what must come. Only a failure takes so long; a busy machine takes its time. */

@@ -9,8 +9,8 @@ import { importsOf } from "./checks.mjs";
  * directory without the subdirectories that are listed, or a file directly in `src`.
  */
 const SERVER_LAYERS = [
-  ["log-levels.ts", "logger.ts", "limits-document.ts", "ports.ts", "java-text.ts"],
-  ["process-memory.ts", "programs.ts", "refusals.ts", "runtime.ts"],
+  ["log-level-aliases.ts", "logger.ts", "limits-document.ts", "runtime-interfaces.ts", "java-text.ts"],
+  ["memory-limit-watcher.ts", "child-processes.ts", "rejection-log.ts", "runtime.ts"],
   ["sockets/"],
   ["secure/"],
   ["options.ts", "sasl/"],

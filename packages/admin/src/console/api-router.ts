@@ -10,7 +10,7 @@ import { callerAddress } from "../caller-address.ts";
 import type { AdminOptions } from "../options.ts";
 import type { AdminEnv, Attached } from "../route-context.ts";
 import { CONSOLE_HEADER } from "./api.ts";
-import { type DemandOperator, operatorCheck } from "./operator.ts";
+import { type DemandOperator, operatorCheck } from "./authorization.ts";
 import { notServing, Refused, refusalOf } from "./refusal.ts";
 import type { TreeVisit } from "./tree.ts";
 import type { Visitor, Visitors } from "./visitors.ts";

@@ -3,7 +3,7 @@ import { type AddressInfo, createServer } from "node:net";
 import type { AdminPort } from "@rookery/server";
 import { expect, it, onTestFinished } from "vitest";
 import { Ensemble } from "./ensemble.ts";
-import type { History } from "./history.ts";
+import type { History } from "./event-history.ts";
 import { notServing } from "./refusal.ts";
 
 /** Server 1 of three that accept only TLS clients. Nobody can ask them for metrics. */

@@ -5,8 +5,8 @@
  */
 import type { AdminPort, MemberSample } from "@rookery/server";
 import type { Role, ServerMetrics, ServerState } from "./api.ts";
+import type { History } from "./event-history.ts";
 import { ask, readMntr, readSrvr, readWell, type SrvrReport } from "./four-letter-words.ts";
-import type { History } from "./history.ts";
 import { whyNotServing } from "./refusal.ts";
 
 const POLL_INTERVAL_MS = 1000;

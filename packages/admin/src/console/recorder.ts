@@ -2,9 +2,9 @@
 import type { AdminPort } from "@rookery/server";
 import { anonymousBytes } from "@rookery/server/internal";
 import { DiskTrend } from "./disk-trend.ts";
-import { History } from "./history.ts";
+import { History } from "./event-history.ts";
 import { LoopDelay } from "./loop-delay.ts";
-import { Samples } from "./samples.ts";
+import { Samples } from "./time-series.ts";
 
 const SAMPLE_MS = 1000;
 

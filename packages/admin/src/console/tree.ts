@@ -18,7 +18,7 @@ import {
   type ZnodeData,
   type ZnodeRow,
 } from "./api.ts";
-import type { DemandOperator } from "./operator.ts";
+import type { DemandOperator } from "./authorization.ts";
 import { meaningOf } from "./recipe-contenders.ts";
 import { Refused } from "./refusal.ts";
 import { aclIn, bytesOf, dataIn, fieldsOf, oneOf, pathIn, versionIn, wholeIn } from "./request-fields.ts";

@@ -21,16 +21,16 @@ import { awaitCleanUp } from "../support/await-clean-up.ts";
 import { isInterruption } from "../support/calls.ts";
 import { checkRecipe, NAME, syncResult, WITHOUT_ACL, withMethods } from "../support/checks.ts";
 import { Deferred, RetryableDeferred } from "../support/deferred.ts";
+import type { AnyTransaction } from "../support/exactly-once-write.ts";
 import { type Changes, type ChangesOptions, Feed } from "../support/feed.ts";
 import { backgroundEmitter } from "../support/listeners.ts";
 import { notify, reportProblem } from "../support/notify.ts";
-import type { AnyTransaction } from "../support/once.ts";
 import { backoffMs, Recovery } from "../support/recovery.ts";
 import { addUnchanged, creationsBelow, isChanged, isUnguarded } from "../support/same-node.ts";
 import { addSetIfUnchanged, VERSION_MIN } from "../support/versions.ts";
 import { abortable, about, follow, limit, WAIT_RULES, type WaitOptions, within } from "../support/waiting.ts";
-import { RefusedChanges } from "./refused-changes.ts";
 import type { Setting } from "./settings.ts";
+import { RefusedChanges } from "./withheld-values.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: a setting takes its own values only, so that no other type fits all of them.
 export type ConfigSchema = Readonly<Record<string, Setting<any>>>;

@@ -24,7 +24,7 @@ import { type Queue, Ticket } from "../support/ticket.ts";
 import { aborted, about, checkWait, follow, limit, WAIT_RULES, type WaitOptions, within } from "../support/waiting.ts";
 import { type Participant, participants } from "./participants.ts";
 import { proclaim } from "./proclaim.ts";
-import { ShortTerms } from "./short-terms.ts";
+import { ShortTerms } from "./reelection-backoff.ts";
 
 /**
  * Whether a leader is notified when it closes the latch itself. `silent` does not notify it. `notify` does, as for any

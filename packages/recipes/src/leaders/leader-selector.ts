@@ -29,7 +29,7 @@ import { contend, type Queue } from "../support/ticket.ts";
 import { checkWait, follow, limit, type WaitOptions } from "../support/waiting.ts";
 import { type Participant, participants } from "./participants.ts";
 import { proclaim } from "./proclaim.ts";
-import { ShortTerms } from "./short-terms.ts";
+import { ShortTerms } from "./reelection-backoff.ts";
 
 export interface LeaderSelectorOptions extends ContenderOptions {
   /** Whether to queue again, at the end, each time that leadership has ended. Default false. */

@@ -5,7 +5,7 @@ export type { Lease, LossPolicy, Work } from "../support/lease.ts";
 export type { LockLease } from "../support/lock-lease.ts";
 export type { WaitOptions } from "../support/waiting.ts";
 export type { KeyLock } from "./key-lock.ts";
-export { Locks } from "./locks.ts";
+export { Locks } from "./keyed-locks.ts";
 export { type MultiLease, MultiLock } from "./multi-lock.ts";
 export { Mutex, type MutexOptions } from "./mutex.ts";
 export { type Lock, type LockOptions, QueueLock, requestRevocation } from "./queue-lock.ts";

@@ -7,10 +7,10 @@ import type { Lease, Work } from "../support/lease.ts";
 import { Hold, type LockLease } from "../support/lock-lease.ts";
 import type { Ticket } from "../support/ticket.ts";
 import { about, checkWait, limit, type WaitOptions } from "../support/waiting.ts";
+import { endHolder, runAsHolder, warnOfAcquired } from "./holder-context.ts";
 import { KeptKeys } from "./kept-keys.ts";
 import { partsOf } from "./multi-lock-parts.ts";
 import type { Mutex, MutexOptions } from "./mutex.ts";
-import { endHolder, runAsHolder, warnOfAcquired } from "./nesting.ts";
 import { holdOf, type Lock, QueueLock } from "./queue-lock.ts";
 import { Chains, type Run } from "./reentry.ts";
 

@@ -20,9 +20,9 @@ import { errorOfCall } from "../support/multi-step-outcome.ts";
 import { backoffMs } from "../support/recovery.ts";
 import { childPath } from "../support/ticket-names.ts";
 import { checkWait, follow, type WaitOptions, within } from "../support/waiting.ts";
-import { isAwaitedBy, markAwaiter } from "./awaiters.ts";
+import { isAwaitedBy, markAwaiter } from "./async-stack-inspection.ts";
+import { endHolder, type Holder, holdersAround, isHolderOf, runAsHolder, warnOfInference } from "./holder-context.ts";
 import { Turns } from "./in-process-lock.ts";
-import { endHolder, type Holder, holdersAround, isHolderOf, runAsHolder, warnOfInference } from "./nesting.ts";
 
 /** Calls `act` in a chain. The chain consists of what `act` calls and starts. */
 export type Run = <T>(act: () => T | Promise<T>) => T | Promise<T>;

@@ -10,12 +10,12 @@ import { hasEnded } from "../support/calls.ts";
 import { problemsTo } from "../support/notify.ts";
 import { backoffMs, Recovery } from "../support/recovery.ts";
 import { abortable } from "../support/waiting.ts";
+import { type Refusal, Run } from "./attempt-transactions.ts";
 import { type ConsumeOptions, type ConsumeSettings, consumeSettings, type Handler } from "./consume-options.ts";
 import { Cooldowns } from "./cooldowns.ts";
-import { Job, SESSION_ENDS, type Worker } from "./job.ts";
+import { Job, SESSION_ENDS, type Worker } from "./job-runner.ts";
 import { LiveBacklog } from "./live-backlog.ts";
 import { isItemError, type QueueHost } from "./queue-context.ts";
-import { type Refusal, Run } from "./run.ts";
 
 /** How often a `concurrency` function is called while all slots are taken, in milliseconds. */
 const CONCURRENCY_POLL_MS = 1000;

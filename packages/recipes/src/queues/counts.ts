@@ -1,5 +1,5 @@
 /** Counts the items of a queue by their states, from names alone. */
-import { itemOfState } from "./job-state.ts";
+import { itemOfState } from "./attempt-record.ts";
 import type { Layout } from "./layout.ts";
 
 export interface QueueCounts {

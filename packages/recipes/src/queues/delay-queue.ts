@@ -4,7 +4,7 @@ import type { Client, OptionRules } from "@rookery/client";
 import { badArgument } from "../support/checks.ts";
 import type { WaitOptions } from "../support/waiting.ts";
 import { BaseQueue, type Putable, type QueueOptions } from "./base-queue.ts";
-import { DELAY_RULES, dueMsOf } from "./due-time.ts";
+import { DELAY_RULES, dueMsOf } from "./delay-options.ts";
 import { DELAYS } from "./layout.ts";
 import { OFFER_RULES, offerOptions } from "./offer-options.ts";
 

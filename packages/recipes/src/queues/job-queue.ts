@@ -7,12 +7,12 @@ import { about, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.t
 import { BaseQueue, type Putable, type QueueOptions } from "./base-queue.ts";
 import type { AttemptContext, ConsumeOptions, Handler } from "./consume-options.ts";
 import { Consumer } from "./consumer.ts";
-import { DELAY_RULES, dueMsOf } from "./due-time.ts";
+import { DELAY_RULES, dueMsOf } from "./delay-options.ts";
 import { JOBS, jobIdPath, jobPrefix, PRIORITY_DEFAULT, PRIORITY_MAX } from "./layout.ts";
 import { offerOptions } from "./offer-options.ts";
 import { commitOnce, isConflict, type Write } from "./queue-context.ts";
+import { firstTime } from "./recurrence.ts";
 import { type Schedule, Schedules } from "./schedules.ts";
-import { firstTime } from "./timing.ts";
 
 export interface JobOptions extends WaitOptions {
   /**

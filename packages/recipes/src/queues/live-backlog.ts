@@ -7,8 +7,8 @@ import type { NodeEvent, Watch, WatchEvent, Zxid } from "@rookery/client";
 import { Bell } from "../support/auto-reset-event.ts";
 import { expectedCodes, retryTransient } from "../support/calls.ts";
 import { allChildren } from "../support/children.ts";
+import { itemOfState, statePath } from "./attempt-record.ts";
 import { Backlog } from "./backlog.ts";
-import { itemOfState, statePath } from "./job-state.ts";
 import { ensureQueue, type QueueHost } from "./queue-context.ts";
 
 /**

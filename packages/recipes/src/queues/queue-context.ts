@@ -3,7 +3,7 @@ import type { EventEmitter } from "node:events";
 import { type Acl, type Client, type CoordinationError, isCoordinationError, TransactionError } from "@rookery/client";
 import { createIfMissing } from "../support/calls.ts";
 import type { Codec } from "../support/codec.ts";
-import { type AnyTransaction, onceWriter } from "../support/once.ts";
+import { type AnyTransaction, onceWriter } from "../support/exactly-once-write.ts";
 import type { QueueEvents } from "./consume-options.ts";
 import { jobIdPath, type Layout } from "./layout.ts";
 

@@ -8,13 +8,13 @@ import { ChildrenCache } from "../caches/caches.ts";
 import { Bell } from "../support/auto-reset-event.ts";
 import { expectedCodes, ifExists, isInterruption, retryTransient } from "../support/calls.ts";
 import { allChildren } from "../support/children.ts";
+import type { AnyTransaction } from "../support/exactly-once-write.ts";
 import { problemsTo, warn } from "../support/notify.ts";
-import type { AnyTransaction } from "../support/once.ts";
 import { Recovery } from "../support/recovery.ts";
 import { addUnchanged, creationsBelow } from "../support/same-node.ts";
 import { escapeName, jobIdPath, jobPrefix, PRIORITY_MAX, unescapeName } from "./layout.ts";
 import { commitOnce, ensureQueue, isConflict, type QueueHost } from "./queue-context.ts";
-import { isSameTiming, nextTime, plausibleNextTime, type Timing } from "./timing.ts";
+import { isSameTiming, nextTime, plausibleNextTime, type Timing } from "./recurrence.ts";
 
 /** A schedule of a {@link JobQueue}. */
 export interface Schedule {

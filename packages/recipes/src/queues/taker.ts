@@ -8,8 +8,8 @@ import type { Bell } from "../support/auto-reset-event.ts";
 import { expectedCodes, ifExists, retryTransient } from "../support/calls.ts";
 import { watchedChildren } from "../support/children.ts";
 import { creationsBelow } from "../support/same-node.ts";
+import { readState, type StoredState, statePath } from "./attempt-record.ts";
 import { Backlog } from "./backlog.ts";
-import { readState, type StoredState, statePath } from "./job-state.ts";
 import { frameAll, prefixOf } from "./layout.ts";
 import { commitOnce, ensureQueue, idPathOf, isConflict, isItemError, type QueueHost } from "./queue-context.ts";
 

@@ -11,9 +11,9 @@ import {
 import { detached } from "./async-context.ts";
 import { expectedCodes, ifExists, retryTransient } from "./calls.ts";
 import { isEphemeral } from "./ephemeral-owner.ts";
-import { HOLDER_LOOKUP_MS, lookUpAfterMs, type Patience } from "./load-shedding.ts";
 import { childPath, inOrder, isTicketName } from "./ticket-names.ts";
 import { TicketTracker } from "./ticket-tracker.ts";
+import { HOLDER_LOOKUP_MS, lookUpAfterMs, type Patience } from "./waiter-load-shedding.ts";
 import { type CallDescription, limit, WAIT_RULES, type WaitOptions } from "./waiting.ts";
 
 /** A holder or a waiter. */

@@ -14,10 +14,10 @@ import { type Client, type CreateResult, isCoordinationError, offAbort, onAbort 
 import { captureContext, type InContext } from "./async-context.ts";
 import { pause } from "./auto-reset-event.ts";
 import { connected, hasEnded, isInterruption } from "./calls.ts";
-import { Patience } from "./load-shedding.ts";
 import { noteWrite } from "./multi-step-outcome.ts";
 import { backoffMs } from "./recovery.ts";
 import { queueKey } from "./ticket-names.ts";
+import { Patience } from "./waiter-load-shedding.ts";
 
 /** A call's position among the calls of this process. The call keeps it when it must queue again. */
 export class Place {

@@ -1,7 +1,7 @@
 /** The events of a recipe that works in the background. Each listener runs in the async context that has added it. */
 import type { EventEmitter } from "node:events";
 import { checkedEmitter } from "@rookery/client";
-import { outsideHolders } from "../locks/nesting.ts";
+import { outsideHolders } from "../locks/holder-context.ts";
 import { captureContext, type InContext } from "./async-context.ts";
 
 const contexts = new WeakMap<object, WeakMap<object, InContext>>();

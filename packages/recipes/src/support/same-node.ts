@@ -5,7 +5,7 @@
  * it, all in one transaction.
  */
 import { type Acl, isCoordinationError, type Stat } from "@rookery/client";
-import type { AnyTransaction } from "./once.ts";
+import type { AnyTransaction } from "./exactly-once-write.ts";
 
 const NAME = "_same-";
 

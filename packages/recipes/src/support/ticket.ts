@@ -28,10 +28,10 @@ import { findHolder } from "./contenders.ts";
 import { enter, Place } from "./create-sequencer.ts";
 import { provesTurn, readParent, skipFastPathOnce } from "./fast-path.ts";
 import { Leftovers } from "./leftovers.ts";
-import type { Standing } from "./load-shedding.ts";
 import { deleteGuaranteed, protectedCreate } from "./protected-create.ts";
 import { childPath, isReader } from "./ticket-names.ts";
 import { type OwnTicket, type Position, TicketTracker } from "./ticket-tracker.ts";
+import type { Standing } from "./waiter-load-shedding.ts";
 import { abortable, aborted, follow } from "./waiting.ts";
 
 export interface Queue {

@@ -11,9 +11,9 @@ import {
 } from "@rookery/client";
 import type { RuleTable } from "./checks.ts";
 import { type Deadline, deadlines, endOf, timeoutError } from "./deadline.ts";
-import type { Patience } from "./load-shedding.ts";
 import { errorOfCall } from "./multi-step-outcome.ts";
 import { type WaitTrace, waits } from "./tracing.ts";
+import type { Patience } from "./waiter-load-shedding.ts";
 
 /** Options of every method that waits. A call that is given up leaves nothing behind. */
 export interface WaitOptions {

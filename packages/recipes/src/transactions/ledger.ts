@@ -10,7 +10,7 @@
  * <path>/transactions/<id>/decision        "commit" or "abort"
  * <path>/transactions/<id>/acks/<name>     that participant has carried the decision out
  * <path>/participants/<name>/<id>          what that participant has not yet carried out
- * <path>/marks/<uuid>-mark                 of a session that begins transactions: see support/once.ts
+ * <path>/marks/<uuid>-mark                 of a session that begins transactions: see support/exactly-once-write.ts
  * ```
  *
  * What must hold:
@@ -39,8 +39,8 @@ import type { Bell } from "../support/auto-reset-event.ts";
 import { expectedCodes, ifExists, retryTransient, unwatch } from "../support/calls.ts";
 import { badArgument } from "../support/checks.ts";
 import { allChildren } from "../support/children.ts";
+import { type AnyTransaction, onceWriter } from "../support/exactly-once-write.ts";
 import { noteWrite } from "../support/multi-step-outcome.ts";
-import { type AnyTransaction, onceWriter } from "../support/once.ts";
 
 /** The outcome of a transaction, and also what a participant votes for. */
 export type Decision = "commit" | "abort";

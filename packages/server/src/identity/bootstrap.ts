@@ -1,8 +1,8 @@
 /** Whether an empty server may bootstrap an ensemble, and which one it may join. */
-import type { PeerIdentity } from "../ensemble/peers.ts";
+import type { PeerIdentity } from "../ensemble/peer-network-interface.ts";
+import { coversMost } from "./ensemble-conflict.ts";
 import type { State } from "./state.ts";
-import { coversMost } from "./succession.ts";
-import { addressHash, ownAddressHash, type View } from "./view.ts";
+import { addressHash, ownAddressHash, type View } from "./state-machine-input.ts";
 
 export function mayBootstrap({ isPermitted, witness }: State, { settings, hasListened }: View): boolean {
   const isAutomatic = settings.autocreate !== false || settings.vouched;

@@ -1,10 +1,10 @@
 /** What a server reports of its ensemble in a handshake. */
 import { quorumSystemOf } from "@rookery/consensus";
-import { type Introduction, NO_CLUSTER } from "../ensemble/peers.ts";
+import { type Introduction, NO_CLUSTER } from "../ensemble/peer-network-interface.ts";
 import type { EnsembleMember } from "../options.ts";
-import { addedVoters } from "./standalone-to-ensemble.ts";
+import { addedVoters } from "./standalone-expansion-advice.ts";
 import { awaitsFirstLeader, lineageOf, type State, writesOf } from "./state.ts";
-import { addressHash, type View } from "./view.ts";
+import { addressHash, type View } from "./state-machine-input.ts";
 
 export function introductionOf(state: State, view: View): Introduction {
   const lineage = lineageOf(state, view);

@@ -4,14 +4,14 @@ import { STATE_TABLES } from "@rookery/tree";
 import { describe, expect, it } from "vitest";
 import { membersIn } from "../ensemble/ensemble-text.ts";
 import { sidOf } from "../ensemble/members.ts";
-import type { PeerIdentity } from "../ensemble/peers.ts";
+import type { PeerIdentity } from "../ensemble/peer-network-interface.ts";
 import { type Diagnosis, textOf } from "../ensemble/remedy.ts";
-import { type Intent, lineageIn, rowOfLineage } from "../member/state/lineage.ts";
+import { type Intent, lineageIn, rowOfLineage } from "../member/state/restore-record.ts";
 import { introductionOf } from "./introduction.ts";
 import { type Effect, step } from "./machine.ts";
-import { SupersededError, whyMissing, whyNoBootstrap, whyRefused } from "./messages.ts";
+import { SupersededError, whyMissing, whyNoBootstrap, whyRefused } from "./operator-messages.ts";
 import { initialState } from "./state.ts";
-import { addressHash, idIn, type View } from "./view.ts";
+import { addressHash, idIn, type View } from "./state-machine-input.ts";
 
 /** The lineage after these restores, each from the ensemble that it names, one second apart. */
 async function lineageAfter(firstEpoch: number, ...restores: readonly (readonly [string, Intent])[]) {

@@ -3,12 +3,12 @@
  * it stops for another (DESIGN.md of the consensus, §13.5). `member/state/cluster-identity.ts` performs the effects.
  */
 import { WILDCARDS } from "../ensemble/addresses.ts";
-import { NO_CLUSTER, type Older, type PeerIdentity } from "../ensemble/peers.ts";
+import { NO_CLUSTER, type Older, type PeerIdentity } from "../ensemble/peer-network-interface.ts";
 import { exists, isAbandoned, mayBootstrap, mayJoin } from "./bootstrap.ts";
+import { isSuccessor, type Relation, relationTo, shareAncestor } from "./ensemble-conflict.ts";
 import { hasHadNoLeader } from "./precedence.ts";
 import { type Contact, lineageOf, type State } from "./state.ts";
-import { isSuccessor, type Relation, relationTo, shareAncestor } from "./succession.ts";
-import { addressHash, type View } from "./view.ts";
+import { addressHash, type View } from "./state-machine-input.ts";
 
 export type Event =
   /** The hello of a server that is not known to belong to another ensemble. */
@@ -28,7 +28,7 @@ export type Event =
   | { readonly type: "permit" }
   | { readonly type: "tick" };
 
-/** Why a hello is refused. `refusalText` in `messages.ts` explains each reason. */
+/** Why a hello is refused. `refusalText` in `operator-messages.ts` explains each reason. */
 export type Reason =
   | "notListed"
   | "abandoned"

@@ -2,8 +2,8 @@
  * Which of several related ensembles the advice keeps. All servers rank them in the same order, so that the data of one
  * survives even if every server's advice is followed at the same time.
  */
-import type { PeerIdentity } from "../ensemble/peers.ts";
-import { replaces } from "./succession.ts";
+import type { PeerIdentity } from "../ensemble/peer-network-interface.ts";
+import { replaces } from "./ensemble-conflict.ts";
 
 /** What is known of an ensemble. `writes` is the newest end of a log among its servers. */
 export type Candidate = Pick<PeerIdentity, "clusterId" | "lineage" | "serving" | "writes">;

@@ -1,7 +1,7 @@
 /** What a process remembers of other servers and ensembles. Only `step` in `machine.ts` changes it. */
 import type { Lineage } from "@rookery/protocol/peer";
-import { NO_CLUSTER, type Older, type PeerIdentity } from "../ensemble/peers.ts";
-import type { View } from "./view.ts";
+import { NO_CLUSTER, type Older, type PeerIdentity } from "../ensemble/peer-network-interface.ts";
+import type { View } from "./state-machine-input.ts";
 
 /** A server of another ensemble, and when it was met. */
 export type RecentContact = PeerIdentity & { readonly atMs: number };

@@ -14,7 +14,7 @@ import {
   type Transaction,
 } from "@rookery/tree";
 import type { Audit } from "../audit/audit.ts";
-import { configWriteOf } from "../ensemble/configuration-data.ts";
+import { configWriteOf } from "../ensemble/config-entry-payload.ts";
 import type { RequestThrottle } from "./admission/gates/throttle.ts";
 import { ClockReadCounter } from "./base/clock-reads.ts";
 import type { MemberContext } from "./base/context.ts";
@@ -22,13 +22,13 @@ import { batchOf, prefetches, wantedByTransaction } from "./base/prefetching.ts"
 import { BUDGET } from "./base/time-slicing.ts";
 import type { Client, Proposal, ServerSession, Sessions } from "./clients/client.ts";
 import type { Connections } from "./clients/connections.ts";
-import type { InFlight } from "./clients/in-flight.ts";
+import type { InFlight } from "./clients/in-flight-writes.ts";
 import type { Replies } from "./clients/replies.ts";
 import type { Failover } from "./failover.ts";
 import type { Handshakes } from "./handshakes.ts";
 import type { Role } from "./roles/role.ts";
 import type { Syncs } from "./roles/syncs.ts";
-import { isMove, recognise } from "./sessions/rules.ts";
+import { isMove, recognise } from "./sessions/failover-rules.ts";
 import { writeEpochMembers, writeEpochs } from "./state/boot.ts";
 import type { CommittedAt } from "./state/delivery.ts";
 import type { Formats } from "./state/formats.ts";

@@ -1,5 +1,5 @@
 /**
- * Keeps clients connected while this member has no leader, by the rules of `sessions/rules.ts`. A held connection gets
+ * Keeps clients connected while this member has no leader, by the rules of `sessions/failover-rules.ts`. A held connection gets
  * no reply, so its client's own timeout protects its locks.
  *
  * **Invariant**: no connection is held once the log has shown that its session was resumed on another server (K2). So
@@ -13,8 +13,8 @@ import { type Decision, isAccepted, logIndexOf } from "./roles/decision.ts";
 import { Isolation } from "./roles/isolation.ts";
 import type { Role } from "./roles/role.ts";
 import type { Syncs } from "./roles/syncs.ts";
-import { type Effect, type Event, OWNERSHIP_SINCE_FORMAT, step } from "./sessions/rules.ts";
-import { STALLED_MS } from "./state/log-space.ts";
+import { type Effect, type Event, OWNERSHIP_SINCE_FORMAT, step } from "./sessions/failover-rules.ts";
+import { STALLED_MS } from "./state/low-disk-admission.ts";
 import type { Replication } from "./state/replication.ts";
 import type { Writes } from "./writes.ts";
 

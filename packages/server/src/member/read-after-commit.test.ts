@@ -2,7 +2,7 @@
 import type { PeerMessage } from "@rookery/protocol/peer";
 import { describe, expect, it } from "vitest";
 import { Cluster, type ClusterOptions, requests } from "../../test/cluster.ts";
-import type { PeerNetwork } from "../ensemble/peers.ts";
+import type { PeerNetwork } from "../ensemble/peer-network-interface.ts";
 
 async function start(settings: ClusterOptions = {}) {
   const cluster = await Cluster.start(settings);

@@ -5,7 +5,7 @@
 
 import { StorageError } from "@rookery/storage";
 import type { Transaction, TreeCommit } from "@rookery/tree";
-import type { Timer } from "../ports.ts";
+import type { Timer } from "../runtime-interfaces.ts";
 import type { MemberContext } from "./base/context.ts";
 import { BUDGET } from "./base/time-slicing.ts";
 import { commitReasonOf, dirtyShareAt, replayMicrosOf, replayZnodesAt } from "./commit-pacing.ts";

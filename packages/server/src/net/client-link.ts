@@ -1,7 +1,8 @@
 /** The member's end of a connection. It passes the connection's events to the member, and answers four-letter words. */
+
+import { isBoundedMultiRead } from "../member/clients/clickhouse-request-limit.ts";
 import type { Client } from "../member/clients/client.ts";
-import { isBoundedMultiRead } from "../member/clients/keeper-frames.ts";
-import { logFieldsOf } from "../member/clients/rejections.ts";
+import { logFieldsOf } from "../member/clients/limit-errors.ts";
 import type { Member } from "../member/member.ts";
 import type { Text } from "../report/chunks.ts";
 import type { ClientTransport, ConnectionEvents, FrameError } from "../sockets/connection.ts";

@@ -5,7 +5,7 @@ import { openMemoryEngine } from "@rookery/storage";
 import { RawClient } from "@rookery/testkit/client";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { STATE_TABLES, startServer } from "../index.ts";
-import { KEEPER_READ_BYTES_MAX, KEEPER_READS_MAX } from "../member/clients/keeper-frames.ts";
+import { KEEPER_READ_BYTES_MAX, KEEPER_READS_MAX } from "../member/clients/clickhouse-request-limit.ts";
 import { canTransferSockets } from "./threads/io-threads.ts";
 
 const ALL_FEATURES = 0xf8;

@@ -5,14 +5,14 @@
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { nextDescriptor } from "@rookery/storage/internal";
 import type { Logger } from "../logger.ts";
-import { reportRefusal } from "../member/clients/rejections.ts";
+import { reportRefusal } from "../member/clients/limit-errors.ts";
 import type { Member } from "../member/member.ts";
 import type { EnsembleMember, EnsembleOptions } from "../options.ts";
-import type { Runtime, Timer } from "../ports.ts";
-import type { Refusals } from "../refusals.ts";
+import type { Refusals } from "../rejection-log.ts";
 import { wordArguments } from "../report/words.ts";
+import type { Runtime, Timer } from "../runtime-interfaces.ts";
 import { TlsAcceptor } from "../secure/acceptor.ts";
-import type { TlsIdentity } from "../secure/tls-identity.ts";
+import type { TlsIdentity } from "../secure/key-store-reloader.ts";
 import { certificateIdentities } from "../secure/x509-scheme.ts";
 import { type ClientTransport, Connection, type Framing, plainAddress } from "../sockets/connection.ts";
 import { canOpenFile } from "../sockets/descriptors.ts";

@@ -3,10 +3,10 @@
  * (DESIGN.md of the consensus, §13.5). It knows no sockets, so the simulator runs it too.
  */
 import type { Hello } from "@rookery/protocol/peer";
-import { type EnsembleGuard, FOREIGN, type Introduction, NO_CLUSTER } from "../ensemble/peers.ts";
+import { type EnsembleGuard, FOREIGN, type Introduction, NO_CLUSTER } from "../ensemble/peer-network-interface.ts";
+import { replaces, shareAncestor } from "../identity/ensemble-conflict.ts";
 import type { Contact } from "../identity/state.ts";
-import { replaces, shareAncestor } from "../identity/succession.ts";
-import type { Runtime } from "../ports.ts";
+import type { Runtime } from "../runtime-interfaces.ts";
 import { type Refusal, type Rejection, rejection } from "./rejection.ts";
 
 /**

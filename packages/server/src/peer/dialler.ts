@@ -2,7 +2,7 @@
  * Decides when to connect to another member: at once, then with exponential backoff, and rarely after that member has
  * rejected this one.
  */
-import type { Runtime, Timer } from "../ports.ts";
+import type { Runtime, Timer } from "../runtime-interfaces.ts";
 import type { PeerConnection } from "./peer-connection.ts";
 
 /**

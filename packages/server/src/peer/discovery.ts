@@ -19,9 +19,9 @@ import {
   type Ping,
 } from "@rookery/protocol/peer";
 import { addressesOf, hasSeveralAddresses, isLoopback, isWildcard } from "../ensemble/addresses.ts";
-import { NO_CLUSTER } from "../ensemble/peers.ts";
+import { NO_CLUSTER } from "../ensemble/peer-network-interface.ts";
 import type { EnsembleMember } from "../options.ts";
-import type { Timer } from "../ports.ts";
+import type { Timer } from "../runtime-interfaces.ts";
 import type { Admission } from "./admission.ts";
 import type { HandshakeChecks } from "./handshake-checks.ts";
 import type { Links } from "./links.ts";

@@ -19,7 +19,7 @@ import {
   type PeerMessage,
 } from "@rookery/protocol/peer";
 import { addressesOf, hasSeveralAddresses, hostsOf } from "../ensemble/addresses.ts";
-import { NO_CLUSTER, NO_HANDLERS, type PeerHandlers } from "../ensemble/peers.ts";
+import { NO_CLUSTER, NO_HANDLERS, type PeerHandlers } from "../ensemble/peer-network-interface.ts";
 import type { EnsembleMember } from "../options.ts";
 import type { PeerMeshOptions } from "./mesh-options.ts";
 import type { Names } from "./names.ts";

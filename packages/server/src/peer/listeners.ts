@@ -6,7 +6,7 @@ import { createServer, type Server, type Socket } from "node:net";
 import { addressesOf, hasSeveralAddresses, isLoopback } from "../ensemble/addresses.ts";
 import { DescriptorBudget } from "../net/descriptor-budget.ts";
 import { MovedPort } from "../net/moved-port.ts";
-import { OtherPorts } from "../net/other-ports.ts";
+import { OtherPorts } from "../net/multi-address-listeners.ts";
 import type { EnsembleMember } from "../options.ts";
 import { type ListenAddress, listen } from "../sockets/listen.ts";
 import { publicAddresses } from "./exposure.ts";

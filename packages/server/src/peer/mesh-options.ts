@@ -4,7 +4,7 @@ import type { StorageEngine } from "@rookery/storage";
 import type { Logger } from "../logger.ts";
 import { configHash, configurationOf } from "../member/state/boot.ts";
 import type { EnsembleMember, EnsembleOptions, ServerOptions } from "../options.ts";
-import type { Runtime } from "../ports.ts";
+import type { Runtime } from "../runtime-interfaces.ts";
 import type { InitialMember } from "./ensemble-proof.ts";
 import type { FindAddresses } from "./names.ts";
 import { type PeerBounds, peerBoundsFor } from "./peer-bounds.ts";

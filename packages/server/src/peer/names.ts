@@ -6,7 +6,7 @@
 import { type LookupAddress, lookup as lookUp } from "node:dns";
 import { isIPv6, type LookupFunction } from "node:net";
 import type { Logger } from "../logger.ts";
-import type { Runtime } from "../ports.ts";
+import type { Runtime } from "../runtime-interfaces.ts";
 
 /** All addresses of a name, as `dns.lookup` finds them. With an error, Node passes no list. */
 export type FindAddresses = (

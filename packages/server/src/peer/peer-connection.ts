@@ -20,7 +20,7 @@ import {
 } from "@rookery/protocol/peer";
 import { SocketOutput } from "../net/socket-output.ts";
 import type { EnsembleMember } from "../options.ts";
-import type { Runtime, Timer } from "../ports.ts";
+import type { Runtime, Timer } from "../runtime-interfaces.ts";
 import type { Proof } from "../secure/acceptor.ts";
 import { InterruptedError } from "../secure/handshake-error.ts";
 import { plainAddress } from "../sockets/connection.ts";

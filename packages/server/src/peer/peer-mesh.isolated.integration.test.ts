@@ -24,7 +24,7 @@ import {
   type Station,
   station,
 } from "../../test/stations.ts";
-import type { EnsembleGuard } from "../ensemble/peers.ts";
+import type { EnsembleGuard } from "../ensemble/peer-network-interface.ts";
 import type { EnsembleMember } from "../options.ts";
 import { peerBoundsFor } from "./peer-bounds.ts";
 import type { PeerMeshOptions } from "./peer-mesh.ts";

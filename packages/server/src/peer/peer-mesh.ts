@@ -11,17 +11,23 @@ import {
   type LeaderAddresses,
   type PeerMessage,
 } from "@rookery/protocol/peer";
-import { type EnsembleGuard, NO_HANDLERS, type Older, type PeerHandlers, type PeerNetwork } from "../ensemble/peers.ts";
+import {
+  type EnsembleGuard,
+  NO_HANDLERS,
+  type Older,
+  type PeerHandlers,
+  type PeerNetwork,
+} from "../ensemble/peer-network-interface.ts";
 import type { VoterState } from "../ensemble/tolerance.ts";
 import type { FailedAttempt } from "../ensemble/unreachable.ts";
 import type { EnsembleMember } from "../options.ts";
-import type { Timer } from "../ports.ts";
+import type { Timer } from "../runtime-interfaces.ts";
 import { Admission } from "./admission.ts";
 import { Attempts } from "./attempts.ts";
 import { Dialler } from "./dialler.ts";
 import { Discovery } from "./discovery.ts";
 import { HandshakeChecks } from "./handshake-checks.ts";
-import { Interruptions } from "./interruptions.ts";
+import { Interruptions } from "./handshake-warnings.ts";
 import { Links } from "./links.ts";
 import { Listeners } from "./listeners.ts";
 import type { PeerMeshOptions } from "./mesh-options.ts";

@@ -5,8 +5,8 @@ import { afterAll, describe, expect, it } from "vitest";
 import { TestCertificates, validity } from "../../test/certificates.ts";
 import { freePorts, listening, member, PATIENCE_MS, runtimeOf, type Station, station } from "../../test/stations.ts";
 import { SILENT } from "../logger.ts";
-import { TlsIdentity } from "../secure/tls-identity.ts";
-import { Interruptions } from "./interruptions.ts";
+import { TlsIdentity } from "../secure/key-store-reloader.ts";
+import { Interruptions } from "./handshake-warnings.ts";
 import type { PeerMeshOptions } from "./mesh-options.ts";
 import { PeerSecurity } from "./peer-security.ts";
 

@@ -5,12 +5,12 @@
 import { isIP, type Socket } from "node:net";
 import { connect, createSecureContext, type SecureContext } from "node:tls";
 import { isFor } from "@rookery/credentials/internal";
-import type { Runtime } from "../ports.ts";
+import type { Runtime } from "../runtime-interfaces.ts";
 import { isInterruption, type Proof, TlsAcceptor } from "../secure/acceptor.ts";
 import { describeHandshakeError, InterruptedError, isDisconnect } from "../secure/handshake-error.ts";
+import type { TlsIdentity } from "../secure/key-store-reloader.ts";
 import { diallingOf, type Material } from "../secure/material.ts";
 import { peerChainOf } from "../secure/peer-chain.ts";
-import type { TlsIdentity } from "../secure/tls-identity.ts";
 
 /** The member to which a connection is being opened. */
 export interface Dialled {

@@ -5,13 +5,14 @@
  */
 import { type EpochRow, zxidAt } from "@rookery/consensus";
 import type { Watcher } from "@rookery/tree";
-import { CONFIG_PATH } from "../ensemble/configuration-data.ts";
+import { CONFIG_PATH } from "../ensemble/config-entry-payload.ts";
 import { configText } from "../ensemble/ensemble-text.ts";
 import type { LimitsDocument } from "../limits-document.ts";
 import type { PathLoad } from "../member/base/hot-paths.ts";
 import type { Client } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
 import type { EnsembleOptions } from "../options.ts";
+import { type AdminScope, type Permit, permitOf } from "./admin-authorization.ts";
 import { letters } from "./connections.ts";
 import { type ConsolePort, consolePortOf } from "./console-port.ts";
 import {
@@ -24,7 +25,6 @@ import {
 } from "./control.ts";
 import { type Asker, type Check, checksOf } from "./health.ts";
 import { type Metric, metrics } from "./metrics.ts";
-import { type AdminScope, type Permit, permitOf } from "./permit.ts";
 import type { Report } from "./report.ts";
 import { setLimits } from "./set-limits.ts";
 import { nodeCount, proposalSizes } from "./srvr.ts";

@@ -5,7 +5,7 @@
 import { kinOf, OPERATION_CODES } from "@rookery/protocol/client";
 import { hex64 } from "../java-text.ts";
 import type { Client } from "../member/clients/client.ts";
-import type { Transport } from "../ports.ts";
+import type { Transport } from "../runtime-interfaces.ts";
 import type { Report } from "./report.ts";
 
 export function cons({ member }: Report, asker: Client): string {

@@ -11,7 +11,7 @@ import type { Client } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
 import type { ToleranceSummary } from "../member/roles/failure-tolerance.ts";
 import { isEveryAddress } from "../sockets/listen.ts";
-import { hasAuthentication } from "./permit.ts";
+import { hasAuthentication } from "./admin-authorization.ts";
 import type { Report } from "./report.ts";
 
 /** A sample of a member's metrics. Counters increase from the member's start, until they are reset. */

@@ -1,8 +1,8 @@
 /** What the four-letter words report on, and the little that they must remember between calls. */
 
 import type { Member } from "../member/member.ts";
-import type { Runtime } from "../ports.ts";
-import { type Host, THIS_HOST } from "./host.ts";
+import type { Runtime } from "../runtime-interfaces.ts";
+import { type Host, THIS_HOST } from "./system-info.ts";
 
 /** The default of ZooTrace in ZooKeeper. Nothing here depends on the mask; it is kept for tools that ask for it. */
 const TRACE_MASK_DEFAULT = 306n;

@@ -20,7 +20,7 @@ import type { Identity } from "@rookery/tree";
 import { changeLimits, isWellFormed, LIMITS_PATH, type LimitsDocument, readLimits } from "../limits-document.ts";
 import type { Client } from "../member/clients/client.ts";
 import type { Member } from "../member/member.ts";
-import type { Transport } from "../ports.ts";
+import type { Transport } from "../runtime-interfaces.ts";
 
 /** How often a change is tried when it conflicts with another, and its total timeout in milliseconds. */
 const ATTEMPTS = 10;

@@ -3,9 +3,9 @@
 import { parseKerberosName } from "@rookery/credentials/internal";
 import type { AclScheme } from "@rookery/tree";
 import type { ServerOptions } from "../options.ts";
-import type { Refusals } from "../refusals.ts";
+import type { Refusals } from "../rejection-log.ts";
 import { X509_SCHEME } from "../secure/x509-scheme.ts";
-import type { AuthenticationProvider } from "./provider.ts";
+import type { AuthenticationProvider } from "./authentication-provider.ts";
 
 /** How long a provider may take while requests wait, in milliseconds. A provider that takes longer is reported. */
 const SLOW_MS = 10;

@@ -11,12 +11,12 @@ import type { Socket } from "node:net";
 import { createServer, type Server, type TLSSocket } from "node:tls";
 import { subjectName } from "@rookery/credentials";
 import { isFor } from "@rookery/credentials/internal";
-import type { Runtime, Timer } from "../ports.ts";
+import type { Runtime, Timer } from "../runtime-interfaces.ts";
 import { plainAddress } from "../sockets/connection.ts";
 import { describeHandshakeError, isDisconnect } from "./handshake-error.ts";
 import { type Handshake, HandshakePacer } from "./handshake-pacer.ts";
+import type { TlsCredentials } from "./key-store-reloader.ts";
 import { type PeerChain, peerChainOf } from "./peer-chain.ts";
-import type { TlsCredentials } from "./tls-identity.ts";
 
 /** How long a hello may wait for CPU time, in milliseconds. Clients give up much sooner. */
 const QUEUED_MS_MAX = 60_000;

@@ -37,8 +37,8 @@ import {
 } from "../../test/forge.ts";
 import { SILENT } from "../logger.ts";
 import { RUNTIME } from "../runtime.ts";
+import { TlsIdentity } from "./key-store-reloader.ts";
 import { OcspClient } from "./ocsp-client.ts";
-import { TlsIdentity } from "./tls-identity.ts";
 import type { TlsOptions } from "./tls-options.ts";
 
 const files = new TestCertificates();

@@ -6,7 +6,7 @@
 import { X509Certificate } from "node:crypto";
 import type { TLSSocket } from "node:tls";
 import { Certificate, type Path, type ValidationContext } from "@rookery/credentials/internal";
-import type { Runtime } from "../ports.ts";
+import type { Runtime } from "../runtime-interfaces.ts";
 import { diallingOf, type Material } from "./material.ts";
 import { OcspClient } from "./ocsp-client.ts";
 import { type PeerChain, UnorderedChains } from "./peer-chain.ts";

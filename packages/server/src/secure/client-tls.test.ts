@@ -18,7 +18,7 @@ import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { TestCertificates, validity } from "../../test/certificates.ts";
 import { type ServerOptions, SILENT, STATE_TABLES, startServer, type TlsOptions } from "../index.ts";
 import { RUNTIME } from "../runtime.ts";
-import { TlsIdentity } from "./tls-identity.ts";
+import { TlsIdentity } from "./key-store-reloader.ts";
 
 const certificates = new TestCertificates();
 afterAll(() => certificates[Symbol.dispose]());

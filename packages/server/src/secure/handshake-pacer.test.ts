@@ -9,7 +9,7 @@ import { SILENT } from "../logger.ts";
 import { RUNTIME } from "../runtime.ts";
 import { TlsAcceptor } from "./acceptor.ts";
 import { type Handshake, HandshakePacer } from "./handshake-pacer.ts";
-import { TlsIdentity } from "./tls-identity.ts";
+import { TlsIdentity } from "./key-store-reloader.ts";
 
 const STEP_MS = 2;
 

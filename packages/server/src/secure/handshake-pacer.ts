@@ -6,7 +6,7 @@
  * of the client's reply runs when that reply is read. Replies come at the pace of the answers, unless the network
  * delivers them in a bunch. Then reading stops, and resumes a few connections at a time.
  */
-import type { Runtime } from "../ports.ts";
+import type { Runtime } from "../runtime-interfaces.ts";
 
 /**
  * A time slice's length relative to the rest of the event-loop iteration. That rest includes the checks of replies and

@@ -10,7 +10,7 @@ import {
   readOcspAnswer,
   responderOf,
 } from "@rookery/credentials/internal";
-import type { Runtime } from "../ports.ts";
+import type { Runtime } from "../runtime-interfaces.ts";
 
 const ANSWER_MS_MAX = 3000;
 const ANSWER_BYTES_MAX = 1 << 16;

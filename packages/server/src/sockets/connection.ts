@@ -5,7 +5,7 @@
 import type { Socket } from "node:net";
 import { FrameSplitter, ProtocolError } from "@rookery/protocol/client";
 import type { Identity } from "@rookery/tree";
-import type { Transport } from "../ports.ts";
+import type { Transport } from "../runtime-interfaces.ts";
 import { descriptorOf, writeAtOnce } from "./descriptors.ts";
 import { LARGE_FRAME_BYTES } from "./large-frames.ts";
 

@@ -6,7 +6,7 @@
  * own, so that no other client waits behind them. So have ClickHouse's reads above `jute.maxbuffer`, which are too long
  * to go uncounted while they arrive.
  */
-import type { Runtime, Timer } from "../ports.ts";
+import type { Runtime, Timer } from "../runtime-interfaces.ts";
 
 /** A longer frame needs a reservation. */
 export const LARGE_FRAME_BYTES = 16 * 1024;

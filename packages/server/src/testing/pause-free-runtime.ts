@@ -3,8 +3,9 @@
  * synchronous test, or on a busy machine. On the real clock each would then blame the others, elect a new leader and
  * drop its clients.
  */
-import type { Runtime } from "../ports.ts";
+
 import { RUNTIME } from "../runtime.ts";
+import type { Runtime } from "../runtime-interfaces.ts";
 
 const SAMPLE_MS = 20;
 /**

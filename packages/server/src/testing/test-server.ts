@@ -7,8 +7,8 @@ import { MemoryDisk, openMemoryEngine, type StorageEngine, StorageError } from "
 import { STATE_TABLES } from "@rookery/tree";
 import type { Logger } from "../logger.ts";
 import type { EnsembleOptions, ServerOptions } from "../options.ts";
-import type { Runtime } from "../ports.ts";
 import { RUNTIME } from "../runtime.ts";
+import type { Runtime } from "../runtime-interfaces.ts";
 import { type RunningServer, startServerOn } from "../server.ts";
 import { type CheckedOptions, checkOptions, type OpenTestEngine, type TestServerOptions } from "./options.ts";
 import { Gated, type TestGate } from "./test-gate.ts";

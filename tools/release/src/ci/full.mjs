@@ -256,7 +256,7 @@ const busy = [
   step("busy", "interop/kazoo-election", 10, [suite("kazoo"), code("server", "member/failover", "member/role-changes")], "tools/interop/kazoo/run.sh election"),
   step("busy", "faults/sessions", 20, [code("recipes"), code("client", "session/"), SESSIONS, tests("test/promises", "test/one-way", "test/sleep")], ({ seed }) => `RECIPES_SECONDS=20 RECIPES_SEED=${seed} ${VITEST} packages/recipes/test/{promises,one-way,sleep}`),
   interop("trust", TLS),
-  interop("refusals", [code("server", "refusals", "limits-document", "member/admission/")]),
+  interop("refusals", [code("server", "rejection-log", "limits-document", "member/admission/")]),
   interop("sasl", SASL),
   interop("runtimes", [code("client"), code("recipes")]),
   interop("jest", [...PACKING, code("server", "testing/")], RELEASE_FILES),

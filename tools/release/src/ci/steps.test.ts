@@ -46,7 +46,7 @@ describe("a change of one file", () => {
     ["packages/credentials/src/der.ts", "certificates/chains interop/kerberos", "seeds/tier1"],
     ["packages/protocol/src/client/operations.ts", "fuzz interop/java interop/kafka", "model storage/churn"],
     ["packages/recipes/src/locks/mutex.ts", "faults/recipes interop/recipes lock-recovery age/busy", "seeds/tier2"],
-    ["packages/recipes/src/queues/job.ts", "soak/recipes soak/leases", "soak/client soak/others compat/data"],
+    ["packages/recipes/src/queues/job-runner.ts", "soak/recipes soak/leases", "soak/client soak/others compat/data"],
     ["packages/recipes/src/log/log.ts", "properties/recipes compat/recipe-tests", "properties/others compat/tests"],
     ["packages/recipes/src/caches/cache.ts", "interop/recipes-on-zookeeper compat/examples", "interop/client"],
     ["packages/client/src/index.ts", "interop/client interop/recipes-on-zookeeper", "properties/others"],

@@ -4,11 +4,11 @@
  */
 import type { StorageEngine } from "@rookery/storage";
 import { type AuthConfig, Tree, type Watcher } from "@rookery/tree";
-import type { PeerNetwork } from "../../ensemble/peers.ts";
+import type { PeerNetwork } from "../../ensemble/peer-network-interface.ts";
 import type { Logger } from "../../logger.ts";
 import { DEFAULT_OPTIONS, type ServerOptions } from "../../options.ts";
-import type { Runtime } from "../../ports.ts";
-import { Refusals } from "../../refusals.ts";
+import { Refusals } from "../../rejection-log.ts";
+import type { Runtime } from "../../runtime-interfaces.ts";
 import { aclSchemes } from "../../sasl/acl-schemes.ts";
 import { type Bounds, DEFAULT_BOUNDS } from "./bounds.ts";
 import { ColdShare } from "./cold-share.ts";

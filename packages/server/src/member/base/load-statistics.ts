@@ -8,7 +8,7 @@
 import { OpCode } from "@rookery/protocol/client";
 import type { Transaction } from "@rookery/tree";
 import { HotPaths } from "./hot-paths.ts";
-import { NAMESPACES_MAX } from "./namespaces.ts";
+import { NAMESPACES_MAX } from "./namespace-metrics-eviction.ts";
 import { Summary } from "./stats.ts";
 
 const SAMPLE_INTERVAL = 64;

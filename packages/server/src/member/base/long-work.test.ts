@@ -3,7 +3,7 @@ import { MemoryDisk, openMemoryEngine } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
 import { describe, expect, it } from "vitest";
 import { ask, frame, type HandTransport, type Rig, request, rig } from "../../../test/harness.ts";
-import type { Runtime } from "../../ports.ts";
+import type { Runtime } from "../../runtime-interfaces.ts";
 import { LongWork } from "./long-work.ts";
 import { Turn } from "./time-slicing.ts";
 

@@ -3,7 +3,7 @@
  * it. Only one entry per follower is timed at once, so that a message costs a comparison.
  */
 import { FORMAT, type PeerMessage } from "@rookery/protocol/peer";
-import type { PeerHandlers, PeerNetwork } from "../../ensemble/peers.ts";
+import type { PeerHandlers, PeerNetwork } from "../../ensemble/peer-network-interface.ts";
 import type { EnsembleMember } from "../../options.ts";
 import { ReplicationTimes } from "./replication-times.ts";
 import { FollowerTimes, type Stats } from "./stats.ts";

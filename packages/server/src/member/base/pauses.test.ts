@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { type Logger, SILENT } from "../../logger.ts";
 import { DEFAULT_OPTIONS } from "../../options.ts";
-import type { Runtime } from "../../ports.ts";
+import type { Runtime } from "../../runtime-interfaces.ts";
 import { Pauses } from "./pauses.ts";
 import { Stats } from "./stats.ts";
 

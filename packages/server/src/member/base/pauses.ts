@@ -4,7 +4,7 @@
  */
 import type { Logger } from "../../logger.ts";
 import type { SettledOptions } from "../../options.ts";
-import type { Runtime, Timer } from "../../ports.ts";
+import type { Runtime, Timer } from "../../runtime-interfaces.ts";
 import type { Stats } from "./stats.ts";
 
 type Limits = Pick<SettledOptions, "pauseMonitor" | "pauseLookMs" | "pauseInfoMs" | "pauseWarnMs" | "slowFlushMs">;

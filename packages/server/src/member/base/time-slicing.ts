@@ -4,7 +4,7 @@
  * **Invariant**: work that yields is resumed in the next pass.
  */
 
-import type { Runtime } from "../../ports.ts";
+import type { Runtime } from "../../runtime-interfaces.ts";
 import { type ArrivalState, Arrivals } from "./arrivals.ts";
 
 /**

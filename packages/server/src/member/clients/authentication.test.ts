@@ -3,7 +3,7 @@ import { OpCode } from "@rookery/protocol/client";
 import { describe, expect, it, vi } from "vitest";
 import { ask, frame, type HandTransport, type Rig, request, rig } from "../../../test/harness.ts";
 import type { ServerOptions } from "../../options.ts";
-import type { AuthenticationProvider } from "../../sasl/provider.ts";
+import type { AuthenticationProvider } from "../../sasl/authentication-provider.ts";
 
 const users = new Map([
   ["bob", "bobsecret"],

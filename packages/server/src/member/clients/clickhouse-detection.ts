@@ -20,8 +20,8 @@ import {
   ProtocolError,
 } from "@rookery/protocol/client";
 import type { MemberContext } from "../base/context.ts";
+import { KEEPER_READ_BYTES_MAX } from "./clickhouse-request-limit.ts";
 import type { Client } from "./client.ts";
-import { KEEPER_READ_BYTES_MAX } from "./keeper-frames.ts";
 
 const WRITES = KeeperFeature.checkNotExists | KeeperFeature.createIfNotExists | KeeperFeature.removeRecursive;
 /**

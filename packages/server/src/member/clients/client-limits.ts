@@ -7,13 +7,13 @@ import { ErrorCode, JuteReader, KeeperOpCode, OpCode } from "@rookery/protocol/c
 import type { Identity } from "@rookery/tree";
 import type { LimitsDocument } from "../../limits-document.ts";
 import type { MemberContext } from "../base/context.ts";
-import type { Allowance, Resource } from "./allowance.ts";
 import type { Client, Metered } from "./client.ts";
+import type { Allowance, Resource } from "./client-group-usage.ts";
 import type { Connections } from "./connections.ts";
 import { chrootsAfter, firstPathOf, Groups } from "./groups.ts";
 import type { Request } from "./inbox.ts";
+import { reportRefusal } from "./limit-errors.ts";
 import { ephemeralsIn } from "./local-sessions.ts";
-import { reportRefusal } from "./rejections.ts";
 import type { Replies } from "./replies.ts";
 
 /** Where a connect request has the id of its session. */

@@ -4,17 +4,17 @@
 import { type JuteWriter, Permission } from "@rookery/protocol/client";
 import type { AclList, AuthConfig, Identity, KeeperReader, ReadBound, Transaction, TreeSession } from "@rookery/tree";
 import { permits } from "@rookery/tree";
-import type { Transport } from "../../ports.ts";
+import type { Transport } from "../../runtime-interfaces.ts";
 import type { Stats } from "../base/stats.ts";
-import type { Continuity } from "../sessions/rules.ts";
+import type { Continuity } from "../sessions/failover-rules.ts";
 import type { Session } from "../sessions/session.ts";
 import type { SessionTable } from "../sessions/table.ts";
+import { Vitals } from "./connection-liveness.ts";
 import { ConnectionStats } from "./connection-stats.ts";
 import { Dialect } from "./dialect.ts";
 import type { Inbox } from "./inbox.ts";
 import type { Outbox } from "./outbox.ts";
 import { ReplyQueue } from "./reply-queue.ts";
-import { Vitals } from "./vitals.ts";
 
 /** A write in flight. The member that answers the client has one, and so has the leader that proposed the write. */
 export interface Proposal {

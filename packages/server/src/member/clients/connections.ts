@@ -4,14 +4,14 @@
  * if its events, which cannot wait, exceed their limit.
  */
 import { Fifo } from "@rookery/protocol/internal";
-import type { Transport } from "../../ports.ts";
+import type { Transport } from "../../runtime-interfaces.ts";
 import type { MemberContext } from "../base/context.ts";
 import { BUDGET } from "../base/time-slicing.ts";
 import { Client, type HeldRequest, type ServerSession, type Sessions } from "./client.ts";
 import { Inbox } from "./inbox.ts";
+import { logFieldsOf, reportRefusal } from "./limit-errors.ts";
 import { Liveness } from "./liveness.ts";
 import { LARGE_REPLY_BYTES, Outbox } from "./outbox.ts";
-import { logFieldsOf, reportRefusal } from "./rejections.ts";
 import { ReplyMemory } from "./reply-memory.ts";
 import { Wakeups } from "./wakeups.ts";
 

@@ -5,7 +5,7 @@
 import { ipMatches, JuteReader, kindOf, kinOf, OpCode, ProtocolError } from "@rookery/protocol/client";
 import { type Identity, shownUser } from "@rookery/tree";
 import type { LimitsDocument } from "../../limits-document.ts";
-import { Allowance, type GroupLimits, type ResourceHolder } from "./allowance.ts";
+import { Allowance, type GroupLimits, type ResourceHolder } from "./client-group-usage.ts";
 
 export class Groups<Member extends ResourceHolder> {
   readonly isEmpty: boolean;

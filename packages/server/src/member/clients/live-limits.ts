@@ -1,6 +1,6 @@
 /** Applies the run-time limits on this member. It polls their znode, so applying a write needs no hook. */
 import { STAT } from "@rookery/tree";
-import { CONFIG_PATH } from "../../ensemble/configuration-data.ts";
+import { CONFIG_PATH } from "../../ensemble/config-entry-payload.ts";
 import { isWellFormed, LIMITS_PATH, type LimitsDocument, readLimits, SERVER_LIMITS } from "../../limits-document.ts";
 import type { MemberContext } from "../base/context.ts";
 import type { ClientLimits } from "./client-limits.ts";

@@ -12,7 +12,7 @@
  */
 import type { MemberContext } from "../base/context.ts";
 import type { Client, ServerSession, Sessions } from "./client.ts";
-import { logFieldsOf, reportRefusal } from "./rejections.ts";
+import { logFieldsOf, reportRefusal } from "./limit-errors.ts";
 
 /** The bounds of the excuses, as shares of the session timeout. */
 const WAITING_SHARE = 0.5;

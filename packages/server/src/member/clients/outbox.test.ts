@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { DEFAULT_OPTIONS } from "../../options.ts";
-import type { Transport } from "../../ports.ts";
+import type { Transport } from "../../runtime-interfaces.ts";
 import { Outbox } from "./outbox.ts";
 import { ReplyMemory } from "./reply-memory.ts";
 import { Wakeups } from "./wakeups.ts";

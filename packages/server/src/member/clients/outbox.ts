@@ -6,10 +6,10 @@
 import { JuteWriter } from "@rookery/protocol/client";
 import { Fifo } from "@rookery/protocol/internal";
 import type { ReplyParts } from "@rookery/tree";
-import type { OutputPart, Transport } from "../../ports.ts";
-import { CHUNK_BYTES, chunkBytesFor, PROBE_BYTES } from "./chunks.ts";
-import { writeEvent } from "./events.ts";
+import type { OutputPart, Transport } from "../../runtime-interfaces.ts";
+import { CHUNK_BYTES, chunkBytesFor, PROBE_BYTES } from "./output-chunk-size.ts";
 import type { ReplyMemory } from "./reply-memory.ts";
+import { writeEvent } from "./watch-event-encoder.ts";
 
 /** Fewer bytes are copied faster than they are referred to. */
 export const LARGE_REPLY_BYTES = 4096;

@@ -13,11 +13,11 @@ import type { MemberContext } from "../base/context.ts";
 import { pathIn } from "../base/load-statistics.ts";
 import { stepsOfRead } from "../base/read-cost.ts";
 import { BUDGET } from "../base/time-slicing.ts";
+import { KEEPER_REPLY_BYTES_ALLOWED } from "./clickhouse-request-limit.ts";
 import type { Client, HeldRequest, Proposal } from "./client.ts";
 import type { Connections } from "./connections.ts";
-import { KEEPER_REPLY_BYTES_ALLOWED } from "./keeper-frames.ts";
+import { LimitRejections } from "./limit-errors.ts";
 import { LARGE_REPLY_BYTES } from "./outbox.ts";
-import { LimitRejections } from "./rejections.ts";
 import { ReplyEncoder } from "./reply-encoder.ts";
 import { replyBytesOf } from "./reply-size.ts";
 

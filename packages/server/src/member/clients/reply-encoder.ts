@@ -29,7 +29,7 @@ import {
 } from "@rookery/tree";
 import type { MemberContext } from "../base/context.ts";
 import type { Client, HeldRequest, Proposal } from "./client.ts";
-import { isSetWatches, type LimitRejections, reportRefusal } from "./rejections.ts";
+import { isSetWatches, type LimitRejections, reportRefusal } from "./limit-errors.ts";
 
 /** A reply with more bytes than this takes long to make. */
 const LONG_BYTES = 16 << 10;

@@ -6,8 +6,8 @@
  * may take half of what is free. Whatever those clients ask for, they leave enough for replies of half that length.
  */
 import { DEFAULT_OPTIONS, type ServerOptions } from "../../options.ts";
-import { SharedEvents } from "./events.ts";
 import { WaitList, type Wakeups } from "./wakeups.ts";
+import { SharedEvents } from "./watch-event-encoder.ts";
 
 /** Waiting clients are woken once this share of the memory is in use, so that they are not woken for each reply. */
 const RELIEVED_SHARE = 0.75;

@@ -1,7 +1,7 @@
 /** Deletes empty containers and expired TTL znodes. Only the leader does that. */
 import { OpCode } from "@rookery/protocol/client";
 import { KIND } from "@rookery/tree";
-import type { Timer } from "../../ports.ts";
+import type { Timer } from "../../runtime-interfaces.ts";
 import type { MemberContext } from "../base/context.ts";
 import type { Replication } from "../state/replication.ts";
 import type { Proposer } from "./proposer.ts";

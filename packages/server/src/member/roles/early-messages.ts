@@ -4,7 +4,7 @@
  */
 import type { PeerMessage } from "@rookery/protocol/peer";
 import type { MemberContext } from "../base/context.ts";
-import { RECLAIM } from "../sessions/rules.ts";
+import { RECLAIM } from "../sessions/failover-rules.ts";
 import type { Replication } from "../state/replication.ts";
 
 interface EarlyMessage {

@@ -2,7 +2,7 @@
  * Leadership transfer, at shutdown or for an operator. The leader hands over to another member and helps it to take
  * over, so the others need not wait for an election timeout.
  */
-import type { Runtime } from "../../ports.ts";
+import type { Runtime } from "../../runtime-interfaces.ts";
 import type { Replication } from "../state/replication.ts";
 
 export class HandOver {

@@ -8,15 +8,15 @@ import { encodeTransaction, type Identity, Preparer, type Requester, type Transa
 import { isWellFormed, LIMITS_PATH } from "../../limits-document.ts";
 import type { MemberContext } from "../base/context.ts";
 import { type Client, type Proposal, proposalOf, type ServerSession, type Sessions } from "../clients/client.ts";
-import type { InFlight } from "../clients/in-flight.ts";
-import { reportAclTooLarge } from "../clients/rejections.ts";
+import type { InFlight } from "../clients/in-flight-writes.ts";
+import { reportAclTooLarge } from "../clients/limit-errors.ts";
+import { mayWrite } from "../sessions/failover-rules.ts";
 import type { Owners } from "../sessions/owners.ts";
-import { mayWrite } from "../sessions/rules.ts";
 import type { Membership } from "../state/membership.ts";
 import type { Replication } from "../state/replication.ts";
 import { accepted, type Decision, rejected } from "./decision.ts";
 import { Reconfigurer, requestIn } from "./reconfigurer.ts";
-import { Sequences } from "./sequences.ts";
+import { Sequences } from "./sequence-overflow-monitor.ts";
 import { freesSpace } from "./space-freeing.ts";
 import { costOf } from "./work.ts";
 

@@ -13,7 +13,7 @@ import {
 } from "@rookery/protocol/client";
 import { type Preparer, type Requester, STAT } from "@rookery/tree";
 import { changed } from "../../ensemble/change.ts";
-import { CONFIG_PATH, dataOf } from "../../ensemble/configuration-data.ts";
+import { CONFIG_PATH, dataOf } from "../../ensemble/config-entry-payload.ts";
 import type { MemberContext } from "../base/context.ts";
 import type { Proposal } from "../clients/client.ts";
 import { configurationOf } from "../state/boot.ts";

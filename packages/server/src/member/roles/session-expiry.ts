@@ -1,5 +1,5 @@
 /**
- * Ends the sessions that no server has heard for their timeout. Only the leader does that. `../sessions/expiry.ts` has
+ * Ends the sessions that no server has heard for their timeout. Only the leader does that. `../sessions/expiry-rule.ts` has
  * the rule, and why it is safe.
  *
  * **Invariant**: only a client's own bytes renew a session. A client that has stopped loses its session within two
@@ -8,11 +8,11 @@
  */
 import { Membership } from "@rookery/consensus";
 import { OpCode } from "@rookery/protocol/client";
-import type { Timer } from "../../ports.ts";
+import type { Timer } from "../../runtime-interfaces.ts";
 import type { MemberContext } from "../base/context.ts";
 import { proposalOf, type ServerSession, type Sessions } from "../clients/client.ts";
-import type { SessionClock } from "../sessions/clock.ts";
-import { earliestExpiryMs, type Holder, TRUSTED_SHARE } from "../sessions/expiry.ts";
+import type { SessionClock } from "../sessions/expiry-queue.ts";
+import { earliestExpiryMs, type Holder, TRUSTED_SHARE } from "../sessions/expiry-rule.ts";
 import type { Owners } from "../sessions/owners.ts";
 import type { Touch } from "../state/leases.ts";
 import { onAnyClock } from "../state/peer-lease.ts";

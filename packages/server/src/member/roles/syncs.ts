@@ -6,7 +6,7 @@ import { kindOf } from "@rookery/protocol/client";
 import type { MemberContext } from "../base/context.ts";
 import type { Client, HeldRequest, Proposal } from "../clients/client.ts";
 import type { Connections } from "../clients/connections.ts";
-import type { InFlight } from "../clients/in-flight.ts";
+import type { InFlight } from "../clients/in-flight-writes.ts";
 import type { Replies } from "../clients/replies.ts";
 import type { Replication } from "../state/replication.ts";
 import type { Role } from "./role.ts";

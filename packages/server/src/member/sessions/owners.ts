@@ -1,7 +1,7 @@
-/** Which server may write for each session, as one leader has decided it. `rules.ts` has the decisions. */
+/** Which server may write for each session, as one leader has decided it. `failover-rules.ts` has the decisions. */
 import type { Reporter } from "../state/peer-lease.ts";
-import { releaseMsOf } from "./expiry.ts";
-import type { Owned } from "./rules.ts";
+import { releaseMsOf } from "./expiry-rule.ts";
+import type { Owned } from "./failover-rules.ts";
 
 interface Row extends Owned {
   owner: number;

@@ -1,6 +1,6 @@
 /** A session as one member knows it. Only `table.ts` creates and changes one; everybody else gets a read-only view. */
 import type { TreeSession } from "@rookery/tree";
-import type { Timed } from "./clock.ts";
+import type { Timed } from "./expiry-queue.ts";
 
 /** `closing`: a close is in flight, and further requests are dropped. `gone`: this member has forgotten the session. */
 type State = "open" | "closing" | "gone";

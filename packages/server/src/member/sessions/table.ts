@@ -8,7 +8,7 @@
 import { firstSessionId } from "@rookery/protocol/client";
 import type { MemberContext } from "../base/context.ts";
 import type { Reporter } from "../state/peer-lease.ts";
-import { SessionClock } from "./clock.ts";
+import { SessionClock } from "./expiry-queue.ts";
 import { Owners } from "./owners.ts";
 import { MutableSession, type Scope, type Session } from "./session.ts";
 

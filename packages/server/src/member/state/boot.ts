@@ -19,7 +19,7 @@ import {
 } from "@rookery/consensus";
 import type { StorageEngine } from "@rookery/storage";
 import { chainOfFinal, checksumOf } from "@rookery/storage/internal";
-import { dataOf } from "../../ensemble/configuration-data.ts";
+import { dataOf } from "../../ensemble/config-entry-payload.ts";
 import type { Logger } from "../../logger.ts";
 import type { ServerOptions } from "../../options.ts";
 

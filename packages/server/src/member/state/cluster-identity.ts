@@ -2,7 +2,7 @@
 import { type Hail, quorumSystemOf } from "@rookery/consensus";
 import type { Lineage } from "@rookery/protocol/peer";
 import { StorageError } from "@rookery/storage";
-import { CONFIG_PATH, membersOf } from "../../ensemble/configuration-data.ts";
+import { CONFIG_PATH, membersOf } from "../../ensemble/config-entry-payload.ts";
 import {
   type EnsembleGuard,
   FOREIGN,
@@ -10,7 +10,7 @@ import {
   NO_CLUSTER,
   type Older,
   type PeerIdentity,
-} from "../../ensemble/peers.ts";
+} from "../../ensemble/peer-network-interface.ts";
 import { type Diagnosis, textOf } from "../../ensemble/remedy.ts";
 import { exists } from "../../identity/bootstrap.ts";
 import { introductionOf } from "../../identity/introduction.ts";
@@ -22,18 +22,18 @@ import {
   whyMissing,
   whyNoBootstrap,
   whyRefused,
-} from "../../identity/messages.ts";
-import { whyNotGrown } from "../../identity/standalone-to-ensemble.ts";
+} from "../../identity/operator-messages.ts";
+import { whyNotGrown } from "../../identity/standalone-expansion-advice.ts";
 import { type Contact, initialState, writesOf } from "../../identity/state.ts";
-import { idIn, type View } from "../../identity/view.ts";
+import { idIn, type View } from "../../identity/state-machine-input.ts";
 import type { EnsembleMember, EnsembleOptions } from "../../options.ts";
 import type { MemberContext } from "../base/context.ts";
 import { clusterIdOf } from "./boot.ts";
 import { recordedMembers } from "./disk-ensemble.ts";
 import { LastWrite } from "./last-write.ts";
-import { lineageIn } from "./lineage.ts";
 import type { Membership } from "./membership.ts";
 import type { Replication } from "./replication.ts";
+import { lineageIn } from "./restore-record.ts";
 
 /**
  * How long empty servers wait before they bootstrap an ensemble that can outgrow their lines, in election timeouts. By

@@ -4,7 +4,7 @@
 import type { Entry } from "@rookery/consensus";
 import type { LogEntry } from "@rookery/storage";
 import { ConsensusError } from "./consensus-error.ts";
-import type { Driver } from "./driver.ts";
+import type { Driver } from "./replication-context.ts";
 
 /** The entry at an index, if it is committed and in memory. */
 export type CommittedAt = (index: number) => Entry | undefined;

@@ -3,7 +3,7 @@
  * the disk budget: if writes need the pages that it pins, the recount starts over later.
  */
 import type { StateSnapshot } from "@rookery/storage";
-import type { Timer } from "../../ports.ts";
+import type { Timer } from "../../runtime-interfaces.ts";
 import type { MemberContext } from "../base/context.ts";
 
 /** The pause between two steps of a recount, and the one after its snapshot has expired, in milliseconds. */

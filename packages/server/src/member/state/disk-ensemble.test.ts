@@ -3,7 +3,7 @@ import type { Lineage } from "@rookery/protocol/peer";
 import { openMemoryEngine } from "@rookery/storage";
 import { applyTransaction, STATE_TABLES, Tree } from "@rookery/tree";
 import { describe, expect, it } from "vitest";
-import { CONFIG_PATH } from "../../ensemble/configuration-data.ts";
+import { CONFIG_PATH } from "../../ensemble/config-entry-payload.ts";
 import { configurationOf } from "./boot.ts";
 import { firstOwnEpochOf, othersOf, refuseOthersData, withRecordedMembers } from "./disk-ensemble.ts";
 

@@ -14,7 +14,7 @@ import {
 import type { Lineage } from "@rookery/protocol/peer";
 import { type Meta, StorageError } from "@rookery/storage";
 import type { Tree } from "@rookery/tree";
-import { CONFIG_PATH } from "../../ensemble/configuration-data.ts";
+import { CONFIG_PATH } from "../../ensemble/config-entry-payload.ts";
 import { membersIn } from "../../ensemble/ensemble-text.ts";
 import type { EnsembleMember } from "../../options.ts";
 import { configurationOf } from "./boot.ts";

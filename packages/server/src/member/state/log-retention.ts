@@ -4,7 +4,7 @@
  */
 import type { Core } from "@rookery/consensus";
 import type { Pin } from "@rookery/storage";
-import type { Timer } from "../../ports.ts";
+import type { Timer } from "../../runtime-interfaces.ts";
 import type { MemberContext } from "../base/context.ts";
 
 /**

@@ -1,6 +1,6 @@
 /**
  * The ensemble's members. At first the `server.N` lines define them. After a reconfig the log does, and the lines only
- * give their addresses (`identity/addresses.ts`).
+ * give their addresses (`identity/member-address-choice.ts`).
  */
 import {
   type Configuration,
@@ -12,9 +12,9 @@ import {
 } from "@rookery/consensus";
 import type { Transaction } from "@rookery/tree";
 import { isCallable } from "../../ensemble/addresses.ts";
-import { configWriteOf, membersOf, newestOf, vacatedIn, versionText } from "../../ensemble/configuration-data.ts";
+import { configWriteOf, membersOf, newestOf, vacatedIn, versionText } from "../../ensemble/config-entry-payload.ts";
 import { FIRST_VERSION, linesOf } from "../../ensemble/ensemble-text.ts";
-import { Locations, type Recency } from "../../identity/addresses.ts";
+import { Locations, type Recency } from "../../identity/member-address-choice.ts";
 import type { EnsembleMember, EnsembleOptions } from "../../options.ts";
 import type { MemberContext } from "../base/context.ts";
 import { readMembers, writeMembers } from "./boot.ts";

@@ -6,11 +6,11 @@
 import { ENTRY, membersOfEpoch, quorumSystemOf } from "@rookery/consensus";
 import type { StorageEngine } from "@rookery/storage";
 import { decodeTransaction, STAT, sessionIdOf, Tree, type Znode } from "@rookery/tree";
-import { CONFIG_PATH } from "../../ensemble/configuration-data.ts";
+import { CONFIG_PATH } from "../../ensemble/config-entry-payload.ts";
 import type { EnsembleOptions, ServerOptions } from "../../options.ts";
 import { rowsOf } from "./boot.ts";
 import { EPOCHS_SKIPPED, recordedMembers } from "./disk-ensemble.ts";
-import { lineageIn } from "./lineage.ts";
+import { lineageIn } from "./restore-record.ts";
 
 const CACHE_BYTES = 1 << 20;
 const READ = { entriesMax: 4096, bytesMax: 16 << 20 };

@@ -4,7 +4,7 @@ import { Tree } from "@rookery/tree";
 import type { EnsembleMember } from "../../options.ts";
 import { rowsOf } from "./boot.ts";
 import { firstOwnEpochOf, othersOf, recordedMembers } from "./disk-ensemble.ts";
-import { lineageIn } from "./lineage.ts";
+import { lineageIn } from "./restore-record.ts";
 
 const CACHE_BYTES = 1 << 20;
 

@@ -23,15 +23,15 @@ import {
 } from "@rookery/consensus";
 import { isConsensus, type PeerMessage } from "@rookery/protocol/peer";
 import type { Installation, StorageEngine } from "@rookery/storage";
-import type { PeerNetwork } from "../../ensemble/peers.ts";
+import type { PeerNetwork } from "../../ensemble/peer-network-interface.ts";
 import type { Logger } from "../../logger.ts";
-import type { Runtime, Timer } from "../../ports.ts";
+import type { Runtime, Timer } from "../../runtime-interfaces.ts";
 import { ConsensusError } from "./consensus-error.ts";
 import { Delivery, type StateMachine } from "./delivery.ts";
-import type { Driver } from "./driver.ts";
 import { EpochContact } from "./epoch-contact.ts";
 import { Leases } from "./leases.ts";
-import { LogSpace } from "./log-space.ts";
+import { LogSpace } from "./low-disk-admission.ts";
+import type { Driver } from "./replication-context.ts";
 import { ANY_SNAPSHOT } from "./snapshot-rows.ts";
 import { StoreQueue } from "./store-queue.ts";
 

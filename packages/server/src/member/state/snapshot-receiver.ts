@@ -7,7 +7,7 @@ import type { PeerMessage } from "@rookery/protocol/peer";
 import { INSTALL_BYTES_MAX, type Installation, type StateChange, StorageError } from "@rookery/storage";
 import { allowedFormatIn, EPOCH_MEMBERS_KEY, STATE_TABLES, TABLE } from "@rookery/tree";
 import type { SnapshotProgress } from "../../ensemble/catch-up-diagnosis.ts";
-import type { Timer } from "../../ports.ts";
+import type { Timer } from "../../runtime-interfaces.ts";
 import { readMembers } from "./boot.ts";
 import { Checksum, decodeRows } from "./snapshot-rows.ts";
 import { CREDITS, type Offer, type Ports, type SnapshotTransport, samePosition } from "./snapshot-transfer.ts";
@@ -222,7 +222,7 @@ export class SnapshotReceiver {
 
   /**
    * The disk cannot hold the offered state beside this member's own, which is too old to be of use. If it can hold it
-   * alone, the member starts over without a state (`lost-state.ts`).
+   * alone, the member starts over without a state (`corrupt-state-recovery.ts`).
    */
   private async makeSpace({ bytes }: Offer, { message }: Error): Promise<void> {
     const { engine, logger, runtime } = this.base;

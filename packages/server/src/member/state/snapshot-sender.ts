@@ -5,7 +5,7 @@ import type { Position } from "@rookery/consensus";
 import type { PeerMessage } from "@rookery/protocol/peer";
 import { KEY_BYTES_MAX, type Pin, type StateSnapshot } from "@rookery/storage";
 import { MEMBERS_KEY, STATE_TABLES, TABLE } from "@rookery/tree";
-import type { Timer } from "../../ports.ts";
+import type { Timer } from "../../runtime-interfaces.ts";
 import { DEFAULT_BOUNDS } from "../base/bounds.ts";
 import { Checksum, encodeRow } from "./snapshot-rows.ts";
 import {

@@ -7,9 +7,9 @@
  */
 import { ENTRY, type Entry, type StoreOperation } from "@rookery/consensus";
 import { type Installation, StorageError } from "@rookery/storage";
-import { NO_CLUSTER } from "../../ensemble/peers.ts";
+import { NO_CLUSTER } from "../../ensemble/peer-network-interface.ts";
 import { clusterIdOf } from "./boot.ts";
-import type { Driver } from "./driver.ts";
+import type { Driver } from "./replication-context.ts";
 
 /** The pause before a write that found no space is tried again, in milliseconds. */
 const RETRY_MS = 1000;

@@ -6,11 +6,11 @@
 import { Socket } from "node:net";
 import { extname } from "node:path";
 import { MessageChannel, type TransferListItem, Worker } from "node:worker_threads";
-import type { TlsIdentity } from "../../secure/tls-identity.ts";
+import type { TlsIdentity } from "../../secure/key-store-reloader.ts";
 import { type ClientTransport, type Framing, plainAddress } from "../../sockets/connection.ts";
 import type { ClientLink } from "../client-link.ts";
 import { Channel, createChannel, type Receiver } from "./channel.ts";
-import { ChunkScheduler } from "./chunk-scheduler.ts";
+import { ChunkScheduler } from "./output-scheduler.ts";
 import {
   type MainMessage,
   type PortMode,

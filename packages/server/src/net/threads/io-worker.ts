@@ -11,8 +11,8 @@ import { workerData } from "node:worker_threads";
 import { RUNTIME } from "../../runtime.ts";
 import { TlsAcceptor } from "../../secure/acceptor.ts";
 import { CertificateValidator } from "../../secure/certificate-validator.ts";
+import type { TlsCredentials } from "../../secure/key-store-reloader.ts";
 import { loadMaterial, type Material } from "../../secure/material.ts";
-import type { TlsCredentials } from "../../secure/tls-identity.ts";
 import { Connection } from "../../sockets/connection.ts";
 import { Channel, type Receiver } from "./channel.ts";
 import {

@@ -2,7 +2,7 @@
  * An I/O thread's end of a connection. It sends the `Connection`'s events to the main thread, and carries out its
  * calls.
  */
-import { PROBE_BYTES } from "../../member/clients/chunks.ts";
+import { PROBE_BYTES } from "../../member/clients/output-chunk-size.ts";
 import { type Connection, type ConnectionEvents, type FrameError, LENGTH_BYTES } from "../../sockets/connection.ts";
 import type { Channel } from "./channel.ts";
 import {

@@ -7,12 +7,12 @@
  */
 import { Fifo, intAt } from "@rookery/protocol/internal";
 import type { Identity } from "@rookery/tree";
-import { CHUNK_BYTES, chunkBytesFor } from "../../member/clients/chunks.ts";
-import type { OutputPart } from "../../ports.ts";
+import { CHUNK_BYTES, chunkBytesFor } from "../../member/clients/output-chunk-size.ts";
+import type { OutputPart } from "../../runtime-interfaces.ts";
 import { type ClientTransport, LENGTH_BYTES, LINGER_MS, TAKEN_BYTES_PER_MS_MIN } from "../../sockets/connection.ts";
 import type { ClientLink } from "../client-link.ts";
 import type { Channel } from "./channel.ts";
-import type { ChunkScheduler } from "./chunk-scheduler.ts";
+import type { ChunkScheduler } from "./output-scheduler.ts";
 import {
   type MainMessage,
   READ_WINDOW_BYTES,

@@ -1,7 +1,7 @@
 import { Chance } from "@rookery/testkit/chance";
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import type { OutputPart } from "../../ports.ts";
+import type { OutputPart } from "../../runtime-interfaces.ts";
 import { ReplyArena, SEND_CHUNK_BYTES_MAX } from "./reply-arena.ts";
 
 function arenaOf(size: number) {

@@ -3,7 +3,7 @@
  * bytes are stored once, and sent to any number of sockets until newer bytes overwrite them. The thread handles
  * stores and chunks in order and keeps no reference into the arena, so nothing needs to be released.
  */
-import type { OutputPart } from "../../ports.ts";
+import type { OutputPart } from "../../runtime-interfaces.ts";
 
 /** Shared memory is cached in aligned blocks, so a value of any size can pass. */
 const BLOCK_BYTES = 64 << 10;

@@ -5,7 +5,7 @@
 import { availableParallelism, cpus } from "node:os";
 import { performance } from "node:perf_hooks";
 import type { Logger } from "../../logger.ts";
-import type { Runtime, Timer } from "../../ports.ts";
+import type { Runtime, Timer } from "../../runtime-interfaces.ts";
 
 const SAMPLE_MS = 10_000;
 const SATURATED_SHARE = 0.9;

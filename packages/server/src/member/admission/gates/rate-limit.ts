@@ -3,12 +3,12 @@
  * **Invariant**: no request waits here for longer than its session's timeout.
  */
 
-import type { Timer } from "../../../ports.ts";
+import type { Timer } from "../../../runtime-interfaces.ts";
 import type { MemberContext } from "../../base/context.ts";
 import type { Client } from "../../clients/client.ts";
 import { type ClientLimits, isUnmetered } from "../../clients/client-limits.ts";
 import type { Request } from "../../clients/inbox.ts";
-import { reportRefusal } from "../../clients/rejections.ts";
+import { reportRefusal } from "../../clients/limit-errors.ts";
 import { WaitList, type Wakeups } from "../../clients/wakeups.ts";
 import type { Gate, Verdict } from "../gate.ts";
 

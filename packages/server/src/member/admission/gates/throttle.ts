@@ -9,9 +9,9 @@ import type { MemberContext } from "../../base/context.ts";
 import type { Client, Proposal } from "../../clients/client.ts";
 import { isUnmetered } from "../../clients/client-limits.ts";
 import type { Connections } from "../../clients/connections.ts";
-import type { InFlight } from "../../clients/in-flight.ts";
+import type { InFlight } from "../../clients/in-flight-writes.ts";
 import type { Request } from "../../clients/inbox.ts";
-import { isSetWatches, reportRefusal } from "../../clients/rejections.ts";
+import { isSetWatches, reportRefusal } from "../../clients/limit-errors.ts";
 import { WaitList } from "../../clients/wakeups.ts";
 import type { Gate, Verdict } from "../gate.ts";
 

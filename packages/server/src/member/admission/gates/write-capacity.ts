@@ -6,7 +6,7 @@ import type { Configuration } from "@rookery/consensus";
 import type { MemberContext } from "../../base/context.ts";
 import type { Client } from "../../clients/client.ts";
 import type { Connections } from "../../clients/connections.ts";
-import type { InFlight } from "../../clients/in-flight.ts";
+import type { InFlight } from "../../clients/in-flight-writes.ts";
 import type { Replication } from "../../state/replication.ts";
 import type { Gate, Verdict } from "../gate.ts";
 
