@@ -145,6 +145,24 @@ describe("a scan that has page faults", () => {
     expect(rows).toEqual(atOnce(table.tables, ALL));
   });
 
+  // kills mutation: evicted-window-starts-over
+  it("a scan that faults on the pages of an outdated window reads a smaller one at once", async () => {
+    const table = tableOf(shuffled(3000), () => 4100);
+    const fills = vi.spyOn(ScanWindow.prototype, "fill");
+    onTestFinished(() => fills.mockRestore());
+    const rows = await sliced(
+      table,
+      table.tables,
+      ALL,
+      true,
+      (count) => void (count % 1000 === 0 && table.rewrite([])),
+    );
+    expect(table.counts.faults).toBeLessThan(300);
+    const sizes = fills.mock.calls.map(([, , , bytes]) => bytes / MIB);
+    expect([Math.max(...sizes), sizes.at(-1)]).toEqual([8, 4]);
+    expect(rows).toEqual(atOnce(table.tables, ALL));
+  });
+
   it("a scan that has page faults verifies the checksums of the rows in its window", async () => {
     const table = tableOf(upTo(400), () => 200);
     table.file.bytes.write("x", table.file.bytes.indexOf("a70a70"));

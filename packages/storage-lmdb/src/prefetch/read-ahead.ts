@@ -51,6 +51,8 @@ interface Scan {
   last: Uint8Array;
   window: ScanWindow | undefined;
   windowBytes: number;
+  /** Limits the window of a scan whose pages have left the page cache before it reached them. */
+  windowBytesMax: number;
   /** The version of the source that the window shows. */
   version: number | undefined;
   filling: Promise<void> | undefined;
@@ -145,6 +147,7 @@ export class ReadAhead {
       last: from,
       window: undefined,
       windowBytes: 0,
+      windowBytesMax: Number.POSITIVE_INFINITY,
       version: undefined,
       filling: undefined,
       isIdle: false,
@@ -169,9 +172,16 @@ export class ReadAhead {
 
   #fill(scan: Scan): void {
     const { source, table, values, last, to } = scan;
-    // A window that a commit has outdated has still brought its pages into the page cache. It is not read again.
-    if (scan.filling !== undefined || scan.window?.covers(last) === true) return;
+    if (scan.filling !== undefined) return;
     const isOutdated = scan.version === undefined || scan.version !== source.version;
+    if (scan.window?.covers(last) === true) {
+      // A window that a commit has outdated has still brought its pages into the page cache. If the scan faults on
+      // them, they were too many to stay there, and the window starts over with fewer.
+      // mutation: evicted-window-starts-over
+      if (!isOutdated) return;
+      scan.windowBytesMax = Math.max(WINDOW_BYTES.adjacent, scan.windowBytes / 4);
+      if (scan.windowBytes > scan.windowBytesMax) scan.window = undefined;
+    }
     const othersBytes = this.#scans.reduce((sum, other) => sum + (other === scan ? 0 : other.windowBytes), 0);
     // Scattered pages share a read only in a large window, so a slow growth would cost one read for each page
     // meanwhile.
@@ -180,7 +190,7 @@ export class ReadAhead {
     // A larger buffer exists beside the old one until that is collected.
     const unusedBytes = BUDGET.unusedShare * this.#options.unusedBytes();
     const grownBytes = Math.floor(Math.min(wantedBytes, this.#options.budgetBytes - othersBytes, unusedBytes));
-    scan.windowBytes = Math.max(WINDOW_BYTES.first, scan.windowBytes, grownBytes);
+    scan.windowBytes = Math.min(scan.windowBytesMax, Math.max(WINDOW_BYTES.first, scan.windowBytes, grownBytes));
     scan.window ??= new ScanWindow(this.#options.readPages, this.#options.pageBytes);
     scan.version = source.version;
     this.#timer ??= setTimeout(this.#forgetIdle, IDLE_MS).unref();
