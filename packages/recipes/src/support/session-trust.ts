@@ -18,8 +18,8 @@
  * 1. Clocks may show any time, but run at about the same rate. The monotonic clock stops while a machine sleeps, so the
  *    wall clock counts too, and the one that has advanced further decides. A forward step can only end a lease early.
  * 2. The process runs its timers. One that is paused for a third of the timeout may act before it notices the loss.
- * 3. The leader knows of the confirmed contact. Rookery guarantees the two thirds after any answer (`expiry-rule.ts` of the
- *    server). A ZooKeeper follower reports its clients every half tick, so its leader may know only of the request
+ * 3. The leader knows of the confirmed contact. Rookery guarantees the two thirds after any answer (`expiry-rule.ts` of
+ *    the server). A ZooKeeper follower reports its clients every half tick, so its leader may know only of the request
  *    before. That is older by a tenth of the timeout while a lease is held, and by up to a third at a session's first
  *    confirmation. After a stalled link or a blocked event loop it is older by that silence, which can exceed the
  *    margin. No request makes a follower report sooner, so it must not be cut off within half a tick of such a silence.

@@ -120,7 +120,9 @@ export function whyNoBootstrap(state: State, view: View): Diagnosis | undefined 
   return { problem, remedies: [wait, { action: "bootstrap" }, { action: "alignLines" }] };
 }
 
-/** An ensemble neither calls nor reports a server that is none of its voters, so this one must ask for the connection. */
+/**
+ * An ensemble neither calls nor reports a server that is none of its voters, so this one must ask for the connection.
+ */
 function whyPinned(view: View): Diagnosis {
   const problem = `This server is empty and waits for a leader of ensemble ${view.settings.clusterId} (clusterId). It bootstraps no other.`;
   const servers = idsIn(view, view.missing);

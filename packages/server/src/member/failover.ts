@@ -1,6 +1,6 @@
 /**
- * Keeps clients connected while this member has no leader, by the rules of `sessions/failover-rules.ts`. A held connection gets
- * no reply, so its client's own timeout protects its locks.
+ * Keeps clients connected while this member has no leader, by the rules of `sessions/failover-rules.ts`. A held
+ * connection gets no reply, so its client's own timeout protects its locks.
  *
  * **Invariant**: no connection is held once the log has shown that its session was resumed on another server (K2). So
  * a stale connection is never reclaimed.

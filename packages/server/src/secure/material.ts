@@ -1,5 +1,6 @@
 /**
- * Loads key stores, trust stores and CRLs into options for Node's TLS. `key-store-reloader.ts` decides when they are read.
+ * Loads key stores, trust stores and CRLs into options for Node's TLS. `key-store-reloader.ts` decides when they are
+ * read.
  */
 import { constants, X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";

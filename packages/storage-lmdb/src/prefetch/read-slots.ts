@@ -28,8 +28,8 @@ export async function inSlot<T>(isUrgent: boolean, read: () => Promise<T>): Prom
 }
 
 /**
- * Like {@link inSlot}, with a buffer that `read` may use until it has settled. Buffers are reused, since V8 collects the
- * whole heap for each 64 MiB of new ones.
+ * Like {@link inSlot}, with a buffer that `read` may use until it has settled. Buffers are reused, since V8 collects
+ * the whole heap for each 64 MiB of new ones.
  */
 export function withBuffer<T>(isUrgent: boolean, bytes: number, read: (into: Buffer) => Promise<T>): Promise<T> {
   return inSlot(isUrgent, async () => {

@@ -97,8 +97,8 @@ export class Compactor {
    * The state has got this commit. If the copy cannot follow, only the compaction fails.
    *
    * The commit then waits until the copy has had as much time for its steps as repeating took. Scattered changes in
-   * place, in a copy that is not in the page cache, take so long that the next commit is due at once, and the copy would
-   * never end.
+   * place, in a copy that is not in the page cache, take so long that the next commit is due at once, and the copy
+   * would never end.
    */
   async follow(commit: Placed): Promise<void> {
     const beganMs = performance.now();

@@ -2,8 +2,8 @@
  * Copies a state into a new file without free pages, a few milliseconds at a time.
  *
  * The copy of a live state repeats each write in the way that the source has made it: a run as a run, and changes in
- * place as changes in place. Otherwise each scattered change would read and rewrite a leaf of the copy. Runs from before
- * the copy began are not repeated, since its steps read through them.
+ * place as changes in place. Otherwise each scattered change would read and rewrite a leaf of the copy. Runs from
+ * before the copy began are not repeated, since its steps read through them.
  */
 import type { LogPosition, MediumReader, MediumSnapshot, StateChange } from "@rookery/storage";
 import { hasSpareDescriptors } from "@rookery/storage/internal";

@@ -1,6 +1,6 @@
 /**
- * Ends the sessions that no server has heard for their timeout. Only the leader does that. `../sessions/expiry-rule.ts` has
- * the rule, and why it is safe.
+ * Ends the sessions that no server has heard for their timeout. Only the leader does that. `../sessions/expiry-rule.ts`
+ * has the rule, and why it is safe.
  *
  * **Invariant**: only a client's own bytes renew a session. A client that has stopped loses its session within two
  * session timeouts, two election timeouts, a heartbeat and a tick, whatever its server does. Reports that are late

@@ -5,7 +5,10 @@ import type { MemberContext } from "../base/context.ts";
 import type { LogRetention } from "./log-retention.ts";
 import type { Replication } from "./replication.ts";
 
-/** The transport of snapshots: {@link Replication}, or `corrupt-state-recovery.ts` while a member has no state to start from. */
+/**
+ * The transport of snapshots: {@link Replication}, or `corrupt-state-recovery.ts` while a member has no state to start
+ * from.
+ */
 export type SnapshotTransport = Pick<
   Replication,
   "send" | "installing" | "install" | "snapshotFailed" | "snapshotSent"
