@@ -341,6 +341,7 @@ describe("four-letter words of a server in use", () => {
       "max_sequence_counter",
       "serving",
       "slow_flush_count",
+      "state_cold_percent",
       "ttl_node_created_count",
       "ttl_node_deleted_count",
       "compacting",

@@ -4,6 +4,8 @@ import { TABLE } from "@rookery/tree";
 import { describe, expect, it, vi } from "vitest";
 import { Cluster, type ClusterOptions, requests } from "../../../test/cluster.ts";
 import { request } from "../../../test/harness.ts";
+import { metrics } from "../../report/metrics.ts";
+import { Report } from "../../report/report.ts";
 import { setLimits } from "../../report/set-limits.ts";
 
 /** A disk on which each prefetch waits for the test. It records the reads that would have blocked. */
@@ -298,10 +300,13 @@ describe("on a cold disk", () => {
     const { base } = cluster.member(1);
     const warnings = vi.spyOn(base.logger, "warn");
     const reports = () => warnings.mock.calls.filter(([, text]) => text.includes("exceeds the page cache")).length;
+    const percent = () =>
+      [...metrics(new Report(cluster.member(1), cluster.runtime))].find(({ name }) => name === "state_cold_percent")
+        ?.value;
     await cluster.advance(30_000);
-    expect([reports(), base.coldShare.percent]).toEqual([0, 0]);
+    expect([reports(), percent()]).toEqual([0, 0]);
     await cluster.advance(180_000);
-    expect([reports(), base.coldShare.percent]).toEqual([1, 100]);
+    expect([reports(), percent()]).toEqual([1, 100]);
   });
 
   // kills mutation: prefetch-parent
