@@ -14,7 +14,7 @@ import {
   writeTree,
   type ZkTree,
 } from "@rookery/zookeeper-files";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { bytesOf, everything, openEngine, partOf, startWorld } from "../test/world.ts";
 import { describeZnode } from "./describe.ts";
 import { importTree, installTree, replaceTree } from "./import.ts";
@@ -144,4 +144,25 @@ describe("ZooKeeper's transactions as entries", () => {
       snapshot.close();
     }
   });
+});
+
+it("a reader of a state's znodes that is slow lets the event loop continue, and waits for the read-ahead", async () => {
+  const { tree, epoch } = await readZooKeeper({ dataDir: GOLDEN });
+  const engine = openEngine();
+  await importTree(engine, tree, epoch);
+  const readAhead = vi.fn(async () => {});
+  const snapshot = Object.assign(engine.state.snapshot(), { readAhead });
+  let nowMs = 0;
+  using _clock = vi.spyOn(performance, "now").mockImplementation(() => nowMs);
+  let hasYielded = true;
+  for await (const { path } of contentsOfState(snapshot).znodes()) {
+    expect(hasYielded, path).toBe(true);
+    hasYielded = false;
+    setImmediate(() => {
+      hasYielded = true;
+    });
+    nowMs += 3;
+  }
+  snapshot.close();
+  expect(readAhead).toHaveBeenCalled();
 });

@@ -39,11 +39,26 @@ export function contentsOfState(snapshot: StateSnapshot): Contents {
           read.push(znodeOf(key, value));
           return goesOn(key);
         });
-        yield* read;
+        yield* inSlices(read);
+        await snapshot.readAhead?.();
         await new Promise(setImmediate);
       }
     },
   };
+}
+
+/**
+ * The caller takes several times as long for a znode as the scan did. A cold server reads only a few znodes for its
+ * clients in each event-loop iteration, so those must stay short.
+ */
+async function* inSlices(znodes: readonly StoredZnode[]): AsyncGenerator<StoredZnode> {
+  let untilMs = performance.now() + SLICE_MS;
+  for (const znode of znodes) {
+    yield znode;
+    if (performance.now() <= untilMs) continue;
+    await new Promise(setImmediate);
+    untilMs = performance.now() + SLICE_MS;
+  }
 }
 
 export function contentsOfZooKeeper({ root, sessions }: ZkTree): Contents {

@@ -9,7 +9,7 @@ export const PARTS = {
   zones: ["requests --servers 3 --delay 1 --cases single,one", 8],
   tls: ["requests --servers 1 --tls --cases writes,single", 5],
   disk: ["disk", 14],
-  beyondMemory: ["disk --peers rookery --memory 512 --size 1000 --seconds 10", 8],
+  beyondMemory: ["disk --peers rookery --memory 512 --size 1000 --seconds 5", 6],
   failover: ["failover", 4],
   fleet: ["fleet --starts 3 --scenarios solr,clickhouse-replicas,tls-storm,flood-large --warm 10 --steady 90", 28],
   memory: ["memory", 4],
