@@ -166,7 +166,7 @@ describe("a corrupt record", () => {
   }, async () => {
     const { files, log, held, entries, append, end } = await heldLog();
     let refused = 0;
-    let mended = 0;
+    let repaired = 0;
     /** How far the writes reach that have ended, the furthest first. */
     const ends = [0, 0];
     // Writes end in each order. Each moment is that of a crash, and each record on the medium is corrupt once.
@@ -184,7 +184,7 @@ describe("a corrupt record", () => {
           damaged.bytesOf(path)[at] = 0;
           const kept = await recovered(damaged).catch(({ code }) => code as string);
           if (kept === "CORRUPT") refused++;
-          else if (kept.length === whole) mended++;
+          else if (kept.length === whole) repaired++;
           else {
             expect(kept.length).toBeGreaterThanOrEqual(ends[1] as number);
             // The log ends directly before the corrupt entry.
@@ -193,7 +193,7 @@ describe("a corrupt record", () => {
         }
       }
     }
-    expect(Math.min(refused, mended)).toBeGreaterThan(50);
+    expect(Math.min(refused, repaired)).toBeGreaterThan(50);
   });
 });
 

@@ -98,9 +98,14 @@ export class ReadAhead {
     if (faults !== undefined && this.#options.majorFaults() > faults) this.#fill(next);
   }
 
-  /** Resolves when no window is being filled, of this source or of any, and after {@link WAIT_MS_MAX} at the latest. */
-  async settled(source?: ScanSource): Promise<void> {
-    const fills = this.#scans.flatMap((scan) => (scan.source === (source ?? scan.source) ? (scan.filling ?? []) : []));
+  /**
+   * Resolves when no window is being filled, of this source or of any, and after {@link WAIT_MS_MAX} at the latest.
+   * @param others - Further reads of the same scan, which share that limit. They must not reject.
+   */
+  async settled(source?: ScanSource, others: readonly Promise<unknown>[] = []): Promise<void> {
+    const fills = this.#scans
+      .flatMap((scan): Promise<unknown> | [] => (scan.source === (source ?? scan.source) ? (scan.filling ?? []) : []))
+      .concat(others);
     if (fills.length === 0) return;
     let timer: NodeJS.Timeout | undefined;
     const late = new Promise((resolve) => {

@@ -20,9 +20,9 @@ export class RunReadAhead {
     else position.at = at;
   }
 
-  /** Brings the next values of the runs into the page cache. Never rejects. */
-  async prefetch(runs: readonly Run[]): Promise<void> {
-    const reads: Promise<unknown>[] = [];
+  /** Starts the reads that bring the next values of the runs into the page cache. They never reject. */
+  prefetch(runs: readonly Run[]): Promise<void>[] {
+    const reads: Promise<void>[] = [];
     for (const run of runs) {
       const position = this.#positions.get(run);
       if (position === undefined) continue;
@@ -34,8 +34,9 @@ export class RunReadAhead {
       position.from = position.at;
       position.to = from + bytes;
       run.use();
-      reads.push(withBuffer(false, bytes, (into) => run.read(into, from)).finally(() => run.done()));
+      const done = () => run.done();
+      reads.push(withBuffer(false, bytes, (into) => run.read(into, from)).then(done, done));
     }
-    await Promise.allSettled(reads);
+    return reads;
   }
 }
