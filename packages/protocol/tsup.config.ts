@@ -2,6 +2,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { defineConfig } from "tsup";
+import { KEEP_CONST } from "../../tools/release/src/keep-const.mjs";
 import { writeGeneratedTypes } from "./generated-types.mjs";
 
 const { resolve } = createRequire(import.meta.url);
@@ -13,6 +14,7 @@ export default defineConfig({
   format: "esm",
   target: "es2022",
   sourcemap: true,
+  plugins: [KEEP_CONST],
   clean: true,
   noExternal: BUNDLED,
   async onSuccess() {

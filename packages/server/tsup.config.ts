@@ -1,5 +1,6 @@
 import { copyFile, writeFile } from "node:fs/promises";
 import { defineConfig } from "tsup";
+import { KEEP_CONST } from "../../tools/release/src/keep-const.mjs";
 
 /**
  * Both formats share one set of declarations, so that a class is one type in a project that mixes them. With
@@ -20,6 +21,7 @@ export default defineConfig([
     format: "esm",
     target: "es2022",
     sourcemap: true,
+    plugins: [KEEP_CONST],
     clean: ["!**/*.{cjs,cts}", "!**/THIRD-PARTY.txt"],
   },
   // For loaders whose `require` cannot load an ES module, such as Jest's. See ARCHITECTURE.md, "Module formats".

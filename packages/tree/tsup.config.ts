@@ -1,3 +1,11 @@
 import { defineConfig } from "tsup";
+import { KEEP_CONST } from "../../tools/release/src/keep-const.mjs";
 
-export default defineConfig({ entry: ["src/index.ts"], format: "esm", target: "es2022", sourcemap: true, clean: true });
+export default defineConfig({
+  entry: ["src/index.ts"],
+  format: "esm",
+  target: "es2022",
+  sourcemap: true,
+  plugins: [KEEP_CONST],
+  clean: true,
+});

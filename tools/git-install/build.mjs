@@ -31,6 +31,7 @@ const sources = new Map(
 // npm shows these lines only with --foreground-scripts.
 console.error("Building Rookery (1/3): the libraries");
 const { build } = await import("esbuild");
+const { withConst } = await import("../release/src/keep-const.mjs");
 const manifest = JSON.parse(readFileSync("package.json", "utf8"));
 /** @type {import("esbuild").BuildOptions} */
 const options = {
@@ -50,12 +51,12 @@ const entries = Object.fromEntries(
 );
 /** The server looks for this entry beside its own chunk. */
 const worker = { "io-worker": "packages/server/src/net/threads/io-worker.ts" };
-await build({ ...options, entryPoints: { ...entries, ...worker }, outdir: join(out, "lib") });
+await buildModules({ ...options, entryPoints: { ...entries, ...worker }, outdir: join(out, "lib") });
 for (const [path, conditions] of Object.entries(manifest.exports)) {
   if (conditions.require !== undefined) await buildCommonJs(path.slice(2), conditions);
 }
 console.error("Building Rookery (2/3): the server and its console");
-await build({
+await buildModules({
   ...options,
   entryPoints: { cli: "apps/rookery/src/cli.ts", ...worker },
   outdir: join(out, "bin"),
@@ -119,6 +120,19 @@ function installForGlobal() {
   rmSync(join(npm_config_global_prefix, directory, "rookery-workspace"), { force: true });
   const flags = ["--global=false", "--ignore-scripts", "--include=dev", "--no-save", "--no-audit", "--no-fund"];
   execFileSync(process.execPath, [npm_execpath, "install", ...flags], { stdio: "inherit" });
+}
+
+/**
+ * The chunks with our packages' code keep their `const`, as in the packages' own builds.
+ *
+ * @param {import("esbuild").BuildOptions} buildOptions
+ */
+async function buildModules(buildOptions) {
+  const { metafile } = await build({ ...buildOptions, metafile: true });
+  for (const [path, { inputs }] of Object.entries(metafile.outputs)) {
+    if (!Object.keys(inputs).some((input) => input.startsWith("packages/"))) continue;
+    writeFileSync(path, withConst(readFileSync(path, "utf8")));
+  }
 }
 
 /**
