@@ -709,15 +709,6 @@ function writeList(out: JuteWriter, tree: Tree, node: Znode, parts: ReplyParts |
 }
 
 export function writeStat(out: JuteWriter, node: Znode): void {
-  // A view of the Stat would cost more than this loop.
-  const { wire } = node;
   const to = out.reserve(STAT.bytes);
-  const { memory } = out;
-  const from = wire.length - STAT.bytes;
-  for (let at = 0; at < STAT.bytes; at += 4) {
-    memory[to + at] = wire[from + at] as number;
-    memory[to + at + 1] = wire[from + at + 1] as number;
-    memory[to + at + 2] = wire[from + at + 2] as number;
-    memory[to + at + 3] = wire[from + at + 3] as number;
-  }
+  node.wire.copy(out.memory, to, node.stat);
 }
