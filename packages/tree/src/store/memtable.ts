@@ -114,7 +114,12 @@ export class Memtable {
     const shared = Math.min(keyBytes, probeBytes);
     const key = row + HEAD.bytes;
     let at = 0;
-    while (at + 4 <= shared && words.getInt32(key + at) === wordsOfProbe.getInt32(at)) at += 4;
+    // Big-endian words without a sign are in the order of their bytes.
+    for (; at + 4 <= shared; at += 4) {
+      const own = words.getUint32(key + at);
+      const other = wordsOfProbe.getUint32(at);
+      if (own !== other) return own < other ? -1 : 1;
+    }
     for (; at < shared; at++) {
       const difference = words.getUint8(key + at) - (probe[at] as number);
       if (difference !== 0) return difference;
