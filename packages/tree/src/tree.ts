@@ -237,6 +237,15 @@ export class Tree {
     return this.cache.peek(path, true);
   }
 
+  /**
+   * Like {@link peekDecoded}, for a caller that has looked up the path's parent.
+   * @param slash - The last one in the path.
+   * @internal
+   */
+  peekChild(parent: Znode, path: string, slash: number): Znode | undefined {
+    return this.cache.peekChild(parent, path, slash);
+  }
+
   /** @internal Whether the root has this child. Its data is not read. */
   hasTopLevel(name: string): boolean {
     return this.cache.hasTopLevel(name);
@@ -518,8 +527,9 @@ export class Tree {
     timeMs: number,
   ): Znode {
     const { epoch, counter } = this.at;
-    const parent = this.existing(parentOf(path));
-    const name = path.slice(path.lastIndexOf("/") + 1);
+    const slash = path.lastIndexOf("/");
+    const parent = this.existing(slash <= 0 ? "/" : path.slice(0, slash));
+    const name = path.slice(slash + 1);
     const { key, longName } = nodeKey(parent.id, name);
     const held = this.cache.held(path);
     if (held?.exists ?? this.store.buffered(key) != null) throw new Error(`create of ${path}, which exists`);

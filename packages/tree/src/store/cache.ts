@@ -13,6 +13,7 @@
  *   changes it. An operation that writes a row calls {@link ZnodeCache.forget} for that path.
  */
 
+import { Buffer } from "node:buffer";
 import type { LogPosition, StateReader } from "@rookery/storage";
 import type { AclList } from "../acl.ts";
 import { FETCH_BYTES, STALL_BYTES, STALL_MS } from "../steps.ts";
@@ -119,6 +120,17 @@ export class ZnodeCache {
     return node;
   }
 
+  /**
+   * Like {@link peek}, for a caller that has the znode of the path's parent, which exists or is a placeholder.
+   * @param slash - The last one in the path.
+   */
+  peekChild(parent: Znode, path: string, slash: number): Znode | undefined {
+    const node = this.nodes.get(keyOf(path));
+    if (node === undefined) return this.fetchChild(parent, path, slash, false, true);
+    node.hot = true;
+    return node;
+  }
+
   /** Whether the root has this child. It reads no value, and adds nothing to the cache. */
   hasTopLevel(name: string): boolean {
     const node = this.held(`/${name}`);
@@ -175,11 +187,21 @@ export class ZnodeCache {
   private fetch(path: string, mayBypass: boolean, isDecoded: boolean): Znode | undefined {
     if (path === "") return this.root;
     const slash = path.lastIndexOf("/");
-    // The parent of "//name" is written "/". Still, "//name" is not another name for "/name".
-    if (slash < 0 || slash === 1) return undefined;
+    if (slash < 0) return undefined;
     const above = slash === 0 ? "/" : path.slice(0, slash);
     const parent = this.nodes.get(keyOf(above)) ?? this.descend(above);
-    if (parent === undefined || !parent.exists) return undefined;
+    return parent && this.fetchChild(parent, path, slash, mayBypass, isDecoded);
+  }
+
+  private fetchChild(
+    parent: Znode,
+    path: string,
+    slash: number,
+    mayBypass: boolean,
+    isDecoded: boolean,
+  ): Znode | undefined {
+    // The parent of "//name" is written "/". Still, "//name" is not another name for "/name".
+    if (slash === 1 || !parent.exists) return undefined;
     parent.hot = true;
     const name = path.slice(slash + 1);
     if (mayBypass && !this.admits(parent.id, name)) return this.load(path, name, parent);

@@ -357,7 +357,7 @@ export class Preparer {
       if (counter >= SEQUENCE_END) return ErrorCode.BADARGUMENTS;
     }
     const full = sequential ? path + sequenceSuffix(above.cversion) : path;
-    const held = this.tree.peek(full);
+    const held = this.tree.peekChild(parent, full, slash);
     if (held !== undefined && this.seen(held).exists) return ErrorCode.NODEEXISTS;
     if (pathProblem(full) !== undefined) return ErrorCode.BADARGUMENTS;
     if (above.kind === KIND.ephemeral) return ErrorCode.NOCHILDRENFOREPHEMERALS;
@@ -402,7 +402,7 @@ export class Preparer {
     const above = parent === undefined ? undefined : this.seen(parent);
     if (parent === undefined || above === undefined || !above.exists) return ErrorCode.NONODE;
     if (!permits(above.acl, Permission.DELETE, who.identities, this.config, parent.path)) return ErrorCode.NOAUTH;
-    const node = this.tree.peek(path);
+    const node = this.tree.peekChild(parent, path, slash);
     const seen = node === undefined ? undefined : this.seen(node);
     if (node === undefined || seen === undefined || !seen.exists) return ErrorCode.NONODE;
     if (version !== -1 && version !== seen.version) return ErrorCode.BADVERSION;
