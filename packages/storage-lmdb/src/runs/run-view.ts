@@ -1,4 +1,5 @@
 /** Reads of runs in front of the base. The newest run that has a key decides. Skipped keys stay valid. */
+import { Buffer } from "node:buffer";
 import type { KeyRange, MediumReader } from "@rookery/storage";
 import { CHECKSUM_BYTES } from "../space/commit-space.ts";
 import { withoutChecksum } from "../state/checksums.ts";

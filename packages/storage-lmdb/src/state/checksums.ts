@@ -7,6 +7,7 @@
  * keys, and {@link Checksums} records the progress. `Checksums` is stored in the same transactions as the records, and
  * read in the same.
  */
+import { Buffer } from "node:buffer";
 import type { StateChange } from "@rookery/storage";
 import { checksumOf, word } from "@rookery/storage/internal";
 import { CHECKSUM_BYTES } from "../space/commit-space.ts";

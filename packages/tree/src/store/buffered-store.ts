@@ -5,6 +5,7 @@
  * **Invariant**: a row is written only while its key has no changed `Znode`. So within a commit, a key's row is older
  * than its `Znode`, and a reader that prefers a changed `Znode` to the store sees the applied state.
  */
+import { Buffer } from "node:buffer";
 import type { KeyRange, PrefetchOptions, StateChange, StateReader, StateStore } from "@rookery/storage";
 import { Memtable } from "./memtable.ts";
 import { TABLE } from "./schema.ts";

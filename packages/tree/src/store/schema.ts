@@ -3,6 +3,7 @@
  * key is made of the parent's id and the znode's name. So a path costs one read per level, a create is one put, and
  * listing children is one range scan. Ids are never reused.
  */
+import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
 import type { StateChange } from "@rookery/storage";
 
@@ -70,7 +71,15 @@ export const ID_BYTES = 6;
 export const NAME_KEY_BYTES_MAX = 1800;
 
 export function writeId(out: Buffer, id: number, at: number): void {
-  out.writeUIntBE(id, at, ID_BYTES);
+  // Node's `writeUIntBE` spends most of its instructions on checking its arguments.
+  const high = Math.floor(id / 2 ** 32);
+  if (high >>> 16 !== 0) throw new RangeError(`${id} does not fit into ${ID_BYTES} bytes`);
+  out[at] = high >>> 8;
+  out[at + 1] = high;
+  out[at + 2] = id >>> 24;
+  out[at + 3] = id >>> 16;
+  out[at + 4] = id >>> 8;
+  out[at + 5] = id;
 }
 
 export function readId(from: Buffer, at: number): number {
@@ -84,7 +93,7 @@ export interface NodeKey {
 }
 
 /** Up to this length, a loop copies a name faster than the two native calls that measure and write it. */
-const LOOPED_CHARS_MAX = 64;
+const LOOPED_CHARS_MAX = 32;
 
 /** Undefined unless the name is ASCII. */
 function asciiKey(parentId: number, name: string): Buffer | undefined {
@@ -95,7 +104,7 @@ function asciiKey(parentId: number, name: string): Buffer | undefined {
     key[ID_BYTES + at] = char;
     bits |= char;
   }
-  key.writeUIntBE(parentId, 0, ID_BYTES);
+  writeId(key, parentId, 0);
   return bits < 0x80 ? key : undefined;
 }
 
@@ -105,13 +114,13 @@ export function nodeKey(parentId: number, name: string): NodeKey {
   const bytes = Buffer.byteLength(name);
   if (bytes <= NAME_KEY_BYTES_MAX) {
     const key = Buffer.allocUnsafe(ID_BYTES + bytes);
-    key.writeUIntBE(parentId, 0, ID_BYTES);
+    writeId(key, parentId, 0);
     key.write(name, ID_BYTES, bytes, "utf8");
     return { key, longName: undefined };
   }
   const longName = Buffer.from(name);
   const key = Buffer.allocUnsafe(ID_BYTES + 33);
-  key.writeUIntBE(parentId, 0, ID_BYTES);
+  writeId(key, parentId, 0);
   key[ID_BYTES] = 0;
   createHash("sha256")
     .update(longName)

@@ -4,6 +4,8 @@
  * bound.
  */
 
+import { Buffer } from "node:buffer";
+
 /** The most that a small znode pins. One allocation per znode would double the time of a young collection. */
 const SLAB_BYTES = 1024;
 
