@@ -16,12 +16,13 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with:
-          # The compatibility checks build earlier releases.
+          # The compatibility checks and the count of instructions build earlier commits.
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/setup
         with:
           node: "20"
+      # It adds the table of instructions to the summary if the change touches the server.
       - run: .ci/run
   # What a newcomer runs, with nothing but Node. On Windows, the steps run in PowerShell.
   platforms:

@@ -1,14 +1,17 @@
-/** `check`: whether the work tree is slower than an earlier commit, or takes more CPU time, system calls or memory. */
-import { readFlags, seconds, someOf, text } from "@rookery/testkit/flags";
+/** `check`: whether the work tree is slower than an earlier commit, or takes more instructions or system calls. */
+import { readFlags, seconds, someOf, text, whether, wholeNumber } from "@rookery/testkit/flags";
 import { git } from "@rookery/testkit/history";
 import { NotRun } from "@rookery/testkit/process";
+import { needValgrind } from "../instructions/callgrind.ts";
+import { checkInstructions } from "../instructions/check.ts";
+import { LOADS } from "../instructions/loads.ts";
 import { measureCases, nameOf } from "../load/cases.ts";
 import { checkCounts } from "../measure/count-check.ts";
 import { alwaysWorse, figuresOf, type Reading, STARTS } from "../measure/figures.ts";
 import { needStrace } from "../measure/meters.ts";
 import { CPU, PAIR_FLAGS, RATE } from "../measure/pairs.ts";
 import { peersOf } from "../peers/peers.ts";
-import { acceptedSlower, revisionToCompare } from "../peers/revision.ts";
+import { acceptedSlower, hasServerChanged, revisionToCompare } from "../peers/revision.ts";
 import type { Subject } from "../peers/servers.ts";
 import { progress } from "../report/progress.ts";
 import { printFigures } from "../report/table.ts";
@@ -24,21 +27,29 @@ const TIMED: Readonly<Record<string, string>> = {
 };
 /** Two builds of Rookery are more alike than two systems, so a smaller difference counts. */
 const MARGIN = 1.05;
-const CASES = [...Object.keys(TIMED), "counts"];
+const CASES = [...Object.keys(TIMED), "counts", "instructions"];
 
 export const CHECK_FLAGS = {
   against: text("commit to compare with (where the branch left main; on main, main a day before)", "commit"),
   cases: someOf("which cases", CASES),
   seconds: seconds("seconds that count, for each build, case and start, apart from the slow disk", 4, 1),
+  loads: someOf("the loads of the case instructions", Object.keys(LOADS)),
+  functions: wholeNumber("list so many functions with the most instructions, for each load", 0, 0, 1000),
+  "if-changed": whether("measure nothing if the server's code is that of the earlier commit"),
   data: PAIR_FLAGS.data,
 };
 
 export async function check(words: readonly string[]): Promise<number> {
-  const { against, cases, seconds, data } = readFlags(words, CHECK_FLAGS);
+  const { against, cases, seconds, loads, functions, "if-changed": ifChanged, data } = readFlags(words, CHECK_FLAGS);
   if (process.platform !== "linux") throw new NotRun("needs the CPU times in /proc");
-  if (cases.includes("counts")) await needStrace();
   const { commit, why } = await revisionToCompare(git, against);
   progress(`comparing with ${commit.slice(0, 10)} (${why})`);
+  if (ifChanged && !(await hasServerChanged(git, commit))) {
+    console.log("The server's code has not changed.");
+    return 0;
+  }
+  if (cases.includes("counts")) await needStrace();
+  if (cases.includes("instructions")) await needValgrind();
   const accepted = await acceptedSlower(git, commit);
   for (const word of accepted) {
     if (!CASES.includes(word)) progress(`a commit says "Slower: ${word}"; the cases are ${CASES.join(", ")}`);
@@ -65,8 +76,12 @@ export async function check(words: readonly string[]): Promise<number> {
     printFigures(peers, figuresOf(starts, MARGIN), false);
   }
 
+  const builds = [peers[0] as Subject, peers[1] as Subject] as const;
+  if (cases.includes("instructions") && (await checkInstructions(builds, { loads, functions, data }))) {
+    slower.push("instructions");
+  }
   if (cases.includes("counts")) {
-    const { before, after, risen } = await checkCounts(peers[0] as Subject, peers[1] as Subject, data);
+    const { before, after, risen } = await checkCounts(...builds, data);
     console.log([`\n${countsTable("Per write: work tree (before)", after, before)}`, ...risen].join("\n"));
     if (risen.length > 0) slower.push("counts");
   }

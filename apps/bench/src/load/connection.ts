@@ -55,6 +55,19 @@ export async function pipeline(
   return errors;
 }
 
+/** Sends these frames, and resolves when all `count` requests in them have succeeded. */
+export function exchange(connection: Connection, frames: Buffer, count: number): Promise<void> {
+  const { promise, resolve, reject } = settle<void>();
+  let left = count;
+  connection.onLost = reject;
+  connection.onReply = (_xid, err) => {
+    if (err !== 0) reject(new Error(`a request failed: ${nameOfError(err)}`));
+    else if (--left === 0) resolve();
+  };
+  connection.write(frames);
+  return promise;
+}
+
 export function nameOfError(err: number): string {
   return errorName(err) ?? String(err);
 }

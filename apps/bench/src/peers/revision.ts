@@ -12,6 +12,16 @@ export interface Revision {
 
 const MAIN = ["refs/heads/main", "refs/remotes/origin/main"];
 const DAY_SECONDS = 86_400;
+/** As git's pathspecs. */
+const SERVER_SOURCES = [
+  "packages",
+  "apps/rookery",
+  "pnpm-lock.yaml",
+  "tsconfig.base.json",
+  "tools/release/src/keep-const.mjs",
+  ":!*.md",
+  ":!*.test.ts",
+];
 
 /**
  * The commit to compare with: the one named, else where the branch left main. On main itself a push has many commits,
@@ -42,6 +52,12 @@ export async function revisionToCompare(git: Git, named: string | undefined): Pr
 export async function acceptedSlower(git: Git, since: string): Promise<readonly string[]> {
   const trailers = await git("log", "--format=%(trailers:key=Slower,valueonly)", `${since}..HEAD`);
   return trailers.split(/[\s,]+/).filter((word) => word !== "");
+}
+
+/** Whether the work tree differs from that commit in anything that the server is built from. */
+export async function hasServerChanged(git: Git, since: string): Promise<boolean> {
+  const changed = await git("diff", "--name-only", since, "--", ...SERVER_SOURCES);
+  return changed.trim() !== "";
 }
 
 export async function commitOf(git: Git, name: string): Promise<string> {

@@ -58,3 +58,9 @@ export function layOut(rows: readonly (readonly string[])[]): string {
     .map((line) => `${line}\n`)
     .join("");
 }
+
+/** The first row is the heading. @param labels - So many columns are text, and the others are aligned to the right. */
+export function markdownTable([heading = [], ...rows]: readonly (readonly string[])[], labels = 1): string {
+  const rule = heading.map((_, column) => (column < labels ? "---" : "---:"));
+  return [heading, rule, ...rows].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
+}

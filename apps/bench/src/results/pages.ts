@@ -1,5 +1,5 @@
 /** The generated parts of the benchmarks page and of the README. */
-import { amount, rowsOf, verdictText } from "../report/table.ts";
+import { amount, markdownTable, rowsOf, verdictText } from "../report/table.ts";
 import { chartOf, HEADINGS } from "./chart.ts";
 import { PARTS, type PartName, type Results } from "./results.ts";
 
@@ -83,9 +83,8 @@ function method(results: Results): string {
 
 /** @param labels - So many columns are text, and the others are aligned to the right. */
 function table(heading: readonly string[], rows: readonly (readonly string[])[], labels: number): string {
-  const rule = heading.map((_, column) => (column < labels ? "---" : "---:"));
   const marked = rows.map((row) => row.map((cell) => cell.replace(/^worse/, "**$&**")));
-  return [heading, rule, ...marked].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
+  return markdownTable([heading, ...marked], labels);
 }
 
 function unique(texts: readonly string[]): readonly string[] {

@@ -17,3 +17,6 @@ export const BUILD = {
 
 /** `pnpm simulate`, without its build. */
 export const SIMULATE = "node --enable-source-maps tools/simulator/dist/simulate.js";
+
+/** A comparison with an earlier commit needs the history. */
+export const UNSHALLOW = '[ "$(git rev-parse --is-shallow-repository)" = false ] || git fetch --quiet --unshallow';

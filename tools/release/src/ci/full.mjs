@@ -1,6 +1,6 @@
 /** The steps of `.ci/full`, and the subject of each: what it exists to test, not all that its programs import. */
 import { patchRecords, previousMinor } from "../previous-release.mjs";
-import { BUILD, ROOT, SIMULATE } from "./common.mjs";
+import { BUILD, ROOT, SIMULATE, UNSHALLOW } from "./common.mjs";
 import { files, isDocument, sources, tests } from "./rules.mjs";
 import { uses } from "./steps.mjs";
 
@@ -157,7 +157,7 @@ function properties(pathspec) {
 
 // biome-ignore format: a line for each step
 const timed = [
-  step("alone", "bench", 20, [sources("apps/bench/"), CONNECTIONS, MEMBER, CONSENSUS, LOG, STATE, code("tree"), code("protocol")], `[ "$(git rev-parse --is-shallow-repository)" = false ] || git fetch --quiet --unshallow; pnpm bench check --against ${PREVIOUS}`),
+  step("alone", "bench", 40, [sources("apps/bench/"), CONNECTIONS, MEMBER, CONSENSUS, LOG, STATE, code("tree"), code("protocol")], `${UNSHALLOW}; pnpm bench check --against ${PREVIOUS}`),
   step("alone", "lock-recovery", 10, [code("recipes", "locks/"), SESSIONS, files("apps/bench/src/load/lock-freeze")], "pnpm bench locks --freeze"),
   step("alone", "fleet/named", 30, FLEET, "pnpm bench fleet --systems lazy"),
   step("alone", "fleet/seeds", 30, FLEET, ({ seed, scale }) => `pnpm bench fleet --systems lazy --seeds ${seed}..${seed + 12 * scale - 1}`),

@@ -1,12 +1,12 @@
 /** The steps of `.ci/run`. */
-import { BUILD, ROOT, SIMULATE } from "./common.mjs";
+import { BUILD, ROOT, SIMULATE, UNSHALLOW } from "./common.mjs";
 import { packageManagerOf } from "./queue.mjs";
 
 /** @import { Step } from "./steps.mjs" */
 
 const help = `Usage: .ci/run [STEP or GROUP]...
 
-The merge gate. Every seed is fixed, no step compares speeds, and none is skipped. .ci/full has the other checks.
+The merge gate. Every seed is fixed, no step compares times, and none is skipped. .ci/full has the other checks.
 It needs node, npm, python3, gcc, java, mvn, and helm or micromamba. The steps install what else they need.
 `;
 
@@ -27,9 +27,16 @@ const steps = [
     load: "alone",
     minutes: 20,
     command:
-      "source tools/interop/lib.sh; source tools/interop/sasl/kdc.sh; need_kdc; need redis-server redis-server; fetch_kazoo; fetch_jars",
+      "source tools/interop/lib.sh; source tools/interop/sasl/kdc.sh; need_kdc; need redis-server redis-server; need valgrind valgrind; fetch_kazoo; fetch_jars",
   },
   { name: "test", load: "wide", minutes: 25, node: "machine", command: `npx -y ${packageManagerOf(ROOT)} test` },
+  // It runs two builds side by side. Their counts do not depend on the machine's load.
+  {
+    name: "instructions",
+    load: "wide",
+    minutes: 40,
+    command: `${UNSHALLOW}; pnpm bench check --cases instructions --if-changed`,
+  },
   { name: "kazoo", load: "waiting", minutes: 40, command: "tools/interop/kazoo/run.sh" },
   // These two fill both cores, but so much of them is waiting that the seeds run beside them.
   { name: "integration", load: "busy", minutes: 50, holds: "fixed ports", command: "pnpm test:integration" },
