@@ -1,7 +1,7 @@
 /** Whatever a short request begins and leaves running must not stay in that request's async context. */
 import { AsyncLocalStorage, createHook } from "node:async_hooks";
 import { tracingChannel } from "node:diagnostics_channel";
-import { once } from "node:events";
+import { type EventEmitter, once } from "node:events";
 import { type CallTrace, type Client, createClient } from "@rookery/client";
 import { expect, it, onTestFinished, vi } from "vitest";
 import * as recipes from "../src/index.ts";
@@ -225,6 +225,21 @@ it("a latch and a participant that a holder has started re-enter its lock", asyn
     await expect.poll(() => Object.keys(entered)).toHaveLength(3);
   });
   expect(entered).toEqual({ elected: true, prepare: true, commit: true });
+});
+
+it.each<[string, string, (zk: Client) => AsyncDisposable & { readonly events: object }]>([
+  ["a cache", "change", (zk) => new recipes.TreeCache(zk, "/lock")],
+  ["a persistent node", "created", (zk) => new recipes.PersistentNode(zk, "/node")],
+])("%s that a holder has created re-enters its lock at the first %s event", async (_, event, create) => {
+  const zk = await (await worldOfTest()).client();
+  const mutex = new recipes.Mutex(zk, "/lock", { reentrant: true });
+  await mutex.withLock(async ({ token }) => {
+    await using recipe = create(zk);
+    const tried = new Deferred<recipes.Lease | undefined>();
+    (recipe.events as EventEmitter).once(event, () => mutex.tryAcquire().then(tried.resolve, tried.reject));
+    await using lease = await tried.promise;
+    expect(lease?.token).toBe(token);
+  });
 });
 
 // kills mutation: callback-is-no-holder

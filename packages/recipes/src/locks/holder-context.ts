@@ -6,7 +6,7 @@
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { Client } from "@rookery/client";
-import { queueKey } from "../support/ticket-names.ts";
+import { queueKey } from "../support/queue-key.ts";
 
 export interface Holder {
   readonly client: Client;
@@ -49,9 +49,11 @@ export function runAsHolder<T>(holder: Holder, act: () => T): T {
   return storage.run([...around, slot], act);
 }
 
-/** Calls `act` in the present async context, except that it descends from no holder. */
-export function outsideHolders<T>(act: () => T): T {
-  return storage.getStore() === undefined ? act() : storage.run([], act);
+/** Binds `act` to the holders from which the current code descends, in whatever async context it is called. */
+export function withPresentHolders<T>(act: () => T): () => T {
+  const around = storage.getStore();
+  // mutation: callback-is-no-holder
+  return () => (storage.getStore() === around ? act() : storage.run(around ?? [], act));
 }
 
 /** Must be called when the holder's lease is released. */

@@ -8,8 +8,9 @@
  */
 import type { Client } from "@rookery/client";
 import { connected, expectedCodes, ifExists, retryTransient } from "../support/calls.ts";
+import { queueKey } from "../support/queue-key.ts";
 import type { Queue } from "../support/ticket.ts";
-import { inOrder, isReader, isTicketName, queueKey } from "../support/ticket-names.ts";
+import { inOrder, isReader, isTicketName } from "../support/ticket-names.ts";
 import { TicketTracker } from "../support/ticket-tracker.ts";
 import { abortable } from "../support/waiting.ts";
 

@@ -4,8 +4,12 @@
  *
  * So work that outlives a call, or serves several calls, runs {@link detached}. A function of the program that such
  * work calls is bound to the context of the call that passed it.
+ *
+ * **Invariant**: a change of the context never changes who may re-enter a lock. So the work that a holder has started
+ * gets its lock, and other work does not, even if it calls a listener that the holder has added.
  */
 import { AsyncResource } from "node:async_hooks";
+import { withPresentHolders } from "../locks/holder-context.ts";
 
 /** Without `hasRef`, Jest's `--detectOpenHandles` reports a resource as one that keeps the process alive. */
 class Context extends AsyncResource {
@@ -20,7 +24,7 @@ const background = new Context("RookeryBackground");
 /** Calls `act` outside the caller's async context. */
 export function detached<T>(act: () => T): T {
   // mutation: background-detached
-  return background.runInAsyncScope(act);
+  return background.runInAsyncScope(withPresentHolders(act));
 }
 
 /** Calls `act` in the async context that was captured. */
@@ -30,5 +34,5 @@ export type InContext = <T>(act: () => T) => T;
 export function captureContext(): InContext {
   const resource = new Context("RookeryCaller");
   // mutation: caller-context
-  return (act) => resource.runInAsyncScope(act);
+  return (act) => resource.runInAsyncScope(withPresentHolders(act));
 }

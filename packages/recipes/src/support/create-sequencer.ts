@@ -15,8 +15,8 @@ import { captureContext, type InContext } from "./async-context.ts";
 import { pause } from "./auto-reset-event.ts";
 import { connected, hasEnded, isInterruption } from "./calls.ts";
 import { noteWrite } from "./multi-step-outcome.ts";
+import { queueKey } from "./queue-key.ts";
 import { backoffMs } from "./recovery.ts";
-import { queueKey } from "./ticket-names.ts";
 import { Patience } from "./waiter-load-shedding.ts";
 
 /** A call's position among the calls of this process. The call keeps it when it must queue again. */

@@ -4,7 +4,7 @@
  */
 import type { Client, Stat } from "@rookery/client";
 import type { QueuePath } from "./contenders.ts";
-import { queueKey } from "./ticket-names.ts";
+import { queueKey } from "./queue-key.ts";
 
 /** How many queues a session remembers. */
 const QUEUES_MAX = 1024;

@@ -1,7 +1,6 @@
 /** The events of a recipe that works in the background. Each listener runs in the async context that has added it. */
 import type { EventEmitter } from "node:events";
 import { checkedEmitter } from "@rookery/client";
-import { outsideHolders } from "../locks/holder-context.ts";
 import { captureContext, type InContext } from "./async-context.ts";
 
 const contexts = new WeakMap<object, WeakMap<object, InContext>>();
@@ -15,10 +14,7 @@ export function backgroundEmitter<Events extends Record<keyof Events, unknown[]>
   const byListener = new WeakMap<object, InContext>();
   contexts.set(emitter, byListener);
   (emitter as EventEmitter).on("newListener", (_name, listener: object) => {
-    // The holder of a lock may listen to work that it has not started. The listener must not re-enter then.
-    // mutation: callback-is-no-holder
-    const inContext = outsideHolders(captureContext);
-    byListener.set(listener, inContext);
+    byListener.set(listener, captureContext());
   });
   return emitter;
 }

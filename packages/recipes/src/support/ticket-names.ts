@@ -33,11 +33,6 @@ export function isTicketName(name: string): boolean {
   return plainName(name) !== name;
 }
 
-/** Identifies a queue within a session. Clients of different namespaces have the same session. */
-export function queueKey({ chroot }: { readonly chroot: string }, path: string): string {
-  return path === "/" ? chroot : `${chroot}${path}`;
-}
-
 export function childPath(parent: string, name: string): string {
   return parent === "/" ? `/${name}` : `${parent}/${name}`;
 }

@@ -18,8 +18,9 @@ import {
 import { detached } from "./async-context.ts";
 import { expectedCodes, ifExists } from "./calls.ts";
 import { isEphemeral } from "./ephemeral-owner.ts";
+import { queueKey } from "./queue-key.ts";
 import { creationsBelow } from "./same-node.ts";
-import { childPath, isTicketName, isWriter, queueKey, sequenceOf } from "./ticket-names.ts";
+import { childPath, isTicketName, isWriter, sequenceOf } from "./ticket-names.ts";
 import { Listing } from "./ticket-queue-snapshot.ts";
 
 /** A ticket of this session that is neither lost nor left. */

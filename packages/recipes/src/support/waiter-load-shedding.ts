@@ -15,7 +15,7 @@
  * cannot sustain itself.
  */
 import type { Client } from "@rookery/client";
-import { queueKey } from "./ticket-names.ts";
+import { queueKey } from "./queue-key.ts";
 
 /** A ticket, as far as its session knows its queue. */
 export interface Standing {
