@@ -11,7 +11,7 @@ import { processSamples, type Sample } from "./process.ts";
 import { CONTENT_TYPE, metricsText } from "./text.ts";
 
 /** Answers also while no client is served, when the metrics matter most. */
-export function answerMetrics({ port, standby }: Attached, options: Extras): Response {
+export function answerMetrics({ port, standby }: Attached, options: MetricsOptions): Response {
   let metrics: Iterable<Metric> = port?.metrics() ?? withoutMember(standby?.().figures);
   metrics = withHttps(metrics, "certificate_expiry_timestamp_seconds", options.certificateExpiryMs?.());
   metrics = withHttps(metrics, "certificate_renewal_timestamp_seconds", options.certificateRenewalMs?.());
@@ -19,16 +19,6 @@ export function answerMetrics({ port, standby }: Attached, options: Extras): Res
     headers: { "Content-Type": CONTENT_TYPE },
   });
 }
-
-type Extras = Pick<
-  MetricsOptions,
-  | "exportProcess"
-  | "jmxNames"
-  | "lastBackupSeconds"
-  | "lastBackupGapSeconds"
-  | "certificateExpiryMs"
-  | "certificateRenewalMs"
->;
 
 /** Lowers a timestamp to that of HTTPS. The member knows only the certificates for its clients and its peers. */
 function* withHttps(metrics: Iterable<Metric>, name: string, ms = Number.POSITIVE_INFINITY): Generator<Metric> {
@@ -41,7 +31,7 @@ function* withHttps(metrics: Iterable<Metric>, name: string, ms = Number.POSITIV
 }
 
 /** The metrics that `/metrics` has and `mntr` lacks. */
-function samplesOf(port: Attached["port"], options: Extras): Sample[] {
+function samplesOf(port: Attached["port"], options: MetricsOptions): Sample[] {
   const { exportProcess, jmxNames = "off", lastBackupSeconds, lastBackupGapSeconds } = options;
   const samples = exportProcess ? [...processSamples()] : [];
   if (lastBackupSeconds !== undefined) {
