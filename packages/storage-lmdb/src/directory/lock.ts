@@ -13,18 +13,26 @@
  * and an id means nothing in another container. The holder of the lock answers each connection with its process id.
  *
  * A refused connection shows that the holder of a socket file is dead. To replace such a file, a process renames it,
- * checks which file it has renamed, and links its own socket in its place. The link fails if another process was
- * faster. One case stays open. Two processes that share no network namespace may find the same stale file within the
- * same few microseconds, and may rename each other's file. Each process checks again afterwards, and gives up if its
- * own socket is no longer there.
+ * checks which file it has renamed, and links its own socket in its place. That is safe for one process at a time. So
+ * each first listens on a draft of its own in the directory, and goes on only when no other draft has a listener. Of
+ * two processes, the one that listens later sees the other.
+ *
+ * There is no such turn for a release before 1.8, or on a disk without a free inode or without hard links. A process
+ * may then rename the file of one that was faster. It gives that file back, but a third can take the name meanwhile.
  */
 import { randomBytes } from "node:crypto";
 import { promises as fs } from "node:fs";
 import { connect, createServer, type Server } from "node:net";
 import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import { StorageError } from "@rookery/storage";
 import { hasSocketFiles, lockAddresses, openSocketAddress, withSocketAddress } from "@rookery/storage/internal";
 import { isUnsupported } from "./unsupported.ts";
+
+const DRAFT = /^lock\.\d+\.[0-9a-f]{8}$/;
+/** How long to wait for another process that is taking the lock, and how often to look. It needs milliseconds. */
+const TURN_MS_MAX = 2000;
+const TURN_POLL_MS = 10;
 
 export interface Lock {
   /**
@@ -107,6 +115,7 @@ async function lockFile(directory: string): Promise<Lock> {
     // The address need not outlast the socket, since the draft's name is removed below.
     server = await withSocketAddress(directory, draft, listen);
     ({ ino } = await fs.stat(join(directory, draft), { bigint: true }));
+    await awaitTurn(directory, draft);
     for (let attempt = 0; ; attempt++) {
       try {
         await fs.link(join(directory, draft), path);
@@ -150,6 +159,25 @@ async function lockFileInPlace(directory: string): Promise<Lock> {
 
 function draftName(): string {
   return `lock.${process.pid}.${randomBytes(4).toString("hex")}`;
+}
+
+/**
+ * Resolves when no draft but this one has a listener. Of processes that see each other, the one with the lowest name
+ * waits and the others give up, so one of them gets its turn. This is Lamport's one-bit algorithm.
+ *
+ * @throws {@link StorageError} `LOCKED`
+ */
+async function awaitTurn(directory: string, draft: string): Promise<void> {
+  const endMs = performance.now() + TURN_MS_MAX;
+  const others = (await fs.readdir(directory)).filter((name) => DRAFT.test(name) && name !== draft);
+  // A leftover that cannot be asked, such as one of another user, must not block every start.
+  const ownerOf = (name: string) => withSocketAddress(directory, name, ask).catch(() => undefined);
+  for (const other of others.sort()) {
+    for (let pid = await ownerOf(other); pid !== undefined; pid = await ownerOf(other)) {
+      if (other < draft || performance.now() > endMs) throw lockedBy(pid, directory);
+      await pause(TURN_POLL_MS);
+    }
+  }
 }
 
 /** @throws {@link StorageError} `LOCKED` if the socket file has a holder. */
