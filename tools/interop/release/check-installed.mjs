@@ -42,6 +42,6 @@ for (const [entry, conditions] of Object.entries(root.exports)) {
   execFileSync(process.execPath, ["--no-experimental-require-module", "--eval", `require("${name}")`]);
 }
 // These resolved before the package had entry points.
-for (const path of ["package.json", "dist/main", "dist/main.js", "CONFIGURATION.md"])
+for (const path of ["package", "package.json", "dist/main", "dist/main.js", "CONFIGURATION.md"])
   require.resolve(`rookery/${path}`);
 console.log(`${names.length} packages have their licence, their directory, and ${links} links to the repository.`);

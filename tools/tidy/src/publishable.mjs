@@ -51,8 +51,9 @@ function missingLicense(archive) {
 
 /** @param {Uint8Array} archive @returns {Promise<string[]>} */
 async function wrongTypes(archive) {
-  // That is the binary's launcher, which exports nothing.
-  const analysis = await checkPackage(createPackageFromTarballData(archive), { excludeEntrypoints: ["./dist/main"] });
+  // Those are the binary's launcher and its manifest, without their extensions.
+  const excludeEntrypoints = ["./dist/main", "./package"];
+  const analysis = await checkPackage(createPackageFromTarballData(archive), { excludeEntrypoints });
   if (!analysis.types) return ["it has no declarations"];
   return analysis.problems
     .filter((problem) => !("resolutionKind" in problem && UNSUPPORTED.includes(problem.resolutionKind)))
