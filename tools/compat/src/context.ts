@@ -33,10 +33,21 @@ const PATIENT: Settings = {
   "znode.container.checkIntervalMs": 3_600_000,
   "fsync.warningthresholdms": 600_000,
 };
+/** Takes back those settings and the test kit's. The addresses stay, and the admin port stays off. */
+export const DEFAULTS: Settings = Object.fromEntries(
+  [...Object.keys({ ...PATIENT, ...SUPER_DIGEST }), "tickTime", "maxClientCnxns", "4lw.commands.whitelist"].map(
+    (key) => [key, undefined],
+  ),
+);
 /** A client gives up on a server that is silent for two thirds of this. */
-const SESSION_TIMEOUT_MS = 180_000;
+export const SESSION_TIMEOUT_MS = 180_000;
 /** Another run may have the ports of an archive. */
 const CLAIM_TIMEOUT_MS = 600_000;
+
+interface CommandOptions extends StartOptions {
+  /** The main.js of another build than the checkout. */
+  readonly main?: string;
+}
 
 export function mainOf(root: string): string {
   return join(root, "apps/rookery/dist/main.js");
@@ -118,17 +129,17 @@ export class Context {
   }
 
   /** Starts `rookery ARGS`. */
-  start(args: readonly string[], options?: StartOptions): Process {
-    return this.spawn(rookeryCommand(args, mainOf(this.root)), options);
+  start(args: readonly string[], { main = mainOf(this.root), ...options }: CommandOptions = {}): Process {
+    return this.spawn(rookeryCommand(args, main), options);
   }
 
   /** Runs `rookery ARGS` to its end, whatever its exit code. */
-  run(args: readonly string[], options?: StartOptions) {
+  run(args: readonly string[], options?: CommandOptions) {
     return this.start(args, { input: "", ...options }).exit();
   }
 
   /** The standard output of `rookery ARGS`, which must succeed. */
-  async output(args: readonly string[], options?: StartOptions): Promise<string> {
+  async output(args: readonly string[], options?: CommandOptions): Promise<string> {
     const child = this.start(args, { input: "", ...options });
     const { status, stdout } = await child.exit();
     if (status !== 0) throw child.error(`ended with ${status}`);

@@ -57,7 +57,7 @@ it("names an archive that the server cannot read, and passes the intact one besi
   expect(status).toBe(1);
 });
 
-it("leaves only the read-only and chart checks, repeated formats and intermediate upgrades out of --quick", async () => {
+it("leaves only the read-only and chart checks, repeated formats, and intermediate and timed upgrades out of --quick", async () => {
   const list = async (...args: string[]) => (await compat("--list", ...args)).stdout.trim().split("\n");
   const [all, quick] = await Promise.all([list(), list("--quick")]);
   const isUpgrade = (name: string) => name.startsWith("upgrade/");
@@ -69,7 +69,8 @@ it("leaves only the read-only and chart checks, repeated formats and intermediat
   const isLeftOut = new RegExp(`^(upgrade|read-only|chart|data/(${repeated.join("|")}))/`);
   expect(repeated).toContain("c779c3f");
   expect(quick.filter((name) => !isUpgrade(name))).toEqual(all.filter((name) => !isLeftOut.test(name)));
-  expect(quick.filter(isUpgrade).sort()).toEqual(["upgrade/5f04ab2", `upgrade/${previous}`].sort());
+  const upgrades = ["5f04ab2", previous, `${previous}/tls`, `${previous}/backups`].map((name) => `upgrade/${name}`);
+  expect(quick.filter(isUpgrade).sort()).toEqual(upgrades.sort());
 });
 
 it.for([

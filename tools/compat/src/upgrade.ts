@@ -1,24 +1,28 @@
 /**
- * Upgrades servers of a release to this checkout, and rolls them back: an ensemble while clients write, and a
- * standalone server by kills.
+ * Upgrades servers of a release to this checkout, and rolls them back: an ensemble while clients write and hold
+ * sessions, and a standalone server by kills.
  */
 import { readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { CreateFlag, OpCode } from "@rookery/protocol/client";
-import { RawClient } from "@rookery/testkit/client";
+import { ConnectionLost, type RawClient } from "@rookery/testkit/client";
 import { checkoutOf } from "@rookery/testkit/history";
 import { until } from "@rookery/testkit/process";
-import { modeOf, type Program, rookery, type Server } from "@rookery/testkit/server";
-import { type Context, mainOf, SUPER, serverLines } from "./context.ts";
+import { modeOf, type Program, rookery, type Server, type Settings } from "@rookery/testkit/server";
+import { type Context, DEFAULTS, mainOf, SESSION_TIMEOUT_MS, SUPER, serverLines } from "./context.ts";
+import { fill } from "./data/fill.ts";
 import { formatOf, newestFormat } from "./data/make.ts";
-import { childrenOf, create } from "./data/tree.ts";
+import { childrenOf, create, differences, dump } from "./data/tree.ts";
+import { HeldSession } from "./held-session.ts";
 import type { Release } from "./releases.ts";
 import type { Check } from "./runner.ts";
 
 const WRITERS = 4;
 /** The writers need not saturate the machine to have requests in flight. */
 const WRITE_PAUSE_MS = 5;
+/** With default settings, each direction of an upgrade waits for one session to expire, so the timeout is short. */
+const SHORT_SESSION_TIMEOUT_MS = 15_000;
 /** From this format on, the log has side files. A release that does not know them would lose entries. */
 const SIDE_FILES_FORMAT = 4;
 /** From this format on, the log's files end in `.wal`. */
@@ -28,91 +32,195 @@ const DISKS_FORMAT = 4;
 /** Upgrades from releases with this format or a newer one are checked with a disk replacement. */
 const REPLACED_FROM_FORMAT = 3;
 
-export function upgradeChecks(releases: readonly Release[]): Check[] {
-  const oldestFormat = Math.min(...releases.map(({ format }) => format));
-  return releases.map((release) => ({
-    name: `upgrade/${release.commit}`,
-    isExhaustive: !release.isPrevious && (release.repeatsFormat === true || release.format > oldestFormat),
-    async run(context) {
-      const earlier = rookery(mainOf(await checkoutOf(release.commit, "server")));
-      const current = rookery(mainOf(context.root));
-      await upgradeEnsemble(context, earlier, current, release.format);
-      await upgradeStandalone(context, earlier, current, release.format);
-    },
-  }));
+interface Upgrade {
+  /** The main.js of the release. */
+  readonly earlier: string;
+  readonly format: number;
+  /** Between the servers. */
+  readonly hasTls?: boolean;
+  /** The servers' timeouts are the default ones, and sessions can expire. */
+  readonly hasDefaults?: boolean;
 }
 
-async function upgradeEnsemble(context: Context, earlier: Program, current: Program, format: number): Promise<void> {
-  const first = await context.ports(10);
-  const servers = [1, 2, 3].map((id) => context.server(`${id}`, first + id, serverLines(first), id));
+export function upgradeChecks(releases: readonly Release[]): Check[] {
+  const oldestFormat = Math.min(...releases.map(({ format }) => format));
+  return releases.flatMap(({ commit, format, isPrevious, repeatsFormat }): Check[] => {
+    const name = `upgrade/${commit}`;
+    let built: Promise<string> | undefined;
+    async function upgrade(more?: Partial<Upgrade>): Promise<Upgrade> {
+      built ??= checkoutOf(commit, "server");
+      return { earlier: mainOf(await built), format, ...more };
+    }
+    const plain: Check = {
+      name,
+      isExhaustive: !isPrevious && (repeatsFormat === true || format > oldestFormat),
+      async run(context) {
+        await upgradeEnsemble(context, await upgrade());
+        await upgradeStandalone(context, await upgrade());
+      },
+    };
+    if (!isPrevious) return [plain];
+    return [
+      plain,
+      { name: `${name}/tls`, run: async (context) => upgradeEnsemble(context, await upgrade({ hasTls: true })) },
+      { name: `${name}/backups`, run: async (context) => continueBackups(context, await upgrade()) },
+      ...[false, true].map(
+        (hasTls): Check => ({
+          name: `${name}/${hasTls ? "defaults-tls" : "defaults"}`,
+          isExhaustive: true,
+          runsAlone: true,
+          run: async (context) => upgradeEnsemble(context, await upgrade({ hasTls, hasDefaults: true })),
+        }),
+      ),
+    ];
+  });
+}
+
+async function upgradeEnsemble(context: Context, upgrade: Upgrade): Promise<void> {
+  const { format, hasDefaults } = upgrade;
+  const earlier = rookery(upgrade.earlier);
+  const servers = await planEnsemble(context, upgrade);
   for (const server of servers) server.program = earlier;
   await Promise.all(servers.map((server) => server.start().serving()));
-  await create(await context.client(first + 1), "/load");
+  const ports = servers.map(({ port }) => port);
+  const timeoutMs = hasDefaults ? SHORT_SESSION_TIMEOUT_MS : SESSION_TIMEOUT_MS;
+  const load = await startLoad(context, ports, timeoutMs);
 
-  const acknowledged: string[] = [];
-  const stopped = new AbortController();
-  context.defer(() => stopped.abort());
-  const writers = Array.from({ length: WRITERS }, (_, writer) => write(writer, first, acknowledged, stopped.signal));
-  async function expectAllWrites() {
-    for (const [at, { port }] of servers.entries()) {
-      const written = [...acknowledged];
-      const client = await context.client(port);
-      await client.call(OpCode.sync, { path: "/" });
-      const names = (await childrenOf(client, "/load")).map((name) => name.slice(0, name.indexOf(".")));
-      const present = new Set(names);
-      if (present.size < names.length)
-        context.report(`server ${at + 1} applied ${names.length - present.size} writes twice`);
-      const lost = written.filter((name) => !present.has(name));
-      if (lost.length > 0) context.report(`server ${at + 1} lost ${lost.length} writes, such as ${lost[0]}`);
-    }
+  async function afterRestart(restarts: number): Promise<void> {
+    await Promise.all(load.sessions.map((session) => session.returnHome()));
+    // The leader now has a follower of each release.
+    if (hasDefaults && restarts === 1) await outlastSession(context, ports, timeoutMs);
   }
   const steps = {
-    "rolling upgrade": () => roll(context, servers, current),
+    "rolling upgrade": () => roll(context, servers, rookery(mainOf(context.root)), afterRestart),
     ...(format >= REPLACED_FROM_FORMAT && { "disk replacement": () => replaceDisk(servers, format < DISKS_FORMAT) }),
-    "rolling rollback": () => roll(context, servers, earlier),
+    "rolling rollback": () => roll(context, servers, earlier, afterRestart),
   };
   for (const [step, take] of Object.entries(steps)) {
     context.step = step;
-    const before = acknowledged.length;
+    const before = load.acknowledged.length;
     await take();
-    await expectAllWrites();
-    if (acknowledged.length === before) context.report("nothing was written meanwhile");
+    await expectNoLoss(context, ports, load);
+    if (load.acknowledged.length === before) context.report("nothing was written meanwhile");
   }
-  stopped.abort();
-  await Promise.all(writers);
-  await expectAllWrites();
+  await Promise.all(load.sessions.map((session) => session.end()));
+  // The writes are complete, and the sessions are left to expire.
+  await expectNoLoss(context, ports, { ...load, sessions: [] });
   await Promise.all(servers.map((server) => server.kill()));
 }
 
+async function planEnsemble(context: Context, { hasTls, hasDefaults }: Upgrade): Promise<Server[]> {
+  const ids = [1, 2, 3];
+  const first = await context.ports(10);
+  if (hasTls) await context.output(["certs", "--dir", "certs", ...ids.map((id) => `--server=${id}=localhost`)]);
+  return ids.map((id) => {
+    const tls: Settings = {
+      sslQuorum: true,
+      "ssl.quorum.keyStore.location": context.path(`certs/server-${id}.pem`),
+      "ssl.quorum.trustStore.location": context.path("certs/ca.pem"),
+    };
+    const settings = { ...serverLines(first), ...(hasTls && tls), ...(hasDefaults && DEFAULTS) };
+    return context.server(`${id}`, first + id, settings, id);
+  });
+}
+
+interface Load {
+  readonly sessions: readonly HeldSession[];
+  /** The names of the children of `/load` whose creation has succeeded, without their sequence numbers. */
+  readonly acknowledged: readonly string[];
+}
+
 /**
- * Creates znodes until the signal, and moves to another server when its own is gone. They are sequential, so a write
+ * Gives each server a writer or two, and a session that only pings. The writers create sequential znodes, so a write
  * that is applied twice leaves two.
  */
-async function write(writer: number, first: number, acknowledged: string[], signal: AbortSignal): Promise<void> {
-  let client: RawClient | undefined;
-  for (let count = 0; !signal.aborted; count++) {
-    try {
-      client ??= (await RawClient.open(first + 1 + ((writer + count) % 3), { waitMs: 1000 })).keepAlive();
-      await create(client, `/load/${writer}-${count}.`, `${count}`, CreateFlag.PERSISTENT_SEQUENTIAL);
-      acknowledged.push(`${writer}-${count}`);
-    } catch {
-      client?.drop();
-      client = undefined;
-    }
+async function startLoad(context: Context, ports: readonly number[], timeoutMs: number): Promise<Load> {
+  await create(await context.client(ports[0] as number), "/load");
+  const acknowledged: string[] = [];
+  let count = 0;
+  async function write(client: RawClient): Promise<void> {
+    const name = `${count++}`;
+    await create(client, `/load/${name}.`, name, CreateFlag.PERSISTENT_SEQUENTIAL);
+    acknowledged.push(name);
     await sleep(WRITE_PAUSE_MS);
   }
-  client?.drop();
+  const sessions = Array.from({ length: WRITERS + ports.length }, (_, at) => {
+    const home = ports[at % ports.length] as number;
+    const work = at < WRITERS ? write : undefined;
+    return HeldSession.open(context, { path: `/${work ? "writer" : "idle"}-${at}`, ports, home, timeoutMs, work });
+  });
+  return { sessions: await Promise.all(sessions), acknowledged };
+}
+
+/** Every server has each acknowledged write once, and the ephemeral znode of each session. */
+async function expectNoLoss(context: Context, ports: readonly number[], load: Load): Promise<void> {
+  for (const [at, port] of ports.entries()) {
+    const written = [...load.acknowledged];
+    const { children, owners } = await read(context, port, async (client) => ({
+      children: await childrenOf(client, "/load"),
+      owners: await Promise.all(load.sessions.map(({ path }) => ownerOf(client, path))),
+    }));
+    const names = children.map((name) => name.slice(0, name.indexOf(".")));
+    const present = new Set(names);
+    if (present.size < names.length) {
+      context.report(`server ${at + 1} applied ${names.length - present.size} writes twice`);
+    }
+    const lost = written.filter((name) => !present.has(name));
+    if (lost.length > 0) context.report(`server ${at + 1} lost ${lost.length} writes, such as ${lost[0]}`);
+    const orphans = load.sessions.filter(({ id }, index) => owners[index] !== id).map(({ path }) => path);
+    if (orphans.length > 0) context.report(`server ${at + 1} lost the ephemeral znodes ${orphans.join(", ")}`);
+  }
+}
+
+/** Reads after a `sync`. An election may close the connection, and it then begins again. */
+async function read<T>(context: Context, port: number, ask: (client: RawClient) => Promise<T>): Promise<T> {
+  for (;;) {
+    const client = await context.client(port);
+    try {
+      await client.call(OpCode.sync, { path: "/" });
+      return await ask(client);
+    } catch (error) {
+      if (!(error instanceof ConnectionLost)) throw error;
+    } finally {
+      await client.close();
+    }
+  }
+}
+
+/** The session that owns an ephemeral znode. Undefined if there is no such znode. */
+async function ownerOf(client: RawClient, path: string): Promise<bigint | undefined> {
+  const reply = await client.exists(path);
+  if (reply === undefined) throw await client.closed;
+  return reply.value?.stat.ephemeralOwner;
+}
+
+/**
+ * Abandons a new session, and waits until it has expired. The older sessions have the same timeout, so they survive
+ * that only if the leader learns of their pings.
+ */
+async function outlastSession(context: Context, ports: readonly number[], timeoutMs: number): Promise<void> {
+  const path = "/abandoned";
+  const home = ports[0] as number;
+  await (await HeldSession.open(context, { path, ports, home, timeoutMs })).end();
+  const hasExpired = async (client: RawClient) => (await ownerOf(client, path)) === undefined;
+  await read(context, home, (client) => until("an abandoned session to expire", [], () => hasExpired(client)));
 }
 
 /** Restarts one server after the other with this program, the leader last. */
-async function roll(context: Context, servers: readonly Server[], program: Program): Promise<void> {
+async function roll(
+  context: Context,
+  servers: readonly Server[],
+  program: Program,
+  afterRestart: (restarts: number) => Promise<void>,
+): Promise<void> {
   const modes = await Promise.all(servers.map(({ port }) => modeOf(port, 30_000)));
   const leaders = servers.filter((_, at) => modes[at] === "leader");
-  for (const server of [...servers.filter((server) => !leaders.includes(server)), ...leaders]) {
+  for (const [at, server] of [...servers.filter((server) => !leaders.includes(server)), ...leaders].entries()) {
     const { status } = await server.stop();
     if (status !== 0) context.report(server.process.error(`stopped with ${status}`).message);
     server.program = program;
     await server.start().serving();
+    await afterRestart(at + 1);
   }
 }
 
@@ -133,7 +241,10 @@ async function replaceDisk(servers: readonly Server[], needsVouching: boolean): 
 }
 
 /** After a kill, the next program has to read the log as well as the state. */
-async function upgradeStandalone(context: Context, earlier: Program, current: Program, format: number): Promise<void> {
+async function upgradeStandalone(context: Context, upgrade: Upgrade): Promise<void> {
+  const { format } = upgrade;
+  const earlier = rookery(upgrade.earlier);
+  const current = rookery(mainOf(context.root));
   const port = await context.ports(2);
   const server = context.server("standalone", port);
   for (const [starts, program] of [earlier, current, earlier, current, earlier].entries()) {
@@ -178,4 +289,30 @@ async function upgradeStandalone(context: Context, earlier: Program, current: Pr
     .then(Boolean, () => false);
   if (serves || !server.process.output.includes(`format version ${newest}`))
     throw server.process.error(`does not refuse format ${newest}`);
+}
+
+/** A schedule of incremental backups continues through an upgrade and its rollback, and both releases restore it. */
+async function continueBackups(context: Context, { earlier }: Upgrade): Promise<void> {
+  const current = mainOf(context.root);
+  const server = context.server("1", await context.ports());
+  const directory = `${context.mkdir("backups")}/`;
+  const mains = [earlier, earlier, current, earlier];
+  for (const [at, main] of mains.entries()) {
+    context.step = `backup ${at + 1}`;
+    server.program = rookery(main);
+    await server.start().serving();
+    await fill(context, server.port, `/at-${at}`);
+    const printed = await context.output(["backup", directory, "--data-dir", "1", "--incremental"], { main });
+    if (at > 0 && !printed.includes("-increment.backup")) context.report(`it is not incremental: ${printed}`);
+    await server.stop();
+  }
+  const expected = await read(context, (await server.start().serving()).port, dump);
+  for (const [name, main] of Object.entries({ current, earlier })) {
+    context.step = `restored by the ${name} release`;
+    await context.output(["restore", directory, "--data-dir", name], { main });
+    const restored = context.server(name, await context.ports());
+    restored.program = rookery(main);
+    await restored.start().serving();
+    for (const line of differences(expected, await read(context, restored.port, dump))) context.report(line);
+  }
 }
