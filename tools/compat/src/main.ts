@@ -26,7 +26,7 @@ A selector is one or more parts of a check's name: data, ed334a1, upgrade/441c09
 Options:
   --all           also run each release's own examples and tests, and the takeovers, which need java and mvn
   --quick         skip the read-only and chart checks, and of the releases between the oldest and the previous,
-                  the upgrades, and the data that repeats a storage format
+                  the upgrades, and the data that repeats a storage format; also skip the upgrades with default settings
   --list          print the names of the selected checks, and run none
   --jobs N        run N checks at a time (default: ${JOBS})
   --checkout DIR  the built checkout to test (default: this one)
