@@ -5,6 +5,7 @@
  */
 import { syncBuiltinESMExports } from "node:module";
 import promises from "node:timers/promises";
+import { getHeapCodeStatistics } from "node:v8";
 import { isMainThread } from "node:worker_threads";
 import { COLLECT, STEP, STEP_MS } from "./clock-commands.ts";
 
@@ -52,7 +53,7 @@ if (isMainThread) {
   process.stdin.on("data", (commands: Buffer) => {
     for (const command of commands.toString("latin1")) {
       if (command === STEP) step();
-      else if (command === COLLECT) globalThis.gc?.();
+      else if (command === COLLECT) collect();
     }
   });
 }
@@ -84,4 +85,10 @@ function step(): void {
     timers.delete(timer);
     timer.fire();
   }
+}
+
+function collect(): void {
+  globalThis.gc?.();
+  // V8 would sweep later, piece by piece. It must finish that before it walks the heap.
+  getHeapCodeStatistics();
 }
