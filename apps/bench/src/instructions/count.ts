@@ -3,7 +3,6 @@ import { removeDirectory } from "@rookery/testkit/cleanup";
 import { freePort, HOST } from "@rookery/testkit/ports";
 import { modeOf, type Program, Server } from "@rookery/testkit/server";
 import { Connection, exchange } from "../load/connection.ts";
-import { fillTree, type LargeTree } from "../load/large-tree.ts";
 import { planEnsemble, type Subject } from "../peers/servers.ts";
 import { makeDirectory } from "../system/processes.ts";
 import { beginCounting, cleanUpAfter, endCounting, underCallgrind } from "./callgrind.ts";
@@ -15,6 +14,8 @@ import type { Profile } from "./profile.ts";
 /** The profile of one request on each counted server, by that server's mode: standalone, leader or follower. */
 export type Profiles = ReadonlyMap<string, Profile>;
 
+/** With fewer rounds, V8 is still optimising, and the counts are some percent too high. */
+const WARM_ROUNDS = 900;
 /** Five seconds of the server's time, so they have the state commit that is due by its age. */
 const COUNTED_ROUNDS = 100;
 /**
@@ -49,7 +50,6 @@ export async function countInstructions(subject: Subject, load: Load, data: stri
   const started: Server[] = [];
   const connections: Connection[] = [];
   try {
-    if (load.tree !== undefined) await fill(servers[0] as Server, load.tree);
     for (const [at, server] of servers.entries()) {
       const stepped = withSteppedClock(program, at + 1);
       server.program = counted.includes(server) ? (config) => underCallgrind(stepped(config), directory) : stepped;
@@ -64,7 +64,7 @@ export async function countInstructions(subject: Subject, load: Load, data: stri
       await lockstep.drive(connection.open({ waitMs: PATIENCE_MS }));
     }
     const rounds = await prepareRounds(load, connections, lockstep);
-    await rounds(load.warmRounds - ROUNDS_AFTER_COLLECTION);
+    await rounds(WARM_ROUNDS - ROUNDS_AFTER_COLLECTION);
     lockstep.tell(COLLECT);
     await rounds(ROUNDS_AFTER_COLLECTION);
 
@@ -79,16 +79,6 @@ export async function countInstructions(subject: Subject, load: Load, data: stri
     await Promise.all(started.map((server) => server.kill()));
     for (const server of started) cleanUpAfter(server.process.pid);
     removeDirectory(directory);
-  }
-}
-
-/** Without valgrind, which would take minutes. An orderly stop leaves nothing to replay. */
-async function fill(server: Server, tree: LargeTree): Promise<void> {
-  try {
-    await server.start().serving();
-    await fillTree({ host: HOST, port: server.port }, tree);
-  } finally {
-    await server.stop();
   }
 }
 

@@ -2,7 +2,6 @@
 import { trafficOf } from "../fleet/loads.ts";
 import { creation, single } from "../fleet/requests.ts";
 import { xorshift } from "../load/generator.ts";
-import { type LargeTree, scatteredWrites } from "../load/large-tree.ts";
 import { keyPath, payload, setTape } from "../load/requests.ts";
 
 export interface Load {
@@ -13,10 +12,6 @@ export interface Load {
   readonly depth: number;
   /** With one connection: how often a round repeats that, each time after the replies. */
   readonly repeats?: number;
-  /** With fewer rounds, V8 is still optimising, and the counts are some percent too high. */
-  readonly warmRounds: number;
-  /** The server starts with this tree. */
-  readonly tree?: LargeTree;
   readonly traffic: () => Traffic;
 }
 
@@ -31,29 +26,20 @@ export interface Traffic {
 
 const SHAPE = { prefix: "/bench", size: 128, keys: 1000, depth: 16 };
 const PIPELINED = { servers: 1, connections: 15, depth: SHAPE.depth } as const;
-const LARGE_TREE = { znodes: 1_000_000, size: 128 };
 
 export const LOADS: Readonly<Record<string, Load>> = {
-  ensemble: { ...PIPELINED, name: "pipelined writes", servers: 3, warmRounds: 900, traffic: () => hotSet(0) },
-  multis: { ...PIPELINED, name: "ClickHouse's multis", depth: 4, warmRounds: 900, traffic: inserts },
-  large: {
-    ...PIPELINED,
-    name: "pipelined writes to a million znodes",
-    warmRounds: 600,
-    tree: LARGE_TREE,
-    traffic: () => ({ setup: [], take: scatteredWrites(LARGE_TREE, xorshift()).take }),
-  },
-  writes: { ...PIPELINED, name: "pipelined writes", warmRounds: 900, traffic: () => hotSet(0) },
+  ensemble: { ...PIPELINED, name: "pipelined writes", servers: 3, traffic: () => hotSet(0) },
+  multis: { ...PIPELINED, name: "ClickHouse's multis", depth: 4, traffic: inserts },
+  writes: { ...PIPELINED, name: "pipelined writes", traffic: () => hotSet(0) },
   one: {
     name: "one write at a time",
     servers: 1,
     connections: 1,
     depth: 1,
     repeats: 20,
-    warmRounds: 900,
     traffic: () => hotSet(0),
   },
-  reads: { ...PIPELINED, name: "pipelined reads", warmRounds: 900, traffic: () => hotSet(100) },
+  reads: { ...PIPELINED, name: "pipelined reads", traffic: () => hotSet(100) },
 };
 
 /** @param reads - Of 100 requests, how many read. */
