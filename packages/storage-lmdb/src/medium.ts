@@ -319,16 +319,19 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
   #allowRuns(): void {
     // mutation: no-runs-before-format
     if (this.durableFormat < FORMAT_WITH_RUNS) return;
-    this.#state.allowRuns({
+    const state = this.#state;
+    state.allowRuns({
       limits: this.#parts.runLimits,
       keptBytes: floorOf(this.#parts),
       // The sweep reads a deleted run through its open file, so draining the runs makes the state complete again.
       runBytesMax: () => (this.lostFile === undefined ? spaceForRun(this.diskSpace.meter.usage, this.#parts) : -1),
       isCompacting: () => this.compactor.isRunning,
       isInPlace: async () => (await this.fileWatch?.isInPlace()) === true,
-      onStep: (changes, dropped) => {
+      onStep: async (changes, dropped) => {
         this.diskSpace.committed();
-        return this.compactor.followSweep(changes, dropped);
+        // A step may outlast its state. Its rows are outdated then, and a copy is that of a later state.
+        // mutation: copy-ignores-replaced-sweep
+        if (state === this.#state) await this.compactor.followSweep(changes, dropped);
       },
       onFailure: (error) => this.engine?.fail(error),
     });
