@@ -326,8 +326,10 @@ export class SegmentPool {
     if (nextSegmentBytes(isEssential) < segmentBytes) await this.#freed();
     const size = nextSegmentBytes(isEssential);
     if (size === 0) return;
-    const reusable = size === segmentBytes ? this.#reusable.shift() : undefined;
-    this.#usage.comingBytes = size;
+    // A trimmed segment takes no new space. A smaller one beside it would make the disk short, which empties the log.
+    // mutation: reuse-before-shrinking
+    const reusable = size === segmentBytes || !this.isUrgent ? this.#reusable.shift() : undefined;
+    this.#usage.comingBytes = reusable?.size ?? size;
     try {
       const reused = reusable && (await unlessMissing(this.#reuse(reusable)));
       this.spare = reused ?? (await this.create(size, true));

@@ -1,6 +1,7 @@
 import { testDirectory } from "@rookery/testkit/vitest";
 import { expect, it } from "vitest";
 import { keyOf, MIB, SmallDisk } from "../../test/small-disk.ts";
+import { FORMAT_WITH_RUNS } from "../directory/meta.ts";
 
 // kills mutation: log-leaves-space
 it("a log whose limit exceeds the disk stays long, and leaves space for a compaction", {
@@ -18,4 +19,19 @@ it("a log whose limit exceeds the disk stays long, and leaves space for a compac
   }
   expect(keptMin, "entries of 1 MiB").toBeGreaterThanOrEqual(100);
   expect(await disk.engine.compact?.()).toBeUndefined();
+});
+
+// kills mutation: reuse-before-shrinking
+it("a log whose limit exceeds the disk stays long also where it reuses segments", { timeout: 240_000 }, async () => {
+  await using disk = await new SmallDisk(testDirectory(), 210 * MIB).open({ segmentBytes: 16 * MIB });
+  await disk.engine.useFormat?.(FORMAT_WITH_RUNS);
+  const { log } = disk.engine;
+  let keptMin = Number.POSITIVE_INFINITY;
+  for (let writes = 0; writes < 260; writes++) {
+    await disk.append([[keyOf(0), Buffer.alloc(MIB)]]);
+    await disk.commit([]);
+    await log.trim(log.surplus as number);
+    if (writes > 100) keptMin = Math.min(keptMin, log.last.index - log.firstIndex + 1);
+  }
+  expect(keptMin, "entries of 1 MiB").toBeGreaterThanOrEqual(100);
 });
