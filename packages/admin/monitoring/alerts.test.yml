@@ -266,3 +266,35 @@ tests:
               summary: "1 refuses or disconnects clients at a memory limit: watchEviction"
               action: "Its log names the clients. Fix one that leaks watches or does not read its replies, or add memory."
       - { eval_time: 32m, alertname: RookeryClientsRefused, exp_alerts: *refused }
+  # Server 1 is just beyond the threshold of each remaining alert, and server 2 is just within it.
+  - interval: 1m
+    input_series:
+      - { series: 'disk_low{job="rookery",instance="1"}', values: "1x20" }
+      - { series: 'disk_low{job="rookery",instance="2"}', values: "0x20" }
+      - { series: 'behind_ms{job="rookery",instance="1"}', values: "11000x20" }
+      - { series: 'behind_ms{job="rookery",instance="2"}', values: "9000x20" }
+      - { series: 'updatelatency_sum{job="rookery",instance="1"}', values: "0+1100x20" }
+      - { series: 'updatelatency_count{job="rookery",instance="1"}', values: "0+10x20" }
+      - { series: 'updatelatency_sum{job="rookery",instance="2"}', values: "0+900x20" }
+      - { series: 'updatelatency_count{job="rookery",instance="2"}', values: "0+10x20" }
+      - { series: 'jvm_pause_time_ms_sum{job="rookery",instance="1"}', values: "0+700x20" }
+      - { series: 'jvm_pause_time_ms_sum{job="rookery",instance="2"}', values: "0+500x20" }
+      - { series: 'looking_count{job="rookery",instance="1"}', values: "1x10 2 3 4 5x10" }
+      - { series: 'looking_count{job="rookery",instance="2"}', values: "1x10 2 3x10" }
+      - { series: 'connection_rejected{job="rookery",instance="1"}', values: "7x17 8x3" }
+      - { series: 'connection_rejected{job="rookery",instance="2"}', values: "7x20" }
+      - { series: 'open_file_descriptor_count{job="rookery",instance="1"}', values: "860x20" }
+      - { series: 'max_file_descriptor_count{job="rookery",instance="1"}', values: "1000x20" }
+      - { series: 'open_file_descriptor_count{job="rookery",instance="2"}', values: "840x20" }
+      - { series: 'max_file_descriptor_count{job="rookery",instance="2"}', values: "1000x20" }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing",instance!=""})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="RookeryBehind",instance="1"}', value: 1 }
+          - { labels: '{alertname="RookeryConnectionsRefused",instance="1"}', value: 1 }
+          - { labels: '{alertname="RookeryDiskFull",instance="1"}', value: 1 }
+          - { labels: '{alertname="RookeryFilesRunOut",instance="1"}', value: 1 }
+          - { labels: '{alertname="RookeryManyElections",instance="1"}', value: 1 }
+          - { labels: '{alertname="RookeryStoodStill",instance="1"}', value: 1 }
+          - { labels: '{alertname="RookeryWritesSlow",instance="1"}', value: 1 }
