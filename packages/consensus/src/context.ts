@@ -96,7 +96,7 @@ export class Context {
   /** This member's disk has too little free space for new data. */
   full = false;
   private seed: number;
-  private readonly firstOwnEpoch: number | undefined;
+  private readonly firstOwnEpoch: number;
 
   constructor(config: CoreConfig, boot: BootState, now: number) {
     this.config = config;
@@ -109,7 +109,9 @@ export class Context {
     this.vouched = boot.vouched || (belongs && !isFounder && boot.last.index === 0);
     this.vouchedEmpty = this.vouched && boot.promises.acceptedEpoch === 0 && boot.last.index === 0;
     this.restoredEpoch = boot.awaitsMembers === true ? boot.last.epoch : -1;
-    this.firstOwnEpoch = boot.firstOwnEpoch;
+    // mutation: own-epochs-by-default
+    const hasHadLeader = boot.promises.acceptedLeader !== 0;
+    this.firstOwnEpoch = boot.firstOwnEpoch ?? (hasHadLeader ? 0 : boot.last.epoch + 1);
     this.mayBootstrap = boot.mayBootstrap ?? (boot.autocreate !== false || boot.vouched);
     this.now = now;
     this.stall = new Stall(config.timeouts);

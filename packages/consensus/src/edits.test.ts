@@ -4,11 +4,14 @@ import type { MemberSpec } from "./types.ts";
 
 const linesOf = (...sids: number[]): MemberSpec[] => ensembleOf(5).filter(({ sid }) => sids.includes(sid));
 
-/** A running ensemble with one write, and a function that restarts servers with other lines. */
-function ensemble(voters: number, guests = false) {
-  const given: Record<number, readonly MemberSpec[]> = {};
+/**
+ * A running ensemble with one write, and a function that restarts servers with other lines.
+ * @param first - The lines of the servers that bootstrap it. The others are not started.
+ */
+function ensemble(voters: number, guests = false, first: readonly MemberSpec[] = ensembleOf(voters)) {
+  const given: Record<number, readonly MemberSpec[]> = Object.fromEntries(first.map(({ sid }) => [sid, first]));
   const cluster = new Cluster({ members: ensembleOf(voters), given, guests, replacesDisks: true });
-  cluster.start();
+  cluster.start(...first.map(({ sid }) => sid));
   cluster.propose(cluster.elect(), "first");
   cluster.advance(500);
   const edit = (sids: readonly number[], lines: readonly MemberSpec[]) => {
@@ -90,6 +93,25 @@ describe("an edit of the server lines (§13.7)", () => {
     cluster.advance(100);
     expect(cluster.onDisk(2).at(-1)?.index).toBe(index + 1);
     edit([2, 3], linesOf(1, 2, 3));
+    cluster.advance(20_000);
+    expect(leaders()).toEqual([]);
+  });
+
+  // kills mutation: own-epochs-by-default
+  it("a sole founder that an edit has removed does not lead with only its own line", () => {
+    const { cluster, edit, leaders } = ensemble(3, true, linesOf(1));
+    for (const sid of [2, 3]) cluster.vouch(sid);
+    edit([1, 2, 3], linesOf(1, 2, 3));
+    cluster.elect();
+    cluster.advance(5000);
+    cluster.crash(1);
+    edit([2, 3], linesOf(2, 3));
+    cluster.propose(cluster.elect(), "second");
+    edit([1], linesOf(1, 2, 3));
+    cluster.advanceUntil(() => cluster.values(1).includes("second"));
+    cluster.advance(500);
+    for (const sid of [2, 3]) cluster.crash(sid);
+    edit([1], linesOf(1));
     cluster.advance(20_000);
     expect(leaders()).toEqual([]);
   });

@@ -30,7 +30,7 @@ export interface LoggedRows {
   readonly promises: Pick<Promises, "nonce" | "founders" | "belongs">;
   readonly epochs: readonly EpochRow[];
   readonly configurations: readonly ConfigurationRow[];
-  /** As in `BootState`. */
+  /** As in `BootState`. Without it, each epoch start that does not name a sole founder counts as a restored one. */
   readonly firstOwnEpoch?: number | undefined;
 }
 

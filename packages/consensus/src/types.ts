@@ -214,8 +214,8 @@ export interface BootState {
    */
   readonly awaitsMembers?: boolean | undefined;
   /**
-   * The epochs from this one on are those of the disk's own ensemble. Earlier ones came with restored data. Without it,
-   * a sole founder takes each epoch start that does not name it for a restored one (§13.7).
+   * The epochs from this one on are those of the disk's own ensemble. Earlier ones came with restored data (§13.7). By
+   * default, the log counts as restored only if the disk has never promised an epoch to a leader.
    */
   readonly firstOwnEpoch?: number | undefined;
   /** Whether servers with empty disks may bootstrap an ensemble without that marker. True by default. */

@@ -42,11 +42,21 @@ export function othersOf({ meta, ...rows }: DiskMembership): readonly number[] {
   return voters.filter((one) => one !== sid);
 }
 
-/**
- * Epochs before this one came with restored data. Releases that recorded no restore left only the skipped epochs as a
- * sign of one.
- */
-export function firstOwnEpochOf({ acceptedEpoch }: Pick<Meta, "acceptedEpoch">, lineage: Lineage | undefined): number {
+/** For a sole founder: the epochs before this one came with restored or imported data. */
+export function firstOwnEpochOf(
+  meta: Pick<Meta, "sid" | "acceptedEpoch" | "acceptedLeader">,
+  lineage: Lineage | undefined,
+): number {
+  // Only a restore or an import sets an epoch without a leader.
+  if (meta.acceptedLeader === 0) return meta.acceptedEpoch + 1;
+  // The founder is the first leader of restored data. If it follows another, it has only missed the skipped epochs.
+  // mutation: follower-skips-no-restore
+  if (meta.acceptedLeader !== meta.sid) return lineage?.epoch ?? 0;
+  return epochAfterRestore(meta, lineage);
+}
+
+/** An import, or a release that recorded no restore, leaves only the skipped epochs as a sign of one. */
+function epochAfterRestore({ acceptedEpoch }: Pick<Meta, "acceptedEpoch">, lineage: Lineage | undefined): number {
   return Math.max(lineage?.epoch ?? 0, acceptedEpoch - EPOCHS_SKIPPED + 2);
 }
 
@@ -74,7 +84,7 @@ export function hasOnlyJoined(epochs: readonly EpochRow[], meta: Meta, lineage?:
 function hasHadNoLeader(epochs: readonly EpochRow[], meta: Meta, lineage: Lineage | undefined): boolean {
   const last = epochs.at(-1);
   if (last === undefined || epochs.some(({ members }) => members !== undefined)) return false;
-  return last.epoch < firstOwnEpochOf(meta, lineage);
+  return last.epoch < epochAfterRestore(meta, lineage);
 }
 
 /**
