@@ -1,6 +1,6 @@
 import type { MemberSpec } from "@rookery/consensus";
 import { describe, expect, it } from "vitest";
-import { type Situation, whyNoLeader } from "./no-leader.ts";
+import { type Situation, type Times, whyNoLeader } from "./no-leader.ts";
 import { textOf } from "./remedy.ts";
 
 const members = [1, 2, 3].map((sid): MemberSpec => ({ sid, role: "participant", weight: 1, group: 0 }));
@@ -45,6 +45,17 @@ describe("a server without a leader", () => {
   it("says whose disks are lost, and which commands help, if the rest is no majority", () => {
     const text = why({ lostDisks: [{ sid: 2 }, { sid: 3 }] });
     expect(text).toMatch(/data of server 2, 3 is gone.*"rookery recover" on server 1,/);
+  });
+
+  it("that has data and no vote offers its own data for a recovery", () => {
+    const observer = { ...TIMES, sid: 4 };
+    const recovery = (situation: Partial<Situation>, times: Times = observer) =>
+      whyNoLeader({ ...WHOLE, ...situation }, times).remedies.find(({ action }) => action === "recover");
+    const emptied = { missing: [3], lostDisks: [{ sid: 1 }, { sid: 2 }] };
+    expect(recovery(emptied)).toMatchObject({ servers: [3, 4] });
+    expect(recovery({ missing: [2, 3] })).toMatchObject({ servers: [1, 4] });
+    expect(recovery({ missing: [1, 2, 3] })).toMatchObject({ servers: [] });
+    expect(recovery(emptied, { ...observer, writes: undefined })).toMatchObject({ servers: [3] });
   });
 
   it("that has lost its own disk gets its data from the others", () => {

@@ -65,7 +65,15 @@ function diagnose(situation: Situation, times: Times, isReadOnly: boolean): Diag
   const given = new Membership(configurations);
   const logged = new Membership(outgoing);
   const all = new Membership([...outgoing, ...configurations]);
-  const recover: Remedy = { action: "recover", servers: idsOf(all.voters.filter(isIntact)), writes: times.writes };
+  const { sid: self, writes } = times;
+  // A server without a vote may have newer data than the voters that are left. An empty list names any server.
+  const observers = self === undefined || writes === undefined || all.isVoter(self) ? [] : [self];
+  const recoveryOn = (sids: readonly number[]): Remedy => ({
+    action: "recover",
+    servers: sids.length === 0 ? [] : idsOf([...sids, ...observers]),
+    writes,
+  });
+  const recover = recoveryOn(all.voters.filter(isIntact));
   const voters = (outgoing.at(-1)?.members ?? []).filter(({ role }) => role === "participant");
   const weights = voters.filter(({ weight }) => weight !== 1).map(({ sid, weight }) => ({ id: idOf(sid), weight }));
   const groups = [...new Set(voters.map(({ group }) => group))]
@@ -105,7 +113,7 @@ function diagnose(situation: Situation, times: Times, isReadOnly: boolean): Diag
   const summary = belongs ? nobodyLeads : "A new ensemble begins when all its voters have connected once.";
   if (missing.length === 0) return { problem: `${summary} ${ELECTS}`, remedies: [WAIT, ALIGN] };
   const isDisaster = belongs && !all.isQuorum(isUsable);
-  const survivors: Remedy = { action: "recover", servers: idsOf(all.voters.filter(isUsable)), writes: times.writes };
+  const survivors = recoveryOn(all.voters.filter(isUsable));
   if (!isDisaster && situation.isNewcomer === true) {
     const lastResort: Remedy = situation.last?.index === 0 ? { action: "recover", servers: [] } : survivors;
     return { problem: `${summary}${absent} ${IS_NEW}`, remedies: [connect, lastResort] };
