@@ -19,6 +19,11 @@ export function clusterIdOf({ identity, base }: Member): string | undefined {
   return identity === undefined ? idOfDisk(base.engine.meta) : identity.own;
 }
 
+function isSoleFounder({ replication }: Member): boolean {
+  const { founders, nonce } = replication.core.promises;
+  return founders.length === 1 && founders[0]?.nonce === nonce;
+}
+
 export class Checker {
   /** The cluster id of production. */
   clusterId: string | undefined;
@@ -34,6 +39,8 @@ export class Checker {
   private readonly staged = new Set<string | undefined>();
   /** The cluster ids that a recovery has replaced. */
   private readonly replaced = new Set<string>();
+  /** The cluster ids that a server has bootstrapped alone, in a start with a wrong id or without its lines. */
+  private readonly falseStarts = new Set<string | undefined>();
   /** The first epoch of each restore, by cluster id. */
   readonly firstEpochs = new Map<string, number>();
   private readonly checkedEpochs = new WeakMap<Member, number>();
@@ -146,13 +153,19 @@ export class Checker {
   /** Call this at every step. */
   check(): void {
     const { world } = this;
+    for (const { host, isMistaken } of world.all) {
+      const member = isMistaken ? world.member(host) : undefined;
+      if (member !== undefined && isSoleFounder(member)) this.falseStarts.add(clusterIdOf(member));
+    }
     for (const machine of world.all) {
       const { host, use } = machine;
       const member = world.member(host);
       if (member === undefined) continue;
       const id = clusterIdOf(member);
       if (id !== undefined && this.mayBootstrap && use === "production") this.made.add(id);
-      const isSecond = id !== undefined && !this.made.has(id) && !machine.isMistaken;
+      // An empty server cannot tell a false start at an address of its lines from a standalone server that grows.
+      const hasJoined = this.falseStarts.has(id) && !isSoleFounder(member);
+      const isSecond = id !== undefined && !this.made.has(id) && !machine.isMistaken && !hasJoined;
       world.check("I20", isSecond && `host ${host} has bootstrapped a second ensemble`);
       const isStaging = (other: number) => world.all[other - 1]?.use === "staging";
       const across =
