@@ -2,7 +2,6 @@
  * One znode in memory. Its bytes are kept in the form of the client wire, data then Stat, so that a read is one copy.
  * The other fields hold what decisions need and the wire does not show.
  */
-import { Buffer } from "node:buffer";
 import { intAt } from "@rookery/protocol/internal";
 import type { AclList } from "./acl.ts";
 import { readId, writeId } from "./store/schema.ts";

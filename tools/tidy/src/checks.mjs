@@ -67,6 +67,9 @@ const MAY_USE = new Map(
 /** The tools that others import: tests, and whatever is not published. */
 const SHARED_TOOLS = ["tools/stage", "tools/testkit"];
 
+/** The tool that a package's build configuration may import. */
+const BUILD_TOOL = "tools/bundle";
+
 /** The siblings that a package may import for types only, so that positions, entries and messages are defined once. */
 const MAY_NAME_TYPES_OF = new Map(Object.entries({ consensus: ["protocol"], storage: ["protocol"] }));
 
@@ -140,6 +143,7 @@ export function importDirection(members) {
         );
         if (target === undefined || target.manifest.name === manifest.name) continue;
         if (SHARED_TOOLS.includes(target.directory) && (isTest(path) || manifest.private === true)) continue;
+        if (target.directory === BUILD_TOOL && path === "tsup.config.ts") continue;
         if (!target.directory.startsWith("packages/"))
           problems.push(`${where}: nothing may import ${target.directory}`);
         const short = target.directory.split("/")[1] ?? "";

@@ -18,7 +18,7 @@ const SERVER_SOURCES = [
   "apps/rookery",
   "pnpm-lock.yaml",
   "tsconfig.base.json",
-  "tools/release/src/keep-const.mjs",
+  "tools/bundle",
   ":!*.md",
   ":!*.test.ts",
 ];

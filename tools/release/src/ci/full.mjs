@@ -66,7 +66,9 @@ const BACKUP = [code("backup"), code("rookery", "backup/")];
 const TAKEOVER = [code("takeover"), code("zookeeper-files"), code("rookery", "takeover/")];
 const START = [sources("apps/rookery/launcher/"), code("rookery", "heap-", "engine", "serve/")];
 /** What decides the contents of the packed packages and the release files. @type {Rule} */
-const isManifest = (path) => /^((packages|apps)\/[^/]+\/)?(package\.json|tsup\.config\.ts|pnpm-lock\.yaml)$/.test(path);
+const isManifest = (path) =>
+  /^((packages|apps)\/[^/]+\/)?(package\.json|tsup\.config\.ts|pnpm-lock\.yaml)$/.test(path) ||
+  sources("tools/bundle/")(path);
 /** @type {Rule} */
 const isApiReport = (path) => path.endsWith(".api.md");
 const PACKING = [isManifest, sources("tools/release/", "packaging/licenses/")];

@@ -1,6 +1,6 @@
 /**
  * Gives a bundle its top-level `const` back. esbuild writes them as `var`, which V8 must load and check at each use,
- * while it compiles a `const` into the code. That saves 7 % of a write's instructions.
+ * while it compiles a `const` into the code.
  */
 import ts from "typescript";
 
@@ -12,7 +12,8 @@ export const KEEP_CONST = {
 };
 
 /**
- * Declares a top-level `var` as `const` if it has a value, and nothing in the bundle assigns to a variable of that name.
+ * Declares a top-level `var` as `const` if it has a value, and nothing in the bundle assigns to a variable of that
+ * name.
  * @param {string} code
  */
 export function withConst(code) {
