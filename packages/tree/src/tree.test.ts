@@ -105,7 +105,8 @@ describe("a path", () => {
     const member = new Member();
     for (const path of ["/a", "/a/b", "/a/b/c"]) member.do({ op: "create", path, data: bytes("1") });
     await member.commit();
-    for (const path of ["//a", "//a/b", "//a/b/c", "/a//b", "/a//b/c", "///a", "/a/", "a", "a/b", "x/a/b"]) {
+    const relative = ["a", "a/b", "x/a/b", "xa/b", "xa/b/c"];
+    for (const path of ["//a", "//a/b", "//a/b/c", "/a//b", "/a//b/c", "///a", "/a/", ...relative]) {
       await member.restart();
       expect(member.tree.find(path)).toBeUndefined();
       expect(member.tree.peek(path)).toBeUndefined();

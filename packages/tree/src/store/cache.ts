@@ -229,6 +229,8 @@ export class ZnodeCache {
    * as long.
    */
   private descend(path: string): Znode | undefined {
+    // The first character is skipped below, which would make "xa" another name for "/a".
+    if (!path.startsWith("/")) return undefined;
     let parent = this.root;
     // A copy for each level would be quadratic. So levels share a copy that is at most twice as long as their paths.
     let shared = "";
