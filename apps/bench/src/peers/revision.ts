@@ -37,7 +37,7 @@ export async function revisionToCompare(git: Git, named: string | undefined): Pr
   const main = await existing(git, MAIN);
   const base = main.length === 0 ? head : (await git("merge-base", "HEAD", ...main).catch(() => head)).trim();
   if (base !== head) return { commit: base, why: "where this branch left main" };
-  if ((await git("status", "--porcelain")) !== "")
+  if ((await git("status", "--porcelain", "--untracked-files=no")) !== "")
     return { commit: head, why: "the last commit, without what is not committed" };
   const time = Number(await git("log", "-1", "--format=%ct"));
   const before = await git("rev-list", "-1", "--first-parent", `--before=${time - DAY_SECONDS}`, "HEAD");
