@@ -1,6 +1,7 @@
 /** Runs Node under valgrind's callgrind, which counts the instructions of its main thread between two commands. */
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { atExit } from "@rookery/testkit/cleanup";
 import { type Command, NotRun, outputOf } from "@rookery/testkit/process";
 import { runWithLibrary } from "../system/interop.ts";
 import { type Profile, readProfile } from "./profile.ts";
@@ -54,9 +55,9 @@ export async function endCounting(pid: number, directory: string): Promise<Profi
   return readProfile(readFileSync(firstDumpOfMainThread, "utf8"), readFileSync(perfMapOf(pid), "utf8"));
 }
 
-/** Removes what a killed process leaves outside its directory. */
-export function cleanUpAfter(pid: number): void {
-  rmSync(perfMapOf(pid), { force: true });
+/** Removes at exit what a process leaves outside its directory. @returns Removes it now instead. */
+export function cleanUpAfter(pid: number): () => void {
+  return atExit(() => rmSync(perfMapOf(pid), { force: true }));
 }
 
 function pipesIn(directory: string): string {

@@ -9,7 +9,7 @@ import { beginCounting, cleanUpAfter, endCounting, underCallgrind } from "./call
 import { COLLECT, STEP } from "./clock-commands.ts";
 import type { Load, Traffic } from "./loads.ts";
 import { Lockstep } from "./lockstep.ts";
-import type { Profile } from "./profile.ts";
+import { type Profile, perRequest } from "./profile.ts";
 
 /** The profile of one request on each counted server, by that server's mode: standalone, leader or follower. */
 export type Profiles = ReadonlyMap<string, Profile>;
@@ -48,12 +48,14 @@ export async function countInstructions(subject: Subject, load: Load, data: stri
   // The server with the lowest id never wins the first election, and valgrind is slow, so it runs without.
   const counted = servers.slice(-2);
   const started: Server[] = [];
+  const cleanUps: (() => void)[] = [];
   const connections: Connection[] = [];
   try {
     for (const [at, server] of servers.entries()) {
       const stepped = withSteppedClock(program, at + 1);
       server.program = counted.includes(server) ? (config) => underCallgrind(stepped(config), directory) : stepped;
       started.push(server.start());
+      cleanUps.push(cleanUpAfter(server.process.pid));
     }
     const lockstep = new Lockstep(servers.map((server) => server.process));
     const modes = await modesOnceServing(counted, lockstep);
@@ -73,11 +75,11 @@ export async function countInstructions(subject: Subject, load: Load, data: stri
     await rounds(COUNTED_ROUNDS);
     const profiles = await lockstep.release(() => Promise.all(pids.map((pid) => endCounting(pid, directory))));
     const requests = COUNTED_ROUNDS * load.connections * load.depth * (load.repeats ?? 1);
-    return new Map(profiles.map((profile, at) => [modes[at] as string, divided(profile, requests)]));
+    return new Map(profiles.map((profile, at) => [modes[at] as string, perRequest(profile, requests)]));
   } finally {
     for (const connection of connections) connection.drop();
     await Promise.all(started.map((server) => server.kill()));
-    for (const server of started) cleanUpAfter(server.process.pid);
+    for (const cleanUp of cleanUps) cleanUp();
     removeDirectory(directory);
   }
 }
@@ -120,8 +122,4 @@ async function prepareRounds(load: Load, connections: readonly Connection[], loc
       await (repeats === undefined ? lockstep.drive(send()) : lockstep.release(() => repeat(repeats)));
     }
   };
-}
-
-function divided(profile: Profile, requests: number): Profile {
-  return new Map([...profile].map(([name, instructions]) => [name, instructions / requests]));
 }

@@ -5,6 +5,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { setImmediate as nextIteration, setTimeout as sleep } from "node:timers/promises";
 import type { Process } from "@rookery/testkit/process";
+import { settle } from "../load/connection.ts";
 import { STEP } from "./clock-commands.ts";
 
 /** It only catches hangs. A server's start under valgrind takes about five seconds. */
@@ -54,7 +55,9 @@ export class Lockstep {
   /** Lets all servers run during work that has no batches, and so needs no turns. */
   async release<Result>(work: () => Promise<Result>): Promise<Result> {
     this.#signal("SIGCONT");
-    const result = await work();
+    const { promise: late, reject } = settle<never>();
+    const timer = setTimeout(() => reject((this.#servers[0] as Process).error("did not answer")), TIMEOUT_MS);
+    const result = await Promise.race([work(), late]).finally(() => clearTimeout(timer));
     for (const server of this.#servers) await untilIdle(server);
     this.#signal("SIGSTOP");
     return result;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { readProfile } from "./profile.ts";
+import { perRequest, readProfile } from "./profile.ts";
 
 const DUMP = `events: Ir
 summary: 1
@@ -39,4 +39,10 @@ it("a function has its own instructions, at all levels of recursion, and under t
 it("a dump that is cut or does not add up is refused", () => {
   expect(() => readProfile(DUMP.replace("totals: 143", ""), PERF_MAP)).toThrow("add up to 143, not to NaN");
   expect(() => readProfile(DUMP.replace("0 7", "0 8"), PERF_MAP)).toThrow("add up to 144, not to 143");
+});
+
+it("a count that is too low for the process to have served the requests is refused", () => {
+  const profile = new Map([["reply", 60_000]]);
+  expect(perRequest(profile, 10)).toEqual(new Map([["reply", 6000]]));
+  expect(() => perRequest(profile, 300)).toThrow("only 200 instructions");
 });

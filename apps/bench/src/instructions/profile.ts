@@ -3,6 +3,9 @@
 /** The instructions of each function, without those of the functions that it calls. */
 export type Profile = ReadonlyMap<string, number>;
 
+/** A pipelined read takes about 6,000. A parent that only waits for its child process takes about 200. */
+const REQUEST_INSTRUCTIONS_MIN = 1000;
+
 /**
  * @param dump - Written with `--compress-strings=no`.
  * @param perfMap - V8's list of its compiled code, which callgrind knows only by address.
@@ -29,6 +32,15 @@ export function readProfile(dump: string, perfMap: string): Profile {
   const total = Number(/^totals: (\d+)$/m.exec(dump)?.[1]);
   if (sumOf(profile) !== total) throw new Error(`callgrind's functions add up to ${sumOf(profile)}, not to ${total}`);
   return profile;
+}
+
+/** @throws If the count is too low for a process that has served the requests. */
+export function perRequest(profile: Profile, requests: number): Profile {
+  const each = Math.round(sumOf(profile) / requests);
+  if (each < REQUEST_INSTRUCTIONS_MIN) {
+    throw new Error(`a request took only ${each} instructions, so another process or thread must have served it`);
+  }
+  return new Map([...profile].map(([name, instructions]) => [name, instructions / requests]));
 }
 
 export function sumOf(profile: Profile): number {
