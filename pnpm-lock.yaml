@@ -588,9 +588,6 @@ importers:
         specifier: workspace:*
         version: link:../protocol
     devDependencies:
-      '@rookery/bundle':
-        specifier: workspace:^
-        version: link:../../tools/bundle
       '@rookery/stage':
         specifier: workspace:*
         version: link:../../tools/stage
@@ -676,9 +673,6 @@ importers:
 
   packages/protocol:
     devDependencies:
-      '@rookery/bundle':
-        specifier: workspace:^
-        version: link:../../tools/bundle
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -756,9 +750,6 @@ importers:
         specifier: workspace:*
         version: link:../tree
     devDependencies:
-      '@rookery/bundle':
-        specifier: workspace:^
-        version: link:../../tools/bundle
       '@rookery/stage':
         specifier: workspace:*
         version: link:../../tools/stage
@@ -824,9 +815,6 @@ importers:
         specifier: workspace:*
         version: link:../protocol
     devDependencies:
-      '@rookery/bundle':
-        specifier: workspace:^
-        version: link:../../tools/bundle
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -849,9 +837,6 @@ importers:
         specifier: 3.5.9
         version: 3.5.9
     devDependencies:
-      '@rookery/bundle':
-        specifier: workspace:^
-        version: link:../../tools/bundle
       '@rookery/stage':
         specifier: workspace:*
         version: link:../../tools/stage
@@ -951,9 +936,6 @@ importers:
         specifier: workspace:*
         version: link:../storage
     devDependencies:
-      '@rookery/bundle':
-        specifier: workspace:^
-        version: link:../../tools/bundle
       '@rookery/testkit':
         specifier: workspace:^
         version: link:../../tools/testkit
@@ -1015,19 +997,6 @@ importers:
       typescript:
         specifier: 'catalog:'
         version: 6.0.3
-      vitest:
-        specifier: 'catalog:'
-        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(jiti@2.7.0)(yaml@2.9.1))
-
-  tools/bundle:
-    dependencies:
-      typescript:
-        specifier: 'catalog:'
-        version: 6.0.3
-    devDependencies:
-      '@types/node':
-        specifier: 'catalog:'
-        version: 20.19.43
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(jiti@2.7.0)(yaml@2.9.1))

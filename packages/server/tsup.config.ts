@@ -1,6 +1,6 @@
 import { copyFile, writeFile } from "node:fs/promises";
-import { KEEP_CONST } from "@rookery/bundle";
 import { defineConfig } from "tsup";
+import { KEEP_CONST } from "../../tools/git-install/keep-const.mjs";
 
 /**
  * Both formats share one set of declarations, so that a class is one type in a project that mixes them. With

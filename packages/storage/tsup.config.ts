@@ -1,5 +1,5 @@
-import { KEEP_CONST } from "@rookery/bundle";
 import { defineConfig } from "tsup";
+import { KEEP_CONST } from "../../tools/git-install/keep-const.mjs";
 
 export default defineConfig({
   entry: ["src/index.ts", "src/suites.ts", "src/internal.ts"],

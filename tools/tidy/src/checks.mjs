@@ -67,8 +67,8 @@ const MAY_USE = new Map(
 /** The tools that others import: tests, and whatever is not published. */
 const SHARED_TOOLS = ["tools/stage", "tools/testkit"];
 
-/** The tool that a package's build configuration may import. */
-const BUILD_TOOL = "tools/bundle";
+/** A step of the packages' builds. It is in no package, because the build for a git URL runs it without pnpm. */
+const BUILD_STEP = "../../tools/git-install/keep-const.mjs";
 
 /** The siblings that a package may import for types only, so that positions, entries and messages are defined once. */
 const MAY_NAME_TYPES_OF = new Map(Object.entries({ consensus: ["protocol"], storage: ["protocol"] }));
@@ -131,6 +131,7 @@ export function importDirection(members) {
     for (const [path, text] of sources) {
       for (const { from, line, typesOnly } of importsOf(text)) {
         const where = `${directory}/${path}:${line}`;
+        if (path === "tsup.config.ts" && from === BUILD_STEP) continue;
         if (from.startsWith(".")) {
           if (leaves(path, from)) problems.push(`${where}: ${from} leaves its package: import the package by name`);
           continue;
@@ -143,7 +144,6 @@ export function importDirection(members) {
         );
         if (target === undefined || target.manifest.name === manifest.name) continue;
         if (SHARED_TOOLS.includes(target.directory) && (isTest(path) || manifest.private === true)) continue;
-        if (target.directory === BUILD_TOOL && path === "tsup.config.ts") continue;
         if (!target.directory.startsWith("packages/"))
           problems.push(`${where}: nothing may import ${target.directory}`);
         const short = target.directory.split("/")[1] ?? "";

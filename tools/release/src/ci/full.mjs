@@ -68,7 +68,7 @@ const START = [sources("apps/rookery/launcher/"), code("rookery", "heap-", "engi
 /** What decides the contents of the packed packages and the release files. @type {Rule} */
 const isManifest = (path) =>
   /^((packages|apps)\/[^/]+\/)?(package\.json|tsup\.config\.ts|pnpm-lock\.yaml)$/.test(path) ||
-  sources("tools/bundle/")(path);
+  path === "tools/git-install/keep-const.mjs";
 /** @type {Rule} */
 const isApiReport = (path) => path.endsWith(".api.md");
 const PACKING = [isManifest, sources("tools/release/", "packaging/licenses/")];
