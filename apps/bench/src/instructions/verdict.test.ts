@@ -6,9 +6,9 @@ function reads(after: Readonly<Record<string, number>>): Comparison {
   return { name: "reads", before, after: new Map(Object.entries(after)) };
 }
 
-it("a count has risen if the sum of all functions is more than 3 % higher", () => {
-  expect(hasRisen(reads({ decode: 10_299 }))).toBe(false);
-  expect(hasRisen(reads({ decode: 4000, reply: 6000, audit: 301 }))).toBe(true);
+it("a count has risen if the sum of all functions is more than 2.5 % higher", () => {
+  expect(hasRisen(reads({ decode: 10_249 }))).toBe(false);
+  expect(hasRisen(reads({ decode: 4000, reply: 6000, audit: 251 }))).toBe(true);
 });
 
 it("the summary has both counts, their ratio and the verdict", () => {

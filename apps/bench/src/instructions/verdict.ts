@@ -9,8 +9,8 @@ export interface Comparison {
   readonly after: Profile;
 }
 
-/** Halfway between the counts of one build, which differ by less than 1 %, and the 5 % that must not pass. */
-const MARGIN = 1.03;
+/** Half of the 5 % that must not pass. Two counts of one build differ by up to 1.4 %. */
+const MARGIN = 1.025;
 
 export function hasRisen({ before, after }: Comparison): boolean {
   return sumOf(after) > MARGIN * sumOf(before);
