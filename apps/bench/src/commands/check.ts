@@ -19,14 +19,20 @@ import { countsTable } from "./counts.ts";
 import { DISK_FLAGS, FULL_SPEED, measureDisk } from "./disk.ts";
 
 const STANDALONE = ["writes", "single", "mixed", "reads"];
-/** The name of each timed case's figures, by the word that a commit's `Slower:` has for it. */
-const TIMED: Readonly<Record<string, string>> = {
-  ...Object.fromEntries(STANDALONE.map((key) => [key, nameOf(1, key)])),
-  ensemble: nameOf(3, "writes"),
-  disk: FULL_SPEED.name,
+
+interface Timed {
+  /** Of its figures. */
+  readonly name: string;
+  /** Two copies of one build seldom differ by more than this factor in one start. The README has the measurements. */
+  readonly margin: number;
+}
+
+/** By the word that a commit's `Slower:` has for each. */
+const TIMED: Readonly<Record<string, Timed>> = {
+  ...Object.fromEntries(STANDALONE.map((key) => [key, { name: nameOf(1, key), margin: 1.1 }])),
+  ensemble: { name: nameOf(3, "writes"), margin: 1.3 },
+  disk: { name: FULL_SPEED.name, margin: 1.1 },
 };
-/** Two builds of Rookery are more alike than two systems, so a smaller difference counts. */
-const MARGIN = 1.05;
 const CASES = [...Object.keys(TIMED), "counts", "instructions"];
 
 export const CHECK_FLAGS = {
@@ -71,9 +77,8 @@ export async function check(words: readonly string[]): Promise<number> {
   while (slower.length > 0 && starts.length < STARTS) {
     progress(`start ${starts.length + 1}: ${slower.join(", ")}`);
     starts.push(await measure(slower));
-    const worse = alwaysWorse(starts, MARGIN).filter(({ unit }) => [RATE.unit, CPU.unit].includes(unit));
-    slower = slower.filter((key) => worse.some(({ name }) => name === TIMED[key]));
-    printFigures(peers, figuresOf(starts, MARGIN), false);
+    slower = slower.filter((key) => isAlwaysSlower(starts, TIMED[key] as Timed));
+    printFigures(peers, figuresOf(starts), false);
   }
 
   const builds = [peers[0] as Subject, peers[1] as Subject] as const;
@@ -88,4 +93,10 @@ export async function check(words: readonly string[]): Promise<number> {
   for (const key of slower) console.log(`${key}: slower${accepted.includes(key) ? ", as a commit says" : ""}`);
   if (slower.length === 0) console.log("No case is slower.");
   return slower.every((key) => accepted.includes(key)) ? 0 : 1;
+}
+
+function isAlwaysSlower(starts: readonly (readonly Reading[])[], { name, margin }: Timed): boolean {
+  return alwaysWorse(starts, margin).some(
+    (figure) => figure.name === name && [RATE.unit, CPU.unit].includes(figure.unit),
+  );
 }
