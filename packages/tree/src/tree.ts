@@ -527,9 +527,8 @@ export class Tree {
     timeMs: number,
   ): Znode {
     const { epoch, counter } = this.at;
-    const slash = path.lastIndexOf("/");
-    const parent = this.existing(slash <= 0 ? "/" : path.slice(0, slash));
-    const name = path.slice(slash + 1);
+    const parent = this.existing(parentOf(path));
+    const name = path.slice(path.lastIndexOf("/") + 1);
     const { key, longName } = nodeKey(parent.id, name);
     const held = this.cache.held(path);
     if (held?.exists ?? this.store.buffered(key) != null) throw new Error(`create of ${path}, which exists`);

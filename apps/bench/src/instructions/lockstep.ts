@@ -10,6 +10,8 @@ import { STEP } from "./clock-commands.ts";
 
 /** It only catches hangs. A server's start under valgrind takes about five seconds. */
 const TIMEOUT_MS = 300_000;
+/** Work that outlasts this many passes waits for a timer, so the clock advances. */
+const PASSES_PER_STEP = 50;
 
 export class Lockstep {
   readonly #servers: readonly Process[];
@@ -36,8 +38,8 @@ export class Lockstep {
     await nextIteration();
   }
 
-  /** Makes passes until the work has ended. If it outlasts `passesPerStep` of them, it waits for a timer. */
-  async drive<Result>(work: Promise<Result>, passesPerStep = 50): Promise<Result> {
+  /** Makes passes until the work has ended. */
+  async drive<Result>(work: Promise<Result>): Promise<Result> {
     let hasEnded = false;
     const end = () => {
       hasEnded = true;
@@ -46,7 +48,7 @@ export class Lockstep {
     const deadline = performance.now() + TIMEOUT_MS;
     for (let passes = 1; !hasEnded; passes++) {
       if (performance.now() > deadline) throw (this.#servers[0] as Process).error("did not answer");
-      if (passes % passesPerStep === 0) this.tell(STEP);
+      if (passes % PASSES_PER_STEP === 0) this.tell(STEP);
       await this.pass();
     }
     return work;

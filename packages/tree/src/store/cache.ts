@@ -121,7 +121,7 @@ export class ZnodeCache {
   }
 
   /**
-   * Like {@link peek}, for a caller that has the znode of the path's parent, which exists or is a placeholder.
+   * Like {@link peek}, for a caller that has looked up the path's parent. The cache may keep the path without a copy.
    * @param slash - The last one in the path.
    */
   peekChild(parent: Znode, path: string, slash: number): Znode | undefined {
