@@ -172,15 +172,17 @@ async function expectNoLoss(context: Context, ports: readonly number[], load: Lo
   }
 }
 
+const READ_TRIES_MAX = 10;
+
 /** Reads after a `sync`. An election may close the connection, and it then begins again. */
 async function read<T>(context: Context, port: number, ask: (client: RawClient) => Promise<T>): Promise<T> {
-  for (;;) {
+  for (let tries = 1; ; tries++) {
     const client = await context.client(port);
     try {
       await client.call(OpCode.sync, { path: "/" });
       return await ask(client);
     } catch (error) {
-      if (!(error instanceof ConnectionLost)) throw error;
+      if (!(error instanceof ConnectionLost) || tries === READ_TRIES_MAX) throw error;
     } finally {
       await client.close();
     }
