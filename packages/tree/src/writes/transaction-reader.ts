@@ -18,6 +18,7 @@ import type {
 
 const input = new ProtoReader();
 const NO_BYTES = new Uint8Array(0);
+const SLASH = 0x2f;
 const CHECK: Operation = { type: "check" };
 
 /** Byte fields of the result are views of `payload`. Throws `ProtocolError` for bytes that are no transaction. */
@@ -134,7 +135,7 @@ function deletion(): DeleteChange {
     else input.skip(tag);
   }
   input.leave(outer);
-  return { type: "delete", path };
+  return { type: "delete", path: absolute(path) };
 }
 
 function setData(): SetDataChange {
@@ -149,7 +150,15 @@ function setData(): SetDataChange {
     else input.skip(tag);
   }
   input.leave(outer);
-  return { type: "setData", path, data, version };
+  return { type: "setData", path: absolute(path), data, version };
+}
+
+/**
+ * Release 1.7 and earlier took any first character of a path for the slash, and logged a delete or a setData of `/a/b`
+ * as `xa/b`. Such an entry can come from a log, a backup or an older leader.
+ */
+function absolute(path: string): string {
+  return path === "" || path.charCodeAt(0) === SLASH ? path : `/${path.slice(1)}`;
 }
 
 function setAcl(): SetAclChange {

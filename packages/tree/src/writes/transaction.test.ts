@@ -76,6 +76,18 @@ describe("a transaction", () => {
     expect(decodeTransaction(encoded).timeMs).toBe(2 ** 64 - 2 ** 32);
   });
 
+  it("a relative path that 1.7 has logged names the znode that 1.7 has changed", () => {
+    const changesOf = (path: string): readonly Change[] => {
+      const operations = [
+        { type: "setData", path, data: null, version: 1 },
+        { type: "delete", path },
+      ] as const;
+      return [...operations, { type: "multi", operations }];
+    };
+    const decoded = changesOf("xa/b").map((change) => decodeTransaction(encodeTransaction({ ...header, change })));
+    expect(decoded.map(({ change }) => change)).toEqual(changesOf("/a/b"));
+  });
+
   it("unknown fields are skipped at every level", () => {
     const unknown = Buffer.from("f80107" + "fa01020a00", "hex");
     const nested = (field: number, ...parts: Buffer[]) => {
