@@ -95,3 +95,10 @@ it("states in the method whether all results are of one build", () => {
   expect(section("method", { tls: measured(), disk: measured() })).toContain("All results are from one build");
   expect(section("method", { tls: measured(), disk: { ...measured(), build: "b" } })).toContain("different builds");
 });
+
+it("counts a run across midnight as one", () => {
+  const on = (date: string): Measurement => ({ ...measured(), machine: { ...machine, date } });
+  expect(section("method", { tls: on("2027-01-05"), disk: on("2027-01-04") })).toContain(
+    "one build, and were measured from 2027-01-04 to 2027-01-05",
+  );
+});

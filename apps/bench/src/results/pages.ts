@@ -66,19 +66,24 @@ function method(results: Results): string {
     const { date, cores, processor, memoryGib, system, node, java } = machine;
     const details = [memoryGib && `${memoryGib} GiB`, system, node && `Node ${node}`, java].filter(Boolean);
     const host = [`${cores} cores (${processor})`, ...details].join(", ");
-    return { heading: HEADINGS[name as PartName], run: [build, date, host].join("\n"), date, host };
+    return { heading: HEADINGS[name as PartName], run: [build, host].join("\n"), date, host };
   });
   const runs = unique(parts.map(({ run }) => run)).map((run) => parts.filter((part) => part.run === run));
   if (runs.length === 1) {
-    return `All results are from one build, and were measured on ${parts[0]?.date}, with ${parts[0]?.host}.`;
+    return `All results are from one build, and were measured ${datesOf(parts)}, with ${parts[0]?.host}.`;
   }
   const lists = unique(parts.map(({ host }) => host)).map((host) => {
     const lines = runs
       .filter(([first]) => first?.host === host)
-      .map((run) => `- On ${run[0]?.date}: ${run.map(({ heading }) => heading).join("; ")}`);
+      .map((run) => `- Measured ${datesOf(run)}: ${run.map(({ heading }) => heading).join("; ")}`);
     return `With ${host}:\n\n${lines.join("\n")}`;
   });
   return ["These results are from different builds or runs.", ...lists].join("\n\n");
+}
+
+function datesOf(parts: readonly { readonly date: string | undefined }[]): string {
+  const dates = unique(parts.flatMap(({ date }) => date ?? [])).toSorted();
+  return dates.length === 1 ? `on ${dates[0]}` : `from ${dates[0]} to ${dates.at(-1)}`;
 }
 
 /** @param labels - So many columns are text, and the others are aligned to the right. */
