@@ -33,11 +33,13 @@ const TIMED: Readonly<Record<string, Timed>> = {
   ensemble: { name: nameOf(3, "writes"), margin: 1.3 },
   disk: { name: FULL_SPEED.name, margin: 1.1 },
 };
-const CASES = [...Object.keys(TIMED), "counts", "instructions"];
+const DEFAULT_CASES = [...Object.keys(TIMED), "counts"];
+/** The case `instructions` needs valgrind, so it runs only when it is named. */
+const CASES = [...DEFAULT_CASES, "instructions"];
 
 export const CHECK_FLAGS = {
   against: text("commit to compare with (where the branch left main; on main, main a day before)", "commit"),
-  cases: someOf("which cases", CASES),
+  cases: someOf("which cases; instructions runs only if it is named", CASES, DEFAULT_CASES),
   seconds: seconds("seconds that count, for each build, case and start, apart from the slow disk", 4, 1),
   loads: someOf("the loads of the case instructions", Object.keys(LOADS)),
   functions: wholeNumber("list so many functions with the most instructions, for each load", 0, 0, 1000),

@@ -159,7 +159,7 @@ function properties(pathspec) {
 
 // biome-ignore format: a line for each step
 const timed = [
-  step("alone", "bench", 40, [sources("apps/bench/"), CONNECTIONS, MEMBER, CONSENSUS, LOG, STATE, code("tree"), code("protocol")], `${UNSHALLOW}; pnpm bench check --against ${PREVIOUS}`),
+  step("alone", "bench", 40, [sources("apps/bench/"), CONNECTIONS, MEMBER, CONSENSUS, LOG, STATE, code("tree"), code("protocol")], `${UNSHALLOW}; pnpm bench check --against ${PREVIOUS} && pnpm bench check --against ${PREVIOUS} --cases instructions`),
   step("alone", "lock-recovery", 10, [code("recipes", "locks/"), SESSIONS, files("apps/bench/src/load/lock-freeze")], "pnpm bench locks --freeze"),
   step("alone", "fleet/named", 30, FLEET, "pnpm bench fleet --systems lazy"),
   step("alone", "fleet/seeds", 30, FLEET, ({ seed, scale }) => `pnpm bench fleet --systems lazy --seeds ${seed}..${seed + 12 * scale - 1}`),
