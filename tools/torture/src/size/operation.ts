@@ -1,5 +1,5 @@
 /** An operator follows the manual on a large, busy ensemble with default settings. */
-import { existsSync, readdirSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { freePort, HOST } from "@rookery/testkit/ports";
@@ -87,8 +87,10 @@ class Operation {
     console.log("  the backup of a stopped server");
     await Promise.all(servers.map((server) => server.stop()));
     await this.#site.command(["backup", "stopped.backup", "--config", away.config], "`backup` of a stopped");
-    const stalled = servers.find(({ process }) => process.output.includes("SNAPSHOT_STALLED"));
-    demand(stalled === undefined, `${stalled?.address} has logged SNAPSHOT_STALLED`);
+    // Only the files have the output of the processes before a restart.
+    const logs = servers.map((_, at) => join(this.#site.directory, `${at + 1}.log`));
+    const stalled = logs.find((log) => readFileSync(log, "utf8").includes("SNAPSHOT_STALLED"));
+    demand(stalled === undefined, `${stalled} has SNAPSHOT_STALLED`);
   }
 
   #backUp({ config }: Server, ...flags: readonly string[]) {
