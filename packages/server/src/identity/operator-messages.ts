@@ -224,13 +224,13 @@ function choiceAmongRelated(
 ): Remedy[] {
   let rejoin = rejoinOf(view, best);
   if (view.last.index === 0) {
-    // It was empty, and took the id of the ensemble that called first. Without the setting, it would do so again. An
-    // ensemble that does not serve may yet be discarded, and the setting would then keep this server out.
+    // It was empty, and took the id of the ensemble that called first. Without the setting, it would do so again.
+    const pinned: Remedy[] = [{ ...rejoin, needsSetting: true }];
     // mutation: rejoin-names-ensemble
-    if (best.serving === true) return [{ ...rejoin, needsSetting: true }];
+    if (best.serving === true) return pinned;
     const peer = restoredPeerOf(state, view);
     // mutation: rejoin-with-restored
-    if (peer === undefined) return [rejoin];
+    if (peer === undefined) return pinned;
     // The server that has invited this one would do so again, so it must be emptied too.
     const { clusterId, writes, fromSid } = peer;
     rejoin = { ...rejoin, loss: { clusterId, writes }, along: idIn(view, fromSid) };
