@@ -1,4 +1,5 @@
 /** When the leader ends a session whose server it hears badly or not at all. */
+import { digestId } from "@rookery/protocol/client";
 import type { PeerMessage } from "@rookery/protocol/peer";
 import { describe, expect, it } from "vitest";
 import { Cluster, type ClusterClient, type ClusterOptions, requests } from "../../../test/cluster.ts";
@@ -83,11 +84,14 @@ describe("the session of a client that has stopped", () => {
     expect([await cluster.until(() => !lives()), livesAt(other)]).toEqual([expect.closeTo(7500, -3), false]);
   });
 
-  it("a stopped client's session ends one timeout after a transfer, since every server follows the new leader", async () => {
+  it("after a transfer, a stopped client's session outlives the earlier leases only if it is older than the leader", async () => {
     const { cluster, leader, other, livesAt } = await start(2000);
     cluster.member(leader).replication.transfer(other);
-    await cluster.until(() => cluster.leader === other);
-    expect(await cluster.until(() => !livesAt(other))).toBeLessThanOrEqual(3200);
+    await cluster.until(() => cluster.leader === other && cluster.serves(other));
+    const { sessionId } = await cluster.open(other, { timeoutMs: 2000 });
+    const newerMs = await cluster.until(() => !cluster.member(other).sessions.all.has(sessionId));
+    expect(newerMs).toBeLessThanOrEqual(3200);
+    expect(newerMs + (await cluster.until(() => !livesAt(other)))).toBeLessThanOrEqual(2 * 2000 + 1400 + 1200);
   });
 });
 
@@ -251,6 +255,33 @@ describe("the session of a client that keeps pinging", () => {
     const lives = () => cluster.member(late).sessions.all.has(client.sessionId);
     expect(await isTrustedAtEnd(cluster, client, 2000, lives)).toBe(false);
   });
+
+  it.each(["before", "after"])(
+    "a client does not trust its session when a new leader ends it, and its server was removed %s the election",
+    async (when) => {
+      const options = { reconfigEnabled: true, superDigest: digestId("super:secret") };
+      const settings = { observers: 1, options, ensemble: { electionTimeoutMs: 4500 } };
+      const { cluster, leader, follower, other, client } = await start(2000, settings);
+      const remove = async () => {
+        const operator = await cluster.open(cluster.leader);
+        await cluster.ask(operator, requests.auth(-4, "digest", "super:secret"));
+        await cluster.ask(operator, requests.reconfig(1, { leaving: "4" }));
+        expect(cluster.member(other).membership.ensemble?.members).toHaveLength(3);
+      };
+      if (when === "before") await remove();
+      await cluster.advance(500);
+      expect(await cluster.ask(client, requests.ping())).toEqual(["-2: ok"]);
+      for (const sid of [leader, follower, other]) {
+        cluster.hold(sid, 4);
+        cluster.hold(4, sid);
+      }
+      cluster.member(leader).replication.transfer(other);
+      await cluster.until(() => cluster.leader === other && cluster.serves(other));
+      if (when === "after") await remove();
+      const lives = () => cluster.member(other).sessions.all.has(client.sessionId);
+      expect(await isTrustedAtEnd(cluster, client, 2000, lives)).toBe(false);
+    },
+  );
 
   it("a client does not trust its session when it ends after a reset that only the leader has seen", async () => {
     const { cluster, leader, follower, client, livesAt } = await start(2000, { ensemble: { electionTimeoutMs: 4500 } });

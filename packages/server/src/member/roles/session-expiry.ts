@@ -43,8 +43,12 @@ export class SessionExpiry {
   private readonly sessions: Sessions;
   private readonly role: ExpiryParts["role"];
   private readonly beganMs: number;
-  /** The servers that follow this leader: since when, and when they last had contact in an earlier epoch. */
-  private readonly followers = new Map<number, { readonly sinceMs: number; readonly contactMs: number }>();
+  /** The voters that have elected this leader. Those of a later reconfig know nothing of earlier leaders. */
+  private readonly electors: Membership;
+  /** When the servers that follow this leader last had contact in an earlier epoch. */
+  private readonly contactsMs = new Map<number, number>();
+  /** The sessions that a server may answer under an earlier leader. It knows no others. */
+  private readonly inherited: WeakSet<ServerSession>;
   private timer: Timer | undefined;
 
   constructor(
@@ -58,10 +62,9 @@ export class SessionExpiry {
     this.role = role;
     const { runtime, turn, checkMs } = base;
     this.beganMs = turn.nowMs;
-    this.followers.set(base.sid, {
-      sinceMs: this.beganMs,
-      contactMs: replication.contact.outside(replication.role.epoch),
-    });
+    this.electors = new Membership([...replication.core.outgoing, ...replication.core.configurations]);
+    this.contactsMs.set(base.sid, replication.contact.outside(replication.role.epoch));
+    this.inherited = new WeakSet(base.options.ensemble === undefined ? [] : sessions.all.values());
     this.timer = runtime.every(checkMs, () => turn.run(() => this.expire()));
   }
 
@@ -75,8 +78,8 @@ export class SessionExpiry {
     const { nowMs } = this.base.turn;
     const { owners } = this.leader;
     const follows = electionTimeoutMs !== undefined && this.replication.core.learners.get(from)?.active === true;
-    if (follows && earlierEpochAgoMs !== undefined && !this.followers.has(from))
-      this.followers.set(from, { sinceMs: nowMs, contactMs: nowMs - earlierEpochAgoMs });
+    if (follows && earlierEpochAgoMs !== undefined && !this.contactsMs.has(from))
+      this.contactsMs.set(from, nowMs - earlierEpochAgoMs);
     const sentMs = this.replication.leases.of(from)?.latestSentMs(sentAt, nowMs) ?? nowMs;
     const idsView = Buffer.from(ids.buffer, ids.byteOffset, ids.length);
     const agesView = ages && Buffer.from(ages.buffer, ages.byteOffset, ages.length);
@@ -122,7 +125,8 @@ export class SessionExpiry {
   private expireIfSilent(session: ServerSession, earlierLeasesEndMs: number): void {
     const { turn, stats, logger, engine } = this.base;
     if (session.state !== "open") return;
-    const earliestMs = earliestExpiryMs(session, this.holdersOf(session), earlierLeasesEndMs);
+    const leasesEndMs = this.inherited.has(session) ? earlierLeasesEndMs : Number.NEGATIVE_INFINITY;
+    const earliestMs = earliestExpiryMs(session, this.holdersOf(session), leasesEndMs);
     // mutation: expiry-waits-for-follower
     const isHeard = turn.nowMs < earliestMs || this.clock.dueOf(session) > turn.nowMs;
     if (isHeard || this.role.isBehind || engine.space === "none") {
@@ -153,16 +157,13 @@ export class SessionExpiry {
   /**
    * No server answers clients under an earlier leader after this time. Every quorum of that leader had a server of any
    * quorum of this one, and its leases end two election timeouts after its last contact with a quorum. Releases up to
-   * 1.4 take a heartbeat longer. Once all servers follow this leader, no such lease is in use.
+   * 1.4 take a heartbeat longer. That holds also if all members follow this leader, since a guest or a removed server
+   * may have such a lease.
    */
   private get earlierLeasesEndMs(): number {
-    const { followers, beganMs } = this;
-    const { core, leases, timeouts } = this.replication;
-    const membership = new Membership(core.configurations);
-    const agoMs = membership.quorumIndex((sid) => Math.max(0, beganMs - (followers.get(sid)?.contactMs ?? beganMs)));
-    const allFollowMs = Math.max(
-      ...membership.members.map((sid) => followers.get(sid)?.sinceMs ?? Number.POSITIVE_INFINITY),
-    );
-    return Math.min(allFollowMs, beganMs - agoMs + onAnyClock(2 * leases.electionMsMax) + timeouts.heartbeatMs);
+    const { contactsMs, beganMs } = this;
+    const { leases, timeouts } = this.replication;
+    const agoMs = this.electors.quorumIndex((sid) => Math.max(0, beganMs - (contactsMs.get(sid) ?? beganMs)));
+    return beganMs - agoMs + onAnyClock(2 * leases.electionMsMax) + timeouts.heartbeatMs;
   }
 }
