@@ -30,21 +30,22 @@ describe("the data of a server", () => {
   });
 
   // kills mutation: removed-founder-is-not-alone
-  // kills mutation: follower-skips-no-restore
+  // kills mutation: skipped-epochs-are-no-restore
   it.each([
     ["an edit has removed", 7, 2, undefined, [2, 3]],
     ["an edit has removed after a restore", 7, 2, 5, [2, 3]],
     ["an edit has removed, and that has promised a much later epoch", 2000, 2, undefined, [2, 3]],
     ["an edit has removed after a restore, and that has promised a much later epoch", 2000, 2, 5, [2, 3]],
     ["an edit has removed, and that has claimed an epoch since", 8, 1, undefined, [2, 3]],
+    ["an edit has removed, and that has claimed 1,000 epochs in vain", 1007, 1, undefined, [2, 3]],
+    ["an edit has removed after a restore, and that has claimed 1,000 epochs in vain", 1007, 1, 5, [2, 3]],
     ["holds a restored log", 7, 0, 8, []],
     ["holds a restored log, and has claimed its first epoch", 8, 1, 8, []],
     ["holds a log that an earlier release has restored", 1006, 0, undefined, []],
-    ["holds such a log, and has claimed its first epoch", 1007, 1, undefined, []],
     ["holds a log that was imported or restored a few seconds after its last epoch", 20, 0, undefined, []],
   ])("the others of a sole founder that %s", (_, acceptedEpoch, acceptedLeader, restoredIn, others) => {
     const lineage = restoredIn === undefined ? undefined : ({ epoch: restoredIn } as Lineage);
-    const firstOwnEpoch = firstOwnEpochOf({ sid: 1, acceptedEpoch, acceptedLeader }, lineage);
+    const firstOwnEpoch = firstOwnEpochOf({ acceptedEpoch, acceptedLeader }, lineage);
     expect(othersOf({ meta: ALONE, epochs: [startOf(7, [2, 3])], configurations: [], firstOwnEpoch })).toEqual(others);
   });
 

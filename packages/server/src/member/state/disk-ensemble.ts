@@ -44,15 +44,14 @@ export function othersOf({ meta, ...rows }: DiskMembership): readonly number[] {
 
 /** For a sole founder: the epochs before this one came with restored or imported data. */
 export function firstOwnEpochOf(
-  meta: Pick<Meta, "sid" | "acceptedEpoch" | "acceptedLeader">,
+  meta: Pick<Meta, "acceptedEpoch" | "acceptedLeader">,
   lineage: Lineage | undefined,
 ): number {
   // Only a restore or an import sets an epoch without a leader.
+  // mutation: skipped-epochs-are-no-restore
   if (meta.acceptedLeader === 0) return meta.acceptedEpoch + 1;
-  // The founder is the first leader of restored data. If it follows another, it has only missed the skipped epochs.
-  // mutation: follower-skips-no-restore
-  if (meta.acceptedLeader !== meta.sid) return lineage?.epoch ?? 0;
-  return epochAfterRestore(meta, lineage);
+  // Skipped epochs are no proof of a restore, since failed elections skip them too.
+  return lineage?.epoch ?? 0;
 }
 
 /** An import, or a release that recorded no restore, leaves only the skipped epochs as a sign of one. */
