@@ -51,7 +51,7 @@ export function fleetPlanOf(seed: number): MembersPlan {
     },
   };
   const faultsMs = 7000;
-  return {
+  const plan: MembersPlan = {
     ...drawn,
     seed,
     fleet,
@@ -69,6 +69,9 @@ export function fleetPlanOf(seed: number): MembersPlan {
     faultsMs,
     faults: chance.happens(0.6) ? [] : drawn.faults.filter(({ atMs }) => atMs < faultsMs),
   };
+  // Without a fault, no connection may be lost. A leader that keeps hardly any log sends a snapshot to a follower that
+  // lags by one entry, and that disconnects its clients.
+  return plan.faults.length === 0 ? { ...plan, logEntriesKept: 100_000 } : plan;
 }
 
 export class Fleet {
