@@ -289,7 +289,8 @@ function withFileLog(plan: MembersPlan): MembersPlan {
     const member = chance.between(0, members);
     faults.push({ atMs, kind: "powerCut", member, all: chance.happens(0.3), downMs: chance.one([1, 50, 400]) });
   }
-  const bounds = { ...plan.bounds, snapshotChunkBytes: chance.one([200, 2000]) };
+  // A full disk can end a transfer of many chunks midway. The pause after that shrinks like the other timeouts.
+  const bounds = { ...plan.bounds, snapshotChunkBytes: chance.one([200, 2000]), snapshotStalledMs: 3000 };
   return { ...plan, fileLog, bounds, faults };
 }
 

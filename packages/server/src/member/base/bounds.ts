@@ -49,6 +49,11 @@ export interface Bounds {
   /** How many bytes of rows a chunk of a snapshot has. */
   readonly snapshotChunkBytes: number;
   /**
+   * How long a receiver may request nothing, in milliseconds, before its transfer begins anew. So a receiver whose disk
+   * was full fills it again no sooner.
+   */
+  readonly snapshotStalledMs: number;
+  /**
    * A learner that lacks at most so many entries gets them from the log. So does one that lacks at most so many bytes
    * beyond a quarter of the state's size. Any other gets a snapshot.
    */
@@ -80,6 +85,7 @@ export const DEFAULT_BOUNDS: Bounds = {
   dirtyBytesMax: 256 << 20,
   step: 1000,
   snapshotChunkBytes: 256 << 10,
+  snapshotStalledMs: 30_000,
   replayedEntries: 100_000,
   replayedExtraBytes: 64 << 20,
   catchUpCheckMs: 10_000,

@@ -29,8 +29,6 @@ const KEPT_MAX = 4;
 const KEPT_MS = 60_000;
 /** The pause between two offers of the same snapshot, in milliseconds. */
 const REPEAT_MS = 1000;
-/** How long a receiver may request nothing, in milliseconds, before its transfer is cancelled to free the slot. */
-const STALLED_MS = 30_000;
 /** A key that sorts after the last key of every table, because no key is all ones. */
 const END = Buffer.alloc(KEY_BYTES_MAX, 0xff);
 const NO_TIMER: Timer = { stop: () => {} };
@@ -194,9 +192,9 @@ export class SnapshotSender {
   }
 
   private rearm(sending: OutgoingTransfer): void {
-    const { runtime, logger } = this.base;
+    const { runtime, logger, bounds = DEFAULT_BOUNDS } = this.base;
     sending.timer.stop();
-    sending.timer = runtime.after(STALLED_MS, () => {
+    sending.timer = runtime.after(bounds.snapshotStalledMs, () => {
       logger.warn(
         { code: "SNAPSHOT_STALLED", peer: sending.to, index: sending.position.index },
         "a snapshot transfer has stalled at the receiver",
