@@ -75,6 +75,20 @@ describe("an election", () => {
     expect(votesWith([1, 3])).toContain("00");
   });
 
+  // kills mutation: unhealthy-voter-gets-one-round
+  it("E5 a healthy voter leaves no two rounds in a row to an older log that needs an unhealthy voter", () => {
+    const lone = new Lone({ sid: 2, members: ensembleOf(3), log, links: [1, 3] });
+    let votes = "";
+    for (let round = 10; round <= 400; round += 10) {
+      lone.hear(3, { ...looking(1, round - 10), unfit: true });
+      lone.hear(1, looking(1, round));
+      votes += lone.taken("notify").at(-1)?.message.vote.sid;
+      lone.wait(lone.electionMs);
+    }
+    expect(votes).toContain("202");
+    expect(votes).not.toContain("00");
+  });
+
   it("E2 a voter votes for no server that it has not heard from directly", () => {
     const lone = new Lone({ sid: 1, members: ensembleOf(5) });
     lone.hear(2, looking(5, 1, END));

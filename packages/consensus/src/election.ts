@@ -185,13 +185,16 @@ export class Election {
   /**
    * Whether this member must stand, or the round may be wasted (E5). It never votes for an older log, so such a
    * candidate needs a quorum without it. Voters that this member is not connected to may complete one, so it
-   * leaves them a round, but not two in a row.
+   * leaves them a round, but not two in a row. Nor does a healthy member leave two rounds to an unhealthy voter, whose
+   * disk may hang.
    */
   private blocks(vote: Vote): boolean {
-    const { links, log, membership, sid: self } = this.context;
+    const { isEligible, links, log, membership, views, sid: self } = this.context;
     if (vote.sid === 0 || compareZxid(vote, log.last) >= 0) return false;
     const lost = this.lost();
-    return !membership.isQuorum((sid) => sid !== self && !lost.includes(sid) && (!this.hasSatOut || links.has(sid)));
+    // mutation: unhealthy-voter-gets-one-round
+    const isLikely = (sid: number) => links.has(sid) && !(isEligible && views.get(sid)?.notify.unfit === true);
+    return !membership.isQuorum((sid) => sid !== self && !lost.includes(sid) && (!this.hasSatOut || isLikely(sid)));
   }
 
   /**
