@@ -49,6 +49,7 @@ export class Deadlines {
   private committed = { count: 0, atUs: 0 };
   /** When each server last acknowledged a write of ordinary size. */
   private readonly writtenUs = new Map<Process, number>();
+  private quorumWrittenUs = 0;
   private probes = 0;
   private probedUs = 0;
   /** Since when each connection of a client has been open at a server that is refused by the leader. */
@@ -121,7 +122,9 @@ export class Deadlines {
     const { now, plan } = world;
     const connectedUs = world.links.recoveredUs(sinceUs, plan.peers.secondMs);
     // One server suffices. Another may have a bad link to a leader that works with the rest, and its clients move.
-    const writtenUs = Math.max(...servers.map((server) => this.writtenUs.get(server) ?? 0));
+    // Only this quorum is probed, so a later one goes on from its last write.
+    const writtenUs = Math.max(this.quorumWrittenUs, ...servers.map((server) => this.writtenUs.get(server) ?? 0));
+    this.quorumWrittenUs = writtenUs;
     const idleUs = now - Math.max(connectedUs, plan.probesWrites === true ? writtenUs : this.committed.atUs);
     if (idleUs > 1000 * commitBoundMs(plan))
       throw new Violation(

@@ -165,7 +165,8 @@ export class Fleet {
 
   private checkLoad({ sid, member, busyUntil }: Process): void {
     const busyUs = busyUntil - this.host.now;
-    if (busyUs > BUSY_US_MAX)
+    // A server that stops sends its last replies at once, since it has no later iteration.
+    if (busyUs > BUSY_US_MAX && member?.base.isStopping !== true)
       this.host.fail(
         new Violation("event-loop", `${sid} has worked for ${Math.floor(busyUs / 1000)} ms in one iteration`),
       );
