@@ -66,6 +66,10 @@ export class Context {
   guest: boolean;
   /** Members with a connection. */
   readonly links = new Set<number>();
+  /** Members whose present connection has delivered no message yet. Each begins with a hail. */
+  private readonly unheard = new Set<number>();
+  /** Members whose last connection ended without a message, as one does that drops large packets. */
+  private readonly silent = new Set<number>();
   /** How many connections each member has had since this process started. */
   private readonly connected = new Map<number, number>();
   /** Members whose connection has too much queued. They get no more entries for now. */
@@ -268,6 +272,26 @@ export class Context {
     this.links.add(sid);
     this.paused.delete(sid);
     this.connected.set(sid, (this.connected.get(sid) ?? 0) + 1);
+    this.unheard.add(sid);
+  }
+
+  linkDown(sid: number): void {
+    this.links.delete(sid);
+    this.paused.delete(sid);
+    this.views.delete(sid);
+    if (this.unheard.delete(sid)) this.silent.add(sid);
+  }
+
+  /** A hail or a notification has arrived. */
+  heard(sid: number): void {
+    this.unheard.delete(sid);
+    this.silent.delete(sid);
+  }
+
+  /** Whether the member has a connection that may work. After a silent one, the next must first deliver a message. */
+  isReachable(sid: number): boolean {
+    // mutation: silent-link-is-no-link
+    return this.links.has(sid) && !this.silent.has(sid);
   }
 
   /**

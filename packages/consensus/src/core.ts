@@ -282,6 +282,7 @@ export class Core {
     const isKnown = this.context.links.has(from) || this.context.isKnown(from);
     if (!this.beginInput(now) || !isKnown || from === this.context.sid) return;
     if (message.type === "hail") {
+      this.context.heard(from);
       // mutation: note-new-disk
       this.leader?.onDiskReported(from, message.nonce);
       this.bootstrap.receive(from, message);
@@ -304,9 +305,7 @@ export class Core {
 
   linkDown(now: number, sid: number): void {
     if (!this.beginInput(now)) return;
-    this.context.links.delete(sid);
-    this.context.paused.delete(sid);
-    this.context.views.delete(sid);
+    this.context.linkDown(sid);
     this.early.delete(sid);
     this.bootstrap.linkDown(sid);
     this.leader?.linkDown(sid);
@@ -685,6 +684,7 @@ export class Core {
       return;
     }
     context.views.set(from, { notify, heardAt: context.now });
+    context.heard(from);
     if (this.election.active) {
       if (notify.state === "looking") this.election.onVote(from, notify);
       // E6: follow a leader that is established, or that this member would vote for.

@@ -89,6 +89,32 @@ describe("an election", () => {
     expect(votes).not.toContain("00");
   });
 
+  // kills mutation: empty-round-is-filled
+  it("E5 a voter that chance has kept out stands when the round has no candidate", () => {
+    const lone = new Lone({ sid: 2, members: ensembleOf(3), log });
+    const lastVote = () => lone.taken("notify").at(-1)?.message.vote.sid;
+    let sittings = 0;
+    for (let round = 10; round <= 200; round += 10) {
+      lone.hear(1, { ...looking(1, round), vote: { epoch: 0, counter: 0, priority: 0, sid: 0 } });
+      if (lastVote() === 0) sittings++;
+      lone.wait(1.5 * lone.electionMs);
+      expect(lastVote()).toBe(2);
+    }
+    expect(sittings).toBeGreaterThan(0);
+  });
+
+  // kills mutation: silent-link-is-no-link
+  it("E5 after a connection that delivered nothing, a voter stands only when the next one delivers", () => {
+    const lone = new Lone({ sid: 3, members: ensembleOf(5), log, links: [1, 2] });
+    lone.core.linkDown(lone.now, 2);
+    lone.core.linkUp(lone.now, 2);
+    const nobody = { ...looking(1, 9), vote: { epoch: 0, counter: 0, priority: 0, sid: 0 } };
+    lone.hear(1, nobody);
+    expect(lone.taken("notify").at(-1)?.message.vote.sid).toBe(0);
+    lone.hear(2, nobody);
+    expect(lone.taken("notify").at(-1)?.message.vote.sid).toBe(3);
+  });
+
   it("E2 a voter votes for no server that it has not heard from directly", () => {
     const lone = new Lone({ sid: 1, members: ensembleOf(5) });
     lone.hear(2, looking(5, 1, END));
@@ -382,6 +408,7 @@ describe("links that are cut for some", () => {
 
   it("a server without a connection to a quorum is no candidate, and becomes one as soon as it has one", () => {
     const lone = new Lone({ sid: 5, members: ensembleOf(5) });
+    lone.hear(2, looking(2, 1));
     for (const peer of [1, 2, 3]) lone.core.linkDown(lone.now, peer);
     lone.wait(6 * lone.electionMs);
     expect(lone.taken("notify").at(-1)?.message.vote.sid).toBe(0);

@@ -32,6 +32,8 @@ export class Election {
   private standsByChance = true;
   /** Whether chance kept this member out of the previous round. */
   private hasSatOut = false;
+  /** When a member that chance has kept out has waited long enough for a candidate. */
+  private emptyAt = Number.POSITIVE_INFINITY;
   private roundSince = 0;
   private readonly votes = new Map<number, Vote>();
   /** The candidates for which this member, as a non-voter, has echoed a vote since it began to look. */
@@ -57,7 +59,7 @@ export class Election {
   }
 
   get nextWakeup(): number {
-    return this.active ? Math.min(this.notifyAt, this.finalizeAt) : Number.POSITIVE_INFINITY;
+    return this.active ? Math.min(this.notifyAt, this.finalizeAt, this.emptyAt) : Number.POSITIVE_INFINITY;
   }
 
   /**
@@ -85,6 +87,7 @@ export class Election {
     this.hasSatOut = !this.standsByChance;
     // mutation: random-backoff
     this.standsByChance = this.splits === 0 || context.random() < 0.5;
+    this.emptyAt = this.standsByChance ? Number.POSITIVE_INFINITY : context.now + Math.ceil(electionMs / 2);
     this.round = round;
     this.roundSince = context.now;
     this.votes.clear();
@@ -247,13 +250,23 @@ export class Election {
         return;
       }
     }
-    if (context.now < this.notifyAt) return;
+    if (context.now >= this.emptyAt) this.fillEmptyRound();
+    if (!this.active || context.now < this.notifyAt) return;
     // E2 applies as long as the vote stands: a candidate that has fallen silent is no candidate any more.
     const { vote } = this;
     const gone = vote !== NOBODY && vote.sid !== context.sid && !this.canBeReached(vote.sid, 0);
     // mutation: restart-round
     if (gone || context.now >= this.restartAt) this.start();
     else this.broadcast();
+  }
+
+  /** If chance has kept everybody out, the round is lost anyway, so this member stands. */
+  private fillEmptyRound(): void {
+    this.emptyAt = Number.POSITIVE_INFINITY;
+    if (this.vote !== NOBODY || [...this.votes.values()].some(({ sid }) => sid !== 0)) return;
+    // mutation: empty-round-is-filled
+    this.standsByChance = true;
+    if (this.becomeCandidate()) this.check();
   }
 
   notify(): Notify {
@@ -295,8 +308,9 @@ export class Election {
    */
   private stands(): boolean {
     const { context } = this;
-    const { membership, links, roster } = context;
-    const connected = (sid: number) => sid === context.sid || (links.has(sid) && roster.electors.includes(sid));
+    const { membership, roster } = context;
+    const connected = (sid: number) =>
+      sid === context.sid || (context.isReachable(sid) && roster.electors.includes(sid));
     // mutation: unsafe-lines-wait
     if (!context.areLinesSafe) return false;
     // mutation: may-stand
