@@ -72,7 +72,9 @@ export class QuietPhase {
   }
 
   private get commitsEachEntry(): boolean {
-    return this.world.plan.bounds.dirtyBytesMax === 1;
+    const { bounds, overload } = this.world.plan;
+    // Each entry of a flood changes several znodes.
+    return bounds.dirtyBytesMax === 1 || (bounds.dirtyMax === 1 && overload !== undefined);
   }
 
   /**
