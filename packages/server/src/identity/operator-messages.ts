@@ -110,14 +110,27 @@ export function whyNoBootstrap(state: State, view: View): Diagnosis | undefined 
   const { settings, hasBegun } = view;
   const wait: Remedy = { action: "wait" };
   // An observer needs no bootstrap, so it has begun even with an empty disk. The setting can still keep it out.
-  const isPinned = settings.clusterId !== undefined && view.own === undefined && view.last.index === 0;
   // Only a present connection to that ensemble shows that the setting and the lines lead to it.
-  if (isPinned && (hasBegun || linked.size === 0)) return whyPinned(view);
+  if (isPinned(view) && (hasBegun || linked.size === 0)) return whyPinned(view);
   if (!hasBegun && witness !== undefined) return whyEnsembleExists(state, view, witness);
   if (hasBegun) return undefined;
   if (settings.autocreate !== false || settings.vouched || isPermitted) return undefined;
   const problem = "This server is empty and waits for a leader of an existing ensemble (db.autocreate is false).";
   return { problem, remedies: [wait, { action: "bootstrap" }, { action: "alignLines" }] };
+}
+
+function isPinned({ settings, own, last }: View): boolean {
+  return settings.clusterId !== undefined && own === undefined && last.index === 0;
+}
+
+/** The servers that an empty one with `clusterId` is connected to may be leftovers of a discarded ensemble. */
+export function withPinAdvice(view: View, diagnosis: Diagnosis): Diagnosis {
+  const { problem, remedies } = diagnosis;
+  if (!isPinned(view) || remedies.some(({ action }) => action === "unsetClusterId")) return diagnosis;
+  return {
+    problem: `${problem} This server joins only ensemble ${view.settings.clusterId} (clusterId).`,
+    remedies: [...remedies, { action: "unsetClusterId" }],
+  };
 }
 
 /**

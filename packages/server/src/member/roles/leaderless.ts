@@ -96,7 +96,9 @@ export class Leaderless {
     const times = { startedMs, disconnectedAt, sid, writes: identity?.writes, idOf: identity?.idOf };
     const { belongs, configurations, last, isNewcomer, lostDisks, outgoing } = core;
     const facts = { belongs, configurations, last, isNewcomer, lostDisks, outgoing, missing: this.missing };
-    return identity?.whyRefused ?? waiting ?? identity?.whyMissing ?? whyNoLeader(facts, times, this.role.isReadOnly);
+    const why =
+      identity?.whyRefused ?? waiting ?? identity?.whyMissing ?? whyNoLeader(facts, times, this.role.isReadOnly);
+    return identity?.withPinAdvice(why) ?? why;
   }
 
   private diagnoseUnder(leader: number): Diagnosis {

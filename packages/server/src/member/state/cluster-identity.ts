@@ -22,6 +22,7 @@ import {
   whyMissing,
   whyNoBootstrap,
   whyRefused,
+  withPinAdvice,
 } from "../../identity/operator-messages.ts";
 import { whyNotGrown } from "../../identity/standalone-expansion-advice.ts";
 import { type Contact, initialState, writesOf } from "../../identity/state.ts";
@@ -108,6 +109,10 @@ export class ClusterIdentity implements EnsembleGuard {
 
   get whyNoBootstrap(): Diagnosis | undefined {
     return whyNoBootstrap(this.state, this.view());
+  }
+
+  withPinAdvice(diagnosis: Diagnosis): Diagnosis {
+    return withPinAdvice(this.view(), diagnosis);
   }
 
   get whyMissing(): Diagnosis | undefined {
