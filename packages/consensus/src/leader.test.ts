@@ -175,6 +175,13 @@ describe("discovery", () => {
     expect([wait(ms), wait(ms, 1), wait(4000, 1)]).toEqual(["leading", "leading", "looking"]);
   });
 
+  // kills mutation: kept-out-voter-shortens-wait
+  it("§7.4 it gives up after T while a voter has promised its epoch to another leader", () => {
+    const { lone, wait } = synchronising(1);
+    lone.hear(2, join(3, 2));
+    expect([wait(4 * TIMEOUTS.electionMs - 1000), wait(2000)]).toEqual(["leading", "looking"]);
+  });
+
   // kills mutation: snapshot-is-progress
   it("§7.4 a snapshot is progress for as long as it takes, but not after a transfer has failed", () => {
     const { lone, wait } = synchronising(3);

@@ -231,7 +231,12 @@ export class Leader {
     else if (phase.state === "claiming") {
       phase.claim = undefined;
       this.claimWhenJoined();
-    } else this.bumpAbove(message.acceptedEpoch);
+    } else {
+      this.bumpAbove(message.acceptedEpoch);
+      // Only an established leader can open another epoch. This one may wait for a hung disk, and need that voter.
+      // mutation: kept-out-voter-shortens-wait
+      if (voter && !this.established) phase.until = Math.min(phase.until, context.now + context.stall.limitMs);
+    }
   }
 
   /** P2: a member may repeat its promise of this epoch to this leader, and may replace a promise of a lower epoch. */
