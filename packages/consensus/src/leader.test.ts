@@ -178,7 +178,7 @@ describe("discovery", () => {
   // kills mutation: kept-out-voter-shortens-wait
   it("§7.4 it gives up after T while a voter has promised its epoch to another leader", () => {
     const { lone, wait } = synchronising(1);
-    lone.hear(2, join(3, 2));
+    lone.hear(3, join(3, 4));
     expect([wait(4 * TIMEOUTS.electionMs - 1000), wait(2000)]).toEqual(["leading", "looking"]);
   });
 
