@@ -123,7 +123,9 @@ export class Bootstrap {
       this.founders = hail.founders;
       this.settle();
     }
-    if (hail.guest === true) {
+    // A disk that is vouched for needs no invitation, but it needs the initial members that come with one.
+    // mutation: vouched-ignores-invitation
+    if (hail.guest === true && !context.vouched) {
       this.onInvited(hail);
       return;
     }
@@ -239,7 +241,7 @@ export class Bootstrap {
   private onInvited({ founders }: Hail): void {
     const { context } = this;
     const { guests, replacesDisks } = context.config;
-    if (context.belongs || context.vouched || this.writing || (guests !== true && replacesDisks !== true)) return;
+    if (context.belongs || this.writing || (guests !== true && replacesDisks !== true)) return;
     this.writing = true;
     // The persisted initial members do not include this disk. That is how a later start recognises a guest.
     context.persist({ founders }, () => {

@@ -443,6 +443,15 @@ describe("a vote belongs to a disk, and not to a server id (§13.4)", () => {
     }
   });
 
+  // kills mutation: vouched-ignores-invitation
+  it("a new disk that its operator vouches for is let in by an invitation too, and is no guest", () => {
+    const founders = [{ sid: 2, nonce: 201 }];
+    const lone = new Lone({ sid: 1, promises: { founders: [], belongs: false }, vouched: true, guests: true });
+    lone.hear(2, { type: "hail", nonce: 201, configHash: 1, founders, belongs: true, guest: true });
+    lone.persist();
+    expect(lone.core.promises).toMatchObject({ founders, belongs: true });
+  });
+
   it("a guest that never had a vote may come with an empty disk as often as it likes", () => {
     const cluster = ensemble(3, 4);
     cluster.crash(4);
