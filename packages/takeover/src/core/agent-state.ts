@@ -56,6 +56,8 @@ export class AgentState implements Observed {
    * once.
    */
   closedPortsFor: string | undefined;
+  /** How often the vote has left its new side unconfirmed, under the latest command. */
+  turnsBack: { readonly command: string | undefined; readonly count: number } = { command: undefined, count: 0 };
   missing: Missing | undefined;
 
   constructor(settings: Settings, capabilities: Capabilities) {

@@ -120,6 +120,45 @@ describe("a member that has a leader after `go`", () => {
   });
 });
 
+describe("a vote that finds no quorum on either side", () => {
+  const engine = { hasPromised: true, last: { epoch: 1, counter: 2 } } as EngineFacts;
+  const replies = {
+    engineFacts: () => engine,
+    canStartZooKeeper: () => true,
+    fingerprint: () => "unused",
+    askSrvr: () => [],
+    connect: refuse,
+  };
+
+  /** The seconds of each stay, as the vote goes from Rookery to ZooKeeper and back under the command `command`. */
+  function staysOf(agent: AgentState, command: string, rounds: number): number[] {
+    const secondsIn = (stage: Partial<TakeoverRecord>, run: () => unknown) => {
+      agent.record = { ...agent.record, ...stage };
+      agent.nowMs = 0;
+      run();
+      return Math.floor(agent.nowMs / 1000);
+    };
+    const onRookery = () => runFor(10 * RUN_MS, agent, new ServingStage(agent, engine).supervise(), replies);
+    const onZooKeeper = () => runFor(10 * RUN_MS, agent, confirmRollback(agent, 0), replies);
+    return Array.from({ length: rounds }).flatMap(() => [
+      secondsIn({ stage: "taken", unconfirmed: command }, onRookery),
+      secondsIn({ stage: "returning", doneWith: command, handedOver: "unused" }, onZooKeeper),
+    ]);
+  }
+
+  it("every third stay on the new side outlasts one on the side that served last", () => {
+    expect(staysOf(agentWith({ order: "go" }), "go", 4)).toEqual([30, 60, 30, 60, 90, 60, 30, 60]);
+    expect(staysOf(agentWith({ order: "go" }), "return", 4)).toEqual([60, 30, 60, 30, 60, 90, 60, 30]);
+  });
+
+  it("the first stay under another command is short", () => {
+    const agent = agentWith({ order: "go" });
+    staysOf(agent, "go", 2);
+    agent.record = { ...agent.record, order: "again" };
+    expect(staysOf(agent, "again", 1)).toEqual([30, 60]);
+  });
+});
+
 describe("a member that has promised an epoch, and does not start again", () => {
   function endOf(unconfirmed: string | undefined) {
     const agent = agentWith({ order: "go", unconfirmed });

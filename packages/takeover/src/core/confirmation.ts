@@ -27,14 +27,30 @@ export function* sideWithQuorum(agent: AgentState): Task<Side | undefined> {
 }
 
 /**
- * How long an unconfirmed vote stays on this side. It stays twice as long on the side that served last. Otherwise hosts
- * that are out of step could change sides in turn forever, and never form a quorum.
+ * How long an unconfirmed vote stays on this side. Hosts that are out of step meet on a side only if one of them stays
+ * there for longer than the other stays away. So a stay on the side that served last is longer than a short one on the
+ * new side, and every third stay on the new side is longer still. Otherwise they could change sides in turn forever.
+ * The first two are short, because the side that served last is more likely to work.
  * @param command - The command under which the vote has moved.
  */
-export function deadlineOn(side: Side, { record }: AgentState, command: string | undefined): number {
-  const servedLast: Side = command === record.order ? "ZooKeeper" : "Rookery";
+export function deadlineOn(side: Side, agent: AgentState, command: string | undefined): number {
   // mutation: prefer-last-side
-  return side === servedLast ? 2 * CONFIRM_MS : CONFIRM_MS;
+  if (hasServedLast(side, agent, command)) return 2 * CONFIRM_MS;
+  // mutation: stay-long-on-new-side
+  return turnsBackUnder(agent, command) % 3 === 2 ? 3 * CONFIRM_MS : CONFIRM_MS;
+}
+
+/** Records that the vote leaves this side unconfirmed, for {@link deadlineOn}. */
+export function recordTurnBack(side: Side, agent: AgentState, command: string | undefined): void {
+  if (!hasServedLast(side, agent, command)) agent.turnsBack = { command, count: turnsBackUnder(agent, command) + 1 };
+}
+
+function turnsBackUnder({ turnsBack }: AgentState, command: string | undefined): number {
+  return turnsBack.command === command ? turnsBack.count : 0;
+}
+
+function hasServedLast(side: Side, { record }: AgentState, command: string | undefined): boolean {
+  return side === (command === record.order ? "ZooKeeper" : "Rookery");
 }
 
 /**
@@ -60,7 +76,10 @@ export function* confirmRollback(agent: AgentState, loadMs: number): Task<void> 
     if (isOverdue) {
       // mutation: reclaim-without-quorum
       const isStopped = side !== "ZooKeeper" && agent.record.doneWith !== undefined && (yield* reclaim(agent));
-      if (agent.record.stage === "taken") return yield* agent.failRollback(noWriteText("ZooKeeper", false, cause));
+      if (agent.record.stage === "taken") {
+        recordTurnBack("ZooKeeper", agent, agent.record.doneWith);
+        return yield* agent.failRollback(noWriteText("ZooKeeper", false, cause));
+      }
       // mutation: restart-after-late-use
       if (isStopped) return;
       if (side === "Rookery") {

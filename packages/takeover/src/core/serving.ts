@@ -8,7 +8,7 @@ import { isQuorum, localAddress, serversOf } from "../settings.ts";
 import { hex, interruption, messageOf } from "../takeover-error.ts";
 import { type AgentState, isUnanswered } from "./agent-state.ts";
 import { doesZooKeeperServe } from "./blank-voter.ts";
-import { CONFIRM_MS, deadlineOn, OUTVOTED_MS, sideWithQuorum } from "./confirmation.ts";
+import { CONFIRM_MS, deadlineOn, OUTVOTED_MS, recordTurnBack, sideWithQuorum } from "./confirmation.ts";
 import { fork, ignoringFailure, perform, type Task, waitUntil } from "./machine.ts";
 import type { EngineFacts } from "./operations.ts";
 import { noWriteText, SET_CREDENTIALS } from "./remedies.ts";
@@ -220,6 +220,7 @@ export class ServingStage {
     }
     if (side !== "ZooKeeper" && !(yield* agent.canStartZooKeeper())) return undefined;
     const why = noWriteText("Rookery", (yield* perform("memberMode")) !== undefined, this.#cause);
+    recordTurnBack("Rookery", agent, unconfirmed);
     return { next: "return", command: unconfirmed, why };
   }
 

@@ -68,7 +68,7 @@ export function* giveBackStopped(agent: AgentState, how: "release" | "return"): 
     const isOurs = stage === "returning" || (yield* agent.engine()).hasPromised;
     if (isOurs && how === "return") {
       // mutation: return-late-without-vote
-      agent.returnsLate = !(yield* agent.engine()).belongs && (yield* doesZooKeeperServe(agent));
+      yield* checkLateReturn(agent);
       // No quorum is awaited: the operator goes from host to host. Without a command, the vote never turns back.
       yield* giveBack(agent, { doneWith: undefined });
       yield* (yield* agent.watchesOwnStart()) ? startAndAwait(agent) : startZooKeeper(agent);
@@ -80,6 +80,10 @@ export function* giveBackStopped(agent: AgentState, how: "release" | "return"): 
   } finally {
     yield* agent.closeEngine();
   }
+}
+
+function* checkLateReturn(agent: AgentState): Task<void> {
+  agent.returnsLate = !(yield* agent.engine()).belongs && (yield* doesZooKeeperServe(agent));
 }
 
 /** `finish --here`. The result is the side that keeps the vote. */
@@ -150,7 +154,7 @@ function* runStage(agent: AgentState): Task<number | undefined> {
       return undefined;
     case "returning":
       if (record.isReclaiming === true) yield* reclaim(agent);
-      else yield* handOver(agent);
+      else yield* resumeHandOver(agent);
       return undefined;
     case "returned":
       yield* perform("say", "The vote is ZooKeeper's again. Rookery stops.");
@@ -428,6 +432,13 @@ function* rollBack(agent: AgentState, command: string, why?: string): Task<void>
     yield* abandon(agent);
     yield* agent.write({ doneWith: command });
   }
+}
+
+/** Goes on with a rollback that was interrupted. It may have been one of `return --here`. */
+function* resumeHandOver(agent: AgentState): Task<void> {
+  // mutation: resume-late-return
+  yield* checkLateReturn(agent);
+  yield* handOver(agent);
 }
 
 /**

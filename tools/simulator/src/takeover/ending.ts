@@ -9,9 +9,11 @@ import type { Host, Script, Side, World } from "./parts.ts";
 /** Longer than the automatic abort takes, so that a side which serves this long is not about to be stopped. */
 const STABLE_MS = 35_000;
 const RECOVERY_MS = 120_000;
+/** Hosts that are out of step meet on the new side during their third stay there. */
+const MEETING_MS = 3 * RECOVERY_MS;
 
 export function* expectOneSideServes(world: World): Script<void> {
-  if (!(yield* comesToServe(world))) {
+  if (!(yield* comesToServe(world)) && !(mustMeetOnNewSide(world) && (yield* comesToServe(world, MEETING_MS)))) {
     if (!needsOperator(world)) return fail(world, "serves", "neither side serves");
     const silent = world.hosts.find((host) => isLockedOut(host) && host.record?.problem === undefined);
     if (silent !== undefined) return fail(world, "cause", `no client can write, and host ${silent.id} has no cause`);
@@ -33,6 +35,17 @@ export function* expectOneSideServes(world: World): Script<void> {
   if (left !== undefined)
     fail(world, "rejoins", `host ${left.id} does not join ${world.members.term ? "Rookery" : "ZooKeeper"}`);
   else yield* expectTrueStatuses(world);
+}
+
+/** Whether votes still change sides, and the side that served before their command is the faulty one. */
+function mustMeetOnNewSide(world: World): boolean {
+  const isFaulty = (side: Side) =>
+    world.hosts.some((host) => host.hasFault(side, "links-later") || host.hasFault(side, "clients-later"));
+  const hasFaultyOldSide = ({ record }: Host) => {
+    const command = record?.stage === "returning" ? record.doneWith : record?.unconfirmed;
+    return command !== undefined && isFaulty(command === record?.order ? "ZooKeeper" : "Rookery");
+  };
+  return !needsOperator(world) && world.hosts.some(hasFaultyOldSide);
 }
 
 /** `go` waits until each member reports that it serves. */
@@ -69,13 +82,13 @@ function isLockedOut({ world, server, program, record }: Host): boolean {
 }
 
 /** Also gives each host its time to join. That begins when it can read the commands as a client, and has to join. */
-function* comesToServe(world: World): Script<boolean> {
+function* comesToServe(world: World, limitMs = RECOVERY_MS): Script<boolean> {
   const beganMs = world.now;
   const dueSinceMs = new Map<Host, number>();
   const hasTimeLeft = (host: Host) => isLeftOut(host) && world.now - (dueSinceMs.get(host) ?? beganMs) < STABLE_MS;
   let isStable = false;
   let awaited: readonly Host[] = [];
-  for (; world.now < beganMs + RECOVERY_MS + STABLE_MS; yield 1000) {
+  for (; world.now < beganMs + limitMs + STABLE_MS; yield 1000) {
     const term = world.members.term ?? world.zooKeepers.term;
     const isOpen = world.hosts.some(({ server }) => server?.mode !== undefined && server.admitsClients);
     for (const host of world.hosts) {
