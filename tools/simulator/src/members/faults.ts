@@ -13,6 +13,8 @@ const CRASH_LOOP_DOWN_MS = 20;
 export class Faults {
   /** The voters of each `reconfig` that has no answer yet. */
   private readonly askedVoters = new Map<number, readonly number[]>();
+  /** For each server that has lost its disk, until when a leader may count on that disk. */
+  private readonly unnoticedUntil = new Map<number, number>();
   /** Until this time, no fault may make members forget the acknowledgements that they have seen. */
   private delicateUntil = 0;
   /** What ends each fault that still lasts. */
@@ -71,6 +73,8 @@ export class Faults {
     const line = (role: string) => (sid: number) => `server.${sid}=sim${sid}:2888:3888:${role};2181`;
     const lines = [...voters.map(line("participant")), ...observers.map(line("observer"))].join(",");
     const process = world.chance.one(world.processes);
+    // The leader would begin this change before it can know of the loss.
+    if (voters.some((sid) => needs(voters, sid) && world.now < (this.unnoticedUntil.get(sid) ?? 0))) return;
     const number = 1000 + ++world.wireIds;
     this.askedVoters.set(number, voters);
     askForMembers(
@@ -180,6 +184,7 @@ export class Faults {
         if (members === undefined) return;
         world.tally.damaged++;
         victim.renew();
+        this.unnoticedUntil.set(sid, world.now + 2000 * world.plan.electionMs);
         // Lines that name nobody else would make an empty server begin an ensemble of its own.
         world.settings.setLines(sid, union(members, sid));
         if (this.completeOptions.has(sid)) this.completeOptions.set(sid, world.optionsOf(sid));
@@ -277,7 +282,7 @@ export class Faults {
     if (!isQuorumOfAll(newest.configurations, rest)) return undefined;
     // The leader may begin such a change before it can know of the loss.
     for (const voters of this.askedVoters.values()) {
-      if (voters.includes(victim.sid) && voters.length <= 2) return undefined;
+      if (needs(voters, victim.sid)) return undefined;
     }
     return newest.configurations.at(-1)?.members.map(({ sid }) => sid);
   }
@@ -371,4 +376,9 @@ function isHarmless({ kind }: MemberFault): boolean {
     kind === "hangDisk" ||
     kind === "breakBulk"
   );
+}
+
+/** Whether these voters have no quorum without this server. */
+function needs(voters: readonly number[], sid: number): boolean {
+  return voters.includes(sid) && voters.length <= 2;
 }
