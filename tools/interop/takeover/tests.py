@@ -7,6 +7,7 @@ import signal
 import subprocess
 import time
 import urllib.request
+from contextlib import suppress
 from pathlib import Path
 
 import applications  # noqa: F401 (its tests are among these)
@@ -15,6 +16,7 @@ import observer  # noqa: F401 (its tests are among these)
 import restarts  # noqa: F401 (its tests are among these)
 import turn_back  # noqa: F401 (its tests are among these)
 from hosts import CREDENTIALS, JARS, ROOKERY, TIMEOUT, expect, until, word
+from kazoo.exceptions import ConnectionLoss
 from kazoo.security import make_acl
 from load import Load, close, connect, everything, fill
 from plan import SEED, WORK, ensemble_of, run, secured, test
@@ -255,7 +257,9 @@ def refusals():
         # The members change. All servers start over, and count the new votes.
         cutover = client.retry(client.exists, "/zookeeper/rookery").mzxid
         third = ensemble[3]
-        client.reconfig(f"server.3=localhost:{third.peer_port}:{third.election_port}:observer;127.0.0.1:{third.port}", None, None)
+        # ZooKeeper closes its connections if that server leads, or serves this client. The next line awaits the change.
+        with suppress(ConnectionLoss):
+            client.reconfig(f"server.3=localhost:{third.peer_port}:{third.election_port}:observer;127.0.0.1:{third.port}", None, None)
         until(lambda: client.retry(client.exists, "/zookeeper/rookery").mzxid != cutover, "a new baseline zxid")
         ensemble.ready()
         go(ensemble)
