@@ -165,8 +165,9 @@ export class Fleet {
 
   private checkLoad({ sid, member, busyUntil }: Process): void {
     const busyUs = busyUntil - this.host.now;
-    // A server that stops sends its last replies at once, since it has no later iteration.
-    if (busyUs > BUSY_US_MAX && member?.base.isStopping !== true)
+    // A server that stops, and has handed over, sends its last replies at once, since it has no later iteration.
+    const isEnding = member?.base.isStopping === true && member.role.leading === undefined;
+    if (busyUs > BUSY_US_MAX && !isEnding)
       this.host.fail(
         new Violation("event-loop", `${sid} has worked for ${Math.floor(busyUs / 1000)} ms in one iteration`),
       );

@@ -5,6 +5,7 @@
 import { giveBackStopped, remedyOf } from "@rookery/takeover/internal";
 import { COMMAND_MS } from "./faults.ts";
 import type { Host, Script, Side, World } from "./parts.ts";
+import type { Plan } from "./plan.ts";
 
 /** Longer than the automatic abort takes, so that a side which serves this long is not about to be stopped. */
 const STABLE_MS = 35_000;
@@ -37,10 +38,12 @@ export function* expectOneSideServes(world: World): Script<void> {
   else yield* expectTrueStatuses(world);
 }
 
-/** Whether votes still change sides, and the side that served before their command is the faulty one. */
+/** Whether votes still change sides, and the side that served before their command cannot work. */
 function mustMeetOnNewSide(world: World): boolean {
-  const isFaulty = (side: Side) =>
-    world.hosts.some((host) => host.hasFault(side, "links-later") || host.hasFault(side, "clients-later"));
+  const isFaulty = (side: Side) => {
+    const linked = world.hosts.filter((host) => host.votes && !host.hasFault(side, "links-later"));
+    return !works(world.plan, side, linked);
+  };
   const hasFaultyOldSide = ({ record }: Host) => {
     const command = record?.stage === "returning" ? record.doneWith : record?.unconfirmed;
     return command !== undefined && isFaulty(command === record?.order ? "ZooKeeper" : "Rookery");
@@ -119,12 +122,16 @@ function needsOperator({ hosts, plan }: World): boolean {
     (!isTaken(host) || mayAbort(host));
   const isRookerys = (host: Host) =>
     !isFaultyMember(host) && (mayRetake(host) || (host.disk?.belongs === true && (isTaken(host) || mayReclaim(host))));
-  const works = (side: Side, servers: readonly Host[]) =>
-    2 * servers.length > plan.voters && servers.some((host) => !host.hasFault(side, "clients-later"));
   // A member that has missed a rollback cannot vote with those of the next takeover.
   const members = voters.filter(isRookerys);
   const clusters = members.map((one) => members.filter(({ disk }) => disk?.clusterId === one.disk?.clusterId));
-  return !works("ZooKeeper", voters.filter(isZooKeepers)) && !clusters.some((one) => works("Rookery", one));
+  const isRookeryWorking = clusters.some((one) => works(plan, "Rookery", one));
+  return !works(plan, "ZooKeeper", voters.filter(isZooKeepers)) && !isRookeryWorking;
+}
+
+/** Whether these voters are a majority on that side, and one of them admits clients. */
+function works({ voters }: Plan, side: Side, servers: readonly Host[]): boolean {
+  return 2 * servers.length > voters && servers.some((host) => !host.hasFault(side, "clients-later"));
 }
 
 /** The cases that DESIGN.md lists under "Where an operator is needed". */
