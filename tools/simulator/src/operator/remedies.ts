@@ -44,8 +44,12 @@ export function* followRemedies(world: Machines): Story {
       .join("; ");
     world.say(0, () => text);
     const isAlignment = ({ remedy }: (typeof advice)[number]) => remedy.action === "alignLines";
+    // An earlier remedy of this round may have made another ensemble production, which the operator then keeps.
+    const chosenFor = world.checker.clusterId;
+    const isOutdated = (remedy: Remedy) =>
+      world.checker.clusterId !== chosenFor && "loss" in remedy && remedy.loss?.clusterId === world.checker.clusterId;
     const performed = (all: typeof advice) =>
-      all.filter(({ machine, remedy }) => perform(world, machine, remedy)).length;
+      all.filter(({ machine, remedy }) => !isOutdated(remedy) && perform(world, machine, remedy)).length;
     // Servers that know different members can ask for each other's opposite. Once the advice repeats, a server whose
     // best remedy is a recovery or an alignment gets its turn. For a recovery, it must have the newest data.
     const best = earlierAdvice.has(text) ? advice.filter(({ machine }, at) => machine !== advice[at - 1]?.machine) : [];
@@ -243,8 +247,6 @@ function allServers(world: Machines): Machine[] {
 /** Empties those of these machines that belong to the ensemble which the remedy names. */
 function discard(world: Machines, machines: readonly Machine[], remedy: Remedy & { readonly loss: Loss }): boolean {
   const { clusterId } = remedy.loss;
-  // An earlier remedy of this round may have made that ensemble production.
-  if (clusterId === world.checker.clusterId) return false;
   const servers = machines.filter(({ host }) => world.clusterId(host) === clusterId);
   for (const { host } of servers) world.process(host).crash("is stopped");
   for (const server of servers) empty(world, server, remedy);
