@@ -148,8 +148,9 @@ npm pkg set repository.type=git repository.url=git+https://host.example/owner/ro
 heading "a minor release needs every check"
 changeset rookery minor
 commit "Add a feature"
-same "steps left" "$(steps_left | wc -l)" "$(step_count)"
+# The checkout may have passes of a real candidate.
 .ci/full --begin
+same "steps left" "$(steps_left | wc -l)" "$(step_count)"
 set_version
 record_data
 commit "Record the data"
