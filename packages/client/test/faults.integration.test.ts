@@ -98,6 +98,12 @@ describe("the caller is told the truth by", () => {
   });
 
   const guaranteedDelete: Case<void> = {
+    // The client has not seen the znode, so only its ctime shows that it is older than the call.
+    async prepare({ observer }) {
+      await observer.ensurePath("/a/b/c");
+      const { stat } = await observer.get("/a/b/c");
+      while (Date.now() <= stat.ctimeMs) await observer.sync();
+    },
     act: ({ client, limits }) => client.delete("/a/b/c", { guaranteed: true, ...limits }),
     async check({ tree }, { told, atEnd }) {
       if (told.status === "fulfilled") expect(atEnd.has("/a/b/c")).toBe(false);
