@@ -273,7 +273,6 @@ describe("the advice after a meeting", () => {
     expect(actionsOf(adviceOf(older, newer))).toEqual(["rejoin", "empty"]);
   });
 
-  // kills mutation: rejoin-names-ensemble
   it("the advice tells a server without data to name the ensemble, since its own would call it again", () => {
     const last = { index: 0, epoch: 0, counter: 0 };
     const advice = adviceOf(viewOf("source", 1, HOME, { serving: false, last }), viewOf("recovered", 3));
@@ -308,6 +307,19 @@ describe("the advice after a meeting", () => {
     expect(textOf(adviceWith(7))).toMatch(
       /stop this server and server 4, .* dataLogDir.* restored up to zxid 0x500000007/,
     );
+  });
+
+  // kills mutation: rejoin-names-ensemble
+  it("the advice tells that server only to name an ensemble that serves, and spares the restore", () => {
+    const own = stuck("restored", 1, { last: { index: 0, epoch: 0, counter: 0 } });
+    const inviter = stuck("restored", 4, { last: { index: 9, epoch: 5, counter: 7 }, isFirstDisk: true });
+    const state = initialState();
+    step(state, own, { type: "hello", peer: helloOf(inviter), dialled: false });
+    step(state, own, { type: "hail", from: 4, clusterId: "restored" });
+    step(state, own, { type: "meet", peer: helloOf(viewOf("recovered", 3)) });
+    expect(whyMissing(state, own)?.remedies).toEqual([
+      { action: "rejoin", clusterId: "recovered", needsSetting: true },
+    ]);
   });
 
   it("the advice asks for a vote for restored data on an observer only if that data is to be kept", () => {
