@@ -1,4 +1,5 @@
 /** What clients see of several servers, on a clock and a network that the test moves by hand. */
+import type { PeerMessage } from "@rookery/protocol/peer";
 import { describe, expect, it } from "vitest";
 import { Cluster, type ClusterClient, type ClusterOptions, requests } from "../../test/cluster.ts";
 
@@ -1062,6 +1063,34 @@ describe("a session that is resumed (§2.3 of the specification)", () => {
     const again = await cluster.connect(follower, { session: dead });
     await cluster.settle();
     expect([there, here, again].map((client) => client.take())).toEqual([[], [], ["refused"]]);
+  });
+
+  // kills mutation: revalidations-of-own-process
+  it.each([
+    ["a live session", "live", "expired"],
+    ["an expired session", "expired", "live"],
+  ] as const)("a restarted follower does not judge %s by an answer to its earlier process", async (_, now, earlier) => {
+    const cluster = await Cluster.start();
+    const [follower, other] = two(cluster.followers);
+    const expired = await cluster.open(other, { timeoutMs: 4000 });
+    expired.disconnect();
+    await cluster.advance(12_000);
+    const sessions = { expired, live: await cluster.open(other, { timeoutMs: 40_000 }) };
+    // The first answer arrives in the place of the second.
+    const answers: PeerMessage[] = [];
+    cluster.network.pass = (message) => {
+      if (message.type !== "revalidateReply") return message;
+      return answers.push(message) === 1 ? undefined : answers[0];
+    };
+    await cluster.connect(follower, { session: sessions[earlier] });
+    await cluster.until(() => answers.length === 1);
+    cluster.crash(follower);
+    await cluster.restart(follower);
+    await cluster.untilAllServe();
+    const back = await cluster.connect(follower, { session: sessions[now] });
+    await cluster.until(() => answers.length === 2);
+    await cluster.advance(3000);
+    expect([back.take(), back.closed]).toEqual([[], "destroyed"]);
   });
 });
 

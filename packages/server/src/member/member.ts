@@ -210,6 +210,7 @@ export class Member {
       autoJoin,
       leaderless: this.leaderless,
       reports: this.reports,
+      bootId: boot.bootId,
     });
     turn.isLeaseLapsed = (nowMs) => replication.leases.isLapsed(nowMs);
     turn.writesInFlight = () => inFlight.count;

@@ -14,7 +14,7 @@ import type { Handshakes } from "./handshakes.ts";
 import type { AutoJoin } from "./roles/auto-join.ts";
 import { type Decision, errorCodeOf, isAccepted } from "./roles/decision.ts";
 import { EarlyMessages } from "./roles/early-messages.ts";
-import { Forwarder, type SequenceNumbers } from "./roles/forwarder.ts";
+import { Forwarder, firstNumbersOf, type SequenceNumbers } from "./roles/forwarder.ts";
 import { HandOver } from "./roles/hand-over.ts";
 import { LeaderRole } from "./roles/leader-role.ts";
 import type { Leaderless } from "./roles/leaderless.ts";
@@ -45,6 +45,7 @@ export interface RoleChangeParts {
   readonly leaderless: Leaderless;
   readonly failover: Failover;
   readonly reports: SessionReports;
+  readonly bootId: number;
 }
 
 export class RoleChanges {
@@ -53,10 +54,11 @@ export class RoleChanges {
   readonly firstServing: Promise<void>;
   private markServing: () => void = () => {};
   private readonly early: EarlyMessages;
-  private numbers: SequenceNumbers = { request: 1, revalidation: 0 };
+  private numbers: SequenceNumbers;
 
   constructor(private readonly parts: RoleChangeParts) {
     const { base, replication } = parts;
+    this.numbers = firstNumbersOf(parts.bootId);
     this.handOver = new HandOver(base.runtime, replication);
     this.early = new EarlyMessages(base, replication);
     this.firstServing = new Promise((resolve) => {

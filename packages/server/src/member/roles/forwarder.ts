@@ -45,6 +45,15 @@ export interface SequenceNumbers {
   readonly revalidation: number;
 }
 
+/**
+ * The numbers with which a process starts. The leader may answer a revalidation after the process that asked has ended,
+ * so each process has its own range of those. It discards the other requests of a connection when that ends.
+ */
+export function firstNumbersOf(bootId: number): SequenceNumbers {
+  // mutation: revalidations-of-own-process
+  return { request: 1, revalidation: (bootId % 2 ** 20) * 2 ** 32 };
+}
+
 export class Forwarder {
   private requests: ForwardedRequest[] = [];
   private identities: Uint8Array[] = [];
