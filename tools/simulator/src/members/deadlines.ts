@@ -3,7 +3,7 @@
  * the other servers and their connections do must not matter.
  */
 import { OpCode } from "@rookery/protocol/client";
-import { isQuorumOfAll, type List } from "../configurations.ts";
+import { isNamed, isQuorumOfAll, type List } from "../configurations.ts";
 import { Violation } from "../violation.ts";
 import { hex } from "./model.ts";
 import { askOnce } from "./operator.ts";
@@ -49,6 +49,8 @@ export class Deadlines {
   private committed = { count: 0, atUs: 0 };
   /** When each server last acknowledged a write of ordinary size. */
   private readonly writtenUs = new Map<Process, number>();
+  /** When each server was last seen with a new disk that the log did not name. It helped no quorum until then. */
+  private readonly unnamedUs = new Map<Process, number>();
   private quorumWrittenUs = 0;
   private probes = 0;
   private probedUs = 0;
@@ -56,7 +58,11 @@ export class Deadlines {
   private held = new Map<Wire, number>();
 
   constructor(private readonly world: WorldView) {
-    this.quorums = new WorkingQuorums(world.links, (servers) => this.isQuorum(servers));
+    this.quorums = new WorkingQuorums(
+      world.links,
+      (servers) => this.isQuorum(servers),
+      (server) => this.unnamedUs.get(server) ?? 0,
+    );
   }
 
   start(): void {
@@ -85,6 +91,10 @@ export class Deadlines {
       const { last, configurations } = serving.replication.core;
       if ((last.epoch - this.newest.epoch || last.index - this.newest.index) > 0)
         this.newest = { epoch: last.epoch, index: last.index, lists: configurations };
+    }
+    for (const process of world.processes) {
+      if (process.renewed && !this.newest.lists.some((list) => isNamed(list, ballotOf(process))))
+        this.unnamedUs.set(process, now);
     }
     const leader = world.leader();
     if (leader?.serving !== undefined) {
