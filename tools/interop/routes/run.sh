@@ -75,19 +75,20 @@ stop
 
 heading "README: the Node client"
 new_project whole
-follow "$readme" "git+file" 2>&1 | tee installed
+follow "$readme" "npm init" 2>&1 | tee installed
 grep -q '^Building Rookery (3/3)' installed
 serve "npx rookery serve"
 block_of "$readme" js withLock | sed "s/:2181/:$port/" >readme.mjs
 node readme.mjs | grep '^locked, with token'
 
 heading "lock-in-node.md: the package rookery"
-[ "$(block_of "$lock_page" sh "git+file")" = "$(block_of "$readme" sh "git+file" | grep -F "git+file")" ]
+[ "$(block_of "$lock_page" sh "git+file")" = "$(block_of "$readme" sh "npm init" | grep -F "git+file")" ]
 lock_twice 's|"@rookery/|"rookery/|'
 node --input-type=module --eval 'import { startTestServer } from "rookery/server/testing"'
 stop
 
 heading "the quick start"
+[ "$(block_of "$repo/apps/docs/pages/quick-start.md" sh "npm install")" = "$(block_of "$readme" sh "--global")" ]
 cd "$clone"
 npm_config_prefix=$directory/global follow "$repo/apps/docs/pages/quick-start.md" "npm install"
 "$directory/global/bin/rookery" --version
