@@ -68,5 +68,5 @@ async function earlierLocks(): Promise<typeof Locks> {
   const cwd = temporaryDirectory("recipes-", parent);
   await git("archive", "--output", join(cwd, "src.tar"), await resolveCommit(EARLIER_RELEASE), "packages/recipes/src");
   await outputOf(["tar", "-xf", "src.tar"], { cwd });
-  return (await import(join(cwd, "packages/recipes/src/locks/keyed-locks.ts"))).Locks;
+  return (await import(join(cwd, "packages/recipes/src/locks/locks.ts"))).Locks;
 }
