@@ -90,12 +90,16 @@ describe("an election", () => {
   });
 
   // kills mutation: empty-round-is-filled
-  it("E5 a voter that chance has kept out stands when the round has no candidate", () => {
+  it.each([
+    ["no candidate", { epoch: 0, counter: 0, priority: 0, sid: 0 }],
+    ["only a candidate with an older log", looking(1, 0).vote],
+    ["only a candidate that the voter has not heard", looking(3, 0, END).vote],
+  ])("E5 a voter that chance has kept out stands when the round has %s", (_, vote) => {
     const lone = new Lone({ sid: 2, members: ensembleOf(3), log });
     const lastVote = () => lone.taken("notify").at(-1)?.message.vote.sid;
     let sittings = 0;
     for (let round = 10; round <= 200; round += 10) {
-      lone.hear(1, { ...looking(1, round), vote: { epoch: 0, counter: 0, priority: 0, sid: 0 } });
+      lone.hear(1, { ...looking(1, round), vote });
       if (lastVote() === 0) sittings++;
       lone.wait(1.5 * lone.electionMs);
       expect(lastVote()).toBe(2);

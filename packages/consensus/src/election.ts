@@ -34,6 +34,8 @@ export class Election {
   private hasSatOut = false;
   /** When a member that chance has kept out has waited long enough for a candidate. */
   private emptyAt = Number.POSITIVE_INFINITY;
+  /** Whether it has waited in vain, and stands late. For the next round, it has still sat out this one. */
+  private hasWaited = false;
   private roundSince = 0;
   private readonly votes = new Map<number, Vote>();
   /** The candidates for which this member, as a non-voter, has echoed a vote since it began to look. */
@@ -88,6 +90,7 @@ export class Election {
     // mutation: random-backoff
     this.standsByChance = this.splits === 0 || context.random() < 0.5;
     this.emptyAt = this.standsByChance ? Number.POSITIVE_INFINITY : context.now + Math.ceil(electionMs / 2);
+    this.hasWaited = false;
     this.round = round;
     this.roundSince = context.now;
     this.votes.clear();
@@ -260,12 +263,15 @@ export class Election {
     else this.broadcast();
   }
 
-  /** If chance has kept everybody out, the round is lost anyway, so this member stands. */
+  /**
+   * A candidate that could win without this member has done so by now. If this member still has nobody to vote for, it
+   * stands, since the round is otherwise lost.
+   */
   private fillEmptyRound(): void {
     this.emptyAt = Number.POSITIVE_INFINITY;
-    if (this.vote !== NOBODY || [...this.votes.values()].some(({ sid }) => sid !== 0)) return;
+    if (this.vote !== NOBODY) return;
     // mutation: empty-round-is-filled
-    this.standsByChance = true;
+    this.hasWaited = true;
     if (this.becomeCandidate()) this.check();
   }
 
@@ -315,8 +321,9 @@ export class Election {
     if (!context.areLinesSafe) return false;
     // mutation: may-stand
     if (context.isNewcomer || (this.round > 1 && !membership.isQuorum(connected))) return false;
+    const isChosen = this.standsByChance || this.hasWaited;
     // mutation: unhealthy-waits
-    return this.standsByChance && (context.isEligible || this.splits > 0 || !this.isAnyVoterHealthy());
+    return isChosen && (context.isEligible || this.splits > 0 || !this.isAnyVoterHealthy());
   }
 
   /** Whether any connected voter is healthy. A voter that has reported nothing counts as healthy. */
