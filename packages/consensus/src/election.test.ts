@@ -59,28 +59,15 @@ describe("an election", () => {
   });
 
   // kills mutation: sits-out-once
-  it("E5 a voter leaves two rounds in a row to an older log only if its connected peers form a quorum", () => {
-    const votesWith = (links: number[]) => {
-      const lone = new Lone({ sid: 2, members: ensembleOf(3), log, links });
-      let votes = "";
-      for (let round = 10; round <= 400; round += 10) {
-        lone.hear(1, looking(1, round));
-        votes += lone.taken("notify").at(-1)?.message.vote.sid;
-        lone.wait(lone.electionMs);
-      }
-      return votes;
-    };
-    expect(votesWith([1])).toContain("202");
-    expect(votesWith([1])).not.toContain("00");
-    expect(votesWith([1, 3])).toContain("00");
-  });
-
-  // kills mutation: unhealthy-voter-gets-one-round
-  it("E5 a healthy voter leaves no two rounds in a row to an older log that needs an unhealthy voter", () => {
-    const lone = new Lone({ sid: 2, members: ensembleOf(3), log, links: [1, 3] });
+  it.each([
+    ["a voter that it is not connected to", [1], false],
+    ["an unhealthy voter", [1, 3], true],
+    ["a healthy voter", [1, 3], false],
+  ])("E5 a voter leaves one round, but not two in a row, to an older log that needs %s", (_, links, unfit) => {
+    const lone = new Lone({ sid: 2, members: ensembleOf(3), log, links });
     let votes = "";
     for (let round = 10; round <= 400; round += 10) {
-      lone.hear(3, { ...looking(1, round - 10), unfit: true });
+      if (unfit) lone.hear(3, { ...looking(1, round - 10), unfit });
       lone.hear(1, looking(1, round));
       votes += lone.taken("notify").at(-1)?.message.vote.sid;
       lone.wait(lone.electionMs);
@@ -90,16 +77,12 @@ describe("an election", () => {
   });
 
   // kills mutation: empty-round-is-filled
-  it.each([
-    ["no candidate", { epoch: 0, counter: 0, priority: 0, sid: 0 }],
-    ["only a candidate with an older log", looking(1, 0).vote],
-    ["only a candidate that the voter has not heard", looking(3, 0, END).vote],
-  ])("E5 a voter that chance has kept out stands when the round has %s", (_, vote) => {
+  it("E5 a voter that chance has kept out stands when the round has no candidate", () => {
     const lone = new Lone({ sid: 2, members: ensembleOf(3), log });
     const lastVote = () => lone.taken("notify").at(-1)?.message.vote.sid;
     let sittings = 0;
     for (let round = 10; round <= 200; round += 10) {
-      lone.hear(1, { ...looking(1, round), vote });
+      lone.hear(1, { ...looking(1, round), vote: { epoch: 0, counter: 0, priority: 0, sid: 0 } });
       if (lastVote() === 0) sittings++;
       lone.wait(1.5 * lone.electionMs);
       expect(lastVote()).toBe(2);

@@ -34,8 +34,6 @@ export class Election {
   private hasSatOut = false;
   /** When a member that chance has kept out has waited long enough for a candidate. */
   private emptyAt = Number.POSITIVE_INFINITY;
-  /** Whether it has waited in vain, and stands late. For the next round, it has still sat out this one. */
-  private hasWaited = false;
   private roundSince = 0;
   private readonly votes = new Map<number, Vote>();
   /** The candidates for which this member, as a non-voter, has echoed a vote since it began to look. */
@@ -90,7 +88,6 @@ export class Election {
     // mutation: random-backoff
     this.standsByChance = this.splits === 0 || context.random() < 0.5;
     this.emptyAt = this.standsByChance ? Number.POSITIVE_INFINITY : context.now + Math.ceil(electionMs / 2);
-    this.hasWaited = false;
     this.round = round;
     this.roundSince = context.now;
     this.votes.clear();
@@ -190,17 +187,14 @@ export class Election {
 
   /**
    * Whether this member must stand, or the round may be wasted (E5). It never votes for an older log, so such a
-   * candidate needs a quorum without it. Voters that this member is not connected to may complete one, so it
-   * leaves them a round, but not two in a row. Nor does a healthy member leave two rounds to an unhealthy voter, whose
-   * disk may hang.
+   * candidate needs a quorum without it. This member cannot see the links and disks of the others, so it leaves them a
+   * round, but not two in a row.
    */
   private blocks(vote: Vote): boolean {
-    const { isEligible, links, log, membership, views, sid: self } = this.context;
+    const { log, membership, sid: self } = this.context;
     if (vote.sid === 0 || compareZxid(vote, log.last) >= 0) return false;
     const lost = this.lost();
-    // mutation: unhealthy-voter-gets-one-round
-    const isLikely = (sid: number) => links.has(sid) && !(isEligible && views.get(sid)?.notify.unfit === true);
-    return !membership.isQuorum((sid) => sid !== self && !lost.includes(sid) && (!this.hasSatOut || isLikely(sid)));
+    return this.hasSatOut || !membership.isQuorum((sid) => sid !== self && !lost.includes(sid));
   }
 
   /**
@@ -263,15 +257,12 @@ export class Election {
     else this.broadcast();
   }
 
-  /**
-   * A candidate that could win without this member has done so by now. If this member still has nobody to vote for, it
-   * stands, since the round is otherwise lost.
-   */
+  /** If chance has kept everybody out, the round is lost anyway, so this member stands. */
   private fillEmptyRound(): void {
     this.emptyAt = Number.POSITIVE_INFINITY;
-    if (this.vote !== NOBODY) return;
+    if (this.vote !== NOBODY || [...this.votes.values()].some(({ sid }) => sid !== 0)) return;
     // mutation: empty-round-is-filled
-    this.hasWaited = true;
+    this.standsByChance = true;
     if (this.becomeCandidate()) this.check();
   }
 
@@ -321,9 +312,8 @@ export class Election {
     if (!context.areLinesSafe) return false;
     // mutation: may-stand
     if (context.isNewcomer || (this.round > 1 && !membership.isQuorum(connected))) return false;
-    const isChosen = this.standsByChance || this.hasWaited;
     // mutation: unhealthy-waits
-    return isChosen && (context.isEligible || this.splits > 0 || !this.isAnyVoterHealthy());
+    return this.standsByChance && (context.isEligible || this.splits > 0 || !this.isAnyVoterHealthy());
   }
 
   /** Whether any connected voter is healthy. A voter that has reported nothing counts as healthy. */
