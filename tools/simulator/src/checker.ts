@@ -638,13 +638,17 @@ export class Checker {
     return inForce(this.given, view.memberRecords).some((list) => isNamed(list, ballot));
   }
 
-  /** I15: the disk took the place of a lost one, and no entry of its own log has ever given it a vote. */
+  /**
+   * I15: the disk took the place of a lost one, and its own log does not give it the vote. An epoch start that names
+   * no disk of its server, as after an edit has left that server out, takes no vote away.
+   */
   private isUnnamed(member: Watched): boolean {
-    return (
-      !member.ballot.first &&
-      votes(member) &&
-      !inForce(this.given, member.view.memberRecords).some((list) => isNamed(list, member.ballot))
+    if (member.ballot.first || !votes(member)) return false;
+    const namesDisk = ({ disks = [] }: List) => disks.some(({ sid, nonce }) => sid === member.sid && nonce !== 0);
+    const records = member.view.memberRecords.filter(
+      (row) => row.kind !== ENTRY.epochStart || listsOf(row).some(namesDisk),
     );
+    return !inForce(this.given, records).some((list) => isNamed(list, member.ballot));
   }
 
   private watch(member: Watched): Watch {
