@@ -175,12 +175,13 @@ function perform(world: Machines, machine: Machine, remedy: Remedy): boolean {
     }
     case "alignLines":
       return alignLines(world);
-    case "empty":
-      return discard(
-        world,
-        remedy.servers.map((id) => world.withId(id)),
-        remedy,
-      );
+    case "empty": {
+      const named = remedy.servers.map((id) => world.withId(id));
+      // The remedy names servers by their id and their ensemble, so it may mean a retired machine that still calls.
+      const isNamed = ({ id, host }: Machine) =>
+        remedy.servers.includes(id) && world.clusterId(host) === remedy.loss.clusterId;
+      return discard(world, named, remedy) || switchOff(world, isNamed);
+    }
     case "discard":
       return discard(world, allServers(world), remedy);
     case "rejoin":
@@ -195,12 +196,8 @@ function perform(world: Machines, machine: Machine, remedy: Remedy): boolean {
       empty(world, machine, remedy);
       return true;
     case "stopTwin": {
-      const twins = world.inUse("retired").filter((twin) => twin.id === remedy.sid && world.isUp(twin));
-      for (const twin of twins) {
-        world.process(twin.host).crash("is switched off");
-        twin.use = "spare";
-      }
-      if (twins.length > 0 || machine.use !== "production") return twins.length > 0;
+      if (switchOff(world, ({ id }) => id === remedy.sid)) return true;
+      if (machine.use !== "production") return false;
       const misled = world.production.filter(({ file }) => withAddress(file, machine).text !== file.text);
       for (const other of misled) save(world, other, withAddress(other.file, machine));
       return misled.length > 0;
@@ -222,6 +219,16 @@ function perform(world: Machines, machine: Machine, remedy: Remedy): boolean {
     case "wait":
       return false;
   }
+}
+
+/** Switches off the retired machines that a remedy names. Returns whether any was running. */
+function switchOff(world: Machines, isNamed: (machine: Machine) => boolean): boolean {
+  const machines = world.inUse("retired").filter((machine) => world.isUp(machine) && isNamed(machine));
+  for (const machine of machines) {
+    world.process(machine.host).crash("is switched off");
+    machine.use = "spare";
+  }
+  return machines.length > 0;
 }
 
 /** Lets servers join the only voter of production. The remedy warns against doing so for any other ensemble. */
