@@ -1,5 +1,5 @@
-import { describe, expect, it } from "vitest";
-import { controlGroupLimit, groupGauge, socketGauge } from "./memory-limit.ts";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { anonymousBytes, controlGroupLimit, groupGauge, socketGauge } from "./memory-limit.ts";
 
 const UNLIMITED_V1 = "9223372036854771712\n";
 const v1 = (root = "/", options = "rw,memory") =>
@@ -93,4 +93,18 @@ describe("socket buffers", () => {
 
 it("a system without control groups has no memory limit", () => {
   expect(controlGroupLimit(() => "")).toBe(Infinity);
+});
+
+describe("the process's own memory", () => {
+  it("is what Linux counts as anonymous", () => {
+    expect(anonymousBytes(() => "VmRSS:\t9000 kB\nRssAnon:\t2048 kB\n")).toBe(2 * 2 ** 20);
+  });
+
+  it("is estimated from the heap when the process can open no file", () => {
+    const memoryUsage = vi.spyOn(process, "memoryUsage").mockImplementation(() => {
+      throw new Error("EMFILE: too many open files, uv_resident_set_memory");
+    });
+    onTestFinished(() => memoryUsage.mockRestore());
+    expect(anonymousBytes(() => "")).toBeGreaterThan(2 ** 20);
+  });
 });

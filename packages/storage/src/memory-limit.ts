@@ -5,6 +5,7 @@
  */
 import { readFileSync } from "node:fs";
 import { totalmem } from "node:os";
+import { getHeapStatistics } from "node:v8";
 import { mountsIn } from "./mounts.ts";
 
 /** Returns a file's text, or an empty one if it cannot be read. */
@@ -21,12 +22,13 @@ export function memoryLimit(): number {
  * The process's resident memory without mapped files, in bytes. The kernel can drop those, so they near the limit on a
  * healthy server.
  */
-export function anonymousBytes(): number {
+export function anonymousBytes(read: Read = readText): number {
   // Only Linux has this file.
-  const [, kibibytes] = /^RssAnon:\s+(\d+)/m.exec(readText("/proc/self/status")) ?? [];
+  const [, kibibytes] = /^RssAnon:\s+(\d+)/m.exec(read("/proc/self/status")) ?? [];
   if (kibibytes !== undefined) return 1024 * Number(kibibytes);
-  const { heapTotal, external } = process.memoryUsage();
-  return heapTotal + external;
+  // `process.memoryUsage` opens a file too, and would throw in a timer when the process is out of file descriptors.
+  const heap = getHeapStatistics();
+  return heap.total_heap_size + heap.external_memory;
 }
 
 /**
