@@ -63,11 +63,11 @@ describe("an election", () => {
     ["a voter that it is not connected to", [1], false],
     ["an unhealthy voter", [1, 3], true],
     ["a healthy voter", [1, 3], false],
-  ])("E5 a voter leaves one round, but not two in a row, to an older log that needs %s", (_, links, unfit) => {
+  ])("E5 a voter leaves one round, but not two in a row, to an older log that needs %s", (_, links, isUnhealthy) => {
     const lone = new Lone({ sid: 2, members: ensembleOf(3), log, links });
     let votes = "";
     for (let round = 10; round <= 400; round += 10) {
-      if (unfit) lone.hear(3, { ...looking(1, round - 10), unfit });
+      if (isUnhealthy) lone.hear(3, { ...looking(1, round - 10), unfit: true });
       lone.hear(1, looking(1, round));
       votes += lone.taken("notify").at(-1)?.message.vote.sid;
       lone.wait(lone.electionMs);
