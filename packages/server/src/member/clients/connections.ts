@@ -24,6 +24,8 @@ const WATCH_REMOVAL_STEPS_MAX = 10;
 const CLOSES_PER_ITERATION = 200;
 /** After how many clients the clock is read while replies are sent. Each write takes the system some 15 µs. */
 const FLUSHES_PER_CLOCK_READ = 128;
+/** A long write counts as one more for each 2 KiB, so the clock is also read after {@link UNFLUSHED_BYTES_MAX}. */
+const BYTES_PER_FLUSH_BITS = 11;
 /** More output than this is sent at once, so that the time which that takes counts for the turn. */
 const UNFLUSHED_BYTES_MAX = 256 << 10;
 /** The share of `unreadBytesMax` that the unflushed output of all clients may take. */
@@ -183,9 +185,14 @@ export class Connections {
     const { turn } = this.base;
     const begunMs = unflushed.length > FLUSHES_PER_CLOCK_READ ? turn.readClock() : turn.nowMs;
     let at = 0;
+    let flushes = 0;
     while (at < unflushed.length) {
-      this.flush(unflushed[at++] as Client);
-      if (at % FLUSHES_PER_CLOCK_READ === 0 && turn.isSpent(BUDGET.backlog, begunMs)) break;
+      const client = unflushed[at++] as Client;
+      flushes += 1 + (client.outbox.backlogBytes >>> BYTES_PER_FLUSH_BITS);
+      this.flush(client);
+      if (flushes < FLUSHES_PER_CLOCK_READ) continue;
+      if (turn.isSpent(BUDGET.backlog, begunMs)) break;
+      flushes = 0;
     }
     if (at < unflushed.length && this.overdue.length === 0) turn.runNext(this.flushOverdue);
     while (at < unflushed.length) this.overdue.push(unflushed[at++] as Client);
