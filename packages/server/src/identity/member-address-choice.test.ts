@@ -50,6 +50,10 @@ describe("a server whose lines differ from its log", () => {
     expect(hostsOf(locations.locate(theirs))).toBe("0.0.0.0 b c");
     expect(hostsOf(locations.publish(theirs))).toBe("a 0.0.0.0 c");
   });
+
+  it("a copy publishes its own wildcard, and not the original's address", () => {
+    expect(hostsOf(started(on("0.0.0.0", "y", "z"), logged).publish(logged))).toBe("0.0.0.0 y z");
+  });
 });
 
 describe("a reconfig that moves a member", () => {
@@ -66,6 +70,16 @@ describe("a reconfig that moves a member", () => {
     const locations = started(on("a", "b", line), before);
     locations.follow(after, novelty);
     expect(hostsOf(locations.locate(after))).toBe(`a b ${called}`);
+  });
+
+  it.each([
+    ["a b c", "a b d"],
+    ["x y z", "x y z"],
+    ["0.0.0.0 y z", "0.0.0.0 y z"],
+  ])("that is the first one, and was missed, turns the lines %s into %s", (lines, called) => {
+    const locations = new Locations(1, on(...lines.split(" ")));
+    locations.follow(after, "missed");
+    expect(hostsOf(locations.locate(after))).toBe(called);
   });
 });
 

@@ -58,6 +58,9 @@ export class Locations {
 
   /** Records the addresses of a logged configuration. Call it for each, oldest first. */
   follow(members: readonly EnsembleMember[], recency: Recency): void {
+    // The log has no addresses for the initial configuration. The lines stand in, unless they may be those of a copy.
+    if (recency === "missed" && this.logged.size === 0 && members.length > 0 && !this.isRelocated(members))
+      for (const line of this.lines.values()) this.logged.set(line.sid, keyOf(line));
     for (const member of members) {
       const before = this.logged.get(member.sid);
       const line = this.lines.get(member.sid);
@@ -98,7 +101,10 @@ export class Locations {
       const line = this.lines.get(member.sid);
       if (line === undefined) return this.withHint(member);
       if (this.yields(member, members)) return member;
-      return (isRelocated || member.sid === this.self) && this.isReplaced(member) ? withLine(member, line) : member;
+      const isOwn = member.sid === this.self;
+      // A wildcard says less than a logged address, but that of a moved or copied ensemble may lead to the original.
+      const overrides = this.isReplaced(member) ? isRelocated || isOwn : isRelocated && isOwn && isWildcard(line.host);
+      return overrides ? withLine(member, line) : member;
     });
   }
 

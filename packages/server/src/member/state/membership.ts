@@ -60,7 +60,6 @@ export class Membership {
   begin(configurations: readonly Configuration[]): void {
     const { ensemble } = this.base.options;
     const newest = configurations.at(-1);
-    // The log has no addresses for the initial configuration. The lines cannot stand in: they may be those of a copy.
     if (ensemble === undefined || newest === undefined || isFirst(newest)) return;
     this.follow(configurations, "history");
     this.call(configurations);
