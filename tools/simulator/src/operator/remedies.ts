@@ -27,11 +27,13 @@ export function* followRemedies(world: Machines): Story {
   }
   let idleRounds = 0;
   const earlierAdvice = new Set<string>();
-  for (let round = 0; round < ROUNDS_MAX; round++) {
+  for (let round = 0; ; round++) {
     for (let left = ROUND_MS; left > 0; left -= 100) {
       if (isHealthy(world)) return;
       yield* world.wait(100);
     }
+    // The last remedy has had its time. The operator's own pause before a recovery is no failure of the remedies.
+    if (round >= ROUNDS_MAX && idleRounds !== 1) break;
     if (world.habits.isObedient && (yield* obeyAll(world, earlierAdvice))) {
       idleRounds = 0;
       continue;
