@@ -13,6 +13,12 @@ import { demand, secondsText } from "./steps.ts";
 export const TIMEOUT_MS = 3_600_000;
 /** A command that is silent for longer shows no progress. */
 const SILENCE_MS_MAX = 60_000;
+/** Runs the following command on a pseudo-terminal, and exits with its code. */
+const ON_TERMINAL = [
+  "python3",
+  "-c",
+  "import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))",
+] as const;
 const SAMPLE_MS = 50;
 /** Takes back what the test kit sets, apart from addresses. */
 const DEFAULTS: Settings = { maxClientCnxns: undefined, "4lw.commands.whitelist": undefined };
@@ -83,7 +89,12 @@ export class Site {
     const limitMib = commandMib(row, this.#znodes);
     const cgroup = this.cgroup(limitMib);
     const beganMs = performance.now();
-    const running = start(inCgroup(cgroup, rookeryCommand(args)), { cwd: this.directory, input: "" });
+    const command = inCgroup(cgroup, rookeryCommand(args));
+    // The shell shows its progress only on a terminal.
+    const running = start(args[0] === "shell" ? [...ON_TERMINAL, ...command] : command, {
+      cwd: this.directory,
+      input: "",
+    });
     let heardMs = beganMs;
     let silenceMs = 0;
     let peakMib = 0;
@@ -94,7 +105,7 @@ export class Site {
     }
     const sampler = setInterval(() => {
       silenceMs = Math.max(silenceMs, performance.now() - heardMs);
-      peakMib = Math.max(peakMib, anonymousMib(running.pid));
+      peakMib = Math.max(peakMib, anonymousMib(cgroup));
     }, SAMPLE_MS);
     const ended = await running.exit({ timeoutMs: TIMEOUT_MS }).finally(() => {
       clearInterval(sampler);
@@ -124,8 +135,9 @@ export async function leaderOf(servers: readonly Server[]): Promise<Server> {
   return leader as Server;
 }
 
-function anonymousMib(pid: number): number {
+function anonymousMib({ path }: Cgroup): number {
   try {
+    const [pid] = readFileSync(join(path, "cgroup.procs"), "utf8").split("\n");
     return Number(/RssAnon:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1] ?? 0) >> 10;
   } catch {
     // It has ended.
