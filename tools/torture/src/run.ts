@@ -84,7 +84,8 @@ export async function run(options: RunOptions): Promise<boolean> {
 
   const incidents = new Incidents();
   const onIncident = incidents.add;
-  const mayCrash = new Set<number>();
+  /** The servers that may crash, each with what its last line of output must contain. */
+  const mayCrash = new Map<number, string>();
   const fakeTimeFile = (server: number) => join(directory, `server-${server}`, "clock");
   const diskFaultFile = (server: number) => join(directory, `server-${server}`, "disk-faults");
   const { faultVariable } = options;
@@ -123,7 +124,8 @@ export async function run(options: RunOptions): Promise<boolean> {
         : fakeTimeVariables(able.fakeTime, fakeTimeFile(server))),
     }),
     onCrash: (server, how) => {
-      if (mayCrash.has(server)) progress(`server ${server} ended with ${how}, as it may now`);
+      const cause = mayCrash.get(server);
+      if (cause !== undefined && how.includes(cause)) progress(`server ${server} ended with ${how}, as it may now`);
       else onIncident(`server ${server} ended with ${how}`);
     },
   });
@@ -140,7 +142,7 @@ export async function run(options: RunOptions): Promise<boolean> {
     nameDelayFile,
     diskFaultFile: faultVariable === undefined ? undefined : diskFaultFile,
     smallDisk,
-    expectCrash: (server, expected) => (expected ? mayCrash.add(server) : mayCrash.delete(server)),
+    expectCrash: (server, expected, cause = "") => (expected ? mayCrash.set(server, cause) : mayCrash.delete(server)),
     onIncident,
   };
   try {

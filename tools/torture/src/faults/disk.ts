@@ -17,6 +17,8 @@ import { type Active, DEAD_TIMEOUT_MS, during, HAPPENS_MS_MAX, type Injection, P
 /** Large enough for what a run writes, and small enough to be filled at once. */
 export const SMALL_DISK = "1g";
 const FILLING_BYTES = 1 << 20;
+/** How long a commit of the state may take, with the exit after its failure. A full disk lasts longer. */
+const COMMIT_MS = 2000;
 const WRITE_DELAY_US = 30_000;
 /** Longer than any fault lasts. */
 const HUNG_US = 300_000_000;
@@ -147,7 +149,11 @@ export async function fillLeadersDisk(injection: Injection): Promise<Active> {
   for (const other of voters) await serves(ensemble, other);
   const { dataDirectory } = ensemble.members[server - 1] as { readonly dataDirectory: string };
   const file = join(dataDirectory, "filling");
+  // A commit of the state checks the disk space first, and ends the server if that is gone when it writes. So only a
+  // commit that is under way may fail. The log and all later commits must cope with the full disk.
+  context.expectCrash(server, true, "a commit to");
   await fill(file);
+  void sleep(COMMIT_MS).then(() => context.expectCrash(server, false));
   return othersContinue(
     injection,
     server,

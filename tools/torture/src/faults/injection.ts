@@ -34,8 +34,11 @@ export interface FaultContext {
   readonly smallDisk: number | undefined;
   /** Each server's disk. Empty in a run without power cuts. */
   readonly disks: ReadonlyMap<number, PoweredDisk>;
-  /** Says whether a crash of this server is expected. An expected crash is no incident. */
-  readonly expectCrash: (server: number, expected: boolean) => void;
+  /**
+   * Says whether a crash of this server is expected. An expected crash is no incident.
+   * @param cause - If given, a crash is expected only if the server's last line of output contains this.
+   */
+  readonly expectCrash: (server: number, expected: boolean, cause?: string) => void;
   readonly onIncident: (message: string) => void;
 }
 
