@@ -40,11 +40,8 @@ describe("the published results", () => {
       "ensemble: three servers, 100 writes a second: CPU time per second, ms",
       "ensemble: three servers, idle: CPU time per second, ms",
       "zones: three servers, one writer: CPU time, µs",
-      "disk: slow disk, full speed: operations/s",
       "fleet: solr: busiest thread, s",
       "fleet: tls-storm: busiest thread, s",
-      "locks: 2 contenders: handovers/s",
-      "locks: write to watch event: p50, ms",
     ]);
   });
 
