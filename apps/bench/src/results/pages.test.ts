@@ -41,7 +41,9 @@ describe("the published results", () => {
       "ensemble: three servers, idle: CPU time per second, ms",
       "zones: three servers, one writer: CPU time, µs",
       "fleet: solr: busiest thread, s",
+      "fleet: tls-storm: CPU time, s",
       "fleet: tls-storm: busiest thread, s",
+      "fleet: flood-large: requests/s",
     ]);
   });
 
