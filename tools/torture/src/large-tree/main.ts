@@ -8,12 +8,13 @@ import { dropCaches } from "@rookery/testkit/cgroups";
 import { Chance } from "@rookery/testkit/chance";
 import { exitOnSignals, temporaryDirectory } from "@rookery/testkit/cleanup";
 import { describeFlags, readFlags, text, UsageError, type Values, wholeNumber } from "@rookery/testkit/flags";
-import { NotRun } from "@rookery/testkit/process";
+import { NotRun, until } from "@rookery/testkit/process";
 import { fourLetterWord, planEnsemble, rookery, type Server } from "@rookery/testkit/server";
 import { CHILDREN, createTree, kindsOf, use } from "./clients.ts";
 import { limitedBy } from "./control-groups.ts";
 
 const MIB = 2 ** 20;
+const CATCH_UP_MS = 120_000;
 const FLAGS = {
   znodes: wholeNumber("of 100 bytes each", 5_000_000, CHILDREN, 100_000_000),
   "memory-mib": wholeNumber("of each server, with its page cache", 256, 64, 2 ** 20),
@@ -119,8 +120,16 @@ async function usageOf(server: Server): Promise<string> {
   ].join(", ");
 }
 
-async function metric({ port }: Server, name: string): Promise<number> {
-  const value = new RegExp(`^zk_${name}\t(\\d+)$`, "m").exec(await fourLetterWord(port, "mntr"))?.[1];
-  if (value === undefined) throw new Error(`the server on port ${port} does not report ${name}`);
+/**
+ * A quorum does not wait for its slowest follower, so one can lag behind writes at full speed. It reports no metrics
+ * until it has caught up.
+ */
+async function metric({ port, process }: Server, name: string): Promise<number> {
+  let value: string | undefined;
+  const reports = async (): Promise<boolean> => {
+    value = new RegExp(`^zk_${name}\t(\\d+)$`, "m").exec(await fourLetterWord(port, "mntr"))?.[1];
+    return value !== undefined;
+  };
+  await until(`the server on port ${port} to report ${name}`, [process], reports, { timeoutMs: CATCH_UP_MS });
   return Number(value);
 }
