@@ -149,7 +149,7 @@ export const ANSWERS: Readonly<Record<string, string>> = {
   benchmarks: "benchmarks.html",
   "performance results": "benchmarks.html",
   "thousands of clients": "benchmarks.html#thousands",
-  "upgrade from 1.0": "upgrades.html#from-10",
+  "upgrade from 1.0": "upgrades.html",
   "port 3888": "deploy.html#ports",
   "baseline zxid": "takeover.html",
   "find the leader": "tasks.html#find-the-leader",

@@ -69,19 +69,6 @@ tests:
             exp_annotations:
               summary: "A certificate or CRL of 1 expires soon, or has expired"
               action: "Renew the certificate, its CA or the CRL that the server's log names. Then restart the server, unless it reloads its certificates."
-  # On servers of 1.5, one certificate expires tomorrow, and the other in 30 days.
-  - interval: 1m
-    input_series:
-      - { series: 'certificate_expiry_timestamp_seconds{job="rookery",instance="1"}', values: "86400x30" }
-      - { series: 'certificate_expiry_timestamp_seconds{job="rookery",instance="2"}', values: "2592000x30" }
-    alert_rule_test:
-      - eval_time: 20m
-        alertname: RookeryCertificateExpiring
-        exp_alerts:
-          - exp_labels: { severity: warning, job: rookery, instance: "1" }
-            exp_annotations:
-              summary: "A certificate or CRL of 1 expires soon, or has expired"
-              action: "Renew the certificate, its CA or the CRL that the server's log names. Then restart the server, unless it reloads its certificates."
   # A disk becomes slow.
   - interval: 15s
     input_series:

@@ -28,9 +28,8 @@ groups:
           summary: "The ensemble survives fewer failures than it should: {{ $value }}"
           action: "Run rookery status on each server, which names the broken link or the server that is not ready. Stop no server until the tolerance is back."
 
-      # The second half is for servers of 1.5, which do not report when a renewal is overdue.
       - alert: RookeryCertificateExpiring
-        expr: certificate_renewal_timestamp_seconds{job="rookery"} < time() or (certificate_expiry_timestamp_seconds{job="rookery"} - time() < 14 * 86400 unless certificate_renewal_timestamp_seconds{job="rookery"})
+        expr: certificate_renewal_timestamp_seconds{job="rookery"} < time()
         for: 5m
         labels: { severity: warning }
         annotations:

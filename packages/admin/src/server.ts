@@ -13,15 +13,10 @@ export interface AdminServer {
   readonly address: { readonly host: string; readonly port: number };
   /**
    * From now on, the member answers.
-   * @param port - A program's own port may lack `finishUpgrade`. That command is then refused.
    * @param takeSnapshot - Undefined if the program that runs the member takes no snapshots.
    * @param restoreSnapshot - Undefined if the member's data cannot be replaced while it runs.
    */
-  attach(
-    port: Omit<AdminPort, "finishUpgrade"> & Partial<Pick<AdminPort, "finishUpgrade">>,
-    takeSnapshot?: Attached["takeSnapshot"],
-    restoreSnapshot?: Attached["restoreSnapshot"],
-  ): void;
+  attach(port: AdminPort, takeSnapshot?: Attached["takeSnapshot"], restoreSnapshot?: Attached["restoreSnapshot"]): void;
   /** The member has stopped. `stage` gives probes the reason, such as "the server has stopped". */
   detach(stage: string): void;
   /** Until a member is attached, metrics, probes and the console report what this function returns. */

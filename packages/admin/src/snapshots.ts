@@ -34,7 +34,7 @@ export function addSnapshots(
     const refusal = refusalOf("snapshot", permit(context, "data"));
     if (refusal !== undefined) return refusal;
     const { port, takeSnapshot } = attached;
-    const aclGeneration = port?.aclGeneration?.();
+    const aclGeneration = port?.aclGeneration();
     if (!snapshotEnabled || takeSnapshot === undefined) {
       return answer(
         503,
@@ -56,7 +56,7 @@ export function addSnapshots(
       return answer(500, "snapshot", (error as Error).message);
     }
     // The snapshot may hold a protected znode that a client has created meanwhile, and perhaps deleted again.
-    const hasNewAcls = attached.port !== port || port?.aclGeneration?.() !== aclGeneration;
+    const hasNewAcls = attached.port !== port || port?.aclGeneration() !== aclGeneration;
     const lateRefusal = refusalOf("snapshot", permit(context, hasNewAcls ? "history" : "data"));
     if (lateRefusal !== undefined) return lateRefusal;
     const facts = { last_zxid: `0x${taken.zxid.toString(16)}`, snapshot_size: `${taken.bytes}` };

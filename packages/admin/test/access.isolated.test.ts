@@ -74,7 +74,6 @@ const ROUTES: Readonly<Record<string, Route>> = {
   "POST /commands/shed_connections": ["control", { body: { percentage: 0 } }],
   "POST /commands/end_session": ["control", { body: { session_id: "0x1" } }],
   "POST /commands/close_connection": ["control", { body: { remote_socket_address: "127.0.0.1:1" } }],
-  "POST /commands/finish_upgrade": ["control"],
   [`POST ${API}/limits`]: ["control", LIMITS],
   [`POST ${API}/end-session`]: ["control", { body: { id: "1" } }],
   "GET /commands/snapshot": ["data", { query: "streaming=false" }],

@@ -4,14 +4,7 @@ import { writeEpochs } from "@rookery/server/internal";
 import { chainOf, type LogPosition, type StorageEngine } from "@rookery/storage";
 import { rowsOfState } from "@rookery/tree";
 import type { ZkTree } from "@rookery/zookeeper-files";
-import {
-  beginIncarnation,
-  beginInstallation,
-  type Clock,
-  firstEpoch,
-  SYSTEM_CLOCK,
-  useNewestFormat,
-} from "./incarnation.ts";
+import { beginIncarnation, type Clock, firstEpoch, SYSTEM_CLOCK, useNewestFormat } from "./incarnation.ts";
 import { positionOf } from "./positions.ts";
 import { putRows } from "./restore.ts";
 
@@ -94,7 +87,7 @@ async function install(
   epochs: Parameters<typeof writeEpochs>[0],
   onProgress: (bytes: number) => void,
 ): Promise<void> {
-  const installation = await beginInstallation(engine, position);
+  const installation = await engine.install(position);
   try {
     // Installs the rows in chunks, so that a large tree is never all in memory.
     let chunk = [];

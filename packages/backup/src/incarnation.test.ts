@@ -39,7 +39,7 @@ describe("a new incarnation of the data", { timeout: 120_000 }, () => {
     for (const begin of lives) {
       engine = openEngine();
       await begin();
-      expect(new Tree(engine.state, { cacheBytesMax: 1 << 20 }).formats).toEqual({ allowed: FORMAT });
+      expect(new Tree(engine.state, { cacheBytesMax: 1 << 20 }).format).toBe(FORMAT);
       await using world = await startWorld(engine);
       const { stat } = await world.zk.create("/next");
       expect(stat.czxid).toBeGreaterThan(seen);

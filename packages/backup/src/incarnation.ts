@@ -10,7 +10,7 @@
  * has the higher epochs.
  */
 import { FORMAT } from "@rookery/protocol/peer";
-import type { Installation, LogPosition, StorageEngine } from "@rookery/storage";
+import type { StorageEngine } from "@rookery/storage";
 import { rowOfFormat } from "@rookery/tree";
 
 /** The time, and a way to wait for it. */
@@ -57,15 +57,7 @@ export async function beginIncarnation(
   await clock.sleep(1000 - (((nowMs % 1000) + 1000) % 1000));
 }
 
-/**
- * Restored or imported data is never rolled back to an earlier release, so its ensemble may use every format at once.
- */
+/** Restored or imported data begins a new ensemble, which has the current format from its start. */
 export async function useNewestFormat({ state }: StorageEngine): Promise<void> {
   await state.commit([rowOfFormat(FORMAT)], state.applied);
-}
-
-/** Begins to install a state. With the newest format, the engine gives a large state its final layout at once. */
-export async function beginInstallation(engine: StorageEngine, position: LogPosition): Promise<Installation> {
-  await engine.useFormat?.(FORMAT);
-  return engine.install(position);
 }

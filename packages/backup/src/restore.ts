@@ -13,7 +13,7 @@ import {
 import { decodeTransaction, EPOCH_MEMBERS_KEY, MEMBERS_KEY, TABLE } from "@rookery/tree";
 import { BackupError, zxidOf, zxidText } from "@rookery/zookeeper-files";
 import { BLOCK_BYTES, type Block, type End, type Head, readBlocks } from "./format.ts";
-import { beginIncarnation, beginInstallation, type Clock, SYSTEM_CLOCK, useNewestFormat } from "./incarnation.ts";
+import { beginIncarnation, type Clock, SYSTEM_CLOCK, useNewestFormat } from "./incarnation.ts";
 import { lineageAmong } from "./lineage.ts";
 import { follows, isAfter, positionOf } from "./positions.ts";
 import { replay } from "./replay.ts";
@@ -254,7 +254,7 @@ async function restoreFull(
         checkBegins(block.head, tail.until, name);
         tail.beginFull(block.head);
         head = block.head;
-        installation = await beginInstallation(engine, block.head.position);
+        installation = await engine.install(block.head.position);
       } else if (block.type === "rows") {
         // The restored data may be for other servers, whose settings define the members.
         onProgress(await putRows(installation as Installation, block.rows.filter(isNotMembers)));

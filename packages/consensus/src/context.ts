@@ -84,8 +84,6 @@ export class Context {
   /** The newest promises of this member: the one that was on the disk at the start, and those made since. */
   private readonly promised: { readonly epoch: number; readonly leader: number }[];
   now: number;
-  /** The newest format that may be written. Members of earlier versions know only lower ones. */
-  private format: number = Number.POSITIVE_INFINITY;
   /** The newest record. Its write may still be under way. */
   promises: Promises;
   /** The record that is on the disk. */
@@ -172,16 +170,10 @@ export class Context {
   }
 
   private translate(): Translation {
-    const { config, sid, promises, log, format, commit, firstOwnEpoch } = this;
+    const { config, sid, promises, log, commit, firstOwnEpoch } = this;
     const { rows: epochs, configurations } = log;
     const rows = { sid, promises, epochs, configurations, firstOwnEpoch, commit, lastIndex: log.last.index };
-    return new Translation(config.configuration, rows, format);
-  }
-
-  setFormat(format: number): void {
-    if (format === this.format) return;
-    this.format = format;
-    this.renewRoster();
+    return new Translation(config.configuration, rows);
   }
 
   /** The log has set another configuration, or one that it set was committed. */

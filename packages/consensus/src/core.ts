@@ -428,15 +428,6 @@ export class Core {
   }
 
   /**
-   * Sets the newest format of entries and messages that may be written. The default is the newest that this version
-   * knows. Members of earlier versions know only lower formats, and so does the version to which an ensemble may still
-   * roll back.
-   */
-  setFormat(format: number): void {
-    this.context.setFormat(format);
-  }
-
-  /**
    * Allows or forbids this member to bootstrap an ensemble with an empty disk (§13.5), whether or not it is vouched
    * for. A bootstrap that it has already recorded goes on.
    */
@@ -463,21 +454,6 @@ export class Core {
   /** True on a leader when so many disks are nearly full that new data should be refused. */
   get lacksDiskSpace(): boolean {
     return this.leader?.lacksDiskSpace ?? false;
-  }
-
-  /** @deprecated Use {@link Core.setHealthy}. */
-  setFit(now: number, fit: boolean): void {
-    this.setHealthy(now, fit);
-  }
-
-  /** @deprecated Use {@link Core.setHasDiskSpace}. */
-  setRoom(now: number, hasRoom: boolean): void {
-    this.setHasDiskSpace(now, hasRoom);
-  }
-
-  /** @deprecated Use {@link Core.lacksDiskSpace}. */
-  get lacksRoom(): boolean {
-    return this.lacksDiskSpace;
   }
 
   /** Tells a leader that the writes which server `sid` has forwarded until `untilMs` have arrived (§6.3). Optional. */

@@ -1,6 +1,10 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { Cluster, type ClusterOptions, ensembleOf } from "../test/cluster.ts";
 import type { Core } from "./core.ts";
+import { encodeEpochStart } from "./epoch-table.ts";
+import { Leader } from "./leader.ts";
+import { membersOfEpoch, withVoting } from "./logged.ts";
+import { Translation } from "./translation.ts";
 import type { MemberSpec } from "./types.ts";
 
 function ensemble(voters: number, options: Partial<ClusterOptions> = {}): Cluster {
@@ -165,19 +169,6 @@ describe("a server whose disk was lost (§13.4)", () => {
     cluster.advance(5000);
     expect(cluster.running).not.toContain(lost);
   });
-
-  it("a replacement disk waits while a rollback to a release that counts server ids is possible", () => {
-    const cluster = ensemble(3);
-    const [lost] = followersOf(cluster) as [number];
-    for (const sid of cluster.sids) cluster.core(sid).setFormat(3);
-    lose(cluster, lost);
-    cluster.start(lost);
-    cluster.advance(5000);
-    expect(votes(cluster, lost)).toBe(false);
-    expect(cluster.core(cluster.leader).lostDisks).toEqual([{ sid: lost, why: "format" }]);
-    cluster.core(cluster.leader).setFormat(4);
-    cluster.advanceUntil(() => votes(cluster, lost));
-  });
 });
 
 describe("a server that a change of members has added", () => {
@@ -241,7 +232,7 @@ describe("an ensemble that grew from one server", () => {
 
 describe("a server with all the data, while the first of two empty ones hangs before it has any", () => {
   /** Server 1 is elected with the promise of server 2, whose disk then hangs. */
-  function synchronising(format: number): Cluster {
+  function synchronising(): Cluster {
     const standalone = new Cluster({ members: ensembleOf(1) });
     standalone.start();
     standalone.propose(standalone.elect(), "a");
@@ -251,7 +242,6 @@ describe("a server with all the data, while the first of two empty ones hangs be
     cluster.server(1).disk = standalone.server(1).disk;
     for (const sid of [2, 3]) cluster.vouch(sid);
     cluster.start(1, 2);
-    for (const sid of [1, 2]) cluster.core(sid).setFormat(format);
     cluster.advanceUntil(() => cluster.core(1).role.phase === "synchronization");
     cluster.server(2).diskMs = Number.POSITIVE_INFINITY;
     cluster.advance(500);
@@ -259,20 +249,18 @@ describe("a server with all the data, while the first of two empty ones hangs be
   }
 
   // kills mutation: first-disks
-  it.each([3, 4])(
-    "a server with all the data serves with the second of two empty servers while the first hangs, in format %i",
-    (format) => {
-      const cluster = synchronising(format);
-      cluster.start(3);
-      cluster.advance(1000);
-      expect(cluster.leader).toBe(1);
-      expect(cluster.values(3)).toEqual(["a"]);
-    },
-  );
+  it("a server with all the data serves with the second of two empty servers while the first hangs", () => {
+    const cluster = synchronising();
+    cluster.start(3);
+    cluster.advance(1000);
+    expect(cluster.leader).toBe(1);
+    expect(cluster.values(3)).toEqual(["a"]);
+  });
 
   // kills mutation: first-disks-unnamed
   it("a server with all the data does not serve with a disk that replaces a hung empty server's", () => {
-    const cluster = synchronising(3);
+    voteById();
+    const cluster = synchronising();
     lose(cluster, 2);
     cluster.start(2);
     cluster.advance(1000);
@@ -281,7 +269,8 @@ describe("a server with all the data, while the first of two empty ones hangs be
 
   // kills mutation: first-disks-end
   it("a server with all the data makes a new disk wait as usual once it has committed", () => {
-    const cluster = synchronising(3);
+    voteById();
+    const cluster = synchronising();
     cluster.start(3);
     cluster.advanceUntil(() => cluster.core(3).role.canServe);
     lose(cluster, 3);
@@ -291,16 +280,53 @@ describe("a server with all the data, while the first of two empty ones hangs be
   });
 });
 
-describe("a vouched disk, while votes go by id (§13.6)", () => {
-  function byId(): Cluster {
-    const cluster = ensemble(3);
-    for (const sid of cluster.sids) cluster.core(sid).setFormat(3);
-    return cluster;
-  }
+/**
+ * Until the returned function is called, leaders write their epoch starts as old releases did, whose votes went by id.
+ */
+function voteById(): () => void {
+  const { epochStart } = Translation.prototype;
+  const spies = [
+    vi.spyOn(Leader.prototype, "nameDisks").mockReturnValue(),
+    vi.spyOn(Translation.prototype, "epochStart").mockImplementation(function (this: Translation, leader, name) {
+      const members = epochStart.call(this, leader, name).subarray(1);
+      const named = membersOfEpoch({ epoch: 1, leader, startIndex: 1, members });
+      return encodeEpochStart(leader, named && withVoting(named, "byId"));
+    }),
+  ];
+  const end = () => {
+    for (const spy of spies) spy.mockRestore();
+  };
+  onTestFinished(end);
+  return end;
+}
 
-  function start(cluster: Cluster, sid: number): void {
+// kills mutation: stale-names
+it("disks that were replaced while votes went by id have the votes, and the next epoch names them (§13.6)", () => {
+  const end = voteById();
+  const cluster = ensemble(3);
+  cluster.propose(cluster.leader, "a");
+  for (const sid of followersOf(cluster)) {
+    lose(cluster, sid);
+    cluster.vouch(sid);
     cluster.start(sid);
-    cluster.core(sid).setFormat(3);
+    cluster.advanceUntil(() => cluster.core(sid).role.canServe);
+  }
+  for (const sid of cluster.sids) cluster.crash(sid);
+  end();
+  cluster.start();
+  cluster.propose(cluster.elect(), "b");
+  cluster.advance(8000);
+  const present = cluster.sids.map((sid) => ({ sid, nonce: cluster.core(sid).promises.nonce }));
+  for (const sid of cluster.sids) {
+    expect(cluster.values(sid)).toEqual(["a", "b"]);
+    expect(cluster.core(sid).configurations.at(-1)?.disks).toEqual(present);
+  }
+});
+
+describe("a vouched disk, while the log names no disk for its vote (§13.6)", () => {
+  function byId(): Cluster {
+    voteById();
+    return ensemble(3);
   }
 
   /** The same core, with a clock that is `ms` behind the cluster's. */
@@ -317,6 +343,7 @@ describe("a vouched disk, while votes go by id (§13.6)", () => {
     });
   }
 
+  // kills mutation: newcomer-waits
   it("a vouched disk commits nothing with a suspended leader whose successor the lost disk has elected", () => {
     const cluster = byId();
     const deposed = cluster.leader;
@@ -332,12 +359,12 @@ describe("a vouched disk, while votes go by id (§13.6)", () => {
     cluster.vouch(lost);
     cluster.server(deposed).core = behind(suspended, cluster.now - suspended.nextWakeup);
     cluster.heal();
-    start(cluster, lost);
+    cluster.start(lost);
     expect(cluster.propose(deposed, "b").accepted).toBe(true);
     cluster.advance(1000);
     expect(cluster.core(lost).role).toMatchObject({ leader: deposed, canServe: false });
     expect(cluster.acknowledged.map(({ text }) => text)).toEqual(["a"]);
-    start(cluster, intact);
+    cluster.start(intact);
     cluster.advanceUntil(() => cluster.core(lost).role.canServe);
     for (const sid of [lost, intact]) expect(cluster.values(sid)).toEqual(["a"]);
   });
@@ -349,7 +376,7 @@ describe("a vouched disk, while votes go by id (§13.6)", () => {
     const [lost] = followersOf(cluster) as [number];
     lose(cluster, lost);
     cluster.vouch(lost);
-    start(cluster, lost);
+    cluster.start(lost);
     cluster.advance(1000);
     expect(cluster.core(lost).role).toMatchObject({ leader, canServe: true });
     expect(votes(cluster, lost)).toBe(true);
@@ -365,7 +392,7 @@ describe("a vouched disk, while votes go by id (§13.6)", () => {
     lose(cluster, lost);
     cluster.vouch(lost);
     cluster.sever([leader], [lost]);
-    start(cluster, lost);
+    cluster.start(lost);
     cluster.advance(100);
     expect(cluster.core(successor).witnessed.has(lost)).toBe(false);
     cluster.release(leader, successor);
@@ -376,7 +403,7 @@ describe("a vouched disk, while votes go by id (§13.6)", () => {
     expect(cluster.core(successor).witnessed.has(lost)).toBe(true);
     cluster.crash(leader);
     cluster.heal();
-    start(cluster, leader);
+    cluster.start(leader);
     cluster.advanceUntil(() => cluster.core(lost).role.canServe);
     expect([cluster.leader, cluster.values(lost)]).toEqual([successor, ["a"]]);
   });
@@ -387,7 +414,7 @@ describe("a vouched disk, while votes go by id (§13.6)", () => {
     lose(cluster, lost);
     cluster.vouch(lost);
     cluster.server(slow).diskMs = 500;
-    start(cluster, lost);
+    cluster.start(lost);
     cluster.advance(900);
     expect(cluster.core(lost).last.index).toBe(0);
     cluster.advanceUntil(() => cluster.core(lost).role.canServe, 2000);
@@ -399,7 +426,7 @@ describe("a vouched disk, while votes go by id (§13.6)", () => {
     const [lost] = followersOf(cluster) as [number];
     lose(cluster, lost);
     cluster.vouch(lost);
-    start(cluster, lost);
+    cluster.start(lost);
     const core = cluster.core(lost);
     const takeEffects = core.takeEffects.bind(core);
     core.takeEffects = () => {

@@ -60,7 +60,7 @@ function endOf(rows: readonly EpochRow[], at: number, last: number): number {
 
 /**
  * The payload of an epoch start: one byte with the sid of the leader that opens the epoch, followed by the members, if
- * the settings of the servers give them (§11.2). Earlier versions read only the first byte.
+ * the settings of the servers give them (§11.2).
  */
 export function encodeEpochStart(leader: number, members?: Configuration): Uint8Array {
   if (members === undefined) return Uint8Array.of(leader);

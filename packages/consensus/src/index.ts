@@ -74,7 +74,6 @@ export {
   type Reconfiguration,
   type Refuse,
   type RoleState,
-  type Room,
   type Send,
   type StoreOperation,
   type Timeouts,

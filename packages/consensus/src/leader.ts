@@ -398,12 +398,6 @@ export class Leader {
   private admitLearner(sid: number, ack: AckEpoch): void {
     const { context } = this;
     const { log } = context;
-    if (context.roster.entry.index > 0 && ack.disk === undefined) {
-      // An earlier version would count votes by its server lines, while its log is new enough to win an election.
-      context.trace("is too old to follow", { peer: sid });
-      this.forget(sid);
-      return;
-    }
     const match = matchPoint(log.rows, log.last.index, ack.epochs, ack.last.index);
     const known = this.learners.get(sid);
     // Another disk means another incarnation of the server, whatever a delayed message has reported since.
@@ -440,8 +434,8 @@ export class Leader {
    * disk. Until then, a replacement disk could be mistaken for this one.
    */
   nameDisks(isReady: (sid: number) => boolean): void {
-    const { roster, translation } = this.context;
-    if (!translation.mayNameDisks || !this.settled) return;
+    const { roster } = this.context;
+    if (!this.settled) return;
     const isUnnamed = ({ sid, voter, disk }: Progress) => voter && disk !== undefined && !roster.diskOf(sid);
     if ([...this.learners.values()].some((one) => isUnnamed(one) && isReady(one.sid))) this.bumpAbove(this.epoch);
   }

@@ -34,7 +34,7 @@ describe("a follower", () => {
     expect([lone.deliveredTo, lone.core.leaderCommit]).toEqual([3, 3]);
   });
 
-  it("a follower waits for the commit index of a leader that announces nothing, as earlier releases do", () => {
+  it("a follower waits for the commit index of a leader that announces nothing", () => {
     const lone = follower();
     lone.hear(2, append(1, at(1), [at(2)], 1));
     lone.persist();

@@ -6,8 +6,9 @@ import { configurationsOf } from "./configuration.ts";
 import { type Configuration, type ConfigurationRow, ENTRY, type EpochRow, type Promises } from "./types.ts";
 
 /**
- * How votes were counted when an epoch was opened. Under `byId`, another disk can take over a server's vote without any
- * entry. The disks that such an epoch start names may therefore be gone, and have no claim to the votes.
+ * How votes were counted when an epoch was opened. Under `byId`, which only old logs have, another disk could take over
+ * a server's vote without any entry. The disks that such an epoch start names may therefore be gone, and have no claim
+ * to the votes.
  */
 export type Voting = "byId" | "byDisk";
 
@@ -18,11 +19,11 @@ export interface LoggedMembers extends Configuration {
 }
 
 /**
- * An epoch start records its voting as the first byte of its configuration's `data`, which earlier versions do not
- * read. From format 5 on, the second byte is the format.
+ * An epoch start records its voting as the first byte of its configuration's `data`. The second byte is the format of
+ * its leader, which is that of a new ensemble. Old entries lack one byte or both.
  */
 const VOTINGS: readonly Voting[] = ["byId", "byDisk"];
-const RECORDED_FORMAT_MIN = 5;
+const FORMAT = 6;
 
 /** The stored records from which the members are derived. */
 export interface LoggedRows {
@@ -71,12 +72,12 @@ export function membersOfEpoch({ startIndex: index, epoch, members: payload }: E
 }
 
 /** The members in the form in which an epoch start records them. */
-export function withVoting(members: Configuration, voting: Voting, format = 0): Configuration {
-  const data = format < RECORDED_FORMAT_MIN ? [VOTINGS.indexOf(voting)] : [VOTINGS.indexOf(voting), format];
-  return { ...members, data: Uint8Array.from(data) };
+export function withVoting(members: Configuration, voting: Voting): Configuration {
+  const byte = VOTINGS.indexOf(voting);
+  return { ...members, data: voting === "byDisk" ? Uint8Array.of(byte, FORMAT) : Uint8Array.of(byte) };
 }
 
-/** The format that all members supported when this epoch was opened. Undefined for formats below 5. */
+/** The format in which this epoch was opened, if its start records that. */
 export function formatOfEpoch(row: EpochRow): number | undefined {
   return membersOfEpoch(row)?.data?.[1];
 }

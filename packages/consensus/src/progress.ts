@@ -131,16 +131,6 @@ export class Progress {
     return this.inFlightBytes < limits.windowBytes && this.next - this.match <= limits.windowEntries;
   }
 
-  /** @deprecated Use `hasCapacity`. */
-  hasRoom(limits: Limits): boolean {
-    return this.hasCapacity(limits);
-  }
-
-  /** @deprecated Use `isHealthy`. */
-  get fit(): boolean {
-    return this.isHealthy;
-  }
-
   set fit(isHealthy: boolean) {
     this.isHealthy = isHealthy;
   }
@@ -168,11 +158,6 @@ export class Progress {
     this.sent.length = 0;
     this.inFlightBytes = 0;
     this.movedAt = now;
-  }
-
-  /** @deprecated The length of the oldest append that is not acknowledged. No rule depends on it. */
-  get oldestBytes(): number {
-    return this.sent[0]?.bytes ?? 0;
   }
 
   get outstanding(): boolean {

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { Cluster, type ClusterOptions, ensembleOf } from "../test/cluster.ts";
 import { ack, ackEpoch, join, Lone, TIMEOUTS } from "../test/lone.ts";
 import { NO_DISK } from "./roster.ts";
-import type { Entry, MemberSpec } from "./types.ts";
+import type { MemberSpec } from "./types.ts";
 
 function voters(...sids: number[]): MemberSpec[] {
   return sids.map((sid) => ({ sid, role: "participant", weight: 1, group: 0 }));
@@ -338,33 +338,11 @@ describe("a change of members is refused", () => {
     expect(may(1, 2, 3, 5)).toBe("yes");
     expect(may(1, 2, 5, 6)).toBe("noQuorum");
     expect(may(1, 2, 3, 4)).toBe("yes");
-    cluster.core(leader).setFormat(3);
-    expect(may(1, 2, 3, 5)).toBe("noQuorum");
     const absent = [1, 2, 3].find((sid) => sid !== leader) as number;
     cluster.crash(absent);
     expect(may(1, 2, 3)).toBe("yes");
     expect(may(leader, absent)).toBe("noQuorum");
     expect(may()).toBe("noQuorum");
-  });
-
-  it("a reconfig is refused while a server of an earlier release follows, and such a server does not follow later", () => {
-    const lone = new Lone({ sid: 1, members: ensembleOf(3), guests: true });
-    const epoch = lone.lead([2, 3]);
-    const comeBack = () => {
-      lone.core.linkDown(lone.now, 3);
-      lone.core.linkUp(lone.now, 3);
-      lone.sent = [];
-      lone.hear(3, join(epoch, 1, lone.core.entry(1)));
-      const { leaderBoot } = lone.taken("newEpoch")[0]?.message ?? { leaderBoot: 0 };
-      lone.hear(3, { ...ackEpoch(epoch, [lone.core.entry(1) as Entry], leaderBoot), disk: undefined });
-      lone.hear(3, ack(epoch, 1, lone.now));
-    };
-    comeBack();
-    expect(lone.core.mayReconfigure(lone.now, voters(1, 2))).toBe("noQuorum");
-    lone.core.linkDown(lone.now, 3);
-    expect(lone.core.reconfigure(lone.now, { members: voters(1, 2) }).accepted).toBe(true);
-    comeBack();
-    expect(lone.taken("append").filter(({ to }) => to === 3)).toEqual([]);
   });
 
   it("a reconfig is refused when the log has no capacity, and the effect `room` reports when it has", () => {

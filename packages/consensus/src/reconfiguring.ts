@@ -55,22 +55,18 @@ export class Reconfiguring {
 
   /**
    * Whether a quorum of these members could commit at once, as ZooKeeper requires. Others may be offline, including new
-   * voters, whose votes then wait for a disk. Every learner must run a version that supports reconfiguration.
+   * voters, whose votes then wait for a disk.
    */
   private hasReadyQuorum(members: readonly MemberSpec[]): boolean {
     const { context, lead } = this;
-    const { membership, sid: self, translation } = context;
-    for (const { active, disk } of lead.learners.values()) {
-      if (active && disk === undefined) return false;
-    }
-    const { voters, isQuorum } = quorumSystemOf(members);
+    const { membership, sid: self } = context;
+    const { isQuorum } = quorumSystemOf(members);
     const newest = membership.inForce.length - 1;
     // A server that keeps its vote counts with the disk that has the vote, and not with another one that follows.
     const isThere = (sid: number) =>
       this.isReady(sid) && (sid === self || !membership.isVoter(sid) || lead.voter(sid, newest) !== undefined);
     // mutation: add-absent-voter
-    const mayBeAway = translation.mayNameDisks;
-    return isQuorum(isThere) && (mayBeAway || voters.every((sid) => membership.isVoter(sid) || isThere(sid)));
+    return isQuorum(isThere);
   }
 
   private isHeard(progress: Progress | undefined): progress is Progress {
@@ -136,7 +132,6 @@ export class Reconfiguring {
     const isVoter = membership.inForce.at(-1)?.quorum.voters.includes(sid) === true;
     if (!isVoter || progress?.disk === undefined || progress.voter || !this.isReady(sid)) return "notInLine";
     if (config.replacesDisks !== true && !progress.isVouched && roster.diskOf(sid) !== NO_DISK) return "off";
-    if (!context.translation.mayNameDisks) return "format";
     const isThere = (one: number, at: number) =>
       this.isReady(one) && (one === context.sid || lead.voter(one, at) !== undefined);
     return membership.isQuorum(isThere) ? undefined : "noQuorum";

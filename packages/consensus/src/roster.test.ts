@@ -23,7 +23,7 @@ const ROWS = [row(2, given, second), row(3, second), row(5, second, third), row(
 function rosterOf(configurations: readonly ConfigurationRow[], commit: number): Roster {
   const promises = { nonce: 1, founders: [], belongs: true };
   const rows = { sid: 1, promises, epochs: [], configurations, commit, lastIndex: commit };
-  return new Roster(new Translation(given, rows, 4).entries, commit);
+  return new Roster(new Translation(given, rows).entries, commit);
 }
 
 /** In force, to be connected to, and with a say in elections, after the first rows. */

@@ -1,7 +1,6 @@
 /**
  * The boundary between the log's formats and the core (§13.6). Releases have stored the configuration in three kinds of
- * entries, or left it to the server lines. The rest of the core sees one kind, {@link ConfigurationEntry}, and never
- * compares formats.
+ * entries, or left it to the server lines. The rest of the core sees one kind, {@link ConfigurationEntry}.
  */
 import { configurationsOf, encodeConfigurations } from "./configuration.ts";
 import { differing, type LogBounds, possibleMembers } from "./edits.ts";
@@ -10,12 +9,6 @@ import { isGiven, type LoggedMembers, type LoggedRows, loggedMembers, withVoting
 import { quorumSystemOf } from "./quorum.ts";
 import type { ConfigurationEntry } from "./roster.ts";
 import { type Configuration, type ConfigurationRow, ENTRY, type Entry, type Founder } from "./types.ts";
-
-/**
- * Releases that know only lower formats count votes by server id, and would count a new disk in the place of the lost
- * one.
- */
-const DISKS_FORMAT = 4;
 
 export class Translation {
   /** The newest entry that sets the configuration, preceded by the one before it. Never empty. */
@@ -33,23 +26,18 @@ export class Translation {
   readonly followsLines: boolean;
   /** The log proves that the ensemble exists. */
   readonly hasBegun: boolean;
-  /** Whether entries may give a vote to a disk, and keep one waiting for a disk. */
-  readonly mayNameDisks: boolean;
-  private readonly format: number;
   private readonly named: LoggedMembers | undefined;
   private readonly inForce: readonly Configuration[];
 
-  /** @param format - The newest format that may be written. */
-  constructor(lines: Configuration, rows: LoggedRows & LogBounds, format: number) {
+  constructor(lines: Configuration, rows: LoggedRows & LogBounds) {
     const named = loggedMembers(rows);
     this.named = named;
-    this.format = format;
-    this.mayNameDisks = format >= DISKS_FORMAT;
     // mutation: named-disks
-    const disks = this.mayNameDisks ? named?.disks : undefined;
+    const disks = named?.disks;
     // Named disks without a claim to the votes still prove that the ensemble exists. An observer would otherwise
     // bootstrap one of its own.
     this.hasBegun = disks !== undefined || rows.configurations.length > 0;
+    // mutation: stale-names
     this.entries = entriesOf(rows.configurations, { ...lines, disks: this.areNamesStale ? undefined : disks });
     this.inForce = (this.entries.at(-1) as ConfigurationEntry).configurations;
     this.followsLines = isGiven(this.inForce.at(-1) as Configuration);
@@ -67,7 +55,7 @@ export class Translation {
   /** An edit moves no vote, so a server has the same disk in the outgoing configuration as in the newest one. */
   private withDisks({ version, members, disks = [], voting }: LoggedMembers, newest: Configuration): Configuration {
     const named = newest.disks ?? [];
-    const own = this.mayNameDisks && voting !== "byId" ? disks : [];
+    const own = voting !== "byId" ? disks : [];
     return { version, members, disks: [...named, ...own.filter(({ sid }) => !named.some((one) => one.sid === sid))] };
   }
 
@@ -82,22 +70,15 @@ export class Translation {
    * @param name - Returns the disk of each voter, given the disks that stay named.
    */
   epochStart(leader: number, name: (kept: readonly Founder[]) => Founder[]): Uint8Array {
-    const { named, mayNameDisks } = this;
     const [inForce, next] = this.inForce;
     if (inForce === undefined || next !== undefined || !this.followsLines) return encodeEpochStart(leader, undefined);
-    // When votes begin to be counted by disk, only the disks that hold votes at that point stay named.
-    // mutation: rename-disks
-    const kept = mayNameDisks ? inForce : (named ?? inForce);
-    // A leader that has just started may not have applied the change of format yet, so `byDisk` is never reverted.
-    // mutation: record-voting
-    const voting = mayNameDisks || named?.voting === "byDisk" ? "byDisk" : "byId";
     const members = [...inForce.members].sort((a, b) => a.sid - b.sid);
-    const disks = name(kept.disks ?? []);
-    return encodeEpochStart(leader, withVoting({ version: inForce.version, members, disks }, voting, this.format));
+    const disks = name(inForce.disks ?? []);
+    return encodeEpochStart(leader, withVoting({ version: inForce.version, members, disks }, "byDisk"));
   }
 }
 
-/** The stored form of an entry that puts these configurations in force. Every release since `reconfig` reads it. */
+/** The stored form of an entry that puts these configurations in force. */
 export function storedForm(configurations: readonly Configuration[]): Pick<Entry, "kind" | "payload"> {
   const kind = configurations.length > 1 ? ENTRY.reconfig : ENTRY.reconfigDone;
   return { kind, payload: encodeConfigurations(configurations) };

@@ -234,11 +234,10 @@ export interface BootState {
  * - `noQuorum`: too few voters with their original disks are in sync with the leader.
  * - `notInLine`: the new disk has not caught up yet.
  * - `off`: `CoreConfig.replacesDisks` is not set.
- * - `format`: the ensemble may still roll back to a version that does not support disk replacement.
  */
 export interface LostDisk {
   readonly sid: number;
-  readonly why: "noLeader" | "noQuorum" | "notInLine" | "off" | "format";
+  readonly why: "noLeader" | "noQuorum" | "notInLine" | "off";
 }
 
 /**
@@ -371,6 +370,3 @@ export interface TraceEvent {
   readonly what: string;
   readonly detail: Readonly<Record<string, string | number | boolean>>;
 }
-
-/** @deprecated Use {@link Capacity}. */
-export type Room = Capacity;

@@ -44,20 +44,18 @@ export type {
   ConsolePort,
   Identities,
   MemberSample,
-  Moment,
   WatcherFacts,
   ZnodeFacts,
 } from "./report/console-port.ts";
 export type { Ended } from "./report/control.ts";
 export type { Check } from "./report/health.ts";
 export type { Counted, Metric, Quantiles } from "./report/metrics.ts";
-export { formatMetricValue, type MetricValue, type Told, told, valuesOf } from "./report/mntr.ts";
+export { formatMetricValue, type MetricValue, valuesOf } from "./report/mntr.ts";
 export { FOUR_LETTER_WORDS } from "./report/word-names.ts";
 export {
   type Access,
   type AuthenticatingClient,
   type AuthenticationProvider,
-  objectionToProvider,
   validateProvider,
 } from "./sasl/authentication-provider.ts";
 export { type SaslOptions, type SaslSecrets, SaslSetupError } from "./sasl/login.ts";

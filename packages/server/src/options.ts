@@ -47,7 +47,7 @@ export interface EnsembleOptions {
   /** Every server, including this one, by sid. */
   readonly members: readonly EnsembleMember[];
   /**
-   * Whether a `reconfig` may give a server several addresses, which earlier releases cannot read. zoo.cfg:
+   * Whether a `reconfig` may give a server several addresses. zoo.cfg:
    * multiAddress.enabled
    */
   readonly multiAddress?: boolean;
@@ -112,7 +112,7 @@ export interface EnsembleOptions {
   readonly sasl?: PeerSaslOptions | undefined;
 }
 
-/** Options that were added later are optional, so that programs that name every option still compile. */
+/** An option that is left out has its value in {@link DEFAULT_OPTIONS}. */
 export interface ServerOptions {
   /** The ensemble to which this server belongs; undefined for a standalone server. */
   readonly ensemble: EnsembleOptions | undefined;
@@ -225,9 +225,9 @@ export interface ServerOptions {
   readonly autoJoin?: boolean;
   readonly autoLeaveMs?: number;
   /** Where the engine keeps its files. Only reports use it. zoo.cfg: dataDir */
-  readonly dataFolder: string | undefined;
-  /** Where the log is, if it is not in `dataFolder`. Only reports use it. zoo.cfg: dataLogDir */
-  readonly logFolder?: string | undefined;
+  readonly dataDirectory: string | undefined;
+  /** Where the log is, if it is not in `dataDirectory`. Only reports use it. zoo.cfg: dataLogDir */
+  readonly logDirectory?: string | undefined;
   /** How much memory znodes that are in frequent use may take, in bytes. This is an estimate, not a measurement. */
   readonly cacheBytesMax: number;
   /**
@@ -294,11 +294,6 @@ export interface ServerOptions {
    */
   readonly slowFlushMs?: number;
   /**
-   * How long an upgraded ensemble stays readable for the release before, in milliseconds, once all its servers are new.
-   * 0: not at all. zoo.cfg: rollbackWindowHours
-   */
-  readonly wayBackMs?: number;
-  /**
    * How fast sessions may be opened: how many tokens the bucket holds (0 means no limit), and how they come back.
    * connection_throttle_*
    */
@@ -362,7 +357,6 @@ export const DEFAULT_OPTIONS: SettledOptions = {
   unreadBytesMax: 512 << 20,
   sessionlessTimeoutMs: 10_000,
   extendedTypes: true,
-  wayBackMs: 7 * 24 * 3_600_000,
   containerCheckIntervalMs: 60_000,
   containersPerMinuteMax: 10_000,
   // mutation: keep-unused-containers
@@ -381,8 +375,8 @@ export const DEFAULT_OPTIONS: SettledOptions = {
   replaceDisks: true,
   autoJoin: false,
   autoLeaveMs: 300_000,
-  dataFolder: undefined,
-  logFolder: undefined,
+  dataDirectory: undefined,
+  logDirectory: undefined,
   cacheBytesMax: 32 << 20,
   watchBytesMax: 512 << 20,
   longReplyBytesMax: 512 << 20,

@@ -38,12 +38,11 @@ it("the README's ensemble elects a leader", async () => {
   await Promise.all(servers.map((server) => server.halt()));
 });
 
-it("startServer takes the current and the deprecated name of an option, and the current one has precedence", () => {
-  const old = { dataFolder: "/old", logFolder: "/old-log", wayBackMs: 5 };
-  expect(checkedOptions(old)).toEqual(old);
-  expect(checkedOptions({ ...old, dataDirectory: "/new", logDirectory: "/log", rollbackWindowMs: 0 })).toEqual({
-    dataFolder: "/new",
-    logFolder: "/log",
-    wayBackMs: 0,
-  });
+it.each([
+  ["dataFolder", "/old", "Use dataDirectory."],
+  ["logFolder", "/old", "Use logDirectory."],
+  ["rollbackWindowMs", 0, "Delete it"],
+  ["wayBackMs", 5, "Delete it"],
+])("startServer refuses the removed option %s, and names the remedy", (name, value, remedy) => {
+  expect(() => checkedOptions({ [name]: value })).toThrow(`${name} is not an option of startServer. ${remedy}`);
 });

@@ -14,21 +14,6 @@ export interface StartEnsemble extends Partial<Omit<EnsembleOptions, "sid" | "me
 /** {@link ServerOptions}, of which any may be left out. */
 export interface StartOptions extends Partial<Omit<ServerOptions, "ensemble">> {
   readonly ensemble?: StartEnsemble | undefined;
-  /** Where the engine keeps its files. Only reports use it. zoo.cfg: dataDir */
-  readonly dataDirectory?: string | undefined;
-  /** Where the log is, if it is not in `dataDirectory`. Only reports use it. zoo.cfg: dataLogDir */
-  readonly logDirectory?: string | undefined;
-  /**
-   * How long the previous release can still read the data once all servers are upgraded, in milliseconds. zoo.cfg:
-   * rollbackWindowHours
-   */
-  readonly rollbackWindowMs?: number;
-  /** @deprecated Use `dataDirectory`, which has precedence. */
-  readonly dataFolder?: string | undefined;
-  /** @deprecated Use `logDirectory`, which has precedence. */
-  readonly logFolder?: string | undefined;
-  /** @deprecated Use `rollbackWindowMs`, which has precedence. */
-  readonly wayBackMs?: number;
 }
 
 const ENSEMBLE_DEFAULTS = {
@@ -54,6 +39,8 @@ const { boolean, string, object, array, integer, required } = rules;
 const NUMBER = { ...rules.number(Number.NEGATIVE_INFINITY), must: "a number" };
 const PORT = integer(0, 65_535);
 const BY_TYPE: Readonly<Record<string, Rule>> = { boolean, string, number: NUMBER };
+const removed = (advice: string): Rule => ({ must: "left out", allows: () => false, advice });
+const NO_WINDOW = removed("Delete it: a server writes only one data format, so there is no rollback window.");
 
 /** An option has the type of its default, unless it is named here. */
 const SERVER_RULES: Readonly<Record<string, Rule>> = {
@@ -72,11 +59,8 @@ const SERVER_RULES: Readonly<Record<string, Rule>> = {
     maxSessionTimeoutMs: NUMBER,
     superDigest: string,
     x509SuperUser: string,
-    dataFolder: string,
-    logFolder: string,
     dataDirectory: string,
     logDirectory: string,
-    rollbackWindowMs: NUMBER,
     enforceAuthSchemes: array,
     ensembleNames: array,
     fourLetterWords: rules.either(array, rules.oneOf("*")),
@@ -84,6 +68,10 @@ const SERVER_RULES: Readonly<Record<string, Rule>> = {
     tls: object,
     sasl: object,
   } satisfies Partial<Record<keyof StartOptions, Rule>>),
+  dataFolder: removed("Use dataDirectory."),
+  logFolder: removed("Use logDirectory."),
+  rollbackWindowMs: NO_WINDOW,
+  wayBackMs: NO_WINDOW,
 };
 
 const ENSEMBLE_RULES: Readonly<Record<string, Rule>> = {
@@ -128,14 +116,7 @@ const MEMBER_RULES: Readonly<Record<keyof EnsembleMember, Rule>> = {
 
 /** @throws TypeError that names the option, and suggests the one that may have been meant. */
 export function checkedOptions(options: StartOptions): Partial<ServerOptions> {
-  const { ensemble, dataDirectory, logDirectory, rollbackWindowMs, ...rest } = checked(
-    "startServer",
-    options,
-    SERVER_RULES,
-  );
-  if (dataDirectory !== undefined) rest.dataFolder = dataDirectory;
-  if (logDirectory !== undefined) rest.logFolder = logDirectory;
-  if (rollbackWindowMs !== undefined) rest.wayBackMs = rollbackWindowMs;
+  const { ensemble, ...rest } = checked("startServer", options, SERVER_RULES);
   if (ensemble === undefined) return rest;
   const given = checked("ensemble", ensemble, ENSEMBLE_RULES);
   const members = given.members.map((each, at) => {

@@ -11,7 +11,7 @@ import {
   OpCode,
   STAT_BYTES,
 } from "@rookery/protocol/client";
-import { FORMAT, isBulk, type PeerMessage } from "@rookery/protocol/peer";
+import { isBulk, type PeerMessage } from "@rookery/protocol/peer";
 import { INSTANT, NO_DICE, PeerLinks } from "@rookery/stage";
 import { MemoryDisk, type MemoryEngine, openMemoryEngine, type Survivors } from "@rookery/storage";
 import { ENSEMBLE_DEFAULTS } from "@rookery/testkit/ensemble-options";
@@ -33,8 +33,6 @@ const SID_MAX = 9;
 class HandNetwork extends PeerLinks {
   /** Sees each message before it is sent, and may replace it, or drop it by returning undefined. */
   pass: (message: PeerMessage, from: number, to: number) => PeerMessage | undefined = (message) => message;
-  /** The formats that members of earlier releases know. */
-  readonly formats = new Map<number, number>();
   /** The leader that each member has last named to its connections. */
   readonly followed = new Map<number, number>();
   /** The reason for which the connections would reject these members. */
@@ -67,7 +65,6 @@ class HandNetwork extends PeerLinks {
       },
       congested: () => false,
       follow: (leader: number) => void this.followed.set(sid, leader),
-      formatOf: (other: number) => this.formats.get(other) ?? FORMAT,
       objectionToMembers: (members: readonly EnsembleMember[]) => this.rejection(members),
     });
   }

@@ -1,6 +1,6 @@
 /**
  * Decides what of a data directory survives a crash or corruption. `engine.ts` calls the three steps in their order
- * here, and assembles the engine from the result.
+ * here, with the migration before the last, and assembles the engine from the result.
  *
  * **Invariant**: a corrupt state is replaced only after the log has been recovered. The new state's directory is
  * durable before the meta record names it, and the old one is removed only after that.
@@ -11,7 +11,7 @@ import { GENESIS, type LogPosition, type Meta, type Recovery, StorageError } fro
 import { checkIdentity, newMeta } from "@rookery/storage/internal";
 import { checkSidesAfterCrash } from "./directory/file-watch.ts";
 import { type Files, tryToCreate, unlessMissing } from "./directory/files.ts";
-import { FORMAT_WITH_WAL_SUFFIX, MetaFile, type MetaRecord } from "./directory/meta.ts";
+import { MetaFile, type MetaRecord } from "./directory/meta.ts";
 import { NO_STATE, stateDirectory, statesBeside } from "./directory/state-directories.ts";
 import { isFull, type Recovered, recoverLog } from "./log/recovery.ts";
 import { recoverRemainder } from "./log/remainder.ts";
@@ -31,6 +31,7 @@ const CHECK = { ms: 200, rows: 250_000, largeMs: 20 };
 /** The engine's options that matter here. */
 interface RecoveryOptions {
   readonly folder: string;
+  readonly tables: readonly string[];
   readonly sid?: number;
   readonly clusterId?: string;
   readonly stateElsewhere?: boolean;
@@ -56,7 +57,7 @@ export interface Opening {
   readonly resources: Resources;
 }
 
-type OpenState = (path: string, isNew: boolean) => LmdbState;
+export type OpenState = (path: string, isNew: boolean) => LmdbState;
 type RecoveredLog = Recovered & Pick<Recovery, "logLost">;
 type Check = Generator<void, void>;
 
@@ -66,7 +67,7 @@ interface InspectedDirectory {
   readonly fileDamage: string | undefined;
 }
 
-interface InspectedState {
+export interface InspectedState {
   /** Undefined if LMDB's file is corrupt. */
   readonly state: LmdbState | undefined;
   /** The check of its records, which has begun. */
@@ -198,6 +199,7 @@ export async function recoverDirectory(
 
   const { last, tornBytes, tornAt, commitHint } = log;
   const logLost = log.logLost ?? (mayLackSides ? { knownEnd: undefined } : undefined);
+  const { migrated } = resources.metaFile.record;
   const recovery = {
     created: found === undefined,
     replayEntries: stateLost === undefined ? last.index - applied.index : 0,
@@ -206,6 +208,7 @@ export async function recoverDirectory(
     commitHint,
     ...(stateLost === undefined ? undefined : { stateLost }),
     ...(logLost && { logLost }),
+    ...(migrated?.index === applied.index && { migratedFrom: migrated.format }),
   };
   return { metaFile: resources.metaFile, log, state, check, recovery };
 }
@@ -231,7 +234,6 @@ async function recoverLogBehind(
     newestSegment: found?.newestSegment,
     applied,
     logOffset: damage === undefined ? state?.logOffset : undefined,
-    hasWalSuffix: (metaFile?.format ?? 0) >= FORMAT_WITH_WAL_SUFFIX,
   };
   if (damage === undefined) return { log: await (mayLackLog ? recoverRemainder(input) : recoverLog(input)) };
   try {
@@ -321,7 +323,7 @@ function refuseRepairs(directory: string, damage: string | undefined, metaFile: 
     );
 }
 
-function isCorrupt(error: Error): boolean {
+export function isCorrupt(error: Error): boolean {
   return error instanceof StorageError && error.code === "CORRUPT";
 }
 

@@ -3,20 +3,17 @@ import { join } from "node:path";
 import type { StorageEngine } from "@rookery/storage";
 import { type Subject, storageEngineSuite } from "@rookery/storage/conformance";
 import { FaultyFiles } from "../test/faulty-files.ts";
-import { FORMAT_WITH_RUNS, FORMAT_WITH_SIDES } from "./directory/meta.ts";
 import { openLmdbEngine } from "./index.ts";
 
 // Segments of two sizes. Many entries lie together in the large one. The small one is full after a few entries, and
-// cannot hold many at once. It has format 5, with a run for every commit.
+// cannot hold many at once. Both write a run for every commit.
 for (const segmentBytes of [1024 * 1024, 16 * 1024]) {
   const files = new WeakMap<StorageEngine, FaultyFiles>();
-  const format = segmentBytes > 100_000 ? FORMAT_WITH_SIDES : FORMAT_WITH_RUNS;
   const settings = { segmentBytes, lowBytes: 1024 * 1024, overlapMs: 0, runLimits: { inPlaceLeaves: 0, runsMax: 3 } };
   const module = `
     import { openLmdbEngine } from ${JSON.stringify(new URL("../dist/index.js", import.meta.url))};
     export async function openEngine(options) {
       const engine = await openLmdbEngine({ ...options, ...${JSON.stringify(settings)} });
-      await engine.useFormat(${format});
       return engine;
     }`;
   const subject: Subject = {
@@ -35,7 +32,6 @@ for (const segmentBytes of [1024 * 1024, 16 * 1024]) {
         ...settings,
         ...identity,
       });
-      await engine.useFormat?.(format);
       files.set(engine, faulty);
       return engine;
     },

@@ -8,7 +8,7 @@ import { unlessCovered } from "./directory/covered.ts";
 import { type Files, realFiles, withoutLogFlushes } from "./directory/files.ts";
 import { type Lock, lockDirectory, lockForReading } from "./directory/lock.ts";
 import { filesToRead, placeLog } from "./directory/log-directory.ts";
-import { FORMAT_WITH_CHECKSUMS, MetaFile, storedRecord } from "./directory/meta.ts";
+import { MetaFile, storedRecord } from "./directory/meta.ts";
 import {
   inspectDirectory,
   inspectState,
@@ -20,8 +20,8 @@ import {
 } from "./engine-recovery.ts";
 import type { Logger } from "./logger.ts";
 import { LmdbMedium } from "./medium.ts";
+import { migrate, removeLockLink } from "./migration.ts";
 import { type RunLimits, runLimitsFor } from "./runs/pacing.ts";
-import { keepsCopySpace } from "./space/copy-space.ts";
 import { type Disks, disksOf } from "./space/disks.ts";
 import { LmdbState, type StateOptions } from "./state/state.ts";
 import { StateInMemory } from "./state/state-in-memory.ts";
@@ -69,7 +69,7 @@ export interface LmdbEngineOptions {
    */
   readonly logBytesMax?: number;
   /**
-   * Where flushes take at least this many milliseconds, small appends are flushed beside each other, from format 4 on.
+   * Where flushes take at least this many milliseconds, small appends are flushed beside each other.
    * Default 0.5. On a quicker disk, more flushes cost more processor time than they save in waiting.
    */
   readonly overlapMs?: number;
@@ -97,7 +97,7 @@ export interface LmdbEngineOptions {
 
 /**
  * Opens, or creates, the storage of one member, and recovers what the last process left. The time depends on how much
- * must be replayed, and not on the size of tree or log.
+ * must be replayed, and not on the size of tree or log. A directory of an earlier format is migrated first.
  *
  * @throws {@link StorageError} `LOCKED`, `CORRUPT`, `NEWER_FORMAT`, `UNUSABLE` or `FULL`. No data was changed then.
  */
@@ -194,15 +194,18 @@ async function openLocked(
   resources.metaFile = await MetaFile.read(files, join(directory, "meta"));
   const found = resources.metaFile?.record;
   const opening = { options, files, segmentBytes, mayLackLog, mustBeIntact, found, resources };
+  const isReadOnly = openState !== inDirectory;
   try {
+    if (!isReadOnly) await removeLockLink(opening);
     const inspected = await inspectDirectory(opening);
     const disks = await disksOf(files, directory, join(directory, "log"));
     const stateOptions = stateOptionsOf(opening, disks);
     const openStateAt = (path: string, isNew: boolean) => openState({ ...stateOptions, path }, isNew);
-    const inspectedState = await inspectState(opening, inspected, openStateAt);
-    const recovered = await recoverDirectory(opening, inspected, inspectedState, openStateAt);
+    const stored = await inspectState(opening, inspected, openStateAt);
+    const state = isReadOnly ? stored : await migrate(opening, stored, openStateAt);
+    const migrated = { ...opening, found: resources.metaFile?.record };
+    const recovered = await recoverDirectory(migrated, inspected, state, openStateAt);
     const recovery = { ...recovered.recovery, elapsedMs: Math.round(performance.now() - began) };
-    const isReadOnly = openState !== inDirectory;
     return await assemble(opening, { ...recovered, recovery, lock, disks, stateOptions, isReadOnly });
   } catch (error) {
     await resources.medium?.fileWatch?.close();
@@ -242,7 +245,6 @@ function stateOptionsOf({ options, files, resources }: EngineOpening, disks: Dis
     beforeWrite: (bytes: number) => resources.medium?.diskSpace.reclaimer.enforceReaders(bytes),
     freeBytes: () => resources.medium?.diskSpace.meter.freeForState() ?? files.freeBytes(directory),
     copiesOnWrite: disks.copiesOnWrite,
-    hasChecksums: () => (resources.metaFile?.format ?? FORMAT_WITH_CHECKSUMS) >= FORMAT_WITH_CHECKSUMS,
     onCorruption: (error: StorageError) => resources.medium?.onCorruption(error),
     onShortage: (lackOf: () => Promise<number>) => resources.medium?.diskSpace.reclaimer.duringCommit(lackOf),
   };
@@ -262,10 +264,6 @@ async function assemble(
     spaceIntervalMs: intervalMs = 1000,
     overlapMs = 0.5,
   } = options;
-  const space = { directory, isNew: recovery.created, usedBytes: state.pages.usedBytes, lowBytes };
-  const retainsExtents =
-    disks.retainsExtents &&
-    (await keepsCopySpace(metaFile, { ...space, freeBytes: await files.freeBytes(directory) }, logger));
   const medium = new LmdbMedium({
     directory,
     files,
@@ -282,7 +280,6 @@ async function assemble(
     lowBytes,
     intervalMs,
     ...disks,
-    retainsExtents,
     runLimits: { ...runLimitsFor(memoryLimit()), ...options.runLimits },
     stateElsewhere: options.stateElsewhere === true,
     isReadOnly,
@@ -293,7 +290,7 @@ async function assemble(
   const engine = new EngineOn(medium, { tables, drawNonce: newNonce, every }, diskSpace);
   medium.engine = engine;
   await diskSpace.begin();
-  if (!isReadOnly) await medium.enableFormat();
+  if (!isReadOnly) await medium.beginWriting();
   medium.fileWatch?.start(medium.log, intervalMs);
   if (recovery.stateLost === undefined && !isReadOnly) void medium.scrub(check ?? state.checking());
   return engine;

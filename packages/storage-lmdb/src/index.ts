@@ -4,7 +4,7 @@
  */
 
 export { type File, type Files, realFiles } from "./directory/files.ts";
-export { type Lock, lockDirectory, lockFolder } from "./directory/lock.ts";
+export { type Lock, lockDirectory } from "./directory/lock.ts";
 export { checkLogOwner } from "./directory/log-owner.ts";
 export { removeLmdbData } from "./directory/remove.ts";
 export {

@@ -111,7 +111,7 @@ async function crashesOf(act: () => Promise<void>): Promise<Crash[]> {
   const keep = async ({ what, path, bytes, position }: Step): Promise<void> => {
     const step = `${what} ${isRecord(path) ? "meta" : path.slice(data.length + 1)}`;
     // Skip the writes of a spare that is being made. They do not matter, and there are many.
-    if (path.endsWith(".tmp") && what === "write" && !isRecord(path)) return;
+    if (path.endsWith(".unused") && what === "write" && !isRecord(path)) return;
     const at = join(directory, `crash-${crashes.length}`);
     crashes.push({ at, step: `before ${step}` });
     await copyTo(at);

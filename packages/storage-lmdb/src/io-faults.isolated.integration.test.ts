@@ -11,7 +11,6 @@ import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type Call, type Fault, IoFaults } from "../test/io-faults.ts";
 import { differences, keyOf } from "../test/small-disk.ts";
-import { FORMAT_WITH_RUNS, FORMAT_WITH_WAL_SUFFIX } from "./directory/meta.ts";
 import { openLmdbEngine, readLmdbEngine } from "./index.ts";
 import { missingOf } from "./log/recovery.ts";
 import type { LmdbMedium } from "./medium.ts";
@@ -64,10 +63,7 @@ class Subject {
   /** Entries up to here were in a segment that the work has deleted. Only the state has them. */
   lostIndex = 0;
 
-  constructor(
-    readonly directory: string,
-    readonly hasRuns: boolean,
-  ) {}
+  constructor(readonly directory: string) {}
 
   async open(): Promise<StorageEngine> {
     const sizes = { segmentBytes: 16_384, lowBytes: 256 * 1024, spaceIntervalMs: 0, runLimits: RUN_LIMITS };
@@ -75,7 +71,6 @@ class Subject {
     this.engine.onFailure = (error) => {
       this.failure = error;
     };
-    if (this.hasRuns) await this.engine.useFormat?.(FORMAT_WITH_RUNS);
     return this.engine;
   }
 
@@ -107,8 +102,6 @@ interface Work {
   run(subject: Subject, engine: StorageEngine): Promise<unknown>;
   /** Changes the copy of the prepared directory. */
   prepare?(subject: Subject): Promise<void>;
-  /** Whether the directory has format 5. */
-  readonly hasRuns?: boolean;
   /** Whether this fault may end the engine, or its start. */
   isFatal(fault: Fault, subject: Subject): boolean;
   /** The kinds of calls that must have been failed. */
@@ -126,7 +119,6 @@ function isEssential({ call, path }: Fault, subject: Subject): boolean {
 
 const WORK: Record<string, Work> = {
   "commits to runs, their sweep, and the reuse of segments": {
-    hasRuns: true,
     async run(subject, { log }) {
       await log.trim(PREPARED);
       for (let count = 0; count < 4; count++) {
@@ -184,15 +176,6 @@ const WORK: Record<string, Work> = {
     isFatal: () => false,
     calls: ["flush", "remove"],
   },
-  "the renaming of the log's files": {
-    hasRuns: true,
-    async run(subject, engine) {
-      await mediumOf(subject).log.prepare();
-      await engine.useFormat?.(FORMAT_WITH_WAL_SUFFIX);
-    },
-    isFatal: isEssential,
-    calls: ["flush", "rename", "write"],
-  },
   "the repair of a vanished segment": {
     async run(subject) {
       const { log } = mediumOf(subject);
@@ -216,7 +199,6 @@ const WORK: Record<string, Work> = {
     calls: ["commit", "flush", "mkdir", "remove", "write"],
   },
   "the sweep of a deleted run": {
-    hasRuns: true,
     async run(subject) {
       const { state } = mediumOf(subject);
       await loseState(subject, state.runSet.list.at(-1)?.path as string);
@@ -335,7 +317,7 @@ describe.runIf(process.platform === "linux").each(SEEDS)("a fault at every I/O c
       });
       const directory = testDirectory();
       faults.openPaths.length = 0;
-      const prepared = new Subject(join(directory, "prepared"), work.hasRuns === true);
+      const prepared = new Subject(join(directory, "prepared"));
       expect((await prepared.open()).log.last).toEqual(GENESIS);
       for (let count = 0; count < PREPARED; count++) await prepared.write();
       await prepared.close();
@@ -343,7 +325,7 @@ describe.runIf(process.platform === "linux").each(SEEDS)("a fault at every I/O c
       // The first run has no fault. Every run adds the calls that no earlier one has made.
       const targets = new Map<string, Call | undefined>([["no call", undefined]]);
       for (const [label, target] of targets) {
-        const subject = new Subject(join(directory, "subject"), prepared.hasRuns);
+        const subject = new Subject(join(directory, "subject"));
         copy(prepared.directory, subject.directory);
         const fault = await failCall(work, subject, target, Chance.stream(seed, `${name} ${label}`)).catch(
           async (cause) => {

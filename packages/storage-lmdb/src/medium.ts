@@ -6,7 +6,6 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import {
-  EPOCH_START,
   type Expiry,
   GENESIS,
   type KeyRange,
@@ -23,15 +22,7 @@ import { type EngineMedium, type EngineOn, type EngineWrite, invariant, StagingE
 import { FileWatch } from "./directory/file-watch.ts";
 import type { Files } from "./directory/files.ts";
 import type { Lock } from "./directory/lock.ts";
-import {
-  FORMAT_VERSION,
-  FORMAT_WITH_CHECKSUMS,
-  FORMAT_WITH_RUNS,
-  FORMAT_WITH_SIDES,
-  FORMAT_WITH_WAL_SUFFIX,
-  type LogStart,
-  type MetaFile,
-} from "./directory/meta.ts";
+import type { LogStart, MetaFile } from "./directory/meta.ts";
 import { NO_STATE, stateDirectory } from "./directory/state-directories.ts";
 import { LogFiles } from "./log/log.ts";
 import { isFull, type Recovered } from "./log/recovery.ts";
@@ -49,8 +40,8 @@ import { type CopyOptions, StateCopy } from "./state/state-copy.ts";
 import { StateDraft } from "./state/state-draft.ts";
 import type { Visit } from "./state/tables.ts";
 
-/** Pauses between two steps of the background check, in milliseconds. */
-const SCRUB_PAUSE_MS = { migrating: 20, checking: 5 };
+/** The least pause between two steps of the background check, in milliseconds. */
+const SCRUB_PAUSE_MS = 5;
 
 /** How long a compaction waits for the removal of the old file, in milliseconds. */
 const REMOVAL_MS = 5000;
@@ -63,8 +54,6 @@ const REST = { entriesMax: Number.POSITIVE_INFINITY, bytesMax: 32 << 20 };
 
 /** The value of `damage` in the meta record for a state that was discarded on purpose. */
 export const DISCARDED = "the state was discarded to make space for that of another server";
-
-const NO_CHECK = (function* (): Generator<void, void> {})();
 
 /** What a start has found and made ready. */
 export interface MediumParts extends SpaceOptions {
@@ -140,7 +129,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
         bytesMax: parts.logBytesMax,
         identity: () => ({ ...meta.record.meta, nonce: meta.logNonce }),
         // Where overwriting takes new space, a reused file reserves none.
-        reusesSegments: () => meta.durableFormat >= FORMAT_WITH_RUNS && !parts.logCopiesOnWrite,
+        reusesSegments: !parts.logCopiesOnWrite,
         nextSegmentBytes: (isEssential) => this.diskSpace.nextSegmentBytes(isEssential),
         onSpaceChanged: (bytes) => this.diskSpace.logChanged(bytes),
         onRemovalFailed: (path, error) => this.#reportRemovalFailure(path, error),
@@ -162,13 +151,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
       {
         state: () => this.#state,
         nextPath: () => this.#stateDirectory(1),
-        // A copy has checksums for all its records, which an early format does not allow.
-        isAllowed: () =>
-          !this.#isOver &&
-          !this.#lacksState &&
-          !this.#isInstalling &&
-          !this.#isCorrupt &&
-          parts.stateOptions.hasChecksums(),
+        isAllowed: () => !this.#isOver && !this.#lacksState && !this.#isInstalling && !this.#isCorrupt,
         activateCopy: () => this.#activateCopy(),
         isUrgent: () => this.diskSpace.space !== "ok",
       },
@@ -205,7 +188,6 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
   write(write: EngineWrite): Promise<void> {
     switch (write.type) {
       case "append":
-        if (this.format < FORMAT_WITH_CHECKSUMS) return this.#appendToOld(write);
         return this.log.append(write.entries, write.checksums, write.commitHint);
       case "truncate":
         return this.log.truncate(write.last);
@@ -288,37 +270,16 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     this.#leaving.set(before, this.#leave(before, number - 1));
   }
 
-  get format(): number {
-    return this.#meta.format;
-  }
-
-  get durableFormat(): number {
-    return this.#meta.durableFormat;
-  }
-
-  async useFormat(format: number): Promise<void> {
-    const before = this.format;
-    if (Math.min(format, FORMAT_VERSION) <= before) return;
-    await this.#meta.raise(format);
-    // Records of the state get their checksums in the background.
-    if (before < FORMAT_WITH_CHECKSUMS) void this.scrub(NO_CHECK);
-    await this.enableFormat();
-  }
-
-  /** Begins to write what the directory's format allows. */
-  async enableFormat(): Promise<void> {
+  /** Prepares the runs and the side files, which a directory that is only read does not need. */
+  async beginWriting(): Promise<void> {
     if (this.#isOver) return;
     this.#allowRuns();
-    this.diskSpace.measureSoon();
-    // mutation: no-renaming-before-format
-    if (this.durableFormat >= FORMAT_WITH_WAL_SUFFIX) await this.log.useWalSuffix();
-    const hasSideFiles = this.durableFormat >= FORMAT_WITH_SIDES && !this.#isOver && (await this.log.allowSides());
+    const hasSideFiles = await this.log.allowSides();
     if (hasSideFiles && !this.#meta.record.hasSideFiles && !this.#isOver) await this.#meta.write({ hasSideFiles });
+    this.diskSpace.measureSoon();
   }
 
   #allowRuns(): void {
-    // mutation: no-runs-before-format
-    if (this.durableFormat < FORMAT_WITH_RUNS) return;
     const state = this.#state;
     state.allowRuns({
       limits: this.#parts.runLimits,
@@ -339,12 +300,6 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
 
   overlaps(entries: readonly LogEntry[]): boolean {
     return this.log.overlaps(entries);
-  }
-
-  /** Releases that know only an early format must not open a log with entries that they do not know. */
-  async #appendToOld({ entries, checksums, commitHint }: Extract<EngineWrite, { type: "append" }>): Promise<void> {
-    if (entries.some(({ kind }) => kind > EPOCH_START)) await this.useFormat(FORMAT_WITH_CHECKSUMS);
-    await this.log.append(entries, checksums, commitHint);
   }
 
   assertMetaFits(meta: Meta): void {
@@ -406,18 +361,17 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
   }
 
   /**
-   * Runs in the background. Adds checksums to records from before there were any. Then checks the records that `check`
-   * has left. Corruption that it finds is reported as if a read had found it.
+   * Checks the records that `check` has left, in the background. Corruption that it finds is reported as if a read had
+   * found it.
    */
   async scrub(check: Generator<void, void>): Promise<void> {
     try {
-      while (!this.#isOver && (await this.#state.addChecksums())) await this.#pause(SCRUB_PAUSE_MS.migrating);
-      if (check !== NO_CHECK) await warm(this.#parts.files, this.statePath, warmBytesMax(), () => !this.#isOver);
+      await warm(this.#parts.files, this.statePath, warmBytesMax(), () => !this.#isOver);
       for (let prefetchMs = 0; !this.#isOver; prefetchMs = await this.#state.prefetchCheck()) {
         const beganMs = performance.now();
         if (check.next().done === true) break;
         // The check leaves most of the time of the disk and of the event loop to clients.
-        await this.#pause(Math.max(SCRUB_PAUSE_MS.checking, 4 * (prefetchMs + performance.now() - beganMs)));
+        await this.#pause(Math.max(SCRUB_PAUSE_MS, 4 * (prefetchMs + performance.now() - beganMs)));
       }
     } catch (error) {
       if (this.#isOver || this.#isCorrupt) return;
@@ -445,7 +399,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
   // ── Installations ──────────────────────────────────────────────────────────────────────────────────────────
 
   async discardState(incomingBytes: number): Promise<boolean> {
-    if (!this.#parts.stateElsewhere || this.#lacksState || this.format < FORMAT_WITH_CHECKSUMS) return false;
+    if (!this.#parts.stateElsewhere || this.#lacksState) return false;
     if (!(await this.diskSpace.fitsInPlaceOfState(incomingBytes)) || this.#isOver) return false;
     await this.#meta.write({ damage: DISCARDED });
     return true;
@@ -526,7 +480,7 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     await files.removeFolder(path);
     await files.makeFolder(path);
     const pageBytes = this.diskSpace.compactions.nextPageBytes();
-    return new StateDraft(path, stateOptions.tables, stateOptions.hasChecksums(), pageBytes);
+    return new StateDraft(path, stateOptions.tables, pageBytes);
   }
 
   /**
@@ -557,8 +511,6 @@ export class LmdbMedium implements EngineMedium, SpaceConsumers {
     this.#switchTo(next, number);
     this.#lacksState = false;
     this.#isInstalling = false;
-    // The format may have been raised after the draft was begun without checksums.
-    void this.scrub(NO_CHECK);
   }
 
   /** Waits until nothing reads from a replaced state any more. Then removes its directory. */

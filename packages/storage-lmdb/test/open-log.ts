@@ -65,7 +65,7 @@ export async function openLog(setup: LogSetup): Promise<{ log: OpenedLog; recove
       files,
       segmentBytes,
       overlapMs,
-      reusesSegments: () => setup.reusesSegments === true,
+      reusesSegments: setup.reusesSegments === true,
       repairHost: setup.repairHost,
       onSegment,
       pause: () => turns(setup.pauseTurns?.() ?? 20),

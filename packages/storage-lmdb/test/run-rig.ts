@@ -1,9 +1,8 @@
-/** An engine of format 5 whose runs have tiny limits, on a disk whose free space and power a test controls. */
+/** An engine whose runs have tiny limits, on a disk whose free space and power a test controls. */
 import { copyFileSync, mkdirSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { StateChange, StorageEngine } from "@rookery/storage";
 import { entriesAfter } from "@rookery/storage/conformance";
-import { FORMAT_WITH_RUNS } from "../src/directory/meta.ts";
 import { type Files, type LmdbEngineOptions, openLmdbEngine, realFiles } from "../src/index.ts";
 import type { LmdbMedium } from "../src/medium.ts";
 import type { RunLimits } from "../src/runs/pacing.ts";
@@ -39,7 +38,7 @@ export class RunRig {
     return names.sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10)).map((name) => join(directory, name));
   }
 
-  async open(format = FORMAT_WITH_RUNS): Promise<this> {
+  async open(): Promise<this> {
     const files: Files = {
       ...realFiles,
       freeBytes: async () => this.freeBytes,
@@ -61,7 +60,6 @@ export class RunRig {
     this.engine.onFailure = (error) => {
       this.failure = error;
     };
-    await this.engine.useFormat?.(format);
     await this.setFreeBytes(this.freeBytes);
     return this;
   }

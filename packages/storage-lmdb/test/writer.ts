@@ -5,7 +5,6 @@
 import { writeSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { chainOf, type LogEntry, type LogPosition, TRANSACTION } from "@rookery/storage";
-import { FORMAT_VERSION } from "../src/directory/meta.ts";
 import { type Files, openLmdbEngine, realFiles } from "../src/index.ts";
 
 const [directory, seed] = process.argv.slice(2) as [string, string];
@@ -41,7 +40,6 @@ engine.onFailure = (error) => {
   say(`failed ${error.message}`);
   process.exit(1);
 };
-await engine.useFormat?.(FORMAT_VERSION);
 const { log } = engine;
 say(`open ${log.last.index} ${engine.state.applied.index}`);
 

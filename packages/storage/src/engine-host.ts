@@ -54,9 +54,6 @@ export interface EngineMedium
   compact?(signal?: AbortSignal): Promise<string | undefined>;
   /** See {@link StorageEngine.discardState}. */
   discardState?(incomingBytes: number): Promise<boolean>;
-  /** See {@link StorageEngine.format}. */
-  readonly format?: number;
-  useFormat?(format: number): Promise<void>;
   /** Called once, when the engine has ended because of this error. */
   failed?(error: StorageError): void;
 }

@@ -60,6 +60,11 @@ export interface Recovery {
    * may be lost. `knownEnd` is where the log ended, if an orderly close has recorded that.
    */
   readonly logLost?: { readonly knownEnd: LogPosition | undefined } | undefined;
+  /**
+   * The earlier format in which the state was stored, if the engine has migrated it and it has got no further entry
+   * since. The owner may have to migrate its own records too.
+   */
+  readonly migratedFrom?: number | undefined;
 }
 
 /** Limit for the bytes of keys and values in one {@link Installation.put}. A single row may exceed it. */
@@ -137,13 +142,6 @@ export interface StorageEngine extends AsyncDisposable {
    */
   install(position: LogPosition): Promise<Installation>;
   readonly recovery: Recovery;
-  /**
-   * The format of what is stored, for an engine with several. Directories of earlier releases keep theirs, so that
-   * these can open them again, until {@link StorageEngine.useFormat} allows a later one.
-   */
-  readonly format?: number | undefined;
-  /** Allows this format, and those before it. Resolves when programs that do not know it refuse the data. */
-  useFormat?(format: number): Promise<void>;
   readonly space: Space;
   /**
    * The path of a file of the state that another program has deleted or replaced. The next start would lack it, so

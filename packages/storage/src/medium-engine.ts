@@ -122,21 +122,6 @@ export class EngineOn implements StorageEngine {
     return this.#meta;
   }
 
-  get format(): number | undefined {
-    return this.medium.format;
-  }
-
-  async useFormat(format: number): Promise<void> {
-    this.assertOpen();
-    if (this.failure) throw this.failure;
-    try {
-      await this.medium.useFormat?.(format);
-    } catch (error) {
-      this.fail(error as Error);
-      throw this.failure;
-    }
-  }
-
   get space(): Space {
     return this.#space;
   }

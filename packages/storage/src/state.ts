@@ -26,8 +26,6 @@ export interface StateChange {
    * it belongs to this change alone, and not to a copy with another key or value.
    */
   readonly extendedValue?: Uint8Array;
-  /** @deprecated Engines ignore it, since it says nothing about a value that a wrapper has replaced. */
-  readonly spareBytes?: number;
 }
 
 /** Which keys of a table: from `from` up to, but not including, `to`. Keys are in the order of their bytes. */

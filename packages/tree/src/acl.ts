@@ -38,15 +38,13 @@ export class AclList {
   readonly world: number;
   /** How many znodes use the list. */
   uses = 0;
-  // biome-ignore-start lint/suspicious/noExplicitAny: programs leave these out of literals, and read them unchecked
   /** How many znodes in memory use the list. */
-  held?: any = 0;
+  held = 0;
   /** The list has changed since the last commit. */
   dirty = false;
   /** `committing`: the list is part of the commit in flight. `unrecorded`: that commit does not have its record yet. */
-  committing?: any = false;
-  unrecorded?: any = false;
-  // biome-ignore-end lint/suspicious/noExplicitAny: as above
+  committing = false;
+  unrecorded = false;
   private decoded?: readonly Acl[] | undefined;
   private collectable?: WeakRef<readonly Acl[]> | undefined;
 

@@ -30,7 +30,6 @@ export {
 } from "./reads/reads.ts";
 export type { Size, Weight } from "./reads/weights.ts";
 export { fetchInTurns } from "./store/fetching.ts";
-export { allowedFormatIn, type Formats } from "./store/formats.ts";
 export type { Prefetch, Wanted } from "./store/prefetch.ts";
 export {
   EPOCH_MEMBERS_KEY,

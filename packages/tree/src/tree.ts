@@ -18,7 +18,6 @@ import { AclRegister } from "./store/acl-register.ts";
 import { BufferedStore } from "./store/buffered-store.ts";
 import { ZnodeCache } from "./store/cache.ts";
 import { Commits } from "./store/commits.ts";
-import { decodeFormats, encodeFormats, type Formats } from "./store/formats.ts";
 import { holds, type Prefetch, prefetch, type Wanted } from "./store/prefetch.ts";
 import { Scanner } from "./store/scanner.ts";
 import {
@@ -27,9 +26,11 @@ import {
   EPOCH_MEMBERS_KEY,
   FORMAT_WITHOUT_MEMBERS,
   FORMATS_KEY,
+  formatIn,
   MEMBERS_KEY,
   META_KEY,
   nodeKey,
+  rowOfFormat,
   rowOfUnconfirmedRoot,
   TABLE,
   TREE_FORMAT,
@@ -151,8 +152,8 @@ export class Tree {
   private consensusDirty = false;
   private membersBytes: Uint8Array | undefined;
   private membersDirty = false;
-  private formatsHeld: Formats | undefined;
-  private formatsDirty = false;
+  private formatHeld: number | undefined;
+  private formatDirty = false;
   private epochMembersBytes: Uint8Array | undefined;
   private epochMembersDirty = false;
   private unconfirmedAversion: number | undefined;
@@ -750,20 +751,15 @@ export class Tree {
     this.membersDirty = true;
   }
 
-  /** Which formats the ensemble may use. Undefined until a leader has logged them. */
-  get formats(): Formats | undefined {
-    return this.formatsHeld;
+  /** The format of the ensemble's data and messages. Undefined in old data, until a leader has logged it. */
+  get format(): number | undefined {
+    return this.formatHeld;
   }
 
-  /**
-   * @param fromMs - Undefined: now. Else the format is only announced.
-   * @param timeMs - When it was announced, by the same clock.
-   */
-  setFormat(format: number, fromMs: number | undefined, timeMs = 0): void {
-    const allowed = this.formatsHeld?.allowed;
-    this.formatsHeld =
-      fromMs === undefined ? { allowed: format } : { allowed, next: { format, fromMs, leftMs: fromMs - timeMs } };
-    this.formatsDirty = true;
+  /** It is stored with the next commit. */
+  setFormat(format: number): void {
+    this.formatHeld = format;
+    this.formatDirty = true;
   }
 
   /**
@@ -858,11 +854,6 @@ export class Tree {
     return this.commits.dirtyObjectCount;
   }
 
-  /** @deprecated The same as {@link dirtyCount}. The engine decides which changes share a page. */
-  get dirtyPlaces(): number {
-    return this.commits.dirtyCount;
-  }
-
   /** Up to which entry the commit that was taken last has the state. The store may not have that commit yet. */
   get commitIndex(): number {
     return this.commits.index;
@@ -885,9 +876,8 @@ export class Tree {
     const meta: StateChange[] = [{ table: TABLE.meta, key: META_KEY, value: this.encodeMeta() }];
     if (this.consensusDirty) meta.push({ table: TABLE.meta, key: CONSENSUS_KEY, value: this.consensusBytes });
     if (this.membersDirty) meta.push({ table: TABLE.meta, key: MEMBERS_KEY, value: this.membersBytes });
-    if (this.formatsHeld !== undefined && (this.formatsDirty || this.formatsHeld.next !== undefined))
-      meta.push({ table: TABLE.meta, key: FORMATS_KEY, value: encodeFormats(this.formatsHeld, applied.index) });
-    this.formatsDirty = false;
+    if (this.formatDirty) meta.push(rowOfFormat(this.formatHeld as number));
+    this.formatDirty = false;
     if (this.epochMembersDirty) meta.push({ table: TABLE.meta, key: EPOCH_MEMBERS_KEY, value: this.epochMembersBytes });
     if (this.unconfirmedDirty) meta.push(rowOfUnconfirmedRoot(this.unconfirmedAversion as number));
     this.unconfirmedDirty = false;
@@ -977,7 +967,7 @@ export class Tree {
     const members = this.store.get(TABLE.meta, MEMBERS_KEY);
     if (members !== undefined) this.membersBytes = Uint8Array.from(members);
     const formats = this.store.get(TABLE.meta, FORMATS_KEY);
-    if (formats !== undefined) this.formatsHeld = decodeFormats(formats, this.applied.index);
+    if (formats !== undefined) this.formatHeld = formatIn(formats);
     const epochMembers = this.store.get(TABLE.meta, EPOCH_MEMBERS_KEY);
     if (epochMembers !== undefined) this.epochMembersBytes = Uint8Array.from(epochMembers);
     this.unconfirmedAversion = unconfirmedRootIn(this.store);

@@ -120,11 +120,6 @@ export class WatchManager {
     this.limits = limits;
   }
 
-  /** @deprecated Use `hasCapacity`. */
-  hasRoom(watcher: Watcher, paths: number, characters: number, isRestored = false): boolean {
-    return this.hasCapacity(watcher, paths, characters, isRestored);
-  }
-
   /**
    * Whether the watcher may be registered at `paths` more paths, which have `characters` characters together. If not,
    * it is notified. To make capacity, a larger holder may be evicted.

@@ -1,8 +1,9 @@
 /**
- * Upgrades servers of a release to this checkout, and rolls them back: an ensemble while clients write and hold
- * sessions, and a standalone server by kills.
+ * Upgrades servers of the previous release to this checkout, and rolls them back: an ensemble while clients write and
+ * hold sessions, and a standalone server by kills. An ensemble of an earlier format must be refused, and the remedies
+ * must work.
  */
-import { readdirSync, rmSync, writeFileSync } from "node:fs";
+import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { CreateFlag, OpCode } from "@rookery/protocol/client";
@@ -12,7 +13,7 @@ import { until } from "@rookery/testkit/process";
 import { modeOf, type Program, rookery, type Server, type Settings } from "@rookery/testkit/server";
 import { type Context, DEFAULTS, mainOf, SESSION_TIMEOUT_MS, SUPER, serverLines } from "./context.ts";
 import { fill } from "./data/fill.ts";
-import { formatOf, newestFormat } from "./data/make.ts";
+import { formatOf } from "./data/make.ts";
 import { childrenOf, create, differences, dump } from "./data/tree.ts";
 import { HeldSession } from "./held-session.ts";
 import type { Release } from "./releases.ts";
@@ -23,19 +24,14 @@ const WRITERS = 4;
 const WRITE_PAUSE_MS = 5;
 /** With default settings, each direction of an upgrade waits for one session to expire, so the timeout is short. */
 const SHORT_SESSION_TIMEOUT_MS = 15_000;
-/** From this format on, the log has side files. A release that does not know them would lose entries. */
-const SIDE_FILES_FORMAT = 4;
-/** From this format on, the log's files end in `.wal`. */
-const WAL_FORMAT = 6;
-/** From this format on, an empty disk gets the vote of a lost one by itself. */
-const DISKS_FORMAT = 4;
-/** Upgrades from releases with this format or a newer one are checked with a disk replacement. */
-const REPLACED_FROM_FORMAT = 3;
+/** The format of the checkout. A rolling upgrade needs it. */
+const FORMAT = 6;
+/** A server that cannot join names both remedies. */
+const REFUSAL = /finish_upgrade.*stop all servers/;
 
 interface Upgrade {
   /** The main.js of the release. */
   readonly earlier: string;
-  readonly format: number;
   /** Between the servers. */
   readonly hasTls?: boolean;
   /** The servers' timeouts are the default ones, and sessions can expire. */
@@ -43,25 +39,36 @@ interface Upgrade {
 }
 
 export function upgradeChecks(releases: readonly Release[]): Check[] {
-  const oldestFormat = Math.min(...releases.map(({ format }) => format));
+  const builds = new Map<string, Promise<string>>();
+  async function mainOfRelease(commit: string): Promise<string> {
+    const built = builds.get(commit) ?? checkoutOf(commit, "server");
+    builds.set(commit, built);
+    return mainOf(await built);
+  }
+  const previous = releases.find(({ isPrevious }) => isPrevious)?.commit as string;
   return releases.flatMap(({ commit, format, isPrevious, repeatsFormat }): Check[] => {
     const name = `upgrade/${commit}`;
-    let built: Promise<string> | undefined;
-    async function upgrade(more?: Partial<Upgrade>): Promise<Upgrade> {
-      built ??= checkoutOf(commit, "server");
-      return { earlier: mainOf(await built), format, ...more };
+    const upgrade = async (more?: Partial<Upgrade>) => ({ earlier: await mainOfRelease(commit), ...more });
+    if (!isPrevious) {
+      if (format === FORMAT || repeatsFormat === true) return [];
+      const isExhaustive = format < FORMAT - 1;
+      return [
+        { name: `${name}/all-stopped`, isExhaustive, run: async (context) => upgradeAtOnce(context, await upgrade()) },
+        {
+          name: `${name}/through-previous`,
+          isExhaustive,
+          run: async (context) => upgradeThrough(context, await upgrade(), await mainOfRelease(previous)),
+        },
+      ];
     }
-    const plain: Check = {
-      name,
-      isExhaustive: !isPrevious && (repeatsFormat === true || format > oldestFormat),
-      async run(context) {
-        await upgradeEnsemble(context, await upgrade());
-        await upgradeStandalone(context, await upgrade());
-      },
-    };
-    if (!isPrevious) return [plain];
     return [
-      plain,
+      {
+        name,
+        async run(context) {
+          await upgradeEnsemble(context, await upgrade());
+          await upgradeStandalone(context, await upgrade());
+        },
+      },
       { name: `${name}/tls`, run: async (context) => upgradeEnsemble(context, await upgrade({ hasTls: true })) },
       { name: `${name}/backups`, run: async (context) => continueBackups(context, await upgrade()) },
       ...[false, true].map(
@@ -77,14 +84,10 @@ export function upgradeChecks(releases: readonly Release[]): Check[] {
 }
 
 async function upgradeEnsemble(context: Context, upgrade: Upgrade): Promise<void> {
-  const { format, hasDefaults } = upgrade;
+  const { hasDefaults } = upgrade;
   const earlier = rookery(upgrade.earlier);
-  const servers = await planEnsemble(context, upgrade);
-  for (const server of servers) server.program = earlier;
-  await Promise.all(servers.map((server) => server.start().serving()));
-  const ports = servers.map(({ port }) => port);
   const timeoutMs = hasDefaults ? SHORT_SESSION_TIMEOUT_MS : SESSION_TIMEOUT_MS;
-  const load = await startLoad(context, ports, timeoutMs);
+  const { servers, ports, load } = await startEarlier(context, upgrade, timeoutMs);
 
   async function afterRestart(restarts: number): Promise<void> {
     await Promise.all(load.sessions.map((session) => session.returnHome()));
@@ -93,7 +96,7 @@ async function upgradeEnsemble(context: Context, upgrade: Upgrade): Promise<void
   }
   const steps = {
     "rolling upgrade": () => roll(context, servers, rookery(mainOf(context.root)), afterRestart),
-    ...(format >= REPLACED_FROM_FORMAT && { "disk replacement": () => replaceDisk(servers, format < DISKS_FORMAT) }),
+    "disk replacement": () => replaceDisk(servers),
     "rolling rollback": () => roll(context, servers, earlier, afterRestart),
   };
   for (const [step, take] of Object.entries(steps)) {
@@ -107,6 +110,85 @@ async function upgradeEnsemble(context: Context, upgrade: Upgrade): Promise<void
   // The writes are complete, and the sessions are left to expire.
   await expectNoLoss(context, ports, { ...load, sessions: [] });
   await Promise.all(servers.map((server) => server.kill()));
+}
+
+/** An ensemble of the earlier release under load. */
+async function startEarlier(
+  context: Context,
+  upgrade: Upgrade,
+  timeoutMs = SESSION_TIMEOUT_MS,
+): Promise<{ servers: Server[]; ports: number[]; load: Load }> {
+  const servers = await planEnsemble(context, upgrade);
+  for (const server of servers) server.program = rookery(upgrade.earlier);
+  await Promise.all(servers.map((server) => server.start().serving()));
+  const ports = servers.map(({ port }) => port);
+  const load = await startLoad(context, ports, timeoutMs);
+  await until("a write", [], async () => load.acknowledged.length > 0);
+  return { servers, ports, load };
+}
+
+/** Starts the checkout in the place of a follower. It must wait, and name the remedies. */
+async function expectRefusal(context: Context, servers: readonly Server[]): Promise<Server> {
+  const modes = await Promise.all(servers.map(({ port }) => modeOf(port, 30_000)));
+  const server = servers[modes.indexOf("follower")] as Server;
+  await server.stop();
+  server.program = rookery(mainOf(context.root));
+  server.start();
+  await until("the remedy in the log", [server.process], async () => REFUSAL.test(server.process.output));
+  const { stdout, stderr } = await context.run(["status", `127.0.0.1:${server.port}`]);
+  if (!REFUSAL.test(stdout + stderr)) context.report(`status names no remedy: ${stdout}${stderr}`);
+  return server;
+}
+
+async function expectUpgraded(context: Context, ports: readonly number[], load: Load): Promise<void> {
+  for (const port of ports) await until(`format ${FORMAT}`, [], async () => (await formatOf(port)) === FORMAT);
+  const before = load.acknowledged.length;
+  await until("a write", [], async () => load.acknowledged.length > before);
+  await expectNoLoss(context, ports, load);
+  await Promise.all(load.sessions.map((session) => session.end()));
+}
+
+/** The rolling upgrade is refused, and the operator stops all servers. */
+async function upgradeAtOnce(context: Context, upgrade: Upgrade): Promise<void> {
+  const { servers, ports, load } = await startEarlier(context, upgrade);
+  await expectRefusal(context, servers);
+  await Promise.all(servers.map((server) => server.kill()));
+  for (const server of servers) server.program = rookery(mainOf(context.root));
+  await Promise.all(servers.map((server) => server.start().serving()));
+  await expectUpgraded(context, ports, load);
+}
+
+/** The rolling upgrade is refused in the rollback window of the previous release, and works once that is closed. */
+async function upgradeThrough(context: Context, upgrade: Upgrade, previousMain: string): Promise<void> {
+  const { servers, ports, load } = await startEarlier(context, upgrade);
+  const previous = rookery(previousMain);
+  const returnHome = async () => void (await Promise.all(load.sessions.map((session) => session.returnHome())));
+  await roll(context, servers, previous, returnHome);
+  context.step = "in the rollback window";
+  const refused = await expectRefusal(context, servers);
+  await expectNoLoss(
+    context,
+    ports.filter((port) => port !== refused.port),
+    load,
+  );
+
+  context.step = "the remedy";
+  await refused.stop();
+  refused.program = previous;
+  await refused.start().serving();
+  const adminPort = await context.ports(servers.length);
+  for (const [at, server] of servers.entries()) {
+    await server.stop();
+    await server.start("--admin-enable-server=true", `--admin-server-port=${adminPort + at}`).serving();
+  }
+  const finish = { method: "POST", headers: { authorization: `digest ${SUPER}` } };
+  // Only the leader accepts it.
+  await until("finish_upgrade to change the format", [], async () => {
+    for (const at of servers.keys()) await fetch(`http://127.0.0.1:${adminPort + at}/commands/finish_upgrade`, finish);
+    return (await Promise.all(ports.map(formatOf))).every((format) => format === FORMAT);
+  });
+  await roll(context, servers, rookery(mainOf(context.root)), returnHome);
+  await expectUpgraded(context, ports, load);
 }
 
 async function planEnsemble(context: Context, { hasTls, hasDefaults }: Upgrade): Promise<Server[]> {
@@ -226,28 +308,23 @@ async function roll(
   }
 }
 
-/**
- * Empties a follower's data directory, and waits until it votes again. The next rolling restart needs that vote.
- * @param needsVouching - The rollback window is open, so the operator adds a file `initialize`.
- */
-async function replaceDisk(servers: readonly Server[], needsVouching: boolean): Promise<void> {
+/** Empties a follower's data directory, and waits until it votes again. The next rolling restart needs that vote. */
+async function replaceDisk(servers: readonly Server[]): Promise<void> {
   const modes = await Promise.all(servers.map(({ port }) => modeOf(port, 30_000)));
   const server = servers[modes.indexOf("follower")] as Server;
   await server.kill();
   for (const name of readdirSync(server.dataDir)) {
     if (name !== "myid") rmSync(join(server.dataDir, name), { recursive: true });
   }
-  if (needsVouching) writeFileSync(join(server.dataDir, "initialize"), "");
   await server.start().serving();
   await until("the new disk to vote", [server.process], async () => (await modeOf(server.port, 30_000)) === "follower");
 }
 
 /** After a kill, the next program has to read the log as well as the state. */
 async function upgradeStandalone(context: Context, upgrade: Upgrade): Promise<void> {
-  const { format } = upgrade;
   const earlier = rookery(upgrade.earlier);
   const current = rookery(mainOf(context.root));
-  const port = await context.ports(2);
+  const port = await context.ports();
   const server = context.server("standalone", port);
   for (const [starts, program] of [earlier, current, earlier, current, earlier].entries()) {
     context.step = `standalone, start ${starts + 1}`;
@@ -258,39 +335,7 @@ async function upgradeStandalone(context: Context, upgrade: Upgrade): Promise<vo
     if (count !== 10 * starts) context.report(`there are ${count} znodes, not ${10 * starts}`);
     for (let at = 0; at < 10; at++) await create(client, `/at-${starts}-${at}`, "x".repeat(1000));
     await (starts === 1 ? server.stop() : server.kill());
-    const files = readdirSync(server.dataDir, { recursive: true, encoding: "utf8" });
-    if (format < SIDE_FILES_FORMAT && files.some((name) => /side-\d\.log$/.test(name)))
-      context.report("the log has side files while a rollback is possible");
-    if (format < WAL_FORMAT && files.some((name) => name.endsWith(".wal")))
-      context.report("the log's files were renamed while a rollback is possible");
   }
-
-  context.step = "after finish_upgrade";
-  const newest = await newestFormat(context);
-  server.program = current;
-  // If the format does not rise, the log shows why.
-  const flags = ["--admin-enable-server=true", `--admin-server-port=${port + 1}`, "--log-level=info"];
-  await server.start(...flags).serving();
-  const headers = { authorization: `digest ${SUPER}` };
-  // The client port serves a moment before the admin port does. Until then, as in ZooKeeper, a command gets status 200
-  // and an error.
-  await until("finish_upgrade to be accepted", [server.process], async () => {
-    const response = await fetch(`http://127.0.0.1:${port + 1}/commands/finish_upgrade`, { method: "POST", headers });
-    if (!response.ok) throw new Error(`the answer is ${response.status}: ${await response.text()}`);
-    return ((await response.json()) as { readonly error: unknown }).error === null;
-  });
-  await create(await context.client(port), "/last");
-  await until(`format ${newest}`, [server.process], async () => (await formatOf(port)) === newest);
-  await server.stop();
-  server.program = earlier;
-  if (format === newest) return void (await server.start().serving());
-  // A release must refuse a format that it does not know.
-  const serves = await server
-    .start()
-    .serving()
-    .then(Boolean, () => false);
-  if (serves || !server.process.output.includes(`format version ${newest}`))
-    throw server.process.error(`does not refuse format ${newest}`);
 }
 
 /** A schedule of incremental backups continues through an upgrade and its rollback, and both releases restore it. */

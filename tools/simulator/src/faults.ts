@@ -77,7 +77,7 @@ export class Faults {
         this.renew(world.member(fault.member), fault.downMs);
         break;
       case "empty":
-        this.empty(world.member(fault.member), fault.downMs, fault.vouched === 1 || world.plan.byId === true);
+        this.empty(world.member(fault.member), fault.downMs, fault.vouched === 1 || world.plan.vouchesForAll === true);
         break;
       case "oldDisk":
         this.findOldDisk(world.member(fault.member), fault.downMs);

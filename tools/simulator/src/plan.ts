@@ -5,8 +5,8 @@
  */
 import type { Limits, MemberSpec, Timeouts } from "@rookery/consensus";
 import { type Rates, type Stream, stream } from "@rookery/stage";
+import { type LocalCommits, localCommitsOf } from "./local-commits.ts";
 import { isQuorum } from "./quorum.ts";
-import { type LocalCommits, localCommitsOf } from "./releases.ts";
 
 /** One self-contained fault: removing it leaves the others unchanged. Times are in milliseconds. */
 export type Fault = { readonly at: number } & (
@@ -134,8 +134,8 @@ export interface Plan {
    * is switched off.
    */
   readonly replaces?: boolean;
-  /** Votes go by server id, as during a rollback window. An operator vouches for every empty disk. */
-  readonly byId?: boolean;
+  /** An operator vouches for every empty disk. */
+  readonly vouchesForAll?: boolean;
   /** Which followers commit without waiting for the leader's commit index. Undefined: none. */
   readonly localCommits?: LocalCommits;
   /** How long faults go on, in milliseconds. The quiet phase follows. */

@@ -267,12 +267,12 @@ export const SWARMS: Readonly<Record<string, Swarm>> = {
     every: { sleep: 1, alone: 3, reconfigure: 0.4, cut: 3, renew: 2 },
   },
   /**
-   * Leaders are suspended with their clocks, while votes go by id and an operator replaces disks. Some ensembles grew
+   * Leaders are suspended with their clocks, while an operator replaces disks. Some ensembles grew
    * from one server.
    */
   suspended: {
     shape: (plan) => {
-      const shape = { ...losingDisks(small(plan, plan.seed % 3 === 0 ? 5 : 3), true), byId: true };
+      const shape = { ...losingDisks(small(plan, plan.seed % 3 === 0 ? 5 : 3), true), vouchesForAll: true };
       if (plan.seed % 4 !== 0) return shape;
       return { ...shape, vouched: true, grown: true, quiet: { everybody: true, others: "down" } };
     },

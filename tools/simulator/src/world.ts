@@ -21,10 +21,10 @@ import type { Disk, State } from "./disk.ts";
 import { DiskIo } from "./disk-io.ts";
 import { DiskLosses } from "./disk-losses.ts";
 import { chainOf, Hash } from "./hash.ts";
+import { asSentBy } from "./local-commits.ts";
 import { Member, withServer } from "./member.ts";
 import { Network } from "./network.ts";
 import { type Fault, joinersOf, type Plan, specsOf } from "./plan.ts";
-import { asSentBy } from "./releases.ts";
 import { Repetitions } from "./repetitions.ts";
 import { Snapshots } from "./snapshots.ts";
 import { StateMachines } from "./state-machines.ts";
@@ -37,8 +37,6 @@ import type { WorldView } from "./world-view.ts";
 const WAKEUPS_MAX = 100;
 /** How many entries a server has written if it was alone before others joined it. */
 const GROWN_ENTRIES = 5;
-/** The last format in which votes go by server id. */
-const BY_ID_FORMAT = 3;
 
 export interface RunOptions {
   /** Called with each line of the transcript. */
@@ -239,7 +237,6 @@ export class World implements WorldView {
       boot,
       this.clock(member),
     );
-    if (plan.byId === true) member.core.setFormat(BY_ID_FORMAT);
     if (member.hangsUntil > this.now) this.disks.checkHealth(member);
     this.network.started(member.sid);
     this.turn(member);

@@ -4,7 +4,7 @@ import { verdictOf } from "./verdict.ts";
 
 const NOW = new Date(2026, 0, 5, 14, 30).getTime();
 const WELL = { behindMs: 0, freeBytes: 1e12 } as ServerMetrics;
-const NONE = { failures: 0, atMost: 0, configured: 1, reasons: [] };
+const NONE = { failures: 0, configured: 1, reasons: [] };
 
 function ensemble(...roles: readonly (ServerState["role"] | Partial<ServerState>)[]): StateAnswer {
   const servers = roles.map((role, at): ServerState => {
@@ -46,11 +46,9 @@ describe("the health summary", () => {
     });
   });
 
-  it.each([
-    [1, "The failure tolerance is 1: any one voter may fail."],
-    [0, "The failure tolerance is unknown, and at most 1."],
-  ])("the summary gives no warning while the tolerance may be as configured: %i known", (failures, text) => {
-    const tolerance = { ...NONE, failures, atMost: 1 };
+  it("the summary gives no warning while the tolerance is as configured", () => {
+    const text = "The failure tolerance is 1: any one voter may fail.";
+    const tolerance = { ...NONE, failures: 1 };
     const verdict = verdictOf({ ...ensemble("follower", "leader", "follower"), tolerance });
     expect(verdict).toMatchObject({ state: "well", more: [text] });
   });

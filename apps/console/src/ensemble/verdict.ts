@@ -63,7 +63,7 @@ export function verdictOf({
   const state = silent.length > 0 || behind.length > 0 ? "look" : grade.state;
   const worse = grade.more.slice(more.length);
   const risk = tolerance === undefined ? [] : [riskOf(tolerance)];
-  const isLow = tolerance !== undefined && tolerance.atMost < tolerance.configured;
+  const isLow = tolerance !== undefined && tolerance.failures < tolerance.configured;
   const isShown = (reason: string) =>
     answering.some(({ id, figures }) => figures?.unfit !== undefined && reason.startsWith(`Server ${id} `));
   const reasons = tolerance?.reasons.filter((reason) => !isShown(reason)) ?? [];
@@ -74,8 +74,7 @@ export function verdictOf({
   return { state, text: sentence, more: [...worse, ...risk, ...reasons] };
 }
 
-function riskOf({ failures, atMost, configured }: FailureTolerance): string {
-  if (failures < atMost) return `The failure tolerance is unknown, and at most ${atMost}.`;
+function riskOf({ failures, configured }: FailureTolerance): string {
   const figure = `The failure tolerance is ${failures}${failures < configured ? ` instead of ${configured}` : ""}`;
   if (failures === 0) return `${figure}: one more failure can stop the ensemble.`;
   return `${figure}: any ${failures === 1 ? "one voter" : `${failures} voters`} may fail.`;

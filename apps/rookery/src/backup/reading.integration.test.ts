@@ -83,10 +83,6 @@ async function reconfigured(directory: string): Promise<void> {
   const member = (sid: number, port: number) =>
     ({ sid, host: "127.0.0.1", peerPort: port, electionPort: port, weight: 1, group: 0 }) as const;
   const engine = await openLmdbEngine({ directory, tables: STATE_TABLES, sid: 1, segmentBytes: 65_536 });
-  const useFormat = (engine as Required<typeof engine>).useFormat.bind(engine);
-  const hasNewFormat = new Promise<void>((resolve) => {
-    engine.useFormat = (format) => useFormat(format).then(resolve);
-  });
   running = await startServer(engine, {
     clientPort,
     tickTimeMs: 500,
@@ -104,8 +100,6 @@ async function reconfigured(directory: string): Promise<void> {
   await running.commit();
   await zk.reconfigure({ joining: `server.2=127.0.0.1:${otherPort}:${otherPort}:observer;127.0.0.1:1` });
   await zk.create("/after");
-  // A new format renames the log's files in the background.
-  await hasNewFormat;
   // As if the machine had died now. A temporary file may be renamed during the copy.
   const filter = async (path: string) => !/\.(tmp|unused)$/.test(path) && !(await lstat(path)).isSocket();
   await cp(directory, join(work, "copy"), { recursive: true, filter });

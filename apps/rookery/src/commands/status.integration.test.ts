@@ -52,14 +52,14 @@ function openShell(servers: string, timeoutMs = 10_000) {
   return { shell, says, hasSaid, [Symbol.asyncDispose]: () => shell.close() };
 }
 
-it("status prints the mode last, also during a rollback window", async () => {
-  const format = "Format: 4, and 5 from 2030-01-01T00:00:00.000Z on";
-  const answer = `Zookeeper version: 3.9.5\nZxid: 0x1\nMode: leader\nNode count: 5\n${format}\n`;
+it("status prints the mode last", async () => {
+  const tolerance = "Failure tolerance: 1";
+  const answer = `Zookeeper version: 3.9.5\nZxid: 0x1\nMode: leader\nNode count: 5\n${tolerance}\n`;
   const server = createServer((socket) => socket.once("data", () => socket.end(answer)));
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());
   const { out } = await statusOf(`127.0.0.1:${(server.address() as AddressInfo).port}`);
-  expect(out.split("\n").slice(1)).toEqual([format, "Mode: leader", ""]);
+  expect(out.split("\n").slice(1)).toEqual([tolerance, "Mode: leader", ""]);
 });
 
 it("status finds the server by its configuration, as zkServer.sh does, and exits with 1 without an answer", async () => {

@@ -67,7 +67,7 @@ export async function status(
       return 1;
     }
     // Scripts take the mode from the last line.
-    for (const [line] of answer.matchAll(/^(Not fit|Warning|Format|Failure tolerance): .*$/gm))
+    for (const [line] of answer.matchAll(/^(Not fit|Warning|Failure tolerance): .*$/gm))
       process.stdout.write(`${line.replace(/^Not fit/, "Unhealthy")}\n`);
     process.stdout.write(`Mode: ${stats.mode}\n`);
     if (why !== undefined) process.stdout.write(`${why}\n`);

@@ -23,10 +23,10 @@ export function followReconfigs({ admin, stopped }: RunningServer, sources: Conf
     if (isStopped) return;
     // Until it serves, a server replays earlier reconfigs.
     if (!admin.serving) return void setTimeout(update, RETRY_MS).unref();
-    const changed = admin.nextConfigChange?.();
+    const changed = admin.nextConfigChange();
     try {
       const before = seen;
-      const config = admin.configFileText?.();
+      const config = admin.configFileText();
       seen = config;
       if (config !== undefined && config !== before) await writeConfigFiles(config, sources);
     } catch (error) {

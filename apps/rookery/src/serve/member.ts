@@ -160,7 +160,7 @@ async function runOnce(
     if (replacement !== undefined) await install(replacement, directory, engine, logger);
     const starting = startServer(
       engine,
-      { ...options, dataFolder: directory, logFolder: engineOptions.logFolder, ensemble },
+      { ...options, dataDirectory: directory, logDirectory: engineOptions.logFolder, ensemble },
       logger,
       { audit, peers: takeover?.peers },
     );

@@ -24,13 +24,9 @@ describe(`a power cut${canTrace ? "" : " (NOT RUN: it needs strace)"}`, () => {
     const [, port] = await server.waitFor(/:(\d+),/);
     await createZnode(Number(port), "/a", "1");
     // A spare segment may be in the making. A start ignores it until it is durable.
-    const unflushed = lost().filter((what) => !/(\.log\.tmp|\.wal\.unused|(0002|side-\d)\.(log|wal))$/.test(what));
+    const unflushed = lost().filter((what) => !/(\.wal\.unused|(0002|side-\d)\.wal)$/.test(what));
     await server.kill();
-    // The first segment may just be getting its new suffix. A start accepts either name, so the old one must be
-    // durable.
-    const [beforeRenaming = ""] = readFileSync(trace, "utf8").split(/^.*0001\.wal/m);
-    expect(unflushedIn(beforeRenaming, root).filter((what) => what.includes("0001.log"))).toEqual([]);
-    expect(unflushed.filter((what) => !/^the name of .*0001\.wal$/.test(what))).toEqual([]);
+    expect(unflushed).toEqual([]);
 
     for (const words of [
       ["backup", `${root}/full`, ...data],

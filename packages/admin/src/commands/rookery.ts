@@ -13,13 +13,12 @@ export const ROOKERY_COMMANDS: readonly Command[] = [
   queryCommand(["hot_paths"], hotPaths),
   queryCommand(["slow_requests"], slowRequests),
   queryCommand(["largest_znodes"], largestZnodes),
-  queryCommand(["limits"], ({ port }) => ({ limits: port.limits?.() ?? {} })),
+  queryCommand(["limits"], ({ port }) => ({ limits: port.limits() })),
   changing(["set_limits"], setLimits),
   // ZooKeeper 3.10 has the same names.
   changing(["shed_connections", "shed"], shedConnections),
   changing(["end_session"], endSession),
   changing(["close_connection"], closeConnection),
-  changing(["finish_upgrade"], finishUpgrade),
   changing(["transfer_leadership"], transferLeadership),
   { ...changing(["compact"], compact), scope: "maintenance" },
   { ...queryCommand(["cluster"], cluster), whileServing: false },
@@ -54,7 +53,7 @@ function sessions({ port }: Asked): Answer {
 
 /** The busiest paths of about the last ten minutes. Under heavy load the counts are estimates. */
 function hotPaths({ port }: Asked): Answer {
-  const [paths = [], parents = []] = [port.hotPaths(), port.hotParents?.() ?? []].map((loads) =>
+  const [paths = [], parents = []] = [port.hotPaths(), port.hotParents()].map((loads) =>
     loads.map(({ path, reads, writes }) => ({ path, reads, writes })),
   );
   return { paths, parents };
@@ -134,7 +133,6 @@ async function setLimits({ port, body }: Asked): Promise<Answer> {
       'the body must be {"target": "address:10.0.0.7", "limits": {"requestsPerSecond": 500}}; null removes',
       400,
     );
-  if (port.setLimits === undefined) return new Refusal("this server has no run-time limits", 503);
   try {
     return { limits: await port.setLimits(target, limits) };
   } catch (error) {
@@ -142,35 +140,29 @@ async function setLimits({ port, body }: Asked): Promise<Answer> {
   }
 }
 
-function finishUpgrade({ port }: Asked): Answer {
-  if (port.finishUpgrade === undefined) return new Refusal("this server cannot finish an upgrade", 503);
-  const rejection = port.finishUpgrade();
-  return rejection === undefined ? {} : new Refusal(rejection, 409);
-}
-
 /** Answers when the next leader serves. */
 async function transferLeadership({ port, body }: Asked): Promise<Answer> {
   const to = fieldOf(body, "server_id");
   if (to !== undefined && (typeof to !== "number" || !Number.isSafeInteger(to) || to < 0))
     return new Refusal('the body must be empty, or {"server_id": 2}', 400);
-  const leader = (await port.transferLeadership?.(to)) ?? "this server cannot transfer the leadership";
+  const leader = await port.transferLeadership(to);
   return typeof leader === "string" ? new Refusal(leader, 409) : { leader_id: leader };
 }
 
 /** Answers when the compaction has ended. */
 async function compact({ port }: Asked): Promise<Answer> {
   const before = port.server().stateBytes;
-  const rejection = port.compact === undefined ? "this server has no compaction" : await port.compact();
+  const rejection = await port.compact();
   if (rejection !== undefined) return new Refusal(rejection, 409);
   return { state_file_bytes_before: before, state_file_bytes: port.server().stateBytes };
 }
 
 function cluster({ port }: Asked): Answer {
-  return { cluster_id: port.cluster?.id() ?? null, exists: port.cluster?.exists() ?? true };
+  return { cluster_id: port.cluster.id() ?? null, exists: port.cluster.exists() };
 }
 
 function bootstrap({ port }: Asked): Answer {
-  return port.cluster?.permitBootstrap() ? {} : new Refusal("an ensemble exists already", 409);
+  return port.cluster.permitBootstrap() ? {} : new Refusal("an ensemble exists already", 409);
 }
 
 function closeConnection({ port, body }: Asked): Answer {

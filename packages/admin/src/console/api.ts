@@ -35,8 +35,6 @@ export interface StateAnswer {
 
 export interface FailureTolerance {
   readonly failures: number;
-  /** Above `failures` if the tolerance is unknown, because servers of an earlier release report nothing. */
-  readonly atMost: number;
   /** The tolerance while nothing is wrong. */
   readonly configured: number;
   /** What is wrong with servers and their links, one sentence each. */

@@ -25,7 +25,6 @@ export class Capacity {
       this.compaction = { endedAt: this.nowMs(), error };
     };
     this.compaction = { endedAt: undefined, error: undefined };
-    if (port.compact === undefined) end("this server has no compaction");
-    else port.compact().then(end, (error: Error) => end(error.message));
+    port.compact().then(end, (error: Error) => end(error.message));
   }
 }

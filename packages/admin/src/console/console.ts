@@ -175,7 +175,7 @@ function addCapacityScreen(api: ApiRouter, { disk }: Recorder): void {
 }
 
 function addLimitsScreen(api: ApiRouter): void {
-  api.get("limits", () => ({ limits: api.serving().limits?.() ?? {} }));
+  api.get("limits", () => ({ limits: api.serving().limits() }));
   api.operate("limits", "control", setLimits);
 }
 

@@ -6,7 +6,6 @@ import { fieldsOf } from "./request-fields.ts";
 
 export async function setLimits(port: AdminPort, body: unknown): Promise<LimitsAnswer> {
   const { target, limits } = fieldsOf(body);
-  if (port.setLimits === undefined) throw new Refused("not serving", "this server has no run-time limits");
   try {
     return { limits: await port.setLimits(target, limits) };
   } catch (error) {

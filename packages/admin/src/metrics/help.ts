@@ -22,12 +22,11 @@ export const HELP: Readonly<Record<string, string>> = {
   log_disk_free_bytes: "Free space on the transaction log's disk. Without dataLogDir, the same as disk_free_bytes.",
   disk_low: "1 while writes are refused for lack of disk space, or after STATE_FILE_LOST.",
   ephemerals_count: "Ephemeral znodes.",
-  failure_tolerance:
-    "How many voters may fail now, as this server sees it. Absent while it depends on servers of 1.4 or earlier.",
+  failure_tolerance: "How many voters may fail now, as this server sees it.",
   failure_tolerance_configured: "How many voters may fail while nothing is wrong.",
   fit: "1 while the disk takes writes in time and the data follows the leader's.",
   flushing_ms: "How long the flush under way has taken, in milliseconds.",
-  format: "The format that data and messages may have, by which releases know whether they can read them.",
+  format: "The data format that the ensemble has recorded. 0 until a leader has recorded one.",
   global_sessions: "Sessions of the whole ensemble.",
   heap_memory_bytes: "The JavaScript heap in use, with garbage.",
   heap_memory_bytes_max: "The limit of the JavaScript heap, at which the process ends.",
@@ -52,7 +51,7 @@ export const HELP: Readonly<Record<string, string>> = {
   state_cold_percent:
     "For how much of the last minute many reads missed the page cache. Near 100, more memory or more IOPS would help.",
   state_commits_in_place:
-    "1 while commits cannot use sorted runs: within the rollback window, or when disk space, inodes or descriptors are short.",
+    "1 while commits cannot use sorted runs, because disk space, inodes or descriptors are short.",
   state_runs: "Sorted runs, which hold scattered changes until the sweep merges them into the state's file.",
   state_run_bytes: "Size of the sorted runs' files.",
   state_unswept_rows: "Rows of sorted runs that the sweep has yet to merge.",

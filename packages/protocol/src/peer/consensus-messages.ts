@@ -97,7 +97,7 @@ export interface Join {
    * where the receiver's log gives a vote to this very disk (consensus §11.3).
    */
   readonly guest?: number | undefined;
-  /** The identity of the sender's disk. Earlier versions do not send it. */
+  /** The identity of the sender's disk. */
   readonly disk?: number | undefined;
 }
 
@@ -188,17 +188,16 @@ export interface AppendAck {
   readonly guest?: number | undefined;
   /**
    * The sender and the leader are a quorum, so the sender commits what both hold durably. It asks for the leader's
-   * durable index (consensus B4). Releases up to 1.1 never do.
+   * durable index (consensus B4).
    */
   readonly commitsLocally?: boolean | undefined;
   /**
    * The sender asks to answer its clients until this time on its own clock (consensus §12.1). The driver adds and reads
-   * it. Releases up to 1.4 do neither.
+   * it.
    */
   readonly leaseAsked?: number | undefined;
   /**
-   * The healthy voters that the sender hears looking for a leader, a byte each (consensus §6.3). Releases up to 1.4
-   * neither send nor read this.
+   * The healthy voters that the sender hears looking for a leader, a byte each (consensus §6.3).
    */
   readonly looking?: Uint8Array | undefined;
 }

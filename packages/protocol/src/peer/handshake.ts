@@ -7,10 +7,10 @@
  */
 
 /**
- * The versions of the peer protocol that this code speaks. The pulse connection came with version 2. Versions 3 and
- * 4 signal support for formats 4 and 5 (`formats.ts`).
+ * The versions of the peer protocol that this code speaks. Their messages are the same. A peer of version 5 may still
+ * work in an earlier format (`formats.ts`), and one of version 6 never does.
  */
-export const PEER_PROTO = { min: 1, max: 5 } as const;
+export const PEER_PROTO = { min: 5, max: 6 } as const;
 
 export interface Hello {
   readonly type: "hello";
@@ -28,13 +28,12 @@ export interface Hello {
   /** `bulk` is for snapshots, `pulse` for heartbeats and acknowledgements, and `control` for everything else. */
   readonly plane: "control" | "bulk" | "pulse";
   /**
-   * Proves that the sender holds the ensemble's data, and is bound to this TLS connection. Undefined without TLS, from
-   * a new server, and from earlier versions.
+   * Proves that the sender holds the ensemble's data, and is bound to this TLS connection. Undefined without TLS, and
+   * from a new server.
    */
   readonly proof?: Uint8Array | undefined;
   /**
-   * A 32-bit checksum of id, host and port for each member that the sender's log names. Releases up to 1.0 do not send
-   * it.
+   * A 32-bit checksum of id, host and port for each member that the sender's log names.
    */
   readonly members?: readonly number[] | undefined;
   /** Those of {@link members} that have a vote and no connection to the sender. */
@@ -92,7 +91,6 @@ export interface HelloReject {
   readonly type: "helloReject";
   /** Explains what is wrong and what to do about it. */
   readonly reason: string;
-  /** Undefined from releases up to 1.1. */
   readonly code?: RejectionCode | undefined;
   /** The sender's own hello, if one of the two ensembles may have replaced the other. */
   readonly hello?: Hello | undefined;
@@ -101,18 +99,16 @@ export interface HelloReject {
 export interface Ping {
   readonly type: "ping";
   /**
-   * The addresses at which the sender is connected to other members. Earlier releases neither send nor read it. After a
+   * The addresses at which the sender is connected to other members. After a
    * move, DNS may return the old address for half a minute.
    */
   readonly places?: readonly MemberAddress[];
   /**
-   * The sender's leader, for a server that is no member: nobody calls such a server. Releases up to 1.0 neither send
-   * nor read it.
+   * The sender's leader, for a server that is no member: nobody calls such a server.
    */
   readonly leader?: LeaderAddresses;
   /**
-   * A server of an older ensemble on the same addresses has called the sender, which stops. Releases up to 1.0 do not
-   * read it.
+   * A server of an older ensemble on the same addresses has called the sender, which stops.
    */
   readonly rival?: Pick<Hello, "fromSid" | "clusterId" | "missing"> & {
     /** The calling ensemble is not older, but a restore that has replaced the sender's. */
@@ -121,13 +117,12 @@ export interface Ping {
     readonly isRecorded?: boolean | undefined;
   };
   /**
-   * The sender's own addresses, and those at which its connected members listen. Releases up to 1.1 neither send nor
-   * read them.
+   * The sender's own addresses, and those at which its connected members listen.
    */
   readonly members?: readonly LeaderAddresses[];
-  /** Sent on each new control connection, and when it changes. Releases up to 1.4 neither send nor read it. */
+  /** Sent on each new control connection, and when it changes. */
   readonly report?: VoterReport;
-  /** So many bytes are added, to test that the link carries large packets. Releases up to 1.5 skip them. */
+  /** So many bytes are added, to test that the link carries large packets. */
   readonly paddingBytes?: number;
 }
 
@@ -146,9 +141,6 @@ export interface LeaderAddresses {
   /** Hosts and peer ports, as the leader's server line has them. */
   readonly addresses: readonly { readonly host: string; readonly port: number }[];
 }
-
-/** @deprecated Use {@link MemberAddress}. */
-export type Place = MemberAddress;
 
 export interface MemberAddress {
   readonly sid: number;

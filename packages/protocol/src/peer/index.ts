@@ -30,7 +30,7 @@ export type {
   Zxid,
   Zxid as WireZxid,
 } from "./consensus-messages.ts";
-export { FORMAT, FORMATS, formatOfPeer } from "./formats.ts";
+export { FORMAT } from "./formats.ts";
 export {
   type Hello,
   type HelloAck,
@@ -41,7 +41,6 @@ export {
   type MemberAddress,
   PEER_PROTO,
   type Ping,
-  type Place,
   type RejectionCode,
   type VoterReport,
 } from "./handshake.ts";

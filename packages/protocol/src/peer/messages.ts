@@ -15,8 +15,7 @@ export interface ForwardedRequest {
   /** The request's body, without xid and opcode. */
   readonly body: Uint8Array;
   /**
-   * The session is not local to the sender, so it has ended if the leader does not know it. Releases up to 1.4 neither
-   * send nor read this.
+   * The session is not local to the sender, so it has ended if the leader does not know it.
    */
   readonly isGlobal?: boolean | undefined;
 }
@@ -31,8 +30,7 @@ export type ServerMessage =
       /** Lists of identities as the sender encodes them. Each list is here once. */
       readonly identities: readonly Uint8Array[];
       /**
-       * The sender understands `mayOvertake`. Releases up to 1.0 neither send nor read this, and get their answers in
-       * order.
+       * Always true. A leader of protocol version 5 answers in order without it.
        */
       readonly acceptsAnyOrder?: boolean;
     }
@@ -58,7 +56,7 @@ export type ServerMessage =
       readonly id: number;
       readonly valid: boolean;
       /**
-       * The session has no log entry after this index. Releases up to 1.0 neither send nor read it; 0 means unknown.
+       * The session has no log entry after this index. 0 means unknown.
        */
       readonly index?: number;
     }
@@ -67,33 +65,29 @@ export type ServerMessage =
       /** The sessions that were heard since the last such message, as eight bytes each, big-endian. */
       readonly sessions: Uint8Array;
       /**
-       * How many milliseconds ago each of them was heard, as four bytes each, big-endian. Releases up to 1.4 neither
-       * send nor read this.
+       * How many milliseconds ago each of them was heard, as four bytes each, big-endian.
        */
       readonly ages?: Uint8Array;
       /**
        * The time on the sender's clock from which the ages count. A server that sends it reports at least once per
-       * election timeout. Releases up to 1.5 neither send nor read it.
+       * election timeout. Release 1.5 does not send it.
        */
       readonly sentAt?: number;
-      /** The report names every recent session, and may overtake earlier messages. Releases up to 1.5 never send it. */
+      /** The report names every recent session, and may overtake earlier messages. */
       readonly overtakes?: true;
       /**
-       * Asks for the compaction lease, or renews it, with an id above 0. Releases up to 1.0 ignore this and the next
-       * field.
+       * Asks for the compaction lease, or renews it, with an id above 0.
        */
       readonly wantsCompaction?: number;
       readonly endsCompaction?: true;
       /**
-       * The sender's election timeout. It ends each complete report, and is sent on each new connection. Releases up to
-       * 1.3 neither send nor read it.
+       * The sender's election timeout. It ends each complete report, and is sent on each new connection.
        */
       readonly electionTimeoutMs?: number;
       /** How long ago the sender last exchanged replication messages in another epoch than the receiver's. */
       readonly earlierEpochAgoMs?: number;
       /**
-       * Identifies the sender's process, wherever `electionTimeoutMs` is sent. Releases up to 1.4 neither send nor read
-       * this and the following fields, and have no leases.
+       * Identifies the sender's process, wherever `electionTimeoutMs` is sent.
        */
       readonly bootId?: number;
       /** The sender has reported everything that it heard before this time on the receiver's clock. */
@@ -102,7 +96,7 @@ export type ServerMessage =
       readonly leaseAsked?: number;
       readonly leaseGranted?: number;
     }
-  /** Answers `wantsCompaction`. Releases up to 1.0 refuse this message, and never ask for it. */
+  /** Answers `wantsCompaction`. */
   | { readonly type: "compactionLease"; readonly id: number; readonly granted: boolean };
 
 /** Messages that move snapshots. The offer uses the control connection, all others the bulk connection. */

@@ -68,11 +68,12 @@ export interface PeerNetwork {
   readonly certificateExpiryMs?: number;
   /** When the renewal of one of them, or of a CRL, is overdue. Infinity without TLS. */
   readonly certificateRenewalMs?: number;
-  /**
-   * The newest format that a connected member knows (`formats.ts` of the peer protocol). Undefined while it is not
-   * connected.
-   */
-  formatOf?(sid: number): number | undefined;
+  /** The leader is a ZooKeeper server. It gives no leases, and does not log the moves of sessions. */
+  readonly isZooKeeper?: boolean;
+  /** The version of the peer protocol that was agreed with a member. Undefined while it is not connected. */
+  protocolOf?(sid: number): number | undefined;
+  /** Sets the lowest version of the peer protocol that is offered, and closes the connections that have a lower one. */
+  requireProtocol?(min: number): void;
   /** Sets the members to stay connected to, with their addresses. This member may be among them. */
   connectTo?(members: readonly EnsembleMember[]): void;
   /** The addresses that a connected member gives for itself. Empty if it has given none. */

@@ -11,7 +11,7 @@ import { connectionAdvice, type FailedAttempt } from "./unreachable.ts";
 /** The data that a remedy discards. */
 export interface Loss {
   readonly clusterId: string;
-  /** Undefined if the server is of a release that does not report it. */
+  /** Undefined if the server has not reported it. */
   readonly writes: Hello["writes"];
 }
 
@@ -90,6 +90,8 @@ export type Remedy =
   | { readonly action: "bootstrap" }
   /** Restart all servers with empty disks, if a new ensemble is wanted. */
   | { readonly action: "startOver" }
+  /** If other servers run an earlier release, let release 1.8 change the format, or upgrade all servers at once. */
+  | { readonly action: "finishUpgrade" }
   /** Restart this server with a file `initialize`. */
   | { readonly action: "vouch" }
   /** Start these servers with a file `initialize`, and with the lines of server `linesOf`, which has the data. */
@@ -107,6 +109,9 @@ export interface Diagnosis {
 const DIRECTORIES = "data directory and dataLogDir (if set)";
 const EMPTY = `move everything but myid out of its ${DIRECTORIES}`;
 const EMPTY_ALL = `move everything but myid out of each one's ${DIRECTORIES}`;
+
+export const UPGRADE_PATHS =
+  "start release 1.8 on all servers, send finish_upgrade to its leader, and repeat the rolling upgrade; or stop all servers, and start them with 2.0 or later";
 
 export function textOf({ problem, remedies }: Diagnosis): string {
   return [problem, ...remedies.map(instructionOf)].filter((text) => text !== "").join(" ");
@@ -188,6 +193,8 @@ function instructionOf(remedy: Remedy): string {
       return 'Only if there has never been one, run "rookery bootstrap" with the admin addresses of all servers.';
     case "startOver":
       return `To start over with an empty tree, make sure that every server has nothing but myid in its ${DIRECTORIES}, and restart all servers.`;
+    case "finishUpgrade":
+      return `If other servers run such a release, ${UPGRADE_PATHS}.`;
     case "vouch":
       return "Restart this server with an empty file initialize in its data directory.";
     case "vouchFor":

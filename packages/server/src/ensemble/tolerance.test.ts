@@ -5,7 +5,6 @@ import { toleranceOf, type VoterState } from "./tolerance.ts";
 interface Trouble {
   readonly down?: readonly number[];
   readonly unready?: readonly number[];
-  readonly silent?: readonly number[];
   readonly apart?: readonly (readonly [number, number])[];
 }
 
@@ -23,11 +22,10 @@ function areApart({ apart = [] }: Trouble, one: number, other: number): boolean 
 }
 
 function tolerance(lists: readonly (readonly MemberSpec[])[], trouble: Trouble) {
-  const { down = [], unready = [], silent = [] } = trouble;
+  const { down = [], unready = [] } = trouble;
   const sids = lists.flat().map(({ sid }) => sid);
   const stateOf = (sid: number): VoterState => {
     if (down.includes(sid)) return "disconnected";
-    if (silent.includes(sid)) return "silent";
     const connected = sids.filter((other) => other !== sid && !down.includes(other) && !areApart(trouble, sid, other));
     return { connected, problem: unready.includes(sid) ? "its disk is full" : undefined };
   };
@@ -38,37 +36,33 @@ function tolerance(lists: readonly (readonly MemberSpec[])[], trouble: Trouble) 
 }
 
 describe("the failure tolerance", () => {
-  it.each<[string, MemberSpec[], Trouble, [failures: number, atMost: number, configured: number]]>([
-    ["one voter", plain(1), {}, [0, 0, 0]],
-    ["two voters", plain(2), {}, [0, 0, 0]],
-    ["three voters", plain(3), {}, [1, 1, 1]],
-    ["four voters", plain(4), {}, [1, 1, 1]],
-    ["five voters", plain(5), {}, [2, 2, 2]],
-    ["three voters, one down", plain(3), { down: [2] }, [0, 0, 1]],
-    ["three voters without a quorum", plain(3), { down: [1, 2] }, [0, 0, 1]],
-    ["three voters, one not ready", plain(3), { unready: [2] }, [0, 0, 1]],
-    ["three voters, two apart", plain(3), { apart: [[1, 2]] }, [0, 0, 1]],
-    ["five voters, two apart", plain(5), { apart: [[1, 2]] }, [1, 1, 2]],
-    ["five voters, one not ready and apart from another", plain(5), { unready: [1], apart: [[1, 2]] }, [1, 1, 2]],
-    ["five voters, one down and two others apart", plain(5), { down: [5], apart: [[1, 2]] }, [0, 0, 2]],
-    ["three voters whose observer is down", members({}, {}, {}, { role: "observer" }), { down: [4] }, [1, 1, 1]],
-    ["two voters and an observer", members({}, {}, { role: "observer" }), {}, [0, 0, 0]],
-    ["three voters, and one without weight that is down", weighted(1, 1, 1, 0), { down: [4] }, [1, 1, 1]],
-    ["a voter with half of the weight", weighted(3, 1, 1, 1), {}, [0, 0, 0]],
-    ["five voters, one of them heavier", weighted(2, 1, 1, 1, 1), {}, [1, 1, 1]],
-    ["heavy voters, while a light one is down", weighted(3, 3, 3, 1), { down: [4] }, [1, 1, 1]],
-    ["three groups of three", NINE, {}, [3, 3, 3]],
-    ["three groups, one of them down", NINE, { down: [1, 2, 3] }, [1, 1, 3]],
-    ["three groups that each lack a voter", NINE, { down: [1, 4, 7] }, [1, 1, 3]],
-    ["two groups", grouped(1, 1, 1, 2, 2, 2), {}, [1, 1, 1]],
-    ["three voters, one of 1.4", plain(3), { silent: [3] }, [0, 1, 1]],
-    ["five voters, one of 1.4", plain(5), { silent: [3] }, [1, 2, 2]],
-    ["three voters, one of 1.4 and one down", plain(3), { silent: [3], down: [2] }, [0, 0, 1]],
-    ["three voters, one of 1.4 and apart from another", plain(3), { silent: [3], apart: [[2, 3]] }, [0, 0, 1]],
-    ["255 voters, two apart", plain(255), { apart: [[1, 2]] }, [126, 126, 127]],
+  it.each<[string, MemberSpec[], Trouble, [failures: number, configured: number]]>([
+    ["one voter", plain(1), {}, [0, 0]],
+    ["two voters", plain(2), {}, [0, 0]],
+    ["three voters", plain(3), {}, [1, 1]],
+    ["four voters", plain(4), {}, [1, 1]],
+    ["five voters", plain(5), {}, [2, 2]],
+    ["three voters, one down", plain(3), { down: [2] }, [0, 1]],
+    ["three voters without a quorum", plain(3), { down: [1, 2] }, [0, 1]],
+    ["three voters, one not ready", plain(3), { unready: [2] }, [0, 1]],
+    ["three voters, two apart", plain(3), { apart: [[1, 2]] }, [0, 1]],
+    ["five voters, two apart", plain(5), { apart: [[1, 2]] }, [1, 2]],
+    ["five voters, one not ready and apart from another", plain(5), { unready: [1], apart: [[1, 2]] }, [1, 2]],
+    ["five voters, one down and two others apart", plain(5), { down: [5], apart: [[1, 2]] }, [0, 2]],
+    ["three voters whose observer is down", members({}, {}, {}, { role: "observer" }), { down: [4] }, [1, 1]],
+    ["two voters and an observer", members({}, {}, { role: "observer" }), {}, [0, 0]],
+    ["three voters, and one without weight that is down", weighted(1, 1, 1, 0), { down: [4] }, [1, 1]],
+    ["a voter with half of the weight", weighted(3, 1, 1, 1), {}, [0, 0]],
+    ["five voters, one of them heavier", weighted(2, 1, 1, 1, 1), {}, [1, 1]],
+    ["heavy voters, while a light one is down", weighted(3, 3, 3, 1), { down: [4] }, [1, 1]],
+    ["three groups of three", NINE, {}, [3, 3]],
+    ["three groups, one of them down", NINE, { down: [1, 2, 3] }, [1, 3]],
+    ["three groups that each lack a voter", NINE, { down: [1, 4, 7] }, [1, 3]],
+    ["two groups", grouped(1, 1, 1, 2, 2, 2), {}, [1, 1]],
+    ["255 voters, two apart", plain(255), { apart: [[1, 2]] }, [126, 127]],
   ])("of %s", (_, list, trouble, expected) => {
-    const { failures, atMost, configured } = tolerance([list], trouble);
-    expect([failures, atMost, configured]).toEqual(expected);
+    const { failures, configured } = tolerance([list], trouble);
+    expect([failures, configured]).toEqual(expected);
   });
 
   it("is that of the weaker configuration during a reconfig", () => {
@@ -82,10 +76,9 @@ describe("the failure tolerance", () => {
   });
 
   it("names each cause once", () => {
-    expect(tolerance([plain(5)], { down: [1], unready: [2], silent: [3], apart: [[4, 5]] }).weaknesses).toEqual([
+    expect(tolerance([plain(5)], { down: [1], unready: [2], apart: [[4, 5]] }).weaknesses).toEqual([
       { kind: "disconnected", sid: 1 },
       { kind: "notReady", sid: 2, problem: "its disk is full" },
-      { kind: "silent", sid: 3 },
       { kind: "apart", sid: 4, other: 5 },
     ]);
   });

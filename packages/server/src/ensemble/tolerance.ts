@@ -9,21 +9,18 @@
 import { type Configuration, type MemberSpec, Membership } from "@rookery/consensus";
 import type { VoterReport } from "@rookery/protocol/peer";
 
-/** What a server knows of a voter. `silent`: it is connected, and its release sends no reports. */
-export type VoterState = VoterReport | "silent" | "disconnected";
+/** What a server knows of a voter. One that has not reported yet counts as disconnected. */
+export type VoterState = VoterReport | "disconnected";
 
 /** Why the tolerance may be lower than the configuration allows. */
 export type Weakness =
   | { readonly kind: "disconnected"; readonly sid: number }
   | { readonly kind: "notReady"; readonly sid: number; readonly problem: string }
-  | { readonly kind: "apart"; readonly sid: number; readonly other: number }
-  | { readonly kind: "silent"; readonly sid: number };
+  | { readonly kind: "apart"; readonly sid: number; readonly other: number };
 
 export interface Tolerance {
   /** So many voters may fail. 0 also if there is no quorum now. */
   readonly failures: number;
-  /** The same if nothing is wrong with the silent voters. The tolerance is unknown while this is above `failures`. */
-  readonly atMost: number;
   /** The tolerance of these configurations while nothing is wrong. */
   readonly configured: number;
   readonly weaknesses: readonly Weakness[];
@@ -44,21 +41,19 @@ export function toleranceOf(configurations: Configurations, stateOf: (sid: numbe
   const states = new Map(voters.map((sid) => [sid, stateOf(sid)]));
   const weaknesses: Weakness[] = [];
   const ready: number[] = [];
-  const silent: number[] = [];
   for (const [sid, state] of states) {
     if (typeof state === "string") weaknesses.push({ kind: state, sid });
     else if (state.problem !== undefined) weaknesses.push({ kind: "notReady", sid, problem: state.problem });
     else ready.push(sid);
-    if (state === "silent") silent.push(sid);
   }
   const misses = (sid: number, other: number) => {
     const state = states.get(sid);
     return typeof state === "object" && !state.connected.includes(other);
   };
-  const candidates = [...ready, ...silent].sort((a, b) => a - b);
+  ready.sort((a, b) => a - b);
   const broken: Link[] = [];
-  for (const sid of candidates) {
-    for (const other of candidates) {
+  for (const sid of ready) {
+    for (const other of ready) {
       // mutation: tolerance-needs-links
       if (sid < other && (misses(sid, other) || misses(other, sid))) broken.push([sid, other]);
     }
@@ -67,7 +62,6 @@ export function toleranceOf(configurations: Configurations, stateOf: (sid: numbe
   const failures = bestOf(configurations, ready, broken);
   return {
     failures,
-    atMost: Math.max(failures, bestOf(configurations, candidates, broken)),
     configured: bestOf(configurations, voters, []),
     weaknesses,
   };

@@ -370,7 +370,7 @@ export class Applier implements StateMachine {
       this.parts.replies.resume();
       if (this.parts.role.leading !== undefined) {
         this.parts.role.leading.resume();
-        this.parts.role.leading.announcements.announceConfiguration();
+        this.parts.role.leading.announcements.announce();
       }
       this.parts.replication.resume();
       this.parts.commits.commitWhenDue();
@@ -389,7 +389,7 @@ export class Applier implements StateMachine {
     else if (change.type === "closeSession") this.operationsInRun.add(change.paths.length);
     if (change.type === "createSession") this.parts.handshakes.created(sessionIdOf(transaction), change.timeoutMs);
     else if (change.type === "closeSession") this.sessionClosed(sessionIdOf(transaction), client);
-    else if (change.type === "format") this.parts.formats.changed(change);
+    else if (change.type === "format") this.parts.formats.changed();
     else if (isMove(transaction))
       this.parts.failover.moved(sessionIdOf(transaction), this.parts.base.tree.applied.index);
   }

@@ -406,15 +406,6 @@ describe("a server without a leader", () => {
     cluster.release(other, follower);
     expect(await replies(client, 1)).toEqual([pushed(0)]);
   });
-
-  it("a server closes its held connections under a leader of an earlier release", async () => {
-    const { cluster, old, follower, other, client } = await start();
-    const atOther = await cluster.open(other);
-    for (const sid of [follower, other]) cluster.network.formats.set(sid, 4);
-    cluster.crash(old);
-    await cluster.untilAllServe();
-    expect((cluster.leader === other ? client : atOther).closed).toBe("destroyed");
-  });
 });
 
 describe("the write of a connection whose session has moved is never applied", () => {

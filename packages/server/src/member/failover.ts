@@ -13,7 +13,7 @@ import { type Decision, isAccepted, logIndexOf } from "./roles/decision.ts";
 import { Isolation } from "./roles/isolation.ts";
 import type { Role } from "./roles/role.ts";
 import type { Syncs } from "./roles/syncs.ts";
-import { type Effect, type Event, OWNERSHIP_SINCE_FORMAT, step } from "./sessions/failover-rules.ts";
+import { type Effect, type Event, step } from "./sessions/failover-rules.ts";
 import { STALLED_MS } from "./state/low-disk-admission.ts";
 import type { Replication } from "./state/replication.ts";
 import type { Writes } from "./writes.ts";
@@ -165,11 +165,9 @@ export class Failover {
   /** The member leads or follows again, and has applied the start of the epoch. */
   reclaim(): void {
     const { base, role } = this.parts;
-    const { leading, forwarding } = role;
-    const format = forwarding && (base.peers?.formatOf?.(forwarding.leader) ?? 0);
+    const { leading } = role;
     const servesClients = leading === undefined || base.options.ensemble?.leaderServes !== false;
-    if (role.isBehind || !servesClients || (format ?? OWNERSHIP_SINCE_FORMAT) < OWNERSHIP_SINCE_FORMAT)
-      this.giveUp("its session cannot go on under this leader");
+    if (role.isBehind || !servesClients) this.giveUp("its session cannot go on under this leader");
     this.forgetClosed();
     this.dispatch([...this.held.keys()], (client) =>
       sessionOf(client).isLocal ? "leaderFoundForLocal" : "leaderFound",

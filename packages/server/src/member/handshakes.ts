@@ -19,8 +19,6 @@ import type { Forwarder } from "./roles/forwarder.ts";
 import type { LeaderRole } from "./roles/leader-role.ts";
 import type { Role } from "./roles/role.ts";
 import type { Syncs } from "./roles/syncs.ts";
-import { OWNERSHIP_SINCE_FORMAT } from "./sessions/failover-rules.ts";
-import type { Formats } from "./state/formats.ts";
 import type { Replication } from "./state/replication.ts";
 import type { Writes } from "./writes.ts";
 
@@ -50,7 +48,6 @@ export class Handshakes {
     private readonly sessions: Sessions,
     private readonly syncs: Syncs,
     private readonly writes: Writes,
-    private readonly formats: Formats,
   ) {
     const options = { ...DEFAULT_OPTIONS, ...base.options };
     this.minTimeoutMs = options.minSessionTimeoutMs ?? 2 * options.tickTimeMs;
@@ -186,10 +183,7 @@ export class Handshakes {
   /** Whether every move of a session that the leader decides from now on is an entry of the log. */
   get areMovesLogged(): boolean {
     const { options, peers } = this.base;
-    // Peers without formats are not Rookery servers: the leader may be ZooKeeper.
-    return (
-      options.ensemble !== undefined && peers?.formatOf !== undefined && this.formats.inUse >= OWNERSHIP_SINCE_FORMAT
-    );
+    return options.ensemble !== undefined && peers?.isZooKeeper !== true;
   }
 
   /** A local session cannot move. Read-only mode must end with its connections, so that their clients may write. */
@@ -285,7 +279,7 @@ export class Handshakes {
 
   /**
    * Grants the session, and reads the client's requests once the session's earlier writes are applied here. The leader
-   * has discarded those that it had not proposed. A leader of release 1.0 has not, and no leader is asked about a local
+   * has discarded those that it had not proposed. No leader is asked about a local
    * session, so this member also awaits the outcome of its own writes.
    * @param granted - Its index is the session's last log entry, if the leader has named it.
    */

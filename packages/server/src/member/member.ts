@@ -49,12 +49,12 @@ import { SessionTable } from "./sessions/table.ts";
 import { bootOf, coreConfigOf } from "./state/boot.ts";
 import { ClusterIdentity } from "./state/cluster-identity.ts";
 import { recountDigest } from "./state/digest-recount.ts";
-import { firstOwnEpochOf, hasOnlyJoined, refuseOthersData, withRecordedMembers } from "./state/disk-ensemble.ts";
+import { firstOwnEpochOf, hasOnlyJoined, refuseOthersData } from "./state/disk-ensemble.ts";
 import { SpaceReports } from "./state/disk-space-warnings.ts";
-import { Formats, forgetLaterRelease } from "./state/formats.ts";
-import { withVotingFound } from "./state/legacy-epoch-starts.ts";
+import { Formats } from "./state/formats.ts";
 import { LogRetention } from "./state/log-retention.ts";
 import { isChange, Membership } from "./state/membership.ts";
+import { migratedEpochs, migrateState } from "./state/migration.ts";
 import { ConsensusError, Replication, type ReplicationEvents } from "./state/replication.ts";
 import { lineageIn } from "./state/restore-record.ts";
 import { Snapshots } from "./state/snapshots.ts";
@@ -136,13 +136,17 @@ export class Member {
     const vouched = options.ensemble?.vouched ?? false;
     // In an ensemble, `identity` decides when a bootstrap is allowed.
     const mayBootstrap = options.ensemble === undefined;
-    forgetLaterRelease(base);
+    await migrateState(base.tree, engine);
     const found = await bootOf(engine, base.tree, { bootId, jitterSeed, vouched, mayBootstrap });
     const lineage = lineageIn(engine.state);
-    const recorded = withRecordedMembers(found.epochs, base.tree, engine.meta, lineage);
     const awaitsMembers = hasOnlyJoined(found.epochs, engine.meta, lineage);
     const firstOwnEpoch = firstOwnEpochOf(engine.meta, lineage);
-    const boot = { ...found, awaitsMembers, firstOwnEpoch, epochs: await withVotingFound(recorded, engine) };
+    const boot = {
+      ...found,
+      awaitsMembers,
+      firstOwnEpoch,
+      epochs: await migratedEpochs(found.epochs, base.tree, engine),
+    };
     const { epochs, configurations = [] } = boot;
     if (options.ensemble === undefined) refuseOthersData({ meta: engine.meta, epochs, configurations, firstOwnEpoch });
     base.turn.begin();
@@ -169,7 +173,7 @@ export class Member {
     this.replication = new Replication(config, boot, { engine, runtime, logger, peers });
     const { membership, replication } = this;
     this.identity = options.ensemble && new ClusterIdentity(base, options.ensemble, replication, membership);
-    this.formats = new Formats(base, membership, replication);
+    this.formats = new Formats(base);
     this.retention = new LogRetention(base, replication.core, ports.logEntriesKept);
     this.snapshots = new Snapshots(base, replication, () => this.commits.commitNow(), this.retention);
     this.spaceReports = new SpaceReports(base);
@@ -183,7 +187,7 @@ export class Member {
     this.throttle = RequestThrottle.isWanted(options) ? new RequestThrottle(base, connections, inFlight) : undefined;
     this.syncs = new Syncs(base, role, replication, connections, replies, inFlight);
     this.autoJoin = new AutoJoin(base, role, replication, membership);
-    this.leaderless = new Leaderless(base, role, replication, this.snapshots, this.identity);
+    this.leaderless = new Leaderless(base, role, replication, this.snapshots, this.identity, this.formats);
     this.voteless = new Voteless(base, role, replication);
     this.resilience = new Resilience(base, role, replication, (each) => this.identity?.idOf(each) ?? each);
     this.reports = new SessionReports(base, replication, connections);
@@ -192,7 +196,7 @@ export class Member {
     const { formats, snapshots, throttle, syncs, autoJoin, sessions } = this;
     const audit = ports.audit && new Audit(ports.audit, base.longWork);
     this.writes = new Writes(base, role, connections, replies, sessions, inFlight.own, throttle, audit);
-    this.handshakes = new Handshakes(base, role, replication, connections, sessions, syncs, this.writes, formats);
+    this.handshakes = new Handshakes(base, role, replication, connections, sessions, syncs, this.writes);
     this.commits = new StateCommits(base, replication, syncs, this.retention);
     const { writes, handshakes, commits } = this;
     this.clientLimits = new ClientLimits(base, connections, replies);
@@ -253,8 +257,7 @@ export class Member {
     this.endRecount = recountDigest(base);
     this.pauses = new Pauses({ ...DEFAULT_OPTIONS, ...options }, runtime, logger, base.stats);
     this.membership.begin(replication.core.configurations);
-    // An epoch may be opened before the first tick, and its start records the format.
-    this.formats.updateCore();
+    this.formats.begin(boot.epochs);
     this.identity?.tick();
     this.resilience.tick();
     const begunMs = runtime.monotonicMs();
@@ -341,7 +344,6 @@ export class Member {
       replication.retry();
     }
     role.forwarding?.expireRevalidations();
-    this.formats.updateCore();
     base.insight.tick(nowMs);
     if (role.serving && nowMs - this.sweptMs >= NAMESPACE_SWEEP_MS) {
       this.sweptMs = nowMs;

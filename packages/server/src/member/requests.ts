@@ -45,7 +45,7 @@ export class Requests {
     const session = client.session as ServerSession;
     let kin = opcode;
     if (client.dialect.protocol !== "zookeeper") {
-      opcode = this.keeper.opcodeOf(client, opcode, buffer, start, end, this.role.forwarding?.leader);
+      opcode = this.keeper.opcodeOf(client, opcode, buffer, start, end);
       kin = kinOf(opcode);
     }
     const { stats } = this.base;

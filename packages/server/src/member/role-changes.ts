@@ -69,8 +69,9 @@ export class RoleChanges {
   onRole(state: RoleState): void {
     const { base, role } = this.parts;
     base.turn.begin();
-    const leads = state.canServe && state.role === "leading";
-    const follows = state.canServe && state.role !== "leading";
+    const mayServe = state.canServe && this.parts.formats.onCaughtUp(state.leader);
+    const leads = mayServe && state.role === "leading";
+    const follows = mayServe && state.role !== "leading";
     // A server that has found a leader may take long to catch up, and its readers should go to the others meanwhile.
     // mutation: read-only-ends-with-search
     const endsReadOnly = role.isReadOnly && state.role !== "looking";
@@ -98,7 +99,7 @@ export class RoleChanges {
     }
     this.parts.leaderless.onRole(state);
     if (state.canPropose && role.leading !== undefined) {
-      role.leading.announcements.announceConfiguration();
+      role.leading.announcements.announce();
       role.leading.resume();
     }
     this.parts.snapshots.onRole(state, changed && state.canServe);

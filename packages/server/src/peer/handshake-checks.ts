@@ -4,6 +4,7 @@
  */
 import { type Hello, PEER_PROTO } from "@rookery/protocol/peer";
 import { addressesOf, hasSeveralAddresses, hostsOf, isCallable } from "../ensemble/addresses.ts";
+import { UPGRADE_PATHS } from "../ensemble/remedy.ts";
 import type { EnsembleMember } from "../options.ts";
 import type { Proof } from "../secure/acceptor.ts";
 import type { Admission } from "./admission.ts";
@@ -19,6 +20,9 @@ const REPEAT_MS = 30_000;
 const REASONS_MAX = 4;
 
 export class HandshakeChecks {
+  /** The lowest version of the peer protocol that is offered. */
+  protoMin: number = PEER_PROTO.min;
+  readonly protoMax: number;
   private readonly proofs = new ProofCheck();
   private readonly logged = new Map<number, readonly { readonly reason: string; readonly atMs: number }[]>();
 
@@ -26,15 +30,17 @@ export class HandshakeChecks {
     private readonly options: PeerMeshOptions,
     private readonly peers: Roster,
     private readonly admission: Admission,
-  ) {}
+  ) {
+    this.protoMax = options.protoMax ?? PEER_PROTO.max;
+  }
 
   helloTo(toSid: number, plane: Plane, connection: PeerConnection): Hello {
     const { sid, configHash, bootId, founders } = this.options;
     const proof = connection.dialled ? connection.proofOf(sid, founders?.() ?? []) : undefined;
     return {
       type: "hello",
-      protoMin: PEER_PROTO.min,
-      protoMax: PEER_PROTO.max,
+      protoMin: this.protoMin,
+      protoMax: this.protoMax,
       ...this.admission.introduction,
       configHash,
       fromSid: sid,
@@ -50,10 +56,11 @@ export class HandshakeChecks {
     const { sid: self, security } = this.options;
     const stranger = dialled || proof === undefined ? undefined : security?.rejectionReason(proof);
     if (stranger !== undefined) return rejection(stranger);
-    if (protoMin <= PEER_PROTO.max && protoMax >= PEER_PROTO.min) return undefined;
+    if (protoMin <= this.protoMax && protoMax >= this.protoMin) return undefined;
     return rejection(
       `server ${fromSid} speaks version ${range(protoMin, protoMax)} of the peer protocol and server ${self} version ` +
-        `${range(PEER_PROTO.min, PEER_PROTO.max)}: upgrade the older one step by step`,
+        `${range(this.protoMin, this.protoMax)}, so a rolling upgrade is not possible: ` +
+        (protoMax < this.protoMin ? UPGRADE_PATHS : "follow the upgrade notes of the newer release"),
     );
   }
 

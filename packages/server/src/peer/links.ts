@@ -4,7 +4,7 @@
  *
  * Either member may open the control connection, since one of them may not know the other's current address. The member
  * with the lower server id dials first, and its connection wins a tie, so only one remains. The bulk connection is
- * opened by the member that first has something to send on it. If both members support it, a pulse connection runs
+ * opened by the member that first has something to send on it. A pulse connection runs
  * beside the control connection. It carries heartbeats, so that they are not delayed by data.
  *
  * A member with several addresses is dialled at one of them, and at the next one when that fails.
@@ -27,8 +27,6 @@ import { type ConnectionOwner, PeerConnection, type Plane } from "./peer-connect
 import type { Peer, Roster } from "./roster.ts";
 import { connectTcp, type Endpoint } from "./sockets.ts";
 
-/** The first version of the peer protocol with a pulse connection, which carries only heartbeats. */
-const PROTO_PULSE = 2;
 /**
  * The shortest time between two heartbeats on the pulse connection, in milliseconds. The other heartbeats use the
  * control connection.
@@ -78,8 +76,7 @@ export class Links {
   dialPulse(sid: number): void {
     const peer = this.peers.get(sid);
     const control = peer?.connections.control;
-    if (peer?.member !== undefined && control?.dialled === true && control.proto >= PROTO_PULSE)
-      peer.diallers.pulse.dial();
+    if (peer?.member !== undefined && control?.dialled === true) peer.diallers.pulse.dial();
   }
 
   /** Opens a connection at once. The peer's diallers decide when. */

@@ -24,6 +24,8 @@ export interface PeerMeshOptions {
   readonly onMembers?: (members: readonly EnsembleMember[]) => void;
   /** A random number from 1 to 2^53−1, new at each start of the process. */
   readonly bootId: number;
+  /** The highest version of the peer protocol that is offered. The simulator lowers it for the previous release. */
+  readonly protoMax?: number;
   /** 16 hexadecimal digits. They are zeros while this server belongs to no ensemble. */
   readonly clusterId: () => string;
   /**

@@ -11,7 +11,6 @@ import { isIP, type Socket } from "node:net";
 import {
   encodePeerMessage,
   type Hello,
-  PEER_PROTO,
   PeerFrameSplitter,
   type PeerMessage,
   type Ping,
@@ -63,6 +62,8 @@ export interface ConnectionOwner {
    * operators. It must remove its listeners, and lose no bytes that the other side sends afterwards.
    */
   readonly secure: ((socket: Socket, dialled: Dialled | undefined) => Promise<Secured>) | undefined;
+  /** The highest version of the peer protocol that this side speaks. */
+  readonly protoMax: number;
   readonly runtime: Runtime;
   readonly bounds: PeerBounds;
   helloTo(sid: number, plane: Plane, connection: PeerConnection): Hello;
@@ -389,7 +390,7 @@ export class PeerConnection {
       this.plane = hello.plane;
       this.write(this.owner.helloTo(hello.fromSid, hello.plane, this));
     }
-    this.proto = Math.min(hello.protoMax, PEER_PROTO.max);
+    this.proto = Math.min(hello.protoMax, this.owner.protoMax);
     this.write({ type: "helloAck", proto: this.proto });
   }
 
@@ -438,7 +439,7 @@ export class PeerConnection {
 
 const ABSENT_CODES: readonly string[] = ["ENOTFOUND", "ECONNREFUSED"];
 const HANGS_OR_MTU = "the server hangs, or the link drops large packets (check the MTU)";
-/** Certificates need large packets too, and so does the handshake of release 1.6. */
+/** Certificates need large packets too. */
 const NO_HANDSHAKE = `no handshake in time: ${HANGS_OR_MTU}`;
 const NOTHING_AFTER_HANDSHAKE = `silent since the handshake: ${HANGS_OR_MTU}`;
 const PING = encodePeerMessage({ type: "ping" });

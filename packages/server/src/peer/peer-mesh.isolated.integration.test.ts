@@ -387,7 +387,7 @@ describe("heartbeats and data", () => {
     for (let times = 0; times < 2; times++) {
       const pulse = await called();
       expect(calls.plane).toBe("pulse");
-      expect(one.mesh.formatOf(2), "of the release that speaks version 2").toBe(3);
+      expect(one.mesh.protocolOf(2)).toBe(5);
       await pulse.reads("helloAck");
       pulse.socket.destroy();
     }

@@ -4,13 +4,7 @@
  * `links.ts` keeps the connections and sends over them.
  */
 import type { Socket } from "node:net";
-import {
-  encodePeerMessage,
-  formatOfPeer,
-  type Hello,
-  type LeaderAddresses,
-  type PeerMessage,
-} from "@rookery/protocol/peer";
+import { encodePeerMessage, type Hello, type LeaderAddresses, type PeerMessage } from "@rookery/protocol/peer";
 import {
   type EnsembleGuard,
   NO_HANDLERS,
@@ -97,8 +91,7 @@ export class PeerMesh implements PeerNetwork {
     await this.listeners.open();
     this.timer = runtime.every(silenceMs / CHECKS_PER_SILENCE, () => {
       for (const connection of links.connections) connection.check();
-      // The other member has had one check interval to dial first. A server of an earlier release rejects a caller with
-      // a higher id.
+      // The other member has had one check interval to dial first.
       for (const peer of peers.all()) links.dialControl(peer);
       discovery.repeat();
       this.attempts.tick();
@@ -158,9 +151,17 @@ export class PeerMesh implements PeerNetwork {
     return this.peers.get(to)?.connections.control?.congested ?? false;
   }
 
-  formatOf(sid: number): number | undefined {
+  protocolOf(sid: number): number | undefined {
     const control = this.peers.get(sid)?.connections.control;
-    return control?.established === true ? formatOfPeer(control.proto) : undefined;
+    return control?.established === true ? control.proto : undefined;
+  }
+
+  requireProtocol(min: number): void {
+    this.checks.protoMin = min;
+    for (const connection of this.links.connections) {
+      // mutation: close-older-peers
+      if (connection.proto > 0 && connection.proto < min) connection.destroy("its release is too old for this data");
+    }
   }
 
   isAbsent(sid: number): boolean {
@@ -217,6 +218,7 @@ export class PeerMesh implements PeerNetwork {
       return secured;
     };
     return {
+      protoMax: this.checks.protoMax,
       runtime,
       bounds,
       secure: security === undefined && authenticate === undefined ? undefined : secure,
@@ -328,7 +330,7 @@ export class PeerMesh implements PeerNetwork {
       !this.interruptions.isLasting(connection.dialled ? sid : address, runtime.monotonicMs())
     )
       logger.debug({ sid, address, reason }, "a peer's handshake was interrupted");
-    else if (code !== "lowerIdCalls" && this.checks.log(other, reason)) this.handlers.onRefused(other, reason);
+    else if (this.checks.log(other, reason)) this.handlers.onRefused(other, reason);
   }
 
   private onClosed(connection: PeerConnection, reason: string): void {

@@ -81,14 +81,14 @@ describe("the last failed attempt", () => {
   });
 });
 
-it("a peer's report counts until it changes or its connection ends, and a peer without one is silent", async () => {
+it("a peer's report counts until it changes or its connection ends, and a peer without one does not count", async () => {
   const { lines } = await twoLines();
   const one = station(1, lines);
   const two = station(2, lines);
   two.mesh.report("its disk is full");
   for (const { mesh } of [one, two]) await mesh.start();
   await eventually(() => one.mesh.stateOf(2)).toEqual({ connected: [1], problem: "its disk is full" });
-  await eventually(() => two.mesh.stateOf(1)).toBe("silent");
+  await eventually(() => two.mesh.stateOf(1)).toBe("disconnected");
   two.mesh.report(undefined);
   await eventually(() => one.mesh.stateOf(2)).toEqual({ connected: [1] });
   await two.mesh.close();

@@ -31,7 +31,7 @@ export class VoterReports {
     }
   }
 
-  /** Reports at once on a new connection, whose peer would otherwise take this server for an earlier release. */
+  /** Reports at once on a new connection, since its peer does not count this server until then. */
   onConnected(): void {
     if (this.own !== undefined) this.publish(this.own.problem);
   }
@@ -42,6 +42,6 @@ export class VoterReports {
 
   stateOf(sid: number): VoterState {
     const control = this.peers.get(sid)?.connections.control;
-    return control?.isProven === true ? (this.received.get(control) ?? "silent") : "disconnected";
+    return control?.isProven === true ? (this.received.get(control) ?? "disconnected") : "disconnected";
   }
 }

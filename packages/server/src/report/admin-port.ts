@@ -15,14 +15,7 @@ import type { EnsembleOptions } from "../options.ts";
 import { type AdminScope, type Permit, permitOf } from "./admin-authorization.ts";
 import { letters } from "./connections.ts";
 import { type ConsolePort, consolePortOf } from "./console-port.ts";
-import {
-  closeConnection,
-  type Ended,
-  endSession,
-  finishUpgrade,
-  shedConnections,
-  transferLeadership,
-} from "./control.ts";
+import { closeConnection, type Ended, endSession, shedConnections, transferLeadership } from "./control.ts";
 import { type Asker, type Check, checksOf } from "./health.ts";
 import { type Metric, metrics } from "./metrics.ts";
 import type { Report } from "./report.ts";
@@ -183,11 +176,11 @@ export interface AdminPort {
   server(): ServerFacts;
   configuration(): ConfigurationFacts;
   /** The committed members, as clients read them at /zookeeper/config. Undefined while the tree is being changed. */
-  configText?(): string | undefined;
+  configText(): string | undefined;
   /** The members for this server's configuration file: the addresses that its operator has given stay. */
-  configFileText?(): string;
+  configFileText(): string;
   /** Resolves when this server has applied a reconfig, so that `configFileText` may have a new version. */
-  nextConfigChange?(): Promise<void>;
+  nextConfigChange(): Promise<void>;
   environment(): readonly (readonly [key: string, value: string])[];
   metrics(): Iterable<Metric>;
   connections(): Iterable<ConnectionFacts>;
@@ -201,7 +194,7 @@ export interface AdminPort {
   /** The busiest paths first. The counts are estimates, and cover about the last ten minutes. */
   hotPaths(): readonly PathLoad[];
   /** Like `hotPaths`, with the requests for all children of a znode summed up. */
-  hotParents?(): readonly PathLoad[];
+  hotParents(): readonly PathLoad[];
   /** The slowest requests of about the last ten minutes, the slowest first. */
   slowRequests(): readonly SlowRequestFacts[];
   digests(): Iterable<{ readonly zxid: bigint; readonly digest: number }>;
@@ -228,25 +221,19 @@ export interface AdminPort {
    * Changes whenever a znode gets an ACL that no other znode has. While it stays the same, a permit for `data` remains
    * valid for later states.
    */
-  aclGeneration?(): number;
-  /**
-   * Ends the rollback window, so that new formats may be used at once. Returns the obstacle, if there is one. Only the
-   * leader can do this.
-   */
-  finishUpgrade(): string | undefined;
+  aclGeneration(): number;
   /**
    * Hands the leadership to voter `to`, or to any. Resolves to the id of the next leader, or to the obstacle. Only the
    * leader can do this.
    */
-  transferLeadership?(to?: number): Promise<number | string>;
+  transferLeadership(to?: number): Promise<number | string>;
   /** The run-time limits that are in force on this server. */
-  limits?(): LimitsDocument;
+  limits(): LimitsDocument;
   /** Changes them on all servers, as `changeLimits` does. Rejects with a `LimitsError` if the change is not allowed. */
-  setLimits?(target: unknown, changes: unknown): Promise<LimitsDocument>;
+  setLimits(target: unknown, changes: unknown): Promise<LimitsDocument>;
   /** Shrinks this server's state file, once no other server compacts. Resolves to the reason if it cannot. */
-  compact?(): Promise<string | undefined>;
-  /** Optional, so that programs which implement this interface still compile. Every port of a server has it. */
-  readonly cluster?: ClusterPort;
+  compact(): Promise<string | undefined>;
+  readonly cluster: ClusterPort;
   endSession(id: bigint): Ended;
   closeConnection(address: string, port: number): boolean;
   /** Closes this percentage of the connections. Returns their number. */
@@ -323,8 +310,8 @@ class ReportingPort implements AdminPort {
     const self = ensemble?.members.find(({ sid }) => sid === member.base.sid);
     return {
       clientPort: report.clientPort,
-      dataFolder: options.dataFolder ?? "",
-      logFolder: options.logFolder ?? options.dataFolder ?? "",
+      dataFolder: options.dataDirectory ?? "",
+      logFolder: options.logDirectory ?? options.dataDirectory ?? "",
       tickTimeMs: options.tickTimeMs,
       maxClientConnections: options.maxClientConnections,
       minSessionTimeoutMs: member.handshakes.minTimeoutMs,
@@ -473,10 +460,6 @@ class ReportingPort implements AdminPort {
 
   aclGeneration(): number {
     return this.member.base.tree.aclGeneration;
-  }
-
-  finishUpgrade(): string | undefined {
-    return finishUpgrade(this.member);
   }
 
   transferLeadership(to?: number): Promise<number | string> {

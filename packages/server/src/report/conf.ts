@@ -8,14 +8,14 @@ export function conf({ member, clientPort, secureClientPort }: Report): string {
   const { options } = member.base;
   const { ensemble } = member.membership;
   const { stateBytes, logBytes } = member.base.engine.sizes();
-  const directory = options.dataFolder ?? "";
+  const directory = options.dataDirectory ?? "";
   const self = ensemble?.members.find(({ sid }) => sid === member.base.sid);
   return [
     `clientPort=${clientPort}`,
     `secureClientPort=${secureClientPort}`,
     `dataDir=${directory}`,
     `dataDirSize=${stateBytes}`,
-    `dataLogDir=${options.logFolder ?? directory}`,
+    `dataLogDir=${options.logDirectory ?? directory}`,
     `dataLogSize=${logBytes}`,
     `tickTime=${options.tickTimeMs}`,
     `maxClientCnxns=${options.maxClientConnections}`,

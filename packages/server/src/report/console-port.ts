@@ -380,6 +380,3 @@ function readsAndWrites(requests: Float64Array): readonly [number, number] {
   }
   return [reads, writes];
 }
-
-/** @deprecated Use {@link MemberSample}. */
-export type Moment = MemberSample;

@@ -20,14 +20,6 @@ export function endSession(member: Member, id: bigint): Ended {
   return "ended";
 }
 
-export function finishUpgrade(member: Member): string | undefined {
-  const { leading } = member.role;
-  if (leading === undefined) return whoLeads(member);
-  const rejection = member.formats.ask();
-  if (rejection === undefined) leading.announcements.announceFormat();
-  return rejection;
-}
-
 /**
  * Hands the leadership to the voter whose `myid` is `id`, or to any. If no server has the id 0, that means any too.
  * Resolves to the id of the next leader, or to the obstacle.

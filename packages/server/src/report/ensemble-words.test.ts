@@ -9,7 +9,7 @@ import { VERSION } from "./version.ts";
 import { answerWord } from "./words.ts";
 
 const EPHEMERAL = 1;
-const ALL_WORDS = { options: { fourLetterWords: "*" as const, dataFolder: "/data" } };
+const ALL_WORDS = { options: { fourLetterWords: "*" as const, dataDirectory: "/data" } };
 const NOT_SERVING = "This ZooKeeper instance is not currently serving requests\n";
 
 describe("srvr and stat (specification §10.2)", () => {

@@ -123,7 +123,7 @@ function gauges(report: Report): Record<string, number> {
     leads: member.role.leading === undefined ? 0 : 1,
     fit: member.role.health.isHealthy ? 1 : 0,
     disk_low: member.base.engine.space === "ok" ? 0 : 1,
-    format: member.formats.inUse,
+    format: member.base.tree.format ?? 0,
     state_cold_percent: member.base.coldShare.percent,
     behind_ms: Math.round(member.role.health.behindMs),
     flushing_ms: Math.round(member.role.health.flushingMs),
@@ -137,12 +137,11 @@ function gauges(report: Report): Record<string, number> {
   };
 }
 
-/** An unknown tolerance has no value, so that a rolling upgrade neither raises an alert nor passes for safe. */
 function toleranceGauges({ member }: Report): Record<string, number> {
   const { tolerance } = member.resilience;
   if (tolerance === undefined) return {};
-  const { failures, atMost, configured } = tolerance;
-  return { ...(failures === atMost && { failure_tolerance: failures }), failure_tolerance_configured: configured };
+  const { failures, configured } = tolerance;
+  return { failure_tolerance: failures, failure_tolerance_configured: configured };
 }
 
 function certificateGauges({ member, certificateExpiryMs, certificateRenewalMs }: Report): Record<string, number> {

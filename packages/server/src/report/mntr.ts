@@ -52,9 +52,3 @@ const PERCENTILES = [
   ["p99", 99],
   ["p999", 99.9],
 ] as const;
-
-/** @deprecated Use {@link MetricValue}. */
-export type Told = MetricValue;
-
-/** @deprecated Use {@link formatMetricValue}. */
-export const told: typeof formatMetricValue = (value) => formatMetricValue(value);

@@ -33,7 +33,6 @@ function serverLines(report: Report): string {
     ...(member.role.mode === "leader" ? [`Proposal sizes last/min/max: ${proposalSizes(report).join("/")}`] : []),
     // Our own lines come last: go-zookeeper matches ZooKeeper's lines with one expression.
     ...(member.role.health.why === undefined ? [] : [`Not fit: ${member.role.health.why}`]),
-    ...formatLine(report),
     ...warningLines(report),
     "",
   ].join("\n");
@@ -48,17 +47,9 @@ function warningLines({ member: { identity } }: Report): string[] {
 function toleranceLines({ member }: Report): string {
   const { summary } = member.resilience;
   if (summary === undefined) return "";
-  const { failures, atMost, configured, reasons } = summary;
-  const known = failures === atMost ? `${failures}` : `unknown, at most ${atMost}`;
-  const figure = atMost < configured ? `${known} (should be ${configured})` : known;
+  const { failures, configured, reasons } = summary;
+  const figure = failures < configured ? `${failures} (should be ${configured})` : failures;
   return `${reasons.map((reason) => `Warning: ${reason}\n`).join("")}Failure tolerance: ${figure}\n`;
-}
-
-/** Only during the rollback window of an upgrade. */
-function formatLine({ member }: Report): string[] {
-  const { format, next } = member.formats.report;
-  if (next === undefined) return [];
-  return [`Format: ${format}, and ${next.format} from ${new Date(next.fromMs).toISOString()} on`];
 }
 
 function readOnlyLine({ member }: Report): string {

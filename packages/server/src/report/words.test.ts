@@ -59,7 +59,7 @@ describe("four-letter words of a fresh server", () => {
   });
 
   it("conf reports the configuration, with the port in use", async () => {
-    const { port } = await start({ dataFolder: "/var/lib/rookery", tickTimeMs: 500, clientPortListenBacklog: 7 });
+    const { port } = await start({ dataDirectory: "/var/lib/rookery", tickTimeMs: 500, clientPortListenBacklog: 7 });
     expect((await ask(port, "conf")).replaceAll(/Size=\d+/g, "Size=BYTES")).toBe(
       [
         `clientPort=${port}`,

@@ -54,9 +54,3 @@ export function validateProvider(value: unknown): string | undefined {
   }
   return undefined;
 }
-
-/**
- * @deprecated Use {@link validateProvider}.
- * @alias
- */
-export const objectionToProvider: typeof validateProvider = validateProvider;

@@ -53,10 +53,7 @@ export interface TlsOptions {
   readonly reload?: boolean;
 }
 
-/** Later fields stay optional, so that programs that name every other field go on to compile. */
-export interface SettledTlsOptions
-  extends Required<Omit<TlsOptions, `${"ocsp" | "serverTrustStore" | "clientKeyStore"}${string}`>>,
-    Pick<TlsOptions, keyof TlsOptions & `${"ocsp" | "serverTrustStore" | "clientKeyStore"}${string}`> {}
+export type SettledTlsOptions = Required<TlsOptions>;
 
 export const TLS_DEFAULTS: SettledTlsOptions = {
   keyStore: undefined,
@@ -65,11 +62,19 @@ export const TLS_DEFAULTS: SettledTlsOptions = {
   trustStore: undefined,
   trustStorePassword: undefined,
   trustStorePasswordPath: undefined,
+  serverTrustStore: undefined,
+  serverTrustStorePassword: undefined,
+  serverTrustStorePasswordPath: undefined,
+  clientKeyStore: undefined,
+  clientKeyStorePassword: undefined,
+  clientKeyStorePasswordPath: undefined,
   clientAuth: "need",
   protocols: ["TLSv1.2", "TLSv1.3"],
   cipherSuites: [],
   checkRevocation: undefined,
   revocationLists: [],
+  ocsp: false,
+  ocspResponder: undefined,
   checkHostNames: true,
   checkClientHostNames: false,
   detectionMs: 5000,

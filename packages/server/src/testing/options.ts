@@ -15,7 +15,7 @@ export interface TestServerOptions
       | "clientPortAddress"
       | "clientPortListenBacklog"
       | "clientPortUnification"
-      | "dataFolder"
+      | "dataDirectory"
       | "ioThreads"
       | "secureClientPort"
       | "secureClientPortAddress"
@@ -71,7 +71,7 @@ const FIXED: ReadonlySet<string> = new Set<Exclude<keyof ServerOptions, keyof Te
   "clientPortAddress",
   "clientPortListenBacklog",
   "clientPortUnification",
-  "dataFolder",
+  "dataDirectory",
   "ioThreads",
   "secureClientPort",
   "secureClientPortAddress",

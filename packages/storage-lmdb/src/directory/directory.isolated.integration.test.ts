@@ -216,7 +216,7 @@ describe("a directory", () => {
     files.onStep = async ({ what, path }) => {
       if (what === "write" && path.startsWith(join(directory, "meta")) && ++writes === 1) throw new Error("EIO");
     };
-    await Promise.allSettled([engine.writeMeta(engine.meta), engine.useFormat?.(4)]);
+    await Promise.allSettled([engine.writeMeta(engine.meta), engine.writeMeta(engine.meta)]);
     expect(writes).toBe(1);
   });
 
@@ -248,17 +248,17 @@ describe("a directory", () => {
     }
   });
 
-  it("a directory is written in a format that programs without checksums refuse", async () => {
+  it("a directory is written in the current format from its creation", async () => {
     const versions = async (): Promise<number[]> => {
       const bytes = await readFile(join(directory, "meta"));
       return [bytes.readUInt32LE(8), bytes.readUInt32LE(4096 + 8)];
     };
     const engine = await openLmdbEngine({ directory, tables, segmentBytes });
     for (let epoch = 1; epoch <= 2; epoch++) await engine.writeMeta({ ...engine.meta, acceptedEpoch: epoch });
-    expect(await versions()).toEqual([3, 3]);
+    expect(await versions()).toEqual([6, 6]);
     const installation = await engine.install({ index: 9, epoch: 1, counter: 3, chain: 5 });
     await installation.finish();
-    expect(await versions()).toEqual([3, 3]);
+    expect(await versions()).toEqual([6, 6]);
     await engine.close();
   });
 

@@ -264,9 +264,3 @@ async function inode(path: string): Promise<bigint | undefined> {
 function close(server: Server): Promise<void> {
   return new Promise((resolve) => server.close(() => resolve()));
 }
-
-/**
- * @deprecated Use {@link lockDirectory}.
- * @alias
- */
-export const lockFolder: typeof lockDirectory = lockDirectory;

@@ -12,27 +12,8 @@ import { checksumOf, invariant } from "@rookery/storage/internal";
 import { isZero } from "../log/record.ts";
 import { type File, type Files, leadsTo, unlessMissing } from "./files.ts";
 
-/**
- * From this format on, acknowledged entries may be only in side files. A program that does not read those would lose
- * them after a crash.
- */
-export const FORMAT_WITH_SIDES = 4;
-/** From this format on, the state may have sorted runs and large pages, and the log reuses its segments. */
-export const FORMAT_WITH_RUNS = 5;
-/** From this format on, the log's files end in `.wal`. A program that looks for `.log` would find no entries. */
-export const FORMAT_WITH_WAL_SUFFIX = 6;
+/** The format that the engine writes. `../migration.ts` brings a directory of an earlier one up to it. */
 export const FORMAT_VERSION = 6;
-/**
- * From this format on, records of the state have checksums, and the log has entries of any kind. Programs that know
- * only version 2 would take the checksums for data, so they have to refuse the directory. A directory of an earlier
- * format keeps it until the server raises it: until then, the release that made it can open it. New directories have
- * this format, since their ensemble may go back to that release.
- */
-export const FORMAT_WITH_CHECKSUMS = 3;
-/**
- * Version 2 records the state's directory and the start of the log. Every release that reads version 1 reads it too.
- */
-const FORMAT_WITHOUT_CHECKSUMS = 2;
 const SLOT_BYTES = 4096;
 const HEADER_BYTES = 28;
 const MAGIC = Buffer.from("ROOKMETA", "latin1");
@@ -66,19 +47,16 @@ export interface MetaRecord {
   /** Says which record of the state was found to be corrupt. The state must then be rebuilt. */
   readonly damage?: string | undefined;
   /**
-   * True once the disk budget keeps space for a copy of the state (`space/copy-space.ts`). Earlier releases drop this
-   * field.
-   */
-  readonly keepsCopySpace?: boolean | undefined;
-  /**
    * The sequence number of the log's newest segment, written just after that was begun. Without it, a start could not
-   * tell a deleted newest segment from none. Earlier releases drop this field.
+   * tell a deleted newest segment from none.
    */
   readonly newestSegment?: number | undefined;
-  /** True once the log has made its side files. Earlier releases drop this field. */
+  /** True once the log has made its side files. */
   readonly hasSideFiles?: boolean | undefined;
   /** The first nonce, once `meta` has another. It is stored inside `meta`, where earlier releases keep it. */
   readonly logNonce?: number | undefined;
+  /** The format that a migration has found, and the last entry that the state held then. */
+  readonly migrated?: { readonly format: number; readonly index: number } | undefined;
 }
 
 export class MetaFile {
@@ -89,7 +67,6 @@ export class MetaFile {
   #body: MetaRecord;
   #sequence: number;
   #format: number;
-  #durableFormat: number;
   /**
    * Writes run one at a time, in the order in which they were requested. None follows a failed one: it would go to the
    * only slot that is intact.
@@ -99,8 +76,7 @@ export class MetaFile {
   private constructor(file: File, body: MetaRecord, sequence: number, format: number, wasInBothSlots: boolean) {
     this.wasInBothSlots = wasInBothSlots;
     this.#file = file;
-    this.#format = Math.max(format, FORMAT_WITHOUT_CHECKSUMS);
-    this.#durableFormat = this.#format;
+    this.#format = format;
     this.#body = body;
     this.#sequence = sequence;
   }
@@ -120,21 +96,13 @@ export class MetaFile {
     return this.#format;
   }
 
-  /** Like {@link format}, but it rises only when {@link raise} has resolved. */
-  get durableFormat(): number {
-    return this.#durableFormat;
-  }
-
   /**
-   * Gives the directory a later format. Resolves when no earlier program opens it any more, whichever slot is corrupt
-   * later.
+   * Like {@link write}, in {@link FORMAT_VERSION}. Resolves when programs that do not know that format refuse the
+   * directory, whichever slot is corrupt later.
    */
-  async raise(format: number): Promise<void> {
-    if (format <= this.#format) return;
-    const raised = Math.min(format, FORMAT_VERSION);
-    this.#format = raised;
-    await this.write({});
-    this.#durableFormat = Math.max(this.#durableFormat, raised);
+  raise(changes: Partial<MetaRecord>): Promise<void> {
+    this.#format = FORMAT_VERSION;
+    return this.write(changes);
   }
 
   /** Reads the record and changes nothing. Resolves to undefined when there is no record. */
@@ -166,9 +134,9 @@ export class MetaFile {
   /** Creates the record atomically. */
   static async create(files: Files, directory: string, path: string, meta: Meta): Promise<MetaFile> {
     const body: MetaRecord = { meta, clean: undefined, state: 0, start: undefined, newestSegment: 1 };
-    const file = await putFile(files, path, [encode(body, 1, FORMAT_WITH_CHECKSUMS), Buffer.alloc(SLOT_BYTES)]);
+    const file = await putFile(files, path, [encode(body, 1, FORMAT_VERSION), Buffer.alloc(SLOT_BYTES)]);
     await files.syncFolder(directory);
-    return new MetaFile(file, body, 1, FORMAT_WITH_CHECKSUMS, false);
+    return new MetaFile(file, body, 1, FORMAT_VERSION, false);
   }
 
   /**
@@ -281,10 +249,10 @@ function decode(slot: Buffer, path: string): { body: MetaRecord; sequence: numbe
   if (length > SLOT_BYTES - HEADER_BYTES || slot.readUInt32LE(24) !== checksum(slot, length)) return undefined;
   if (!isZero(slot, HEADER_BYTES + length, SLOT_BYTES)) return undefined;
   const stored = JSON.parse(slot.toString("utf8", HEADER_BYTES, HEADER_BYTES + length)) as Partial<MetaRecord>;
-  const { clean, state = 0, start, damage, keepsCopySpace, newestSegment, hasSideFiles } = stored;
+  const { clean, state = 0, start, damage, newestSegment, hasSideFiles, migrated } = stored;
   const { logNonce, ...found } = stored.meta as Meta & Pick<MetaRecord, "logNonce">;
   const meta = { ...found, nonce: found.nonce ?? 0, founders: found.founders ?? [], belongs: found.belongs ?? false };
-  const body = { meta, clean, state, start, damage, keepsCopySpace, newestSegment, hasSideFiles, logNonce };
+  const body = { meta, clean, state, start, damage, newestSegment, hasSideFiles, logNonce, migrated };
   return { body, sequence: Number(slot.readBigUInt64LE(16)), version };
 }
 

@@ -19,7 +19,6 @@ import { IDLE_SWEEP, RunRig } from "../../test/run-rig.ts";
 import { openLmdbEngine, readLmdbEngine, removeLmdbData } from "../index.ts";
 import { segmentNumberOf } from "../log/segment-names.ts";
 import type { LmdbMedium } from "../medium.ts";
-import { FORMAT_WITH_RUNS, FORMAT_WITH_WAL_SUFFIX } from "./meta.ts";
 
 const tables = ["t"];
 let root: string;
@@ -80,53 +79,10 @@ const TOUCHES: Readonly<Record<string, (path: string) => void>> = {
   },
 };
 
-describe("the suffix of the log's files", () => {
-  // kills mutation: no-renaming-before-format
-  it("the log's files end in .log while 1.4 may open them, and in .wal afterwards", async () => {
-    const suffixes = () => [...new Set(names().map((name) => name.slice(name.indexOf("."))))];
-    const engine = await open();
-    await engine.useFormat?.(FORMAT_WITH_RUNS);
-    await append(engine, 6);
-    await logOf(engine).prepare();
-    expect(suffixes()).toEqual([".log"]);
-    await engine.useFormat?.(FORMAT_WITH_WAL_SUFFIX);
-    const meta = readFileSync(join(directory, "meta"));
-    expect([meta.readUInt32LE(8), meta.readUInt32LE(4096 + 8), suffixes()]).toEqual([6, 6, [".wal"]]);
-    await append(engine, 8);
-    await commit(engine);
-    await engine.log.trim(8);
-    await logOf(engine).prepare();
-    expect(suffixes().sort()).toEqual([".wal", ".wal.unused"]);
-    await engine.close();
-    const [first] = segments() as [string];
-    renameSync(first, first.replace(".wal", ".log"));
-    await (await open()).close();
-    expect(suffixes()).toEqual([".wal"]);
-  });
-
-  it("a copy of a file from before the renaming does not replace that file", async () => {
-    const earlier = join(root, "earlier");
+describe("the log's files", () => {
+  it("a log can be moved to another disk, and removed", async () => {
     {
       await using engine = await open();
-      await engine.useFormat?.(FORMAT_WITH_RUNS);
-      await append(engine, 2);
-      await logOf(engine).prepare();
-      cpSync(join(directory, "log"), earlier, { recursive: true });
-      await engine.useFormat?.(FORMAT_WITH_WAL_SUFFIX);
-      await append(engine, 8);
-    }
-    // As after two runs of rsync without --delete.
-    cpSync(earlier, join(directory, "log"), { recursive: true });
-    await (await open()).close();
-    await using again = await open();
-    for (let index = 1; index <= 10; index++)
-      expect(await again.log.read(index, { entriesMax: 1, bytesMax: 1 })).toHaveLength(1);
-  });
-
-  it("a renamed log can be moved to another disk, and removed", async () => {
-    {
-      await using engine = await open();
-      await engine.useFormat?.(FORMAT_WITH_WAL_SUFFIX);
       await append(engine, 6);
     }
     {
@@ -155,7 +111,6 @@ describe("an engine whose log vanishes", () => {
   // kills mutation: check-meta-before-closing
   it.each(Object.keys(TOUCHES))("a close right after all files were %s loses nothing", async (how) => {
     const engine = await open();
-    await engine.useFormat?.(FORMAT_WITH_WAL_SUFFIX);
     await append(engine, 6);
     await commit(engine);
     await logOf(engine).prepare();
@@ -222,7 +177,6 @@ describe("an engine whose log vanishes", () => {
   it("an engine whose log was moved aside writes nothing into the log that has its path now", async () => {
     const logDirectory = join(root, "logs");
     const engine = await open({ logDirectory });
-    await engine.useFormat?.(FORMAT_WITH_RUNS);
     await append(engine, 6);
     await logOf(engine).prepare();
     renameSync(logDirectory, join(root, "moved"));
@@ -280,7 +234,6 @@ describe("an engine whose state is touched", () => {
     const engine = await open();
     const spaces: string[] = [];
     engine.onSpace = (space) => spaces.push(space);
-    await engine.useFormat?.(FORMAT_WITH_WAL_SUFFIX);
     await append(engine, 6);
     await commit(engine);
     await engine.log.trim(6);
@@ -332,7 +285,6 @@ describe("an engine whose state is touched", () => {
   it.each(["before", "after"])("a disk that covers an engine stays as it is, %s the next check", async (when) => {
     async function filled(): Promise<StorageEngine> {
       const engine = await open();
-      await engine.useFormat?.(FORMAT_WITH_WAL_SUFFIX);
       await append(engine, 14);
       await logOf(engine).prepare();
       return engine;
@@ -471,7 +423,6 @@ describe("a stopped server whose log is missing", () => {
   // kills mutation: report-missing-side
   it("after a kill, an emptied side file is refused, and a missing one is reported", async () => {
     const engine = await open();
-    await engine.useFormat?.(FORMAT_WITH_WAL_SUFFIX);
     await kill(engine);
     const side = join(directory, "log", "side-2.wal");
     truncateSync(side);

@@ -326,7 +326,6 @@ describe("a log whose files another program touches", () => {
       const isEarly = chance.happens(0.2);
       // A start cannot tell an outdated copy, or the first half of a file, from the original.
       const touches = TOUCHES.slice(0, isEarly ? 3 : undefined);
-      const renaming = chance.happens(0.2) ? log.segments.useWalSuffix() : undefined;
       await beside(turns(chance.below(10)));
       const { active } = subject;
       for (const path of subject.files.paths) {
@@ -334,7 +333,6 @@ describe("a log whose files another program touches", () => {
         // A halved segment that is filled before the next check has its header and its size. Only checksums notice it.
         if (how !== undefined) subject.touch(how === "halve" && path === active ? "empty" : how, path);
       }
-      await beside(Promise.resolve(renaming));
       // What changes during one check is found by the next.
       if (!isEarly) {
         for (const _ of [1, 2]) await beside(subject.check());
@@ -348,60 +346,8 @@ describe("a log whose files another program touches", () => {
           await subject.surviveOrReport(outcome);
           subject = await filled(pauseTurns);
         }
-        // An engine completes the renaming when it opens.
-        if (subject.files.paths.some((path) => path.endsWith(".wal"))) await subject.log.segments.useWalSuffix();
       }
     }
-  });
-});
-
-describe("the renaming of the log's files", () => {
-  // kills mutation: calls-await-renaming
-  // kills mutation: renaming-awaits-calls
-  it("the renaming disturbs no append, read or trim, whenever it begins", async () => {
-    for (let delay = 0; delay < 30; delay++) {
-      const subject = await filled();
-      await subject.commit();
-      await subject.survive(NEWEST);
-      const { log } = subject;
-      const rename = async () => {
-        await turns(delay);
-        await log.segments.useWalSuffix();
-      };
-      const write = async () => {
-        await log.trim(4);
-        for (let count = 0; count < 3; count++) await subject.append(3);
-      };
-      const read = async () => {
-        for (let count = 0; count < 20; count++) {
-          expect(log.segments.positionOf(6).index).toBe(6);
-          await log.read(5, ONE);
-        }
-      };
-      await Promise.all([rename(), write(), read()]);
-      await log.close();
-      expect(subject.files.paths.filter((path) => !path.endsWith(".wal"))).toEqual([]);
-      expect(subject.lost).toEqual([]);
-      await subject.survive(SYNCED);
-    }
-  });
-
-  it("a power cut at any step of the renaming loses nothing, and the next start completes it", async () => {
-    const mixtures = new Set<number>();
-    for (const outcome of [NEWEST, SYNCED]) {
-      for (let steps = 0, isDone = false; !isDone; steps++) {
-        const subject = await filled();
-        await subject.appendAside();
-        void subject.log.segments.useWalSuffix().then(() => (isDone = true));
-        await turns(steps);
-        subject.files = subject.files.crash(outcome);
-        mixtures.add(subject.files.paths.filter((path) => path.endsWith(".wal")).length);
-        await subject.verify();
-        await subject.log.segments.useWalSuffix();
-        expect(subject.files.paths.filter((path) => !path.endsWith(".wal"))).toEqual([]);
-      }
-    }
-    expect([...mixtures].sort()).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8]);
   });
 });
 

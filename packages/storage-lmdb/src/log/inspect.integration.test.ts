@@ -56,7 +56,6 @@ it("a log that is corrupt is read up to there, and continues from there when it 
 it("entries that only a side file holds are read, moved with the log, and cut", async () => {
   const files = new FaultyFiles();
   const engine = await openLmdbEngine({ folder: directory, files, ...options });
-  await engine.useFormat?.(4);
   files.hold();
   void engine.log.append(entriesAfter(engine.log.last, 1), 0);
   await new Promise(setImmediate);
@@ -76,7 +75,7 @@ it("entries that only a side file holds are read, moved with the log, and cut", 
   expect(await indexesIn(directory)).toEqual([1, 2]);
   await using moved = await openLmdbEngine({ directory, logDirectory: join(directory, "other"), ...options });
   expect(moved.log.last.index).toBe(2);
-  expect(await readdir(join(directory, "other", "log"))).toContain("side-0.log");
+  expect(await readdir(join(directory, "other", "log"))).toContain("side-0.wal");
 });
 
 it("a read-only engine keeps commits in memory, also to a new table, and writes no compacted copy", async () => {

@@ -13,7 +13,6 @@ import { LogReader } from "./log-reader.ts";
 import { LogWriter, type WriterOptions } from "./log-writer.ts";
 import { SEGMENT_HEADER_BYTES } from "./record.ts";
 import { type LogOffset, missingOf, type Recovered } from "./recovery.ts";
-import { RenamingFiles } from "./renaming-files.ts";
 import { LogRepair, type RepairHost } from "./repair.ts";
 import { markFor, type Segment } from "./segment.ts";
 import { type PoolOptions, type PoolOwner, type PoolUsage, SegmentPool } from "./segment-pool.ts";
@@ -65,19 +64,16 @@ export class LogFiles {
   readonly #pool: SegmentPool;
   readonly #writer: LogWriter;
   readonly #reader: LogReader;
-  readonly #files: RenamingFiles;
   readonly #repair: LogRepair | undefined;
-  /** The last of the operations that must not overlap: checks, the renaming, truncations, restarts and the end. */
+  /** The last of the operations that must not overlap: checks, truncations, restarts and the end. */
   #upkeep: Promise<unknown> | undefined;
   #allowsSides = false;
   /** True from the plan of a restart until the restart. */
   #isRestarting = false;
   #isClosed = false;
 
-  constructor(given: LogOptions, recovered: Recovered) {
-    const files = new RenamingFiles(given.files);
-    const options = { ...given, files };
-    const { repairHost } = options;
+  constructor(options: LogOptions, recovered: Recovered) {
+    const { files, repairHost } = options;
     const onFailure = (error: Error): void => {
       this.stop(error);
       options.onFailure(error);
@@ -86,7 +82,6 @@ export class LogFiles {
       activeShare: () => this.#writer.offset / this.#activeSegment().size,
       isRead: (segment) => this.#reader.isReading(segment),
       hasFailed: () => this.#writer.failure !== undefined,
-      pathOf: files.pathOf,
       mayReplace: async () => this.#repair?.mayRepair() ?? true,
       onSpareVanished: (path) => repairHost?.onRepaired(path),
       // Side files that found no space are tried again with each spare.
@@ -98,7 +93,6 @@ export class LogFiles {
     this.#pool = new SegmentPool(options, owner, recovered);
     this.#writer = new LogWriter({ ...options, onFailure }, this.#pool, recovered);
     this.#reader = new LogReader(files, this.#segments);
-    this.#files = files;
     const parts = { segments: this.#segments, pool: this.#pool, writer: this.#writer, reader: this.#reader };
     this.#repair = repairHost && new LogRepair({ ...options, ...parts }, repairHost);
   }
@@ -125,23 +119,11 @@ export class LogFiles {
     return this.#writer.overlaps(entries);
   }
 
-  /**
-   * Lets appends go to side files from now on. The directory must have a format that programs refuse which do not read
-   * them. Resolves to whether they are open.
-   */
+  /** Lets appends go to side files from now on. Resolves to whether they are open. */
   async allowSides(): Promise<boolean> {
     this.#allowsSides = true;
     await this.#writer.openSides();
     return this.#writer.sideFiles.length > 0;
-  }
-
-  /** Gives all files their new suffix. The directory must have a format that programs refuse which do not know it. */
-  useWalSuffix(): Promise<void> {
-    return this.#inTurn(async () => {
-      if (this.#isClosed) return;
-      await this.#files.renameAll(this.#options.directory);
-      for (const segment of this.#segments) segment.path = this.#files.pathOf(segment.path);
-    });
   }
 
   /** Applies the rule of `repair.ts`. Never rejects: a failed check is repeated by the next. */

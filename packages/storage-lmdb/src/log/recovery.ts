@@ -33,7 +33,7 @@ import {
   walk,
   writeSegmentHeader,
 } from "./segment.ts";
-import { isReused, isUnused, segmentNumberOf, segmentPath, unusedPath, walPath } from "./segment-names.ts";
+import { isOutdated, isReused, isUnused, segmentNumberOf, segmentPath, unusedPath } from "./segment-names.ts";
 import { dispensableSide, readSides } from "./side-files.ts";
 
 export interface Recovered {
@@ -78,8 +78,6 @@ export interface RecoveryInput {
   readonly applied: LogPosition | undefined;
   /** An offset at or before the first record after `applied`. Ignored when its segment is gone. */
   readonly logOffset: LogOffset | undefined;
-  /** Whether new files get the suffix `.wal`. Default false. */
-  readonly hasWalSuffix?: boolean;
   /** The sequence number of a segment that was begun. The log must reach that far. */
   readonly newestSegment?: number | undefined;
 }
@@ -237,10 +235,9 @@ async function inventory(input: RecoveryInput): Promise<Inventory> {
   const names = (await files.list(directory)).sort();
   for (const file of names) {
     const path = join(directory, file);
-    // The old name beside the new one is a copy from before the renaming, which would replace the file.
-    const isOutdated = input.hasWalSuffix === true && walPath(file) !== file && names.includes(walPath(file));
-    if (isUnused(file) || isOutdated) leftovers.push(path);
-    const number = isOutdated ? undefined : segmentNumberOf(file);
+    const isLeftover = isUnused(file) || isOutdated(file, names);
+    if (isLeftover) leftovers.push(path);
+    const number = isLeftover ? undefined : segmentNumberOf(file);
     if (number === undefined) continue;
     nextNumber = Math.max(nextNumber, number + 1);
     const size = await files.size(path);
@@ -556,13 +553,12 @@ interface Draft {
 
 /** Opens an unused file with at least `bytes`. Recovery ignores it under its present name. */
 async function takeDraft(
-  { files, directory, segmentBytes, hasWalSuffix }: RecoveryInput,
+  { files, directory, segmentBytes }: RecoveryInput,
   { spare, nextNumber }: Inventory,
   bytes: number,
 ): Promise<Draft> {
   const takesSpare = spare !== undefined && spare.size >= bytes;
-  const named = segmentPath(directory, nextNumber, takesSpare && isReused(spare.path));
-  const final = hasWalSuffix ? walPath(named) : named;
+  const final = segmentPath(directory, nextNumber, takesSpare && isReused(spare.path));
   const path = unusedPath(final);
   await files.remove(path);
   if (takesSpare) {

@@ -5,11 +5,10 @@
  * not, the log goes on in new files. A segment is then lost: the state must take its entries at once, and the log is
  * trimmed behind it. What changes during one check is found by the next.
  */
-import { leadsTo, unlessMissing, withFile } from "../directory/files.ts";
+import { type Files, leadsTo, unlessMissing, withFile } from "../directory/files.ts";
 import type { LogReader } from "./log-reader.ts";
 import type { LogWriter } from "./log-writer.ts";
 import { PADDING_BYTES_MAX } from "./record.ts";
-import type { RenamingFiles } from "./renaming-files.ts";
 import { readSegmentHeader, type Segment } from "./segment.ts";
 import type { SegmentPool } from "./segment-pool.ts";
 
@@ -29,7 +28,7 @@ export interface RepairHost {
 }
 
 interface Parts {
-  readonly files: RenamingFiles;
+  readonly files: Files;
   readonly directory: string;
   /** Oldest first. The log changes this list in place. */
   readonly segments: readonly Segment[];
@@ -69,7 +68,7 @@ export class LogRepair {
     }
     let side: string | undefined;
     for (const file of writer.sideFiles) {
-      if (!(await leadsTo(files, file))) side = files.pathOf(file.path);
+      if (!(await leadsTo(files, file))) side = file.path;
     }
     const isSpareGone = spare !== undefined && !(await leadsTo(files, spare));
     const isBroken = lost !== undefined || side !== undefined || isSpareGone || this.#lost === active;

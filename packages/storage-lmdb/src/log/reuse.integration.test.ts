@@ -117,7 +117,7 @@ describe("a reused segment", () => {
   // kills mutation: reusable-segments-yield
   it("a reused segment is not kept waiting on a disk that is short of space", async () => {
     const { subject } = await reusedLog();
-    const waiting = () => subject.files.paths.filter((path) => path.endsWith(".tmp"));
+    const waiting = () => subject.files.paths.filter((path) => path.endsWith(".unused"));
     expect(waiting()).not.toEqual([]);
     await subject.log.freeSpace();
     expect(waiting()).toEqual([]);

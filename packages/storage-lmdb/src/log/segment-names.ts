@@ -3,34 +3,37 @@
  * segment may first wait as a spare. A reused file is marked by its name: behind its first MiB, it has stale records in
  * the place of zeros.
  *
- * Up to format 5, names end in `.log` and `.log.tmp`, which housekeeping jobs delete. From format 6 on, they end in
- * `.wal` and `.wal.unused`. Readers accept both in any mixture, since a crash may interrupt the renaming.
+ * Names end in `.wal` and `.wal.unused`, since housekeeping jobs delete files that end in `.log` and `.tmp`. Readers
+ * also accept those suffixes, which a directory has until it is migrated (`../migration.ts`).
  */
-import { basename, join } from "node:path";
+import { join } from "node:path";
 
 const SEGMENT = /^[0-9a-f]{12}(-reused)?\.(log|wal)$/;
 const SIDE = /^side-(\d)\.(log|wal)$/;
 const WITH_OLD_SUFFIX = /^([0-9a-f]{12}(-reused)?|side-\d)\.log(\.tmp)?$/;
 
-/** The path up to format 5. */
 export function segmentPath(directory: string, number: number, isReusedFile = false): string {
-  return join(directory, `${number.toString(16).padStart(12, "0")}${isReusedFile ? "-reused" : ""}.log`);
+  return join(directory, `${number.toString(16).padStart(12, "0")}${isReusedFile ? "-reused" : ""}.wal`);
 }
 
-/** The path up to format 5. */
 export function sidePath(directory: string, number: number): string {
-  return join(directory, `side-${number}.log`);
+  return join(directory, `side-${number}.wal`);
 }
 
-/** The path from format 6 on. Other files than the log's keep theirs. */
-export function walPath(path: string): string {
-  if (!WITH_OLD_SUFFIX.test(basename(path))) return path;
-  return path.replace(/\.log$/, ".wal").replace(/\.log\.tmp$/, ".wal.unused");
+/** The name that the migration gives to a file of the log. Other files keep theirs. */
+export function migratedName(name: string): string {
+  if (!WITH_OLD_SUFFIX.test(name)) return name;
+  return name.replace(/\.log$/, ".wal").replace(/\.log\.tmp$/, ".wal.unused");
+}
+
+/** The old name beside the new one is a copy from before the migration, which must not replace the file. */
+export function isOutdated(name: string, names: readonly string[]): boolean {
+  return migratedName(name) !== name && names.includes(migratedName(name));
 }
 
 /** The path of a file that is not part of the log yet, or no longer. Recovery removes such files. */
 export function unusedPath(path: string): string {
-  return path.endsWith(".log") ? `${path}.tmp` : `${path}.unused`;
+  return `${path}.unused`;
 }
 
 export function isUnused(path: string): boolean {

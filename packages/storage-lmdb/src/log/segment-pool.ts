@@ -28,7 +28,7 @@ export interface PoolOptions {
    */
   readonly nextSegmentBytes: (isEssential: boolean) => number;
   /** Whether trimmed segments may be reused. That saves writing each byte of the log a second time, as a zero. */
-  readonly reusesSegments?: () => boolean;
+  readonly reusesSegments?: boolean;
   /** Called when the log has freed `bytes`, or begins to take them (negative). */
   readonly onSpaceChanged: (bytes: number) => void;
   /** Called when an obsolete file could not be removed. The log continues. */
@@ -43,8 +43,6 @@ export interface PoolOwner {
   activeShare(): number;
   isRead(segment: Segment): boolean;
   hasFailed(): boolean;
-  /** The path that a file has now, or gets. */
-  pathOf(path: string): string;
   onSpare(): void;
   /** Whether a file that has vanished may be made again. */
   mayReplace(): Promise<boolean>;
@@ -170,7 +168,7 @@ export class SegmentPool {
       next = await this.create(Math.max(this.#options.nextSegmentBytes(true), bytes));
     }
     const file = await this.#options.files.open(next.path, "existing");
-    return { path: this.#owner.pathOf(next.path), size: next.size, file };
+    return { path: next.path, size: next.size, file };
   }
 
   /** Creates a file of zeros whose name is durable. By default it is the next segment. */
@@ -297,7 +295,7 @@ export class SegmentPool {
   async #isReusable(segment: Segment): Promise<boolean> {
     const { files, segmentBytes, reusesSegments } = this.#options;
     const { path, size } = segment;
-    if (reusesSegments?.() !== true || this.isUrgent || this.#isClosed || size !== segmentBytes) return false;
+    if (reusesSegments !== true || this.isUrgent || this.#isClosed || size !== segmentBytes) return false;
     const file = isUnused(path) ? undefined : await files.open(path, "existing").catch(() => undefined);
     const links = await Promise.resolve(file?.linkCount?.()).finally(() => file?.close());
     if (links === undefined || !(await leadsTo(files, segment))) return false;

@@ -18,8 +18,7 @@ import {
 } from "./record.ts";
 
 export interface Segment {
-  /** It changes only when the files get their new suffix. */
-  path: string;
+  readonly path: string;
   readonly header: SegmentHeader;
   /** Size of the file. */
   size: number;

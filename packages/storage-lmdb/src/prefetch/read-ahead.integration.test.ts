@@ -5,7 +5,7 @@ import { Chance } from "@rookery/testkit/chance";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { keyOf, MIB } from "../../test/small-disk.ts";
-import { Checksums, withChecksum } from "../state/checksums.ts";
+import { withChecksum } from "../state/checksums.ts";
 import { openEnvironment } from "../state/environment.ts";
 import { END, LEAST, type ScanSource, Snapshot, Tables } from "../state/tables.ts";
 import { ReadAhead } from "./read-ahead.ts";
@@ -20,11 +20,7 @@ const ALL = { from: LEAST, to: END };
 function tableOf(numbers: readonly number[], bytesOf: (number: number) => number, hasFaults = true) {
   const path = testDirectory();
   const environment = openEnvironment(path, ["t"], false);
-  const tables = new Tables(
-    { path, tables: ["t"], onCorruption: () => {} },
-    environment,
-    Checksums.uniform(["t"], true),
-  );
+  const tables = new Tables({ path, tables: ["t"], onCorruption: () => {} }, environment);
   const write = (some: readonly number[], fill: string) =>
     environment.root.transactionSync(() => {
       for (const number of some) {

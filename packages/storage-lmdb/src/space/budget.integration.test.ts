@@ -97,11 +97,11 @@ describe("a full disk", () => {
     await disk.append(numbered(1, Buffer.alloc(300_000)));
     await expect.poll(() => disk.engine.sizes().logBytes).toBe(4 * MIB);
     const crashed = diskOf(24);
-    const filter = (path: string) => !/^lock|\.tmp$|02\.log$/.test(basename(path));
+    const filter = (path: string) => !/^lock|\.(tmp|unused)$|02\.wal$/.test(basename(path));
     cpSync(disk.directory, crashed.directory, { recursive: true, filter });
     const open: Files["open"] = async (path, mode) => {
       const file = await realFiles.open(path, mode);
-      if (!path.endsWith(".log.tmp")) return file;
+      if (!path.endsWith(".wal.unused")) return file;
       if (crashed.takenBytes === 0) crashed.takenBytes = crashed.freeBytes;
       const write = file.write.bind(file);
       file.write = async (bytes, at) => {
@@ -328,7 +328,7 @@ describe("a compaction", () => {
       const copy = diskOf(200);
       cpSync(disk.directory, copy.directory, {
         recursive: true,
-        filter: (path) => !/^lock|\.tmp$/.test(basename(path)),
+        filter: (path) => !/^lock|\.(tmp|unused)$/.test(basename(path)),
       });
       remains.push(copy);
     };

@@ -1,6 +1,5 @@
 /** Decides when the state is compacted, and how much disk space a copy of it may take. */
 import type { Space } from "@rookery/storage";
-import { FORMAT_WITH_RUNS } from "../directory/meta.ts";
 import { floorOf, stepOf, wantsCompaction, wantsLargePages, wantsNewExtents } from "./budget.ts";
 import { LARGE_PAGE_BYTES, LMDB_OVERHEAD_BYTES, PAGE_BYTES } from "./commit-space.ts";
 import type { SpaceConsumers, SpaceOptions } from "./consumers.ts";
@@ -48,9 +47,7 @@ export class CompactionPolicy {
   /** The size of the pages for a state of this size. By default it is like the present one. */
   nextPageBytes(usedBytes = this.#disk.meter.pages.usedBytes, rows = this.#medium.state.rows): number {
     const { usage } = this.#disk.meter;
-    const isLarge =
-      this.#medium.durableFormat >= FORMAT_WITH_RUNS && wantsLargePages(usedBytes, rows, usage, this.#options);
-    return isLarge ? LARGE_PAGE_BYTES : PAGE_BYTES;
+    return wantsLargePages(usedBytes, rows, usage, this.#options) ? LARGE_PAGE_BYTES : PAGE_BYTES;
   }
 
   async compactIfDue(): Promise<void> {

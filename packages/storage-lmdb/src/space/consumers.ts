@@ -23,8 +23,6 @@ export interface SpaceConsumers {
   readonly engine: Pick<EngineOn, "fail" | "log" | "onCompactionDue"> | undefined;
   /** The data directory. */
   readonly name: string;
-  /** The format that the meta record has on the disk. */
-  readonly durableFormat: number;
   readonly log: LogFiles;
   readonly state: LmdbState;
   readonly readers: Readers;

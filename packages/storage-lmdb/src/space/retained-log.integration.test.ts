@@ -1,7 +1,6 @@
 import { testDirectory } from "@rookery/testkit/vitest";
 import { expect, it } from "vitest";
 import { keyOf, MIB, SmallDisk } from "../../test/small-disk.ts";
-import { FORMAT_WITH_RUNS } from "../directory/meta.ts";
 
 // kills mutation: log-leaves-space
 it("a log whose limit exceeds the disk stays long, and leaves space for a compaction", {
@@ -24,7 +23,6 @@ it("a log whose limit exceeds the disk stays long, and leaves space for a compac
 // kills mutation: reuse-before-shrinking
 it("a log whose limit exceeds the disk stays long also where it reuses segments", { timeout: 240_000 }, async () => {
   await using disk = await new SmallDisk(testDirectory(), 210 * MIB).open({ segmentBytes: 16 * MIB });
-  await disk.engine.useFormat?.(FORMAT_WITH_RUNS);
   const { log } = disk.engine;
   let keptMin = Number.POSITIVE_INFINITY;
   for (let writes = 0; writes < 260; writes++) {

@@ -3,8 +3,7 @@ import { join } from "node:path";
 import { GENESIS, type LogEntry, type StateChange, type StorageEngine, type StorageError } from "@rookery/storage";
 import { entriesAfter } from "@rookery/storage/conformance";
 import { testDirectory } from "@rookery/testkit/vitest";
-import { open } from "lmdb";
-import { beforeEach, describe, expect, it, vi } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
 import { openLmdbEngine } from "../index.ts";
 
 let directory: string;
@@ -38,36 +37,6 @@ async function flip(text: string): Promise<void> {
   for (let at = bytes.indexOf(text); at >= 0; at = bytes.indexOf(text, at + 1)) bytes[at] = (bytes[at] as number) ^ 4;
   // Write in place, since an open engine has the file mapped.
   await writeFile(path, bytes, { flag: "r+" });
-}
-
-function openRaw() {
-  return open<Buffer, Buffer>({
-    path: join(directory, "state"),
-    noSubdir: false,
-    encoding: "binary",
-    keyEncoding: "binary",
-    pageSize: 4096,
-    maxDbs: 8,
-  });
-}
-
-/** Resolves when the open engine has given every record its checksum. */
-async function migrated(): Promise<void> {
-  const root = openRaw();
-  const own = root.openDB<Buffer, Buffer>({ name: "@engine", encoding: "binary", keyEncoding: "binary" });
-  await expect.poll(() => own.get(Buffer.from("sums"))?.toString()).toBe('{"all":true}');
-  await root.close();
-}
-
-/** Removes the checksums, as in a directory from before there were any. */
-async function age(): Promise<void> {
-  const root = openRaw();
-  for (const name of tables) {
-    const table = root.openDB<Buffer, Buffer>({ name, encoding: "binary", keyEncoding: "binary" });
-    for (const { key, value } of Array.from(table.getRange({}))) void table.put(key, value.subarray(0, -4));
-  }
-  await root.openDB({ name: "@engine", encoding: "binary", keyEncoding: "binary" }).remove(Buffer.from("sums"));
-  await root.close();
 }
 
 describe("a bit that flips on the disk", { timeout: 120_000 }, () => {
@@ -134,67 +103,11 @@ describe("a bit that flips on the disk", { timeout: 120_000 }, () => {
   });
 });
 
-describe("a directory from before there were checksums", { timeout: 120_000 }, () => {
-  it("a directory without checksums opens, and stays correct while its records get them", async () => {
-    const model = new Map<string, string>();
-    const key = (n: number): string => `key ${String(n).padStart(5, "0")}`;
-    {
-      await using engine = await openHere();
-      for (let n = 0; n < 3500; n++) model.set(key(n), `first ${n}`);
-      await commit(
-        engine,
-        [...model].map(([name, value]) => put(0, name, value)),
-      );
-      await commit(engine, [put(1, "other", "table")]);
-    }
-    await age();
-    await using engine = await openHere();
-    const { state } = engine;
-    const contents = (reader: Pick<typeof state, "scan">): Map<string, string> => {
-      const found = new Map<string, string>();
-      reader.scan(0, { from: new Uint8Array(1), to: END }, (at, value) => {
-        found.set(Buffer.from(at).toString(), Buffer.from(value).toString());
-      });
-      return found;
-    };
-    expect(contents(state)).toEqual(model);
-    for (let round = 0; round < 12; round++) {
-      const snapshot = state.snapshot();
-      const before = new Map(model);
-      const changes: StateChange[] = [];
-      for (let n = round; n < 3600; n += 97) {
-        if (n % 3 === 0) {
-          changes.push({ table: 0, key: Buffer.from(key(n)), value: undefined });
-          model.delete(key(n));
-        } else {
-          changes.push(put(0, key(n), `round ${round}`));
-          model.set(key(n), `round ${round}`);
-        }
-      }
-      await commit(engine, changes);
-      expect(contents(state)).toEqual(model);
-      await new Promise((resolve) => setTimeout(resolve, 15));
-      expect(contents(state)).toEqual(model);
-      expect(Buffer.from(state.get(0, Buffer.from(key(3401))) ?? []).toString()).toBe(model.get(key(3401)) ?? "");
-      expect(contents(snapshot)).toEqual(before);
-      snapshot.close();
-    }
-    await migrated();
-    await engine.close();
-    await flip("table");
-    // The check at the start has a time limit, which a busy machine would reach before the last table.
-    using _clock = vi.spyOn(performance, "now").mockReturnValue(performance.now());
-    await using again = await openHere();
-    expect(again.state.applied, "the flipped bit was found").toEqual(GENESIS);
-  });
-});
-
 describe("the memory of a value", () => {
   const BYTES = 5000;
   const key = Buffer.from("k");
 
   it.each<[string, (memory: Buffer) => Partial<StateChange>]>([
-    ["a count of spare bytes", () => ({ spareBytes: 4 })],
     ["the extension of another buffer", () => ({ extendedValue: Buffer.alloc(BYTES + 4) })],
     ["the extension of its neighbour", (memory) => ({ extendedValue: memory.subarray(BYTES, 2 * BYTES + 4) })],
     ["the extension of a longer value", (memory) => ({ extendedValue: memory.subarray(0, BYTES + 5) })],

@@ -3,9 +3,8 @@
  * data. Four bytes follow each value, little-endian. They are the CRC-32 of two words: the CRC-32 of the key, and that
  * of the value.
  *
- * Directories from before there were checksums have records without them. Such records get theirs in the order of the
- * keys, and {@link Checksums} records the progress. `Checksums` is stored in the same transactions as the records, and
- * read in the same.
+ * A state from before there were checksums is only read: by commands that change nothing, and by `../migration.ts`.
+ * {@link Checksums} says which of its records have one.
  */
 import { Buffer } from "node:buffer";
 import type { StateChange } from "@rookery/storage";
@@ -34,6 +33,11 @@ function isExtensionOf({ buffer, byteOffset, length }: Uint8Array, extended: Uin
   );
 }
 
+/** A change as it is stored. */
+export function storedChange({ table, key, value, extendedValue }: StateChange): StoredChange {
+  return { table, key: bufferOf(key), value: value && withChecksum(key, value, extendedValue) };
+}
+
 /** Like {@link withChecksum}, into a buffer that has space for it. */
 export function putWithChecksum(into: Buffer, at: number, key: Uint8Array, value: Uint8Array): void {
   into.set(value, at);
@@ -58,46 +62,24 @@ function recordChecksum(key: Uint8Array, value: Uint8Array): number {
   return ~word(word(-1, checksumOf(key)), checksumOf(value)) >>> 0;
 }
 
-/** Which records have a checksum. */
+/** The stored form of {@link Checksums} in every state that the engine writes. */
+export const ALL_CHECKSUMS: Buffer = Buffer.from('{"all":true}');
+
+/** Which records have a checksum. They used to be added in the order of the keys, while the state was in use. */
 export class Checksums {
   /** True when every record has a checksum. */
   readonly all: boolean;
-  readonly #names: readonly string[];
   /** For each table, the records that have a checksum: all, those up to a key, or none (undefined). */
   readonly #upTo: readonly ("all" | Buffer | undefined)[];
 
-  constructor(names: readonly string[], upTo: readonly ("all" | Buffer | undefined)[]) {
-    this.#names = names;
-    this.#upTo = upTo;
-    this.all = upTo.every((end) => end === "all");
-  }
-
-  /** For a new state, in which either all records have a checksum or none has. */
-  static uniform(names: readonly string[], hasChecksums: boolean): Checksums {
-    const upTo = names.map(() => (hasChecksums ? "all" : undefined));
-    return new Checksums(names, upTo);
-  }
-
-  /** Tables are stored by name, since a later version may have other tables, or another order. */
-  static decode(names: readonly string[], bytes: Uint8Array | undefined): Checksums {
+  /** @param names - Tables are stored by name, since a later version may have other tables, or another order. */
+  constructor(names: readonly string[], bytes: Uint8Array | undefined) {
     const stored = (bytes ? JSON.parse(Buffer.from(bytes).toString()) : {}) as Stored;
-    return new Checksums(
-      names,
-      names.map((name) => {
-        if (stored.all === true || stored.tables?.includes(name)) return "all";
-        return stored.table === name ? Buffer.from(stored.key as string, "hex") : undefined;
-      }),
-    );
-  }
-
-  encode(): Buffer {
-    if (this.all) return Buffer.from('{"all":true}');
-    const table = this.#upTo.findIndex((end) => end !== "all" && end !== undefined);
-    const stored: Stored = {
-      tables: this.#names.filter((_, at) => this.#upTo[at] === "all"),
-      ...(table < 0 ? undefined : { table: this.#names[table], key: (this.#upTo[table] as Buffer).toString("hex") }),
-    };
-    return Buffer.from(JSON.stringify(stored));
+    this.#upTo = names.map((name) => {
+      if (stored.all === true || stored.tables?.includes(name)) return "all";
+      return stored.table === name ? Buffer.from(stored.key as string, "hex") : undefined;
+    });
+    this.all = this.#upTo.every((end) => end === "all");
   }
 
   has(table: number, key: Uint8Array): boolean {
@@ -105,35 +87,13 @@ export class Checksums {
     const end = this.#upTo[table];
     return end === "all" || (end !== undefined && Buffer.compare(key, end) <= 0);
   }
-
-  stored({ table, key, value, extendedValue }: StateChange): StoredChange {
-    const stored = value && (this.has(table, key) ? withChecksum(key, value, extendedValue) : bufferOf(value));
-    return { table, key: bufferOf(key), value: stored };
-  }
-
-  /**
-   * Where the migration continues: the first table with records that have no checksum, and the last key before these
-   * records.
-   */
-  get next(): { readonly table: number; readonly after: Buffer | undefined } | undefined {
-    const table = this.#upTo.findIndex((end) => end !== "all");
-    return table < 0 ? undefined : { table, after: this.#upTo[table] as Buffer | undefined };
-  }
-
-  /** A copy in which all records of `table`, or those up to the key `end`, have a checksum. */
-  with(table: number, end: "all" | Buffer): Checksums {
-    return new Checksums(
-      this.#names,
-      this.#upTo.map((before, at) => (at === table ? end : before)),
-    );
-  }
 }
 
 interface Stored {
   readonly all?: boolean;
   /** The tables in which every record has a checksum. */
   readonly tables?: readonly string[];
-  /** The table that is being worked on, and the last key there that has a checksum. */
+  /** The table in which that stopped, and the last key there that has a checksum. */
   readonly table?: string | undefined;
   readonly key?: string;
 }

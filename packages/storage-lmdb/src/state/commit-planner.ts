@@ -8,6 +8,7 @@ import type { Placement } from "../runs/placement.ts";
 import { sizesOf } from "../runs/run.ts";
 import type { RunSet } from "../runs/run-set.ts";
 import { LMDB_OVERHEAD_BYTES, type Need, needOf } from "../space/commit-space.ts";
+import { ALL_CHECKSUMS } from "./checksums.ts";
 import { bufferOf, CHECKSUMS_KEY } from "./environment.ts";
 import { needInSmallParts, PART_PAGES, PART_ROWS, SMALL_PARTS, TRANSACTION_ROWS_MAX } from "./parts.ts";
 import { END, type Tables } from "./tables.ts";
@@ -27,10 +28,6 @@ export interface PlannerOptions {
   readonly freeBytes: () => Promise<number>;
   /** Whether overwriting a page takes new space. If so, free pages within the file do not count as space. */
   readonly copiesOnWrite: boolean;
-  /**
-   * Whether records may have checksums. A directory of an early format has none, so that early programs can read it.
-   */
-  readonly hasChecksums: () => boolean;
   /** Called while snapshots are open, before at most `bytes` of pages are written. */
   readonly beforeWrite?: (bytes: number) => Promise<void> | undefined;
 }
@@ -61,9 +58,7 @@ export class CommitPlanner {
     const whole = await this.announce(inPlace, leaves);
     const runPages = inRun.length === 0 ? 0 : Math.ceil(sizesOf(inRun).fileBytes / pageBytes);
     const claim = ({ scattered, together }: Need) => this.claim({ scattered, together: together + runPages });
-    // Programs that know no checksums know no commit in parts either.
-    const knowsParts = this.#options.hasChecksums();
-    if (inPlace.length > TRANSACTION_ROWS_MAX && knowsParts) {
+    if (inPlace.length > TRANSACTION_ROWS_MAX) {
       // No part can reuse the pages that another frees, since reads go to the state before the commit. The notes take
       // less than a run of the same changes.
       const pages = whole.scattered + whole.together + runPages + PART_PAGES * Math.ceil(inPlace.length / PART_ROWS);
@@ -77,7 +72,7 @@ export class CommitPlanner {
     let fit: Fit = { partRows: undefined, lackBytes: await claim(whole) };
     for (const parts of SMALL_PARTS) {
       // mutation: commit-in-small-parts
-      if (fit.lackBytes > 0 && inPlace.length > parts.rows && knowsParts && !this.#state.hasSnapshots) {
+      if (fit.lackBytes > 0 && inPlace.length > parts.rows && !this.#state.hasSnapshots) {
         const shapes = tables.shapesWithin(leaves);
         const need = await needInSmallParts(inPlace, shapes, pageBytes, (change) => this.#gapOf(change), parts);
         fit = { partRows: parts.rows, lackBytes: Math.min(fit.lackBytes, await claim(need)) };
@@ -106,7 +101,7 @@ export class CommitPlanner {
     const lack = () => this.#newBytes(need) - free;
     if (lack() > 0) return lack();
     // Pages that a commit frees can be used by the second commit after it. So make two commits that change nothing.
-    for (let count = 0; count < 2; count++) await tables.write([tables.own(CHECKSUMS_KEY, tables.checksums.encode())]);
+    for (let count = 0; count < 2; count++) await tables.write([tables.own(CHECKSUMS_KEY, ALL_CHECKSUMS)]);
     // A snapshot may have been opened meanwhile.
     return Math.max(0, lack());
   }

@@ -1,5 +1,5 @@
 /**
- * Everything that writes to a state: commits, the sweep, and the checksum migration. One lock orders them.
+ * Everything that writes to a state: commits and the sweep. One lock orders them.
  *
  * A commit has two halves, and either may be empty (`runs/placement.ts`). Its scattered changes go to a sorted run. The
  * others are made in place: in one transaction, or in parts if they are too many for it (`parts.ts`). The run counts
@@ -16,8 +16,7 @@ import type { Run } from "../runs/run.ts";
 import { MANIFEST_KEY } from "../runs/run-set.ts";
 import { Sweep, type SweepHost } from "../runs/sweep.ts";
 import { needOf } from "../space/commit-space.ts";
-import { nextMigrationStep } from "./checksum-migration.ts";
-import type { Checksums } from "./checksums.ts";
+import { ALL_CHECKSUMS, storedChange } from "./checksums.ts";
 import { CommitPlanner, type PlannerOptions, type WrittenState } from "./commit-planner.ts";
 import {
   APPLIED_KEY,
@@ -88,9 +87,7 @@ export class Committer {
   readonly #options: CommitterOptions;
   readonly #state: CommittedState;
   readonly #lock = new Exclusive();
-  #migrating: Promise<void> | undefined;
   #inPlaceRowsMax = IN_PLACE.rowsMax;
-  #isStopped = false;
 
   constructor(options: CommitterOptions, state: CommittedState) {
     this.#options = options;
@@ -98,7 +95,7 @@ export class Committer {
     this.planner = new CommitPlanner(options, state);
   }
 
-  /** The directory must have a format that programs refuse which do not read runs. */
+  /** Called when the state becomes the active one. */
   allowRuns(host: SweepHost): void {
     this.sweep ??= new Sweep(this.#state, this.planner, this.#lock, host);
   }
@@ -143,23 +140,14 @@ export class Committer {
     };
   }
 
-  /** Adds checksums to some of the records from before there were any, if there is space. */
-  async migrate(): Promise<void> {
-    const release = await this.#lock.acquire();
-    this.#migrating = this.#isStopped ? undefined : this.#migrate();
-    await Promise.resolve(this.#migrating).finally(release);
-  }
-
   /** Resolves when the background work has ended. */
   async stop(): Promise<void> {
-    this.#isStopped = true;
     await this.sweep?.stop();
-    await this.#migrating?.catch(() => {});
   }
 
-  /** The size of the largest run that may be written now. Negative if the format or the disk space allows none. */
+  /** The size of the largest run that may be written now. Negative if the disk space allows none. */
   #runBytesMax(): number {
-    return this.sweep !== undefined && this.#state.tables.checksums.all ? this.sweep.host.runBytesMax() : -1;
+    return this.sweep?.host.runBytesMax() ?? -1;
   }
 
   /**
@@ -205,12 +193,12 @@ export class Committer {
     const { tables, runSet } = state;
     const { inPlace, partRows, run } = prepared;
     const beganMs = performance.now();
-    const stored = await storedChanges(inPlace, tables.checksums);
+    const stored = await storedChanges(inPlace);
     const runs = run === undefined ? runSet.list : [...runSet.list, run];
     if (run !== undefined) stored.push(tables.own(MANIFEST_KEY, runSet.manifestOf(runs)));
     stored.push(
       tables.own(APPLIED_KEY, encodePosition(applied)),
-      tables.own(CHECKSUMS_KEY, tables.checksums.encode()),
+      tables.own(CHECKSUMS_KEY, ALL_CHECKSUMS),
       tables.own(LOG_OFFSET_KEY, Buffer.from(JSON.stringify(logOffset))),
     );
     // Small parts must reuse each other's pages, so reads cannot stay on the state before them, and need an overlay.
@@ -256,22 +244,14 @@ export class Committer {
       await sleep(SPACE_PAUSE_MS);
     }
   }
-
-  async #migrate(): Promise<void> {
-    const { tables } = this.#state;
-    const step = nextMigrationStep(tables);
-    if (step === undefined || (await this.planner.lackOf(needOf(step.rows, tables.shapes))) > 0) return;
-    await tables.write([...step.rows, tables.own(CHECKSUMS_KEY, step.checksums.encode())]);
-    tables.checksums = step.checksums;
-  }
 }
 
 /** The changes with checksums behind their values. Many are spread over several time slices. */
-async function storedChanges(changes: readonly StateChange[], checksums: Checksums): Promise<StoredChange[]> {
+async function storedChanges(changes: readonly StateChange[]): Promise<StoredChange[]> {
   const stored: StoredChange[] = [];
   const slices = new Slices();
   for (const change of changes) {
-    stored.push(checksums.stored(change));
+    stored.push(storedChange(change));
     if (slices.isOver(1 + (change.value?.length ?? 0) / CHECKSUM_BYTES_PER_ROW)) await slices.next();
   }
   return stored;

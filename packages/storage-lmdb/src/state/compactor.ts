@@ -70,8 +70,7 @@ export class Compactor {
    */
   compact(): Promise<string | undefined> {
     if (this.#running !== undefined) return this.#running;
-    if (!this.#medium.isAllowed())
-      return Promise.resolve("a snapshot is being installed, or the data has the first release's format");
+    if (!this.#medium.isAllowed()) return Promise.resolve("a snapshot is being installed");
     this.#isStopping = false;
     this.#running = this.#run().finally(() => {
       this.#running = undefined;

@@ -6,6 +6,7 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { realFiles } from "../directory/files.ts";
 import { openLmdbEngine } from "../index.ts";
 import type { LmdbMedium } from "../medium.ts";
+import { storedChange } from "./checksums.ts";
 import { checkDataFile } from "./data-file.ts";
 
 const PAGE = 4096;
@@ -51,7 +52,7 @@ async function shorten(): Promise<void> {
   for (let n = 0; n < 50; n++) {
     const passing = put(1, 999, 200_000 + n * 50_000);
     const changes = [passing, { ...passing, value: undefined }, put(0, 3000 + n, 60)];
-    await base.write(changes.map((change) => base.checksums.stored(change)));
+    await base.write(changes.map(storedChange));
     if (await isShort()) break;
   }
   await engine.close();

@@ -6,7 +6,7 @@
  * The file has nothing that must outlast the process, and the directory's own lock keeps other processes out. So LMDB
  * opens a directory in memory that has a link to the data file, and that is removed as soon as both files are open.
  */
-import { lstatSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 
 /** Linux keeps the files of this directory in memory. */
@@ -16,9 +16,6 @@ const TABLE_BYTES = 16 * 1024;
 
 /** Calls `open` with a directory in which it must open LMDB. Its data file is that of `directory`. */
 export function withLockTable<T>(directory: string, open: (place: string) => T, memory = MEMORY): T {
-  const own = join(directory, "lock.mdb");
-  // Releases up to 1.5 may have left a link that leads nowhere, on which some programs that copy directories fail.
-  if (lstatSync(own, { throwIfNoEntry: false })?.isSymbolicLink() === true) rmSync(own);
   // mutation: lock-table-in-memory
   const place = placeIn(memory, directory);
   try {

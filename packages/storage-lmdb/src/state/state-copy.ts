@@ -11,6 +11,7 @@ import type { Files } from "../directory/files.ts";
 import type { Logger } from "../logger.ts";
 import { Run } from "../runs/run.ts";
 import type { RunSet } from "../runs/run-set.ts";
+import { storedChange } from "./checksums.ts";
 import type { Placed } from "./committer.ts";
 import type { StoredChange } from "./environment.ts";
 import type { StateOptions } from "./state.ts";
@@ -24,10 +25,10 @@ const STEP = { rows: 1000, bytes: 256 * 1024, ms: 4 };
  */
 const FLUSH_BYTES = 4 * 1024 * 1024;
 
-export interface CopyOptions {
+export interface CopyOptions<Options = Omit<StateOptions, "path">> {
   readonly directory: string;
   readonly files: Files;
-  readonly stateOptions: Omit<StateOptions, "path">;
+  readonly stateOptions: Options;
   readonly logger: Logger | undefined;
   /** The size of the pages of a new copy. */
   nextPageBytes(): number;
@@ -35,11 +36,13 @@ export interface CopyOptions {
   hasSpaceFor(bytes: number): Promise<boolean>;
 }
 
+type TableNames = Pick<StateOptions, "tables">;
+
 export class StateCopy {
   readonly path: string;
   /** The bytes of the keys and values that have been copied. */
   copiedBytes = 0;
-  readonly #options: CopyOptions;
+  readonly #options: CopyOptions<TableNames>;
   readonly #pageBytes: number;
   #draft: StateDraft | undefined;
   /** The first row that is not copied yet. */
@@ -54,7 +57,7 @@ export class StateCopy {
   /** Steps and changes run one after the other. After a failure, all reject. */
   #work: Promise<unknown>;
 
-  constructor(path: string, options: CopyOptions) {
+  constructor(path: string, options: CopyOptions<TableNames>) {
     this.path = path;
     this.#options = options;
     this.#pageBytes = options.nextPageBytes();
@@ -77,7 +80,7 @@ export class StateCopy {
   /** Repeats a commit of the source. */
   change({ inPlace, inRun, run }: Placed): Promise<void> {
     return this.#then(async (draft) => {
-      await this.#repeat(draft, inPlace, (change) => draft.stored(change));
+      await this.#repeat(draft, inPlace, storedChange);
       if (run === undefined) return;
       await this.#assertSpace(inRun, 0);
       if (!hasSpareDescriptors()) throw new Error("too few file descriptors are free for a copy");
@@ -142,7 +145,7 @@ export class StateCopy {
     // LMDB writes to a mapping of its lock file. On a full disk, that would end the process.
     await this.#assertSpace([], 0);
     await files.makeFolder(this.path);
-    this.#draft = new StateDraft(this.path, stateOptions.tables, stateOptions.hasChecksums(), this.#pageBytes);
+    this.#draft = new StateDraft(this.path, stateOptions.tables, this.#pageBytes);
   }
 
   /** Makes sorted changes in place. Later steps find those of rows that are not copied yet. */

@@ -5,7 +5,7 @@ import type { Files } from "../directory/files.ts";
 import { placingOf } from "../prefetch/leaves.ts";
 import { Prefetcher } from "../prefetch/prefetcher.ts";
 import { MANIFEST_KEY } from "../runs/run-set.ts";
-import { Checksums } from "./checksums.ts";
+import { ALL_CHECKSUMS, storedChange } from "./checksums.ts";
 import {
   APPLIED_KEY,
   CHECKSUMS_KEY,
@@ -29,17 +29,15 @@ export class StateDraft {
   rows = 0;
   readonly #path: string;
   readonly #environment: Environment;
-  readonly #checksums: Checksums;
   readonly #tables: Tables;
   readonly #prefetcher: Prefetcher;
   #closing: Promise<void> | undefined;
 
-  constructor(path: string, tables: readonly string[], hasChecksums: boolean, pageBytes: number) {
+  constructor(path: string, tables: readonly string[], pageBytes: number) {
     this.pageBytes = pageBytes;
     this.#path = path;
-    this.#checksums = Checksums.uniform(tables, hasChecksums);
     this.#environment = openEnvironment(path, tables, false, pageBytes);
-    this.#tables = new Tables({ path, tables, onCorruption: () => {} }, this.#environment, this.#checksums);
+    this.#tables = new Tables({ path, tables, onCorruption: () => {} }, this.#environment);
     this.#prefetcher = new Prefetcher(join(path, "data.mdb"), pageBytes);
   }
 
@@ -54,7 +52,7 @@ export class StateDraft {
     const batch = root.batch(() => {
       // Append the rows, so that pages become full. Inserts in the middle of a table would split pages in halves.
       for (const row of rows) {
-        const { table, key, value } = this.#checksums.stored(row);
+        const { table, key, value } = storedChange(row);
         appends.push((tables[table] as Table).put(key, value as Buffer, { append: true }));
       }
     });
@@ -63,11 +61,6 @@ export class StateDraft {
     // mutation: draft-awaits-appends
     const all = [batch, ...appends];
     await committed(Promise.all(all).then((results) => results.every(Boolean)));
-  }
-
-  /** A change as this draft stores it. */
-  stored(change: StateChange): StoredChange {
-    return this.#checksums.stored(change);
   }
 
   /** Changes rows that {@link put} has passed. The changes must be sorted. */
@@ -93,7 +86,7 @@ export class StateDraft {
     const table = this.#environment.tables.length;
     await writeChanges(this.#environment, [
       { table, key: APPLIED_KEY, value: encodePosition(position) },
-      { table, key: CHECKSUMS_KEY, value: this.#checksums.encode() },
+      { table, key: CHECKSUMS_KEY, value: ALL_CHECKSUMS },
       { table, key: MANIFEST_KEY, value: manifest },
     ]);
     await this.close();

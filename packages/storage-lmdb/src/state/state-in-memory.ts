@@ -45,10 +45,6 @@ export class StateInMemory extends LmdbState {
 
   override allowRuns(): void {}
 
-  override async addChecksums(): Promise<boolean> {
-    return false;
-  }
-
   #change(changes: readonly StateChange[], applied: LogPosition): void {
     const rows = this.overlay?.rows ?? Overlay.over(NO_ROWS, this.tables.count);
     rows.change(changes);

@@ -13,7 +13,7 @@ import { invariant } from "@rookery/storage/internal";
 import type { RangeOptions, Transaction } from "lmdb";
 import { depthIn, rootIn } from "../prefetch/pages.ts";
 import type { TreeShape } from "../space/commit-space.ts";
-import { Checksums, withoutChecksum } from "./checksums.ts";
+import { ALL_CHECKSUMS, Checksums, withoutChecksum } from "./checksums.ts";
 import {
   APPLIED_KEY,
   bufferOf,
@@ -73,8 +73,7 @@ export class Tables implements ScanSource {
   /** How many transactions have been committed. Undefined while one is in progress. */
   version: number | undefined = 0;
   readonly environment: Environment;
-  /** Which records of the newest transaction have a checksum. */
-  checksums: Checksums;
+  readonly checksums: Checksums;
   /** If set, reads see this transaction instead of the newest one. */
   pinned: Transaction | undefined;
   readonly pageBytes: number;
@@ -86,10 +85,13 @@ export class Tables implements ScanSource {
   #counted: { readonly version: number | undefined; readonly stats: readonly Stats[] } | undefined;
   #pages: { readonly version: number; readonly pages: Pages } | undefined;
 
-  constructor(options: TablesOptions, environment: Environment, checksums: Checksums) {
+  constructor(options: TablesOptions, environment: Environment) {
     this.#options = options;
     this.environment = environment;
-    this.checksums = checksums;
+    const { control } = environment;
+    // Without a stored position, nothing was ever committed.
+    const isNew = control.get(APPLIED_KEY) === undefined;
+    this.checksums = new Checksums(options.tables, isNew ? ALL_CHECKSUMS : control.get(CHECKSUMS_KEY));
     this.pageBytes = (environment.root.getStats() as Stats).pageSize;
     this.path = options.path;
     this.count = options.tables.length;
@@ -134,21 +136,16 @@ export class Tables implements ScanSource {
     return new StorageError("FAILED", message, { cause });
   }
 
-  get(
-    table: number,
-    key: Uint8Array,
-    transaction = this.pinned,
-    checksums = this.checksumsIn(transaction),
-  ): Uint8Array | undefined {
+  get(table: number, key: Uint8Array, transaction = this.pinned): Uint8Array | undefined {
     const shared = this.#table(table).getBinaryFast(bufferOf(key), transaction && { transaction });
     if (shared === undefined) return undefined;
     // The buffer belongs to lmdb, and native methods see a wrong length for it. A view of exactly the value has the
     // right length.
-    return this.verified(table, key, shared.subarray(0, shared.length), checksums);
+    return this.verified(table, key, shared.subarray(0, shared.length));
   }
 
-  verified(table: number, key: Uint8Array, stored: Uint8Array, checksums = this.checksumsIn(this.pinned)): Uint8Array {
-    return checksums.has(table, key) ? (withoutChecksum(key, stored) ?? this.corrupt(table, key)) : stored;
+  verified(table: number, key: Uint8Array, stored: Uint8Array): Uint8Array {
+    return this.checksums.has(table, key) ? (withoutChecksum(key, stored) ?? this.corrupt(table, key)) : stored;
   }
 
   /** LMDB's main tree has a record for each table, under its name as a C string. */
@@ -162,14 +159,7 @@ export class Tables implements ScanSource {
     return this.treeOf(table, transaction).root;
   }
 
-  scan(
-    table: number,
-    range: KeyRange,
-    values: boolean,
-    visit: Visit,
-    transaction = this.pinned,
-    checksums = this.checksumsIn(transaction),
-  ): void {
+  scan(table: number, range: KeyRange, values: boolean, visit: Visit, transaction = this.pinned): void {
     if (!values) {
       for (const key of this.#table(table).getKeys(rangeOf(range, transaction))) {
         if (visit(key, NO_VALUE) === false) return;
@@ -177,7 +167,7 @@ export class Tables implements ScanSource {
       return;
     }
     for (const { key, value } of this.#table(table).getRange(rangeOf(range, transaction))) {
-      if (visit(key, this.verified(table, key, value, checksums)) === false) return;
+      if (visit(key, this.verified(table, key, value)) === false) return;
     }
   }
 
@@ -225,13 +215,6 @@ export class Tables implements ScanSource {
     return { usedBytes: used * this.pageBytes, freeBytes: free * this.pageBytes };
   }
 
-  /** While some records have no checksum, their set changes from transaction to transaction. */
-  checksumsIn(transaction: Transaction | undefined): Checksums {
-    if (this.checksums.all) return this.checksums;
-    const stored = this.environment.control.getBinaryFast(CHECKSUMS_KEY, transaction && { transaction });
-    return Checksums.decode(this.#options.tables, stored?.subarray(0, stored.length));
-  }
-
   #table(table: number): Table {
     const found = this.environment.tables[table];
     invariant(found !== undefined, () => `table ${table} of ${this.environment.tables.length}`);
@@ -256,7 +239,6 @@ export class Snapshot implements MediumSnapshot, ScanSource {
   readonly version = 0;
   readonly applied: LogPosition;
   readonly #tables: Tables;
-  readonly #checksums: Checksums;
   readonly #onClose: () => void;
   #transaction: Transaction | undefined;
 
@@ -265,20 +247,19 @@ export class Snapshot implements MediumSnapshot, ScanSource {
     this.#tables = tables;
     this.#transaction = transaction;
     this.applied = decodePosition(tables.environment.control.get(APPLIED_KEY, { transaction }));
-    this.#checksums = tables.checksumsIn(transaction);
     this.#onClose = onClose;
   }
 
   get(table: number, key: Uint8Array): Uint8Array | undefined {
-    return this.#tables.get(table, key, this.#open, this.#checksums);
+    return this.#tables.get(table, key, this.#open);
   }
 
   scan(table: number, range: KeyRange, values: boolean, visit: Visit): void {
-    this.#tables.scan(table, range, values, visit, this.#open, this.#checksums);
+    this.#tables.scan(table, range, values, visit, this.#open);
   }
 
   verified(table: number, key: Uint8Array, stored: Uint8Array): Uint8Array {
-    return this.#tables.verified(table, key, stored, this.#checksums);
+    return this.#tables.verified(table, key, stored);
   }
 
   rootOf(table: number): number {

@@ -105,6 +105,7 @@ class LeaderConnection {
 }
 
 export class ZooKeeperPeer implements OwnPeers {
+  readonly isZooKeeper = true;
   handlers: PeerHandlers = NO_HANDLERS;
   /** Must be set before the member opens, if digests are compared. */
   digests: Digests | undefined;

@@ -29,12 +29,12 @@ export const DIGEST_SINCE_FORMAT = 2;
 export const META_KEY: Uint8Array = Buffer.from("tree");
 export const CONSENSUS_KEY: Uint8Array = Buffer.from("consensus");
 export const MEMBERS_KEY: Uint8Array = Buffer.from("members");
-/** The formats that the ensemble may use, as JSON. Releases that do not know this key leave the row alone. */
+/** The ensemble's format, as JSON. */
 export const FORMATS_KEY: Uint8Array = Buffer.from("formats");
-/** The members as the start of an epoch records them. Earlier releases leave it alone. */
+/** The members as the start of an epoch records them. */
 export const EPOCH_MEMBERS_KEY: Uint8Array = Buffer.from("epochMembers");
 
-/** From which ensembles the state was restored, as JSON. The tree and earlier releases leave it alone. */
+/** From which ensembles the state was restored, as JSON. The tree leaves it alone. */
 export const LINEAGE_KEY: Uint8Array = Buffer.from("lineage");
 
 /**
@@ -56,7 +56,12 @@ export function unconfirmedRootIn(state: {
   return value === undefined ? undefined : Number(Buffer.from(value).toString());
 }
 
-/** The row of a state that may use this format from now on. */
+/** Reads the value of {@link FORMATS_KEY}. */
+export function formatIn(value: Uint8Array): number | undefined {
+  return (JSON.parse(Buffer.from(value).toString()) as { readonly allowed?: number }).allowed;
+}
+
+/** The row that records the ensemble's format. */
 export function rowOfFormat(format: number): StateChange {
   return { table: TABLE.meta, key: FORMATS_KEY, value: Buffer.from(JSON.stringify({ allowed: format })) };
 }

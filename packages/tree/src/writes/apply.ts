@@ -161,7 +161,7 @@ function applyChange(tree: Tree, transaction: Transaction, results: OperationRes
       closeSession(tree, sessionIdOf(transaction), change.paths);
       return;
     case "format":
-      tree.setFormat(change.format, change.fromMs, timeMs);
+      if (change.fromMs === undefined) tree.setFormat(change.format);
       return;
     case "failure":
       return;

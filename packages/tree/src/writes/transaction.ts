@@ -61,7 +61,7 @@ export interface CloseSessionChange {
   readonly paths: readonly string[];
 }
 
-/** Which format the ensemble may use: now, or from `fromMs` on, when the leader confirms it. */
+/** The ensemble's format from now on. An entry with `fromMs`, which old logs have, only announced one. */
 export interface FormatChange {
   readonly type: "format";
   readonly format: number;

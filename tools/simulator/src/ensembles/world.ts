@@ -14,11 +14,11 @@ import {
 } from "@rookery/server/internal";
 import { Clock, type Stream, stream } from "@rookery/stage";
 import { Hash } from "../hash.ts";
+import { asSentBy, localCommitsOf } from "../local-commits.ts";
 import { OPEN } from "../members/model.ts";
 import { askOnce } from "../members/operator.ts";
 import { type Host, Process, type ProcessPlan, type ProcessPorts } from "../members/process.ts";
 import { Wire, type WireEnd } from "../members/wire.ts";
-import { asSentBy, localCommitsOf } from "../releases.ts";
 import { drain, settle } from "../settle.ts";
 import { type MeshPlan, SimulatedMesh } from "../sockets/mesh.ts";
 import { Network } from "../sockets/network.ts";
@@ -41,14 +41,15 @@ export interface Settings
    * another namespace. Default: 0.
    */
   readonly namespace?: number;
-  /** The server acts as a release that knows no newer format than {@link FORMAT_BEFORE}. Default: false. */
-  readonly isOldRelease?: boolean;
+  /**
+   * The server acts as release 1.8: it speaks only the older peer protocol, works in any format, and changes the format
+   * only when a story tells it to. Default: false.
+   */
+  readonly isPreviousRelease?: boolean;
 }
 
 export const HOSTS = 10;
 export const AUTO_LEAVE_MS = 4000;
-export const ROLLBACK_WINDOW_MS = 8000;
-export const FORMAT_BEFORE = 3;
 const ELECTION_MS = 1000;
 const TICK_MS = 1000;
 const STEP_MS = 25;
@@ -288,7 +289,7 @@ export class World implements Host {
       lines,
       autoJoin = true,
       namespace,
-      isOldRelease,
+      isPreviousRelease,
       options,
       ...settings
     } = this.settings.get(host) as Settings;
@@ -298,7 +299,6 @@ export class World implements Host {
       tickTimeMs: TICK_MS,
       autoJoin,
       autoLeaveMs: AUTO_LEAVE_MS,
-      wayBackMs: ROLLBACK_WINDOW_MS,
       ...options,
       ensemble: { ...ENSEMBLE, ...settings, members },
     };
@@ -320,7 +320,7 @@ export class World implements Host {
       resolve: (name) => this.resolve(host, name),
       isFor: this.hasTls ? (other, name) => this.isFor(other, name) : undefined,
       rewrite: (message) => asSentBy(host, message, localCommits),
-      formatOf: (peer, agreed) => this.formatOf(host, peer, agreed),
+      isPreviousRelease: this.isPreviousRelease(host),
       onRefused: (reason) => {
         this.counts.refusals++;
         this.refusals.set(host, reason);
@@ -345,25 +345,17 @@ export class World implements Host {
     return true;
   }
 
-  /** Only tests of upgrades set `isOldRelease`, and their servers run on the hosts with their ids. */
-  private formatOf(host: number, peer: number, agreed: number | undefined): number | undefined {
-    const isOld = (one: number) => this.settings.get(one)?.isOldRelease === true;
-    return isOld(host) || (agreed !== undefined && isOld(peer)) ? FORMAT_BEFORE : agreed;
+  isPreviousRelease(host: number): boolean {
+    return this.settings.get(host)?.isPreviousRelease === true;
   }
 
-  onOpened({ sid: host }: Process, { formats, base, role, applier }: Member): void {
+  onOpened({ sid: host }: Process, { formats, applier }: Member): void {
     const apply = applier.apply.bind(applier);
     applier.apply = (entry) => {
       this.onApply?.(entry);
       apply(entry);
     };
-    const { isOldRelease } = this.settings.get(host) as Settings;
-    if (isOldRelease === undefined) return;
-    // The old release has bootstrapped the ensemble, and writes no entry about formats.
-    formats.onEpochStart = () => {};
-    if (isOldRelease) formats.due = () => undefined;
-    // A real leader checks once a minute, which is longer than the rollback window here.
-    else base.runtime.every(ELECTION_MS, () => role.leading?.announcements.announceFormat());
+    if (this.isPreviousRelease(host)) Object.defineProperty(formats, "isCurrent", { value: true });
   }
 
   onGone({ sid: host }: Process): void {

@@ -1,8 +1,3 @@
-/**
- * Overload as a fault: clients that keep more multis in flight than the ensemble can commit, and lose their connections
- * meanwhile. After the other faults have ended, the flood goes on. Sessions must then expire and begin in time.
- */
-import type { Member } from "@rookery/server/internal";
 import { type Stream, stream } from "@rookery/stage";
 import { Violation } from "../violation.ts";
 import type { SimulatedClient } from "./client.ts";
@@ -46,14 +41,6 @@ export class Overload {
     for (const flood of this.floods) flood.quiet = true;
     this.watcher.start();
     this.topUp();
-  }
-
-  onOpened({ roleChanges }: Member): void {
-    const onPeerMessage = roleChanges.onPeerMessage.bind(roleChanges);
-    roleChanges.onPeerMessage = (from, message) => {
-      const isInOrder = from === this.overload.inOrder && message.type === "forward";
-      onPeerMessage(from, isInOrder ? { ...message, acceptsAnyOrder: false } : message);
-    };
   }
 
   /** Must be called when the ensemble is healthy. Calls back when the floods have ended. */

@@ -80,8 +80,6 @@ export interface OverloadPlan {
   readonly floods: number;
   readonly pipeline: number;
   readonly operations: number;
-  /** This follower needs its answers in order, as one of release 1.0 does. 0: none does. */
-  readonly inOrder: number;
 }
 
 export interface LinkPlan {
@@ -107,8 +105,6 @@ export interface FleetPlan {
 export interface TolerancePlan {
   /** When voters are stopped. `isCalm`: nothing else is wrong then. */
   readonly trials: readonly { readonly atMs: number; readonly isCalm: boolean }[];
-  /** This voter sends no reports, as one of release 1.4. 0: all do. */
-  readonly silent: number;
 }
 
 export interface MembersPlan {
@@ -119,10 +115,6 @@ export interface MembersPlan {
   readonly joiners?: number;
   /** New disks take the place of lost ones without help. */
   readonly replaces?: boolean;
-  /**
-   * Until this time, the members hear that their peers know only format 3, so votes go by id. Undefined: they never do.
-   */
-  readonly upgradeAtMs?: number;
   /** Clients flood the ensemble, during the other faults and after them. */
   readonly overload?: OverloadPlan;
   /** A herd of clients reads large replies, through the admission gates. */
@@ -262,7 +254,7 @@ function unloadedPlanOf(seed: number, edges: boolean): MembersPlan {
   const disks = stream(seed, "lost disks");
   if (disks.happens(0.35)) return losingPlan(changing, disks);
   const upgrades = stream(seed, "upgrades");
-  return changing === plan && upgrades.happens(0.2) ? upgradingPlan(plan, upgrades) : changing;
+  return changing === plan && upgrades.happens(0.2) ? vouchingPlan(plan, upgrades) : changing;
 }
 
 /** Seeds from 4000 to 4999 have cold states. The others keep their plans, since tests and mutations name them. */
@@ -302,7 +294,6 @@ function withOverload(plan: MembersPlan): MembersPlan {
     floods: chance.between(2, 4),
     pipeline: chance.one([8, 24]),
     operations: chance.one([2, 6]),
-    inOrder: chance.happens(0.3) ? chance.between(1, plan.voters) : 0,
   };
   // The floods fill either the scheduler's windows or the log's capacity.
   const hasWindows = chance.happens(0.5);
@@ -316,14 +307,14 @@ function withOverload(plan: MembersPlan): MembersPlan {
   };
 }
 
-/** Disks are replaced one after the other while votes go by id. Then the format changes, amid the other faults. */
-function upgradingPlan(plan: MembersPlan, chance: Stream): MembersPlan {
-  const upgradeAtMs = chance.between(plan.faultsMs / 2, plan.faultsMs);
+/** An operator replaces disks one after the other and vouches for them, amid the other faults. */
+function vouchingPlan(plan: MembersPlan, chance: Stream): MembersPlan {
+  const untilMs = chance.between(plan.faultsMs / 2, plan.faultsMs);
   const replacements: MemberFault[] = [];
-  for (let atMs = 500; atMs < upgradeAtMs; atMs += 1 + chance.around(400))
+  for (let atMs = 500; atMs < untilMs; atMs += 1 + chance.around(400))
     replacements.push({ atMs, kind: "vouch", member: chance.between(1, plan.voters), downMs: chance.one([1, 400]) });
   const faults = plan.faults.filter(({ kind }) => kind !== "wipe" && kind !== "rollBack");
-  return { ...plan, replaces: true, upgradeAtMs, faults: [...faults, ...replacements] };
+  return { ...plan, replaces: true, faults: [...faults, ...replacements] };
 }
 
 /** Disks are lost again and again. In some runs server 1 begins alone, and the others are added later. */

@@ -43,7 +43,7 @@ export function tolerancePlanOf(seed: number): MembersPlan {
     seed,
     voters,
     observers,
-    tolerance: { trials, silent: chance.happens(0.25) ? chance.between(1, voters) : 0 },
+    tolerance: { trials },
     probesWrites: seed >= WRONG_MTU_FROM,
     tickMs: TICK_MS,
     electionMs: ELECTION_MS,
@@ -113,7 +113,7 @@ export class ToleranceChecker {
       return tolerance === undefined ? [] : [{ sid, ...tolerance }];
     });
     const full = Math.floor((voters - 1) / 2);
-    const low = reports.find(({ failures, atMost }) => (this.plan.silent === 0 ? failures : atMost) !== full);
+    const low = reports.find(({ failures }) => failures !== full);
     if (isCalm && low !== undefined)
       throw new Violation("full-tolerance", `nothing is wrong with ${voters} voters, and ${JSON.stringify(low)}`);
     const [highest] = reports.sort((a, b) => b.failures - a.failures);

@@ -7,7 +7,7 @@ import { ConsensusError, type Member, type PeerNetwork, type ServerOptions } fro
 import { Clock, type Stream, stream } from "@rookery/stage";
 import { StorageError } from "@rookery/storage";
 import { Hash } from "../hash.ts";
-import { asSentBy, localCommitsOf } from "../releases.ts";
+import { asSentBy, localCommitsOf } from "../local-commits.ts";
 import { drain, settle } from "../settle.ts";
 import { SimulatedMesh } from "../sockets/mesh.ts";
 import { Network } from "../sockets/network.ts";
@@ -219,7 +219,7 @@ export class World implements Host, WorldView {
 
   networkOf({ sid }: Process, bootId: number, isAlive: () => boolean, ports: ProcessPorts): PeerNetwork | undefined {
     if (this.plan.isStandalone === true) return undefined;
-    const { seed, peers, upgradeAtMs = 0 } = this.plan;
+    const { seed, peers } = this.plan;
     const localCommits = localCommitsOf(seed);
     return new SimulatedMesh(this.links, peers, {
       ...ports,
@@ -229,10 +229,8 @@ export class World implements Host, WorldView {
       isAlive,
       resolve: (name) => Number(name.slice("sim".length)),
       paddingBytes: this.plan.probesWrites === true ? PADDING_BYTES : 0,
-      reports: this.plan.tolerance !== undefined && this.plan.tolerance.silent !== sid,
+      reports: this.plan.tolerance !== undefined,
       rewrite: (message) => asSentBy(sid, message, localCommits),
-      // This stands in for the format in use, which is always the newest here. So it counts without a connection too.
-      formatOf: (_, agreed) => (this.now < 1000 * upgradeAtMs ? FORMAT_BY_ID : agreed),
       onMessage: (from, message) => this.say(sid, () => `<- ${from} ${briefly(message)}`),
     });
   }
@@ -254,7 +252,6 @@ export class World implements Host, WorldView {
       this.order.onApply(entry, checker.xidAt(entry.index));
     }
     checker.onState(sid, member);
-    this.overload?.onOpened(member);
     this.fleet?.onOpened(member);
     const apply = member.applier.apply.bind(member.applier);
     member.applier.apply = (entry) => {
@@ -366,6 +363,3 @@ export class World implements Host, WorldView {
     return this.workload.addIdleReader();
   }
 }
-
-/** The last format in which votes go by server id. */
-const FORMAT_BY_ID = 3;

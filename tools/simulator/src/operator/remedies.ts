@@ -175,6 +175,8 @@ function perform(world: Machines, machine: Machine, remedy: Remedy): boolean {
       const promoted = ({ file }: Machine) => file.withServer(id, address, false).with(`weight.${id}`, undefined);
       return world.production.filter((one) => save(world, one, promoted(one))).length > 0;
     }
+    case "finishUpgrade":
+      return false;
     case "alignLines":
       return alignLines(world);
     case "empty": {

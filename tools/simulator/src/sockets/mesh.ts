@@ -4,7 +4,7 @@
  */
 import type { LookupAddress } from "node:dns";
 import { isIP, type LookupFunction, type Socket } from "node:net";
-import type { PeerMessage } from "@rookery/protocol/peer";
+import { PEER_PROTO, type PeerMessage } from "@rookery/protocol/peer";
 import {
   type EnsembleOptions,
   type MemberPorts,
@@ -38,19 +38,16 @@ interface Owner extends Pick<MemberPorts, "engine" | "runtime" | "logger"> {
   resolve(name: string): number;
   /** Whether the certificate of a host is for this name. Undefined without TLS. */
   readonly isFor?: ((host: number, name: string) => boolean) | undefined;
-  /** Changes a message before it leaves, for example to what an earlier release would send. */
+  /** Changes a message before it leaves. */
   rewrite(message: PeerMessage): PeerMessage;
+  /** Whether the server speaks the peer protocol as release 1.8 does. */
+  readonly isPreviousRelease?: boolean;
   /**
-   * The newest format that a peer knows, if one of the two acts as an earlier release.
-   * @param agreed - The format by the handshake. Undefined while the peer is not connected.
-   */
-  formatOf(sid: number, agreed: number | undefined): number | undefined;
-  /**
-   * Whether the server sends the reports for the failure tolerance. Otherwise it acts as release 1.4, and its seeds
+   * Whether the server sends the reports for the failure tolerance. They decide nothing, and seeds without them
    * keep the order of events in which they found their bugs.
    */
   readonly reports?: boolean;
-  /** The padding of handshakes and pings. Default: none, as in release 1.5. */
+  /** The padding of handshakes and pings. Default: none. */
   readonly paddingBytes?: number;
   onMessage?(from: number, message: PeerMessage): void;
   /** Called for each refusal that the mesh logs. */
@@ -109,8 +106,8 @@ export class SimulatedMesh extends PeerMesh {
     if (this.process.reports === true) super.report(problem);
   }
 
-  override formatOf(sid: number): number | undefined {
-    return this.process.formatOf(sid, super.formatOf(sid));
+  override requireProtocol(min: number): void {
+    if (this.process.isPreviousRelease !== true) super.requireProtocol(min);
   }
 }
 
@@ -123,6 +120,7 @@ function optionsOf(network: Network, plan: MeshPlan, owner: Owner, connected: Co
     ...settings,
     bounds: { ...settings.bounds, congestedBytes: plan.congestedBytes, paddingBytes: owner.paddingBytes ?? 0 },
     bootId,
+    ...(owner.isPreviousRelease === true && { protoMax: PEER_PROTO.min }),
     logger: {
       ...logger,
       info: (fields, message) => {

@@ -2,7 +2,7 @@
  * Wraps the peer network with metrics: how long each follower takes to acknowledge entries, and how much is queued for
  * it. Only one entry per follower is timed at once, so that a message costs a comparison.
  */
-import { FORMAT, type PeerMessage } from "@rookery/protocol/peer";
+import type { PeerMessage } from "@rookery/protocol/peer";
 import type { PeerHandlers, PeerNetwork } from "../../ensemble/peer-network-interface.ts";
 import type { EnsembleMember } from "../../options.ts";
 import { ReplicationTimes } from "./replication-times.ts";
@@ -45,8 +45,8 @@ export class MeasuredPeers implements PeerNetwork {
     this.peers.disconnect?.(sid, reason);
   }
 
-  formatOf(sid: number): number | undefined {
-    return this.peers.formatOf === undefined ? FORMAT : this.peers.formatOf(sid);
+  get isZooKeeper(): boolean {
+    return this.peers.isZooKeeper === true;
   }
 
   send(to: number, message: PeerMessage): void {

@@ -24,11 +24,8 @@ import { KEEPER_READ_BYTES_MAX } from "./clickhouse-request-limit.ts";
 import type { Client } from "./client.ts";
 
 const WRITES = KeeperFeature.checkNotExists | KeeperFeature.createIfNotExists | KeeperFeature.removeRecursive;
-/**
- * A release that knows this format can decide Keeper's writes. The ensemble need not use it: their entries are of the
- * first format.
- */
-const WRITES_SINCE_FORMAT = 4;
+/** No limit withdraws a feature: ClickHouse's refreshable views stop on a connection without multi-read. */
+const FEATURES = KeeperFeature.filteredList | KeeperFeature.multiRead | WRITES;
 
 export class Keeper {
   private readonly input = new JuteReader();
@@ -38,37 +35,18 @@ export class Keeper {
   /**
    * The opcode under which a request is dispatched. It is `OpCode.error` for an operation of Keeper's that this client
    * may not use.
-   * @param leader - The server that this member follows, if any.
    */
-  opcodeOf(
-    client: Client,
-    sent: number,
-    buffer: Buffer,
-    start: number,
-    end: number,
-    leader: number | undefined,
-  ): number {
+  opcodeOf(client: Client, sent: number, buffer: Buffer, start: number, end: number): number {
     if (sent === OpCode.ping || kindOf(sent) === "identity") return sent;
     const meant = translateKeeperRequest(sent, this.input.reset(buffer, start + 8, end));
     if (client.dialect.protocol === "unknown") {
       const isClickHouse = meant === KeeperOpCode.features;
       const isKeeper = isClickHouse && this.base.options.clickhouseExtensions === true;
-      client.dialect.identify(isClickHouse, isKeeper ? this.featuresFor(leader) : undefined);
+      client.dialect.identify(isClickHouse, isKeeper ? FEATURES : undefined);
       if (isKeeper) client.transport.allowFrames?.(KEEPER_READ_BYTES_MAX);
     }
     if (client.dialect.protocol === "zookeeper" || sent < 0) return kinOf(sent) === sent ? sent : OpCode.error;
     return isKeeperWrite(meant) && (client.dialect.keeperFeatures & WRITES) === 0 ? OpCode.error : meant;
-  }
-
-  /** No limit withdraws a feature: ClickHouse's refreshable views stop on a connection without multi-read. */
-  private featuresFor(leader: number | undefined): number {
-    return KeeperFeature.filteredList | KeeperFeature.multiRead | (this.leaderSupportsWrites(leader) ? WRITES : 0);
-  }
-
-  private leaderSupportsWrites(leader: number | undefined): boolean {
-    const { peers } = this.base;
-    if (leader === undefined || peers?.formatOf === undefined) return true;
-    return (peers.formatOf(leader) ?? 0) >= WRITES_SINCE_FORMAT;
   }
 }
 

@@ -48,12 +48,6 @@ describe("Keeper's feature flags", () => {
     },
   );
 
-  it("ClickHouse is offered only Keeper's reads while an earlier release leads", async () => {
-    const { cluster, open } = await start();
-    cluster.network.formats.set(cluster.leader, 3);
-    expect(await (await open()).ask(FLAGS, list("/", 1), ensure("/a"))).toEqual(["\xc0", "zookeeper", "-6"]);
-  });
-
   it("a truncated Keeper request is rejected, and the session goes on", async () => {
     const { ch } = await start();
     const cut = [500, 501, 502, 503].map((opcode): Op => [opcode, (out) => out.string("/a")]);

@@ -13,8 +13,6 @@ import type { Role } from "./role.ts";
 export interface ToleranceSummary {
   /** So many voters may fail now. */
   readonly failures: number;
-  /** Above `failures` if the tolerance is unknown, because servers of an earlier release report nothing. */
-  readonly atMost: number;
   /** The tolerance while nothing is wrong. */
   readonly configured: number;
   /** What is wrong with servers and their links, one sentence each. */
@@ -75,14 +73,8 @@ export class Resilience {
   private stateOf(sid: number): VoterState {
     const { peers, sid: self } = this.base;
     const stateOf = (each: number) => peers?.stateOf?.(each) ?? "disconnected";
-    const { lostDisks } = this.replication.core;
-    const state =
-      sid === self
-        ? { connected: this.members.filter((other) => stateOf(other) !== "disconnected"), problem: this.problem }
-        : stateOf(sid);
-    return state === "silent" && lostDisks.some((lost) => lost.sid === sid)
-      ? { connected: [], problem: NO_VOTE }
-      : state;
+    if (sid !== self) return stateOf(sid);
+    return { connected: this.members.filter((other) => stateOf(other) !== "disconnected"), problem: this.problem };
   }
 
   private textOf(weakness: Weakness): string {
@@ -96,8 +88,6 @@ export class Resilience {
         return `Server ${id} is not ready: ${oneLine(weakness.problem)}.`;
       case "apart":
         return `Servers ${id} and ${this.idOf(weakness.other)} are not connected to each other. Run "rookery status" on either to see why.`;
-      case "silent":
-        return `Server ${id} does not report its state: its release is older than 1.5.`;
     }
   }
 }

@@ -1,59 +1,37 @@
-/** What a leader writes to the log about the ensemble itself: the data format that it may use, and its members. */
+/** What a leader writes to the log about the ensemble itself: its data format, and its members. */
+import { FORMAT } from "@rookery/protocol/peer";
 import { CONFIG_PATH } from "../../ensemble/config-entry-payload.ts";
 import { configText } from "../../ensemble/ensemble-text.ts";
-import type { Timer } from "../../runtime-interfaces.ts";
 import type { Formats } from "../state/formats.ts";
 import type { Proposer, ProposerParts } from "./proposer.ts";
 import type { LeaderTasks } from "./work.ts";
-
-/** How often a leader checks whether the ensemble may use another format. A rolling upgrade is left alone meanwhile. */
-const FORMAT_CHECK_MS = 60_000;
 
 export interface AnnouncementParts extends Omit<ProposerParts, "sessions"> {
   readonly formats: Formats;
 }
 
 export class Announcements {
-  private readonly timer: Timer;
+  private isFormatQueued = false;
   private isConfigurationWritten = false;
 
   constructor(
     private readonly parts: AnnouncementParts,
     private readonly proposer: Proposer,
     private readonly tasks: LeaderTasks,
-  ) {
-    this.timer = parts.base.runtime.every(FORMAT_CHECK_MS, () => this.announceFormat());
-  }
-
-  stop(): void {
-    this.timer.stop();
-  }
-
-  /** Writes to the log which format the ensemble may use, if that has changed. */
-  announceFormat(): void {
-    this.parts.base.turn.run(() => this.tasks.reserve("format", () => this.proposeFormat()));
-  }
-
-  private proposeFormat(): void {
-    const timeMs = this.parts.base.runtime.wallMs();
-    const change = this.parts.formats.due(timeMs);
-    if (change !== undefined && !this.isFormatInFlight && this.parts.base.engine.space === "ok")
-      this.proposer.proposeOwn(change, timeMs);
-  }
-
-  private get isFormatInFlight(): boolean {
-    for (const { transaction } of this.parts.inFlight.proposed) {
-      if (transaction?.change.type === "format") return true;
-    }
-    return false;
-  }
+  ) {}
 
   /**
-   * Writes the members to /zookeeper/config, where clients read them, unless they are there. They are replicated like
-   * any other data. A leader does so once: a change of the ensemble writes its members by itself, and what a super user
-   * writes stays until the next leader.
+   * Logs the format if the tree records an earlier one. Then writes the members to /zookeeper/config, where clients
+   * read them, unless they are there. They are replicated like any other data. A leader does so once: a change of the
+   * ensemble writes its members by itself, and what a super user writes stays until the next leader.
    */
-  announceConfiguration(): void {
+  announce(): void {
+    // mutation: leader-logs-format
+    if (!this.isFormatQueued && !this.parts.formats.isCurrent) {
+      this.isFormatQueued = true;
+      const change = { type: "format", format: FORMAT, fromMs: undefined } as const;
+      this.tasks.reserve("format", () => this.proposer.proposeOwn(change, this.parts.base.runtime.wallMs()));
+    }
     if (!this.isConfigurationWritten) this.tasks.reserve("configuration", () => this.proposeConfiguration());
   }
 

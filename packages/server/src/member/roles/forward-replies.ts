@@ -17,8 +17,8 @@ interface Run {
 }
 
 export class ForwardReplies {
-  /** For each server: the number that its next request should have, and whether it accepts answers out of order. */
-  private readonly streams = new Map<number, { next: number; readonly acceptsAnyOrder: boolean }>();
+  /** For each server: the number that its next request should have. */
+  private readonly streams = new Map<number, { next: number }>();
   private run: Run | undefined;
   private to = 0;
 
@@ -29,13 +29,13 @@ export class ForwardReplies {
    * @returns False if the batch does not continue the one before. The caller must then discard the server's earlier
    *   requests.
    */
-  received(from: number, { first, requests, acceptsAnyOrder = false }: Forward): boolean {
+  received(from: number, { first, requests }: Forward): boolean {
     const stream = this.streams.get(from);
     if (stream?.next === first) {
       stream.next += requests.length;
       return true;
     }
-    this.streams.set(from, { next: first + requests.length, acceptsAnyOrder });
+    this.streams.set(from, { next: first + requests.length });
     // This message is sent even without answers. A server that still waits for earlier requests learns from it that
     // they are lost.
     this.open(from, first, false);
@@ -45,7 +45,7 @@ export class ForwardReplies {
   add(to: number, number: number, decision: Decision): void {
     let { run } = this;
     if (run === undefined || to !== this.to || number !== run.first + run.indexes.length)
-      run = this.open(to, number, this.streams.get(to)?.acceptsAnyOrder === true);
+      run = this.open(to, number, this.streams.has(to));
     run.indexes.push(logIndexOf(decision));
     if (!isAccepted(decision)) run.codes.push(errorCodeOf(decision));
   }

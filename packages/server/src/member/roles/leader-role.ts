@@ -25,16 +25,7 @@ import { type Forward, ForwardReplies } from "./forward-replies.ts";
 import { Ownership, type OwnershipParts } from "./ownership.ts";
 import { Proposer } from "./proposer.ts";
 import { type ExpiryParts, SessionExpiry } from "./session-expiry.ts";
-import {
-  bytesOfWork,
-  estimateOf,
-  type ForwardedWork,
-  flowOfServer,
-  type LeaderTasks,
-  type OwnWork,
-  sessionOfWork,
-  type Work,
-} from "./work.ts";
+import { bytesOfWork, estimateOf, type LeaderTasks, type OwnWork, sessionOfWork, type Work } from "./work.ts";
 import { WorkPrefetcher } from "./work-prefetcher.ts";
 
 /** Closing a session with more ephemerals than this may take long to prepare. */
@@ -94,7 +85,6 @@ export class LeaderRole implements LeaderTasks {
     this.isStopped = true;
     this.expiry.stop();
     this.cleanup.stop();
-    this.announcements.stop();
   }
 
   // ── Requests ───────────────────────────────────────────────────────────────────────────────────────────────
@@ -211,9 +201,10 @@ export class LeaderRole implements LeaderTasks {
         return false;
       this.dequeued(work);
     } else {
-      const decision = this.isCancelled(work)
-        ? rejected(ErrorCode.SESSIONMOVED)
-        : this.proposer.decideForwarded(work.from, work.request, work.identities);
+      const decision =
+        work.session?.gone === true
+          ? rejected(ErrorCode.SESSIONMOVED)
+          : this.proposer.decideForwarded(work.from, work.request, work.identities);
       if (decision === undefined) return false;
       this.replies.add(work.from, work.number, decision);
     }
@@ -258,7 +249,6 @@ export class LeaderRole implements LeaderTasks {
 
   forwarded(from: number, batch: Forward): void {
     const { scheduler, replies } = this;
-    const { acceptsAnyOrder = false } = batch;
     const { isCold } = this.base.tree;
     if (!replies.received(from, batch)) this.discardFrom(from);
     const decoded = batch.identities.map((bytes) => this.identityReader.decode(bytes) ?? NO_IDENTITIES);
@@ -273,7 +263,7 @@ export class LeaderRole implements LeaderTasks {
         replies.add(from, number, this.reclaim(from, session, fields.readUInt32BE(0), fields.readUInt32BE(4)));
         continue;
       }
-      const flow = acceptsAnyOrder ? hashOfSession(sessionHigh, sessionLow) : flowOfServer(from);
+      const flow = hashOfSession(sessionHigh, sessionLow);
       const isNext = !isCold && scheduler.admits(flow) && this.proposer.hasCapacity(body.length) && !this.isTurnSpent();
       const decision = isNext ? this.proposer.decideForwarded(from, request, identities) : undefined;
       if (decision !== undefined) {
@@ -282,9 +272,8 @@ export class LeaderRole implements LeaderTasks {
         continue;
       }
       const cost = estimateOf(opcode, body.length);
-      const generation = session === undefined ? 0 : this.owners.of(session).generation;
-      const work = { kind: "forwarded", cost, from, number, request, identities, session, generation } as const;
-      if (acceptsAnyOrder && this.isReserved(opcode, sessionHigh, sessionLow)) {
+      const work = { kind: "forwarded", cost, from, number, request, identities, session } as const;
+      if (this.isReserved(opcode, sessionHigh, sessionLow)) {
         scheduler.pushReserved(work);
         // The reserved share is open while the sessions' windows are full.
         this.resumeLater();
@@ -322,7 +311,7 @@ export class LeaderRole implements LeaderTasks {
     return true;
   }
 
-  /** Like `Ownership.reclaim`. Leaders up to 1.4 do not log the timeout with which a session is resumed. */
+  /** Like `Ownership.reclaim`. The session takes the timeout that its connection has. */
   reclaim(from: number, session: ServerSession | undefined, epoch: number, timeoutMs: number): Decision {
     const decision = this.ownership.reclaim(from, session, epoch);
     // mutation: reclaim-timeout
@@ -330,10 +319,7 @@ export class LeaderRole implements LeaderTasks {
     return decision;
   }
 
-  /**
-   * Rejects the session's queued requests. Those from a server that needs its replies in order are rejected when they
-   * reach the head of the queue.
-   */
+  /** Rejects the session's queued requests. */
   private cancelQueued(session: ServerSession): void {
     const flow = hashOfSession(session.high, session.low);
     const removed = this.scheduler.remove((work) => sessionOfWork(work) === session, flow);
@@ -344,12 +330,6 @@ export class LeaderRole implements LeaderTasks {
     }
     this.replies.flush();
     this.resumeLater();
-  }
-
-  /** Whether the request's session has reconnected or expired since the request arrived. */
-  private isCancelled({ session, generation }: ForwardedWork): boolean {
-    // mutation: void-in-order
-    return session !== undefined && (session.gone || this.owners.of(session).generation !== generation);
   }
 }
 

@@ -14,6 +14,7 @@ import { whyNoLeader } from "../../ensemble/no-leader.ts";
 import { type Diagnosis, textOf } from "../../ensemble/remedy.ts";
 import type { MemberContext } from "../base/context.ts";
 import type { ClusterIdentity } from "../state/cluster-identity.ts";
+import type { Formats } from "../state/formats.ts";
 import type { Replication } from "../state/replication.ts";
 import type { Snapshots } from "../state/snapshots.ts";
 import type { Role } from "./role.ts";
@@ -37,6 +38,7 @@ export class Leaderless {
     private readonly replication: Replication,
     private readonly snapshots: Pick<Snapshots, "incoming">,
     private readonly identity: ClusterIdentity | undefined,
+    private readonly formats: Pick<Formats, "explain">,
   ) {
     this.startedEmpty = base.engine.log.last.index === 0;
     if (base.options.ensemble === undefined) return;
@@ -58,7 +60,7 @@ export class Leaderless {
 
   /** {@link why} as data. */
   get diagnosis(): Diagnosis {
-    const { problem, remedies } = this.diagnose();
+    const { problem, remedies } = this.formats.explain(this.diagnose());
     const { missing } = this;
     const attemptOf = (id: number) => {
       const sid = missing.find((each) => this.identity?.idOf(each) === id);

@@ -43,13 +43,6 @@ async function start(settings: ClusterOptions = {}) {
   };
 }
 
-/** As between this release and 1.0. */
-function withoutNewFields(message: PeerMessage): PeerMessage {
-  if (message.type === "forward") return { ...message, acceptsAnyOrder: false };
-  if (message.type === "forwardReply") return { ...message, mayOvertake: false };
-  return message.type === "revalidateReply" ? { ...message, index: 0 } : message;
-}
-
 const multisBefore = (noisy: ClusterClient, zxid: bigint | undefined) =>
   [...noisy.zxids].filter(([xid, each]) => xid >= 100 && each < (zxid ?? expect.fail("no answer"))).length;
 
@@ -96,19 +89,6 @@ describe("beside a client that floods the leader", () => {
     expect(cluster.member(sids.leader).connections.outstanding).toBe(2 + 4);
     await release();
     expect(noisy.zxids.size).toBe(MULTIS);
-  });
-
-  it("beside a flood, a follower of release 1.0 gets its answers in order, and its share", async () => {
-    const { cluster, sids, stall, release, flood } = await start();
-    cluster.network.pass = withoutNewFields;
-    const noisy = await cluster.open(sids.follower);
-    const beside = await cluster.open(sids.follower);
-    const quiet = await cluster.open(sids.other);
-    stall();
-    await flood(noisy);
-    for (const client of [beside, quiet]) await cluster.ask(client, requests.create(1, `/${client.sid}`));
-    await release();
-    expect([beside, quiet].map(({ zxids }) => multisBefore(noisy, zxids.get(1)))).toEqual([MULTIS, 2]);
   });
 });
 
@@ -170,18 +150,6 @@ describe("a session that reconnects", () => {
     },
   );
 
-  // kills mutation: void-in-order
-  it("a session that reconnects at a follower of release 1.0 never has a queued write take effect", async () => {
-    const { cluster, sids, stall, release } = await start();
-    cluster.network.pass = withoutNewFields;
-    const old = await cluster.open(sids.follower);
-    stall();
-    await cluster.ask(old, multi(1), multi(2), requests.create(3, "/queued"));
-    const resumed = await cluster.open(sids.follower, { session: old });
-    await release();
-    expect(await cluster.ask(resumed, requests.sync(2), LIST)).toEqual(["2: ok", "1: zookeeper"]);
-  });
-
   it("a session that reconnects survives although its queued request was to close it", async () => {
     const { cluster, sids, stall, release } = await start();
     const old = await cluster.open(sids.follower);
@@ -235,15 +203,11 @@ describe("a session that reconnects", () => {
     expect(await cluster.ask(await cluster.open(cluster.leader), LIST)).toEqual(["1: zookeeper"]);
   });
 
-  it.each([
-    ["under a leader of release 1.0, which answers the question before the write", false],
-    ["as a local session", true],
-  ])("a session that reconnects %s waits for the outcome of its forwarded write", async (_, localSessions) => {
-    const { cluster, sids } = await start({ ensemble: { localSessions } });
+  it("a local session that reconnects waits for the outcome of its forwarded write", async () => {
+    const { cluster, sids } = await start({ ensemble: { localSessions: true } });
     const old = await cluster.open(sids.follower);
     const held: PeerMessage[] = [];
-    cluster.network.pass = (message) =>
-      message.type === "forward" ? void held.push(message) : withoutNewFields(message);
+    cluster.network.pass = (message) => (message.type === "forward" ? void held.push(message) : message);
     await cluster.ask(old, requests.create(1, "/held"));
     const resumed = await cluster.open(sids.follower, { session: old });
     expect(await cluster.ask(resumed, requests.sync(2), LIST)).toEqual([]);

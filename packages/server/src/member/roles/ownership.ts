@@ -10,9 +10,8 @@ import { ErrorCode, OpCode } from "@rookery/protocol/client";
 import type { MemberContext } from "../base/context.ts";
 import type { ServerSession } from "../clients/client.ts";
 import type { Connections } from "../clients/connections.ts";
-import { MOVE, mayReclaim, needsMoveEntry, OWNERSHIP_SINCE_FORMAT } from "../sessions/failover-rules.ts";
+import { MOVE, mayReclaim, needsMoveEntry } from "../sessions/failover-rules.ts";
 import type { Owners } from "../sessions/owners.ts";
-import type { Formats } from "../state/formats.ts";
 import type { Replication } from "../state/replication.ts";
 import { accepted, type Decision, rejected } from "./decision.ts";
 import type { Proposer } from "./proposer.ts";
@@ -22,7 +21,6 @@ export interface OwnershipParts {
   readonly base: MemberContext;
   readonly replication: Replication;
   readonly connections: Connections;
-  readonly formats: Formats;
   readonly syncs: { whenApplied(index: number, then: () => void): void };
 }
 
@@ -71,11 +69,9 @@ export class Ownership {
     this.tasks.resume();
   }
 
-  /** A follower may have applied the change of format before this leader has. */
+  /** A standalone server has no other server that would have to learn of a move. */
   private get isLogged(): boolean {
-    const { base, formats } = this.parts;
-    const format = Math.max(formats.inUse, this.proposer.proposedFormat);
-    return base.options.ensemble !== undefined && format >= OWNERSHIP_SINCE_FORMAT;
+    return this.parts.base.options.ensemble !== undefined;
   }
 
   /**

@@ -35,8 +35,6 @@ export interface ProposerParts {
 export class Proposer {
   readonly sequences: Sequences;
   readonly preparer: Preparer;
-  /** The last format whose activation this leader has proposed, or 0. */
-  proposedFormat = 0;
   private readonly base: MemberContext;
   private readonly replication: Replication;
   private readonly membership: Membership;
@@ -310,7 +308,6 @@ export class Proposer {
 
   /** Proposes a change that no session has asked for. */
   proposeOwn(change: Transaction["change"], timeMs: number): void {
-    if (change.type === "format" && change.fromMs === undefined) this.proposedFormat = change.format;
     this.proposeInternal({ sessionHigh: 0, sessionLow: 0, xid: 0, timeMs, change }, OpCode.setData);
   }
 

@@ -25,10 +25,7 @@ const REFUSALS: Readonly<Record<Exclude<MayReconfigure, "yes">, readonly [number
   notLeader: [ErrorCode.RECONFIGINPROGRESS, "the leader is changing"],
   inProgress: [ErrorCode.RECONFIGINPROGRESS, "an earlier change has not ended"],
   later: [ErrorCode.RECONFIGINPROGRESS, "the leader cannot begin a change yet; try again"],
-  noQuorum: [
-    ErrorCode.NEWCONFIGNOQUORUM,
-    "too few of the new voters are in line, or a server of an earlier release follows",
-  ],
+  noQuorum: [ErrorCode.NEWCONFIGNOQUORUM, "too few of the new voters are in line"],
 };
 
 export class Reconfigurer {

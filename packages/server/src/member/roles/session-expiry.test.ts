@@ -28,12 +28,6 @@ async function isTrustedAtEnd(cluster: Cluster, client: ClusterClient, timeoutMs
   return wasOpen && cluster.runtime.ms - answeredMs < (2 / 3) * timeoutMs;
 }
 
-/** Takes out of every message what release 1.4 does not send. */
-function asOfRelease14(message: PeerMessage): PeerMessage {
-  const unknown = ["ages", "bootId", "coveredAt", "leaseAsked", "leaseGranted"];
-  return Object.fromEntries(Object.entries(message).filter(([name]) => !unknown.includes(name))) as PeerMessage;
-}
-
 async function flap(cluster: Cluster, a: number, b: number): Promise<void> {
   cluster.cut([a, b]);
   await cluster.advance(50);
@@ -470,93 +464,5 @@ describe("followers of release 1.5 with a far longer tick than their leader", ()
     await cluster.restart(follower);
     await cluster.until(() => seen.heartbeats > 20);
     expect(seen.grants).toBe(0);
-  });
-});
-
-describe("a follower of release 1.4", () => {
-  async function mixed(timeoutMs: number) {
-    const started = await start(timeoutMs, { ensemble: { electionTimeoutMs: 4500 } });
-    const { cluster, leader, follower, other } = started;
-    cluster.network.pass = (message, from, to) => (from === other || to === other ? message : asOfRelease14(message));
-    await flap(cluster, leader, follower);
-    return started;
-  }
-
-  it("serves without a lease, and its silent client's session ends after the timeout", async () => {
-    const { cluster, leader, client, livesAt } = await mixed(4000);
-    for (let round = 0; round < 10; round++) {
-      await cluster.advance(1300);
-      expect(await cluster.ask(client, requests.ping())).toEqual(["-2: ok"]);
-    }
-    const livedMs = await cluster.until(() => !livesAt(leader));
-    expect(livedMs).toBeGreaterThanOrEqual(4000);
-    expect(livedMs).toBeLessThanOrEqual(6200);
-  });
-
-  it("has stopped answering when its client's session ends", async () => {
-    const { cluster, leader, follower, client, livesAt } = await mixed(2000);
-    cluster.hold(follower, leader);
-    expect(await isTrustedAtEnd(cluster, client, 2000, () => livesAt(leader))).toBe(false);
-  });
-
-  it("keeps no dead client's session although it loses its link again and again", async () => {
-    const { cluster, leader, follower, livesAt } = await mixed(4000);
-    const { ms } = cluster.runtime;
-    while (cluster.runtime.ms < ms + 2 * 4000 + 2 * 4500 && livesAt(leader)) {
-      await cluster.advance(700);
-      await flap(cluster, leader, follower);
-    }
-    expect(livesAt(leader)).toBe(false);
-  });
-
-  // kills mutation: late-report-of-earlier-release
-  it("keeps a pinging client's session when its reports begin to lag by more than the timeout", async () => {
-    const { cluster, leader, follower, client, livesAt } = await mixed(6000);
-    await cluster.advance(1000);
-    cluster.network.pass = (message, from, to) => {
-      if (from !== follower && to !== follower) return message;
-      if (message.type !== "touch" || from !== follower) return asOfRelease14(message);
-      cluster.runtime.after(7000, () => cluster.member(to).roleChanges.onPeerMessage(from, asOfRelease14(message)));
-      return undefined;
-    };
-    for (let round = 0; round < 6; round++) {
-      await cluster.advance(2000);
-      client.send(requests.ping());
-    }
-    expect(livesAt(leader)).toBe(true);
-  });
-});
-
-describe("a leader of release 1.4, which knows no ages", () => {
-  async function mixed(timeoutMs: number) {
-    const started = await start(timeoutMs);
-    started.cluster.network.pass = asOfRelease14;
-    for (const sid of [started.follower, started.other]) await flap(started.cluster, started.leader, sid);
-    return started;
-  }
-
-  // kills mutation: repeat-little-without-ages
-  it("ends a stopped client's session within two timeouts, although the link breaks twice", async () => {
-    const { cluster, leader, follower, client, livesAt } = await mixed(20_000);
-    await cluster.ask(client, requests.ping());
-    client.disconnect();
-    for (let round = 0; round < 2; round++) {
-      await cluster.advance(18_000);
-      await flap(cluster, leader, follower);
-    }
-    await cluster.advance(4000);
-    expect(livesAt(leader)).toBe(false);
-  });
-
-  it("learns of a ping whose report is lost with a connection that has stalled for six seconds", async () => {
-    const { cluster, leader, follower, client } = await mixed(20_000);
-    await cluster.advance(3000);
-    cluster.network.pass = (message) => (message.type === "touch" ? undefined : asOfRelease14(message));
-    await cluster.ask(client, requests.ping());
-    const pingedMs = cluster.runtime.ms;
-    await cluster.advance(6500);
-    cluster.network.pass = asOfRelease14;
-    await flap(cluster, leader, follower);
-    expect(cluster.member(leader).sessions.all.get(client.sessionId)?.heardMs).toBeGreaterThanOrEqual(pingedMs);
   });
 });

@@ -12,7 +12,7 @@ import type { Timer } from "../../runtime-interfaces.ts";
 import type { MemberContext } from "../base/context.ts";
 import { proposalOf, type ServerSession, type Sessions } from "../clients/client.ts";
 import type { SessionClock } from "../sessions/expiry-queue.ts";
-import { earliestExpiryMs, type Holder, TRUSTED_SHARE } from "../sessions/expiry-rule.ts";
+import { earliestExpiryMs, TRUSTED_SHARE } from "../sessions/expiry-rule.ts";
 import type { Owners } from "../sessions/owners.ts";
 import type { Touch } from "../state/leases.ts";
 import { onAnyClock } from "../state/peer-lease.ts";
@@ -126,7 +126,7 @@ export class SessionExpiry {
     const { turn, stats, logger, engine } = this.base;
     if (session.state !== "open") return;
     const leasesEndMs = this.inherited.has(session) ? earlierLeasesEndMs : Number.NEGATIVE_INFINITY;
-    const earliestMs = earliestExpiryMs(session, this.holdersOf(session), leasesEndMs);
+    const earliestMs = earliestExpiryMs(session, this.leader.owners.of(session).holders, leasesEndMs);
     // mutation: expiry-waits-for-follower
     const isHeard = turn.nowMs < earliestMs || this.clock.dueOf(session) > turn.nowMs;
     if (isHeard || this.role.isBehind || engine.space === "none") {
@@ -146,24 +146,15 @@ export class SessionExpiry {
     if (this.timer !== undefined) this.expire();
   };
 
-  private holdersOf(session: ServerSession): readonly Holder[] {
-    const { owner, holders } = this.leader.owners.of(session);
-    const server = this.replication.leases.of(owner);
-    // An earlier release does not repeat a report that was lost, so it may have a session that it has not named.
-    const isUnreliable = server !== undefined && server.bootId === undefined;
-    return isUnreliable ? [...holders, { server, heardMs: session.heardMs }] : holders;
-  }
-
   /**
    * No server answers clients under an earlier leader after this time. Every quorum of that leader had a server of any
-   * quorum of this one, and its leases end two election timeouts after its last contact with a quorum. Releases up to
-   * 1.4 take a heartbeat longer. That holds also if all members follow this leader, since a guest or a removed server
-   * may have such a lease.
+   * quorum of this one, and its leases end two election timeouts after its last contact with a quorum. That holds also
+   * if all members follow this leader, since a guest or a removed server may have such a lease.
    */
   private get earlierLeasesEndMs(): number {
     const { contactsMs, beganMs } = this;
-    const { leases, timeouts } = this.replication;
+    const { leases } = this.replication;
     const agoMs = this.electors.quorumIndex((sid) => Math.max(0, beganMs - (contactsMs.get(sid) ?? beganMs)));
-    return beganMs - agoMs + onAnyClock(2 * leases.electionMsMax) + timeouts.heartbeatMs;
+    return beganMs - agoMs + onAnyClock(2 * leases.electionMsMax);
   }
 }

@@ -3,8 +3,7 @@
  * member catches up, so the leader can tell a silent client from a report that is late.
  *
  * **Invariant**: the reports on one connection to one leader name every session that was heard within its timeout. The
- * first names them all, and each further one names those that were heard since. A leader that knows no ages gets only
- * the recent ones again.
+ * first names them all, and each further one names those that were heard since.
  */
 import type { RoleState } from "@rookery/consensus";
 import type { MemberContext } from "../base/context.ts";
@@ -17,8 +16,6 @@ import type { Replication } from "../state/replication.ts";
 const SESSIONS_MAX = 16_384;
 /** After so many of its intervals, a report is late. */
 const LATE_INTERVALS = 1.5;
-/** A connection that has stalled is closed within this time. */
-const STALL_MS = 6000;
 const NO_SESSIONS = new Uint8Array(0);
 const AGO_MS_MAX = 2 ** 31 - 1;
 
@@ -36,8 +33,6 @@ export class SessionReports {
   private readonly left = new Set<ServerSession>();
   /** Undefined if the last report may have been lost with its connection. */
   private receiver: Receiver | undefined;
-  /** Where the last report went that this member sent while it served. */
-  private served: Receiver | undefined;
 
   constructor(
     private readonly base: MemberContext,
@@ -60,7 +55,7 @@ export class SessionReports {
   onTouch(from: number, touch: Touch): void {
     const { leases } = this.replication;
     const { nowMs } = this.base.turn;
-    leases.onReport(from, touch, nowMs, LATE_INTERVALS * this.intervalMs);
+    leases.onReport(from, touch, LATE_INTERVALS * this.intervalMs);
     const leaseGranted = touch.leaseAsked === undefined ? undefined : leases.grant(from, nowMs);
     if (leaseGranted !== undefined) this.replication.send(from, { type: "touch", sessions: NO_SESSIONS, leaseGranted });
   }
@@ -81,10 +76,8 @@ export class SessionReports {
     const { leader, epoch, canServe } = this.replication.role;
     if (leader === 0 || leader === base.sid) return;
     const isKnown = receiver?.leader === leader && receiver.epoch === epoch && receiver.canServe === canServe;
-    const sinceMs = isKnown ? receiver.reportedMs : this.repeatsSinceMs(leader, epoch);
-    const isNews = (session: ServerSession) => session.heardMs >= sinceMs && (isKnown || isRecent(session));
+    const isNews = isKnown ? ({ heardMs }: ServerSession) => heardMs >= receiver.reportedMs : isRecent;
     this.receiver = { leader, epoch, canServe, reportedMs: nowMs };
-    if (canServe) this.served = this.receiver;
     const heard = this.sessionsWhere(isNews);
     while (heard.length > SESSIONS_MAX) this.send(leader, heard.splice(0, SESSIONS_MAX), {});
     const { leases } = this.replication;
@@ -103,17 +96,6 @@ export class SessionReports {
         found.push(session);
     }
     return found;
-  }
-
-  /**
-   * A leader of release 1.4 or earlier takes each repetition for a ping, which would prolong a dead client's session by
-   * a whole timeout. So it is told again only what a stalled connection may have lost.
-   */
-  private repeatsSinceMs(leader: number, epoch: number): number {
-    const { leases, timeouts } = this.replication;
-    if (leases.of(leader)?.bootId !== undefined || this.served?.epoch !== epoch) return Number.NEGATIVE_INFINITY;
-    // mutation: repeat-little-without-ages
-    return Math.min(this.served.reportedMs, this.base.turn.nowMs - STALL_MS - timeouts.electionMs);
   }
 
   private send(to: number, heard: readonly ServerSession[], end: Partial<Touch>): void {

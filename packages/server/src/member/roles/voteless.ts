@@ -38,8 +38,7 @@ export class Voteless {
     const members = recordedConfiguration(tree)?.configuration.members;
     if (members === undefined || !quorumSystemOf(members).voters.includes(sid)) return undefined;
     const problem =
-      "This server's new disk has no vote yet, so stop no other server. Below data format 4, the vote is not granted " +
-      "automatically: send finish_upgrade to the leader, or keep the rollback window open as follows.";
+      "This server's new disk has no vote yet, so stop no other server. If this lasts, the leader has replaceDisks=false.";
     return { problem, remedies: [{ action: "vouch" }] };
   }
 

@@ -24,9 +24,8 @@ export interface ForwardedWork {
   readonly number: number;
   readonly request: ForwardedRequest;
   readonly identities: readonly Identity[];
-  /** The session and its generation when the request arrived. Undefined if the leader did not know the session then. */
+  /** Undefined if the leader did not know the session when the request arrived. */
   readonly session: ServerSession | undefined;
-  readonly generation: number;
 }
 
 /** Work of the server itself. It may propose one entry. */
@@ -56,11 +55,6 @@ export function sessionOfWork(work: Work): ServerSession | undefined {
 export function bytesOfWork(work: Work): number {
   if (work.kind === "task") return 1;
   return work.kind === "own" ? work.frame.length : work.request.body.length;
-}
-
-/** The flow of all requests of a server that needs its answers in order. */
-export function flowOfServer(sid: number): number {
-  return -sid;
 }
 
 /** So many bytes cost as much as one operation. */

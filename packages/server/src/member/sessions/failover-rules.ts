@@ -15,8 +15,6 @@
 import { ErrorCode, OpCode } from "@rookery/protocol/client";
 import type { Transaction } from "@rookery/tree";
 
-/** From this format on, moves are logged, and leaders understand {@link RECLAIM}. */
-export const OWNERSHIP_SINCE_FORMAT = 5;
 /**
  * The opcode of a forwarded request that reclaims a session. Its body is the sender's epoch and the connection's
  * session timeout, in four bytes each.

@@ -52,28 +52,9 @@ export function coreConfigOf(options: ServerOptions, sid: number, logger: Logger
     priority: 0,
     configHash: configHash(configuration),
     chainOf: chainOfFinal,
-    trace: traceTo(logger),
+    trace: ({ what, detail }) => logger.debug({ ...detail }, `consensus: ${what}`),
   };
 }
-
-/**
- * Logs the consensus trace at debug level. A peer that is too old also gets a warning, since nothing else shows why it
- * finds no leader.
- */
-function traceTo(logger: Logger): CoreConfig["trace"] {
-  const warned = new Set<unknown>();
-  return ({ what, detail }) => {
-    logger.debug({ ...detail }, `consensus: ${what}`);
-    if (what !== TOO_OLD || warned.has(detail.peer)) return;
-    warned.add(detail.peer);
-    logger.warn(
-      { code: "PEER_TOO_OLD", ...detail },
-      "a server of an earlier release cannot follow a reconfigured ensemble; upgrade it",
-    );
-  };
-}
-
-const TOO_OLD = "is too old to follow";
 
 /** The configuration of a new ensemble, as the server lines give it. */
 export function configurationOf(members: readonly MemberSpec[]): Configuration {

@@ -5,7 +5,8 @@ import { applyTransaction, STATE_TABLES, Tree } from "@rookery/tree";
 import { describe, expect, it } from "vitest";
 import { CONFIG_PATH } from "../../ensemble/config-entry-payload.ts";
 import { configurationOf } from "./boot.ts";
-import { firstOwnEpochOf, othersOf, refuseOthersData, withRecordedMembers } from "./disk-ensemble.ts";
+import { firstOwnEpochOf, othersOf, refuseOthersData } from "./disk-ensemble.ts";
+import { withRecordedMembers } from "./migration.ts";
 
 const ALONE = { sid: 1, nonce: 11, founders: [{ sid: 1, nonce: 11 }], belongs: true };
 const voters = (...sids: number[]) =>

@@ -1,13 +1,11 @@
 /**
  * Determines which ensemble a disk's data belongs to. The log names the members, in each epoch's first entry and in
- * reconfig entries. Data of earlier releases has no members in its epoch starts. There, the last configuration
- * published at /zookeeper/config decides.
+ * reconfig entries. `migration.ts` adds them to old data that lacks them.
  */
 import {
   type Configuration,
   type ConfigurationRow,
   type EpochRow,
-  encodeConfigurations,
   loggedMembers,
   quorumSystemOf,
 } from "@rookery/consensus";
@@ -80,34 +78,10 @@ export function hasOnlyJoined(epochs: readonly EpochRow[], meta: Meta, lineage?:
 }
 
 /** Whether these are the epochs of restored or imported data, without one that began since. */
-function hasHadNoLeader(epochs: readonly EpochRow[], meta: Meta, lineage: Lineage | undefined): boolean {
+export function hasHadNoLeader(epochs: readonly EpochRow[], meta: Meta, lineage: Lineage | undefined): boolean {
   const last = epochs.at(-1);
   if (last === undefined || epochs.some(({ members }) => members !== undefined)) return false;
   return last.epoch < epochAfterRestore(meta, lineage);
-}
-
-/**
- * Adds to the epochs of an earlier release the members that it has published to clients. Nothing else shows that an
- * ensemble bootstrapped by one server has grown.
- */
-export function withRecordedMembers(
-  epochs: readonly EpochRow[],
-  tree: Tree,
-  meta: Meta,
-  lineage?: Lineage,
-): readonly EpochRow[] {
-  const { sid, founders } = meta;
-  const last = epochs.at(-1);
-  if (last === undefined || epochs.some(({ members }) => members !== undefined)) return epochs;
-  if (founders.length !== 1 || founders[0]?.sid !== sid) return epochs;
-  // Restored or imported data that has had no leader yet has only the members of its source.
-  // mutation: restored-names-nobody
-  if (hasHadNoLeader(epochs, meta, lineage)) return epochs;
-  const recorded = recordedConfiguration(tree);
-  // A configuration that was published before the restore belongs to the source ensemble.
-  const begun = epochs.findLast(({ epoch }, at) => epoch - (epochs[at - 1]?.epoch ?? 0) >= EPOCHS_SKIPPED);
-  if (recorded === undefined || recorded.epoch < (begun?.epoch ?? 0)) return epochs;
-  return [...epochs.slice(0, -1), { ...last, members: encodeConfigurations([recorded.configuration]) }];
 }
 
 /** The members as a leader has last published them to clients. */

@@ -17,7 +17,7 @@ export class SpaceReports {
 
   report(space: Space): void {
     const { options, logger, engine } = this.base;
-    const fields = { space, folder: options.dataFolder };
+    const fields = { space, folder: options.dataDirectory };
     const { hadLostFile } = this;
     this.hadLostFile = engine.lostFile !== undefined;
     if (space === "ok")

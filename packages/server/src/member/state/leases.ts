@@ -7,12 +7,9 @@
  *   lease itself, and that server's reports over the present connection are recent (`PeerLease.isPunctual`).
  *
  * **Invariant**: no lease outlasts the leader's last contact with a quorum by more than two election timeouts.
- *
- * A server of release 1.4 or earlier has no lease, and gives none. It answers until its leader has been silent for an
- * election timeout, and that time stands in for its lease.
  */
 import type { Core, Timeouts } from "@rookery/consensus";
-import type { AppendAck, Message, PeerMessage } from "@rookery/protocol/peer";
+import type { Message, PeerMessage } from "@rookery/protocol/peer";
 import { PeerLease } from "./peer-lease.ts";
 
 export type Touch = Extract<PeerMessage, { type: "touch" }>;
@@ -29,12 +26,17 @@ export class Leases {
   /** For how long this member has lacked the lease for its role. Undefined while it is not known to lack it. */
   private lapsedMs: number | undefined;
   private isAskDue = false;
+  /** False under a ZooKeeper leader, which gives no leases. */
+  private readonly isNeeded: boolean;
 
   constructor(
     private readonly core: Core,
     private readonly timeouts: Timeouts,
     private readonly bootId: number,
-  ) {}
+    { isNeeded = true } = {},
+  ) {
+    this.isNeeded = isNeeded;
+  }
 
   of(sid: number): PeerLease | undefined {
     return this.peers.get(sid);
@@ -42,7 +44,7 @@ export class Leases {
 
   /** The longest election timeout in the ensemble, which is the longest lease. */
   get electionMsMax(): number {
-    return Math.max(this.timeouts.electionMs, ...[...this.peers.values()].map(({ electionMs }) => electionMs ?? 0));
+    return Math.max(this.timeouts.electionMs, ...[...this.peers.values()].map(({ electionMs }) => electionMs));
   }
 
   // ── This member's lease ────────────────────────────────────────────────────────────────────────────────────
@@ -84,9 +86,8 @@ export class Leases {
   }
 
   private heldUntilMs(leader: number): number {
-    const peer = this.peers.get(leader);
     // mutation: follower-lease
-    return peer?.bootId === undefined ? Number.POSITIVE_INFINITY : peer.heldUntilMs;
+    return this.isNeeded ? (this.peers.get(leader)?.heldUntilMs ?? Number.NEGATIVE_INFINITY) : Number.POSITIVE_INFINITY;
   }
 
   // ── Sending ────────────────────────────────────────────────────────────────────────────────────────────────
@@ -109,7 +110,7 @@ export class Leases {
   /** The fields that end a report of everything that was heard until `untilMs`. */
   endOfReport(leader: number, untilMs: number, nowMs: number): Pick<Touch, "coveredAt" | "leaseAsked"> {
     const peer = this.peers.get(leader);
-    if (peer?.bootId === undefined || peer.connection.sentAt < 0) return {};
+    if (peer === undefined || peer.connection.sentAt < 0) return {};
     const { sentAt, arrivedMs } = peer.connection;
     const { electionMs } = this.timeouts;
     // The leader's clock has gone on while its message travelled, so this is no later than what it showed then.
@@ -122,17 +123,17 @@ export class Leases {
   isWithheld(leader: number): boolean {
     const peer = this.peers.get(leader);
     const halfMs = this.timeouts.electionMs / 2;
-    if (peer?.bootId === undefined || peer.heldUntilMs < 0) return false;
+    if (peer === undefined || peer.heldUntilMs < 0) return false;
     return peer.heldUntilMs < peer.connection.arrivedMs + halfMs + this.timeouts.heartbeatMs;
   }
 
   /** Gives the peer the lease that it has asked for, if it may have one. Returns the echo of its request. */
   grant(sid: number, nowMs: number): number | undefined {
     const peer = this.peers.get(sid);
-    if (peer?.bootId === undefined || peer.connection.asked === 0) return undefined;
+    if (peer === undefined || peer.connection.asked === 0) return undefined;
     // mutation: lease-needs-a-report
     if (peer.connection.reportDueMs === Number.NEGATIVE_INFINITY) return undefined;
-    const electionMs = Math.max(this.timeouts.electionMs, peer.electionMs ?? 0);
+    const electionMs = Math.max(this.timeouts.electionMs, peer.electionMs);
     // mutation: lease-needs-reports
     if (peer.isPunctual && nowMs > peer.connection.reportDueMs + LATE_TIMEOUTS * electionMs) return undefined;
     if (this.core.learners.get(sid)?.active !== true || !this.leads(nowMs)) return undefined;
@@ -153,14 +154,13 @@ export class Leases {
   onMessage(from: number, message: PeerMessage, nowMs: number): void {
     const { type } = message;
     if (type !== "append" && type !== "appendAck" && type !== "heartbeat" && type !== "touch") return;
-    const peer = this.identify(from, message.type === "touch" ? message.bootId : undefined);
+    const peer = this.identify(from, message.type === "touch" ? message : undefined);
+    if (peer === undefined) return;
     const { connection } = peer;
     if (message.type === "touch") {
-      peer.electionMs = message.electionTimeoutMs ?? peer.electionMs;
       // mutation: only-punctual-is-late
       peer.isPunctual ||= message.sentAt !== undefined;
-    } else if (message.type === "appendAck") this.onAck(peer, message, nowMs);
-    else if (message.sentAt >= connection.sentAt) {
+    } else if (message.type !== "appendAck" && message.sentAt >= connection.sentAt) {
       connection.sentAt = message.sentAt;
       connection.arrivedMs = nowMs;
     }
@@ -178,55 +178,24 @@ export class Leases {
    * A report has arrived.
    * @param lateMs - A longer gap between two reports shows that they are late.
    */
-  onReport(from: number, { coveredAt, electionTimeoutMs, overtakes }: Touch, nowMs: number, lateMs: number): void {
+  onReport(from: number, { coveredAt, overtakes }: Touch, lateMs: number): void {
     const peer = this.peers.get(from);
-    if (peer?.bootId !== undefined && coveredAt !== undefined) {
-      peer.coveredMs = Math.max(peer.coveredMs, coveredAt);
-      peer.connection.reportDueMs = peer.coveredMs + lateMs;
-      if (peer.isPunctual && overtakes !== true) this.core.setReceivedUntil(from, Math.floor(coveredAt + lateMs));
-    } else if (peer !== undefined && peer.bootId === undefined && electionTimeoutMs !== undefined) {
-      if (this.core.learners.get(from)?.active === true) this.onUndatedReport(from, peer, nowMs, lateMs);
-    }
+    if (peer === undefined || coveredAt === undefined) return;
+    peer.coveredMs = Math.max(peer.coveredMs, coveredAt);
+    peer.connection.reportDueMs = peer.coveredMs + lateMs;
+    if (peer.isPunctual && overtakes !== true) this.core.setReceivedUntil(from, Math.floor(coveredAt + lateMs));
   }
 
-  /** A process that repeats its reports stays the same across connections. Any other is a new one on each. */
-  private identify(sid: number, bootId: number | undefined): PeerLease {
+  /** A process stays the same across connections. Undefined until the present one has carried its introduction. */
+  private identify(sid: number, touch: Touch | undefined): PeerLease | undefined {
     const known = this.peers.get(sid);
-    const isFirst = this.unknown.size > 0 && this.unknown.delete(sid);
+    if (touch?.bootId === undefined) return this.unknown.size > 0 && this.unknown.has(sid) ? undefined : known;
+    const { bootId, electionTimeoutMs = this.timeouts.electionMs } = touch;
+    this.unknown.delete(sid);
     // mutation: new-process-is-new-holder
-    if (known !== undefined && (bootId === undefined ? !isFirst : bootId === known.bootId)) return known;
-    const peer = new PeerLease(bootId, this.timeouts.electionMs);
-    if (bootId === undefined && known !== undefined) peer.coveredMs = known.coveredMs;
+    if (known !== undefined && bootId === known.bootId) return known;
+    const peer = new PeerLease(bootId, electionTimeoutMs);
     this.peers.set(sid, peer);
     return peer;
-  }
-
-  // ── Earlier releases ───────────────────────────────────────────────────────────────────────────────────────
-
-  /** This leader goes on sending to a silent learner for an election timeout and a heartbeat (§6.1). */
-  private onAck(peer: PeerLease, { sentAt }: AppendAck, nowMs: number): void {
-    if (peer.bootId !== undefined) return;
-    const { electionMs, heartbeatMs } = this.timeouts;
-    const contactMs = Math.min(sentAt, nowMs);
-    peer.renew(contactMs + electionMs + heartbeatMs);
-    // Releases up to 1.3 send no report while their clients are silent.
-    if (peer.electionMs === undefined) peer.coveredMs = Math.max(peer.coveredMs, contactMs);
-  }
-
-  /**
-   * A report of release 1.4 covers the time until it arrives, unless it is late. Then the server's sessions get a
-   * timeout from now, as if its lease ended here.
-   */
-  private onUndatedReport(sid: number, known: PeerLease, nowMs: number, lateMs: number): void {
-    let peer = known;
-    const { reportedMs } = known.connection;
-    // mutation: late-report-of-earlier-release
-    if (reportedMs >= 0 && nowMs - reportedMs >= lateMs) {
-      peer = Object.assign(new PeerLease(undefined, this.timeouts.electionMs), known);
-      known.endLeaseAt(nowMs);
-      this.peers.set(sid, peer);
-    }
-    peer.coveredMs = nowMs;
-    peer.connection.reportedMs = nowMs;
   }
 }

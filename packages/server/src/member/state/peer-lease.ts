@@ -25,16 +25,12 @@ interface Connection {
   askedMs: number;
   /** Its next complete report is late after this time. */
   reportDueMs: number;
-  /** When the last complete report of a server without leases arrived. */
-  reportedMs: number;
 }
 
 export class PeerLease implements Reporter {
-  /** Undefined until the peer has named it, which releases up to 1.3 never do. */
-  electionMs: number | undefined;
   /**
    * Whether the peer reports at least once per election timeout, also past its writes, so that a report can be overdue.
-   * Such a peer sends `sentAt`. Releases up to 1.5 report at an interval that they do not name.
+   * Such a peer sends `sentAt`. Release 1.5, which the handshake cannot tell from 1.8, does not.
    */
   isPunctual = false;
   coveredMs = NEVER;
@@ -45,18 +41,13 @@ export class PeerLease implements Reporter {
   heldUntilMs = NEVER;
   connection = newConnection();
 
-  /** @param bootId - Undefined for releases up to 1.4, which have no leases. */
   constructor(
-    readonly bootId: number | undefined,
-    private readonly ownElectionMs: number,
+    readonly bootId: number,
+    readonly electionMs: number,
   ) {}
 
   get leaseEndMs(): number {
-    return this.grantedMs + this.leaseMs;
-  }
-
-  private get leaseMs(): number {
-    return onAnyClock(this.electionMs ?? this.ownElectionMs);
+    return this.grantedMs + onAnyClock(this.electionMs);
   }
 
   /**
@@ -66,14 +57,10 @@ export class PeerLease implements Reporter {
    */
   latestSentMs(sentAt: number | undefined, nowMs: number): number {
     const { asked, askedMs } = this.connection;
-    if (sentAt === undefined || this.electionMs === undefined) return nowMs;
+    if (sentAt === undefined) return nowMs;
     const earlierMs = asked - this.electionMs - sentAt;
     // mutation: late-report-is-dated
     return earlierMs > 0 ? Math.min(nowMs, askedMs + 1 - earlierMs * (1 - CLOCK_DRIFT)) : nowMs;
-  }
-
-  endLeaseAt(endMs: number): void {
-    this.grantedMs = endMs - this.leaseMs;
   }
 
   renew(grantedMs: number): void {
@@ -89,7 +76,7 @@ export class PeerLease implements Reporter {
 }
 
 function newConnection(): Connection {
-  return { sentAt: NEVER, arrivedMs: NEVER, asked: 0, askedMs: NEVER, reportDueMs: NEVER, reportedMs: NEVER };
+  return { sentAt: NEVER, arrivedMs: NEVER, asked: 0, askedMs: NEVER, reportDueMs: NEVER };
 }
 
 /** How long a duration on another clock may last on this one. */

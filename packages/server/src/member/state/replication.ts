@@ -149,7 +149,7 @@ export class Replication implements Driver {
     this.core = new Core(config, boot, this.now());
     this.logSpace = new LogSpace(ports.engine, this.core, ports.runtime);
     this.contact = new EpochContact(this.now());
-    this.leases = new Leases(this.core, config.timeouts, boot.bootId);
+    this.leases = new Leases(this.core, config.timeouts, boot.bootId, { isNeeded: ports.peers?.isZooKeeper !== true });
     this.mayBootstrap = boot.mayBootstrap ?? true;
   }
 
@@ -261,11 +261,6 @@ export class Replication implements Driver {
   /** Lets this empty member join a restored ensemble as a voter. */
   joinAsNewcomer(founders: Hail["founders"]): void {
     this.input((now) => this.core.joinAsNewcomer(now, founders));
-  }
-
-  /** Tells the core which entries and messages may be written. A repeated call is cheap. */
-  setFormat(format: number): void {
-    this.core.setFormat(format);
   }
 
   /** Tells the core whether this member's disk has space for new data. A repeated call is cheap. */

@@ -5,7 +5,7 @@
 import type { Position } from "@rookery/consensus";
 import type { PeerMessage } from "@rookery/protocol/peer";
 import { INSTALL_BYTES_MAX, type Installation, type StateChange, StorageError } from "@rookery/storage";
-import { allowedFormatIn, EPOCH_MEMBERS_KEY, STATE_TABLES, TABLE } from "@rookery/tree";
+import { STATE_TABLES } from "@rookery/tree";
 import type { SnapshotProgress } from "../../ensemble/catch-up-diagnosis.ts";
 import type { Timer } from "../../runtime-interfaces.ts";
 import { readMembers } from "./boot.ts";
@@ -16,8 +16,6 @@ import { CREDITS, type Offer, type Ports, type SnapshotTransport, samePosition }
 const RETRY_MS = 200;
 /** After a snapshot did not fit on the disk, how long offers of that size are ignored, in milliseconds. */
 const TOO_LARGE_MS = 300_000;
-/** Releases that know only earlier formats keep a record that is out of date. */
-const TRUSTED_FORMAT_MIN = 5;
 const NO_KEY = Buffer.alloc(0);
 
 type Chunk = Extract<PeerMessage, { type: "snapshotChunk" }>;
@@ -31,8 +29,6 @@ interface IncomingTransfer {
   receivedBytes: number;
   /** How many chunks are being written. */
   writing: number;
-  /** Whether the snapshot's record of the formats may be out of date. */
-  mayHaveStaleFormat: boolean;
   done: boolean;
   isEnded: boolean;
 }
@@ -127,7 +123,6 @@ export class SnapshotReceiver {
           checksum: new Checksum(),
           receivedBytes: 0,
           writing: 0,
-          mayHaveStaleFormat: false,
           done: false,
           isEnded: false,
         };
@@ -186,7 +181,6 @@ export class SnapshotReceiver {
     if (last !== undefined) receiving.cursor = { table: last.table, key: Buffer.from(last.key) };
     receiving.done = chunk.done;
     receiving.receivedBytes += chunk.rows.length;
-    this.adoptFormat(receiving, rows);
     receiving.writing++;
     this.put(receiving, rows).then(
       () => this.written(receiving),
@@ -201,23 +195,6 @@ export class SnapshotReceiver {
         else this.base.fail(error);
       },
     );
-  }
-
-  /**
-   * Gives the engine the snapshot's format at once, so that it need not convert the state afterwards.
-   *
-   * After a rollback by restore, the record may be out of date: an earlier release keeps it, and this one corrects it
-   * only with its first commit (`forgetLaterRelease`). Such a state records members, in a row before that of the
-   * formats, which its sender's epochs do not name.
-   */
-  private adoptFormat(receiving: IncomingTransfer, rows: readonly StateChange[]): void {
-    const { from, offer } = receiving;
-    if (rows.some(({ table, key }) => table === TABLE.meta && Buffer.compare(key, EPOCH_MEMBERS_KEY) === 0))
-      receiving.mayHaveStaleFormat = offer.epochs.every(({ members }) => members === undefined);
-    const format = receiving.mayHaveStaleFormat ? undefined : allowedFormatIn(rows);
-    if (format === undefined || (this.base.peers?.formatOf?.(from) ?? 0) < Math.max(format, TRUSTED_FORMAT_MIN)) return;
-    // A failure ends the engine, which reports it.
-    void this.base.engine.useFormat?.(format).catch(() => {});
   }
 
   /**

@@ -1,6 +1,6 @@
 /**
- * Which simulated servers commit locally (B4). A follower of release 1.1 or earlier does not ask for the leader's
- * durable index, so removing that request from its acknowledgements gives exactly the messages of those releases.
+ * Which simulated servers commit locally (B4). The others do not ask for the leader's durable index, like a follower
+ * that is no quorum with its leader.
  */
 import type { PeerMessage } from "@rookery/protocol/peer";
 import { stream } from "@rookery/stage";
@@ -9,7 +9,7 @@ import { stream } from "@rookery/stage";
 const FIRST_SEED = 10_000;
 const MIXED_SHARE = 0.2;
 
-/** `mixed`: only the servers with odd ids commit locally, as during a rolling upgrade. */
+/** `mixed`: only the servers with odd ids commit locally. */
 export type LocalCommits = "all" | "mixed" | undefined;
 
 export function localCommitsOf(seed: number): LocalCommits {
@@ -17,9 +17,9 @@ export function localCommitsOf(seed: number): LocalCommits {
   return stream(seed, "local commits").happens(MIXED_SHARE) ? "mixed" : "all";
 }
 
-/** The message as the release of server `from` sends it. */
+/** The message as server `from` sends it. */
 export function asSentBy<Sent extends PeerMessage>(from: number, message: Sent, localCommits: LocalCommits): Sent {
-  const isCurrent = localCommits === "all" || (localCommits === "mixed" && from % 2 === 1);
-  if (isCurrent || message.type !== "appendAck" || message.commitsLocally !== true) return message;
+  const asks = localCommits === "all" || (localCommits === "mixed" && from % 2 === 1);
+  if (asks || message.type !== "appendAck" || message.commitsLocally !== true) return message;
   return { ...message, commitsLocally: undefined };
 }
