@@ -101,10 +101,8 @@ export {
 export {
   type Contender,
   type ContenderOptions,
-  type DoubleFunction,
   type KeyLock,
   type Lease,
-  type LeaseFunction,
   type Lock,
   type LockLease,
   type LockOptions,
@@ -123,10 +121,8 @@ export {
   Semaphore,
   type SemaphoreCount,
   type SemaphoreOptions,
-  type UnionFunction,
   type WaitOptions,
   type Work,
-  type WorkFunction,
   type WriteLease,
   WriteLock,
 } from "./locks/index.ts";
@@ -167,7 +163,6 @@ export {
   type Share,
 } from "./partition/index.ts";
 export {
-  type AttemptContext,
   BaseQueue,
   type BulkOptions,
   type ConsumeOptions,

@@ -256,9 +256,7 @@ describe("a busy process, in which a reply overtakes an overdue timer", () => {
       const zk = await client(1);
       const locks = new Locks(zk, "/a", { reentrant: true });
       const nested = () => locks.withLock("a", () => "in", { timeoutMs: 0 });
-      const guest = () => new Mutex(zk, "/a/a", { reentrant: true }).withLock(() => "in", { timeoutMs: 0 });
-      for (const inner of [nested, guest])
-        expect(await locks.withLock("a", () => Promise.all([inner(), block(5)]))).toEqual(["in", undefined]);
+      expect(await locks.withLock("a", () => Promise.all([nested(), block(5)]))).toEqual(["in", undefined]);
       const latch = await leading(zk, "/b");
       expect(await latch.awaitLeadership({ timeoutMs: 0 })).toBe(latch.lease);
     }));

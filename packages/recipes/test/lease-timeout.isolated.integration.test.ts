@@ -212,24 +212,21 @@ it("a waiter that gets the lock after a long wait begins with a fresh confirmati
     expect(await msUntilAborted(signal)).toBeGreaterThan(19_900);
   }));
 
-it("a downgraded lease and a guest keep the policy, and a guest of a laxer holder ends at a break", () =>
+it("a downgraded lease and a re-entrant one keep the policy", () =>
   inScene(async ({ zk, link, sleep }) => {
-    vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-    const guestOf = (path: string, lossPolicy: LossPolicy) => {
-      const entered = new Deferred<AbortSignal>();
-      void new Mutex(zk, path, { lossPolicy, reentrant: true }).withLock(async () => {
-        entered.resolve((await new Mutex(zk, path, { lossPolicy: "timeout", reentrant: true }).acquire()).signal);
-        await new Promise(() => {});
-      });
-      return entered.promise;
-    };
+    const entered = new Deferred<AbortSignal>();
+    const mutex = new Mutex(zk, "/nested", { ...TIMEOUT, reentrant: true });
+    void mutex.withLock(async () => {
+      entered.resolve((await mutex.acquire()).signal);
+      await new Promise(() => {});
+    });
     const reader = await (await new ReadWriteLock(zk, "/table", TIMEOUT).write.acquire()).downgrade();
-    const signals = [reader.signal, await guestOf("/equal", "timeout"), await guestOf("/laxer", "session")];
+    const signals = [reader.signal, await entered.promise];
     outage(link, FOREVER_MS);
     await sleep(10_000);
-    expect(signals.map(({ aborted }) => aborted)).toEqual([false, false, true]);
+    expect(signals.map(({ aborted }) => aborted)).toEqual([false, false]);
     await sleep(10_000);
-    expect(signals.map(({ aborted }) => aborted)).toEqual([true, true, true]);
+    expect(signals.map(({ aborted }) => aborted)).toEqual([true, true]);
   }));
 
 it("all leases of a client share ten requests per timeout, and none is sent without a lease", () =>

@@ -250,12 +250,21 @@ it("a path with a URL in it is refused for its empty segment, and pathSegment re
   expect(lease.path).toMatch(/^\/locks\/[^/]+\/[^/]+$/);
 });
 
-it("a cache warns of a codec that it ignores, and of a listener for an event that it lacks", async () => {
+it.each([
+  ["NodeCache", recipes.NodeCache],
+  ["TreeCache", recipes.TreeCache],
+  ["Mutex", recipes.Mutex],
+] as const)("%s refuses a codec, since its data are bytes", (name, Recipe) => {
+  expect(() => new Recipe(zk, "/coded", { codec: recipes.textCodec } as object)).toThrow(
+    expect.objectContaining({ code: "BAD_ARGUMENTS", message: expect.stringContaining(`${name} takes no codec`) }),
+  );
+});
+
+it("a cache warns of a listener for an event that it lacks", async () => {
   using warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-  await using cache = new recipes.NodeCache(zk, "/coded", { codec: recipes.textCodec } as object);
+  await using cache = new recipes.NodeCache(zk, "/listened");
   (cache.events as NodeJS.EventEmitter).on("changed", () => {});
   expect(warn.mock.calls.map(([text]) => text)).toEqual([
-    expect.stringContaining("NodeCache ignores the option codec"),
     'A cache has no event "changed". Its events are: change, problem.',
   ]);
 });

@@ -1,5 +1,5 @@
 /**
- * Locks by key need no stack trace, whatever the compiler's target and the runtime. It throws if something fails. It
+ * Locks by key are re-entered, whatever the compiler's target and the runtime. It throws if something fails. It
  * has no top-level `await`, which ES2016 lacks.
  */
 import assert from "node:assert/strict";

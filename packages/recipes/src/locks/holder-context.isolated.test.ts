@@ -1,6 +1,6 @@
 /** The warnings are limited for the whole process, so each test loads the locks anew. */
 import { afterEach, expect, it, vi } from "vitest";
-import { worldOfTest } from "../../test/world.ts";
+import { untilAborted, worldOfTest } from "../../test/world.ts";
 import { Deferred } from "../support/deferred.ts";
 
 const NESTED = { type: "CoordinationWarning", code: "ROOKERY_NESTED_LOCK" };
@@ -32,12 +32,7 @@ async function open() {
   return { ...recipes, world, zk, warnings, holds };
 }
 
-/** No stack trace leads through this. */
-function throughCallback(act: () => Promise<unknown>): Promise<unknown> {
-  return new Promise((resolve, reject) => setImmediate(() => act().then(() => resolve(undefined), reject)));
-}
-
-// kills mutation: nested-call-warns
+// kills mutation: nested-call-warns, chain-by-path
 it.each([
   ["mutex", "mutex"],
   ["mutex", "plain mutex"],
@@ -45,10 +40,13 @@ it.each([
   ["writer", "reader"],
   ["reader", "writer"],
   ["MultiLock", "MultiLock"],
+  ["MultiLock", "mutex"],
+  ["mutex", "key"],
+  ["key", "mutex"],
 ] as const)("a %s that waits for a nested %s gets a warning with the path and the remedy", async (outer, inner) => {
   const { holds, warnings } = await open();
   const stop = new AbortController();
-  const ended = expect(holds[outer](() => throughCallback(() => holds[inner](noop, stop)))).rejects.toThrow("aborted");
+  const ended = expect(holds[outer](() => holds[inner](noop, stop))).rejects.toThrow("aborted");
   await expect.poll(() => warnings).toEqual([[expect.stringMatching(/^\/l\/a: .*Locks.*reentrant: true/), NESTED]]);
   stop.abort();
   await ended;
@@ -91,8 +89,8 @@ it("a try, a released lease, a MultiLock and a key that is not re-entrant give n
 
 it("calls that re-enter one object, need not wait or have outlived their holder get no warning", async () => {
   const { Mutex, holds, warnings, world, zk } = await open();
-  await holds.key(() => throughCallback(() => holds.key(noop)));
-  await holds.reader(() => throughCallback(() => holds.reader(noop)));
+  await holds.key(() => holds.key(noop));
+  await holds.reader(() => holds.reader(noop));
   await holds["plain key"](() => new Mutex(zk, "/l/a").tryAcquire());
   await Promise.all([holds.mutex(noop), holds.mutex(noop)]);
   for (const hold of [holds.mutex, holds["plain key"]]) {
@@ -134,11 +132,34 @@ it("a program that queues behind itself on purpose gets five warnings an hour, e
   await ended;
 });
 
-it("re-entry through another object gives one DeprecationWarning, which names the remedy", async () => {
-  const { holds, warnings } = await open();
-  await holds.mutex(() => holds.mutex(() => holds.mutex(noop)));
-  await holds.writer(() => holds.reader(noop));
-  expect(warnings).toEqual([
-    [expect.stringMatching(/^\/l\/a: .*Locks/), { type: "DeprecationWarning", code: "ROOKERY_INFERRED_REENTRY" }],
-  ]);
+it("a call that waits for a caller whose connection has broken gets the warning", async () => {
+  const { Mutex, holds, warnings, world, zk } = await open();
+  const stop = new AbortController();
+  const held = new Mutex(zk, "/l/a", reentrant).withLock(async ({ signal }) => {
+    await world.server.dropConnections({ session: zk.sessionId });
+    await untilAborted(signal);
+    await holds.mutex(noop, stop);
+  });
+  const ended = expect(held).rejects.toThrow("aborted");
+  await expect.poll(() => warnings, { timeout: 10_000 }).toEqual([[expect.stringContaining("deadlock"), NESTED]]);
+  stop.abort();
+  await ended;
+});
+
+// kills mutation: nested-try-warns
+it.each(["mutex", "MultiLock"] as const)(
+  "a re-entrant try that loses to its calling %s gets a warning",
+  async (outer) => {
+    const { Mutex, holds, warnings, zk } = await open();
+    expect(await holds[outer](() => new Mutex(zk, "/l/a", reentrant).tryAcquire())).toBeUndefined();
+    expect(warnings).toEqual([[expect.stringMatching(/^\/l\/a: tryAcquire .*Locks.*reentrant: true/), NESTED]]);
+  },
+);
+
+it("a reader's try for its own write lock, and a try that wins, get no warning", async () => {
+  const { ReadWriteLock, holds, warnings, zk } = await open();
+  const lock = new ReadWriteLock(zk, "/l/a", reentrant);
+  expect(await lock.read.withLock(() => lock.write.tryAcquire())).toBeUndefined();
+  expect(await holds.reader(() => lock.read.tryAcquire())).toBeDefined();
+  expect(warnings).toEqual([]);
 });

@@ -1,5 +1,5 @@
 /**
- * Knows the holders from which the current code descends, and warns of calls that depend on more than that.
+ * Knows the holders from which the current code descends, and warns of calls that wait for one of them.
  *
  * Only the holders of re-entrant locks and of `Locks` are known. A program that uses neither pays nothing: before Node
  * 24, an AsyncLocalStorage that was ever used slows every `await` of the process. So all locks share one, too.
@@ -34,7 +34,6 @@ const storage = new AsyncLocalStorage<readonly Slot[]>();
 const slots = new WeakMap<Holder, Slot>();
 const warnedPaths = new Set<string>();
 let periodEndMs = 0;
-let hasWarnedOfInference = false;
 
 /** The holders from which the current code descends, the innermost last. */
 export function holdersAround(): readonly Holder[] {
@@ -63,14 +62,19 @@ export function endHolder(holder: Holder): void {
 }
 
 /** Whether the holder is in this session's queue at `path`. */
-export function isHolderOf(holder: Holder, client: Client, path: string): boolean {
+function isHolderOf(holder: Holder, client: Client, path: string): boolean {
   // mutation: chain-by-path
   return holder.client.events === client.events && queueKey(holder.client, holder.path) === queueKey(client, path);
 }
 
+/** The innermost holder of this lock from which the current code descends, if its znode may block a call. */
+export function blockingCaller(client: Client, path: string): Holder | undefined {
+  return holdersAround().findLast((each) => isHolderOf(each, client, path) && each.isBlocking());
+}
+
 /** The `stays` of a call that is made now. It warns if the call has to wait, and descends from a holder of its lock. */
 export function warningIfNested(client: Client, path: string): (() => Promise<boolean>) | undefined {
-  const holder = holdersAround().findLast((each) => isHolderOf(each, client, path) && each.isBlocking());
+  const holder = blockingCaller(client, path);
   if (holder === undefined) return undefined;
   return async () => {
     // mutation: nested-call-warns
@@ -80,21 +84,26 @@ export function warningIfNested(client: Client, path: string): (() => Promise<bo
 }
 
 function warnOfNesting(path: string): void {
-  warnOfWait(
+  warn(
     path,
     `a call waits for a lock that its own caller holds. If the caller awaits it, that is a deadlock. ${REMEDY}`,
   );
 }
 
+/** Reports that the try of a re-entrant lock has lost to its own caller, which it cannot re-enter. */
+export function warnOfNestedTry(path: string): void {
+  warn(path, `tryAcquire returns undefined, because its own caller holds the lock. ${REMEDY}`);
+}
+
 /** Reports that a call waits for a re-entrant key that its own client has taken with `acquire` or `tryAcquire`. */
 export function warnOfAcquired(path: string): void {
-  warnOfWait(
+  warn(
     path,
     "a call waits for a key that this client has taken with acquire or tryAcquire. If the holder awaits it, that is a deadlock. Only the function of withLock can re-enter, so take the key with withLock.",
   );
 }
 
-function warnOfWait(path: string, text: string): void {
+function warn(path: string, text: string): void {
   const nowMs = performance.now();
   if (nowMs >= periodEndMs) {
     warnedPaths.clear();
@@ -103,12 +112,4 @@ function warnOfWait(path: string, text: string): void {
   if (warnedPaths.has(path) || warnedPaths.size >= WARNINGS_MAX) return;
   warnedPaths.add(path);
   process.emitWarning(`${path}: ${text}`, { type: "CoordinationWarning", code: "ROOKERY_NESTED_LOCK" });
-}
-
-/** Reports that a call has entered because the stack trace shows that the holder awaits it. */
-export function warnOfInference(path: string): void {
-  if (hasWarnedOfInference) return;
-  hasWarnedOfInference = true;
-  const text = `${path}: re-entering a lock through another object or inside a MultiLock is deprecated, since it depends on the compiler and the runtime.`;
-  process.emitWarning(`${text} ${REMEDY}`, { type: "DeprecationWarning", code: "ROOKERY_INFERRED_REENTRY" });
 }

@@ -18,4 +18,3 @@ export {
   WriteLock,
 } from "./read-write-lock.ts";
 export { Semaphore, type SemaphoreCount, type SemaphoreOptions } from "./semaphore.ts";
-export type { DoubleFunction, LeaseFunction, UnionFunction, WorkFunction } from "./signatures.ts";

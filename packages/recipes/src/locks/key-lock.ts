@@ -102,7 +102,7 @@ class KeyMutex extends QueueLock {
   readonly acquired = new Set<Lease>();
 
   constructor({ client, path, options }: Key, kept: KeptKeys) {
-    const reentry = options.reentrant ? new Chains(client, path, "mutex", options).any() : undefined;
+    const reentry = options.reentrant ? new Chains(client, path).any() : undefined;
     super(client, path, "lock-", options, reentry, () => kept.create(client, path, options.acl));
   }
 

@@ -9,7 +9,6 @@ import { childPath } from "../support/ticket-names.ts";
 import type { WaitOptions } from "../support/waiting.ts";
 import { type KeyLock, LockOfKey, withKey } from "./key-lock.ts";
 import { MUTEX_RULES, type MutexOptions } from "./mutex.ts";
-import type { Lock } from "./queue-lock.ts";
 
 /**
  * Locks any string, such as an order's id or a URL, in one call.
@@ -20,8 +19,8 @@ import type { Lock } from "./queue-lock.ts";
  * ```
  *
  * - **Each key is a {@link Mutex}** with these options, and has its guarantees. Different keys are independent.
- * - **Re-entrant** with `reentrant: true`: everything that the function calls or starts gets its key again at once, on
- *   every compiler and runtime. So a call that the function does not await to its end runs beside it. Instances with
+ * - **Re-entrant** with `reentrant: true`: everything that the function calls or starts gets its key again at once.
+ *   So a call that the function does not await to its end runs beside it. Instances with
  *   the same client, path and options count as one.
  * - **An unused key costs nothing.** If `Locks` has created its znode, that is deleted about a second after the last
  *   use. A client keeps up to 256 keys for that second, and deletes others at once. If it is closed or crashes
@@ -75,9 +74,6 @@ export class Locks {
    * if (lease !== undefined) await ship(order, lease);
    * ```
    */
-  get<L extends KeyLock = KeyLock>(key: string): L;
-  /** For overrides and test doubles that return a plain lock. The type parameter above lets them compile. */
-  get(key: string): Lock;
   get(key: string): KeyLock {
     checkArgument("The key of get", key, rules.string);
     const path = childPath(this.path, pathSegment(key));

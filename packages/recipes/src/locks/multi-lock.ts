@@ -12,7 +12,6 @@ import { checkWait, follow, limit, WAIT_RULES, type WaitOptions } from "../suppo
 import { partsOf } from "./multi-lock-parts.ts";
 import { type Lock, withLease } from "./queue-lock.ts";
 import type { Run } from "./reentry.ts";
-import type { DoubleFunction, LeaseFunction, UnionFunction, WorkFunction } from "./signatures.ts";
 
 /** The leases of all locks of a {@link MultiLock}. */
 export interface MultiLease extends Lease {
@@ -37,9 +36,10 @@ const LOCK = withMethods("a lock, such as a Mutex", "acquire", "tryAcquire");
  * await both.withLock(async ({ signal }) => transfer({ signal }));
  * ```
  *
- * It is as fair as its locks are: it waits in one queue at a time, and holds what it has. Re-entering one of its locks
- * inside `withLock` is deprecated, as through another object: see {@link Mutex}. Pass the lease on instead, or nest the
- * `withLock` of re-entrant locks in the order of their paths. The keys of a re-entrant {@link Locks} can be re-entered.
+ * It is as fair as its locks are: it waits in one queue at a time, and holds what it has. Inside `withLock`, only the
+ * keys of a re-entrant {@link Locks} can be re-entered. A call to any other of its locks waits for its caller, with the
+ * warning `ROOKERY_NESTED_LOCK` if that lock is re-entrant. Pass the lease on instead, or nest the `withLock` of
+ * re-entrant locks in the order of their paths.
  */
 export class MultiLock implements Lock {
   /** The path of the first lock. */
@@ -95,13 +95,6 @@ export class MultiLock implements Lock {
   }
 
   /** Acquires all locks, calls `act` and releases all locks. */
-  withLock<T>(act: WorkFunction<MultiLease, T>, options?: WaitOptions): Promise<T>;
-  /** For a union of locks. */
-  withLock<T>(act: UnionFunction<T>, options?: WaitOptions): Promise<T>;
-  /** Not callable: see {@link DoubleFunction}. */
-  withLock<T>(this: never, act: DoubleFunction, options?: WaitOptions): Promise<T>;
-  /** The signature of releases before `workSignal`. */
-  withLock<T>(act: LeaseFunction<MultiLease, T>, options?: WaitOptions): Promise<T>;
   withLock<T>(act: (lease: MultiLease & Work) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
     let runs: Run[] = [];
     const acquire = async (left: WaitOptions) => {

@@ -51,12 +51,9 @@ export const MUTEX_RULES: OptionRules<MutexOptions> = { ...CONTENDER_RULES, reen
  * znode goes when all of these leases have been released. After a loss of the lock, such calls fail with its reason.
  * `acquire` begins no such chain, since nobody could tell where it ends.
  *
- * Deprecated: another re-entrant instance with the same client and path gets the lock too, if V8's asynchronous stack
- * trace shows that the function awaits its call. The first such call gives a `DeprecationWarning`. Such calls take
- * turns among themselves. A call in `Promise.race`, `any` or `all` counts as awaited, and keeps its lease if the
- * function goes on without it. The trace ends at a callback, a promise with several handlers or code compiled for
- * ES2016 or older, and Bun has none. The call then queues behind its caller like one that the function only starts, and
- * the process gets the warning `ROOKERY_NESTED_LOCK`. Share one instance, or use {@link Locks}.
+ * Another instance with the same client and path does not re-enter. Its call queues behind its caller, which is a
+ * deadlock if the caller awaits it, and the process gets the warning `ROOKERY_NESTED_LOCK`. Share one instance, or use
+ * {@link Locks}.
  *
  * Store no data at the path. A missing path is created as a container, which the servers delete when it is empty.
  *
@@ -69,13 +66,7 @@ export const MUTEX_RULES: OptionRules<MutexOptions> = { ...CONTENDER_RULES, reen
 export class Mutex extends QueueLock {
   constructor(client: Client, path: string, options: MutexOptions = {}) {
     checkRecipe("Mutex", client, path, options, MUTEX_RULES);
-    super(
-      client,
-      path,
-      "lock-",
-      options,
-      options.reentrant ? new Chains(client, path, "mutex", options).any() : undefined,
-    );
+    super(client, path, "lock-", options, options.reentrant ? new Chains(client, path).any() : undefined);
   }
 
   /**

@@ -15,10 +15,9 @@ import type { Lease, Work } from "../support/lease.ts";
 import { Hold, type LockLease } from "../support/lock-lease.ts";
 import { contend, type Queue, REVOKE, type Ticket } from "../support/ticket.ts";
 import { about, checkWait, follow, limit, type WaitOptions } from "../support/waiting.ts";
-import { warningIfNested } from "./holder-context.ts";
+import { blockingCaller, warningIfNested, warnOfNestedTry } from "./holder-context.ts";
 import { partsOf } from "./multi-lock-parts.ts";
 import type { Reentry, Run } from "./reentry.ts";
-import type { DoubleFunction, LeaseFunction, UnionFunction, WorkFunction } from "./signatures.ts";
 import { tryUnlessBlocked } from "./try-lock-livelock.ts";
 
 /**
@@ -83,9 +82,9 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
     this.reentry?.checkMayWait();
     const place = placeOf(options.signal);
     const stays = warningIfNested(this.client, this.path);
-    const wait = (signal: AbortSignal) => contend(this.queue, signal, (ticket) => this.leaseOf(ticket), stays, place);
+    const leaseOf = (ticket: Ticket) => this.leaseOf(ticket);
     const take = (signal: AbortSignal) =>
-      inTime(signal, this.reentry?.take(signal, true, wait) ?? wait(signal)) as Promise<L>;
+      inTime(signal, contend(this.queue, signal, leaseOf, stays, place)) as Promise<L>;
     return limitNamingHolder(about(this.client, "acquiring", this.path), this.queue, options, take, place.patience);
   }
 
@@ -102,8 +101,13 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
     const leaseOf = (ticket: Ticket) => this.leaseOf(ticket);
     const attempt = (signal: AbortSignal) =>
       tryUnlessBlocked(queue, signal, () => contend(queue, signal, leaseOf, async () => false, place));
-    const take = (signal: AbortSignal) => inTime(signal, this.reentry?.take(signal, false, attempt) ?? attempt(signal));
-    return limit(about(this.client, "acquiring", this.path), options, take);
+    // Only a re-entrant lock is expected to get past its caller. A reader's try for its own write lock is not.
+    const caller = this.reentry?.isInChain() === false ? blockingCaller(this.client, this.path) : undefined;
+    const take = (signal: AbortSignal) => inTime(signal, attempt(signal));
+    const lease = await limit(about(this.client, "acquiring", this.path), options, take);
+    // mutation: nested-try-warns
+    if (lease === undefined && caller?.isBlocking()) warnOfNestedTry(this.path);
+    return lease;
   }
 
   /**
@@ -111,13 +115,6 @@ export abstract class QueueLock<L extends LockLease = LockLease> implements Lock
    * was lost meanwhile. So pass `lease.signal` on to the work, or `lease.workSignal`, which the caller's `signal`
    * aborts too. If the servers do not answer the release, it goes on in the background.
    */
-  withLock<T>(act: WorkFunction<L, T>, options?: WaitOptions): Promise<T>;
-  /** For a union of locks. */
-  withLock<T>(act: UnionFunction<T>, options?: WaitOptions): Promise<T>;
-  /** Not callable: see {@link DoubleFunction}. */
-  withLock<T>(this: never, act: DoubleFunction, options?: WaitOptions): Promise<T>;
-  /** The signature of releases before `workSignal`. */
-  withLock<T>(act: LeaseFunction<L, T>, options?: WaitOptions): Promise<T>;
   async withLock<T>(act: (lease: L & Work) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
     checkArgument("The function of withLock", act, rules.function);
     checkWait("withLock", options);

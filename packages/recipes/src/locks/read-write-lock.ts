@@ -84,7 +84,7 @@ export class ReadWriteLock {
 
   constructor(client: Client, path: string, options: ReadWriteLockOptions = {}) {
     checkRecipe("ReadWriteLock", client, path, options, READ_WRITE_RULES);
-    const chains = options.reentrant ? new Chains(client, path, "read-write", options) : undefined;
+    const chains = options.reentrant ? new Chains(client, path) : undefined;
     this.client = client;
     this.path = path;
     this.read = new ReadLock(client, path, options, chains);

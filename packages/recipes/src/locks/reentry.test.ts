@@ -78,59 +78,21 @@ describe("a re-entrant read-write lock", () => {
 
 describe("re-entrant objects with one path", () => {
   async function keyed() {
-    catchWarnings("ROOKERY_INFERRED_REENTRY", "ROOKERY_NESTED_LOCK");
+    catchWarnings("ROOKERY_NESTED_LOCK");
     const world = await worldOfTest();
     const zk = await world.client();
     return { world, zk, key: (path = "/k") => new Mutex(zk, path, { reentrant: true }) };
   }
 
-  // kills mutation: chain-by-path
-  it("another object gets the chain's znode by every method, at any depth", async () => {
+  it("another object does not get the chain's znode, and neither does a lock inside its MultiLock", async () => {
     const { world, key } = await keyed();
-    await key().withLock(async ({ path }) => {
-      for (const method of ["tryAcquire", "acquire"] as const) {
-        await using lease = await key()[method]();
-        expect(lease?.path).toBe(path);
-      }
-      expect(await key().withLock(() => key().withLock((inner) => inner.path))).toBe(path);
-    });
-    await world.expectNothingLeft("/k");
-  });
-
-  // kills mutation: guests-take-turns
-  it("parallel tasks with an object each exclude each other, inside and outside a chain", async () => {
-    const { zk, key } = await keyed();
-    let holders = 0;
-    const task = () =>
-      key().withLock(async () => {
-        expect(++holders).toBe(1);
-        await key().withLock(() => zk.exists("/"));
-        holders--;
+    const inner = key();
+    for (const outer of [key(), new MultiLock([inner])]) {
+      await outer.withLock(async () => {
+        expect(await inner.tryAcquire()).toBeUndefined();
+        await expect(inner.acquire({ timeoutMs: 20 })).rejects.toMatchObject({ code: "TIMEOUT" });
       });
-    await Promise.all([task(), task(), key().withLock(() => Promise.all([task(), task(), task()])), task()]);
-    await key().withLock(async () => {
-      await using _ = await key().acquire();
-      expect(await key().tryAcquire()).toBeUndefined();
-      await expect(key().acquire({ timeoutMs: 1 })).rejects.toMatchObject({ code: "TIMEOUT" });
-    });
-  });
-
-  it("a task that outlives the function queues at the servers, behind the guest that still holds", async () => {
-    const { world, key } = await keyed();
-    const entered = new Deferred<void>();
-    const done = new Deferred<void>();
-    const { path, tasks } = await key().withLock(async ({ path }) => {
-      const first = key().withLock(() => {
-        entered.resolve();
-        return done.promise;
-      });
-      const tasks = Promise.all([first, key().withLock((lease) => lease.path)]);
-      await Promise.race([tasks, entered.promise]);
-      return { path, tasks };
-    });
-    await expect.poll(() => world.children("/k")).toHaveLength(2);
-    done.resolve();
-    expect((await tasks)[1]).not.toBe(path);
+    }
     await world.expectNothingLeft("/k");
   });
 
@@ -154,16 +116,6 @@ describe("re-entrant objects with one path", () => {
       await Promise.all(tasks);
       expect(order).toEqual(["try undefined", "outer", "task", "plain", "timer"]);
     }
-    await world.expectNothingLeft("/k");
-  });
-
-  it("a task that the function awaits later leaves the queue, and gets the chain's znode", async () => {
-    const { world, key } = await keyed();
-    await key().withLock(async ({ path }) => {
-      const task = key().withLock((lease) => lease.path);
-      await expect.poll(() => world.children("/k")).toHaveLength(2);
-      expect(await task).toBe(path);
-    });
     await world.expectNothingLeft("/k");
   });
 
@@ -224,16 +176,6 @@ describe("re-entrant objects with one path", () => {
     await world.expectNothingLeft("/k");
   });
 
-  it("a function whose znode has outlasted a broken connection fails instead of waiting for itself", async () => {
-    const { world, zk, key } = await keyed();
-    await key().withLock(async ({ signal }) => {
-      await world.server.dropConnections({ session: zk.sessionId });
-      await untilAborted(signal);
-      await expect(key().acquire()).rejects.toMatchObject({ code: "CONNECTION_LOSS" });
-    });
-    await world.expectNothingLeft("/k");
-  });
-
   it("another session, path or kind, and an object that is not re-entrant, stay outside", async () => {
     const { world, zk, key } = await keyed();
     const other = await world.client();
@@ -245,41 +187,14 @@ describe("re-entrant objects with one path", () => {
     });
   });
 
-  it("a guest keeps its own loss policy", async () => {
-    const { world, zk, key } = await keyed();
-    await new Mutex(zk, "/k", { reentrant: true, lossPolicy: "session" }).withLock((outer) =>
-      key().withLock(async ({ signal }) => {
-        await world.server.dropConnections({ session: zk.sessionId });
-        await untilAborted(signal);
-        expect(outer.signal.aborted).toBe(false);
-      }),
-    );
-    await world.expectNothingLeft("/k");
-  });
-
-  it("the re-entrant locks of a MultiLock are re-entered inside it, also those of a nested one", async () => {
-    const { world, zk, key } = await keyed();
+  it("a MultiLock re-enters the objects that its caller holds, and so do the calls inside it", async () => {
+    const { world, key } = await keyed();
     const a = key("/a");
-    const all = () => new MultiLock([new MultiLock([a, key("/b")]), new Mutex(zk, "/c")]);
-    await all().withLock(async () => {
-      await a.withLock(() => key("/b").withLock(() => {}));
-      await new MultiLock([key("/a"), key("/b")]).withLock(() => a.withLock(() => {}));
-      expect(await new Mutex(zk, "/c").tryAcquire()).toBeUndefined();
+    const both = new MultiLock([new MultiLock([a]), key("/b")]);
+    await a.withLock(async ({ path }) => {
+      expect(await both.withLock(() => a.withLock((lease) => lease.path))).toBe(path);
     });
-    await key("/b").withLock(() => all().withLock(() => {}));
-    await world.expectNothingLeft("/a", "/b", "/c");
-  });
-
-  it("the objects of a read-write lock follow the rules of one", async () => {
-    const { world, zk } = await keyed();
-    const lock = () => new ReadWriteLock(zk, "/k", { reentrant: true });
-    await lock().write.withLock(() => lock().read.withLock(() => lock().write.withLock(() => {})));
-    await lock().read.withLock(async () => {
-      await using _ = await lock().read.acquire();
-      await lock().read.withLock(() => {});
-      await expect(lock().write.acquire()).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
-    });
-    await world.expectNothingLeft("/k");
+    await world.expectNothingLeft("/a", "/b");
   });
 });
 

@@ -30,7 +30,6 @@ import { aborted, about, follow, limit, WAIT_RULES, type WaitOptions } from "../
 import { partsOf } from "./multi-lock-parts.ts";
 import { type Lock, withLease } from "./queue-lock.ts";
 import { type Capacity, superviseTry } from "./semaphore-try.ts";
-import type { DoubleFunction, LeaseFunction, UnionFunction, WorkFunction } from "./signatures.ts";
 
 export interface SemaphoreOptions extends ContenderOptions {
   /** How many leases there are: a number that all users of the path agree on, or the znode that holds the number. */
@@ -140,13 +139,6 @@ export class Semaphore implements Lock {
   }
 
   /** Acquires a lease, acts and releases it. */
-  withLock<T>(act: WorkFunction<LockLease, T>, options?: WaitOptions): Promise<T>;
-  /** For a union of locks. */
-  withLock<T>(act: UnionFunction<T>, options?: WaitOptions): Promise<T>;
-  /** Not callable: see {@link DoubleFunction}. */
-  withLock<T>(this: never, act: DoubleFunction, options?: WaitOptions): Promise<T>;
-  /** The signature of releases before `workSignal`. */
-  withLock<T>(act: LeaseFunction<LockLease, T>, options?: WaitOptions): Promise<T>;
   withLock<T>(act: (lease: LockLease & Work) => T | Promise<T>, options: WaitOptions = {}): Promise<T> {
     return withLease(this.client, this.path, (left) => this.acquire(left), act, options);
   }

@@ -31,7 +31,7 @@ import { problemsTo } from "../support/notify.ts";
 import { isRefusal, Recovery } from "../support/recovery.ts";
 import { runSerially } from "../support/run-serially.ts";
 import { about, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
-import type { AttemptContext, ConsumeOptions, Handler, QueueEvents } from "./consume-options.ts";
+import type { ConsumeOptions, Handler, QueueEvents } from "./consume-options.ts";
 import { Consumer } from "./consumer.ts";
 import { countItems, type QueueCounts } from "./counts.ts";
 import type { FailedItem } from "./dead-letter-format.ts";
@@ -242,11 +242,8 @@ export abstract class BaseQueue<T> {
    * @throws CoordinationError `CLOSED` if the client is closed; `NO_AUTH` … if the queue cannot be read at the start.
    *   What `onFailure` or `concurrency` throws.
    */
-  async consume(
-    handler: (item: T, context: AttemptContext) => unknown,
-    options: ConsumeOptions<T> = {},
-  ): Promise<void> {
-    await new Consumer(this.host, handler as Handler<T>, options).run();
+  async consume(handler: Handler<T>, options: ConsumeOptions<T> = {}): Promise<void> {
+    await new Consumer(this.host, handler, options).run();
   }
 
   /**

@@ -19,17 +19,11 @@ export interface ItemContext {
   /**
    * 1 for the first attempt at this item. An attempt counts if it failed and the item was left in its place (`retry`).
    * Interruptions and crashes do not count, and neither does an attempt that the ACL does not allow to write to the
-   * item. A queue always passes a number. A context that a program builds itself may leave it out.
+   * item.
    */
-  // biome-ignore lint/suspicious/noExplicitAny: no other type lets programs both omit it and read it without a check
-  readonly attempt?: any;
+  readonly attempt: number;
   /** The job's id in a {@link JobQueue}, if it has one. */
   readonly jobId?: string;
-}
-
-/** The context as a queue passes it. */
-export interface AttemptContext extends ItemContext {
-  readonly attempt: number;
 }
 
 export type Handler<T> = (item: T, context: ItemContext) => Promise<unknown> | unknown;
@@ -85,7 +79,7 @@ export interface ConsumeOptions<T = unknown> {
    * each error is shown as a warning of the process.
    */
   readonly onFailure?:
-    | ((error: unknown, context: AttemptContext) => FailureDecision | Promise<FailureDecision>)
+    | ((error: unknown, context: ItemContext) => FailureDecision | Promise<FailureDecision>)
     | undefined;
   /**
    * The backoff after an item's first `retry`, in milliseconds. After `release` or `requeue`, this consumer leaves the
@@ -102,7 +96,7 @@ export interface ConsumeOptions<T = unknown> {
 }
 
 /** The item that an event is about. */
-export type JobEvent = Pick<AttemptContext, "path" | "attempt" | "jobId">;
+export type JobEvent = Pick<ItemContext, "path" | "attempt" | "jobId">;
 
 /**
  * What the consumers of one queue object report. Each `started` is followed by `completed`, `failed` or `interrupted`,

@@ -1,7 +1,6 @@
 /** Queues: FIFO, by priority, by time and by id. Items are taken once, or consumed under locks at least once. */
 export { BaseQueue, type BulkOptions, type FailuresOptions, type Putable, type QueueOptions } from "./base-queue.ts";
 export type {
-  AttemptContext,
   ConsumeOptions,
   FailureDecision,
   Handler,

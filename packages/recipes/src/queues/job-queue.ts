@@ -5,7 +5,7 @@ import { ifExists, retryTransient } from "../support/calls.ts";
 import { addUnchanged, creationsBelow } from "../support/same-node.ts";
 import { about, limit, WAIT_RULES, type WaitOptions } from "../support/waiting.ts";
 import { BaseQueue, type Putable, type QueueOptions } from "./base-queue.ts";
-import type { AttemptContext, ConsumeOptions, Handler } from "./consume-options.ts";
+import type { ConsumeOptions, Handler } from "./consume-options.ts";
 import { Consumer } from "./consumer.ts";
 import { DELAY_RULES, dueMsOf } from "./delay-options.ts";
 import { JOBS, jobIdPath, jobPrefix, PRIORITY_DEFAULT, PRIORITY_MAX } from "./layout.ts";
@@ -171,10 +171,7 @@ export class JobQueue<T = Buffer> extends BaseQueue<T> {
   }
 
   /** As {@link BaseQueue.consume}. It also fires the schedules. */
-  override async consume(
-    handler: (item: T, context: AttemptContext) => unknown,
-    options: ConsumeOptions<T> = {},
-  ): Promise<void> {
-    await new Consumer(this.host, handler as Handler<T>, options).run((signal) => this.timetable.run(signal));
+  override async consume(handler: Handler<T>, options: ConsumeOptions<T> = {}): Promise<void> {
+    await new Consumer(this.host, handler, options).run((signal) => this.timetable.run(signal));
   }
 }

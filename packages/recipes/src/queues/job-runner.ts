@@ -23,7 +23,7 @@ import { hasTemporaryCause } from "../support/recovery.ts";
 import { SessionTrust } from "../support/session-trust.ts";
 import { jobs } from "../support/tracing.ts";
 import type { Run } from "./attempt-transactions.ts";
-import type { AttemptContext, ConsumeSettings, FailureDecision, Handler, JobEvent } from "./consume-options.ts";
+import type { ConsumeSettings, FailureDecision, Handler, ItemContext, JobEvent } from "./consume-options.ts";
 import type { Cooldowns } from "./cooldowns.ts";
 import { failedName, REASON, reasonOf } from "./dead-letter-format.ts";
 import { StallDetector } from "./event-loop-stall-detector.ts";
@@ -179,7 +179,7 @@ export class Job<T> {
   }
 
   /** Calls the handler, and waits until it ends or times out. */
-  private async call(value: T, context: AttemptContext): Promise<void> {
+  private async call(value: T, context: ItemContext): Promise<void> {
     const { handler, settings } = this.worker;
     const ms = typeof settings.jobTimeoutMs === "function" ? settings.jobTimeoutMs(value) : settings.jobTimeoutMs;
     let timer: NodeJS.Timeout | undefined;
@@ -217,7 +217,7 @@ export class Job<T> {
 
   // ── Failures ───────────────────────────────────────────────────────────────────────────────────────────────
 
-  private async decide(item: Item, error: unknown, context: AttemptContext): Promise<FinishStep> {
+  private async decide(item: Item, error: unknown, context: ItemContext): Promise<FinishStep> {
     const { host, settings } = this.worker;
     const { onFailure, attemptsMax } = settings;
     let wanted: FailureDecision;
@@ -389,7 +389,7 @@ function orIfTooLarge<R>(first: Promise<R>, second: () => Promise<R>): Promise<R
   return first.catch((error) => (isCoordinationError(error, "REQUEST_TOO_LARGE") ? second() : Promise.reject(error)));
 }
 
-function contextOf(event: JobEvent, signal: AbortSignal, { token }: Run): AttemptContext {
+function contextOf(event: JobEvent, signal: AbortSignal, { token }: Run): ItemContext {
   const context = { ...event, signal, token };
   return Object.defineProperty(context, "toJSON", { value: () => ({ ...event, token: String(token) }) });
 }

@@ -71,17 +71,12 @@ export function checkRecipe(
   }
   checkArgument(`The path of ${what}`, path, pathRule, typeof path === "string" ? path : undefined);
   checkOptions(what, options, table, path);
-  if (Object(options).codec !== undefined && !Object.hasOwn(table, "codec")) warnOfCodec(what);
-}
-
-const warnedOfCodec = new Set<string>();
-
-/** This is only a warning, because earlier releases accepted a codec and ignored it. */
-function warnOfCodec(what: string): void {
-  if (warnedOfCodec.has(what)) return;
-  warnedOfCodec.add(what);
-  const text = `${what} ignores the option codec: its data are bytes. Call codec.decode(data), or use a SharedValue.`;
-  process.emitWarning(text, { type: "CoordinationWarning", code: "ROOKERY_IGNORED_OPTION" });
+  // Other unknown options are ignored. With this one, the caller would take bytes for decoded values.
+  if (Object(options).codec !== undefined && !Object.hasOwn(table, "codec"))
+    throw badArgument(
+      `${what} takes no codec: its data are bytes. Call codec.decode(data), or use a SharedValue.`,
+      path,
+    );
 }
 
 /**
