@@ -43,15 +43,6 @@ export {
 } from "@rookery/zookeeper-files";
 export { contentsOfBackup } from "./contents.ts";
 export {
-  BackupFolder,
-  type FolderReport,
-  localFolder,
-  restoreFolder,
-  takeIncrement,
-  verifyFolder,
-  type ZooKeeperFolders,
-} from "./deprecated.ts";
-export {
   type DescribedChange,
   type DescribedTransaction,
   type DescribedZnode,

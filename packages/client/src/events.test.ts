@@ -1,6 +1,5 @@
 import { type EventEmitter, on, once } from "node:events";
 import { expect, it, vi } from "vitest";
-import { createClient } from "./client.ts";
 import { checkedEmitter } from "./events.ts";
 
 const emitterOf = (what: string) => checkedEmitter<{ state: [] }>(what, { state: true }) as EventEmitter;
@@ -22,9 +21,4 @@ it("the error listeners that once and on of node:events add get no warning", asy
   emitter.emit("state");
   await Promise.all(waits);
   expect(warn).not.toHaveBeenCalled();
-});
-
-it("a client's events have the mark without which the recipes of 1.7 delete a busy key after each use", async () => {
-  await using zk = createClient("127.0.0.1:1");
-  expect(Symbol.for("rookery.client.closing") in zk.events).toBe(true);
 });

@@ -11,18 +11,12 @@ export {
   pemPair,
   revocationList,
   type Validity,
-  type Wanted,
 } from "./certificates/certificates.ts";
 export { opensslCiphers, usableSuites } from "./certificates/cipher-suites.ts";
 export { subjectName } from "./certificates/subject-name.ts";
 export { StoreError } from "./der.ts";
 export type { KerberosKey } from "./kerberos/kerberos-crypto.ts";
-export {
-  type KerberosNaming,
-  kerberosNamer,
-  objectionToRules,
-  validateKerberosRules,
-} from "./kerberos/kerberos-name.ts";
+export { type KerberosNaming, kerberosNamer, validateKerberosRules } from "./kerberos/kerberos-name.ts";
 export { type KeytabEntry, parseKeytab } from "./kerberos/keytab.ts";
 export type { KerberosPolicy } from "./kerberos/policy.ts";
 export { SaslError } from "./logins/exchange.ts";

@@ -7,7 +7,6 @@ export {
   JaasError,
   type JaasModule,
   type KerberosNaming,
-  objectionToRules,
   readJaas,
   validateKerberosRules,
 } from "@rookery/credentials";

@@ -56,11 +56,11 @@ export interface Status {
   /** What blocks the takeover, or what the operator must do. */
   readonly problem?: string | undefined;
   readonly answer?: Answer | undefined;
-  /** It takes part in test connections. Releases up to 1.0 do not. */
+  /** Whether it takes part in test connections. */
   readonly checksLinks?: boolean | undefined;
-  /** In the stage `preparing`: whether ZooKeeper is known to load its snapshot. Releases up to 1.0 omit it. */
+  /** In the stage `preparing`: whether ZooKeeper is known to load its snapshot. */
   readonly isProved?: boolean | undefined;
-  /** It sends entries to a server whose copy lacks them. Releases up to 1.0 do not. */
+  /** Always true. A server of 1.8 asks for the entries that its copy lacks only where this is set. */
   readonly relays?: boolean | undefined;
   readonly missing?: Missing | undefined;
 }
@@ -253,7 +253,7 @@ export function earlyServersHoldAll(answers: ReadonlyMap<number, Answer>, early:
 export function areProved({ id, servers }: Prepare, statuses: ReadonlyMap<number, Status>): boolean {
   return servers.every((one) => {
     const { stage, order: command, isProved } = statuses.get(one) ?? {};
-    return command === id && (stage === "prepared" || (stage === "preparing" && isProved !== false));
+    return command === id && (stage === "prepared" || (stage === "preparing" && isProved === true));
   });
 }
 

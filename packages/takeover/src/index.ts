@@ -16,7 +16,6 @@ export {
   type TakeoverRecord,
 } from "./agent/stage-file.ts";
 export { CONTROL_PATH } from "./control-messages.ts";
-export type { Mark, Place, Wishes } from "./deprecated.ts";
 export { type Files, REAL_FILES } from "./durable-files.ts";
 export type {
   ConnectionFacts,

@@ -7,7 +7,7 @@
 import { createPrivateKey, randomBytes, X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
-import type { Credential, Wanted } from "@rookery/credentials";
+import type { CertificateOptions, Credential } from "@rookery/credentials";
 import { makeDirectory, replaceFile } from "@rookery/storage/internal";
 import picocolors from "picocolors";
 import { INVALID_INVOCATION } from "../exit-codes.ts";
@@ -76,7 +76,7 @@ async function issueAll(
   const made: IssuedCertificate[] = [{ what: "CA certificate, for trust stores", files: ["ca.pem", "truststore.p12"] }];
   await writeAtomically(directory, "truststore.p12", await maker.trustPkcs12([authority.certificate], password));
   const validity = { from: new Date(Date.now() - DAY_MS), to: new Date(Date.now() + days * DAY_MS) };
-  const issue = async (name: string, wanted: Pick<Wanted, "commonName" | "hosts">) => {
+  const issue = async (name: string, wanted: Pick<CertificateOptions, "commonName" | "hosts">) => {
     const credential = maker.issue(authority, { ...validity, ...wanted });
     const { cert, key } = maker.pemPair(credential);
     await writeAtomically(directory, `${name}.pem`, key + cert);

@@ -407,10 +407,3 @@ export interface SessionAnswer {
 }
 
 export const EPHEMERALS_MAX = 500;
-
-/** @deprecated Use {@link ServerMetrics}. */
-export type Figures = ServerMetrics;
-/** @deprecated Use {@link LeaderPeriod}. */
-export type Reign = LeaderPeriod;
-/** @deprecated Use {@link Contender}. */
-export type Place = Contender;

@@ -245,11 +245,6 @@ export class History {
     return isSuccessor(this, other) && other.endedBefore(this);
   }
 
-  /** @deprecated Use {@link History.endedBefore}. */
-  gaveWayTo(restored: History): boolean {
-    return this.endedBefore(restored);
-  }
-
   /** Whether the last of these backups is older than the first of the other ensemble. */
   endedBefore({ firstMs }: History): boolean {
     return this.untilMs < firstMs;

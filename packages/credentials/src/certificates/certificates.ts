@@ -28,9 +28,6 @@ export interface CertificateOptions extends Validity {
   readonly hosts?: readonly string[];
 }
 
-/** @deprecated Use {@link CertificateOptions}. */
-export interface Wanted extends CertificateOptions {}
-
 const ECDSA_SHA256 = sequence(oid("1.2.840.10045.4.3.2"));
 /** keyUsage bits, most significant first. */
 const SIGNS_ALL = bits(Buffer.of(0b1000_0110), 1);

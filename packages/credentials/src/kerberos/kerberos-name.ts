@@ -127,9 +127,3 @@ function translated<T>(rule: string, translate: () => T): T {
     throw new Error(`${rule.trim()} is invalid in Java, or cannot be translated: it has ${(error as Error).message}`);
   }
 }
-
-/**
- * @deprecated Use {@link validateKerberosRules}.
- * @alias
- */
-export const objectionToRules: typeof validateKerberosRules = validateKerberosRules;

@@ -47,7 +47,7 @@ async function repaired(...logs: (readonly ZkTransaction[] | "silent")[]) {
     if (other !== undefined) others.push({ ...other, relay: new GapRelay() });
   }
   const statuses = new Map<number, Status>(
-    logs.map((_, endpoint) => [endpoint + 2, { id: endpoint + 2, address: "", stage: "following", relays: true }]),
+    logs.map((_, endpoint) => [endpoint + 2, { id: endpoint + 2, address: "", stage: "following" }]),
   );
   const repair = (await GapRepair.begin(settings, late.copy, LAST)) as GapRepair;
   for (let nowMs = 0; ; nowMs += 5000) {

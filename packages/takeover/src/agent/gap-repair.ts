@@ -65,8 +65,8 @@ export class GapRepair {
       this.#partial = Buffer.alloc(0);
     }
     if (this.#copy.zxid === this.#until) return "repaired";
-    const canSend = ({ id, stage, relays, missing: lacks }: Status) =>
-      id !== this.#id && stage === "following" && relays === true && lacks === undefined && !this.#failed.has(id);
+    const canSend = ({ id, stage, missing: lacks }: Status) =>
+      id !== this.#id && stage === "following" && lacks === undefined && !this.#failed.has(id);
     const from = isOfUse ? missing?.from : [...statuses.values()].find(canSend)?.id;
     if (from === undefined) return "failed";
     this.missing = {

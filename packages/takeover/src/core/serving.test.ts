@@ -114,7 +114,7 @@ describe.each<Command>([PREPARE, { kind: "stay", id: "back", why: "" }])(
 it("a member aborts a rollback for which it had to reopen its ports, and does not close them again", () => {
   const agent = newAgent();
   const statuses = [1, 2, 3].map(
-    (id): Status => ({ id, address: `host-${id}:2181`, stage: "preparing", order: "back" }),
+    (id): Status => ({ id, address: `host-${id}:2181`, stage: "preparing", order: "back", isProved: true }),
   );
   const view = viewOf({ kind: "prepare", id: "back", servers: [1, 2, 3], early: [1, 3] }, statuses);
   const closePorts = vi.fn();

@@ -39,11 +39,8 @@ import {
   setDataResponse,
 } from "./write.ts";
 
-/**
- * An operation that clients may send, but that has no record here, does not compile. The tables have only Apache
- * ZooKeeper's operations, because released programs enumerate their keys.
- */
-type FromClient = Exclude<OpCodeOf<Exclude<OperationKind, "internal">>, typeof OpCode.getChildrenPaginated>;
+/** An operation that clients may send, but that has no record here, does not compile. */
+type FromClient = OpCodeOf<Exclude<OperationKind, "internal">>;
 
 /** The request record of each opcode that a client may send. `empty` means that nothing follows the header. */
 export const requestCodecs = {
@@ -71,6 +68,7 @@ export const requestCodecs = {
   [OpCode.multiRead]: multiRequest,
   [OpCode.auth]: authPacket,
   [OpCode.setWatches]: setWatches,
+  [OpCode.getChildrenPaginated]: getChildrenPaginatedRequest,
   [OpCode.sasl]: getSASLRequest,
   [OpCode.getEphemerals]: getEphemeralsRequest,
   [OpCode.getAllChildrenNumber]: getAllChildrenNumberRequest,
@@ -105,6 +103,7 @@ export const responseCodecs = {
   [OpCode.multiRead]: multiResponse,
   [OpCode.auth]: empty,
   [OpCode.setWatches]: empty,
+  [OpCode.getChildrenPaginated]: getChildrenPaginatedResponse,
   [OpCode.sasl]: setSASLResponse,
   [OpCode.getEphemerals]: getEphemeralsResponse,
   [OpCode.getAllChildrenNumber]: getAllChildrenNumberResponse,
@@ -130,8 +129,8 @@ export function responseCodec(op: number): Codec<unknown> | undefined {
   return responses.get(op);
 }
 
-const requests = byNumber({ ...requestCodecs, [OpCode.getChildrenPaginated]: getChildrenPaginatedRequest });
-const responses = byNumber({ ...responseCodecs, [OpCode.getChildrenPaginated]: getChildrenPaginatedResponse });
+const requests = byNumber(requestCodecs);
+const responses = byNumber(responseCodecs);
 
 function byNumber(codecs: Readonly<Record<number, Codec<unknown>>>): ReadonlyMap<number, Codec<unknown>> {
   return new Map(Object.entries(codecs).map(([op, codec]) => [Number(op), codec]));
