@@ -44,14 +44,22 @@ async function serve(host: string, isUnified: boolean) {
   };
 }
 
+it("a unified port is asked over TLS if the shell's settings say so", async () => {
+  const { address, jvmFlags } = await serve("127.0.0.1", true);
+  vi.stubEnv("CLIENT_JVMFLAGS", jvmFlags);
+  expect(await openClientPort(address, false, {})).toMatchObject({
+    isSecure: true,
+    srvr: expect.stringContaining("Mode:"),
+  });
+});
+
 it.each([
-  ["fit", "127.0.0.1", "", true],
-  ["reject the certificate", "zk1.example", "", false],
-  ["cannot be loaded", "127.0.0.1", "-Dzookeeper.ssl.keyStore.location=/nowhere/own.pem", false],
-])("a unified port answers if the shell's TLS settings %s", async (_, host, more, isSecure) => {
+  ["reject the certificate", "zk1.example", "", /^TLS has failed/],
+  ["cannot be loaded", "127.0.0.1", "-Dzookeeper.ssl.keyStore.location=/nowhere/own.pem", /nowhere/],
+])("a unified port is not asked in plaintext if the shell's TLS settings %s", async (_, host, more, failure) => {
   const { address, jvmFlags } = await serve(host, true);
   vi.stubEnv("CLIENT_JVMFLAGS", `${jvmFlags} ${more}`);
-  expect(await openClientPort(address, false, {})).toMatchObject({ isSecure, srvr: expect.stringContaining("Mode:") });
+  await expect(openClientPort(address, false, {})).rejects.toThrow(failure);
 });
 
 it("a rejected certificate is final with --client-configuration", async () => {
@@ -71,7 +79,7 @@ it.each([true, false])(
   },
 );
 
-it("an admin port whose CA Node trusts answers, although the shell's TLS settings cannot be loaded", async () => {
+it("an admin port whose CA Node trusts answers, unless the shell's TLS settings cannot be loaded", async () => {
   const { credentials, trustStore } = await serve("127.0.0.1", true);
   const admin = createServer(credentials, (_, response) => response.end('{"error":null,"leader_id":2}'));
   await once(admin.listen(0, "127.0.0.1"), "listening");
@@ -80,8 +88,10 @@ it("an admin port whose CA Node trusts answers, although the shell's TLS setting
   const CLIENT_JVMFLAGS = "-Dzookeeper.ssl.keyStore.location=/nowhere/own.pem";
   const transfer = (env: NodeJS.ProcessEnv) =>
     promisify(execFile)(process.execPath, [MAIN, "transfer-leadership", url], { env });
-  expect((await transfer({ CLIENT_JVMFLAGS, NODE_EXTRA_CA_CERTS: trustStore })).stdout).toBe(
-    "server 2 is the leader\n",
-  );
-  await expect(transfer({ CLIENT_JVMFLAGS })).rejects.toMatchObject({ code: 1 });
+  expect((await transfer({ NODE_EXTRA_CA_CERTS: trustStore })).stdout).toBe("server 2 is the leader\n");
+  await expect(transfer({})).rejects.toMatchObject({ code: 1 });
+  await expect(transfer({ CLIENT_JVMFLAGS, NODE_EXTRA_CA_CERTS: trustStore })).rejects.toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("/nowhere/own.pem"),
+  });
 });

@@ -1,7 +1,6 @@
 /**
  * How commands reach a running server, on its client port or its admin port. Every wait has a deadline, and TLS has the
- * settings of the shell: a Java client's properties, from a file or from CLIENT_JVMFLAGS. That variable may be meant
- * for another port, so a server that it does not fit is also tried without it.
+ * settings of the shell: a Java client's properties, from a file or from CLIENT_JVMFLAGS.
  */
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
@@ -70,8 +69,7 @@ export async function openClientPort(
   const prefersTls = await configured.then(Boolean, () => true);
   const secure = async () => (await configured) ?? (await requiredTls(flags));
   const order = isSecure ? [secure] : prefersTls ? [secure, plain] : [plain, secure];
-  const lastResort = !isSecure ? plain : prefersTls ? undefined : defaultTls;
-  return negotiateOr(lastResort, flags, order, async (tls) => {
+  return negotiate(order, async (tls) => {
     const options = { timeoutMs: ANSWER_MS, tls };
     const srvr = await ask(address, "srvr", options);
     // A TLS alert is the answer of some servers to plaintext.
@@ -108,7 +106,7 @@ export async function openAdminPort(
 ): Promise<AdminPort> {
   const secure = async () => withDefaultTrust(await requiredTls(flags));
   const order = hasScheme ? [url.protocol === "https:" ? secure : plain] : [plain, secure];
-  return negotiateOr(defaultTls, flags, order, async (tls) => {
+  return negotiate(order, async (tls) => {
     const probe = (stop: AbortSignal | undefined) => exchange(url, "ruok", { tls, signal: stop, timeoutMs: ANSWER_MS });
     await probe(signal);
     return {
@@ -204,34 +202,6 @@ const TLS_ADVICE =
 type Transport = () => Promise<ConnectionOptions | undefined>;
 
 const plain: Transport = async () => undefined;
-/** Verifies the server with the CAs that Node trusts, and presents no certificate. */
-const defaultTls: Transport = async () => ({});
-
-/**
- * Like {@link negotiate}, but tries `lastResort` if the settings of CLIENT_JVMFLAGS were used in vain. Releases up to
- * 1.3 connected only that way. A file that was named for this command has no such fallback. The first failure is
- * reported.
- */
-async function negotiateOr<Port>(
-  lastResort: Transport | undefined,
-  { clientConfiguration }: ClientFlags,
-  order: readonly Transport[],
-  open: (tls: ConnectionOptions | undefined) => Promise<Port>,
-): Promise<Port> {
-  const tried = new Set<Transport>();
-  const noted = order.map((transport) => () => {
-    tried.add(transport);
-    return transport();
-  });
-  try {
-    return await negotiate(noted, open);
-  } catch (error) {
-    const isFromShell = clientConfiguration === undefined && Boolean(process.env.CLIENT_JVMFLAGS);
-    const hasUsedSettings = [...tried].some((transport) => transport !== plain);
-    if (!isFromShell || !hasUsedSettings || lastResort === undefined || tried.has(lastResort)) throw error;
-    return negotiate([lastResort], open).catch(() => Promise.reject(error));
-  }
-}
 
 /** Tries the next transport only if the port does not speak this one. A rejected certificate is final. */
 async function negotiate<Port>(
