@@ -241,6 +241,9 @@ importers:
       '@rookery/client':
         specifier: workspace:^
         version: link:../../packages/client
+      '@rookery/config':
+        specifier: workspace:^
+        version: link:../../packages/config
       '@rookery/credentials':
         specifier: workspace:^
         version: link:../../packages/credentials

@@ -1,4 +1,5 @@
 /** A container's inputs, and the plan that an image family derives from them. This module does no I/O. */
+import { removalOf } from "@rookery/config/text";
 
 /** Invalid input. The message says what to do. */
 export class Refusal extends Error {}
@@ -128,9 +129,13 @@ export function textOf(lines: readonly Line[]): string {
   return [...values].map(([key, value = ""]) => `${key}=${value.replace(/\r?\n/g, "\\n")}\n`).join("");
 }
 
-/** The server lines in Rookery's own variable. Its deprecated name may hold the shell's connect string instead. */
-export function membersOf(variables: Container["variables"]): string | undefined {
-  const members = variables.get("ROOKERY_MEMBERS");
-  const old = variables.get("ROOKERY_SERVERS");
-  return !members?.includes("=") && old?.includes("=") ? old : members;
+/**
+ * Refuses removed names, as the server does. That would be too late: without its members, the container would have
+ * written the zoo.cfg of a standalone server, and imported ZooKeeper's data as one.
+ */
+export function refuseRemoved(names: readonly string[]): void {
+  for (const name of names) {
+    const removal = removalOf(name);
+    if (removal !== undefined) throw new Refusal(`${name} ${removal}`);
+  }
 }

@@ -7,7 +7,8 @@ import { execFileSync, type StdioOptions, spawn, spawnSync } from "node:child_pr
 import { existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type Container, idOf, membersOf, type Plan, Refusal, textOf, Variables, volumesIn } from "./container.ts";
+import { parseProperties } from "@rookery/config/text";
+import { type Container, idOf, type Plan, Refusal, refuseRemoved, textOf, Variables, volumesIn } from "./container.ts";
 import { FAMILIES, familyOf } from "./family.ts";
 import { takeOver } from "./take-over.ts";
 
@@ -33,6 +34,7 @@ try {
 }
 
 function prepare(container: Container): void {
+  refuseRemoved(variables.names(/^ROOKERY_/));
   const family = familyOf(called, container);
   const plan = FAMILIES[family](container);
   const named = idOf("ZOO_IMPORT_FROM", variables.get("ZOO_IMPORT_FROM"));
@@ -42,6 +44,7 @@ function prepare(container: Container): void {
   for (const warning of plan.warnings ?? []) report(warning);
 
   const text = configure(plan);
+  refuseRemoved(parseProperties(text).entries.map(({ key }) => key));
   const dataDir = variables.get("ROOKERY_DATA_DIR") ?? valueIn(text, "dataDir");
   if (dataDir === undefined) throw new Refusal(`${join(conf, "zoo.cfg")} does not set dataDir`);
   mkdirSync(dataDir, { recursive: true });
@@ -59,10 +62,8 @@ function prepare(container: Container): void {
   if (existsSync(join(dataDir, "version-2"))) lockUntilExit(join(dataDir, "take-over.lock"));
   const dataLogDir = variables.get("ROOKERY_DATA_LOG_DIR") ?? valueIn(text, "dataLogDir");
   const logDirs = [dataLogDir, valueIn(text, "dataLogDir") ?? "/datalog"].flatMap((directory) => directory ?? []);
-  const hasCredentials = ["credentials", "login"].some(
-    (name) =>
-      (variables.get(`ROOKERY_TAKEOVER_${name.toUpperCase()}`) ?? valueIn(text, `takeover.${name}`)) !== undefined,
-  );
+  const hasCredentials =
+    (variables.get("ROOKERY_TAKEOVER_CREDENTIALS") ?? valueIn(text, "takeover.credentials")) !== undefined;
   takeOver({ dataDir, dataLogDir, logDirs, myid, source: ids.length > 1 ? named : myid, hasCredentials }, (args) => {
     // The image's wrapper adds the server's settings. A takeover needs them, and an import must not have them.
     const program = args[0] === "takeover" ? "/opt/rookery/image/rookery" : "/opt/rookery/bin/rookery";
@@ -126,7 +127,7 @@ function resolveServerId(dataDir: string, wanted: string): string {
 
 function serverIds(text: string): readonly string[] {
   const dynamic = valueIn(text, "dynamicConfigFile");
-  const own = membersOf(variables)?.replace(/(^|[\s,]+)(server\.)?/g, "\nserver.");
+  const own = variables.get("ROOKERY_MEMBERS")?.replace(/(^|[\s,]+)(server\.)?/g, "\nserver.");
   const lines = own ?? (dynamic === undefined ? text : read(dynamic));
   return [...new Set([...lines.matchAll(/^\s*server\.(\d+)\b/gm)].map(([, id = ""]) => id))];
 }

@@ -23,7 +23,7 @@ it("a leader has every metric and command of the JMX page, and the metrics of ex
   const base = await freePorts();
   await start({
     ROOKERY_MYID: "1",
-    ROOKERY_SERVERS: `1=127.0.0.1:${base}:${base + 1};127.0.0.1:${base + 2}`,
+    ROOKERY_MEMBERS: `1=127.0.0.1:${base}:${base + 1};127.0.0.1:${base + 2}`,
     ROOKERY_METRICS_PROVIDER_JMX_NAMES: "lowercase",
     ROOKERY_STANDALONE_ENABLED: "false",
     ROOKERY_ADMIN_SERVER_PORT: `${base + 3}`,

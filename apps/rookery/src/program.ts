@@ -3,6 +3,7 @@
 import type { ConfigurationInput, NumberedKey } from "@rookery/config";
 import type { Setting } from "@rookery/config/internal";
 import { flagOf, NUMBERED, NUMBERED_KEYS, reference, SETTING_KEYS, SETTINGS } from "@rookery/config/internal";
+import { removalOf } from "@rookery/config/text";
 import { Command, CommanderError, type Help, InvalidArgumentError, Option } from "commander";
 import { addBackupCommands } from "./backup/commands.ts";
 import { groupedHelp } from "./command-groups.ts";
@@ -16,6 +17,7 @@ import { addShell } from "./commands/shell.ts";
 import { addStatus } from "./commands/status.ts";
 import { addTransferLeadership } from "./commands/transfer-leadership.ts";
 import { CLIENT_PORT_MAX, dev, SERVERS_MAX } from "./dev/dev.ts";
+import { printError } from "./errors.ts";
 import { INVALID_INVOCATION } from "./exit-codes.ts";
 import { addTakeover } from "./takeover/program.ts";
 import { VERSION } from "./version.ts";
@@ -24,6 +26,13 @@ import { VERSION } from "./version.ts";
  * Runs any command but `shell`. `words` are the arguments after the program and the script. Resolves to the exit code.
  */
 export async function run(words: readonly string[]): Promise<number> {
+  // Commander would call such a flag unknown, and print its value.
+  for (const flag of words.filter((word) => word.startsWith("--")).map((word) => word.replace(/=.*/s, ""))) {
+    const removal = removalOf(flag);
+    if (removal === undefined) continue;
+    printError(`${flag} ${removal}.`);
+    return INVALID_INVOCATION;
+  }
   let code = 0;
   const program = makeProgram((result) => {
     code = result;

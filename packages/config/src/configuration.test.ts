@@ -238,8 +238,8 @@ describe("refusals", () => {
       expect.stringContaining("; a value ends at the end of its line: remove the ;"),
       expect.stringContaining("; environment variables are not expanded here"),
     ]);
-    expect(refused({ variables: { ROOKERY_MYID: "1", ROOKERY_SERVERS: "1=a:1:2;5;2=b:1:2;5" } })).toEqual([
-      "variable ROOKERY_SERVERS | server.1 = a:1:2;5;2=b:1:2;5 | names several servers: separate them with spaces or commas",
+    expect(refused({ variables: { ROOKERY_MYID: "1", ROOKERY_MEMBERS: "1=a:1:2;5;2=b:1:2;5" } })).toEqual([
+      "variable ROOKERY_MEMBERS | server.1 = a:1:2;5;2=b:1:2;5 | names several servers: separate them with spaces or commas",
     ]);
   });
 
@@ -460,7 +460,7 @@ describe("an ensemble", () => {
       return ensemble?.members.map(({ sid, host }) => `${sid}=${host}`).join(" ");
     };
     const numberedFlags = { server: ["2=f:1:2;5", "4=g:1:2;6"] };
-    const variables = { ROOKERY_SERVERS: "1=v:1:2;5, server.2=w:1:2;6\n 3=x:1:2:observer;7" };
+    const variables = { ROOKERY_MEMBERS: "1=v:1:2;5, server.2=w:1:2;6\n 3=x:1:2:observer;7" };
     expect(sids({ file: lines })).toBe("1=a 2=b 3=c");
     expect(sids({ file: lines, variables })).toBe("1=v 2=w 3=x");
     expect(sids({ file: lines, variables, numberedFlags })).toBe("2=f 4=g");
@@ -655,7 +655,7 @@ describe("an ensemble", () => {
       "sever.1 is not a setting and has no effect: did you mean server.1? (zoo.cfg:1)",
     ]);
     expect(accepted({ variables: { ROOKERY_SERVER: "1=a:1:2" } }).warnings).toEqual([
-      expect.stringContaining("did you mean ROOKERY_SERVERS?"),
+      expect.stringContaining("did you mean ROOKERY_MEMBERS?"),
     ]);
   });
 });
@@ -753,14 +753,5 @@ describe("a name that ZooKeeper ignores", () => {
         expect.stringContaining("has no effect"),
       ],
     });
-  });
-});
-
-describe("the rollback window", () => {
-  it("the rollback window is set by its new or its deprecated name, and the new one has precedence", () => {
-    const windowOf = (variables: Record<string, string>) => toOptions(accepted({ variables }).values).server.wayBackMs;
-    expect(windowOf({ ROOKERY_ROLLBACK_WINDOW_HOURS: "2" })).toBe(7_200_000);
-    expect(windowOf({ ROOKERY_WAY_BACK_HOURS: "1" })).toBe(3_600_000);
-    expect(windowOf({ ROOKERY_WAY_BACK_HOURS: "1", ROOKERY_ROLLBACK_WINDOW_HOURS: "0" })).toBe(0);
   });
 });

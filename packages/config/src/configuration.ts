@@ -18,11 +18,11 @@ import {
   problem,
 } from "./input.ts";
 import { resolveSasl, type SaslConfiguration } from "./jaas.ts";
-import { familyOf, isSetting, securityOf, unknownKey, wouldProtect } from "./keys.ts";
+import { familyOf, isRemoved, isSetting, removedKey, securityOf, unknownKey, wouldProtect } from "./keys.ts";
 import { type Ensemble, resolveEnsemble } from "./resolve-ensemble.ts";
 import { Selection } from "./selection.ts";
 import { NUMBERED_KEYS, SETTING_KEYS, type SettingKey, type Values, variableOf } from "./settings.ts";
-import { fromVariables, refuseAddressList } from "./sources/environment.ts";
+import { fromVariables } from "./sources/environment.ts";
 import { fromFile } from "./sources/file.ts";
 import { fromFlags } from "./sources/flags.ts";
 import { fromJvm, jvmOf } from "./sources/jvm.ts";
@@ -57,7 +57,7 @@ export function configure(input: ConfigurationInput): Outcome {
 
 /**
  * The values of some settings, for a command that starts no server. Mistakes in other settings do not concern it. A
- * misspelt name of one of these settings does, and so does a source that cannot be read.
+ * misspelt name of one of these settings does, and so do a removed name and a source that cannot be read.
  */
 export function configureSome(
   input: ConfigurationInput,
@@ -65,7 +65,7 @@ export function configureSome(
 ): { readonly values: Values; readonly problems: readonly Problem[] } {
   const names = new Set<string | undefined>(keys.flatMap((key) => [key, variableOf(key)]));
   // A problem without a key is one of a file: a line that cannot be parsed, or a missing myid.
-  const isUsed = ({ key, near }: Problem) => key === "" || names.has(key) || names.has(near);
+  const isUsed = ({ key, near }: Problem) => key === "" || isRemoved(key) || names.has(key) || names.has(near);
   const { findings, settled } = settleAll(sourcesOf(input, keys), input);
   const { problems } = byKind(findings, settled.values);
   return {
@@ -93,7 +93,7 @@ function sourcesOf(input: ConfigurationInput, keys: readonly SettingKey[] = SETT
  * to.
  */
 function isIgnorable({ key, near, source }: Problem, values: Values): boolean {
-  if (values.strictConfig === true || source === "flag" || source === "variable") return false;
+  if (values.strictConfig === true || source === "flag" || source === "variable" || isRemoved(key)) return false;
   const [, store] = /^(ssl\.(?:quorum\.)?)/.exec(key) ?? [];
   const needed = key === "security.auth_to_local" ? "java.security.auth.login.config" : `${store}keyStore.location`;
   if (isSetting(key) && isSetting(needed) && values[needed] === undefined) return true;
@@ -133,12 +133,11 @@ function* settle({ list, properties }: Sources, input: ConfigurationInput): Gene
     if ("type" in heard) yield heard;
     else if (isSetting(heard.key)) yield* chosen.offer(heard.key, heard);
     else if (familyOf(heard.key) !== undefined) lines.push(heard);
-    else yield classifyOtherKey(heard);
+    else yield removedKey(heard) ?? classifyOtherKey(heard);
   }
   yield* checkDataDirectory(input, chosen);
   yield* checkLogDirectory(chosen);
   const { ensemble, numbered } = yield* resolveEnsemble(input, lines, chosen);
-  if (numbered.length === 0) yield* refuseAddressList(input);
   const logins = yield* resolveSasl(input, chosen, properties, ensemble !== undefined);
   yield* crossCheck(chosen, ensemble !== undefined);
   yield* checkEnforcedSchemes(chosen, logins);

@@ -15,7 +15,6 @@ const problemsOf = (variables: Record<string, string>, text = "") =>
   ).problems.map(({ key }) => key);
 
 it.each([
-  [{ ROOKERY_SERVERS: "a:2181,b:2181" }, ""],
   [{ ROOKERY_MEMBERS: "nonsense", ROOKERY_CLIENT_PORT: "high" }, ""],
   [{}, "strictConfig=true\nunknownKey=1\nsslQuorum=true\ndynamicConfigFile=gone"],
 ])("a command ignores mistakes in settings that it does not use: %j %j", (variables, text) => {

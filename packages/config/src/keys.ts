@@ -1,8 +1,9 @@
 /** Rules for keys and values that all sources share. */
 import { trimmed, unquoted } from "./as-typed.ts";
-import { type Assignment, type Finding, isSecret, SOURCES, strictProblem, warning } from "./input.ts";
+import { type Assignment, type Finding, isSecret, problem, SOURCES, strictProblem, warning } from "./input.ts";
 import type { Setting } from "./settings/setting.ts";
 import { NUMBERED_KEYS, type NumberedKey, SETTINGS, type SettingKey } from "./settings.ts";
+import { removalOf } from "./text/removed-names.ts";
 import { classifyZookeeperKey, decidesAccess } from "./zookeeper-keys.ts";
 
 /** The value without surrounding whitespace and quotes. */
@@ -33,6 +34,16 @@ export function unknownKey(given: Assignment, near: string | undefined): Finding
     { ...given, near, message: `is not a setting${hint}`, secret: isSecret(given.key) },
     warning("SETTING_UNKNOWN", `${given.key} is not a setting and has no effect${hint} (${given.place})`),
   );
+}
+
+/** The refusal of a removed key or variable, or undefined. Its value is hidden, since it may be credentials. */
+export function removedKey(given: Assignment): Finding | undefined {
+  const removal = removalOf(given.key);
+  return removal === undefined ? undefined : problem({ ...given, secret: true }, removal);
+}
+
+export function isRemoved(key: string): boolean {
+  return removalOf(key) !== undefined;
 }
 
 export function isSetting(key: string): key is SettingKey {

@@ -56,6 +56,7 @@ A setting can come from four sources, in this order of precedence:
 - A switch without a value, such as \`--enforce-quota\`, means \`true\` or \`yes\`. An empty environment variable sets nothing.
 - All values are checked, even overridden ones. The server reports all invalid values together, and exits with code 2.
 - An unknown key, variable or four-letter word causes a warning. \`--strict-config\` refuses it.
+- The name of a removed setting is always refused. The message says what replaces it.
 - Quotes around a value are removed. Variables, \`~\` and trailing comments are not interpreted. A \`dataDir\` with one of them is refused,
   unless it holds data already. A trailing comment then still causes a warning.
 - Settings marked ◆ are Rookery's own.
@@ -70,8 +71,6 @@ Every server gets the same \`server.N\` lines, including its own. The file \`myi
 
 - The lines can be in the configuration file, in \`dynamicConfigFile\`, in repeated flags \`--server\`, or in one environment variable:
   \`ROOKERY_MEMBERS="1=10.0.0.1:2888:3888;2181 2=10.0.0.2:2888:3888;2181"\`. Only the source with the highest precedence counts.
-- \`ROOKERY_SERVERS\` is the deprecated name of \`ROOKERY_MEMBERS\`. If it holds the shell's connect string, the server ignores it with a warning.
-  A server without server lines refuses a connect string with several addresses, which may be a mistaken list of members.
 - The server's own line gives its client port. A different \`clientPort\` is refused.
 - A single line describes a standalone server, unless \`standaloneEnabled\` is false.
 - A start refuses an ensemble that cannot work: no voter, two lines for one id, two servers at one address, a \`myid\` without a line,

@@ -54,8 +54,8 @@ export function isPropertyName(name: string): boolean {
 }
 
 /**
- * Checks a setting under a name that ZooKeeper ignores, and returns whether it applies. It does, as in earlier
- * releases, unless it would disable ACLs that ZooKeeper enforced.
+ * Checks a setting under a name that ZooKeeper ignores, and returns whether it applies. It does, unless it would
+ * disable ACLs that ZooKeeper enforced.
  */
 export function* checkIgnoredName(name: string, given: Assignment): Generator<Finding, boolean> {
   const { key, place } = given;

@@ -2,6 +2,7 @@
  * The command line of `rookery shell`: zkCli's options and ours, followed by a command. All arguments after the command
  * belong to it.
  */
+import { removalOf } from "@rookery/config/text";
 import { Failure } from "./failure.ts";
 
 export interface Invocation {
@@ -24,15 +25,16 @@ const DEFAULT_TIMEOUT_MS = 30_000;
 
 const SERVER_LINES = /^["'\s]*(server\.)?\d+=/;
 
-/**
- * `ROOKERY_SERVERS` is the deprecated name. In a server's container it holds the server lines instead, and is ignored.
- */
-function defaultServers({ ROOKERY_CONNECT_STRING: current, ROOKERY_SERVERS: old }: NodeJS.ProcessEnv): string {
-  if (current && SERVER_LINES.test(current))
+function defaultServers(variables: NodeJS.ProcessEnv): string {
+  // An ignored connect string would send the command to another server.
+  const removed = "ROOKERY_SERVERS";
+  if (variables[removed]) throw new Failure(`${removed} ${removalOf(removed)}`);
+  const given = variables.ROOKERY_CONNECT_STRING;
+  if (given && SERVER_LINES.test(given))
     throw new Failure("ROOKERY_CONNECT_STRING contains server lines, not a connect string", {
       hint: "Set it to client addresses, such as 10.0.0.1:2181,10.0.0.2:2181. Server lines belong in ROOKERY_MEMBERS.",
     });
-  return current || (old && !SERVER_LINES.test(old) ? old : DEFAULT_SERVERS);
+  return given || DEFAULT_SERVERS;
 }
 
 /**

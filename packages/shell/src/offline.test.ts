@@ -73,14 +73,12 @@ describe("options", () => {
   it("the shell's own options end where the command begins", () => {
     const invocation = parseInvocation(["-server", "a:1/b", "--json", "-timeout", "5", "ls", "-s", "/"]);
     expect(invocation).toMatchObject({ servers: "a:1/b", timeoutMs: 5, json: true, command: ["ls", "-s", "/"] });
-    vi.stubEnv("ROOKERY_SERVERS", "a:1,b:2/c");
-    expect(parseInvocation([]).servers).toBe("a:1,b:2/c");
-    // In a container of a server, the variable is for `rookery serve`.
-    vi.stubEnv("ROOKERY_SERVERS", "1=a:2888:3888;2181 2=b:2888:3888;2181");
     expect(parseInvocation([]).servers).toBe("localhost:2181");
     vi.stubEnv("ROOKERY_SERVERS", "old:1");
-    vi.stubEnv("ROOKERY_CONNECT_STRING", "new:1");
-    expect(parseInvocation([]).servers).toBe("new:1");
+    expect(() => parseInvocation([])).toThrow(/^ROOKERY_SERVERS was removed: .*ROOKERY_CONNECT_STRING/);
+    vi.stubEnv("ROOKERY_SERVERS", "");
+    vi.stubEnv("ROOKERY_CONNECT_STRING", "a:1,b:2/c");
+    expect(parseInvocation([]).servers).toBe("a:1,b:2/c");
     vi.stubEnv("ROOKERY_CONNECT_STRING", "1=a:2888:3888;2181");
     expect(() => parseInvocation([])).toThrow("contains server lines");
     expect(parseInvocation(["-server", "b:1"]).servers).toBe("b:1");

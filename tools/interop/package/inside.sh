@@ -125,7 +125,7 @@ right "the unit starts a member whose myid appears late"
 # The address is for documentation (RFC 5737), and this machine has no network.
 ip address add 203.0.113.5/32 dev lo
 printf '%s\n' ROOKERY_MYID=1 ROOKERY_STANDALONE_ENABLED=false ROOKERY_QUORUM_LISTEN_ON_ALL_IPS=true \
-  ROOKERY_SERVERS=1=localhost:2888:3888 >/etc/default/rookery
+  ROOKERY_MEMBERS=1=localhost:2888:3888 >/etc/default/rookery
 systemctl start rookery
 [ "$(zk get /kept)" = yes ]
 rookery status | has 'Mode: leader'

@@ -1,5 +1,5 @@
 /** The variables and defaults of the image `zookeeper`. */
-import { type Container, idOf, ifPersistent, type Line, linesOf, membersOf, type Plan, wordsOf } from "../container.ts";
+import { type Container, idOf, ifPersistent, type Line, linesOf, type Plan, wordsOf } from "../container.ts";
 
 export function official(container: Container): Plan {
   const get = (name: string) => container.variables.get(name);
@@ -12,7 +12,7 @@ export function official(container: Container): Plan {
   const servers = entries("ZOO_SERVERS");
   const extra = entries("ZOO_CFG_EXTRA");
   const standalone = get("ZOO_STANDALONE_ENABLED");
-  const members = membersOf(container.variables);
+  const members = get("ROOKERY_MEMBERS");
   const isStandalone = servers.length === 0 && members === undefined;
   // Up to ZooKeeper 3.4, the server lines had no client port.
   const hasPort = `${servers} ${members}`.includes(";") || (!isStandalone && /secureClientPort/.test(`${extra}`));

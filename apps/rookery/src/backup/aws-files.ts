@@ -1,6 +1,6 @@
 /**
- * A profile in the shared files of `~/.aws/`. The JavaScript SDK's parser is not used, because it misreads files that
- * release 1.1 reads: it drops `[night backup]`, and adds the keys below `[other]# old` to the profile above.
+ * A profile in the shared files of `~/.aws/`. The JavaScript SDK's parser is not used, because it misreads valid
+ * files: it drops `[night backup]`, and adds the keys below `[other]# old` to the profile above.
  */
 import { readFile, stat } from "node:fs/promises";
 import { homedir } from "node:os";
@@ -44,7 +44,8 @@ export function profileOf(name: string, files: SharedFiles): Section | undefined
   if (found.every((section) => section === undefined)) return undefined;
   const own: Section = Object.assign({}, ...found);
   const services = config.get(normalized(`services ${own.services}`));
-  // botocore reads a service's endpoint only from that section. Earlier releases also accept it in the profile.
+  // botocore reads a service's endpoint only from that section. Ignoring one in the profile would send the backups to
+  // AWS.
   return { ...services, ...own, "s3.endpoint_url": services?.["s3.endpoint_url"] ?? own["s3.endpoint_url"] };
 }
 

@@ -75,7 +75,7 @@ describe("the location of a bucket", () => {
     expect((await bucketAt("s3://backups", sources(env, { [path]: text }))).region).toBe("eu-west-1");
   });
 
-  it("an AWS profile may have a space in its name, as in release 1.1", async () => {
+  it("an AWS profile may have a space in its name", async () => {
     const files = {
       ".aws/config":
         "[profile night backup]\nservices = own store\naws_access_key_id=old\n[services own store]\ns3 =\n  style =\n  endpoint_url = http://127.0.0.1:9000\nsso-oidc =\n  endpoint_url = http://other\n",

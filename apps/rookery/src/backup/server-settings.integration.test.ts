@@ -52,7 +52,7 @@ it("an import takes the engine and the id from the settings", { timeout: 120_000
 });
 
 it("the commands for stored data check only the settings that they use", { timeout: 120_000 }, () => {
-  const others = { ROOKERY_SERVERS: "a:2181,b:2181", ROOKERY_TICK_TIME: "soon", ROOKERY_DATA_DIR: "data" };
+  const others = { ROOKERY_MEMBERS: "a:2181,b:2181", ROOKERY_TICK_TIME: "soon", ROOKERY_DATA_DIR: "data" };
   expect(at.run("import", GOLDEN, others).code).toBe(0);
   expect(at.run("backup", "one.backup", others).code).toBe(0);
   expect(at.run("restore", "one.backup", "--data-dir=new", others).code).toBe(0);

@@ -44,7 +44,7 @@ export async function serve(asked: ServeRequest): Promise<number> {
     printError(obstacle);
     return UNABLE_TO_ACCESS_DATADIR;
   }
-  const credentials = configuration.values["takeover.credentials"] ?? configuration.values["takeover.login"];
+  const credentials = configuration.values["takeover.credentials"];
   if (configuration.file !== undefined && credentials !== undefined)
     return (await import("../takeover/rejoin.ts")).serveOrRejoin(request, configuration, logger);
   return serveMember(configuration, logger);

@@ -89,10 +89,23 @@ describe("rookery serve", { timeout: 120_000 }, () => {
         'server.2 = "127.0.0.1:2888:3889"  (flag --server)\n    has the first port of server.1 (flag --server)',
       ),
     });
-    expect(run({ ROOKERY_SERVERS: "1=a:1:2;2181 2=b:1:2 3=c:1:2" }, "serve", "--data-dir=data")).toMatchObject({
+    expect(run({ ROOKERY_MEMBERS: "1=a:1:2;2181 2=b:1:2 3=c:1:2" }, "serve", "--data-dir=data")).toMatchObject({
       code: 2,
       problem: expect.stringContaining(`mkdir -p ${join(realpathSync(at.directory), "data")} && echo 1 > `),
     });
+    expect(readdirSync(at.directory)).toEqual([]);
+  });
+
+  it.each([
+    [["serve", "--takeover-login=rookery:hunter2"], "--takeover-login was removed: use --takeover-credentials"],
+    [["serve", "--rollback-window-hours", "0"], "--rollback-window-hours was removed: delete it"],
+    [["dev", "--", "--way-back-hours", "0"], "--way-back-hours was removed: delete it"],
+    [["takeover", "release", "--anew"], "--anew was removed: use --start-over"],
+  ])("a removed flag exits with 2 and its remedy, and changes no file: %j", (words, remedy) => {
+    const { code, problem } = run(...words);
+    expect(code).toBe(2);
+    expect(problem).toContain(remedy);
+    expect(problem).not.toContain("hunter2");
     expect(readdirSync(at.directory)).toEqual([]);
   });
 

@@ -29,7 +29,6 @@ export interface Flags {
   readonly peers?: boolean;
   readonly here?: boolean;
   readonly startOver?: boolean;
-  readonly anew?: boolean;
   readonly anyway?: boolean;
   readonly atOnce?: boolean;
 }
@@ -95,7 +94,7 @@ async function run(step: Step, flags: Flags, host: Host, signal: AbortSignal): P
     case "return":
       if (flags.here !== true)
         return inSession((commands) =>
-          step === "return" ? commands.giveBack(flags) : commands.release(flags.startOver ?? flags.anew),
+          step === "return" ? commands.giveBack(flags) : commands.release(flags.startOver),
         );
       await whileStopped(host, () => giveBackHere(host, step));
       return host.say("This server is rolled back to ZooKeeper. Start ZooKeeper here if it is not running.");

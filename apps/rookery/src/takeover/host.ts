@@ -151,7 +151,7 @@ function settingsOf(
         : { host: clientPortAddress, port: clientPort },
     clientSecurity,
     dynamicConfigFile: values.dynamicConfigFile && resolve(values.dynamicConfigFile),
-    login: values["takeover.credentials"] ?? values["takeover.login"],
+    login: values["takeover.credentials"],
     stopCommand: values["takeover.stopCommand"],
     startCommand: values["takeover.startCommand"],
     jvmFlags,

@@ -32,7 +32,6 @@ export function addTakeover(program: Command, done: (code: number) => void): voi
     "release",
     "abort a cutover while ZooKeeper still has a quorum",
     new Option("--start-over", "make all servers import ZooKeeper's data again").conflicts("here"),
-    new Option("--anew", "deprecated name of --start-over").conflicts("here"),
     here(),
   );
   step(

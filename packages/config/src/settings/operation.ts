@@ -56,23 +56,6 @@ export const OPERATION = {
       "Whether the log is flushed before a write is acknowledged. no is for test clusters: a crash of the machine can then lose acknowledged " +
       "writes and corrupt the log. Only the default storage engine obeys it.",
   }),
-  // If two settings become the same option, the later one in this table wins.
-  wayBackHours: setting(wholeNumber("h", 0, 8760), {
-    group: "Operation",
-    to: "wayBackMs",
-    as: (hours: number) => hours * 3_600_000,
-    fallback: "168",
-    help: "Deprecated name of rollbackWindowHours, which has precedence.",
-    ours: true,
-  }),
-  rollbackWindowHours: setting(wholeNumber("h", 0, 8760), {
-    group: "Operation",
-    to: "wayBackMs",
-    as: (hours: number) => hours * 3_600_000,
-    fallback: "168",
-    help: "The rollback window: hours for which the previous release can still read the data once all servers are upgraded. 0 enables the new data format immediately, and rules out a rollback.",
-    ours: true,
-  }),
   strictConfig: setting(trueOrFalse(), {
     group: "Operation",
     to: "program",

@@ -16,15 +16,6 @@ export const TAKEOVER = {
     secret: true,
     ours: true,
   }),
-  "takeover.login": setting(credentials, {
-    group: "Takeover",
-    security: "restricts",
-    to: "program",
-    fallback: "none",
-    help: "Deprecated name of takeover.credentials, which has precedence.",
-    secret: true,
-    ours: true,
-  }),
   "takeover.stopCommand": setting(command, {
     group: "Takeover",
     to: "program",

@@ -1,16 +1,8 @@
 /** The settings of the variables that begin with ROOKERY_. */
 
 import { closest } from "@rookery/protocol/internal";
-import {
-  type Assignment,
-  type ConfigurationInput,
-  type Finding,
-  ignoredSetting,
-  problem,
-  type SourceItem,
-  warning,
-} from "../input.ts";
-import { cleanValue, unknownKey } from "../keys.ts";
+import { type Assignment, type ConfigurationInput, type SourceItem, warning } from "../input.ts";
+import { cleanValue, isRemoved, unknownKey } from "../keys.ts";
 import type { NumberedKey } from "../settings.ts";
 import { NUMBERED, NUMBERED_KEYS, SETTING_KEYS, type SettingKey, variableOf } from "../settings.ts";
 import { ZOOKEEPER_KEYS } from "../zookeeper-keys.ts";
@@ -23,13 +15,8 @@ export const DEV_VARIABLE = "ROOKERY_DEV";
 
 /** The shell's connect string. A server ignores it. */
 const CONNECT_VARIABLE = "ROOKERY_CONNECT_STRING";
-/**
- * The deprecated name of both `ROOKERY_MEMBERS` and `ROOKERY_CONNECT_STRING`. The form of its value shows which is
- * meant.
- */
-const SERVERS_VARIABLE = "ROOKERY_SERVERS";
-const ADDRESS = String.raw`(?:[\w.+-]+(?::/{2}[\w.-]+)?|\[[\w:.%]+\])(?::\d+)?`;
-const CONNECT_STRING = new RegExp(String.raw`^${ADDRESS}(?:\s*,\s*${ADDRESS})*(?:/.*)?$`);
+/** What the flag `--server` suggests as the name of its variable. */
+const SERVER_VARIABLE = "ROOKERY_SERVER";
 
 export function* fromVariables({ variables }: ConfigurationInput): Generator<SourceItem> {
   const byVariable = new Map<string, SettingKey>(SETTING_KEYS.map((key) => [variableOf(key), key]));
@@ -45,15 +32,14 @@ export function* fromVariables({ variables }: ConfigurationInput): Generator<Sou
     const key = byVariable.get(name);
     const given: Assignment = { key: key ?? name, ...cleanValue(value), place: `variable ${name}`, source: "variable" };
     const family = NUMBERED_KEYS.find((family) => NUMBERED[family].variable === name);
-    if (name === SERVERS_VARIABLE) yield* fromServersVariable(given, variables);
-    else if (family !== undefined) yield* numberedLines(family, given);
-    else if (key !== undefined) yield given;
+    if (family !== undefined) yield* numberedLines(family, given);
+    else if (key !== undefined || isRemoved(name)) yield given;
     else
       yield otherVariable(given, [
         ...byVariable.keys(),
         CONFIG_VARIABLE,
         CONNECT_VARIABLE,
-        SERVERS_VARIABLE,
+        SERVER_VARIABLE,
         ...numbered,
       ]);
   }
@@ -64,29 +50,6 @@ function numberedLines(family: NumberedKey, given: Assignment): readonly SourceI
   return texts.map((text) => numberedLine(family, text, given));
 }
 
-function fromServersVariable(given: Assignment, variables: ConfigurationInput["variables"]): readonly SourceItem[] {
-  const { variable } = NUMBERED.server;
-  if (CONNECT_STRING.test(given.value))
-    return [ignoredSetting(given, `it is a connect string for the shell. Rename it to ${CONNECT_VARIABLE}`)];
-  const isGiven = /[^\s,]/.test(cleanValue(variables[variable] ?? "").value);
-  return isGiven ? [ignoredSetting(given, `${variable} takes precedence`)] : numberedLines("server", given);
-}
-
-/**
- * For a server without server lines. A connect string with several addresses may be a mistaken list of members, and
- * ignoring it would start several standalone servers in place of one ensemble.
- */
-export function* refuseAddressList({ variables }: ConfigurationInput): Generator<Finding> {
-  const { value } = cleanValue(variables[SERVERS_VARIABLE] ?? "");
-  if (!CONNECT_STRING.test(value) || !value.includes(",")) return;
-  const { variable, example } = NUMBERED.server;
-  yield problem(
-    { key: SERVERS_VARIABLE, value, place: `variable ${SERVERS_VARIABLE}`, source: "variable" },
-    `is a connect string, not a list of server lines. For the shell, rename it to ${CONNECT_VARIABLE}. ` +
-      `For an ensemble, set ${variable}="${example} 2=…"`,
-  );
-}
-
 /**
  * Other programs may have variables with names like ours. So only a name that looks like a typing error counts as one.
  */
@@ -95,7 +58,6 @@ function otherVariable(given: Assignment, known: readonly string[]): SourceItem 
   if (zookeeper !== undefined) return { ...given, key: zookeeper };
   const bare = (name: string) => name.slice("ROOKERY_".length);
   const near = closest(bare(given.key), known.map(bare));
-  return near === undefined
-    ? warning("VARIABLE_UNKNOWN", `${given.place} is not a setting and has no effect`)
-    : unknownKey(given, `ROOKERY_${near}`);
+  if (near === undefined) return warning("VARIABLE_UNKNOWN", `${given.place} is not a setting and has no effect`);
+  return unknownKey(given, near === bare(SERVER_VARIABLE) ? NUMBERED.server.variable : `ROOKERY_${near}`);
 }

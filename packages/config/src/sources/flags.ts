@@ -1,7 +1,7 @@
 /** The settings of the command line. */
 
 import { type Assignment, type ConfigurationInput, problem, type SourceItem } from "../input.ts";
-import { cleanValue } from "../keys.ts";
+import { cleanValue, isRemoved } from "../keys.ts";
 import { flagOf, NUMBERED, NUMBERED_KEYS, type NumberedKey, SETTING_KEYS, SETTINGS } from "../settings.ts";
 
 export function* fromFlags({ flags, numberedFlags }: ConfigurationInput): Generator<SourceItem> {
@@ -10,6 +10,10 @@ export function* fromFlags({ flags, numberedFlags }: ConfigurationInput): Genera
     if (flag === undefined) continue;
     const text = flag === true ? (SETTINGS[key].bare ?? "") : flag;
     yield { key, ...cleanValue(text), place: `flag ${flagOf(key)}`, source: "flag" };
+  }
+  for (const [key, flag] of Object.entries(flags)) {
+    if (isRemoved(key) && flag !== undefined)
+      yield { key, value: `${flag}`, place: `flag ${flagOf(key)}`, source: "flag" };
   }
   for (const family of NUMBERED_KEYS) {
     for (const text of numberedFlags?.[family] ?? [])

@@ -6,7 +6,7 @@ import { resolve } from "node:path";
 import { closest } from "@rookery/protocol/internal";
 import { KERBEROS_PROPERTIES } from "@rookery/server/internal";
 import { type Assignment, type ConfigurationInput, note, problem, type SourceItem, warning } from "../input.ts";
-import { cleanValue, isSetting, wouldProtect } from "../keys.ts";
+import { cleanValue, isRemoved, isSetting, wouldProtect } from "../keys.ts";
 import { listOfKey } from "../settings/sasl.ts";
 import { SETTING_KEYS } from "../settings.ts";
 import { checkIgnoredName, DISABLES_ACLS, isPropertyName } from "../system-properties.ts";
@@ -90,7 +90,8 @@ export function* fromJvm(input: ConfigurationInput, jvm = jvmOf(input, "unneeded
     const key = name.replace(/^zookeeper\./, "");
     const one: Assignment = { key, ...cleanValue(value), place: flag.place, source: "jvm" };
     const setting = listOfKey(key) ?? key;
-    if (!isSetting(setting)) {
+    if (isRemoved(key)) given.set(key, one);
+    else if (!isSetting(setting)) {
       if (name !== key && classifyZookeeperKey(key, one.value)?.type === "refuse") given.set(key, one);
       else if (name !== key && isMisspeltProtection(one)) given.set(key, one);
       else if (flag.word.startsWith("-") && !isForJaas(name)) unused.push(flag);

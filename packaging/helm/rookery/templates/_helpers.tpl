@@ -133,6 +133,7 @@ standaloneEnabled: false
 db.autocreate: false
 autoJoin: true
 autoLeave: 60000
+discoveryHost: {{ printf "%s-discovery.%s.svc.%s" (include "rookery.name" .) .Release.Namespace .Values.clusterDomain | quote }}
 quorumListenOnAllIPs: true
 admin.serverAddress: 0.0.0.0
 metricsProvider.className: org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider

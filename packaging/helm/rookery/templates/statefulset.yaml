@@ -78,15 +78,11 @@ spec:
             - { name: ROOKERY_MYID, valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } } }
             # The founders, and this server. So another number of replicas restarts nobody.
             # A port for clients in these lines would be kept with the data, and stay open after a switch to TLS.
-            - name: ROOKERY_SERVERS
+            - name: ROOKERY_MEMBERS
               value: >-
                 {{- range append (seq $founders | splitList " ") "$(ROOKERY_MYID)" }}
                 {{ . }}={{ $name }}-{{ . }}.{{ include "rookery.domain" $ }}:2888:3888
                 {{- end }}
-            {{- if not (hasKey (.Values.settings | default dict) "discoveryHost") }}
-            # Not in zoo.cfg: a 1.0 container that restarts during an upgrade reads the new file, and refuses unknown keys.
-            - { name: ROOKERY_DISCOVERY_HOST, value: {{ printf "%s-discovery.%s.svc.%s" $name .Release.Namespace .Values.clusterDomain | quote }} }
-            {{- end }}
             {{- range include "rookery.withTextValues" .Values.env | fromJsonArray }}
             - {{ toJson . }}
             {{- end }}
