@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Credential, createAuthority, issue, pemPair, toPem, type Wanted } from "@rookery/credentials";
+import { type CertificateOptions, type Credential, createAuthority, issue, pemPair, toPem } from "@rookery/credentials";
 
 const DAY_MS = 86_400_000;
 
@@ -16,7 +16,10 @@ export class TestCertificates implements Disposable {
   }
 
   /** Signed by the CA, unless another is named; valid for a year. */
-  issue(wanted: Partial<Wanted> & Pick<Wanted, "commonName">, by: Credential = this.authority): Credential {
+  issue(
+    wanted: Partial<CertificateOptions> & Pick<CertificateOptions, "commonName">,
+    by: Credential = this.authority,
+  ): Credential {
     return issue(by, { ...validity(-1, 365), ...wanted });
   }
 
