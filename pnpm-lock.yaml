@@ -1010,33 +1010,12 @@ importers:
         specifier: workspace:*
         version: link:../testkit
     devDependencies:
-      '@rookery/backup':
-        specifier: workspace:^
-        version: link:../../packages/backup
       '@rookery/client':
         specifier: workspace:^
         version: link:../../packages/client
-      '@rookery/consensus':
-        specifier: workspace:^
-        version: link:../../packages/consensus
-      '@rookery/credentials':
-        specifier: workspace:^
-        version: link:../../packages/credentials
       '@rookery/recipes':
         specifier: workspace:^
         version: link:../../packages/recipes
-      '@rookery/server':
-        specifier: workspace:^
-        version: link:../../packages/server
-      '@rookery/storage':
-        specifier: workspace:^
-        version: link:../../packages/storage
-      '@rookery/storage-lmdb':
-        specifier: workspace:^
-        version: link:../../packages/storage-lmdb
-      '@rookery/tree':
-        specifier: workspace:^
-        version: link:../../packages/tree
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43

@@ -1,8 +1,8 @@
 import { defineConfig } from "tsup";
 
 export default defineConfig({
-  entry: { main: "src/main.ts", worker: "src/api/worker.ts" },
-  external: ["age-encryption", "typescript"],
+  entry: { main: "src/main.ts" },
+  external: ["age-encryption"],
   format: "esm",
   target: "es2022",
   removeNodeProtocol: false,

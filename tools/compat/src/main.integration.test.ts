@@ -1,6 +1,6 @@
-/** The command itself, on checkouts and archives that were broken on purpose. It needs `pnpm build`. */
+/** The command itself, on lists and archives that were broken on purpose. It needs `pnpm build`. */
 // needs: declarations
-import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, truncateSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { temporaryDirectory } from "@rookery/testkit/cleanup";
 import { outputOf, run } from "@rookery/testkit/process";
@@ -11,33 +11,15 @@ const SLOW = { timeout: 600_000 };
 const OPTIONS = { cwd: REPOSITORY, timeoutMs: SLOW.timeout };
 const compat = (...args: string[]) => run([process.execPath, "tools/compat/dist/main.js", ...args], OPTIONS);
 
-it("names a removed export and a changed parameter type", SLOW, async () => {
-  const checkout = temporaryDirectory("rookery-checkout-");
-  const client = join(checkout, "packages/client");
-  mkdirSync(client, { recursive: true });
-  const siblings = readdirSync(join(REPOSITORY, "packages")).filter((name) => name !== "client");
-  for (const path of [
-    "apps",
-    "node_modules",
-    "packages/client/node_modules",
-    ...siblings.map((name) => `packages/${name}`),
-  ])
-    symlinkSync(join(REPOSITORY, path), join(checkout, path));
-  for (const name of ["package.json", "dist"])
-    cpSync(join(REPOSITORY, "packages/client", name), join(client, name), { recursive: true });
-  edit(join(client, "dist/index.d.ts"), /\bisTransient\b/, "isTransient as isTemporary");
-  edit(
-    join(client, "dist/client.d.ts"),
-    "updateServers(servers: string | readonly string[])",
-    "updateServers(servers: string)",
-  );
+it("names a documented name that the build lacks", SLOW, async () => {
+  const releases = temporaryDirectory("rookery-releases-");
+  mkdirSync(join(releases, "fdda97d"));
+  writeFileSync(join(releases, "fdda97d/release.json"), "{}");
+  writeFileSync(join(releases, "fdda97d/documented.txt"), "isTransient\nisNeverExported\n");
 
-  const { status, stdout } = await compat("--checkout", checkout, "api/packages");
-  expect(stdout).toContain("5f04ab2: @rookery/client: the export isTransient was removed");
-  expect(stdout).toContain(
-    "441c09a: @rookery/client: Client.updateServers(servers) was string | readonly string[], is string",
-  );
-  expect(stdout).toMatch(/FAILED: 1 of 1 .* Rerun: pnpm compat api\/packages\n$/);
+  const { status, stdout } = await compat("--releases", releases, "documented");
+  expect(stdout).toContain("these names are gone: isNeverExported.");
+  expect(stdout).toMatch(/FAILED: 1 of 1 .* Rerun: pnpm compat documented\/fdda97d\n$/);
   expect(status).toBe(1);
 });
 
@@ -82,9 +64,3 @@ it.for([
 ] as const)("refuses %j", async ([args, message]) => {
   expect(await compat(...args)).toMatchObject({ status: 2, stderr: expect.stringContaining(message) });
 });
-
-function edit(file: string, from: string | RegExp, to: string): void {
-  const text = readFileSync(file, "utf8");
-  expect(text).toMatch(from);
-  writeFileSync(file, text.replace(from, to));
-}

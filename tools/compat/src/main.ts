@@ -3,14 +3,10 @@ import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { exitOnSignals } from "@rookery/testkit/cleanup";
 import { addRelease } from "./add.ts";
-import { CLI_CHECKS } from "./cli/checks.ts";
-import { settingsChecks } from "./cli/settings.ts";
 import { mainOf } from "./context.ts";
 import { dataChecks } from "./data/check.ts";
 import { readOnlyChecks } from "./data/read-only.ts";
-import { nameChecks } from "./names/probes.ts";
-import { ownTestChecks } from "./own-tests.ts";
-import { programChecks } from "./programs.ts";
+import { documentedChecks } from "./documented.ts";
 import { RELEASES, REPOSITORY, readReleases } from "./releases.ts";
 import { reusedValuesChecks } from "./reused-values.ts";
 import { JOBS, matches, runChecks, secondsSince } from "./runner.ts";
@@ -19,12 +15,13 @@ import { upgradeChecks } from "./upgrade.ts";
 const HELP = `Usage: pnpm compat [options] [SELECTOR...]
        pnpm compat add COMMIT
 
-Checks that the programs and data of earlier releases work with this checkout.
-A selector is one or more parts of a check's name: data, ed334a1, upgrade/441c09a.
-"add" builds a commit, and records its archives and names as a new release.
+Checks this checkout against earlier releases: their data opens, an upgrade works, and a documented name
+is only removed with an upgrade step.
+A selector is one or more parts of a check's name: data, ed334a1, data/killed.
+"add" builds a commit, and records its archives and documented names as a new release.
 
 Options:
-  --all           also run each release's own examples and tests, and the takeovers, which need java and mvn
+  --all           also run the takeovers, which need java and mvn
   --quick         skip the read-only and chart checks, and of the releases between the oldest and the previous,
                   the upgrades, and the data that repeats a storage format; also skip the upgrades with default settings
   --list          print the names of the selected checks, and run none
@@ -62,17 +59,9 @@ async function main(): Promise<number> {
 
   const releases = readReleases(parent);
   // The longest checks start first.
-  const checks = [
-    ownTestChecks,
-    upgradeChecks,
-    nameChecks,
-    programChecks,
-    () => CLI_CHECKS,
-    dataChecks,
-    readOnlyChecks,
-    settingsChecks,
-    reusedValuesChecks,
-  ].flatMap((checksOf) => checksOf(releases));
+  const checks = [upgradeChecks, dataChecks, readOnlyChecks, reusedValuesChecks, documentedChecks].flatMap((checksOf) =>
+    checksOf(releases),
+  );
   for (const selector of positionals) {
     if (!checks.some((check) => matches(check, selector))) throw new Error(`no check matches ${selector}: see --list`);
   }

@@ -22,8 +22,6 @@ export interface Release {
   readonly repeatsFormat?: boolean;
   /** Whether the checkout follows this release. Most users upgrade from it. */
   readonly isPrevious?: boolean;
-  /** Type changes and failing tests that are accepted: how the reported line begins → why. */
-  readonly accepted?: Readonly<Record<string, string>>;
 }
 
 export function readReleases(parent: string): Release[] {

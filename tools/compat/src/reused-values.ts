@@ -6,8 +6,8 @@ import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { git, resolveCommit } from "@rookery/testkit/history";
 import { run } from "@rookery/testkit/process";
+import { CHART, fetchHelm } from "./chart/helm.ts";
 import type { Context } from "./context.ts";
-import { CHART, fetchHelm } from "./names/chart.ts";
 import type { Release } from "./releases.ts";
 import type { Check } from "./runner.ts";
 

@@ -8,8 +8,6 @@ import { Context } from "./context.ts";
 export interface Check {
   /** Such as `data/ed334a1/killed`. */
   readonly name: string;
-  /** The releases that it concerns, as far as its name does not say so. */
-  readonly releases?: readonly string[];
   /** It runs only with `--all`, or when it is named. */
   readonly needsAll?: boolean;
   /** It depends on real time, so no other check runs beside it. */
@@ -28,9 +26,9 @@ const CHECK_TIMEOUT_MS = 1_200_000;
 const PROBLEMS_SHOWN_MAX = 20;
 const PROBLEM_CHARS_MAX = 2000;
 
-/** Whether each part of the selector, such as `data/killed`, is a part of the check's name or one of its releases. */
-export function matches({ name, releases = [] }: Check, selector: string): boolean {
-  return selector.split("/").every((part) => [...name.split("/"), ...releases].includes(part));
+/** Whether each part of the selector, such as `data/killed`, is a part of the check's name. */
+export function matches({ name }: Check, selector: string): boolean {
+  return selector.split("/").every((part) => name.split("/").includes(part));
 }
 
 /** Prints a line for each check as it ends, and one for each problem. @returns The names of those that failed. */

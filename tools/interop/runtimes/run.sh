@@ -21,9 +21,8 @@ if [ ! -e "$work/installed-$bun_version-$deno_version" ]; then
   touch "$work/installed-$bun_version-$deno_version"
 fi
 
-# The programs of the first release call the whole interface of both packages. platform.ts has what depends most on the runtime.
-released=$repo/tools/compat/releases/5f04ab2/programs
-(cd "$repo/tools/stage" && pnpm exec esbuild "$released/client.ts" "$released/recipes.ts" "$interop/runtimes/platform.ts" \
+# client.ts and recipes.ts call each package as its users do. platform.ts has what depends most on the runtime.
+(cd "$repo/tools/stage" && pnpm exec esbuild "$interop"/runtimes/{client,recipes,platform}.ts \
   --bundle --packages=external --platform=node --format=esm --target=node20 --entry-names='[name]' --outdir="$work" --log-level=warning)
 # Code for ES2016 has generators in place of `await`, at which asynchronous stack traces end.
 for target in es2016 es2022; do
@@ -45,7 +44,7 @@ for runtime in "$@"; do
   esac
   for program in client recipes platform keys-es2016 keys-es2022; do
     # platform.js must end by itself, which shows that unref works.
-    if (cd "$work" && timeout 600 "${command[@]}" "$program.js" "$(free_ports 1)"); then
+    if (cd "$work" && timeout 600 "${command[@]}" "$program.js"); then
       echo "ok: $program on $runtime"
     else
       echo "FAILED: $program on $runtime"

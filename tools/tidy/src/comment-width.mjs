@@ -27,11 +27,9 @@ const NO_LINE_START = /^([-*+>|#]|\d+\.|(biome-ignore|@ts-|@import|@\w+\/|mutati
 /** Stays with the word after it. */
 const NO_LINE_END = /(^| )(@[a-zA-Z]+( \{.*\})?|RFC|kills)$/;
 
-/**
- * Whether a file is source that people edit. Generated code and the programs of releases are not. @param {string} path
- */
+/** Whether a file is source that people edit. Generated code is not. @param {string} path */
 export function hasWrappedComments(path) {
-  return /\.[cm]?[jt]sx?$/.test(path) && !/(^|\/)gen\/|^tools\/compat\/releases\//.test(path);
+  return /\.[cm]?[jt]sx?$/.test(path) && !/(^|\/)gen\//.test(path);
 }
 
 /** @param {ReadonlyMap<string, string>} sources path from the root → text @returns {readonly string[]} */

@@ -54,7 +54,7 @@ it("names the first line that the fix would change", () => {
   expect(commentsFit(sources, WIDTH)).toEqual(["a.ts:2: a comment is wider than 30 columns; run `pnpm fix`"]);
 });
 
-it("skips generated code, the programs of releases, and other languages", () => {
-  const paths = ["a/src/b.tsx", "a/src/gen/b.js", "tools/compat/releases/a/programs/b.ts", "a/b.py"];
+it("skips generated code and other languages", () => {
+  const paths = ["a/src/b.tsx", "a/src/gen/b.js", "a/b.py"];
   expect(paths.filter(hasWrappedComments)).toEqual(["a/src/b.tsx"]);
 });

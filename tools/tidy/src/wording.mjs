@@ -34,7 +34,7 @@ const ONE_NAME = /^["'`](?!FOLDER)(?:[a-z][\w.-]*|[A-Z_]+)["'`]$/;
 
 /** @param {string} path from the root @returns {boolean} whether users read the file, or its string literals */
 export function isReadByUsers(path) {
-  if (/^\.changeset\/|CHANGELOG\.md$|^tools\/compat\/releases\/|\.api\.md$/.test(path)) return false;
+  if (/^\.changeset\/|CHANGELOG\.md$|\.api\.md$/.test(path)) return false;
   if (path.endsWith(".md")) return true;
   if (/^packaging\/|^packages\/admin\/monitoring\//.test(path)) return true;
   return /^(?:packages\/[^/]+|apps\/(?!bench|docs)[^/]+)\/src\/.*(?<!\.test)\.(?:tsx?|html)$/.test(path);

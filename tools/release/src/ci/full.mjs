@@ -19,7 +19,7 @@ release's patches, as .ci/record.tsv records. Random searches run first, and one
   --again            also run the steps that have passed
   SEED=N             repeat the seeds of an earlier run; implies --again
   SCALE=N            multiply the minutes, seeds and rounds of the random searches, and run all variants of the
-                     takeover tests and the own tests of all releases; implies --again
+                     takeover tests; implies --again
   TARGET=zookeeper   run the interop suites against Apache ZooKeeper, and record nothing
 `;
 
@@ -69,8 +69,6 @@ const START = [sources("apps/rookery/launcher/"), code("rookery", "heap-", "engi
 const isManifest = (path) =>
   /^((packages|apps)\/[^/]+\/)?(package\.json|tsup\.config\.ts|pnpm-lock\.yaml)$/.test(path) ||
   path === "tools/git-install/keep-const.mjs";
-/** @type {Rule} */
-const isApiReport = (path) => path.endsWith(".api.md");
 const PACKING = [isManifest, sources("tools/release/", "packaging/licenses/")];
 const IMAGE = sources("apps/container/", "apps/rookery/launcher/", "packaging/image/", "Dockerfile", ".dockerignore");
 const CHART = sources("packaging/helm/", "packaging/kubernetes/");
@@ -138,19 +136,6 @@ function kubernetes(name, script, subject, load = "busy") {
   return step(load, `kubernetes/${name}`, 30, all, `tools/interop/kubernetes/${script}`, RELEASE_FILES);
 }
 
-/**
- * The tests of earlier releases. Each release has inherited most of them, so those in between run only in a longer
- * search.
- *
- * @param {string} group @param {Rule[]} subject Beside the client and the test server, which all of them use.
- */
-function ownTests(group, subject) {
-  const all = [COMPAT, code("client"), code("server", "testing/"), ...subject];
-  /** @type {Step["command"]} */
-  const command = ({ scale }) => `pnpm compat --all ${scale === 1 ? `${group}/5f04ab2 ${group}/previous` : group}`;
-  return step("busy", `compat/${group}`, 30, all, command, FIXED_PORTS);
-}
-
 /** The property tests with a fresh seed. @param {string} pathspec As git takes it. @returns {Step["command"]} */
 function properties(pathspec) {
   const paths = `$(git grep -l fast-check -- '${pathspec}' | grep '[.]integration[.]test[.]ts$')`;
@@ -187,7 +172,7 @@ const wide = [
   step("wide", "node/oldest", 30, [...START, isManifest, code("server", "net/threads/")], `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process net/threads/io-threads packages/storage-sqlite`, { node: OLDEST_NODE }),
   step("wide", "node/newest", 30, [...START, isManifest, code("storage-sqlite"), COMPAT], `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process && pnpm compat sqlite`, { node: NEWEST_NODE }),
   step("wide", "compat/data", 30, [COMPAT, ENGINE, code("storage-sqlite"), code("tree", "store/"), code("protocol", "peer/"), ...BACKUP], "pnpm compat --all data", FIXED_PORTS),
-  step("wide", "compat/others", 30, [COMPAT, isApiReport, CHART, code("config"), code("rookery"), code("protocol", "peer/"), code("server", "peer/", "report/")], 'pnpm compat --all $(node tools/compat/dist/main.js --list | grep -vE "^(data|examples|tests|recipe-tests)/")', FIXED_PORTS),
+  step("wide", "compat/others", 30, [COMPAT, CHART, code("rookery"), code("protocol", "peer/"), code("server", "peer/")], 'pnpm compat --all $(node tools/compat/dist/main.js --list | grep -v ^data/)', FIXED_PORTS),
 ];
 
 // biome-ignore format: a line for each step
@@ -216,9 +201,6 @@ const busy = [
   takeover("applications"),
   interop("arm64", [...PACKING, sources("packaging/debian/"), ENGINE, ...BACKUP], { load: "alone", ...RELEASE_FILES }),
   takeover("kerberos", "ARCHIVE=1 tools/interop/takeover/run.sh kerberos", RELEASE_FILES),
-  ownTests("examples", [code("recipes"), code("admin")]),
-  ownTests("tests", [code("admin")]),
-  ownTests("recipe-tests", [code("recipes")]),
   // It shows that the suite expects what ZooKeeper does, so Rookery is not its subject.
   step("busy", "behaviour/zookeeper", 20, BEHAVIOUR_SUITE, ({ seed }) => `FUZZ_SEED=${seed} tools/behaviour/run.sh zookeeper`),
   step("busy", "storage/large-tree", 30, [TORTURE, STATE, code("tree", "store/", "keeper/", "children/"), code("server", "memory-budget")], ({ scale }) => `pnpm large-tree --znodes ${1_500_000 * scale}`),

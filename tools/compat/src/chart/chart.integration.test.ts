@@ -5,7 +5,7 @@ import { outputOf } from "@rookery/testkit/process";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it } from "vitest";
 import { REPOSITORY } from "../releases.ts";
-import { fetchHelm } from "./chart.ts";
+import { fetchHelm } from "./helm.ts";
 
 const CHART = join(REPOSITORY, "packaging/helm/rookery");
 

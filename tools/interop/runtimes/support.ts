@@ -1,11 +1,9 @@
-/** What the user programs share: cases that each report a break in one line. */
+/** What client.ts and recipes.ts share: cases that each report a failure in one line. */
 import { inspect, isDeepStrictEqual } from "node:util";
 
 const broken: string[] = [];
-/** The first of 13 free ports. */
-export const FIRST_PORT = Number(process.argv[2]);
 
-/** Runs one thing that users do; what it throws, or a wait of more than two minutes, is a break. */
+/** Runs one thing that users do; what it throws, or a wait of more than two minutes, is a failure. */
 export async function check(what: string, act: () => Promise<void> | void): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
@@ -24,7 +22,7 @@ export async function check(what: string, act: () => Promise<void> | void): Prom
 }
 
 export function equal(actual: unknown, expected: unknown, what = "value"): void {
-  if (!isDeepStrictEqual(actual, expected)) throw new Error(`${what} is ${brief(actual)}, was ${brief(expected)}`);
+  if (!isDeepStrictEqual(actual, expected)) throw new Error(`${what} is ${brief(actual)}, not ${brief(expected)}`);
 }
 
 /** As `equal`, for the fields that are named; others may come. */
@@ -34,7 +32,7 @@ export function has(actual: object | undefined, expected: object, what = "value"
 }
 
 export function ok(holds: unknown, what: string): asserts holds {
-  if (!holds) throw new Error(`no longer holds: ${what}`);
+  if (!holds) throw new Error(`does not hold: ${what}`);
 }
 
 /** What `act` fails with. */

@@ -63,7 +63,7 @@ import {
   zxid,
 } from "@rookery/client";
 import { startTestServer } from "@rookery/server/testing";
-import { check, done, equal, failure, has, ok, pause, until } from "../../support.js";
+import { check, done, equal, failure, has, ok, pause, until } from "./support.ts";
 
 const server = await startTestServer({ tickTimeMs: 500, superPassword: "root" });
 const servers = server.connectString;

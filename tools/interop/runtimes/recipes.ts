@@ -85,7 +85,7 @@ import {
   WriteLock,
 } from "@rookery/recipes";
 import { startTestServer } from "@rookery/server/testing";
-import { check as checkOne, done, equal, failure, has, ok, pause, until } from "../../support.js";
+import { check as checkOne, done, equal, failure, has, ok, pause, until } from "./support.ts";
 
 const server = await startTestServer();
 const zk = await connect(server.connectString);
