@@ -1,6 +1,6 @@
 # docker build --tag rookery .
 
-FROM docker.io/library/node:24-slim AS build
+FROM docker.io/library/node:26-slim AS build
 WORKDIR /clone
 COPY . .
 RUN npm install --global "$(node -p 'require("./package.json").packageManager.split("+")[0]')" \
@@ -10,8 +10,9 @@ RUN npm install --global "$(node -p 'require("./package.json").packageManager.sp
 FROM docker.io/library/debian:bookworm-slim
 # PID 1 ignores signals until it has a handler, and Node takes time to install one, so tini is PID 1.
 # The probes and start scripts that were written for ZooKeeper's images call the other programs.
+# Node needs libatomic.
 RUN apt-get update \
- && apt-get install --yes --no-install-recommends curl netcat-openbsd openssl tini wget \
+ && apt-get install --yes --no-install-recommends curl libatomic1 netcat-openbsd openssl tini wget \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/*
 COPY --from=build /clone/dist/rookery /opt/rookery
 COPY packaging/image /opt/rookery/image

@@ -1,4 +1,4 @@
-# The merge gate. It runs the unit tests on this Node, the oldest line, and the rest on the one that the image ships.
+# The merge gate. Its steps fetch any other version of Node that they need.
 name: CI
 on:
   pull_request:
@@ -20,8 +20,6 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/setup
-        with:
-          node: "20"
       # It adds the table of instructions to the summary if the change touches the server.
       - run: .ci/run
   # What a newcomer runs, with nothing but Node. On Windows, the steps run in PowerShell.
@@ -38,7 +36,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: "24"
+          node-version: "26"
       - name: The README's test command
         run: npx -y pnpm@10.34.9 test
       - name: The newcomer's first steps

@@ -34,7 +34,7 @@ jobs:
       - uses: ./.github/actions/setup
       - uses: actions/setup-go@v6
         with:
-          go-version: stable
+          go-version-file: tools/interop/go/go.mod
           cache: false
       - name: Run the steps
         env:

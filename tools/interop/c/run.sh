@@ -7,7 +7,7 @@ need_c_client
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-gcc -std=c11 -D_GNU_SOURCE -Wall -Wextra -Werror -O1 -o "$work/client" "$interop/c/main.c" -lzookeeper_mt -lpthread
+gcc -std=c23 -D_GNU_SOURCE -Wall -Wextra -Werror -O1 -o "$work/client" "$interop/c/main.c" -lzookeeper_mt -lpthread
 mkdir "$work/server"
 INTEROP_SERVE=$interop/bin/serve timeout --foreground 600 "$work/client" "$work/server" && status=0 || status=$?
 [ "$status" -eq 0 ] || echo "c: failed (status $status); the tests after the one named did not run"

@@ -32,7 +32,7 @@ need_jars() {
   local jars=$cache/${1##*/}-jars classes=$cache/$system-classes
   need_java
   fetch_by_maven "$1/pom.xml" "$jars"
-  javac -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -nowarn -proc:none --release 17 -cp "$jars/*" -d "$classes" "$1"/*.java
+  javac -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -nowarn -proc:none --release 25 -cp "$jars/*" -d "$classes" "$1"/*.java
   export CLASSPATH="$classes:$jars/*"
 }
 

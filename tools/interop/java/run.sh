@@ -9,6 +9,6 @@ fetch_jars
 
 classes=$cache/java-classes
 rm -rf "$classes"
-javac -nowarn --release 17 -cp "$INTEROP_JARS/*" -d "$classes" "$interop"/java/src/rookery/interop/*.java
+javac -nowarn --release 25 -cp "$INTEROP_JARS/*" -d "$classes" "$interop"/java/src/rookery/interop/*.java
 exec java -XX:TieredStopAtLevel=1 -Dinterop.serve="$interop/bin/serve" -Dinterop.servers="$SERVERS" \
   -cp "$classes:$INTEROP_JARS/*" rookery.interop.Main "$@"

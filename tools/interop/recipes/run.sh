@@ -16,7 +16,7 @@ jars=$cache/recipes-jars
 fetch_by_maven "$recipes/pom.xml" "$jars"
 classes=$cache/recipes-classes
 rm -rf "$classes"
-javac -nowarn --release 17 -cp "$jars/*" -d "$classes" "$recipes"/java/rookery/interop/recipes/*.java
+javac -nowarn --release 25 -cp "$jars/*" -d "$classes" "$recipes"/java/rookery/interop/recipes/*.java
 
 # Of kazoo only itself, in the version that ../kazoo runs the tests of.
 kazoo=$(grep '^kazoo==' "$interop/kazoo/requirements.txt")

@@ -12,8 +12,8 @@ fetch_kazoo
 
 DRIVERS=$(mktemp -d)
 trap 'rm -rf "$DRIVERS"' EXIT
-javac -nowarn --release 17 -cp "$INTEROP_JARS/*" -d "$DRIVERS" "$interop/refusals/Driver.java"
-gcc -std=c11 -D_GNU_SOURCE -Wall -Wextra -Werror -o "$DRIVERS/c" "$interop/refusals/driver.c" -lzookeeper_mt -lpthread
+javac -nowarn --release 25 -cp "$INTEROP_JARS/*" -d "$DRIVERS" "$interop/refusals/Driver.java"
+gcc -std=c23 -D_GNU_SOURCE -Wall -Wextra -Werror -o "$DRIVERS/c" "$interop/refusals/driver.c" -lzookeeper_mt -lpthread
 (cd "$interop/go" && download go mod download && go build -o "$DRIVERS/go" ./refusals)
 
 FIRST_PORT=$(free_ports 10)

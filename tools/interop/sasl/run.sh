@@ -59,7 +59,7 @@ serve() {
 
 start_kdc "$work/kdc" alice bob zookeeper/localhost zkquorum/localhost learner/localhost zkquorum/127.0.0.{1,2,3,4}
 pids+=("$kdc_pid")
-javac -nowarn --release 17 -cp "$INTEROP_JARS/*" -d "$work/classes" "$interop/sasl/Logins.java"
+javac -nowarn --release 25 -cp "$INTEROP_JARS/*" -d "$work/classes" "$interop/sasl/Logins.java"
 # Our client as people install it, with the package that its Kerberos authentication needs.
 installed=$cache/kerberos
 if [ ! -e "$installed/node_modules/kerberos" ]; then

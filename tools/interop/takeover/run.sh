@@ -24,11 +24,11 @@ if [[ " $* " =~ \ (all|cuts|own-network) ]]; then
 fi
 
 work=$(mktemp -d)
-javac -nowarn --release 17 -cp "$INTEROP_JARS/*" -d "$work/classes" "$interop/takeover/Load.java"
+javac -nowarn --release 25 -cp "$INTEROP_JARS/*" -d "$work/classes" "$interop/takeover/Load.java"
 for application in kafka solr; do
   [[ " $* " =~ \ (all|applications|$application)\  ]] || continue
   fetch_by_maven "$interop/takeover/$application/pom.xml" "$cache/$application-jars"
-  javac -nowarn -proc:none --release 17 -cp "$cache/$application-jars/*" -d "$work/$application" "$interop/takeover/$application"/*.java
+  javac -nowarn -proc:none --release 25 -cp "$cache/$application-jars/*" -d "$work/$application" "$interop/takeover/$application"/*.java
 done
 if [ -n "${ARCHIVE:-}" ]; then
   release archive

@@ -18,5 +18,11 @@ export const BUILD = {
 /** `pnpm simulate`, without its build. */
 export const SIMULATE = "node --enable-source-maps tools/simulator/dist/simulate.js";
 
+/** The unit tests of what is published. */
+export const UNIT_TESTS = "pnpm exec vitest run --project 'unit*' packages apps/rookery";
+
+/** The oldest version in the packages' `engines`. */
+export const OLDEST_NODE = "20.19.0";
+
 /** A comparison with an earlier commit needs the history. */
 export const UNSHALLOW = '[ "$(git rev-parse --is-shallow-repository)" = false ] || git fetch --quiet --unshallow';

@@ -1,6 +1,6 @@
 /** The steps of `.ci/full`, and the subject of each: what it exists to test, not all that its programs import. */
 import { patchRecords, previousMinor } from "../previous-release.mjs";
-import { BUILD, ROOT, SIMULATE, UNSHALLOW } from "./common.mjs";
+import { BUILD, OLDEST_NODE, ROOT, SIMULATE, UNIT_TESTS, UNSHALLOW } from "./common.mjs";
 import { files, isDocument, sources, tests } from "./rules.mjs";
 import { uses } from "./steps.mjs";
 
@@ -88,9 +88,8 @@ const THREADS = "ROOKERY_IO_THREADS=2";
 const AGE = "node tools/torture/dist/age.js";
 const QUIET = "member/quiet.isolated.soak";
 const VITEST = "pnpm exec vitest run";
-const UNIT_TESTS = `${VITEST} --project 'unit*' packages apps/rookery`;
-const OLDEST_NODE = "20.19.0";
-const NEWEST_NODE = "26.10.0";
+/** The line with long-term support before the image's. */
+const PREVIOUS_NODE = "24.24.0";
 /** `pnpm release` clears the directory that another step would be reading. */
 const RELEASE_FILES = { holds: "dist/release" };
 const FIXED_PORTS = { holds: "fixed ports" };
@@ -169,8 +168,8 @@ const wide = [
   step("wide", "properties/others", 15, [code("tree"), code("node-zookeeper-client"), code("config", "text/"), ENGINE], properties(":!packages/recipes")),
   // The gate runs the integration tests on the image's Node. The binary starts differently on others.
   step("wide", "node/image", 30, [...START, isManifest], ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${UNIT_TESTS}`),
-  step("wide", "node/oldest", 30, [...START, isManifest, code("server", "net/threads/")], `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process net/threads/io-threads packages/storage-sqlite`, { node: OLDEST_NODE }),
-  step("wide", "node/newest", 30, [...START, isManifest, code("storage-sqlite"), COMPAT], `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process && pnpm compat sqlite`, { node: NEWEST_NODE }),
+  step("wide", "node/oldest", 30, [...START, isManifest, code("server", "net/threads/")], `${VITEST} --project 'integration*' apps/rookery/src/serve/process net/threads/io-threads packages/storage-sqlite`, { node: OLDEST_NODE }),
+  step("wide", "node/previous", 30, [...START, isManifest, code("storage-sqlite"), COMPAT], `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process && pnpm compat sqlite`, { node: PREVIOUS_NODE }),
   step("wide", "compat/data", 30, [COMPAT, ENGINE, code("storage-sqlite"), code("tree", "store/"), code("protocol", "peer/"), ...BACKUP], "pnpm compat --all data", FIXED_PORTS),
   step("wide", "compat/others", 30, [COMPAT, CHART, code("rookery"), code("protocol", "peer/"), code("server", "peer/")], 'pnpm compat --all $(node tools/compat/dist/main.js --list | grep -v ^data/)', FIXED_PORTS),
 ];
@@ -226,7 +225,7 @@ const busy = [
   step("busy", "faults/kills", 20, [ENGINE, tests("storage-lmdb/src/engine.integration")], `ENGINE_KILLS=1 ${VITEST} packages/storage-lmdb/src/engine.integration`),
   step("busy", "faults/runs", 20, [STATE, tests("runs/model")], ({ seed, scale }) => `RUN_SEEDS=${24 * scale} SEED=${seed} ${VITEST} runs/model`),
   step("busy", "certificates/chains", 30, [suite("trust"), ...TLS], ({ seed, scale }) => `CHAINS=${4000 * scale} SEED=${seed} tools/interop/trust/run.sh chains`),
-  ...[OLDEST_NODE, "22", undefined, NEWEST_NODE].map((node) => step("busy", `certificates/memory-${node?.split(".")[0] ?? "image"}`, 15, [suite("trust"), ...TLS], "tools/interop/trust/run.sh memory", node === undefined ? {} : { node })),
+  ...[OLDEST_NODE, "22", PREVIOUS_NODE, undefined].map((node) => step("busy", `certificates/memory-${node?.split(".")[0] ?? "image"}`, 15, [suite("trust"), ...TLS], "tools/interop/trust/run.sh memory", node === undefined ? {} : { node })),
   step("busy", "interop/tls-3", 20, [suite("tls"), ...TLS, code("server", "peer/")], "tools/interop/tls/run.sh servers"),
   step("busy", "io-threads", 20, [code("server", "net/", "sockets/", "secure/")], ({ seed }) => `${THREADS} PROPERTY_SEED=${seed} ${VITEST} packages/server/src/net packages/server/src/secure`),
   step("busy", "site", 15, [sources("apps/docs/"), isDocument], "pnpm site"),

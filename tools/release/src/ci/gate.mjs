@@ -1,5 +1,5 @@
 /** The steps of `.ci/run`. */
-import { BUILD, ROOT, SIMULATE, UNSHALLOW } from "./common.mjs";
+import { BUILD, OLDEST_NODE, ROOT, SIMULATE, UNIT_TESTS, UNSHALLOW } from "./common.mjs";
 import { packageManagerOf } from "./queue.mjs";
 
 /** @import { Step } from "./steps.mjs" */
@@ -30,6 +30,7 @@ const steps = [
       "source tools/interop/lib.sh; source tools/interop/sasl/kdc.sh; need_kdc; need redis-server redis-server; need valgrind valgrind; fetch_kazoo; fetch_jars",
   },
   { name: "test", load: "wide", minutes: 25, node: "machine", command: `npx -y ${packageManagerOf(ROOT)} test` },
+  { name: "oldest-node", load: "wide", minutes: 25, node: OLDEST_NODE, command: UNIT_TESTS },
   // It runs two builds side by side. Their counts do not depend on the machine's load.
   {
     name: "instructions",

@@ -20,7 +20,7 @@
  */
 
 /** A full version, because a new release may be listed before its binaries are. The Dockerfile has the major. */
-export const IMAGE_NODE = "24.24.0";
+export const IMAGE_NODE = "26.15.1";
 
 /** Even these take some CPU time from the busy steps. */
 const WAITING_MAX = 2;

@@ -85,10 +85,14 @@ it.each([GATE, FULL])("$script has steps with distinct names", ({ steps }) => {
   expect(new Set(steps.map(({ name }) => name)).size).toBe(steps.length);
 });
 
-it("runs the README's test command on the machine's Node, and the rest of the gate on the image's", () => {
+it("runs the unit tests on the machine's Node and on the oldest, and the rest of the gate on the image's", () => {
   const read = (path: string) => readFileSync(join(ROOT, path), "utf8");
   const own = GATE.steps.filter(({ node }) => node !== undefined);
-  expect(own).toMatchObject([{ name: "test", node: "machine" }]);
+  const oldest = /[\d.]+/.exec(JSON.parse(read("package.json")).engines.node)?.[0];
+  expect(own).toMatchObject([
+    { name: "test", node: "machine" },
+    { name: "oldest-node", node: oldest },
+  ]);
   expect(read("README.md")).toContain(commandOf(own[0] as Step, { seed: 1, scale: 1 }));
   expect(read("Dockerfile")).toContain(`/node:${IMAGE_NODE.split(".")[0]}-`);
 });
