@@ -1,6 +1,6 @@
 /** The steps of `.ci/full`, and the subject of each: what it exists to test, not all that its programs import. */
 import { patchRecords, previousMinor } from "../previous-release.mjs";
-import { BUILD, ROOT, SIMULATE, UNSHALLOW } from "./common.mjs";
+import { BUILD, OLDEST_NODE, ROOT, SIMULATE, UNIT_TESTS, UNSHALLOW } from "./common.mjs";
 import { files, isDocument, sources, tests } from "./rules.mjs";
 import { uses } from "./steps.mjs";
 
@@ -19,7 +19,7 @@ release's patches, as .ci/record.tsv records. Random searches run first, and one
   --again            also run the steps that have passed
   SEED=N             repeat the seeds of an earlier run; implies --again
   SCALE=N            multiply the minutes, seeds and rounds of the random searches, and run all variants of the
-                     takeover tests and the own tests of all releases; implies --again
+                     takeover tests; implies --again
   TARGET=zookeeper   run the interop suites against Apache ZooKeeper, and record nothing
 `;
 
@@ -69,8 +69,6 @@ const START = [sources("apps/rookery/launcher/"), code("rookery", "heap-", "engi
 const isManifest = (path) =>
   /^((packages|apps)\/[^/]+\/)?(package\.json|tsup\.config\.ts|pnpm-lock\.yaml)$/.test(path) ||
   path === "tools/git-install/keep-const.mjs";
-/** @type {Rule} */
-const isApiReport = (path) => path.endsWith(".api.md");
 const PACKING = [isManifest, sources("tools/release/", "packaging/licenses/")];
 const IMAGE = sources("apps/container/", "apps/rookery/launcher/", "packaging/image/", "Dockerfile", ".dockerignore");
 const CHART = sources("packaging/helm/", "packaging/kubernetes/");
@@ -90,9 +88,8 @@ const THREADS = "ROOKERY_IO_THREADS=2";
 const AGE = "node tools/torture/dist/age.js";
 const QUIET = "member/quiet.isolated.soak";
 const VITEST = "pnpm exec vitest run";
-const UNIT_TESTS = `${VITEST} --project 'unit*' packages apps/rookery`;
-const OLDEST_NODE = "20.19.0";
-const NEWEST_NODE = "26.10.0";
+/** The line with long-term support before the image's. */
+const PREVIOUS_NODE = "24.24.0";
 /** `pnpm release` clears the directory that another step would be reading. */
 const RELEASE_FILES = { holds: "dist/release" };
 const FIXED_PORTS = { holds: "fixed ports" };
@@ -138,19 +135,6 @@ function kubernetes(name, script, subject, load = "busy") {
   return step(load, `kubernetes/${name}`, 30, all, `tools/interop/kubernetes/${script}`, RELEASE_FILES);
 }
 
-/**
- * The tests of earlier releases. Each release has inherited most of them, so those in between run only in a longer
- * search.
- *
- * @param {string} group @param {Rule[]} subject Beside the client and the test server, which all of them use.
- */
-function ownTests(group, subject) {
-  const all = [COMPAT, code("client"), code("server", "testing/"), ...subject];
-  /** @type {Step["command"]} */
-  const command = ({ scale }) => `pnpm compat --all ${scale === 1 ? `${group}/5f04ab2 ${group}/previous` : group}`;
-  return step("busy", `compat/${group}`, 30, all, command, FIXED_PORTS);
-}
-
 /** The property tests with a fresh seed. @param {string} pathspec As git takes it. @returns {Step["command"]} */
 function properties(pathspec) {
   const paths = `$(git grep -l fast-check -- '${pathspec}' | grep '[.]integration[.]test[.]ts$')`;
@@ -184,10 +168,10 @@ const wide = [
   step("wide", "properties/others", 15, [code("tree"), code("node-zookeeper-client"), code("config", "text/"), ENGINE], properties(":!packages/recipes")),
   // The gate runs the integration tests on the image's Node. The binary starts differently on others.
   step("wide", "node/image", 30, [...START, isManifest], ({ seed }) => `PROPERTY_SEED=${seed} MODEL_SEED=${seed} ${UNIT_TESTS}`),
-  step("wide", "node/oldest", 30, [...START, isManifest, code("server", "net/threads/")], `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process net/threads/io-threads packages/storage-sqlite`, { node: OLDEST_NODE }),
-  step("wide", "node/newest", 30, [...START, isManifest, code("storage-sqlite"), COMPAT], `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process && pnpm compat sqlite`, { node: NEWEST_NODE }),
+  step("wide", "node/oldest", 30, [...START, isManifest, code("server", "net/threads/")], `${VITEST} --project 'integration*' apps/rookery/src/serve/process net/threads/io-threads packages/storage-sqlite`, { node: OLDEST_NODE }),
+  step("wide", "node/previous", 30, [...START, isManifest, code("storage-sqlite"), COMPAT], `${UNIT_TESTS} && ${VITEST} --project 'integration*' apps/rookery/src/serve/process && pnpm compat sqlite`, { node: PREVIOUS_NODE }),
   step("wide", "compat/data", 30, [COMPAT, ENGINE, code("storage-sqlite"), code("tree", "store/"), code("protocol", "peer/"), ...BACKUP], "pnpm compat --all data", FIXED_PORTS),
-  step("wide", "compat/others", 30, [COMPAT, isApiReport, CHART, code("config"), code("rookery"), code("protocol", "peer/"), code("server", "peer/", "report/")], 'pnpm compat --all $(node tools/compat/dist/main.js --list | grep -vE "^(data|examples|tests|recipe-tests)/")', FIXED_PORTS),
+  step("wide", "compat/others", 30, [COMPAT, CHART, code("rookery"), code("protocol", "peer/"), code("server", "peer/")], 'pnpm compat --all $(node tools/compat/dist/main.js --list | grep -v ^data/)', FIXED_PORTS),
 ];
 
 // biome-ignore format: a line for each step
@@ -216,9 +200,6 @@ const busy = [
   takeover("applications"),
   interop("arm64", [...PACKING, sources("packaging/debian/"), ENGINE, ...BACKUP], { load: "alone", ...RELEASE_FILES }),
   takeover("kerberos", "ARCHIVE=1 tools/interop/takeover/run.sh kerberos", RELEASE_FILES),
-  ownTests("examples", [code("recipes"), code("admin")]),
-  ownTests("tests", [code("admin")]),
-  ownTests("recipe-tests", [code("recipes")]),
   // It shows that the suite expects what ZooKeeper does, so Rookery is not its subject.
   step("busy", "behaviour/zookeeper", 20, BEHAVIOUR_SUITE, ({ seed }) => `FUZZ_SEED=${seed} tools/behaviour/run.sh zookeeper`),
   step("busy", "storage/large-tree", 30, [TORTURE, STATE, code("tree", "store/", "keeper/", "children/"), code("server", "memory-budget")], ({ scale }) => `pnpm large-tree --znodes ${1_500_000 * scale}`),
@@ -244,7 +225,7 @@ const busy = [
   step("busy", "faults/kills", 20, [ENGINE, tests("storage-lmdb/src/engine.integration")], `ENGINE_KILLS=1 ${VITEST} packages/storage-lmdb/src/engine.integration`),
   step("busy", "faults/runs", 20, [STATE, tests("runs/model")], ({ seed, scale }) => `RUN_SEEDS=${24 * scale} SEED=${seed} ${VITEST} runs/model`),
   step("busy", "certificates/chains", 30, [suite("trust"), ...TLS], ({ seed, scale }) => `CHAINS=${4000 * scale} SEED=${seed} tools/interop/trust/run.sh chains`),
-  ...[OLDEST_NODE, "22", undefined, NEWEST_NODE].map((node) => step("busy", `certificates/memory-${node?.split(".")[0] ?? "image"}`, 15, [suite("trust"), ...TLS], "tools/interop/trust/run.sh memory", node === undefined ? {} : { node })),
+  ...[OLDEST_NODE, "22", PREVIOUS_NODE, undefined].map((node) => step("busy", `certificates/memory-${node?.split(".")[0] ?? "image"}`, 15, [suite("trust"), ...TLS], "tools/interop/trust/run.sh memory", node === undefined ? {} : { node })),
   step("busy", "interop/tls-3", 20, [suite("tls"), ...TLS, code("server", "peer/")], "tools/interop/tls/run.sh servers"),
   step("busy", "io-threads", 20, [code("server", "net/", "sockets/", "secure/")], ({ seed }) => `${THREADS} PROPERTY_SEED=${seed} ${VITEST} packages/server/src/net packages/server/src/secure`),
   step("busy", "site", 15, [sources("apps/docs/"), isDocument], "pnpm site"),

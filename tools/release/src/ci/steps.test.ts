@@ -47,10 +47,10 @@ describe("a change of one file", () => {
     ["packages/protocol/src/client/operations.ts", "fuzz interop/java interop/kafka", "model storage/churn"],
     ["packages/recipes/src/locks/mutex.ts", "faults/recipes interop/recipes lock-recovery age/busy", "seeds/tier2"],
     ["packages/recipes/src/queues/job-runner.ts", "soak/recipes soak/leases", "soak/client soak/others compat/data"],
-    ["packages/recipes/src/log/log.ts", "properties/recipes compat/recipe-tests", "properties/others compat/tests"],
-    ["packages/recipes/src/caches/cache.ts", "interop/recipes-on-zookeeper compat/examples", "interop/client"],
+    ["packages/recipes/src/log/log.ts", "properties/recipes", "properties/others"],
+    ["packages/recipes/src/caches/cache.ts", "interop/recipes-on-zookeeper", "interop/client"],
     ["packages/client/src/index.ts", "interop/client interop/recipes-on-zookeeper", "properties/others"],
-    ["packages/client/src/errors.ts", "compat/tests compat/recipe-tests compat/examples", "compat/others"],
+    ["packages/client/src/errors.ts", "interop/client interop/runtimes", "compat/others"],
     ["packages/client/src/client.ts", "soak/client soak/recipes faults/client", "soak/others compat/data image"],
     ["packages/client/src/auth/sasl.ts", "interop/authentication interop/sasl", "interop/start-scripts"],
     ["packaging/bin/zkEnv.sh", "interop/start-scripts debian", "interop/authentication"],
@@ -85,10 +85,14 @@ it.each([GATE, FULL])("$script has steps with distinct names", ({ steps }) => {
   expect(new Set(steps.map(({ name }) => name)).size).toBe(steps.length);
 });
 
-it("runs the README's test command on the machine's Node, and the rest of the gate on the image's", () => {
+it("runs the unit tests on the machine's Node and on the oldest, and the rest of the gate on the image's", () => {
   const read = (path: string) => readFileSync(join(ROOT, path), "utf8");
   const own = GATE.steps.filter(({ node }) => node !== undefined);
-  expect(own).toMatchObject([{ name: "test", node: "machine" }]);
+  const oldest = /[\d.]+/.exec(JSON.parse(read("package.json")).engines.node)?.[0];
+  expect(own).toMatchObject([
+    { name: "test", node: "machine" },
+    { name: "oldest-node", node: oldest },
+  ]);
   expect(read("README.md")).toContain(commandOf(own[0] as Step, { seed: 1, scale: 1 }));
   expect(read("Dockerfile")).toContain(`/node:${IMAGE_NODE.split(".")[0]}-`);
 });

@@ -1,0 +1,115 @@
+/** What Helm renders from values whose type YAML has changed, and from those for backups. */
+import { cpSync, readdirSync, readFileSync, readlinkSync, realpathSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { outputOf } from "@rookery/testkit/process";
+import { testDirectory } from "@rookery/testkit/vitest";
+import { describe, expect, it } from "vitest";
+import { REPOSITORY } from "../releases.ts";
+import { fetchHelm } from "./helm.ts";
+
+const CHART = join(REPOSITORY, "packaging/helm/rookery");
+
+async function rendered(values: string, chart = CHART): Promise<string> {
+  const directory = testDirectory();
+  writeFileSync(join(directory, "values.yaml"), values);
+  const flags = ["--kube-version=1.31.0", "--set=image.repository=r", `--values=${join(directory, "values.yaml")}`];
+  return outputOf([await fetchHelm(), "template", "zk", chart, ...flags], { env: { HOME: directory } });
+}
+
+/** A copy of the chart with one file replaced or added. */
+function chartWith(path: string, text: string): string {
+  const chart = testDirectory();
+  for (const name of readdirSync(CHART, { recursive: true, encoding: "utf8" })) {
+    if (statSync(join(CHART, name)).isFile()) cpSync(realpathSync(join(CHART, name)), join(chart, name));
+  }
+  writeFileSync(join(chart, path), text);
+  return chart;
+}
+
+describe("the chart", { timeout: 700_000 }, () => {
+  it("keeps the meaning of scalars that YAML reads as numbers and booleans", async () => {
+    const settings = readFileSync(join(REPOSITORY, "apps/rookery/CONFIGURATION.md"), "utf8");
+    const yesOrNo = [...settings.matchAll(/^\| `([\w.]+)`(?: ▲)?<br>.*`(ROOKERY_\w+)` \|.*\| Yes or no \|/gm)];
+    expect(yesOrNo.length).toBeGreaterThan(2);
+    const text = await rendered(`
+      image: { tag: 20261226 }
+      fullnameOverride: "no"
+      settings: { ${yesOrNo.map(([, key]) => `${key}: yes, `).join("")} reconfigEnabled: on, jute.maxbuffer: 4194304, ratio: 0.5 }
+      env: [${yesOrNo.map(([, , name]) => `{ name: ${name}, value: no }, `).join("")} { name: A, value: 12345678 }]
+      persistence: { size: 10000000000 }
+      podAnnotations: { scrape: true }
+      nodeSelector: { pool: 20261226 }
+      tolerations: [{ key: spot, value: true }]
+      tls: { enabled: true, secretName: "123", issuerRef: { name: ca } }
+      monitoring: { serviceMonitor: true, labels: { tier: 1 } }`);
+    for (const part of [
+      ...yesOrNo.flatMap(([, key, name]) => [`${key}=yes\n`, `{"name":"${name}","value":"no"}`]),
+      'image: "r:20261226"',
+      "reconfigEnabled=true",
+      "jute.maxbuffer=4194304",
+      "ratio=0.5",
+      '"value":"12345678"',
+      'storage: "10000000000"',
+      '"scrape":"true"',
+      '"pool":"20261226"',
+      '"value":"true"',
+      'tier: "1"',
+    ])
+      expect(text).toContain(part);
+    expect(text).not.toMatch(/\de\+\d|(: |- )(no|123)( ?[,}]|$)|"(scrape|value)":true|"pool":\d/m);
+  });
+
+  it("keeps discoveryHost out of zoo.cfg, which containers of 1.0 read during an upgrade", async () => {
+    const text = await rendered("{}");
+    expect(text).not.toContain("discoveryHost=");
+    expect(text).toMatch(/name: ROOKERY_DISCOVERY_HOST, value: "zk-rookery-discovery\.default\.svc\./);
+    expect(await rendered("settings: { discoveryHost: other }")).not.toContain("ROOKERY_DISCOVERY_HOST");
+  });
+
+  it("takes backups on the default schedule if the reused values are those of a chart without backups", async () => {
+    // Helm removes a key that is null, together with its defaults.
+    const lacking =
+      "backup: { bucket: s3://b/zk/, intervalSeconds: null, fullEvery: null, keep: null, resources: null }\nrestore: null";
+    expect(await rendered(lacking)).toBe(await rendered("backup: { bucket: s3://b/zk/ }"));
+  });
+
+  it("keeps the maps that the user has removed", async () => {
+    const text = await rendered(
+      "{ backup: { bucket: s3://b/zk/, resources: null }, resources: null, podSecurityContext: { runAsUser: null } }",
+    );
+    expect(text).not.toMatch(/"requests"|runAsUser/);
+  });
+
+  const files = readdirSync(join(CHART, "files"), { withFileTypes: true });
+  const links = files.filter((file) => file.isSymbolicLink()).map(({ name }) => `files/${name}`);
+  it.each(links)("refuses a clone in which git has written the link %s as text", async (path) => {
+    const values = "monitoring: { serviceMonitor: true, alerts: true, dashboard: true }";
+    const chart = chartWith(path, readlinkSync(join(CHART, path)));
+    await expect(rendered(values, chart)).rejects.toThrow(`${path} must be a symbolic link`);
+  });
+
+  it("warns in its notes unless the servers have a memory limit", async () => {
+    // `helm template` prints no notes of its own accord.
+    const chart = chartWith("templates/notes.yaml", 'notes: {{ include "rookery/templates/NOTES.txt" . | toJson }}');
+    const warning = "resources.limits.memory is not set";
+    for (const values of ["{}", "resources: null", "resources: { limits: { cpu: 1 } }"])
+      expect(await rendered(values, chart)).toContain(warning);
+    expect(await rendered("resources: { limits: { memory: 1Gi } }", chart)).not.toContain(warning);
+  });
+
+  it("refuses a number that has lost digits", async () => {
+    await expect(rendered("image: { tag: 1234e56 }")).rejects.toThrow(/image\.tag.*quotes/);
+    await expect(rendered("image: { tag: 1.10 }")).rejects.toThrow(/tag/);
+  });
+
+  it("has a sidecar, and an alert with its own limit, once backups have a target", async () => {
+    const monitoring = "monitoring: { serviceMonitor: true, alerts: true }\n";
+    expect(await rendered(monitoring)).not.toMatch(/name: (backup|restore)/);
+    const text = await rendered(`${monitoring}backup: { bucket: "s3://b/zk/", alertAfterSeconds: 1000000 }`);
+    expect(text).toMatch(/name: backup\n[\s\S]*"s3:\/\/b\/zk\/"/);
+    expect(text).toMatch(
+      /max by \(job\)\s+\(last_backup_timestamp_seconds\{job="default\/zk-rookery"\}\)\s+>\s+1000000\n/,
+    );
+    await expect(rendered("restore: { enabled: true }")).rejects.toThrow("needs restore.from");
+  });
+});
