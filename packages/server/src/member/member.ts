@@ -54,7 +54,7 @@ import { SpaceReports } from "./state/disk-space-warnings.ts";
 import { Formats } from "./state/formats.ts";
 import { LogRetention } from "./state/log-retention.ts";
 import { isChange, Membership } from "./state/membership.ts";
-import { migratedEpochs, migrateState } from "./state/migration.ts";
+import { migratedEpochs, migrateState, storedFormat } from "./state/migration.ts";
 import { ConsensusError, Replication, type ReplicationEvents } from "./state/replication.ts";
 import { lineageIn } from "./state/restore-record.ts";
 import { Snapshots } from "./state/snapshots.ts";
@@ -149,8 +149,10 @@ export class Member {
     };
     const { epochs, configurations = [] } = boot;
     if (options.ensemble === undefined) refuseOthersData({ meta: engine.meta, epochs, configurations, firstOwnEpoch });
+    const format = await storedFormat(base.tree, epochs, engine);
     base.turn.begin();
     const member = new Member(base, boot, ports);
+    member.formats.begin(format);
     await member.start(boot);
     return member;
   }
@@ -257,7 +259,6 @@ export class Member {
     this.endRecount = recountDigest(base);
     this.pauses = new Pauses({ ...DEFAULT_OPTIONS, ...options }, runtime, logger, base.stats);
     this.membership.begin(replication.core.configurations);
-    this.formats.begin(boot.epochs);
     this.identity?.tick();
     this.resilience.tick();
     const begunMs = runtime.monotonicMs();

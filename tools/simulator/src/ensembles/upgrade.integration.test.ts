@@ -13,6 +13,8 @@ class Upgrade {
   readonly all: readonly number[];
   /** These had to connect to learn the format. */
   private readonly emptied = new Set<number>();
+  /** Some server has applied the current format. One that restarts may then have it only in its log. */
+  private isChanged = false;
   private readonly written: string[] = [];
 
   constructor(
@@ -31,6 +33,7 @@ class Upgrade {
     yield* this.write();
     yield* world.wait(STATE_COMMIT_MS);
     world.invariants.set("I24", () => {
+      this.isChanged ||= all.some((each) => this.formatOf(each) === FORMAT);
       const host = all.find((each) => this.isMixed(each) && (world.serves(each) || !this.emptied.has(each)));
       return host !== undefined && `host ${host} works with the previous release in format ${OLD_FORMAT}`;
     });
@@ -108,6 +111,7 @@ class Upgrade {
     return (
       !world.isPreviousRelease(host) &&
       this.formatOf(host) === OLD_FORMAT &&
+      (world.serves(host) || !this.isChanged) &&
       peers.some((peer) => world.isPreviousRelease(peer) && world.member(peer) !== undefined)
     );
   }
@@ -134,7 +138,7 @@ describe("an ensemble of the previous release", () => {
 });
 
 describe("an ensemble of the previous release in its rollback window", () => {
-  // kills mutation: old-format-at-start, old-format-after-catch-up, close-older-peers
+  // kills mutation: old-format-at-start, old-format-after-catch-up, close-older-peers, format-in-log
   it.each(withSeeds([3, 5, 3, 5].flatMap((size) => [false, true].map((isEmpty) => ({ size, isEmpty })))))(
     "goes on without an upgraded server, whose remedy lets the roll succeed: %j",
     ({ seed, size, isEmpty }) =>
@@ -149,7 +153,6 @@ describe("an ensemble of the previous release in its rollback window", () => {
         world.start(host, { isPreviousRelease: true });
         yield* upgrade.allVote();
         yield* upgrade.logFormat(FORMAT);
-        yield* world.wait(STATE_COMMIT_MS);
         yield* upgrade.roll(false);
       }),
   );
@@ -170,7 +173,6 @@ describe("an ensemble of the previous release in its rollback window", () => {
         yield* upgrade.write(hasMajority ? order.slice(0, at + 1) : order.slice(at + 1));
         if (!hasMajority) continue;
         yield* upgrade.finished();
-        yield* world.wait(STATE_COMMIT_MS);
       }
       yield* upgrade.roll(true);
     }),

@@ -6,10 +6,11 @@
  * leader logs the current format, which lifts the restriction. An empty disk learns the format by catching up, so it is
  * judged again before it serves.
  */
-import { type Entry, type EpochRow, formatOfEpoch, rowOf } from "@rookery/consensus";
+import { type Entry, rowOf } from "@rookery/consensus";
 import { FORMAT, PEER_PROTO } from "@rookery/protocol/peer";
 import type { Diagnosis } from "../../ensemble/remedy.ts";
 import type { MemberContext } from "../base/context.ts";
+import { formatOfFirst } from "./migration.ts";
 
 export class Formats {
   private isRestricted = false;
@@ -21,12 +22,10 @@ export class Formats {
     return this.base.tree.format === FORMAT;
   }
 
-  /** @param epochs - Of state and log. The first entry of a new ensemble may not be in the state yet. */
-  begin(epochs: readonly EpochRow[]): void {
-    const { tree, engine } = this.base;
-    const first = epochs.find(({ startIndex }) => startIndex === 1);
+  /** @param format - That of the stored data. */
+  begin(format: number | undefined): void {
     // mutation: old-format-at-start
-    this.restrict(engine.log.last.index > 0 && (tree.format ?? (first && formatOfFirst(first))) !== FORMAT);
+    this.restrict(this.base.engine.log.last.index > 0 && format !== FORMAT);
   }
 
   /**
@@ -41,7 +40,7 @@ export class Formats {
     return this.isCurrent || !isLeaderOlder;
   }
 
-  /** Called when an epoch start is applied. The first entry of the log has the format of a new ensemble. */
+  /** Called when an epoch start is applied. */
   onEpochStart(entry: Entry): void {
     const format = entry.index === 1 ? formatOfFirst(rowOf(entry)) : undefined;
     if (format !== undefined) this.base.tree.setFormat(format);
@@ -68,9 +67,4 @@ export class Formats {
     this.isRestricted = isRestricted;
     this.base.peers?.requireProtocol?.(isRestricted ? PEER_PROTO.max : PEER_PROTO.min);
   }
-}
-
-/** An old first entry shows format 4 by naming the members, or nothing. */
-function formatOfFirst(first: EpochRow): number | undefined {
-  return first.members && (formatOfEpoch(first) ?? 4);
 }

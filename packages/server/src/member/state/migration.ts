@@ -5,9 +5,16 @@
  * The format that the tree records stays as it is, unless it is false. Only an entry of the log raises it
  * (`formats.ts`), so release 1.8 still opens the directory, and can finish its own upgrade.
  */
-import { ENTRY, type EpochRow, encodeConfigurations, membersOfEpoch, withVoting } from "@rookery/consensus";
-import type { Lineage } from "@rookery/protocol/peer";
-import type { LogEntry, Meta, StorageEngine } from "@rookery/storage";
+import {
+  ENTRY,
+  type EpochRow,
+  encodeConfigurations,
+  formatOfEpoch,
+  membersOfEpoch,
+  withVoting,
+} from "@rookery/consensus";
+import { FORMAT, type Lineage } from "@rookery/protocol/peer";
+import type { Meta, StorageEngine } from "@rookery/storage";
 import { decodeTransaction, type Tree } from "@rookery/tree";
 import { readEpochs, startOfEpochMembers, writeEpochMembers } from "./boot.ts";
 import { EPOCHS_SKIPPED, hasHadNoLeader, recordedConfiguration } from "./disk-ensemble.ts";
@@ -100,18 +107,42 @@ export async function withVotingFound(
   return epochs.map((row) => (row === start ? { ...row, members } : row));
 }
 
-async function changesFormatBehind(index: number, { log, state }: StorageEngine): Promise<boolean> {
-  let from = Math.max(index + 1, log.firstIndex, state.applied.index - ENTRIES_BEHIND_MAX);
-  while (from <= log.last.index) {
-    const entries = await log.read(from, READ);
-    if (entries.some(beginsVotingByDisk)) return true;
-    from += entries.length;
-  }
-  return false;
+async function changesFormatBehind(index: number, engine: StorageEngine): Promise<boolean> {
+  const from = Math.max(index + 1, engine.state.applied.index - ENTRIES_BEHIND_MAX);
+  return (await formatsLogged(engine, from)).includes(DISKS_FORMAT);
 }
 
-function beginsVotingByDisk({ kind, payload }: LogEntry): boolean {
-  if (kind !== ENTRY.transaction || payload.length >= FORMAT_ENTRY_BYTES_MAX) return false;
-  const { change } = decodeTransaction(payload);
-  return change.type === "format" && change.format === DISKS_FORMAT && change.fromMs === undefined;
+/** The ensemble's format according to state and log. After a crash, only the log may have its last change. */
+export async function storedFormat(
+  tree: Pick<Tree, "format">,
+  epochs: readonly EpochRow[],
+  engine: StorageEngine,
+): Promise<number | undefined> {
+  if (tree.format === FORMAT) return FORMAT;
+  const first = epochs.find(({ startIndex }) => startIndex === 1);
+  // mutation: format-in-log
+  const logged = await formatsLogged(engine, engine.state.applied.index + 1);
+  return logged.at(-1) ?? tree.format ?? (first && formatOfFirst(first));
+}
+
+/**
+ * The first entry of a log has the format of its ensemble. An old one shows format 4 by naming the members, or nothing.
+ */
+export function formatOfFirst(first: EpochRow): number | undefined {
+  return first.members && (formatOfEpoch(first) ?? DISKS_FORMAT);
+}
+
+/** The formats that entries from this index on put in force. */
+async function formatsLogged({ log }: StorageEngine, index: number): Promise<number[]> {
+  const formats: number[] = [];
+  for (let from = Math.max(index, log.firstIndex); from <= log.last.index; ) {
+    const entries = await log.read(from, READ);
+    for (const { kind, payload } of entries) {
+      if (kind !== ENTRY.transaction || payload.length >= FORMAT_ENTRY_BYTES_MAX) continue;
+      const { change } = decodeTransaction(payload);
+      if (change.type === "format" && change.fromMs === undefined) formats.push(change.format);
+    }
+    from += entries.length;
+  }
+  return formats;
 }
