@@ -128,7 +128,7 @@ export interface ResolvedOptions {
 
 type Wires = (typeof SETTINGS)[SettingKey]["to"];
 /** The engine has options for programs only, and a server never connects to a client. */
-type Unwired = `engine.${string}` | `tls.clientKeyStore${string}` | "wayBackMs";
+type Unwired = `engine.${string}` | `tls.clientKeyStore${string}`;
 /**
  * A compile-time check that every option of the server and of an ensemble has a setting. The type error names those
  * that lack one.
