@@ -13,8 +13,8 @@ interface Target {
  */
 async function writeEntryPoints(): Promise<void> {
   const manifest = JSON.parse(await readFile("package.json", "utf8"));
-  for (const [entry, target] of Object.entries<string | (Target & { require?: Target })>(manifest.exports)) {
-    if (typeof target === "string" || entry === "./package.json") continue;
+  for (const [entry, target] of Object.entries<Target & { require?: Target }>(manifest.exports)) {
+    if (entry === "./package.json") continue;
     const sibling = `"@rookery/${entry.slice(2)}"`;
     const reExport = `export * from ${sibling};\n`;
     await mkdir(dirname(target.default), { recursive: true });

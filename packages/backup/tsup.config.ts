@@ -15,7 +15,7 @@ const INCLUDED = [
 ];
 
 export default defineConfig({
-  entry: ["src/index.ts", "src/suites.ts"],
+  entry: ["src/index.ts", "src/internal.ts", "src/suites.ts"],
   format: "esm",
   target: "es2022",
   sourcemap: true,

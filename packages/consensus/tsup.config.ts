@@ -2,7 +2,7 @@ import { defineConfig } from "tsup";
 import { KEEP_CONST } from "../../tools/git-install/keep-const.mjs";
 
 export default defineConfig({
-  entry: ["src/index.ts"],
+  entry: ["src/index.ts", "src/internal.ts"],
   format: "esm",
   target: "es2022",
   sourcemap: true,

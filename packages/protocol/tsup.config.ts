@@ -10,7 +10,12 @@ const { resolve } = createRequire(import.meta.url);
 const BUNDLED = ["protobufjs", "long"];
 
 export default defineConfig({
-  entry: { "client/index": "src/client/index.ts", "peer/index": "src/peer/index.ts", internal: "src/internal.ts" },
+  entry: {
+    "client/index": "src/client/index.ts",
+    "peer/index": "src/peer/index.ts",
+    internal: "src/internal.ts",
+    "peer/internal": "src/peer/internal.ts",
+  },
   format: "esm",
   target: "es2022",
   sourcemap: true,

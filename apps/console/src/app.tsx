@@ -1,5 +1,5 @@
 /** What all screens share: the navigation, the logged-in user, and whether the server answers. */
-import type { StateAnswer } from "@rookery/admin/console";
+import type { StateAnswer } from "@rookery/admin/internal/console";
 import { useEffect, useState } from "preact/hooks";
 import { CapacityScreen } from "./capacity/capacity.tsx";
 import { EnsembleScreen } from "./ensemble/ensemble.tsx";

@@ -1,5 +1,5 @@
 /** A container's inputs, and the plan that an image family derives from them. This module does no I/O. */
-import { removalOf } from "@rookery/config/text";
+import { removalOf } from "@rookery/config/internal/text";
 
 /** Invalid input. The message says what to do. */
 export class Refusal extends Error {}

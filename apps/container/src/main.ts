@@ -7,7 +7,7 @@ import { execFileSync, type StdioOptions, spawn, spawnSync } from "node:child_pr
 import { existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { parseProperties } from "@rookery/config/text";
+import { parseProperties } from "@rookery/config/internal/text";
 import { type Container, idOf, type Plan, Refusal, refuseRemoved, textOf, Variables, volumesIn } from "./container.ts";
 import { FAMILIES, familyOf } from "./family.ts";
 import { takeOver } from "./take-over.ts";

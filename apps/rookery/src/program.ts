@@ -3,7 +3,7 @@
 import type { ConfigurationInput, NumberedKey } from "@rookery/config";
 import type { Setting } from "@rookery/config/internal";
 import { flagOf, NUMBERED, NUMBERED_KEYS, reference, SETTING_KEYS, SETTINGS } from "@rookery/config/internal";
-import { removalOf } from "@rookery/config/text";
+import { removalOf } from "@rookery/config/internal/text";
 import { Command, CommanderError, type Help, InvalidArgumentError, Option } from "commander";
 import { addBackupCommands } from "./backup/commands.ts";
 import { groupedHelp } from "./command-groups.ts";

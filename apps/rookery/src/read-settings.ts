@@ -5,7 +5,7 @@ import { readFile } from "node:fs/promises";
 import type { ConfigurationInput, FileRead, SettingKey, Values } from "@rookery/config";
 import { type Configuration, configure, formatProblems } from "@rookery/config";
 import { CONFIG_VARIABLE, configureSome, likelyMistakeIn, unquoted } from "@rookery/config/internal";
-import { decodeText, type TextFile } from "@rookery/config/text";
+import { decodeText, type TextFile } from "@rookery/config/internal/text";
 import { REAL_FILES } from "@rookery/credentials/internal";
 import picocolors from "picocolors";
 import { holdsData } from "./data-directory.ts";

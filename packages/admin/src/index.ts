@@ -4,6 +4,6 @@
  * work for clients.
  */
 
-export type { AdminOptions, MetricsOptions } from "./options.ts";
-export { BadSnapshotError, type RestoreSnapshot, type Standby, type TakenSnapshot } from "./route-context.ts";
-export { type AdminServer, startAdminServer, startMetricsServer } from "./server.ts";
+export type { AdminOptions } from "./options.ts";
+export type { Standby } from "./route-context.ts";
+export { type AdminServer, startAdminServer } from "./server.ts";

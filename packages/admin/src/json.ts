@@ -3,8 +3,8 @@
  * be generators, so that a long one is written over several event-loop iterations. 64-bit numbers are written with all
  * digits.
  */
-import type { MetricValue } from "@rookery/server";
-import { formatMetricValue } from "@rookery/server";
+import type { MetricValue } from "@rookery/server/internal";
+import { formatMetricValue } from "@rookery/server/internal";
 
 export type Json = string | number | bigint | boolean | null | Decimal | List | Pairs | readonly Json[] | JsonObject;
 export interface JsonObject {

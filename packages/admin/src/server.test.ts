@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { ask, run, startAdmin } from "../test/running.ts";
-import { startMetricsServer } from "./index.ts";
+import { startMetricsServer } from "./server.ts";
 
 describe("commands", () => {
   it("a command answers under each of its aliases, in ZooKeeper's format", async () => {

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, vi } from "vitest";
 import { run } from "../test/running.ts";
-import { BadSnapshotError } from "./index.ts";
+import { BadSnapshotError } from "./route-context.ts";
 
 const root = { authorization: "digest root:secret" };
 

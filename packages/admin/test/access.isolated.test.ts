@@ -1,7 +1,8 @@
 /** Who may use which route: every route of the admin port, with each kind of credentials, on each kind of server. */
 import { Readable } from "node:stream";
 import { type Acl, connect, digestId } from "@rookery/client";
-import { type RunningServer, type ServerOptions, SILENT, STATE_TABLES, startServer } from "@rookery/server";
+import { type RunningServer, type ServerOptions, STATE_TABLES, startServer } from "@rookery/server";
+import { SILENT } from "@rookery/server/internal";
 import { openMemoryEngine } from "@rookery/storage";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { makeApp } from "../src/app.ts";

@@ -1,6 +1,7 @@
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type AuditEvent, openAuditSink, SERVER_USER, SILENT } from "@rookery/server";
+import type { AuditEvent } from "@rookery/server";
+import { openAuditSink, SERVER_USER, SILENT } from "@rookery/server/internal";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { expect, it } from "vitest";
 import { run } from "./running.ts";

@@ -1,14 +1,8 @@
 /** An in-memory server with its admin port, and HTTP requests to it. */
 import { request } from "node:http";
 import { type Client, connect } from "@rookery/client";
-import {
-  type AuditLog,
-  type RunningServer,
-  type ServerOptions,
-  SILENT,
-  STATE_TABLES,
-  startServer,
-} from "@rookery/server";
+import { type AuditLog, type RunningServer, type ServerOptions, STATE_TABLES, startServer } from "@rookery/server";
+import { SILENT } from "@rookery/server/internal";
 import { openMemoryEngine, type StorageEngine } from "@rookery/storage";
 import { afterEach } from "vitest";
 import { type AdminOptions, type AdminServer, startAdminServer } from "../src/index.ts";

@@ -6,9 +6,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { digestId } from "@rookery/client";
 import { createAuthority, issue, pemPair, toPem } from "@rookery/credentials";
-import { openSecurePort, type SecurePortOptions, SILENT } from "@rookery/server";
+import { openSecurePort, type SecurePortOptions, SILENT } from "@rookery/server/internal";
 import { afterAll, describe, expect, it } from "vitest";
-import { startMetricsServer } from "../src/index.ts";
+import { startMetricsServer } from "../src/server.ts";
 import { run } from "./running.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "rookery-admin-tls-"));

@@ -1,5 +1,5 @@
 /** The znodes and sessions in a backup. */
-import { StoredState, TABLE } from "@rookery/tree";
+import { StoredState, TABLE } from "@rookery/tree/internal";
 import { BackupError, type Contents } from "@rookery/zookeeper-files";
 import { readBlocks } from "./format.ts";
 import type { Part } from "./restore.ts";

@@ -1,4 +1,4 @@
-import { ENTRY } from "@rookery/consensus";
+import { ENTRY } from "@rookery/consensus/internal";
 import { ErrorCode } from "@rookery/protocol/client";
 import { encodeTransaction } from "@rookery/tree";
 import { expect, it } from "vitest";

@@ -1,11 +1,15 @@
 /** Stored data as plain objects, for people and for programs that read JSON lines. */
 
-import { ENTRY } from "@rookery/consensus";
-import { acls, formatSessionId, JuteReader, OpCode, opName, stat as statCodec } from "@rookery/protocol/client";
+import { ENTRY } from "@rookery/consensus/internal";
+import { formatSessionId, JuteReader, OpCode } from "@rookery/protocol/client";
+import { acls, opName, stat as statCodec } from "@rookery/protocol/internal";
 import { configWriteOf, isMove } from "@rookery/server/internal";
-import { EPOCH_START, type LogEntry } from "@rookery/storage";
-import { type Change, decodeTransaction, KIND, type StoredZnode, sessionIdOf, type Transaction } from "@rookery/tree";
-import { aclIn, type ZkTransaction, zxidText } from "@rookery/zookeeper-files";
+import type { LogEntry } from "@rookery/storage";
+import { EPOCH_START } from "@rookery/storage/internal";
+import { type Change, KIND, type StoredZnode, type Transaction } from "@rookery/tree";
+import { decodeTransaction, sessionIdOf } from "@rookery/tree/internal";
+import type { ZkTransaction } from "@rookery/zookeeper-files";
+import { aclIn, zxidText } from "@rookery/zookeeper-files/internal";
 
 /** A znode with everything that a client can see of it, and its TTL. */
 export interface DescribedZnode {

@@ -7,7 +7,8 @@
 import { crc32 } from "node:zlib";
 import type { LogEntry, LogPosition, StateChange } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
-import { BackupError, ByteSource } from "@rookery/zookeeper-files";
+import { BackupError } from "@rookery/zookeeper-files";
+import { ByteSource } from "@rookery/zookeeper-files/internal";
 
 const MAGIC = Buffer.from("ROOKBAK1", "latin1");
 const FORMAT = 1;

@@ -1,19 +1,16 @@
 import { fileURLToPath } from "node:url";
-import { applyTransaction, Tree, unconfirmedRootIn } from "@rookery/tree";
+import { applyTransaction, Tree } from "@rookery/tree";
+import { unconfirmedRootIn } from "@rookery/tree/internal";
+import { contentsOfZooKeeper, readSnapshot, readZooKeeper, writeTree, type ZkTree } from "@rookery/zookeeper-files";
 import {
   contentsOfState,
-  contentsOfZooKeeper,
   digestBehind,
   digestOfContents,
   fromZooKeeper,
   LogTail,
-  readSnapshot,
-  readZooKeeper,
   transactionBehind,
   writeSnapshot,
-  writeTree,
-  type ZkTree,
-} from "@rookery/zookeeper-files";
+} from "@rookery/zookeeper-files/internal";
 import { describe, expect, it, vi } from "vitest";
 import { bytesOf, everything, openEngine, partOf, startWorld } from "../test/world.ts";
 import { describeZnode } from "./describe.ts";

@@ -1,8 +1,8 @@
 /** Puts the data of a ZooKeeper server into a storage engine. Sessions and every Stat stay as they were. */
-import { GENESIS_ROW } from "@rookery/consensus";
+import { GENESIS_ROW } from "@rookery/consensus/internal";
 import { writeEpochs } from "@rookery/server/internal";
 import { chainOf, type LogPosition, type StorageEngine } from "@rookery/storage";
-import { rowsOfState } from "@rookery/tree";
+import { rowsOfState } from "@rookery/tree/internal";
 import type { ZkTree } from "@rookery/zookeeper-files";
 import { beginIncarnation, type Clock, firstEpoch, SYSTEM_CLOCK, useNewestFormat } from "./incarnation.ts";
 import { positionOf } from "./positions.ts";

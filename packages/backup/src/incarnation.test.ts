@@ -1,4 +1,4 @@
-import { FORMAT } from "@rookery/protocol/peer";
+import { FORMAT } from "@rookery/protocol/internal/peer";
 import { Tree } from "@rookery/tree";
 import { ZkTree } from "@rookery/zookeeper-files";
 import { describe, expect, it } from "vitest";

@@ -9,9 +9,9 @@
  * Neither keeps happening every second. So no incarnation overtakes the clock, and of two incarnations the later one
  * has the higher epochs.
  */
-import { FORMAT } from "@rookery/protocol/peer";
+import { FORMAT } from "@rookery/protocol/internal/peer";
 import type { StorageEngine } from "@rookery/storage";
-import { rowOfFormat } from "@rookery/tree";
+import { rowOfFormat } from "@rookery/tree/internal";
 
 /** The time, and a way to wait for it. */
 export interface Clock {

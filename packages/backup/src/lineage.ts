@@ -2,7 +2,7 @@
 import type { Lineage } from "@rookery/protocol/peer";
 import { lineageOfRow } from "@rookery/server/internal";
 import type { StateChange } from "@rookery/storage";
-import { LINEAGE_KEY, TABLE } from "@rookery/tree";
+import { LINEAGE_KEY, TABLE } from "@rookery/tree/internal";
 import { readBlocks } from "./format.ts";
 
 export function lineageAmong(rows: readonly StateChange[]): Lineage | undefined {

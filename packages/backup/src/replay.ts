@@ -1,5 +1,5 @@
 /** Brings a state up to an entry of its own log. A server does the same at its start, but this needs no server. */
-import { ENTRY, rowOf } from "@rookery/consensus";
+import { ENTRY, rowOf } from "@rookery/consensus/internal";
 import {
   configWriteOf,
   keepsMembers,
@@ -8,8 +8,10 @@ import {
   writeEpochs,
   writeMembers,
 } from "@rookery/server/internal";
-import { EPOCH_START, type LogEntry, type StorageEngine } from "@rookery/storage";
-import { applyTransaction, decodeTransaction, Tree } from "@rookery/tree";
+import type { LogEntry, StorageEngine } from "@rookery/storage";
+import { EPOCH_START } from "@rookery/storage/internal";
+import { applyTransaction, Tree } from "@rookery/tree";
+import { decodeTransaction } from "@rookery/tree/internal";
 
 const CACHE_BYTES = 64 << 20;
 const READ = { entriesMax: 4096, bytesMax: 4 << 20 };

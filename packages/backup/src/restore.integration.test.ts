@@ -1,4 +1,5 @@
-import { BackupError, zxidText } from "@rookery/zookeeper-files";
+import { BackupError } from "@rookery/zookeeper-files";
+import { zxidText } from "@rookery/zookeeper-files/internal";
 import { describe, expect, it } from "vitest";
 import { bytesOf, everything, openEngine, partOf, startWorld } from "../test/world.ts";
 import { restore, verify } from "./restore.ts";

@@ -2,7 +2,6 @@
 import type { Lineage } from "@rookery/protocol/peer";
 import { type Intent, rowOfLineage } from "@rookery/server/internal";
 import {
-  INSTALL_BYTES_MAX,
   type Installation,
   type LogEntry,
   type LogPosition,
@@ -10,8 +9,10 @@ import {
   type StorageEngine,
   TRANSACTION,
 } from "@rookery/storage";
-import { decodeTransaction, EPOCH_MEMBERS_KEY, MEMBERS_KEY, TABLE } from "@rookery/tree";
-import { BackupError, zxidOf, zxidText } from "@rookery/zookeeper-files";
+import { INSTALL_BYTES_MAX } from "@rookery/storage/internal";
+import { decodeTransaction, EPOCH_MEMBERS_KEY, MEMBERS_KEY, TABLE } from "@rookery/tree/internal";
+import { BackupError } from "@rookery/zookeeper-files";
+import { zxidOf, zxidText } from "@rookery/zookeeper-files/internal";
 import { BLOCK_BYTES, type Block, type End, type Head, readBlocks } from "./format.ts";
 import { beginIncarnation, type Clock, SYSTEM_CLOCK, useNewestFormat } from "./incarnation.ts";
 import { lineageAmong } from "./lineage.ts";

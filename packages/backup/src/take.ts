@@ -1,16 +1,19 @@
 /** Takes backups: the complete state at one position, or the log after an earlier backup. */
-import { JuteReader, stat as statCodec } from "@rookery/protocol/client";
+import { JuteReader } from "@rookery/protocol/client";
+import { stat as statCodec } from "@rookery/protocol/internal";
 import { clusterIdOf } from "@rookery/server/internal";
 import {
-  KEY_BYTES_MAX,
   type LogPosition,
   type StateSnapshot,
   type StorageEngine,
   TRANSACTION,
   type TransactionLog,
 } from "@rookery/storage";
-import { decodeTransaction, STATE_TABLES } from "@rookery/tree";
-import { BackupError, contentsOfState } from "@rookery/zookeeper-files";
+import { KEY_BYTES_MAX } from "@rookery/storage/internal";
+import { STATE_TABLES } from "@rookery/tree";
+import { decodeTransaction } from "@rookery/tree/internal";
+import { BackupError } from "@rookery/zookeeper-files";
+import { contentsOfState } from "@rookery/zookeeper-files/internal";
 import { BLOCK_BYTES, BlockWriter, encodeEntry, encodeRow, type Head } from "./format.ts";
 import { follows, positionOf } from "./positions.ts";
 

@@ -2,17 +2,11 @@
  * An ensemble without sockets or delays: committed entries go straight into the logs of the connected servers. Logs,
  * states, transactions and backups are real. It records what a client would have seen at each point in time.
  */
-import { encodeEpochStart } from "@rookery/consensus";
-import {
-  chainOf,
-  EPOCH_START,
-  type LogEntry,
-  type MemoryEngine,
-  openMemoryEngine,
-  TRANSACTION,
-} from "@rookery/storage";
+import { encodeEpochStart } from "@rookery/consensus/internal";
+import { chainOf, type LogEntry, type MemoryEngine, openMemoryEngine, TRANSACTION } from "@rookery/storage";
+import { EPOCH_START } from "@rookery/storage/internal";
 import { type Change, encodeTransaction, KIND, STATE_TABLES } from "@rookery/tree";
-import { contentsOfState } from "@rookery/zookeeper-files";
+import { contentsOfState } from "@rookery/zookeeper-files/internal";
 import type { Source } from "../src/directory/back-up.ts";
 import type { Clock } from "../src/incarnation.ts";
 import { replay } from "../src/replay.ts";

@@ -1,5 +1,6 @@
 /** The one error that calls of this package fail with. */
-import { type ErrorName, errorName, parentPath } from "@rookery/protocol/client";
+import { type ErrorName, errorName } from "@rookery/protocol/client";
+import { parentPath } from "@rookery/protocol/internal";
 
 /** Maps the names of servers' errors to codes. ZooKeeper's documentation has the numbers. */
 const SERVER_CODES = {

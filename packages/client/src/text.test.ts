@@ -1,4 +1,4 @@
-import { pathProblem } from "@rookery/protocol/client";
+import { pathProblem } from "@rookery/protocol/internal";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { jsonReplacer, pathSegment } from "./text.ts";

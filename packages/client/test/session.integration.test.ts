@@ -1,7 +1,8 @@
 /** What happens to a session when servers and connections fail, with real servers in this process. */
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { inspect } from "node:util";
-import { EventType, OpCode } from "@rookery/protocol/client";
+import { OpCode } from "@rookery/protocol/client";
+import { EventType } from "@rookery/protocol/internal";
 import { startTestEnsemble, startTestServer, type TestServer } from "@rookery/server/testing";
 import { FakeServer, type Peer } from "@rookery/testkit/fake-server";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";

@@ -1,7 +1,7 @@
 /** Validates combinations of settings. */
 
 import { closest } from "@rookery/protocol/internal";
-import { FOUR_LETTER_WORDS } from "@rookery/server";
+import { FOUR_LETTER_WORDS } from "@rookery/server/internal";
 import { type Finding, warning } from "./input.ts";
 import type { SaslConfiguration } from "./jaas.ts";
 import type { Selection } from "./selection.ts";

@@ -1,6 +1,7 @@
 /** Turns a JAAS file and the settings of SASL into options of the server. */
 import { resolve } from "node:path";
-import type { JaasModule, PeerSaslOptions, SaslOptions, SaslSecrets } from "@rookery/server";
+import type { PeerSaslOptions, SaslOptions, SaslSecrets } from "@rookery/server";
+import type { JaasModule } from "@rookery/server/internal";
 import { isKerberos, JavaLogins, type KerberosLogin, SaslError } from "@rookery/server/internal";
 import { type ConfigurationInput, type Finding, strictProblem, warning } from "./input.ts";
 import type { Selection } from "./selection.ts";

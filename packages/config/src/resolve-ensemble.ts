@@ -1,8 +1,7 @@
 /** Derives the members and this server's id from the settings. */
 import { isIP } from "node:net";
 import { join, resolve } from "node:path";
-import { DEFAULT_OPTIONS } from "@rookery/server";
-import { type MemberEntry as AnyMemberEntry, membership } from "@rookery/server/internal";
+import { type MemberEntry as AnyMemberEntry, DEFAULT_OPTIONS, membership } from "@rookery/server/internal";
 import { likelyMistakeIn } from "./as-typed.ts";
 import {
   type Assignment,

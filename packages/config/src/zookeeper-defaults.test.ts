@@ -1,6 +1,6 @@
 /** The files in test/zookeeper-defaults are read from ZooKeeper's jars by tools/interop/defaults/run.sh. */
 import { readFileSync } from "node:fs";
-import { DEFAULT_OPTIONS } from "@rookery/server";
+import { DEFAULT_OPTIONS } from "@rookery/server/internal";
 import { describe, expect, it } from "vitest";
 import { ENSEMBLE_DEFAULTS } from "./settings/ensemble.ts";
 import type { Setting } from "./settings/setting.ts";

@@ -131,10 +131,6 @@ export class Progress {
     return this.inFlightBytes < limits.windowBytes && this.next - this.match <= limits.windowEntries;
   }
 
-  set fit(isHealthy: boolean) {
-    this.isHealthy = isHealthy;
-  }
-
   /** Notes that entries up to `to` are in flight. */
   sending(to: number, bytes: number, now: number): void {
     if (this.sent.length === 0) this.movedAt = now;

@@ -13,7 +13,6 @@ export type {
   AppendAck,
   Entry,
   EpochRow,
-  FollowMe,
   Founder,
   Hail,
   Heartbeat,
@@ -24,10 +23,7 @@ export type {
   Notify,
   PeerState,
   Position,
-  ReadIndex,
-  ReadIndexAck,
   Refuse,
-  TransferLead,
   Vote,
   Zxid,
 } from "@rookery/protocol/peer";

@@ -7,18 +7,17 @@
  * index.
  */
 import { Clock, INSTANT, Lane, type Link, Links, NO_DICE } from "@rookery/stage";
+import { configurationsOf } from "../src/configuration.ts";
+import { GENESIS_ROW, rowOf } from "../src/epoch-table.ts";
 import {
   type BootState,
   type ConfigurationRow,
   Core,
-  configurationsOf,
   DEFAULT_LIMITS,
   type Effects,
-  ENTRY,
   type Entry,
   type EpochRow,
   GENESIS,
-  GENESIS_ROW,
   type Limits,
   type MemberSpec,
   type Message,
@@ -27,12 +26,12 @@ import {
   type Proposal,
   type Reconfiguration,
   type RoleState,
-  rowOf,
   type StoreOperation,
   type Timeouts,
   type TraceEvent,
   timeoutsOf,
 } from "../src/index.ts";
+import { ENTRY } from "../src/types.ts";
 
 /** The content of a disk. It has only what was reported durable. */
 interface Disk {

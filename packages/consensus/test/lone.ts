@@ -2,37 +2,38 @@
  * A single core. The test plays its peers and its disk: the core hears what the test says,
  * and its writes become durable when the test says so.
  */
+
+import { encodeEpochStart, GENESIS_ROW, rowOf } from "../src/epoch-table.ts";
 import {
-  type AckEpoch,
-  type Append,
-  type AppendAck,
   type Configuration,
   Core,
   DEFAULT_LIMITS,
-  ENTRY,
   type Entry,
   type EpochRow,
-  encodeEpochStart,
   type Fatal,
   GENESIS,
-  GENESIS_ROW,
-  type Heartbeat,
-  type Join,
   type Limits,
   type LogReadRequest,
   type MemberSpec,
   type Message,
-  type NewEpoch,
-  type Notify,
   type Position,
   type Promises,
-  rowOf,
   type Send,
   type StoreOperation,
   type Timeouts,
   timeoutsOf,
   type Zxid,
 } from "../src/index.ts";
+import {
+  type AckEpoch,
+  type Append,
+  type AppendAck,
+  ENTRY,
+  type Heartbeat,
+  type Join,
+  type NewEpoch,
+  type Notify,
+} from "../src/types.ts";
 import { chainOf, ensembleOf } from "./cluster.ts";
 
 export interface LoneOptions {

@@ -1,5 +1,7 @@
 /** Puts into words what servers tell each other and what they decide. */
-import { ENTRY, type Entry, type Message, type StoreOperation, type TraceEvent, type Zxid } from "../src/index.ts";
+
+import type { Entry, Message, StoreOperation, TraceEvent, Zxid } from "../src/index.ts";
+import { ENTRY } from "../src/types.ts";
 import { textOf } from "./cluster.ts";
 
 /** Gives the name of a server in a transcript. */

@@ -1,36 +1,25 @@
 /** Random values of every record, for tests and for fuzzing. */
 import fc from "fast-check";
 import {
-  acl,
-  acls,
-  authPacket,
   type Codec,
-  checkVersionRequest,
-  clientInfo,
   connectRequest,
   connectResponse,
   createRequest,
-  createTTLRequest,
-  errorResponse,
-  id,
   type MultiOperation,
   type MultiResult,
-  multiHeader,
-  multiRequest,
-  multiResponse,
   OpCode,
-  type RequestOf,
-  type RequestOpCode,
-  type ResponseOf,
   replyHeader,
   requestCodecs,
-  requestedAcl,
-  requestedAcls,
   requestHeader,
   responseCodecs,
-  stat,
   watcherEvent,
 } from "../src/client/index.ts";
+import { authPacket, clientInfo } from "../src/client/records/auth.ts";
+import type { RequestOf, RequestOpCode, ResponseOf } from "../src/client/records/by-opcode.ts";
+import { multiHeader, multiRequest, multiResponse } from "../src/client/records/multi.ts";
+import { errorResponse } from "../src/client/records/session.ts";
+import { acl, acls, id, requestedAcl, requestedAcls, stat } from "../src/client/records/stat.ts";
+import { checkVersionRequest, createTTLRequest } from "../src/client/records/write.ts";
 
 const int = fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 });
 const long = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n });

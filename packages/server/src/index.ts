@@ -3,29 +3,15 @@
  * a port.
  */
 
-export {
-  JaasError,
-  type JaasModule,
-  type KerberosNaming,
-  readJaas,
-  validateKerberosRules,
-} from "@rookery/credentials";
+export type { KerberosNaming } from "@rookery/credentials";
 export { STATE_TABLES } from "@rookery/tree";
-export { SERVER_USER } from "./audit/audit.ts";
 export type { AuditEvent, AuditedOperation, AuditLog } from "./audit/event.ts";
-export { type AuditSink, type AuditSinkOptions, openAuditSink } from "./audit/sink.ts";
 export type { PeerHandlers, PeerNetwork } from "./ensemble/peer-network-interface.ts";
-export { changeLimits, LIMITS_PATH, type LimitsDocument, LimitsError, readLimits } from "./limits-document.ts";
-export { type Logger, SILENT } from "./logger.ts";
+export type { LimitsDocument } from "./limits-document.ts";
+export type { Logger } from "./logger.ts";
 export type { PathLoad } from "./member/base/hot-paths.ts";
 export type { ToleranceSummary } from "./member/roles/failure-tolerance.ts";
-export {
-  DEFAULT_OPTIONS,
-  type EnsembleMember,
-  type EnsembleOptions,
-  type ServerOptions,
-  type SettledOptions,
-} from "./options.ts";
+export type { EnsembleMember, EnsembleOptions, ServerOptions, SettledOptions } from "./options.ts";
 export type { AdminScope, Permit } from "./report/admin-authorization.ts";
 export type {
   AdminEvent,
@@ -49,23 +35,10 @@ export type {
 export type { Ended } from "./report/control.ts";
 export type { Check } from "./report/health.ts";
 export type { Counted, Metric, Quantiles } from "./report/metrics.ts";
-export { formatMetricValue, type MetricValue, valuesOf } from "./report/mntr.ts";
-export { FOUR_LETTER_WORDS } from "./report/word-names.ts";
-export {
-  type Access,
-  type AuthenticatingClient,
-  type AuthenticationProvider,
-  validateProvider,
-} from "./sasl/authentication-provider.ts";
-export { type SaslOptions, type SaslSecrets, SaslSetupError } from "./sasl/login.ts";
+export type { Access, AuthenticatingClient, AuthenticationProvider } from "./sasl/authentication-provider.ts";
+export type { SaslOptions, SaslSecrets } from "./sasl/login.ts";
 export type { PeerCredentials, PeerSaslOptions } from "./sasl/peer-login.ts";
-export { openSecurePort, type SecurePort, type SecurePortOptions } from "./secure/admin-port-tls.ts";
-export {
-  type ClientAuth,
-  type SettledTlsOptions,
-  TLS_DEFAULTS,
-  type TlsOptions,
-  type TlsVersion,
-} from "./secure/tls-options.ts";
+export type { SecurePort } from "./secure/admin-port-tls.ts";
+export type { ClientAuth, SettledTlsOptions, TlsOptions, TlsVersion } from "./secure/tls-options.ts";
 export { type OwnPeers, type RunningServer, startServer } from "./server.ts";
 export type { StartEnsemble, StartMember, StartOptions } from "./start-options.ts";

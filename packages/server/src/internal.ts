@@ -4,11 +4,19 @@
  * programs.
  */
 
-export { SaslError } from "@rookery/credentials";
-export { isKerberos, JavaLogins, KERBEROS_PROPERTIES, type KerberosLogin } from "@rookery/credentials/internal";
+export { type JaasModule, validateKerberosRules } from "@rookery/credentials";
+export {
+  isKerberos,
+  JavaLogins,
+  KERBEROS_PROPERTIES,
+  type KerberosLogin,
+  SaslError,
+} from "@rookery/credentials/internal";
 export { openMemoryEngine } from "@rookery/storage";
 export { anonymousBytes } from "@rookery/storage/internal";
 export { askPeers } from "./ask-peers.ts";
+export { SERVER_USER } from "./audit/audit.ts";
+export { type AuditSink, type AuditSinkOptions, openAuditSink } from "./audit/sink.ts";
 export { runProgram, startProgram } from "./child-processes.ts";
 export { addressesOf, isCallable } from "./ensemble/addresses.ts";
 export { configWriteOf, membersOf, newestOf } from "./ensemble/config-entry-payload.ts";
@@ -23,7 +31,9 @@ export { type Loss, type Remedy, textOf } from "./ensemble/remedy.ts";
 export { ancestorsOf, isSuccessor } from "./identity/ensemble-conflict.ts";
 export { SupersededError } from "./identity/operator-messages.ts";
 export { standaloneGuard } from "./identity/replaced-ensemble-handshake.ts";
+export { changeLimits, LIMITS_PATH, LimitsError, readLimits } from "./limits-document.ts";
 export { LOG_LEVELS, logLevelOf } from "./log-level-aliases.ts";
+export { SILENT } from "./logger.ts";
 export type { Bounds } from "./member/base/bounds.ts";
 export { IdentityReader } from "./member/base/identity-codec.ts";
 export type { Client } from "./member/clients/client.ts";
@@ -49,11 +59,15 @@ export { DescriptorBudget } from "./net/descriptor-budget.ts";
 export { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions, type ServerOptions } from "./options.ts";
 export { meshSettingsOf } from "./peer/mesh-options.ts";
 export { PeerMesh, type PeerMeshOptions } from "./peer/peer-mesh.ts";
+export { formatMetricValue, type MetricValue, valuesOf } from "./report/mntr.ts";
+export { FOUR_LETTER_WORDS } from "./report/word-names.ts";
 export { RUNTIME } from "./runtime.ts";
 export type { Runtime, Timer, Transport } from "./runtime-interfaces.ts";
+export { validateProvider } from "./sasl/authentication-provider.ts";
 export { kerberosOf, PeerLogin, serviceAt } from "./sasl/peer-login.ts";
+export { openSecurePort, type SecurePortOptions } from "./secure/admin-port-tls.ts";
 export { checkTlsSettings, loadMaterial } from "./secure/material.ts";
-export { isSecurePortIdle } from "./secure/tls-options.ts";
+export { isSecurePortIdle, TLS_DEFAULTS } from "./secure/tls-options.ts";
 export { peerTls } from "./server.ts";
 export { listenOnce } from "./sockets/listen.ts";
 export { openStandalonePort } from "./standalone-port.ts";

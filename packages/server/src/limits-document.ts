@@ -6,7 +6,7 @@
  * earlier releases too. They keep the znode as plain data, so a rollback needs nothing, and no client can plant limits
  * before an upgrade.
  */
-import { isIpAclId, pathProblem } from "@rookery/protocol/client";
+import { isIpAclId, pathProblem } from "@rookery/protocol/internal";
 import { LOG_LEVELS, logLevelOf } from "./log-level-aliases.ts";
 
 export const LIMITS_PATH = "/zookeeper/config/limits";

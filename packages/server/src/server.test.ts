@@ -3,7 +3,8 @@ import { connect } from "node:net";
 import { openMemoryEngine } from "@rookery/storage";
 import { ConnectionLost, RawClient } from "@rookery/testkit/client";
 import { expect, it, vi } from "vitest";
-import { SILENT, STATE_TABLES, startServer } from "./index.ts";
+import { STATE_TABLES, startServer } from "./index.ts";
+import { SILENT } from "./logger.ts";
 
 const engine = () => openMemoryEngine({ tables: STATE_TABLES });
 

@@ -2,16 +2,10 @@
  * An ensemble in one process: members on one clock, disks in memory, and a network that the test drives. Nothing
  * happens by itself or by chance, so each run is the same.
  */
-import {
-  CREATOR_ALL_ACL,
-  connectRequest,
-  JuteReader,
-  JuteWriter,
-  OPEN_ACL,
-  OpCode,
-  STAT_BYTES,
-} from "@rookery/protocol/client";
-import { isBulk, type PeerMessage } from "@rookery/protocol/peer";
+import { CREATOR_ALL_ACL, connectRequest, JuteReader, JuteWriter, OPEN_ACL, OpCode } from "@rookery/protocol/client";
+import { STAT_BYTES } from "@rookery/protocol/internal";
+import { isBulk } from "@rookery/protocol/internal/peer";
+import type { PeerMessage } from "@rookery/protocol/peer";
 import { INSTANT, NO_DICE, PeerLinks } from "@rookery/stage";
 import { MemoryDisk, type MemoryEngine, openMemoryEngine, type Survivors } from "@rookery/storage";
 import { ENSEMBLE_DEFAULTS } from "@rookery/testkit/ensemble-options";

@@ -5,9 +5,11 @@ import { type ConnectionOptions, connect, createServer as createTlsServer, type 
 import { type Credential, pemPair, toPem } from "@rookery/credentials";
 import { openMemoryEngine } from "@rookery/storage";
 import { onTestFinished } from "vitest";
-import { type Logger, openSecurePort, SILENT, STATE_TABLES, startServer, type TlsOptions } from "../src/index.ts";
+import { type Logger, STATE_TABLES, startServer, type TlsOptions } from "../src/index.ts";
+import { SILENT } from "../src/logger.ts";
 import { PeerSecurity } from "../src/peer/peer-security.ts";
 import { RUNTIME } from "../src/runtime.ts";
+import { openSecurePort } from "../src/secure/admin-port-tls.ts";
 import { TlsIdentity } from "../src/secure/key-store-reloader.ts";
 
 const HOST = "127.0.0.1";

@@ -6,12 +6,11 @@ import {
   JuteWriter,
   OPEN_ACL,
   OpCode,
-  type RequestOf,
-  type RequestOpCode,
   requestCodecs,
   type SessionId,
   watcherEvent,
 } from "@rookery/protocol/client";
+import type { RequestOf, RequestOpCode } from "@rookery/protocol/internal";
 import { Clock, timersOn } from "@rookery/stage";
 import { MemoryDisk, type MemoryEngine, openMemoryEngine } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";

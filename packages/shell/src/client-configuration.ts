@@ -5,7 +5,7 @@
 import { readFile } from "node:fs/promises";
 import type { ConnectionOptions, SecureVersion } from "node:tls";
 import type { ConnectOptions } from "@rookery/client";
-import { decodeText, jaasFilePath, parseProperties, systemProperties } from "@rookery/config/text";
+import { decodeText, jaasFilePath, parseProperties, systemProperties } from "@rookery/config/internal/text";
 import { JaasError, opensslCiphers, readKeyStore, toPem, usableSuites } from "@rookery/credentials";
 import { chosenEntries, JavaLogins, keyOptions, REAL_FILES } from "@rookery/credentials/internal";
 import { Failure } from "./failure.ts";

@@ -2,7 +2,7 @@
  * The command line of `rookery shell`: zkCli's options and ours, followed by a command. All arguments after the command
  * belong to it.
  */
-import { removalOf } from "@rookery/config/text";
+import { removalOf } from "@rookery/config/internal/text";
 import { Failure } from "./failure.ts";
 
 export interface Invocation {

@@ -1,6 +1,6 @@
 /** `rookery shell`: one command, commands from standard input, or a person at a terminal. */
 import type { ConnectOptions } from "@rookery/client";
-import { textLines } from "@rookery/config/text";
+import { textLines } from "@rookery/config/internal/text";
 import picocolors from "picocolors";
 import { connectOptionsOf } from "./client-configuration.ts";
 import { COMMANDS } from "./commands/index.ts";

@@ -10,7 +10,7 @@
 import { createReadStream, existsSync } from "node:fs";
 import { open, readFile, rename, rm, stat } from "node:fs/promises";
 import { OPEN_ACL } from "@rookery/client";
-import { decodeText, textLines } from "@rookery/config/text";
+import { decodeText, textLines } from "@rookery/config/internal/text";
 import { unknownName } from "@rookery/protocol/internal";
 import { aclEntryOf, aclText } from "./acl-text.ts";
 import { dataJson, dataOfJson } from "./data-text.ts";

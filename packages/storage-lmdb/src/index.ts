@@ -3,10 +3,7 @@
  * interpret the bytes that it stores.
  */
 
-export { type File, type Files, realFiles } from "./directory/files.ts";
-export { type Lock, lockDirectory } from "./directory/lock.ts";
-export { checkLogOwner } from "./directory/log-owner.ts";
-export { removeLmdbData } from "./directory/remove.ts";
+export type { File, Files } from "./directory/files.ts";
 export {
   type LmdbEngineOptions,
   type LmdbOptions,
@@ -15,5 +12,4 @@ export {
   readLmdbEngine,
   readLmdbEngine as readEngine,
 } from "./engine.ts";
-export { cutStoredLog, readStoredLog } from "./log/inspect.ts";
 export type { Logger } from "./logger.ts";

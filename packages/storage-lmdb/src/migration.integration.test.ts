@@ -6,7 +6,8 @@ import { entriesAfter } from "@rookery/storage/conformance";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { beforeEach, describe, expect, it } from "vitest";
 import { SteppingFiles } from "../test/stepping-files.ts";
-import { type Files, openLmdbEngine, readLmdbEngine, realFiles } from "./index.ts";
+import { realFiles } from "./directory/files.ts";
+import { type Files, openLmdbEngine, readLmdbEngine } from "./index.ts";
 import { CHECKSUMS_KEY, openEnvironment, type Table } from "./state/environment.ts";
 import { END, LEAST } from "./state/tables.ts";
 

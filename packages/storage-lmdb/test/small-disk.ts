@@ -7,7 +7,8 @@ import { join } from "node:path";
 import type { LogEntry, StateChange, StateReader, StorageEngine } from "@rookery/storage";
 import { entriesAfter } from "@rookery/storage/conformance";
 import { expect } from "vitest";
-import { type LmdbEngineOptions, openLmdbEngine, realFiles } from "../src/index.ts";
+import { realFiles } from "../src/directory/files.ts";
+import { type LmdbEngineOptions, openLmdbEngine } from "../src/index.ts";
 
 export const MIB = 1024 * 1024;
 const ALL = { from: Buffer.alloc(1), to: Buffer.alloc(100, 0xff) };

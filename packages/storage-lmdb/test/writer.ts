@@ -5,7 +5,8 @@
 import { writeSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { chainOf, type LogEntry, type LogPosition, TRANSACTION } from "@rookery/storage";
-import { type Files, openLmdbEngine, realFiles } from "../src/index.ts";
+import { realFiles } from "../src/directory/files.ts";
+import { type Files, openLmdbEngine } from "../src/index.ts";
 
 const [directory, seed] = process.argv.slice(2) as [string, string];
 let state = Number(seed) | 0;

@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { entriesAfter, mediumSuite } from "@rookery/storage/conformance";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it } from "vitest";
-import { openEngine, openSqliteMedium, readEngine } from "./index.ts";
+import { openEngine, readEngine } from "./index.ts";
+import { openSqliteMedium } from "./medium.ts";
 import { findSqlite } from "./sqlite.ts";
 
 const here = findSqlite() !== undefined;

@@ -51,8 +51,6 @@ export async function readEngine({ folder: directory, ...options }: EngineOption
   }
 }
 
-export { openSqliteMedium };
-
 /** 1 to 2^53−1. */
 function drawNonce(): number {
   return Number(randomBytes(8).readBigUInt64LE() >> 11n) || 1;

@@ -7,8 +7,6 @@ export {
   type EngineOptions,
   type EnginePackage,
   type FounderDisk,
-  INSTALL_BYTES_MAX,
-  INSTALL_PUTS_MAX,
   type Installation,
   type Meta,
   type ReadOptions,
@@ -21,12 +19,10 @@ export {
 } from "./engine.ts";
 export {
   type EntryKind,
-  EPOCH_START,
   type Expiry,
   GENESIS,
   type LogEntry,
   type LogPosition,
-  PINS_MAX,
   type Pin,
   type ReadLimit,
   TRANSACTION,
@@ -36,13 +32,4 @@ export type { Medium, MediumReader, MediumSnapshot, Write } from "./medium.ts";
 export { type EngineOnOptions, engineOn } from "./medium-engine.ts";
 export { type MemoryEngine, type MemoryEngineOptions, openMemoryEngine } from "./memory.ts";
 export { type Flush, type FlushOperation, type Lane, MemoryDisk, type Survivors } from "./memory-medium.ts";
-export {
-  KEY_BYTES_MAX,
-  type KeyRange,
-  type PrefetchOptions,
-  SNAPSHOTS_MAX,
-  type StateChange,
-  type StateReader,
-  type StateSnapshot,
-  type StateStore,
-} from "./state.ts";
+export type { KeyRange, PrefetchOptions, StateChange, StateReader, StateSnapshot, StateStore } from "./state.ts";

@@ -5,7 +5,8 @@
  */
 import { createHmac, randomBytes } from "node:crypto";
 import { type Client, CREATOR_ALL_ACL, isCoordinationError, OPEN_ACL, TransactionError } from "@rookery/client";
-import { STAT, type Tree } from "@rookery/tree";
+import type { Tree } from "@rookery/tree";
+import { STAT } from "@rookery/tree/internal";
 import type { Cutover } from "./agent/stage-file.ts";
 import { CONTROL_PATH, type Command, type Status, type View } from "./control-messages.ts";
 import { hex } from "./takeover-error.ts";

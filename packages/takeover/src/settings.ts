@@ -1,5 +1,5 @@
 /** What a takeover must know of one server's settings. */
-import { quorumSystemOf } from "@rookery/consensus";
+import { quorumSystemOf } from "@rookery/consensus/internal";
 import type { EnsembleMember } from "@rookery/server";
 
 export interface HostPort {

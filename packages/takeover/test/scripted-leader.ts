@@ -2,7 +2,8 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { JuteReader, JuteWriter, OpCode } from "@rookery/protocol/client";
-import { ByteSource, type ZkTransaction } from "@rookery/zookeeper-files";
+import type { ZkTransaction } from "@rookery/zookeeper-files";
+import { ByteSource } from "@rookery/zookeeper-files/internal";
 import { onTestFinished } from "vitest";
 import { PACKET, SIGNATURE } from "../src/observer/packets.ts";
 import { at, transactionOf } from "./stopped-host.ts";

@@ -5,10 +5,12 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type EnsembleMember, SILENT, STATE_TABLES } from "@rookery/server";
+import { type EnsembleMember, STATE_TABLES } from "@rookery/server";
+import { SILENT } from "@rookery/server/internal";
 import { GENESIS, type MemoryEngine, openMemoryEngine, type StorageEngine } from "@rookery/storage";
 import { type Change, KIND, Tree } from "@rookery/tree";
-import { toZooKeeper, transactionBehind, writeLog, writeSnapshot, type ZkTransaction } from "@rookery/zookeeper-files";
+import type { ZkTransaction } from "@rookery/zookeeper-files";
+import { toZooKeeper, transactionBehind, writeLog, writeSnapshot } from "@rookery/zookeeper-files/internal";
 import { onTestFinished } from "vitest";
 import { importBase } from "../src/agent/initial-import.ts";
 import { CONTROL_PATH } from "../src/control-messages.ts";

@@ -2,18 +2,8 @@
  * Access control lists: their stored form, and what they allow.
  * A list is kept as the client wire's `vector<ACL>`, since that is also how it is answered.
  */
-import {
-  type Acl,
-  acl as aclCodec,
-  digestId,
-  ipMatches,
-  isDigestAclId,
-  isIpAclId,
-  JuteReader,
-  JuteWriter,
-  Permission,
-  ProtocolError,
-} from "@rookery/protocol/client";
+import { type Acl, digestId, JuteReader, JuteWriter, Permission, ProtocolError } from "@rookery/protocol/client";
+import { acl as aclCodec, ipMatches, isDigestAclId, isIpAclId } from "@rookery/protocol/internal";
 
 /**
  * What a connection has authenticated as, in one scheme. A connection has several

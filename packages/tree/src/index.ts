@@ -3,20 +3,8 @@
  * transactions into state. It has no socket, disk or clock: the store is a port, and the time comes with each
  * transaction.
  */
-export {
-  type AclList,
-  type AclScheme,
-  type AuthConfig,
-  addIdentities,
-  authenticate,
-  type Identity,
-  isOpenToAll,
-  permits,
-  shownUser,
-} from "./acl.ts";
+export type { AclList, AclScheme, AuthConfig, Identity } from "./acl.ts";
 export type { PageStart } from "./children/page.ts";
-export { answerKeeperInTurns, answerKeeperRead, type KeeperReader } from "./keeper/reads.ts";
-export { keeperResults } from "./keeper/results.ts";
 export {
   answerInTurns,
   answerRead,
@@ -25,23 +13,13 @@ export {
   type MultiReadLimits,
   type Reader,
   type ReplyParts,
-  writeMultiHeader,
-  writeStat,
 } from "./reads/reads.ts";
 export type { Size, Weight } from "./reads/weights.ts";
 export { fetchInTurns } from "./store/fetching.ts";
 export type { Prefetch, Wanted } from "./store/prefetch.ts";
-export {
-  EPOCH_MEMBERS_KEY,
-  LINEAGE_KEY,
-  MEMBERS_KEY,
-  rowOfFormat,
-  STATE_TABLES,
-  TABLE,
-  unconfirmedRootIn,
-} from "./store/schema.ts";
+export { STATE_TABLES } from "./store/schema.ts";
 export type { RecordedDigest } from "./store/state-digest.ts";
-export { type NewState, type NewZnode, rowsOfState, StoredState, type StoredZnode } from "./store/stored.ts";
+export type { NewZnode, StoredZnode } from "./store/stored.ts";
 export { Tree, type TreeCommit, type TreeOptions, type TreeSession } from "./tree.ts";
 export {
   type ReadBound,
@@ -52,15 +30,7 @@ export {
   WatchManager,
 } from "./watches.ts";
 export { applyInTurns, applyTransaction, type OperationResult } from "./writes/apply.ts";
-export { type PrepareConfig, Preparer, type Requester, SEQUENCE_END } from "./writes/prepare.ts";
+export { type PrepareConfig, Preparer, type Requester } from "./writes/prepare.ts";
 export type { OnQuota } from "./writes/quotas.ts";
-export {
-  type Change,
-  encodeTransaction,
-  type FormatChange,
-  type Operation,
-  sessionIdOf,
-  type Transaction,
-} from "./writes/transaction.ts";
-export { decodeTransaction } from "./writes/transaction-reader.ts";
-export { KIND, type Kind, STAT, type Znode } from "./znode.ts";
+export { type Change, encodeTransaction, type FormatChange, type Transaction } from "./writes/transaction.ts";
+export { KIND, type Kind, type Znode } from "./znode.ts";

@@ -1,4 +1,4 @@
-import { KEY_BYTES_MAX } from "@rookery/storage";
+import { KEY_BYTES_MAX } from "@rookery/storage/internal";
 import { describe, expect, it } from "vitest";
 import { ALICE, bytes, cacheOf, Listener, Member, requester } from "../test/member.ts";
 import { NAME_KEY_BYTES_MAX, nodeKey } from "./store/schema.ts";

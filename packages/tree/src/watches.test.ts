@@ -1,4 +1,5 @@
-import { type JuteWriter, OpCode, setWatches2 } from "@rookery/protocol/client";
+import { type JuteWriter, OpCode } from "@rookery/protocol/client";
+import { setWatches2 } from "@rookery/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { ALICE, bytes, Listener, Member, read, readPath, requester } from "../test/member.ts";
 import { type Watcher, WatchManager } from "./watches.ts";

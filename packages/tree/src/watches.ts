@@ -5,7 +5,7 @@
  * ZooKeeper has one table for data and one for children. Here a watcher has one entry per path, with all its modes. The
  * counts are still ZooKeeper's: a registration is a watcher at a path in one of those tables.
  */
-import { EventType, WatcherType } from "@rookery/protocol/client";
+import { EventType, WatcherType } from "@rookery/protocol/internal";
 import type { AclList } from "./acl.ts";
 import { cutAt, Prefixes } from "./prefixes.ts";
 import { modesOf, snapshotOf } from "./watch-entries.ts";

@@ -4,26 +4,27 @@
  */
 import {
   type Acl,
-  checkVersionRequest,
   createRequest,
-  createTTLRequest,
-  deleteRequest,
   digestId,
   JuteReader,
   JuteWriter,
   type MultiOperation,
-  multiRequest,
   OpCode,
   Permission,
   type RequestedAcl,
   type Stat,
+} from "@rookery/protocol/client";
+import {
+  checkVersionRequest,
+  createTTLRequest,
+  deleteRequest,
+  multiRequest,
   setACLRequest,
   setDataRequest,
   stat as statCodec,
-} from "@rookery/protocol/client";
+} from "@rookery/protocol/internal";
 import {
   chainOf,
-  EPOCH_START,
   type Flush,
   type LogPosition,
   type MemoryEngine,
@@ -31,6 +32,7 @@ import {
   type StateChange,
   TRANSACTION,
 } from "@rookery/storage";
+import { EPOCH_START } from "@rookery/storage/internal";
 import { type AclList, type Identity, permits } from "../src/acl.ts";
 import { answerRead, type Reader } from "../src/reads/reads.ts";
 import { countState } from "../src/store/digest.ts";

@@ -1,6 +1,9 @@
 /** The znodes and sessions of a state, in one form for a storage engine and for ZooKeeper's files. */
-import { KEY_BYTES_MAX, type StateSnapshot } from "@rookery/storage";
-import { StoredState, type StoredZnode, TABLE } from "@rookery/tree";
+
+import type { StateSnapshot } from "@rookery/storage";
+import { KEY_BYTES_MAX } from "@rookery/storage/internal";
+import type { StoredZnode } from "@rookery/tree";
+import { StoredState, TABLE } from "@rookery/tree/internal";
 import type { ZkNode, ZkTree } from "./tree.ts";
 
 export interface Contents {

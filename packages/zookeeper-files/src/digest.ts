@@ -4,7 +4,8 @@
  * DigestCalculator.
  */
 import { crc32 } from "node:zlib";
-import { KIND, type Operation, STAT, type StoredZnode, sessionIdOf, type Transaction, type Tree } from "@rookery/tree";
+import { KIND, type StoredZnode, type Transaction, type Tree } from "@rookery/tree";
+import { type Operation, STAT, sessionIdOf } from "@rookery/tree/internal";
 import { CHARSETS, encode, isAscii } from "./charsets.ts";
 import type { Contents } from "./contents.ts";
 import { CONTAINER_OWNER, parentOf, STORED, TTL_MARK, type ZkNode, type ZkTree } from "./tree.ts";
@@ -129,7 +130,7 @@ export function digestBehind(tree: Tree, before: bigint, transaction: Transactio
  * Like {@link digestBehind}, for a caller that applies the transactions itself. Call the returned function after
  * exactly these have been applied.
  */
-export function digestAround(tree: Tree, before: bigint, transactions: readonly Transaction[]): () => bigint {
+function digestAround(tree: Tree, before: bigint, transactions: readonly Transaction[]): () => bigint {
   const digest = new ZkDigest(before);
   const finish = digest.around(tree, transactions);
   const rest = digest.value;

@@ -4,18 +4,12 @@
  * has written them.
  * Source: ZooKeeper 3.9, zookeeper.jute and SerializeUtils.
  */
-import { encodeEpochStart } from "@rookery/consensus";
+import { encodeEpochStart } from "@rookery/consensus/internal";
 import { JuteReader, JuteWriter, OpCode } from "@rookery/protocol/client";
-import { chainOf, EPOCH_START, type LogEntry, type LogPosition, TRANSACTION } from "@rookery/storage";
-import {
-  type Change,
-  decodeTransaction,
-  encodeTransaction,
-  KIND,
-  type Operation,
-  sessionIdOf,
-  type Transaction,
-} from "@rookery/tree";
+import { chainOf, type LogEntry, type LogPosition, TRANSACTION } from "@rookery/storage";
+import { EPOCH_START } from "@rookery/storage/internal";
+import { type Change, encodeTransaction, KIND, type Transaction } from "@rookery/tree";
+import { decodeTransaction, type Operation, sessionIdOf } from "@rookery/tree/internal";
 import { BackupError } from "./backup-error.ts";
 import { aclIn, OPEN_ACL, type ZkTransaction } from "./tree.ts";
 import { zxidOf, zxidText } from "./zxid.ts";

@@ -5,7 +5,8 @@
  * Source: ZooKeeper 3.9, DataTree.
  */
 import { JuteReader, OpCode } from "@rookery/protocol/client";
-import { KIND, type Kind, type NewZnode, STAT, type StoredZnode } from "@rookery/tree";
+import { KIND, type Kind, type NewZnode, type StoredZnode } from "@rookery/tree";
+import { STAT } from "@rookery/tree/internal";
 
 /** Offsets of a znode's fields as a snapshot stores them, and the size of them all. */
 export const STORED = {

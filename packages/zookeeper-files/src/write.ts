@@ -4,7 +4,8 @@
  */
 import { JuteWriter } from "@rookery/protocol/client";
 import type { StateSnapshot } from "@rookery/storage";
-import { type StoredZnode, TABLE, unconfirmedRootIn } from "@rookery/tree";
+import type { StoredZnode } from "@rookery/tree";
+import { TABLE, unconfirmedRootIn } from "@rookery/tree/internal";
 import { adler32 } from "./adler.ts";
 import { type Contents, contentsOfState, contentsOfZooKeeper } from "./contents.ts";
 import { storedOf, ZkDigest } from "./digest.ts";

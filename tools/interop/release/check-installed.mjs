@@ -41,7 +41,5 @@ for (const [entry, conditions] of Object.entries(root.exports)) {
   if (conditions.require === undefined) continue;
   execFileSync(process.execPath, ["--no-experimental-require-module", "--eval", `require("${name}")`]);
 }
-// These resolved before the package had entry points.
-for (const path of ["package", "package.json", "dist/main", "dist/main.js", "CONFIGURATION.md"])
-  require.resolve(`rookery/${path}`);
+require.resolve("rookery/package.json");
 console.log(`${names.length} packages have their licence, their directory, and ${links} links to the repository.`);

@@ -2,21 +2,18 @@
  * Checks the safety invariants (§17). The checker sees what no member does: every log, every disk and every commit. It
  * throws a {@link Violation} as soon as a rule is broken, and not when the consequences show.
  */
-import {
-  type AckEpoch,
-  type Append,
-  type AppendAck,
-  type ConfigurationRow,
-  type Core,
-  ENTRY,
-  type Entry,
-  type MemberSpec,
-  type Message,
-  type NewEpoch,
-  type Position,
-  type RoleState,
-  type StoreOperation,
+
+import type {
+  ConfigurationRow,
+  Core,
+  Entry,
+  MemberSpec,
+  Message,
+  Position,
+  RoleState,
+  StoreOperation,
 } from "@rookery/consensus";
+import { type AckEpoch, type Append, type AppendAck, ENTRY, type NewEpoch } from "@rookery/consensus/internal";
 import {
   type Ballot,
   inForce,

@@ -2,7 +2,8 @@
  * Computes the configurations in force, and which disk has each vote, independently of the core, so that a mistake in
  * the core is detected.
  */
-import { type Configuration, type ConfigurationRow, configurationsOf, ENTRY } from "@rookery/consensus";
+import type { Configuration, ConfigurationRow } from "@rookery/consensus";
+import { configurationsOf, ENTRY } from "@rookery/consensus/internal";
 import { isQuorum } from "./quorum.ts";
 
 /** The members, and which disk has the vote of each. */

@@ -5,14 +5,13 @@
  */
 import {
   type ConfigurationRow,
-  ENTRY,
   type EpochRow,
   GENESIS,
   type Position,
   type Promises,
-  rowOf,
   type StoreOperation,
 } from "@rookery/consensus";
+import { ENTRY, rowOf } from "@rookery/consensus/internal";
 import type { Stream } from "@rookery/stage";
 import { Log } from "./log.ts";
 

@@ -1,5 +1,7 @@
 /** Carries out the faults of a schedule. Every fault ends by itself, or with the phase of faults. */
-import type { Notify, PeerState } from "@rookery/consensus";
+
+import type { PeerState } from "@rookery/consensus";
+import type { Notify } from "@rookery/consensus/internal";
 import { isVoter } from "./configurations.ts";
 import type { Disk } from "./disk.ts";
 import type { Member } from "./member.ts";

@@ -1,7 +1,8 @@
 /**
  * A log in the simulator: consecutive entries after a base position. A snapshot has replaced everything up to the base.
  */
-import { type ConfigurationRow, ENTRY, type Entry, type EpochRow, type Position, rowOf } from "@rookery/consensus";
+import type { ConfigurationRow, Entry, EpochRow, Position } from "@rookery/consensus";
+import { ENTRY, rowOf } from "@rookery/consensus/internal";
 import { isConfiguration, listsOf } from "./configurations.ts";
 
 export class Log {

@@ -1,4 +1,5 @@
-import { ENTRY, type Entry, GENESIS } from "@rookery/consensus";
+import { type Entry, GENESIS } from "@rookery/consensus";
+import { ENTRY } from "@rookery/consensus/internal";
 import { stream } from "@rookery/stage";
 import { describe, expect, it } from "vitest";
 import { Disk } from "./disk.ts";

@@ -3,7 +3,9 @@
  * may be sent again only if its receiver says that something is missing, or joins again. This is checked only where the
  * network neither loses nor forges messages.
  */
-import type { Append, Message } from "@rookery/consensus";
+
+import type { Message } from "@rookery/consensus";
+import type { Append } from "@rookery/consensus/internal";
 import type { Network } from "./network.ts";
 import type { Plan } from "./plan.ts";
 import { Violation } from "./violation.ts";

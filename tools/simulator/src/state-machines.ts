@@ -2,7 +2,8 @@
  * The state machines of tier 1. They apply committed entries with a delay, become durable periodically, and trim the
  * log.
  */
-import { type Core, ENTRY, type Entry, rowOf } from "@rookery/consensus";
+import type { Core, Entry } from "@rookery/consensus";
+import { ENTRY, rowOf } from "@rookery/consensus/internal";
 import type { Stream } from "@rookery/stage";
 import { isConfiguration } from "./configurations.ts";
 import type { State } from "./disk.ts";

@@ -7,14 +7,13 @@ import {
   type Configuration,
   Core,
   type Effects,
-  ENTRY,
   type Entry,
   type EpochRow,
-  encodeEpochStart,
   type Message,
   type RoleState,
   type StoreOperation,
 } from "@rookery/consensus";
+import { ENTRY, encodeEpochStart } from "@rookery/consensus/internal";
 import { Clock, type Stream, stream } from "@rookery/stage";
 import { Checker } from "./checker.ts";
 import type { Disk, State } from "./disk.ts";

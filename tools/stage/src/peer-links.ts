@@ -7,7 +7,9 @@
  * connection, its messages, and its end. So a member sees nothing of a connection before its beginning or after its
  * end.
  */
-import { decodePeerMessage, encodePeerMessage, isBulk, type PeerMessage } from "@rookery/protocol/peer";
+
+import { isBulk } from "@rookery/protocol/internal/peer";
+import { decodePeerMessage, encodePeerMessage, type PeerMessage } from "@rookery/protocol/peer";
 import type { Dice, Stream } from "./chance.ts";
 import { Lane, type Link, Links, type Rates, type Time } from "./links.ts";
 

@@ -5,17 +5,18 @@ import {
   JuteReader,
   OPEN_ACL,
   OpCode,
-  opName,
   requestCodecs,
   requestHeader,
   responseCodecs,
   watcherEvent,
   Xid,
 } from "@rookery/protocol/client";
+import { opName } from "@rookery/protocol/internal";
 import { Connection, ConnectionLost, frame } from "./connection.mjs";
 
 /**
- * @import { Acl, Codec, RequestOf, RequestOpCode, ResponseOf, WatcherEvent } from "@rookery/protocol/client"
+ * @import { Acl, Codec, WatcherEvent } from "@rookery/protocol/client"
+ * @import { RequestOf, RequestOpCode, ResponseOf } from "@rookery/protocol/internal"
  * @import { Session, Target } from "./connection.mjs"
  */
 

@@ -1,14 +1,5 @@
-import {
-  ErrorCode,
-  EventType,
-  getDataResponse,
-  JuteReader,
-  type JuteWriter,
-  OpCode,
-  requestHeader,
-  stat,
-  Xid,
-} from "@rookery/protocol/client";
+import { ErrorCode, JuteReader, type JuteWriter, OpCode, requestHeader, Xid } from "@rookery/protocol/client";
+import { EventType, getDataResponse, stat } from "@rookery/protocol/internal";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { ConnectionLost, RawClient, SessionExpired } from "./client.mjs";
 import { FakeServer, type Peer, type Script } from "./fake-server.ts";

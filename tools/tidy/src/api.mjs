@@ -1,7 +1,7 @@
 /**
  * Keeps each package's public API in `api/*.api.md`, one file per entry point, so that a change shows in a diff. Run it
- * after a build. It fails if the declarations differ from the reports; `--update` rewrites them. `./internal` has no
- * report, because it guarantees nothing.
+ * after a build. It fails if the declarations differ from the reports; `--update` rewrites them. `./internal` and the
+ * entry points below it have no report, because they guarantee nothing.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { basename, join, relative } from "node:path";
@@ -44,7 +44,7 @@ for (const one of packages) {
 
 /** @param {import("./published.mjs").Published} one */
 function publicEntriesOf(one) {
-  return entriesOf(one).filter(({ entry }) => entry !== "./internal");
+  return entriesOf(one).filter(({ entry }) => !entry.startsWith("./internal"));
 }
 
 /** Compares, or writes, one report. @param {string} directory @param {string} file @param {string} types */

@@ -51,9 +51,7 @@ function missingLicense(archive) {
 
 /** @param {Uint8Array} archive @returns {Promise<string[]>} */
 async function wrongTypes(archive) {
-  // Those are the binary's launcher and its manifest, without their extensions.
-  const excludeEntrypoints = ["./dist/main", "./package"];
-  const analysis = await checkPackage(createPackageFromTarballData(archive), { excludeEntrypoints });
+  const analysis = await checkPackage(createPackageFromTarballData(archive));
   if (!analysis.types) return ["it has no declarations"];
   return analysis.problems
     .filter((problem) => !("resolutionKind" in problem && UNSUPPORTED.includes(problem.resolutionKind)))

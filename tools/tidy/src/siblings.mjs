@@ -19,7 +19,7 @@ const RE_EXPORTED = "@rookery/recipes";
  *   need a newer client than the pinned one.
  * - Any other package whose API names a sibling's class has that sibling as a peer. With two copies, the classes would
  *   be different types.
- * - The rest use ranges, unless they import a sibling's `/internal`.
+ * - The rest use ranges, unless they import a sibling's `/internal` or an entry point below it.
  *
  * @param {readonly Member[]} members
  * @param {ReadonlyMap<string, string>} documents path from the root → text, with the API reports among them
@@ -55,7 +55,7 @@ export function siblingVersions(members, documents) {
       }
       if (inBinary.has(manifest.name))
         return (range !== EXACT || peer !== undefined) && `must be "${EXACT}", because the binary installs it`;
-      const usesInternals = imported.some(({ from }) => from === `${name}/internal`);
+      const usesInternals = imported.some(({ from }) => from.startsWith(`${name}/internal`));
       if (peer !== undefined) {
         if (usesInternals) return "is a peer, so its /internal must not be imported";
         const isRight = peer === RANGE && range === undefined && devDependencies[name] === RANGE;

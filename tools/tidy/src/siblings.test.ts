@@ -74,6 +74,21 @@ it("any other sibling is pinned if, and only if, its internals are imported outs
   expect(problems("src/a.test.ts", "workspace:*")).toEqual([expect.stringMatching(/must be "workspace:\^"$/)]);
 });
 
+it.each([
+  `import { a } from "${CLIENT}/internal/text";`,
+  `import type { A } from "${CLIENT}/internal";`,
+  `export { a } from "${CLIENT}/internal";`,
+  `const { a } = await import("${CLIENT}/internal");`,
+])("internals are imported only across an exact pin: %s", (source) => {
+  const problems = (manifest: Partial<Manifest>) => problemsOf(manifest, "Options", { "src/a.ts": source });
+  const range = { [CLIENT]: "workspace:^" };
+  expect(problems({ dependencies: { [CLIENT]: "workspace:*" } })).toEqual([]);
+  expect(problems({ dependencies: range })).toEqual([expect.stringContaining("its /internal is imported")]);
+  expect(problems({ peerDependencies: range, devDependencies: range })).toEqual([
+    expect.stringContaining("must not be imported"),
+  ]);
+});
+
 it("changesets gives no package a major version for a minor release of its peer", () => {
   const config = JSON.parse(readFileSync(new URL("../../../.changeset/config.json", import.meta.url), "utf8"));
   expect(config.___experimentalUnsafeOptions_WILL_CHANGE_IN_PATCH.onlyUpdatePeerDependentsWhenOutOfRange).toBe(true);

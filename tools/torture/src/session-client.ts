@@ -5,7 +5,8 @@
  * The client repeats nothing. A request is "lost" if its connection broke before the reply came. Only the sender knows
  * whether such a request may be sent again.
  */
-import { OpCode, type RequestOf, type RequestOpCode, type ResponseOf } from "@rookery/protocol/client";
+import { OpCode } from "@rookery/protocol/client";
+import type { RequestOf, RequestOpCode, ResponseOf } from "@rookery/protocol/internal";
 import type { Chance } from "@rookery/testkit/chance";
 import { ConnectionLost, RawClient, type Session, SessionExpired } from "@rookery/testkit/client";
 

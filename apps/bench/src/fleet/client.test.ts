@@ -2,18 +2,16 @@ import {
   connectRequest,
   connectResponse,
   ErrorCode,
-  EventType,
   JuteReader,
   type JuteWriter,
   OpCode,
   replyHeader,
   requestHeader,
-  STAT_BYTES,
-  setWatches,
   watcherEvent,
   Xid,
   type Zxid,
 } from "@rookery/protocol/client";
+import { EventType, STAT_BYTES, setWatches } from "@rookery/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { Client, type Environment, type Host } from "./client.ts";
 import { Feed } from "./feed.ts";

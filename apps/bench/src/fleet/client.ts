@@ -10,9 +10,9 @@ import {
   errorName,
   JuteReader,
   OpCode,
-  STAT_BYTES,
   Xid,
 } from "@rookery/protocol/client";
+import { STAT_BYTES } from "@rookery/protocol/internal";
 import { FrameSkimmer } from "./frames.ts";
 import { countIn, type Disconnect, type Journal } from "./incidents.ts";
 import { frame, PING } from "./requests.ts";

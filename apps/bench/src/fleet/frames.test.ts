@@ -1,4 +1,4 @@
-import { STAT_BYTES } from "@rookery/protocol/client";
+import { STAT_BYTES } from "@rookery/protocol/internal";
 import { Chance } from "@rookery/testkit/chance";
 import { describe, expect, it } from "vitest";
 import { FrameSkimmer, HEAD_BYTES } from "./frames.ts";

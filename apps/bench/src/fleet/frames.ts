@@ -2,7 +2,7 @@
  * Splits a stream into frames, and copies only the two ends of a long one: a herd receives gigabytes that nobody needs
  * to look at.
  */
-import { STAT_BYTES } from "@rookery/protocol/client";
+import { STAT_BYTES } from "@rookery/protocol/internal";
 
 /** Holds a reply header, or a watch event with its path. */
 export const HEAD_BYTES = 256;

@@ -2,23 +2,25 @@
 import {
   type Codec,
   createRequest,
+  getDataRequest,
+  JuteWriter,
+  type MultiOperation,
+  OPEN_ACL,
+  OpCode,
+  requestHeader,
+  Xid,
+} from "@rookery/protocol/client";
+import {
   deleteRequest,
   empty,
   encodeNamePage,
   existsRequest,
   getChildren2Request,
-  getDataRequest,
-  JuteWriter,
-  type MultiOperation,
   multiRequest,
-  OPEN_ACL,
-  OpCode,
-  requestHeader,
   setDataRequest,
   setWatches,
   syncRequest,
-  Xid,
-} from "@rookery/protocol/client";
+} from "@rookery/protocol/internal";
 
 /** The Java client starts a new setWatches after this many bytes of paths. */
 const SET_WATCHES_BYTES = 128 * 1024;

@@ -1,13 +1,6 @@
 /** A fixed number of writes, sent over several connections. */
-import {
-  type JuteWriter,
-  type MultiOperation,
-  multiRequest,
-  OPEN_ACL,
-  OpCode,
-  requestHeader,
-  setDataRequest,
-} from "@rookery/protocol/client";
+import { type JuteWriter, type MultiOperation, OPEN_ACL, OpCode, requestHeader } from "@rookery/protocol/client";
+import { multiRequest, setDataRequest } from "@rookery/protocol/internal";
 import type { Address } from "../commands/arguments.ts";
 import { Connection, nameOfError, pipeline, type WriteRequest } from "./connection.ts";
 import { payload } from "./requests.ts";

@@ -2,7 +2,8 @@
  * A client that writes steadily, one write after the other, and goes on with its session on the next server when it
  * loses the one it has: what an application sees of a failover.
  */
-import { ErrorCode, OpCode, requestHeader, setDataRequest } from "@rookery/protocol/client";
+import { ErrorCode, OpCode, requestHeader } from "@rookery/protocol/client";
+import { setDataRequest } from "@rookery/protocol/internal";
 import { frame, type Session, SessionExpired } from "@rookery/testkit/client";
 import type { Address } from "../commands/arguments.ts";
 import { Pauses } from "../measure/pauses.ts";

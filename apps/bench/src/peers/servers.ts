@@ -1,6 +1,7 @@
 /** Apache ZooKeeper and Rookery as their operators would start them: from one and the same configuration. */
 import { spawnSync } from "node:child_process";
-import { ErrorCode, existsRequest, OpCode, requestHeader } from "@rookery/protocol/client";
+import { ErrorCode, OpCode, requestHeader } from "@rookery/protocol/client";
+import { existsRequest } from "@rookery/protocol/internal";
 import { freePort, HOST } from "@rookery/testkit/ports";
 import { type Process, until } from "@rookery/testkit/process";
 import * as kit from "@rookery/testkit/server";

@@ -1,5 +1,5 @@
 /** How close this server is to each of its limits, and the button that compacts its state. */
-import type { CapacityAnswer, Trend } from "@rookery/admin/console";
+import type { CapacityAnswer, Trend } from "@rookery/admin/internal/console";
 import { useMemo } from "preact/hooks";
 import { Chart } from "../load/chart.tsx";
 import { Loading, Problem } from "../shared/notes.tsx";

@@ -1,5 +1,5 @@
 /** Turns gauges into rows of "used, of a limit". The thresholds are those of the shipped alerts. */
-import type { CapacityAnswer } from "@rookery/admin/console";
+import type { CapacityAnswer } from "@rookery/admin/internal/console";
 import { bytes, count } from "../shared/words.ts";
 
 export interface Usage {

@@ -1,5 +1,5 @@
 /** The ensemble's health: a sentence, the servers side by side, and what happened lately. */
-import type { ServerState, StateAnswer } from "@rookery/admin/console";
+import type { ServerState, StateAnswer } from "@rookery/admin/internal/console";
 import type { ComponentChildren } from "preact";
 import { Empty, Loading, Problem } from "../shared/notes.tsx";
 import { get, usePoll } from "../shared/server.ts";

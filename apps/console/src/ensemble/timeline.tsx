@@ -2,7 +2,7 @@
  * The leader history, with other events as marks. Each server has a line, which is thick while it led. Marks are shapes
  * with a letter. The list below describes the same events, and marks and list entries link to each other.
  */
-import type { Mark, MarkKind, StateAnswer } from "@rookery/admin/console";
+import type { Mark, MarkKind, StateAnswer } from "@rookery/admin/internal/console";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { hashOf, useAddress } from "../shared/address.ts";
 import { ago, clock, counted, exact, span } from "../shared/words.ts";

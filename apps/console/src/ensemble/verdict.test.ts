@@ -1,4 +1,4 @@
-import type { ServerMetrics, ServerState, StateAnswer } from "@rookery/admin/console";
+import type { ServerMetrics, ServerState, StateAnswer } from "@rookery/admin/internal/console";
 import { describe, expect, it } from "vitest";
 import { verdictOf } from "./verdict.ts";
 

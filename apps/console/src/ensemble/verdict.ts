@@ -1,5 +1,5 @@
 /** The health of the service in one sentence, which an operator reads first. */
-import type { FailureTolerance, ServerState, StateAnswer } from "@rookery/admin/console";
+import type { FailureTolerance, ServerState, StateAnswer } from "@rookery/admin/internal/console";
 import { span } from "../shared/words.ts";
 
 export interface Verdict {

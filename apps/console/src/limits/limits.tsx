@@ -1,5 +1,5 @@
 /** The limits that hold on all servers, and a form that changes them. */
-import type { LimitsAnswer, SetLimitsRequest } from "@rookery/admin/console";
+import type { LimitsAnswer, SetLimitsRequest } from "@rookery/admin/internal/console";
 import { useState } from "preact/hooks";
 import { Empty, Loading, Problem } from "../shared/notes.tsx";
 import { get, post, usePoll } from "../shared/server.ts";

@@ -1,5 +1,5 @@
 /** "Where does the load come from?": charts over one time range, and the busiest sessions and paths. */
-import type { LoadAnswer, TopAnswer } from "@rookery/admin/console";
+import type { LoadAnswer, TopAnswer } from "@rookery/admin/internal/console";
 import type { ComponentChildren } from "preact";
 import { useMemo } from "preact/hooks";
 import { type Address, go, hashOf, treeHash } from "../shared/address.ts";

@@ -1,5 +1,5 @@
 /** "Who is connected, and which ephemerals and watches do they have?" */
-import type { EndSessionRequest, SessionAnswer, SessionRow, SessionsAnswer } from "@rookery/admin/console";
+import type { EndSessionRequest, SessionAnswer, SessionRow, SessionsAnswer } from "@rookery/admin/internal/console";
 import { useState } from "preact/hooks";
 import { type Address, go, hashOf, treeHash } from "../shared/address.ts";
 import { useFocusReturn } from "../shared/focus.ts";

@@ -1,5 +1,5 @@
 /** Sends requests to the server, and tracks since when it has been unreachable. */
-import { CONSOLE_HEADER, type Refusal } from "@rookery/admin/console";
+import { CONSOLE_HEADER, type Refusal } from "@rookery/admin/internal/console";
 import { useEffect, useRef, useState } from "preact/hooks";
 
 /** The server answered, and refused. */

@@ -1,5 +1,5 @@
 /** Who may do what with a znode, in words, and a form to change it. */
-import type { AclEntry, AclRequest, ZnodeAnswer } from "@rookery/admin/console";
+import type { AclEntry, AclRequest, ZnodeAnswer } from "@rookery/admin/internal/console";
 import { useState } from "preact/hooks";
 import { useFocusReturn } from "../shared/focus.ts";
 import { Empty } from "../shared/notes.tsx";

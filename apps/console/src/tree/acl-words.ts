@@ -1,5 +1,5 @@
 /** ACLs in words. */
-import type { AclEntry } from "@rookery/admin/console";
+import type { AclEntry } from "@rookery/admin/internal/console";
 
 export const PERMISSIONS = [
   [1, "read", "r"],

@@ -1,4 +1,4 @@
-import type { ChildrenAnswer, ZnodeRow } from "@rookery/admin/console";
+import type { ChildrenAnswer, ZnodeRow } from "@rookery/admin/internal/console";
 import { describe, expect, it } from "vitest";
 import { ancestorsOf, Branches } from "./branches.ts";
 

@@ -2,7 +2,7 @@
  * The loaded part of the tree: pages of children below each opened znode, and the rows that they make. It holds only
  * what was viewed, never the whole tree.
  */
-import type { ChildrenAnswer, ZnodeRow } from "@rookery/admin/console";
+import type { ChildrenAnswer, ZnodeRow } from "@rookery/admin/internal/console";
 
 export interface Branch {
   readonly rows: readonly ZnodeRow[];

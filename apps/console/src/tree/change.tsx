@@ -2,7 +2,7 @@
  * What every change has in common: it describes its effect, is confirmed, and after a conflicting write shows both
  * values.
  */
-import type { Refusal } from "@rookery/admin/console";
+import type { Refusal } from "@rookery/admin/internal/console";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { Refused } from "../shared/server.ts";

@@ -1,5 +1,5 @@
 /** Forms that make a znode and delete one. */
-import type { ChangedAnswer, CreateRequest, DeleteRequest, ZnodeAnswer } from "@rookery/admin/console";
+import type { ChangedAnswer, CreateRequest, DeleteRequest, ZnodeAnswer } from "@rookery/admin/internal/console";
 import { useState } from "preact/hooks";
 import { go, treeHash } from "../shared/address.ts";
 import { focus } from "../shared/focus.ts";

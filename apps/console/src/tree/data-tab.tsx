@@ -1,5 +1,5 @@
 /** A znode's data as text, JSON or bytes, to be read and changed. */
-import type { Bytes, SetRequest, ZnodeAnswer, ZnodeData } from "@rookery/admin/console";
+import type { Bytes, SetRequest, ZnodeAnswer, ZnodeData } from "@rookery/admin/internal/console";
 import { useMemo, useState } from "preact/hooks";
 import { treeHash } from "../shared/address.ts";
 import { focus, useFocusReturn } from "../shared/focus.ts";

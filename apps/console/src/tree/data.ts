@@ -2,7 +2,7 @@
  * Converts a znode's data to three display forms, and back. Typed text becomes the same bytes again, or an error that
  * says where it is invalid.
  */
-import type { Bytes } from "@rookery/admin/console";
+import type { Bytes } from "@rookery/admin/internal/console";
 import { storedText, storeLike } from "./stored-text.ts";
 
 export type Form = "text" | "JSON" | "hex";

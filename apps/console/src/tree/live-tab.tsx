@@ -1,5 +1,5 @@
 /** What changes at a znode and below it, as it happens, for as long as the tab can be seen. */
-import type { LiveEvent } from "@rookery/admin/console";
+import type { LiveEvent } from "@rookery/admin/internal/console";
 import { useEffect, useState } from "preact/hooks";
 import { treeHash } from "../shared/address.ts";
 import { Empty } from "../shared/notes.tsx";

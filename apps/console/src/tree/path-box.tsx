@@ -1,5 +1,5 @@
 /** Goes to a path, and completes it: one level at a time, as a shell does. */
-import type { ChildrenAnswer } from "@rookery/admin/console";
+import type { ChildrenAnswer } from "@rookery/admin/internal/console";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { get } from "../shared/server.ts";
 import { TREE_ID } from "./tree-list.tsx";

@@ -1,5 +1,5 @@
 /** The tree's state: loads pages as they come into view, and highlights changes. */
-import type { ChildrenAnswer, VersionsAnswer } from "@rookery/admin/console";
+import type { ChildrenAnswer, VersionsAnswer } from "@rookery/admin/internal/console";
 import { useCallback, useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { get, post, Refused } from "../shared/server.ts";
 import { ancestorsOf, Branches, join, type Line, parentOf } from "./branches.ts";

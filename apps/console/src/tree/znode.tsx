@@ -1,5 +1,5 @@
 /** One znode: the recipe that it belongs to, its data, its ACL, and who watches it. */
-import type { ZnodeAnswer } from "@rookery/admin/console";
+import type { ZnodeAnswer } from "@rookery/admin/internal/console";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { go, hashOf, treeHash } from "../shared/address.ts";

@@ -58,7 +58,7 @@ function entryPointsOf(repository: string): ReadonlyMap<string, string> {
     readdirSync(packages).flatMap((directory) => {
       const manifest: Manifest = JSON.parse(readFileSync(join(packages, directory, "package.json"), "utf8"));
       return Object.entries(manifest.exports).flatMap(([entry, { "@rookery/source": source }]) =>
-        source === undefined || entry === "./internal"
+        source === undefined || entry.startsWith("./internal")
           ? []
           : [[join(packages, directory, source), manifest.name + entry.slice(1)] as const],
       );

@@ -3,16 +3,8 @@ import { createWriteStream, fstatSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { relative } from "node:path";
 import { pipeline } from "node:stream/promises";
-import {
-  BackupDirectory,
-  backUp,
-  Check,
-  checked,
-  compressed,
-  type Run,
-  type Verified,
-  zxidText,
-} from "@rookery/backup";
+import { BackupDirectory, backUp, type Run, type Verified } from "@rookery/backup";
+import { Check, checked, compressed, zxidText } from "@rookery/backup/internal";
 import { isServed } from "./control.ts";
 import { recordBackup } from "./last-backup.ts";
 import { checkTarget, isBucket, isDirectoryName, partAt, storeAt } from "./location.ts";

@@ -4,7 +4,7 @@ import { createReadStream, existsSync } from "node:fs";
 import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { checkSnapshot, firstEpoch, readZooKeeper, writeSnapshot, writeTree, zxidOf } from "@rookery/backup";
+import { checkSnapshot, firstEpoch, readZooKeeper, writeSnapshot, writeTree, zxidOf } from "@rookery/backup/internal";
 import { isFileManagerMetadata, makeDirectory, syncDirectory } from "@rookery/storage/internal";
 import { engineNameIn } from "../engine.ts";
 import { askForSnapshot, type ZooKeeperSnapshot } from "./control.ts";

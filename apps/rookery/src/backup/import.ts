@@ -1,5 +1,6 @@
 /** `rookery import`: makes a data directory from the data of a stopped ZooKeeper server. */
-import { importTree, readZooKeeper, type ZooKeeperRange, zxidText } from "@rookery/backup";
+import { importTree } from "@rookery/backup";
+import { readZooKeeper, type ZooKeeperRange, zxidText } from "@rookery/backup/internal";
 import { fillDirectory } from "./new-directory.ts";
 import { Progress } from "./progress.ts";
 

@@ -2,9 +2,9 @@
 
 import { cp, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { type DescribedTransaction, zxidOf, zxidText } from "@rookery/backup";
+import { type DescribedTransaction, zxidOf, zxidText } from "@rookery/backup/internal";
 import { makeDirectory, syncTree } from "@rookery/storage/internal";
-import { checkLogOwner, cutStoredLog, lockDirectory, readStoredLog } from "@rookery/storage-lmdb";
+import { checkLogOwner, cutStoredLog, lockDirectory, readStoredLog } from "@rookery/storage-lmdb/internal";
 import type { Keys } from "./location.ts";
 import { Refusal } from "./refusal.ts";
 import { readStopped } from "./source.ts";

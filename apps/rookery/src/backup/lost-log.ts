@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { readlink } from "node:fs/promises";
 import { join } from "node:path";
-import { zxidText } from "@rookery/backup";
+import { zxidText } from "@rookery/backup/internal";
 import type { StorageEngine } from "@rookery/storage";
 
 /** False only if the log is intact, or an orderly stop has recorded that nothing followed what is left. */

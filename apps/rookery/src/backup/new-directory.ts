@@ -9,7 +9,7 @@ import { STATE_TABLES } from "@rookery/server";
 import { sidOf } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { isFileManagerMetadata, makeDirectory, replaceFile, syncDirectory } from "@rookery/storage/internal";
-import { lockDirectory } from "@rookery/storage-lmdb";
+import { lockDirectory } from "@rookery/storage-lmdb/internal";
 import { STAGING_DIRECTORY } from "../data-directory.ts";
 import { openEngine } from "../engine.ts";
 import { Refusal } from "./refusal.ts";

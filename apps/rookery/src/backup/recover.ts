@@ -5,12 +5,13 @@
 import { createReadStream, existsSync } from "node:fs";
 import { lstat, mkdir, readdir, readlink, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { type Head, type Part, readBlocks, restore, takeFull, zxidText } from "@rookery/backup";
+import { type Head, type Part, restore, takeFull } from "@rookery/backup";
+import { readBlocks, zxidText } from "@rookery/backup/internal";
 import { DEFAULT_ENGINE, idOf } from "@rookery/config/internal";
 import { publishedIn } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { syncDirectory } from "@rookery/storage/internal";
-import { checkLogOwner } from "@rookery/storage-lmdb";
+import { checkLogOwner } from "@rookery/storage-lmdb/internal";
 import { RECOVERY_DIRECTORY, STAGING_DIRECTORY } from "../data-directory.ts";
 import { engineNameIn } from "../engine.ts";
 import { codeOf } from "../errors.ts";

@@ -2,7 +2,8 @@
  * The admin command `restore`: a snapshot replaces the data of a standalone server. The server stops for it and starts
  * again in the same process. The data from before stays beside it as a snapshot.
  */
-import { BackupError, readSnapshot, replaceTree, replay, type ZkTree } from "@rookery/backup";
+import { BackupError, type ZkTree } from "@rookery/backup";
+import { readSnapshot, replaceTree, replay } from "@rookery/backup/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { type Snapshot, writeState } from "./snapshots.ts";
 
@@ -53,7 +54,7 @@ export async function restoreSnapshot(
     replacement = new Replacement(await readSnapshot(bytes, "the snapshot"));
   } catch (error) {
     if (!(error instanceof BackupError)) throw error;
-    const { BadSnapshotError } = await import("@rookery/admin");
+    const { BadSnapshotError } = await import("@rookery/admin/internal");
     throw new BadSnapshotError(error.message);
   }
   onWanted(replacement);

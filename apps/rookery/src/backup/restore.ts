@@ -7,16 +7,14 @@ import {
   type Range,
   type Restored,
   type RestoreOptions,
-  readZooKeeper,
   restoreFromDirectory,
   restore as restoreInto,
   type Until,
-  verifyDirectory,
   verify as verifyPart,
-  zxidText,
 } from "@rookery/backup";
+import { readZooKeeper, verifyDirectory, zxidText } from "@rookery/backup/internal";
 import { STATE_TABLES } from "@rookery/server";
-import { KEY_BYTES_MAX } from "@rookery/storage";
+import { KEY_BYTES_MAX } from "@rookery/storage/internal";
 import { engineNameIn } from "../engine.ts";
 import { isBucket, isDirectoryName, type Keys, partAt, storeAt } from "./location.ts";
 import { fillDirectory } from "./new-directory.ts";

@@ -1,6 +1,7 @@
 import { mkdir, readdir, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { SILENT, STATE_TABLES, startServer } from "@rookery/server";
+import { STATE_TABLES, startServer } from "@rookery/server";
+import { SILENT } from "@rookery/server/internal";
 import { MemoryDisk, type MemoryEngine, openMemoryEngine, type Space } from "@rookery/storage";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";

@@ -6,7 +6,7 @@
 
 import { readdir, rm, stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
-import { writeSnapshot, zxidOf } from "@rookery/backup";
+import { writeSnapshot, zxidOf } from "@rookery/backup/internal";
 import type { Logger } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
 import { makeDirectory } from "@rookery/storage/internal";

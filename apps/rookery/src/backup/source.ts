@@ -1,6 +1,7 @@
 /** The source of a backup: a running server, or the data directory of a stopped one. */
 import { Readable } from "node:stream";
-import { replay, takeFull, takeIncremental } from "@rookery/backup";
+import { takeFull, takeIncremental } from "@rookery/backup";
+import { replay } from "@rookery/backup/internal";
 import { STATE_TABLES } from "@rookery/server";
 import { othersIn } from "@rookery/server/internal";
 import type { LogPosition, ReadOptions, StorageEngine } from "@rookery/storage";

@@ -1,5 +1,7 @@
 /** `rookery state`: prints stored znodes, as lines for people or as JSON, or the subtrees with the most data. */
-import { type Contents, describeZnode } from "@rookery/backup";
+
+import type { Contents } from "@rookery/backup";
+import { describeZnode } from "@rookery/backup/internal";
 import type { Keys } from "./location.ts";
 import { isWithin } from "./log.ts";
 import { sizeText } from "./progress.ts";

@@ -1,8 +1,8 @@
 /** Finds out what a path holds: data of Rookery's or of ZooKeeper's, in a directory or in one file of it. */
 import { closeSync, createReadStream, existsSync, openSync, readSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
+import type { Contents } from "@rookery/backup";
 import {
-  type Contents,
   contentsOfBackup,
   contentsOfState,
   contentsOfZooKeeper,
@@ -13,10 +13,10 @@ import {
   readLog,
   readSnapshot,
   readZooKeeper,
-} from "@rookery/backup";
+} from "@rookery/backup/internal";
 import { DEFAULT_ENGINE } from "@rookery/config/internal";
 import type { LogEntry } from "@rookery/storage";
-import { readStoredLog } from "@rookery/storage-lmdb";
+import { readStoredLog } from "@rookery/storage-lmdb/internal";
 import { engineNameIn } from "../engine.ts";
 import { isBucket, type Keys, partAt } from "./location.ts";
 import { Refusal } from "./refusal.ts";

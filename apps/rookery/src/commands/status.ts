@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import type { ConfigurationInput } from "@rookery/config";
 import { DEFAULT_DATA_DIR, fromFile, fromJvm, fromVariables } from "@rookery/config/internal";
-import { decodeText, parseProperties } from "@rookery/config/text";
+import { decodeText, parseProperties } from "@rookery/config/internal/text";
 import { addressesOf, addressText, ofSrvr } from "@rookery/shell/internal";
 import { type Command, Option } from "commander";
 import { sourcesOf } from "../read-settings.ts";

@@ -1,13 +1,7 @@
 /** The admin and metrics ports of a server. A port that cannot be bound causes only a warning. */
 import { resolve } from "node:path";
-import type {
-  AdminOptions,
-  AdminServer,
-  MetricsOptions,
-  RestoreSnapshot,
-  Standby,
-  TakenSnapshot,
-} from "@rookery/admin";
+import type { AdminOptions, AdminServer, Standby } from "@rookery/admin";
+import type { MetricsOptions, RestoreSnapshot, TakenSnapshot } from "@rookery/admin/internal";
 import { type SettingKey, toOptions, type Values } from "@rookery/config";
 import { DEFAULT_DATA_DIR } from "@rookery/config/internal";
 import type { AdminPort, SecurePort, TlsOptions } from "@rookery/server";
@@ -66,7 +60,8 @@ export async function openOperatorPorts(
   const wantsAdmin = values["admin.enableServer"] !== false;
   const wantsMetrics = values["metricsProvider.className"] === true;
   if (!wantsAdmin && !wantsMetrics) return new OperatorPorts([]);
-  const { startAdminServer, startMetricsServer } = await import("@rookery/admin");
+  const { startAdminServer } = await import("@rookery/admin");
+  const { startMetricsServer } = await import("@rookery/admin/internal");
   const exportProcess = values["metricsProvider.exportJvmInfo"] ?? true;
   const jmxNames = values["metricsProvider.jmxNames"];
   const lastBackup = watchLastBackup(resolve(values.dataDir ?? DEFAULT_DATA_DIR));
@@ -132,7 +127,7 @@ export async function openOperatorPorts(
 
   async function securePortOf(name: string, how: Secured | undefined): Promise<SecurePort | undefined> {
     if (how === undefined) return undefined;
-    const { openSecurePort } = await import("@rookery/server");
+    const { openSecurePort } = await import("@rookery/server/internal");
     const port = await openSecurePort({ name, ...how }, logger);
     securePorts.push(port);
     return port;

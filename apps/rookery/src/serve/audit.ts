@@ -1,7 +1,7 @@
 /** The audit log of a server that `rookery serve` runs. It also records that the server started and stopped. */
 
 import type { Values } from "@rookery/config";
-import type { AuditSink } from "@rookery/server";
+import type { AuditSink } from "@rookery/server/internal";
 import type { Logger } from "pino";
 import { auditStream } from "./log.ts";
 
@@ -11,7 +11,7 @@ import { auditStream } from "./log.ts";
  */
 export async function openAudit(values: Values, logger: Logger): Promise<AuditSink | undefined> {
   if (values["audit.enable"] !== true) return undefined;
-  const { openAuditSink } = await import("@rookery/server");
+  const { openAuditSink } = await import("@rookery/server/internal");
   return await openAuditSink(
     {
       file: values["audit.file"],
@@ -34,6 +34,6 @@ export async function auditServerEvent(
   result: "success" | "failure" | "invoked",
 ): Promise<void> {
   if (audit === undefined) return;
-  const { SERVER_USER } = await import("@rookery/server");
+  const { SERVER_USER } = await import("@rookery/server/internal");
   audit.write({ user: SERVER_USER, operation, result });
 }

@@ -1,8 +1,8 @@
 /** Checks, for `--show-config`, whether the TLS settings would make a start fail. */
 
 import { toOptions, type Values } from "@rookery/config";
-import { TLS_DEFAULTS, type TlsOptions } from "@rookery/server";
-import { checkTlsSettings, isSecurePortIdle, loadMaterial } from "@rookery/server/internal";
+import type { TlsOptions } from "@rookery/server";
+import { checkTlsSettings, isSecurePortIdle, loadMaterial, TLS_DEFAULTS } from "@rookery/server/internal";
 
 export interface TlsFindings {
   /** Settings that cannot work anywhere. */

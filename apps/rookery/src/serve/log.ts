@@ -3,7 +3,7 @@
  * **Invariant**: serving never waits for the log's reader, and an exit waits for it for a bounded time.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import type { AuditSinkOptions } from "@rookery/server";
+import type { AuditSinkOptions } from "@rookery/server/internal";
 import { type Logger, pino, stdTimeFunctions } from "pino";
 import { redirectStandardError } from "../standard-streams.ts";
 import { reportExitRecord, saveExitRecord } from "./exit-record.ts";

@@ -4,7 +4,8 @@ import { rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { formatConfiguration, type ResolvedOptions, toOptions } from "@rookery/config";
 import { DEFAULT_DATA_DIR, type EnsembleOptions, namesX509, ownOf } from "@rookery/config/internal";
-import type { AuditSink, AuthenticationProvider, OwnPeers, RunningServer } from "@rookery/server";
+import type { AuthenticationProvider, OwnPeers, RunningServer } from "@rookery/server";
+import type { AuditSink } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
 import type { Logger } from "pino";
 import type { Control } from "../backup/control.ts";
@@ -131,7 +132,8 @@ async function runOnce(
   { admin, audit, storageEngine, stopping, takeover, sources, standaloneSources, onStarted }: RunContext,
   replacement: Replacement | undefined,
 ): Promise<number | Replacement | undefined> {
-  const { DEFAULT_OPTIONS, STATE_TABLES, startServer } = await import("@rookery/server");
+  const { DEFAULT_OPTIONS } = await import("@rookery/server/internal");
+  const { STATE_TABLES, startServer } = await import("@rookery/server");
   const { BackupService, openControl } = await import("../backup/control.ts");
   const { takeSnapshot, watchSnapshotSpace } = await import("../backup/snapshots.ts");
   const { restoreSnapshot } = await import("../backup/replacement.ts");

@@ -116,7 +116,7 @@ async function filesOf(
 async function finishEmptying(directory: string): Promise<void> {
   const file = join(directory, EMPTYING_FILE);
   if (!existsSync(file)) return;
-  const { removeLmdbData } = await import("@rookery/storage-lmdb");
+  const { removeLmdbData } = await import("@rookery/storage-lmdb/internal");
   const names = (await readFile(file, "utf8")).split("\n").filter((name) => name !== "");
   if (names.length === 0) await removeLmdbData(directory, { keepsLogDirectory: true });
   for (const name of names) await rm(join(directory, name), { recursive: true, force: true });

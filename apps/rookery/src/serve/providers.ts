@@ -7,7 +7,7 @@ const READY_MS_MAX = 30_000;
 
 /** Rejects with a readable `Error`. The default export of a package is the provider, or a function that makes it. */
 export async function loadProviders(names: readonly string[]): Promise<readonly AuthenticationProvider[]> {
-  const { validateProvider } = await import("@rookery/server");
+  const { validateProvider } = await import("@rookery/server/internal");
   const providers: AuthenticationProvider[] = [];
   for (const name of names) {
     const module = await loadPackage("authentication provider", name);

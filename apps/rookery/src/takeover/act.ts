@@ -1,16 +1,15 @@
 /** Does the work of the commands below `rookery takeover`. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { Commands, type Host } from "@rookery/takeover";
 import {
-  Commands,
   check,
   checkPeers,
   finishHere,
   giveBackHere,
-  type Host,
   readRecord,
   type Stage,
   TakeoverError,
-} from "@rookery/takeover";
+} from "@rookery/takeover/internal";
 import { codeOf, printError, sentence } from "../errors.ts";
 import { FAILED, INTERRUPTED, INVALID_INVOCATION, OK } from "../exit-codes.ts";
 import { configurationOf } from "../read-settings.ts";

@@ -11,20 +11,14 @@ import {
   listOfKey,
   namesX509,
 } from "@rookery/config/internal";
-import { propertyOf, wordsOf } from "@rookery/config/text";
-import { DEFAULT_OPTIONS, type OwnPeers, type RunningServer, STATE_TABLES } from "@rookery/server";
+import { propertyOf, wordsOf } from "@rookery/config/internal/text";
+import { type OwnPeers, type RunningServer, STATE_TABLES } from "@rookery/server";
+import { DEFAULT_OPTIONS } from "@rookery/server/internal";
 import { addressesOf, ask, connectOptionsOf } from "@rookery/shell/internal";
 import type { StorageEngine } from "@rookery/storage";
-import { removeLmdbData } from "@rookery/storage-lmdb";
-import {
-  type Host,
-  type Member,
-  oldServer,
-  openPeerProbe,
-  REAL_FILES,
-  type Settings,
-  TakeoverError,
-} from "@rookery/takeover";
+import { removeLmdbData } from "@rookery/storage-lmdb/internal";
+import type { Host, Member, Settings } from "@rookery/takeover";
+import { oldServer, openPeerProbe, REAL_FILES, TakeoverError } from "@rookery/takeover/internal";
 import type { Logger } from "pino";
 import { BackupService, openControl } from "../backup/control.ts";
 import { engineNameIn, openEngine } from "../engine.ts";

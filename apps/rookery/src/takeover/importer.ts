@@ -7,7 +7,8 @@ import { once } from "node:events";
 import { startProgram } from "@rookery/server/internal";
 import type { EngineOptions } from "@rookery/storage";
 import { memoryOfProcess } from "@rookery/storage/internal";
-import { type Base, type Cutover, importBase, type Settings, TakeoverError } from "@rookery/takeover";
+import type { Base, Cutover, Settings } from "@rookery/takeover";
+import { importBase, TakeoverError } from "@rookery/takeover/internal";
 import { SEGMENT_BYTES } from "../backup/new-directory.ts";
 import { openEngine } from "../engine.ts";
 

@@ -2,11 +2,12 @@
 
 import { toOptions } from "@rookery/config";
 import { isAllowList } from "@rookery/credentials/internal";
-import { type AdminPort, DEFAULT_OPTIONS, SILENT, STATE_TABLES, startServer } from "@rookery/server";
-import { budgetOf, DescriptorBudget } from "@rookery/server/internal";
+import { type AdminPort, STATE_TABLES, startServer } from "@rookery/server";
+import { budgetOf, DEFAULT_OPTIONS, DescriptorBudget, SILENT } from "@rookery/server/internal";
 import { openMemoryEngine } from "@rookery/storage";
 import { memoryOfProcess } from "@rookery/storage/internal";
-import { type ConnectionFacts, type MemberLimits, TakeoverError, type TestClient } from "@rookery/takeover";
+import type { ConnectionFacts, MemberLimits, TestClient } from "@rookery/takeover";
+import { TakeoverError } from "@rookery/takeover/internal";
 import type { ReadSettings } from "../read-settings.ts";
 import { loadProviders } from "../serve/providers.ts";
 

@@ -4,7 +4,7 @@
  */
 import type { RunningServer } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
-import { CONTROL_PATH, rejoinTakeover } from "@rookery/takeover";
+import { CONTROL_PATH, rejoinTakeover } from "@rookery/takeover/internal";
 import type { Logger } from "pino";
 import type { ReadSettings, SettingsRequest } from "../read-settings.ts";
 import { serveMember } from "../serve/member.ts";

@@ -1,7 +1,7 @@
 /** `rookery serve` on the data of a ZooKeeper server. */
 import { mkdir, rmdir } from "node:fs/promises";
 import { join } from "node:path";
-import { lockDirectory } from "@rookery/storage-lmdb";
+import { lockDirectory } from "@rookery/storage-lmdb/internal";
 import { runTakeover } from "@rookery/takeover";
 import type { Logger } from "pino";
 import { TAKEOVER_DIRECTORY } from "../data-directory.ts";
@@ -22,7 +22,12 @@ export async function serveTakeover(
   void stopping.then(() => asked.abort());
   exitOnUncaughtError(logger);
   // Load these modules now, so that loading them does not lengthen the cutover's pause.
-  await Promise.all([import("@rookery/admin"), import("../backup/snapshots.ts"), import("../backup/replacement.ts")]);
+  await Promise.all([
+    import("@rookery/admin"),
+    import("@rookery/admin/internal"),
+    import("../backup/snapshots.ts"),
+    import("../backup/replacement.ts"),
+  ]);
   try {
     const host = await hostOf(request, configuration, logger, stopping);
     return await exclusively(host.settings.dataDir, () => runTakeover(host, asked.signal));

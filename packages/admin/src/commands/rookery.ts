@@ -2,7 +2,8 @@
  * Commands that ZooKeeper 3.9 does not have. They show where the load comes from, and let an operator do something
  * about it.
  */
-import { type AdminPort, LimitsError } from "@rookery/server";
+import type { AdminPort } from "@rookery/server";
+import { LimitsError } from "@rookery/server/internal";
 import { type JsonObject, List } from "../json.ts";
 import { stepsInSlices } from "../time-slices.ts";
 import { addressText } from "./addresses.ts";

@@ -3,7 +3,7 @@
  * compares them.
  */
 import type { AdminPort, ConfigurationFacts, ConnectionFacts, LearnerFacts, Sizes } from "@rookery/server";
-import { valuesOf } from "@rookery/server";
+import { valuesOf } from "@rookery/server/internal";
 import { Decimal, type Json, type JsonObject, jsonOf, List, Pairs } from "../json.ts";
 import { addressText, addressTexts, memberAt, multipleAddress } from "./addresses.ts";
 import { type Answer, type Asked, type Command, queryCommand, Refusal } from "./command.ts";

@@ -1,5 +1,6 @@
 /** Changes the run-time limits for an operator. */
-import { type AdminPort, LimitsError } from "@rookery/server";
+import type { AdminPort } from "@rookery/server";
+import { LimitsError } from "@rookery/server/internal";
 import type { LimitsAnswer } from "./api.ts";
 import { Refused } from "./refusal.ts";
 import { fieldsOf } from "./request-fields.ts";

@@ -9,7 +9,8 @@
 import type { Lineage } from "@rookery/protocol/peer";
 import { isSuccessor } from "@rookery/server/internal";
 import type { LogPosition } from "@rookery/storage";
-import { BackupError, zxidOf, zxidText } from "@rookery/zookeeper-files";
+import { BackupError } from "@rookery/zookeeper-files";
+import { zxidOf, zxidText } from "@rookery/zookeeper-files/internal";
 import { isAfter } from "../positions.ts";
 import type { Until } from "../restore.ts";
 import type { Backup } from "./facts.ts";

@@ -1,7 +1,8 @@
 /** Compresses backups, and reads them whether or not they are compressed. */
 import { pipeline, Readable } from "node:stream";
 import { createGunzip, createGzip, gunzipSync, gzipSync } from "node:zlib";
-import { BackupError, ByteSource } from "@rookery/zookeeper-files";
+import { BackupError } from "@rookery/zookeeper-files";
+import { ByteSource } from "@rookery/zookeeper-files/internal";
 
 /** Level 3 takes a third of the time of the default, and gives files that are some percent larger. */
 const LEVEL = 3;

@@ -1,5 +1,6 @@
 /** Restores from a directory. A corrupt or missing file is tolerated where others overlap it. */
-import { BackupError, zxidOf } from "@rookery/zookeeper-files";
+import { BackupError } from "@rookery/zookeeper-files";
+import { zxidOf } from "@rookery/zookeeper-files/internal";
 import { isAfter } from "../positions.ts";
 import type { Part, Restored, Until } from "../restore.ts";
 import type { BackupDirectory, Unusable } from "./backup-directory.ts";

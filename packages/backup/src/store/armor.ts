@@ -2,7 +2,7 @@
  * Reads the ASCII armor of age (`age --armor`) as a stream: base64 between two marker lines. The file's own MACs find
  * any change.
  */
-import { ByteSource } from "@rookery/zookeeper-files";
+import { ByteSource } from "@rookery/zookeeper-files/internal";
 
 const BEGIN = "-----BEGIN AGE ENCRYPTED FILE-----";
 const END = "-----END AGE ENCRYPTED FILE-----";

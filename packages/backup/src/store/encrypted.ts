@@ -16,10 +16,10 @@ export interface EncryptionKeys {
 }
 
 /** The suffix of encrypted objects. */
-export const ENCRYPTED = ".age";
+const ENCRYPTED = ".age";
 
 /**
- * A store whose `write` adds {@link ENCRYPTED} to the name and encrypts, and whose `read` decrypts what has such a
+ * A store whose `write` adds `.age` to the name and encrypts, and whose `read` decrypts what has such a
  * name. `list` shows names as they are stored. An offset counts decrypted bytes, and all before it is read.
  */
 export function encryptedStore(store: ObjectStore, { recipients = [], identities = [] }: EncryptionKeys): ObjectStore {

@@ -1,5 +1,5 @@
 /** SASL authentication on one connection, whatever the mechanism. */
-import { GssapiClient, type KerberosPackage } from "@rookery/protocol/client";
+import { GssapiClient, type KerberosPackage } from "@rookery/protocol/internal";
 import { answerChallenge, type DigestMd5Credentials } from "./sasl.ts";
 
 /** Kerberos authentication, by default with the npm package `kerberos`. */

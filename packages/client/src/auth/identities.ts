@@ -1,6 +1,7 @@
 /** The identities of a client. They are sent on every connection, ahead of all calls. */
-import { authPacket, OpCode, Xid } from "@rookery/protocol/client";
-import { Fifo } from "@rookery/protocol/internal";
+
+import { OpCode, Xid } from "@rookery/protocol/client";
+import { authPacket, Fifo } from "@rookery/protocol/internal";
 import { type CoordinationError, serverError } from "../errors.ts";
 import type { AuthInfo } from "../options/session-options.ts";
 import type { Connection } from "../session/connection.ts";

@@ -1,4 +1,5 @@
-import { getChildren2Response, JuteReader, JuteWriter } from "@rookery/protocol/client";
+import { JuteReader, JuteWriter } from "@rookery/protocol/client";
+import { getChildren2Response } from "@rookery/protocol/internal";
 import { startTestServer, type TestServer } from "@rookery/server/testing";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { listening } from "../../test/support.ts";

@@ -2,16 +2,8 @@
  * Reads the children of a znode page by page. A server without pagination returns all of them, and they are split into
  * pages here.
  */
-import {
-  type Codec,
-  encodeNamePage,
-  getChildren2Request,
-  type JuteReader,
-  type NamePage,
-  OpCode,
-  pageOrder,
-  type WatchableRequest,
-} from "@rookery/protocol/client";
+import { type Codec, type JuteReader, OpCode, type WatchableRequest } from "@rookery/protocol/client";
+import { encodeNamePage, getChildren2Request, type NamePage, pageOrder } from "@rookery/protocol/internal";
 import type { CallOptions, ChildrenResult, WatchableOptions } from "../types.ts";
 import type { Request } from "./call.ts";
 import { readChildren } from "./replies.ts";

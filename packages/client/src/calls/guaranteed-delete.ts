@@ -5,7 +5,8 @@
  * **Invariant**: the target znode is fixed when the call is made. A successor, a znode created later at the same path,
  * is not deleted.
  */
-import { ErrorCode, OpCode, parentPath } from "@rookery/protocol/client";
+import { ErrorCode, OpCode } from "@rookery/protocol/client";
+import { parentPath } from "@rookery/protocol/internal";
 import { detached } from "../async-context.ts";
 import { afterEarlierWrite, CoordinationError, isCoordinationError } from "../errors.ts";
 import { INT32_MAX } from "../options/validation.ts";

@@ -5,7 +5,7 @@
  * A create that its caller gives up needs no search while the connection lives: its late reply names the znode.
  */
 import { randomUUID } from "node:crypto";
-import { baseName, joinPath } from "@rookery/protocol/client";
+import { baseName, joinPath } from "@rookery/protocol/internal";
 import { detached } from "../async-context.ts";
 import { afterEarlierWrite, CoordinationError, isCoordinationError } from "../errors.ts";
 import type { Session } from "../session/session.ts";

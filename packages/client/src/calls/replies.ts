@@ -1,6 +1,6 @@
 /** Reads the results of calls from the bytes of replies. */
+
 import {
-  acls,
   type JuteReader,
   type MultiResult,
   OpCode,
@@ -9,6 +9,7 @@ import {
   type Stat as WireStat,
   type Zxid,
 } from "@rookery/protocol/client";
+import { acls } from "@rookery/protocol/internal";
 import type { AclResult, ChildrenResult, CreateResult, GetResult, Stat } from "../types.ts";
 import { leanCopy } from "./bytes.ts";
 

@@ -1,5 +1,7 @@
 /** Makes requests. The name, the kind and the codec of each come from the protocol's table of operations. */
-import { kindOf, OpCode, type RequestOf, type RequestOpCode, requestCodecs } from "@rookery/protocol/client";
+
+import { OpCode, requestCodecs } from "@rookery/protocol/client";
+import { kindOf, type RequestOf, type RequestOpCode } from "@rookery/protocol/internal";
 import type { Request } from "./call.ts";
 
 /** Optional callbacks and ordering of a request. */

@@ -1,7 +1,8 @@
 /**
  * Several writes in one request, which are applied together or not at all; or several reads from one consistent state.
  */
-import { type MultiOperation, type MultiResult, multiResponse, OpCode, ProtocolError } from "@rookery/protocol/client";
+import { type MultiOperation, type MultiResult, OpCode, ProtocolError } from "@rookery/protocol/client";
+import { multiResponse } from "@rookery/protocol/internal";
 import { CoordinationError, isCoordinationError, recogniseCopies, serverError } from "../errors.ts";
 import {
   CALL_RULES,

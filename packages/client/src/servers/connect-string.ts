@@ -1,5 +1,5 @@
 /** Connect strings: `host:port,host:port/chroot`. Source: ZooKeeper Programmer's Guide, "ZooKeeper Sessions". */
-import { pathProblem } from "@rookery/protocol/client";
+import { pathProblem } from "@rookery/protocol/internal";
 import { badArgument } from "../errors.ts";
 
 export interface Host {

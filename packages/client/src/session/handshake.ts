@@ -1,12 +1,6 @@
 /** The handshake on a new connection: ask for the session, then authenticate with SASL if there are credentials. */
-import {
-  ErrorCode,
-  getSASLRequest,
-  type JuteReader,
-  OpCode,
-  ProtocolError,
-  setSASLResponse,
-} from "@rookery/protocol/client";
+import { ErrorCode, type JuteReader, OpCode, ProtocolError } from "@rookery/protocol/client";
+import { getSASLRequest, setSASLResponse } from "@rookery/protocol/internal";
 import { type Authenticator, TransientAuthError } from "../auth/authenticator.ts";
 import { isBytes } from "../calls/bytes.ts";
 import { CoordinationError, serverError } from "../errors.ts";

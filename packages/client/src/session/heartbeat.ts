@@ -1,5 +1,7 @@
 /** Sends pings, so that the server keeps the session, and gives the server up when it stops answering. */
-import { empty, OpCode, Xid } from "@rookery/protocol/client";
+
+import { OpCode, Xid } from "@rookery/protocol/client";
+import { empty } from "@rookery/protocol/internal";
 import type { Environment, Timer } from "../environment.ts";
 import type { Connection } from "./connection.ts";
 

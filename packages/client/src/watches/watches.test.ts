@@ -1,4 +1,4 @@
-import { EventType } from "@rookery/protocol/client";
+import { EventType } from "@rookery/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { type Watcher, Watches } from "./watches.ts";
 

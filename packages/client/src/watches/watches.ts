@@ -3,7 +3,7 @@
  * client knows which watchers rely on a server-side watch, and which must be set again on another connection.
  * Source: client-protocol specification §6.
  */
-import { EventType } from "@rookery/protocol/client";
+import { EventType } from "@rookery/protocol/internal";
 import type { GapEvent, NodeEvent } from "../types.ts";
 
 /** The kinds of one-shot watches on the server. */

@@ -1,5 +1,5 @@
 /** Kinds of znodes, quotas, and the limits of a multiRead. */
-import { DEFAULT_OPTIONS } from "@rookery/server";
+import { DEFAULT_OPTIONS } from "@rookery/server/internal";
 import * as z from "zod";
 import { kind, trueOrFalse, wholeNumber } from "./kinds.ts";
 import { setting } from "./setting.ts";

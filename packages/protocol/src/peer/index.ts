@@ -30,46 +30,26 @@ export type {
   Zxid,
   Zxid as WireZxid,
 } from "./consensus-messages.ts";
-export { FORMAT } from "./formats.ts";
-export {
-  type Hello,
-  type HelloAck,
-  type HelloReject,
-  type LeaderAddresses,
-  type Lineage,
-  type LinkMessage,
-  type MemberAddress,
-  PEER_PROTO,
-  type Ping,
-  type RejectionCode,
-  type VoterReport,
+export type {
+  Hello,
+  HelloAck,
+  HelloReject,
+  LeaderAddresses,
+  Lineage,
+  LinkMessage,
+  MemberAddress,
+  Ping,
+  RejectionCode,
+  VoterReport,
 } from "./handshake.ts";
-export { longOf, longOfNumber, longOfParts, numberOf, signedOf, unsignedOf } from "./long.ts";
-export {
-  type ForwardedRequest,
-  isBulk,
-  isConsensus,
-  isPulse,
-  type PeerMessage,
-  type ServerMessage,
-  type SnapshotMessage,
-} from "./messages.ts";
-export { decodePeerMessage, encodePeerMessage, encodePeerParts, type WireMessage } from "./peer-codec.ts";
+export { longOf } from "./long.ts";
+export type { ForwardedRequest, PeerMessage, ServerMessage, SnapshotMessage } from "./messages.ts";
+export { decodePeerMessage, encodePeerMessage, type WireMessage } from "./peer-codec.ts";
 export { PeerFrameSplitter } from "./peer-frames.ts";
 export {
-  type CloseSession,
-  type Create,
-  type CreateSession,
   type DecodedTransaction,
-  type Delete,
   decodeTransaction,
-  describeTransaction,
   encodeTransaction,
   type Long,
-  type Multi,
-  NodeKind,
-  type Operation,
-  type SetAcl,
-  type SetData,
   type Transaction,
 } from "./transaction.ts";

@@ -7,13 +7,13 @@ import {
   decodePeerMessage,
   type Entry,
   encodePeerMessage,
-  encodePeerParts,
-  longOfNumber,
   PeerFrameSplitter,
   type Position,
   ProtocolError,
   type WireMessage,
 } from "./index.ts";
+import { longOfNumber } from "./long.ts";
+import { encodePeerParts } from "./peer-codec.ts";
 
 const PREV: Position = { index: 10, epoch: 3, counter: 4, chain: 5 };
 const entry = (index: number, epoch: number, counter: number, kind = 1): Entry => ({

@@ -2,19 +2,9 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { transactions } from "../../test/transactions.ts";
 import { rookery } from "./gen/transaction.js";
-import {
-  decodeTransaction,
-  describeTransaction,
-  encodeTransaction,
-  longOf,
-  longOfNumber,
-  longOfParts,
-  NodeKind,
-  numberOf,
-  ProtocolError,
-  signedOf,
-  unsignedOf,
-} from "./index.ts";
+import { decodeTransaction, encodeTransaction, longOf, ProtocolError } from "./index.ts";
+import { longOfNumber, longOfParts, numberOf, signedOf, unsignedOf } from "./long.ts";
+import { describeTransaction, NodeKind } from "./transaction.ts";
 import { writeSetData } from "./transaction-writer.ts";
 
 describe("encodeTransaction", () => {

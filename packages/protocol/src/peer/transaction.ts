@@ -12,12 +12,6 @@ export type Transaction = rookery.Transaction.$Shape;
 /** A decoded transaction. `change` names the change that is set. Fields that were absent have their defaults. */
 export type DecodedTransaction = rookery.Transaction & rookery.Transaction.$Shape;
 export type Create = rookery.Create.$Shape;
-export type Delete = rookery.Delete.$Shape;
-export type SetData = rookery.SetData.$Shape;
-export type SetAcl = rookery.SetAcl.$Shape;
-export type CreateSession = rookery.CreateSession.$Shape;
-export type CloseSession = rookery.CloseSession.$Shape;
-export type Multi = rookery.Multi.$Shape;
 export type Operation = rookery.Operation.$Shape;
 
 /** The 64-bit integer of the generated code: two int32 halves. */

@@ -1,14 +1,11 @@
 import { describe, expect, it } from "vitest";
+import { empty } from "../../src/client/codec.ts";
 import {
   type Codec,
   connectRequest,
   connectResponse,
-  empty,
-  errorResponse,
   JuteReader,
   JuteWriter,
-  multiRequest,
-  multiResponse,
   OPEN_ACL,
   OpCode,
   type ReplyHeader,
@@ -17,11 +14,12 @@ import {
   requestCodec,
   requestHeader,
   responseCodec,
-  STAT_BYTES,
   type Stat,
-  stat,
   watcherEvent,
 } from "../../src/client/index.ts";
+import { multiRequest, multiResponse } from "../../src/client/records/multi.ts";
+import { errorResponse } from "../../src/client/records/session.ts";
+import { STAT_BYTES, stat } from "../../src/client/records/stat.ts";
 
 // Bytes captured between a client and ZooKeeper 3.8.0. Where times and ids vary, a Stat stands for any.
 const someStat: Stat = {

@@ -2,17 +2,15 @@
  * Decodes the audit log's fields from a client's request. They must come from the request, because the transaction of a
  * failed write has none of them.
  */
+
+import { CreateFlag, type JuteReader, OpCode, ProtocolError } from "@rookery/protocol/client";
 import {
   acl as aclCodec,
-  CreateFlag,
   isKeeperWrite,
-  type JuteReader,
   KeeperOpCode,
   type KeeperWrite,
-  OpCode,
   type OpCodeOf,
-  ProtocolError,
-} from "@rookery/protocol/client";
+} from "@rookery/protocol/internal";
 import type { AuditEvent, AuditedOperation } from "./event.ts";
 
 /** The fields of an event that the request gives. */

@@ -3,8 +3,10 @@
  * writes the members' lines to /zookeeper/config. The version is left out, since it is the zxid of the entry that sets
  * the configuration.
  */
-import { type Configuration, type ConfigurationRow, configurationsOf } from "@rookery/consensus";
-import { decodeTransaction, encodeTransaction, type Transaction } from "@rookery/tree";
+import type { Configuration, ConfigurationRow } from "@rookery/consensus";
+import { configurationsOf } from "@rookery/consensus/internal";
+import { encodeTransaction, type Transaction } from "@rookery/tree";
+import { decodeTransaction } from "@rookery/tree/internal";
 import { hex64 } from "../java-text.ts";
 import type { EnsembleMember } from "../options.ts";
 import { linesOf, membersIn } from "./ensemble-text.ts";

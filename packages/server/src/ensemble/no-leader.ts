@@ -2,7 +2,8 @@
  * Diagnoses why there is no leader, with remedies. The log, the probes, the console and `rookery status` all use it, on
  * every server that knows of none.
  */
-import { type Configuration, type Core, Membership } from "@rookery/consensus";
+import type { Configuration, Core } from "@rookery/consensus";
+import { Membership } from "@rookery/consensus/internal";
 import type { Hello } from "@rookery/protocol/peer";
 import type { Diagnosis, Remedy } from "./remedy.ts";
 

@@ -1,4 +1,5 @@
-import { type MemberSpec, quorumSystemOf } from "@rookery/consensus";
+import type { MemberSpec } from "@rookery/consensus";
+import { quorumSystemOf } from "@rookery/consensus/internal";
 import { describe, expect, it } from "vitest";
 import { toleranceOf, type VoterState } from "./tolerance.ts";
 

@@ -6,7 +6,8 @@
  *
  * **Invariant**: the result is never too high. It may be too low on a server that misses the reports of some voters.
  */
-import { type Configuration, type MemberSpec, Membership } from "@rookery/consensus";
+import type { Configuration, MemberSpec } from "@rookery/consensus";
+import { Membership } from "@rookery/consensus/internal";
 import type { VoterReport } from "@rookery/protocol/peer";
 
 /** What a server knows of a voter. One that has not reported yet counts as disconnected. */

@@ -1,5 +1,5 @@
 /** What a server reports of its ensemble in a handshake. */
-import { quorumSystemOf } from "@rookery/consensus";
+import { quorumSystemOf } from "@rookery/consensus/internal";
 import { type Introduction, NO_CLUSTER } from "../ensemble/peer-network-interface.ts";
 import type { EnsembleMember } from "../options.ts";
 import { addedVoters } from "./standalone-expansion-advice.ts";

@@ -1,6 +1,6 @@
 /** The decisions of `machine.ts` for operators: facts as text, and remedies as data. */
 
-import { quorumSystemOf } from "@rookery/consensus";
+import { quorumSystemOf } from "@rookery/consensus/internal";
 import { FOREIGN, NO_CLUSTER, type Older, type PeerIdentity } from "../ensemble/peer-network-interface.ts";
 import { type Diagnosis, type Loss, type Remedy, textOf } from "../ensemble/remedy.ts";
 import { isSuccessor, replaces, shareAncestor } from "./ensemble-conflict.ts";

@@ -2,17 +2,12 @@
  * Applies committed entries to the tree, and does what follows from each: a client gets its answer, a session begins or
  * ends, and waiting syncs are answered. **Invariant**: entries are applied in the order of their indexes, each once.
  */
-import { ENTRY, type Entry, type EpochRow } from "@rookery/consensus";
+
+import type { Entry, EpochRow } from "@rookery/consensus";
+import { ENTRY } from "@rookery/consensus/internal";
 import { OpCode } from "@rookery/protocol/client";
-import {
-  applyInTurns,
-  applyTransaction,
-  decodeTransaction,
-  fetchInTurns,
-  type OperationResult,
-  sessionIdOf,
-  type Transaction,
-} from "@rookery/tree";
+import { applyInTurns, applyTransaction, fetchInTurns, type OperationResult, type Transaction } from "@rookery/tree";
+import { decodeTransaction, sessionIdOf } from "@rookery/tree/internal";
 import type { Audit } from "../audit/audit.ts";
 import { configWriteOf } from "../ensemble/config-entry-payload.ts";
 import type { RequestThrottle } from "./admission/gates/throttle.ts";

@@ -7,7 +7,8 @@
  * applied here or will never take effect.
  */
 import { timingSafeEqual } from "node:crypto";
-import { JuteReader, OpCode, ProtocolError, sessionPassword } from "@rookery/protocol/client";
+import { JuteReader, OpCode, ProtocolError } from "@rookery/protocol/client";
+import { sessionPassword } from "@rookery/protocol/internal";
 import type { PeerMessage } from "@rookery/protocol/peer";
 import { DEFAULT_OPTIONS } from "../options.ts";
 import type { MemberContext } from "./base/context.ts";

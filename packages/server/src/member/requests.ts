@@ -1,5 +1,6 @@
 /** Hands each request that the pump has admitted to the part that handles its kind. */
-import { ErrorCode, kindOf, kinOf, OpCode } from "@rookery/protocol/client";
+import { ErrorCode, OpCode } from "@rookery/protocol/client";
+import { kindOf, kinOf } from "@rookery/protocol/internal";
 import type { MemberContext } from "./base/context.ts";
 import type { Authentication } from "./clients/authentication.ts";
 import { Keeper } from "./clients/clickhouse-detection.ts";

@@ -2,7 +2,8 @@
  * Routes the writes of this member's clients, and the requests that create or close a session. A leader decides them;
  * any other member forwards them to its leader. A write that is rejected here gets its reply in request order.
  */
-import { ErrorCode, isKeeperWrite, JuteReader, OpCode } from "@rookery/protocol/client";
+import { ErrorCode, JuteReader, OpCode } from "@rookery/protocol/client";
+import { isKeeperWrite } from "@rookery/protocol/internal";
 import type { Audit } from "../audit/audit.ts";
 import type { RequestThrottle } from "./admission/gates/throttle.ts";
 import type { MemberContext } from "./base/context.ts";

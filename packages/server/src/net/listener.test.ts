@@ -1,5 +1,6 @@
 /** The ports for clients, on a real server whose ensemble a client changes. */
-import { OpCode, type RequestOf, type RequestOpCode } from "@rookery/protocol/client";
+import { OpCode } from "@rookery/protocol/client";
+import type { RequestOf, RequestOpCode } from "@rookery/protocol/internal";
 import { MemoryDisk, openMemoryEngine } from "@rookery/storage";
 import { RawClient } from "@rookery/testkit/client";
 import { ENSEMBLE_DEFAULTS } from "@rookery/testkit/ensemble-options";

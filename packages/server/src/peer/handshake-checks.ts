@@ -2,7 +2,9 @@
  * Who may connect: the version, the ids, the certificate and the ensemble of the other end. It also logs the refusals
  * of both ends.
  */
-import { type Hello, PEER_PROTO } from "@rookery/protocol/peer";
+
+import { PEER_PROTO } from "@rookery/protocol/internal/peer";
+import type { Hello } from "@rookery/protocol/peer";
 import { addressesOf, hasSeveralAddresses, hostsOf, isCallable } from "../ensemble/addresses.ts";
 import { UPGRADE_PATHS } from "../ensemble/remedy.ts";
 import type { EnsembleMember } from "../options.ts";

@@ -10,14 +10,8 @@
  * A member with several addresses is dialled at one of them, and at the next one when that fails.
  */
 import type { Socket } from "node:net";
-import {
-  encodePeerMessage,
-  encodePeerParts,
-  type Hello,
-  isBulk,
-  isPulse,
-  type PeerMessage,
-} from "@rookery/protocol/peer";
+import { encodePeerParts, isBulk, isPulse } from "@rookery/protocol/internal/peer";
+import { encodePeerMessage, type Hello, type PeerMessage } from "@rookery/protocol/peer";
 import { addressesOf, hasSeveralAddresses, hostsOf } from "../ensemble/addresses.ts";
 import { NO_CLUSTER, NO_HANDLERS, type PeerHandlers } from "../ensemble/peer-network-interface.ts";
 import type { EnsembleMember } from "../options.ts";

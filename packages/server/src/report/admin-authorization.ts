@@ -5,8 +5,10 @@
  * authentication is configured, neither does an ACL that any client could have written while the root was open.
  */
 import { createHash, timingSafeEqual } from "node:crypto";
-import { type Acl, digestId, ipMatches, Permission } from "@rookery/protocol/client";
-import { type AclList, authenticate, type Identity, isOpenToAll, permits } from "@rookery/tree";
+import { type Acl, digestId, Permission } from "@rookery/protocol/client";
+import { ipMatches } from "@rookery/protocol/internal";
+import type { AclList, Identity } from "@rookery/tree";
+import { authenticate, isOpenToAll, permits } from "@rookery/tree/internal";
 import { isLocalCaller } from "../ensemble/addresses.ts";
 import type { MemberContext } from "../member/base/context.ts";
 import { certificateIdentities } from "../secure/x509-scheme.ts";

@@ -3,7 +3,8 @@
  * answers agree with the four-letter words. Lists are generators, so that a long list can be written over several
  * event-loop iterations.
  */
-import { type EpochRow, zxidAt } from "@rookery/consensus";
+import type { EpochRow } from "@rookery/consensus";
+import { zxidAt } from "@rookery/consensus/internal";
 import type { Watcher } from "@rookery/tree";
 import { CONFIG_PATH } from "../ensemble/config-entry-payload.ts";
 import { configText } from "../ensemble/ensemble-text.ts";

@@ -2,7 +2,7 @@
  * The four-letter word `cons`, and the lines about connections in other words. Source: ZooKeeper 3.9,
  * ServerCnxn.dumpConnectionInfo; specification §10.4.
  */
-import { kinOf, OPERATION_CODES } from "@rookery/protocol/client";
+import { kinOf, OPERATION_CODES } from "@rookery/protocol/internal";
 import { hex64 } from "../java-text.ts";
 import type { Client } from "../member/clients/client.ts";
 import type { Transport } from "../runtime-interfaces.ts";

@@ -2,9 +2,12 @@
  * The web console's interface to a running member, in addition to `AdminPort`: the current metrics for its charts, and
  * znodes a page at a time. No answer takes longer for a larger tree.
  */
-import { kindOf, OpCode } from "@rookery/protocol/client";
+
+import { OpCode } from "@rookery/protocol/client";
+import { kindOf } from "@rookery/protocol/internal";
 import type { Identity, PageStart, Registration, Size, Weight, Znode } from "@rookery/tree";
-import { addIdentities, authenticate, KIND, permits } from "@rookery/tree";
+import { KIND } from "@rookery/tree";
+import { addIdentities, authenticate, permits } from "@rookery/tree/internal";
 import { isLocalCaller, isLoopback } from "../ensemble/addresses.ts";
 import type { LatencyCounts } from "../member/base/latency-counts.ts";
 import type { Client } from "../member/clients/client.ts";

@@ -5,7 +5,7 @@
  * whether to proceed to the next server. A server that waits for others is ready in that sense, since they may only be
  * started then.
  */
-import { Membership } from "@rookery/consensus";
+import { Membership } from "@rookery/consensus/internal";
 import type { Member } from "../member/member.ts";
 
 /**

@@ -3,7 +3,7 @@
  * same.
  */
 
-import { OPERATION_CODES } from "@rookery/protocol/client";
+import { OPERATION_CODES } from "@rookery/protocol/internal";
 import type { Sizes } from "@rookery/storage";
 import { MEASURES } from "../member/base/measures.ts";
 import { Latency, type Stats, Summary } from "../member/base/stats.ts";

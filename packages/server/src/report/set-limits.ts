@@ -7,15 +7,13 @@ import {
   connectRequest,
   ErrorCode,
   errorName,
-  getDataResponse,
   JuteReader,
   JuteWriter,
   OpCode,
   READ_ACL,
-  type RequestOf,
-  type RequestOpCode,
   requestCodecs,
 } from "@rookery/protocol/client";
+import { getDataResponse, type RequestOf, type RequestOpCode } from "@rookery/protocol/internal";
 import type { Identity } from "@rookery/tree";
 import { changeLimits, isWellFormed, LIMITS_PATH, type LimitsDocument, readLimits } from "../limits-document.ts";
 import type { Client } from "../member/clients/client.ts";

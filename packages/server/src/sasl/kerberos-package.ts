@@ -5,7 +5,7 @@
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { KerberosPackage } from "@rookery/protocol/client";
+import type { KerberosPackage } from "@rookery/protocol/internal";
 
 /** Resolves the package from the server's working directory. */
 function fromWorkingDirectory(name: string): string {

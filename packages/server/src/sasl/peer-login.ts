@@ -4,16 +4,16 @@
  */
 
 import type { Socket } from "node:net";
-import { SaslError } from "@rookery/credentials";
 import {
   DigestMd5Client,
   type GssapiCaller,
   Initiator,
   PEER_SCOPE,
   parseKerberosName,
+  SaslError,
   type SaslExchange,
 } from "@rookery/credentials/internal";
-import { GssapiClient } from "@rookery/protocol/client";
+import { GssapiClient } from "@rookery/protocol/internal";
 import { encodePeerMessage } from "@rookery/protocol/peer";
 import { type Logger, SILENT } from "../logger.ts";
 import { InterruptedError } from "../secure/handshake-error.ts";

@@ -16,7 +16,8 @@ import { openMemoryEngine } from "@rookery/storage";
 import { RawClient } from "@rookery/testkit/client";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { TestCertificates, validity } from "../../test/certificates.ts";
-import { type ServerOptions, SILENT, STATE_TABLES, startServer, type TlsOptions } from "../index.ts";
+import { type ServerOptions, STATE_TABLES, startServer, type TlsOptions } from "../index.ts";
+import { SILENT } from "../logger.ts";
 import { RUNTIME } from "../runtime.ts";
 import { TlsIdentity } from "./key-store-reloader.ts";
 

@@ -5,7 +5,6 @@
 import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import {
-  authPacket,
   type Codec,
   connectRequest,
   connectResponse,
@@ -17,9 +16,9 @@ import {
   OpCode,
   replyHeader,
   requestHeader,
-  sessionPassword,
   Xid,
 } from "@rookery/protocol/client";
+import { authPacket, sessionPassword } from "@rookery/protocol/internal";
 
 /**
  * How long to retry, in milliseconds. An attempt fails while the server has no leader, or if the client reconnects in

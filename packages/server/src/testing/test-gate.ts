@@ -2,7 +2,9 @@
  * Faults on demand between clients and a server. {@link TestServer} has the same faults for its own server; this is for
  * any server on this machine.
  */
-import { FRAME_BYTES_MAX, formatSessionId } from "@rookery/protocol/client";
+
+import { formatSessionId } from "@rookery/protocol/client";
+import { FRAME_BYTES_MAX } from "@rookery/protocol/internal";
 import { Gate, type LostReply, type ReplyFilter } from "./gate.ts";
 import { checkCount } from "./options.ts";
 import { endSession } from "./session-end.ts";

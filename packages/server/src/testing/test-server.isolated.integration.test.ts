@@ -1,5 +1,6 @@
 import { connect } from "node:net";
-import { CreateFlag, EventType, OPEN_ACL, OpCode, READ_ACL } from "@rookery/protocol/client";
+import { CreateFlag, OPEN_ACL, OpCode, READ_ACL } from "@rookery/protocol/client";
+import { EventType } from "@rookery/protocol/internal";
 import { MemoryDisk, openMemoryEngine } from "@rookery/storage";
 import { ConnectionLost, RawClient, SessionExpired } from "@rookery/testkit/client";
 import { describe, expect, it, onTestFinished } from "vitest";

@@ -1,7 +1,7 @@
 /** zkCli's commands for the ensemble: config, reconfig. */
 import { readFileSync } from "node:fs";
 import type { GetResult, Zxid } from "@rookery/client";
-import { decodeText, parseProperties } from "@rookery/config/text";
+import { decodeText, parseProperties } from "@rookery/config/internal/text";
 import type { Command } from "../command.ts";
 import { Failure } from "../failure.ts";
 import { statJson, statLines } from "../stat-text.ts";

@@ -52,7 +52,7 @@ function changeOf([verb, target, ...rest]: readonly string[]): Change | undefine
 }
 
 async function changed({ zk, signal, note }: Run, change: Change | undefined): Promise<LimitsDocument> {
-  const { changeLimits, LIMITS_PATH: path, LimitsError, readLimits } = await import("@rookery/server");
+  const { changeLimits, LIMITS_PATH: path, LimitsError, readLimits } = await import("@rookery/server/internal");
   if (zk.chroot !== "") throw new Failure("limits needs a connection without a chroot");
   for (let attempt = 1; ; attempt++) {
     await zk.sync("/", { signal });

@@ -1,7 +1,8 @@
 /** One churn. It never compacts, because a new file would have a new free list. */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { chainOf, EPOCH_START, type StateSnapshot, type StorageEngine, TRANSACTION } from "@rookery/storage";
+import { chainOf, type StateSnapshot, type StorageEngine, TRANSACTION } from "@rookery/storage";
+import { EPOCH_START } from "@rookery/storage/internal";
 import { Chance } from "@rookery/testkit/chance";
 import { openLmdbEngine } from "../../src/index.ts";
 import { auditPages } from "./page-audit.ts";

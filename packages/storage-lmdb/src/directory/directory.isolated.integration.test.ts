@@ -8,7 +8,8 @@ import { entriesAfter } from "@rookery/storage/conformance";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { beforeEach, describe, expect, it } from "vitest";
 import { SteppingFiles } from "../../test/stepping-files.ts";
-import { type Files, openLmdbEngine, realFiles } from "../index.ts";
+import { type Files, openLmdbEngine } from "../index.ts";
+import { realFiles } from "./files.ts";
 import { FORMAT_VERSION } from "./meta.ts";
 
 let directory: string;

@@ -84,7 +84,7 @@ export async function leadsTo(files: Files, file: KnownFile): Promise<boolean> {
   return isSame && found.size >= file.size;
 }
 
-export async function statOf(files: Files, path: string): ReturnType<NonNullable<Files["stat"]>> {
+async function statOf(files: Files, path: string): ReturnType<NonNullable<Files["stat"]>> {
   return files.stat?.(path) ?? { size: await files.size(path), inode: undefined };
 }
 

@@ -18,16 +18,11 @@ import { join } from "node:path";
 import { entriesAfter } from "@rookery/storage/conformance";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { beforeEach, describe, expect, it } from "vitest";
-import {
-  checkLogOwner,
-  cutStoredLog,
-  type LmdbEngineOptions,
-  openLmdbEngine,
-  readLmdbEngine,
-  readStoredLog,
-  removeLmdbData,
-} from "../index.ts";
+import { type LmdbEngineOptions, openLmdbEngine, readLmdbEngine } from "../index.ts";
+import { cutStoredLog, readStoredLog } from "../log/inspect.ts";
 import { decodeSegmentHeader, encodeSegmentHeader } from "../log/record.ts";
+import { checkLogOwner } from "./log-owner.ts";
+import { removeLmdbData } from "./remove.ts";
 
 let directory: string;
 let disk: string;

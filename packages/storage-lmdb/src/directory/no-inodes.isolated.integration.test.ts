@@ -3,7 +3,9 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { lockDirectory, openLmdbEngine, realFiles } from "../index.ts";
+import { openLmdbEngine } from "../index.ts";
+import { realFiles } from "./files.ts";
+import { lockDirectory } from "./lock.ts";
 
 const noInode = () => Promise.reject(Object.assign(new Error("ENOSPC: no space left on device"), { code: "ENOSPC" }));
 

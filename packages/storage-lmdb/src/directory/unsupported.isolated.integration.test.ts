@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { entriesAfter } from "@rookery/storage/conformance";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { lockDirectory, openLmdbEngine } from "../index.ts";
+import { openLmdbEngine } from "../index.ts";
+import { lockDirectory } from "./lock.ts";
 
 afterEach(() => void vi.restoreAllMocks());
 

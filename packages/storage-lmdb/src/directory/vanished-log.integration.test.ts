@@ -16,9 +16,10 @@ import { entriesAfter } from "@rookery/storage/conformance";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { beforeEach, describe, expect, it } from "vitest";
 import { IDLE_SWEEP, RunRig } from "../../test/run-rig.ts";
-import { openLmdbEngine, readLmdbEngine, removeLmdbData } from "../index.ts";
+import { openLmdbEngine, readLmdbEngine } from "../index.ts";
 import { segmentNumberOf } from "../log/segment-names.ts";
 import type { LmdbMedium } from "../medium.ts";
+import { removeLmdbData } from "./remove.ts";
 
 const tables = ["t"];
 let root: string;

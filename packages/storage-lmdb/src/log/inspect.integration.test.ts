@@ -5,7 +5,8 @@ import { entriesAfter } from "@rookery/storage/conformance";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { beforeEach, expect, it } from "vitest";
 import { FaultyFiles } from "../../test/faulty-files.ts";
-import { cutStoredLog, openLmdbEngine, readLmdbEngine, readStoredLog } from "../index.ts";
+import { openLmdbEngine, readLmdbEngine } from "../index.ts";
+import { cutStoredLog, readStoredLog } from "./inspect.ts";
 
 let directory: string;
 const options = { tables: ["t"], segmentBytes: 64 * 1024 };

@@ -5,7 +5,8 @@ import { Chance } from "@rookery/testkit/chance";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { describe, expect, it } from "vitest";
 import { differences, keyOf, MIB, SmallDisk } from "../../test/small-disk.ts";
-import { type Files, realFiles } from "../index.ts";
+import { realFiles } from "../directory/files.ts";
+import type { Files } from "../index.ts";
 
 const diskOf = (mebibytes: number) => new SmallDisk(testDirectory(), mebibytes * MIB);
 const statesIn = (directory: string) => readdirSync(directory).filter((name) => name.startsWith("state"));

@@ -1,7 +1,7 @@
 import { testDirectory } from "@rookery/testkit/vitest";
 import { expect, it } from "vitest";
 import { keyOf, MIB, SmallDisk } from "../../test/small-disk.ts";
-import { realFiles } from "../index.ts";
+import { realFiles } from "../directory/files.ts";
 
 it("where extents are retained, a directory keeps space for a copy of its state, also after a restart", async () => {
   const disk = new SmallDisk(testDirectory(), 200 * MIB);

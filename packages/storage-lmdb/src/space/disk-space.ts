@@ -5,15 +5,10 @@
  * A log on a disk of its own has a budget of its own, with the same reserve. New data is refused when either disk is
  * short.
  */
-import {
-  INSTALL_BYTES_MAX,
-  type LogPosition,
-  type Space,
-  type StateChange,
-  StorageError,
-  type Write,
-} from "@rookery/storage";
+
+import { type LogPosition, type Space, type StateChange, StorageError, type Write } from "@rookery/storage";
 import type { EngineWrite, SpaceBudget } from "@rookery/storage/internal";
+import { INSTALL_BYTES_MAX } from "@rookery/storage/internal";
 import type { LogUsage } from "../log/log.ts";
 import { recordBytes } from "../log/record.ts";
 import { floorOf, headroomOf, segmentFor, smallSegmentOf, spaceForLog, stepOf, takesNewData } from "./budget.ts";

@@ -1,15 +1,15 @@
 /**
  * The state's tables in LMDB. Reads see the newest transaction or an older one, and verify each value's checksum.
  */
+
 import {
-  KEY_BYTES_MAX,
   type KeyRange,
   type LogPosition,
   type MediumReader,
   type MediumSnapshot,
   StorageError,
 } from "@rookery/storage";
-import { invariant } from "@rookery/storage/internal";
+import { invariant, KEY_BYTES_MAX } from "@rookery/storage/internal";
 import type { RangeOptions, Transaction } from "lmdb";
 import { depthIn, rootIn } from "../prefetch/pages.ts";
 import type { TreeShape } from "../space/commit-space.ts";
@@ -288,7 +288,7 @@ function shapeOf(table: Table): TreeShape {
   return { depth: treeDepth, branches: treeBranchPageCount, leaves: treeLeafPageCount };
 }
 
-export function rangeOf({ from, to, limit }: KeyRange, transaction?: Transaction): RangeOptions {
+function rangeOf({ from, to, limit }: KeyRange, transaction?: Transaction): RangeOptions {
   return {
     start: from.length > 0 ? bufferOf(from) : LEAST,
     // LMDB takes no longer key. No key in the tables is so long that the rest of `to` would matter.

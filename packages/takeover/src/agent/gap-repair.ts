@@ -8,7 +8,7 @@
  */
 
 import { chainOf, type LogEntry, type StorageEngine } from "@rookery/storage";
-import { zooKeeperFiles, zxidOf } from "@rookery/zookeeper-files";
+import { zooKeeperFiles, zxidOf } from "@rookery/zookeeper-files/internal";
 import type { Missing, Status } from "../control-messages.ts";
 import type { ControlZnodes } from "../control-znodes.ts";
 import { ownId, type Settings } from "../settings.ts";

@@ -1,19 +1,15 @@
 /** The initial state of a copy, and the identity of the ensemble that all copies with that state bootstrap (T2). */
 import { createHmac } from "node:crypto";
 import { createReadStream } from "node:fs";
-import { installTree } from "@rookery/backup";
-import { type Founder, quorumSystemOf } from "@rookery/consensus";
+import { installTree } from "@rookery/backup/internal";
+import type { Founder } from "@rookery/consensus";
+import { quorumSystemOf } from "@rookery/consensus/internal";
 import { foundersId } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
-import { STAT, Tree } from "@rookery/tree";
-import {
-  fromZooKeeper,
-  readLog,
-  readZooKeeper,
-  type ZkTransaction,
-  type ZkTree,
-  zooKeeperFiles,
-} from "@rookery/zookeeper-files";
+import { Tree } from "@rookery/tree";
+import { STAT } from "@rookery/tree/internal";
+import { readZooKeeper, type ZkTransaction, type ZkTree } from "@rookery/zookeeper-files";
+import { fromZooKeeper, readLog, zooKeeperFiles } from "@rookery/zookeeper-files/internal";
 import { CONTROL_PATH } from "../control-messages.ts";
 import { cutoverOf, newSecret } from "../control-znodes.ts";
 import { type Settings, serversOf, votesText } from "../settings.ts";

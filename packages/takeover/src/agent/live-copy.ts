@@ -5,10 +5,13 @@
  * election.
  */
 
-import { applyEpochStart, replay } from "@rookery/backup";
+import { applyEpochStart, replay } from "@rookery/backup/internal";
 import { OpCode } from "@rookery/protocol/client";
-import { EPOCH_START, type LogEntry, type LogPosition, type StorageEngine, TRANSACTION } from "@rookery/storage";
-import { applyTransaction, decodeTransaction, Tree } from "@rookery/tree";
+import { type LogEntry, type LogPosition, type StorageEngine, TRANSACTION } from "@rookery/storage";
+import { EPOCH_START } from "@rookery/storage/internal";
+import { applyTransaction, Tree } from "@rookery/tree";
+import { decodeTransaction } from "@rookery/tree/internal";
+import type { ZkTransaction } from "@rookery/zookeeper-files";
 import {
   contentsOfState,
   epochStartBehind,
@@ -16,9 +19,8 @@ import {
   LogTail,
   transactionBehind,
   ZkDigest,
-  type ZkTransaction,
   zxidOf,
-} from "@rookery/zookeeper-files";
+} from "@rookery/zookeeper-files/internal";
 import { QUESTION } from "../control-znodes.ts";
 import type { Settings } from "../settings.ts";
 import { codeOf, hex, messageOf, refusal, TakeoverError } from "../takeover-error.ts";

@@ -5,7 +5,8 @@
 import { stat } from "node:fs/promises";
 import { getHeapStatistics } from "node:v8";
 import { WatchManager } from "@rookery/tree";
-import { readZooKeeper, type ZkTree, zooKeeperFiles } from "@rookery/zookeeper-files";
+import { readZooKeeper, type ZkTree } from "@rookery/zookeeper-files";
+import { zooKeeperFiles } from "@rookery/zookeeper-files/internal";
 import type { Finding } from "../control-messages.ts";
 import { compareLoad, type Largest, type LiveLoad } from "../core/capacity.ts";
 import type { Host } from "../host.ts";

@@ -4,9 +4,10 @@
  */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
-import { encodePeerMessage, PEER_PROTO, PeerFrameSplitter, type WireMessage } from "@rookery/protocol/peer";
-import { type EnsembleMember, type EnsembleOptions, SILENT } from "@rookery/server";
-import { addressesOf, PeerLogin, peerTls } from "@rookery/server/internal";
+import { PEER_PROTO } from "@rookery/protocol/internal/peer";
+import { encodePeerMessage, PeerFrameSplitter, type WireMessage } from "@rookery/protocol/peer";
+import type { EnsembleMember, EnsembleOptions } from "@rookery/server";
+import { addressesOf, PeerLogin, peerTls, SILENT } from "@rookery/server/internal";
 import type { PeerProbe, Reach } from "../host.ts";
 import { formatHostPort, type HostPort, isEveryAddress } from "../settings.ts";
 import { messageOf } from "../takeover-error.ts";

@@ -4,17 +4,18 @@ import { readdir, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { isChange, membersOf, newestOf, rowsOf } from "@rookery/server/internal";
 import { type LogPosition, type Pin, type StorageEngine, TRANSACTION } from "@rookery/storage";
-import { decodeTransaction, KIND, type StoredZnode, Tree } from "@rookery/tree";
+import { KIND, type StoredZnode, Tree } from "@rookery/tree";
+import { decodeTransaction } from "@rookery/tree/internal";
+import type { ZkTransaction } from "@rookery/zookeeper-files";
 import {
   BLOCKING_LOG,
   toZooKeeper,
   writeLog,
   writeSnapshot,
   ZkDigest,
-  type ZkTransaction,
   zooKeeperFiles,
   zxidOf,
-} from "@rookery/zookeeper-files";
+} from "@rookery/zookeeper-files/internal";
 import { DRAFT_PREFIX } from "../durable-files.ts";
 import type { Disks } from "../host.ts";
 import { isStandalone, type Settings, votesText } from "../settings.ts";

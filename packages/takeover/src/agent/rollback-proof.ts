@@ -2,7 +2,7 @@
  * Checks that ZooKeeper can load the data of a rollback. The limits are those of ZooKeeper's command line, not of
  * Rookery's settings.
  */
-import type { ZkDigest } from "@rookery/zookeeper-files";
+import type { ZkDigest } from "@rookery/zookeeper-files/internal";
 import type { Disks, Loaded, TestClient } from "../host.ts";
 import type { Settings } from "../settings.ts";
 import { refusal } from "../takeover-error.ts";

@@ -3,7 +3,7 @@
  * Rookery's, never both. The stage is durable before each change of the owner, so after a crash between any two steps,
  * the server resumes with the same result.
  */
-import { firstEpoch } from "@rookery/backup";
+import { firstEpoch } from "@rookery/backup/internal";
 import type { Base, TakeoverRecord } from "../agent/stage-file.ts";
 import { refusal } from "../takeover-error.ts";
 import type { AgentState } from "./agent-state.ts";

@@ -2,7 +2,7 @@
 
 import type { Logger } from "@rookery/server";
 import type { Tree } from "@rookery/tree";
-import type { Translated, ZkDigest } from "@rookery/zookeeper-files";
+import type { Translated, ZkDigest } from "@rookery/zookeeper-files/internal";
 import { hex, TakeoverError } from "../takeover-error.ts";
 
 /**

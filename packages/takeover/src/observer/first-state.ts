@@ -1,11 +1,12 @@
 /** The data and the settings with which a member is the observer of {@link ZOOKEEPER}. */
 
-import { installTree } from "@rookery/backup";
+import { installTree } from "@rookery/backup/internal";
 import type { EnsembleMember, EnsembleOptions } from "@rookery/server";
 import { foundersId, readEpochs, writeEpochs } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { Tree } from "@rookery/tree";
-import { contentsOfState, ZkDigest, type ZkTree } from "@rookery/zookeeper-files";
+import type { ZkTree } from "@rookery/zookeeper-files";
+import { contentsOfState, ZkDigest } from "@rookery/zookeeper-files/internal";
 import { ZOOKEEPER } from "./joining.ts";
 
 const CACHE_BYTES = 1 << 20;

@@ -5,8 +5,9 @@
  */
 
 import { OpCode } from "@rookery/protocol/client";
-import { STAT } from "@rookery/tree";
-import { isGap, type ZkTransaction, type ZkTree } from "@rookery/zookeeper-files";
+import { STAT } from "@rookery/tree/internal";
+import type { ZkTransaction, ZkTree } from "@rookery/zookeeper-files";
+import { isGap } from "@rookery/zookeeper-files/internal";
 import { hex, refusal, TakeoverError } from "../takeover-error.ts";
 import { CONFIG, effectiveText, idsIn, versionIn } from "./config-text.ts";
 import { ack, PACKET, type Packet, ping, transactionIn } from "./packets.ts";

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import type { JuteReader } from "@rookery/protocol/client";
-import { ByteSource } from "@rookery/zookeeper-files";
+import { ByteSource } from "@rookery/zookeeper-files/internal";
 import type { HostPort } from "../settings.ts";
 import { PACKET_BYTES_MAX, type Packet, packetIn } from "./packets.ts";
 

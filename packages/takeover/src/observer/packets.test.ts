@@ -1,5 +1,5 @@
 import { JuteReader } from "@rookery/protocol/client";
-import { ByteSource, fromZooKeeper } from "@rookery/zookeeper-files";
+import { ByteSource, fromZooKeeper } from "@rookery/zookeeper-files/internal";
 import { describe, expect, it } from "vitest";
 import * as packets from "./packets.ts";
 

@@ -1,5 +1,6 @@
-import { createRequest, ErrorCode, multiRequest, OPEN_ACL, OpCode } from "@rookery/protocol/client";
-import { fromZooKeeper } from "@rookery/zookeeper-files";
+import { createRequest, ErrorCode, OPEN_ACL, OpCode } from "@rookery/protocol/client";
+import { multiRequest } from "@rookery/protocol/internal";
+import { fromZooKeeper } from "@rookery/zookeeper-files/internal";
 import { describe, expect, it } from "vitest";
 import { bytesOf } from "../../test/scripted-leader.ts";
 import { at, transactionOf, written } from "../../test/stopped-host.ts";

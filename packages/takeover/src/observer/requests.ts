@@ -6,16 +6,16 @@
 import {
   type CreateRequest,
   type CreateTTLRequest,
-  createMode,
   ErrorCode,
   JuteReader,
-  kindOf,
   type MultiRequest,
   OpCode,
   ProtocolError,
   requestCodec,
 } from "@rookery/protocol/client";
-import type { Change, Operation } from "@rookery/tree";
+import { createMode, kindOf } from "@rookery/protocol/internal";
+import type { Change } from "@rookery/tree";
+import type { Operation } from "@rookery/tree/internal";
 import type { ZkTransaction } from "@rookery/zookeeper-files";
 import { CONFIG } from "./config-text.ts";
 

@@ -13,14 +13,10 @@ import type { PeerMessage } from "@rookery/protocol/peer";
 import type { OwnPeers } from "@rookery/server";
 import { IdentityReader, NO_HANDLERS, type PeerHandlers, type Runtime, type Timer } from "@rookery/server/internal";
 import type { LogEntry, LogPosition } from "@rookery/storage";
-import { type Change, sessionIdOf, type Tree } from "@rookery/tree";
-import {
-  epochStartBehind,
-  fromZooKeeper,
-  type Translated,
-  transactionBehind,
-  type ZkTransaction,
-} from "@rookery/zookeeper-files";
+import type { Change, Tree } from "@rookery/tree";
+import { sessionIdOf } from "@rookery/tree/internal";
+import type { ZkTransaction } from "@rookery/zookeeper-files";
+import { epochStartBehind, fromZooKeeper, type Translated, transactionBehind } from "@rookery/zookeeper-files/internal";
 import { hex, TakeoverError } from "../takeover-error.ts";
 import { idsIn } from "./config-text.ts";
 import type { Digests } from "./digests.ts";

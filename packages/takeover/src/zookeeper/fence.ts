@@ -10,7 +10,7 @@
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { BLOCKING_LOG } from "@rookery/zookeeper-files";
+import { BLOCKING_LOG } from "@rookery/zookeeper-files/internal";
 import type { Disks } from "../host.ts";
 import { isStandalone, type Settings } from "../settings.ts";
 import { codeOf, refusal } from "../takeover-error.ts";

@@ -8,7 +8,7 @@ import { type FileHandle, open, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { runProgram } from "@rookery/server/internal";
-import { writeLog } from "@rookery/zookeeper-files";
+import { writeLog } from "@rookery/zookeeper-files/internal";
 import type { Disks } from "../host.ts";
 import { codeOf } from "../takeover-error.ts";
 

@@ -9,7 +9,7 @@ import type { Writable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@rookery/client";
 import { startProgram } from "@rookery/server/internal";
-import { fromZooKeeper, readLog, zooKeeperFiles } from "@rookery/zookeeper-files";
+import { fromZooKeeper, readLog, zooKeeperFiles } from "@rookery/zookeeper-files/internal";
 import type { Launch } from "../agent/stage-file.ts";
 import type { Loaded, TestClient } from "../host.ts";
 import { formatHostPort, type HostPort } from "../settings.ts";

@@ -1,9 +1,5 @@
-import {
-  type GetChildrenPaginatedRequest,
-  getChildrenPaginatedRequest,
-  getChildrenPaginatedResponse,
-  OpCode,
-} from "@rookery/protocol/client";
+import { type GetChildrenPaginatedRequest, OpCode } from "@rookery/protocol/client";
+import { getChildrenPaginatedRequest, getChildrenPaginatedResponse } from "@rookery/protocol/internal";
 import { Chance } from "@rookery/testkit/chance";
 import { describe, expect, it, vi } from "vitest";
 import { Listener, Member, read } from "../../test/member.ts";

@@ -1,4 +1,5 @@
-import { CreateFlag, encodeNamePage, JuteReader, JuteWriter, OpCode } from "@rookery/protocol/client";
+import { CreateFlag, JuteReader, JuteWriter, OpCode } from "@rookery/protocol/client";
+import { encodeNamePage } from "@rookery/protocol/internal";
 import { describe, expect, it, vi } from "vitest";
 import { CONFIG, Listener, Member } from "../../test/member.ts";
 import { answerRead } from "../reads/reads.ts";

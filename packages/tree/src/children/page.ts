@@ -2,7 +2,7 @@
  * Lists a znode's children in a lasting order, for callers that show them one page at a time. A page costs the
  * same whether there are ten children or ten million.
  */
-import { pageOrder } from "@rookery/protocol/client";
+import { pageOrder } from "@rookery/protocol/internal";
 import type { KeyRange, StateReader } from "@rookery/storage";
 import { childRange, isHashed, keyAfter, nameInKey, nodeKey, TABLE } from "../store/schema.ts";
 import { longNameOf, type Znode } from "../znode.ts";

@@ -3,17 +3,8 @@
  * request see one consistent state. Source: ClickHouse, KeeperStorage and ZooKeeperMultiResponse.
  */
 
-import {
-  ErrorCode,
-  JuteReader,
-  JuteWriter,
-  KEEPER_PATHS,
-  KeeperOpCode,
-  type KeeperRead,
-  keeperReadsOf,
-  OpCode,
-  Permission,
-} from "@rookery/protocol/client";
+import { ErrorCode, JuteReader, JuteWriter, OpCode, Permission } from "@rookery/protocol/client";
+import { KEEPER_PATHS, KeeperOpCode, type KeeperRead, keeperReadsOf } from "@rookery/protocol/internal";
 import { type AuthConfig, permits } from "../acl.ts";
 import type { Listed } from "../children/listing.ts";
 import {

@@ -8,7 +8,8 @@
  *
  * A request that fails is a failure, or a multi with a failure for each of its operations.
  */
-import { JuteReader, KeeperOpCode, keeperWritesOf, OpCode } from "@rookery/protocol/client";
+import { JuteReader, OpCode } from "@rookery/protocol/client";
+import { KeeperOpCode, keeperWritesOf } from "@rookery/protocol/internal";
 import type { OperationResult } from "../writes/apply.ts";
 
 /**

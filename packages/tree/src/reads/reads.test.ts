@@ -1,4 +1,5 @@
-import { acls, digestId, JuteReader, JuteWriter, OpCode, stat as statCodec } from "@rookery/protocol/client";
+import { digestId, JuteReader, JuteWriter, OpCode } from "@rookery/protocol/client";
+import { acls, stat as statCodec } from "@rookery/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { ALICE, bytes, CONFIG, Listener, Member, read, readPath, requester, SUPER } from "../../test/member.ts";
 import { endOf } from "../steps.ts";

@@ -6,22 +6,24 @@
 
 import {
   type Acl,
-  AddWatchMode,
-  decodeNamePage,
   ErrorCode,
-  EventType,
-  encodeNamePage,
   type GetChildrenPaginatedRequest,
-  getChildrenPaginatedRequest,
   JuteReader,
   JuteWriter,
-  type NamePage,
   OpCode,
-  type OpCodeOf,
   Permission,
   ProtocolError,
-  redactDigests,
 } from "@rookery/protocol/client";
+import {
+  AddWatchMode,
+  decodeNamePage,
+  EventType,
+  encodeNamePage,
+  getChildrenPaginatedRequest,
+  type NamePage,
+  type OpCodeOf,
+  redactDigests,
+} from "@rookery/protocol/internal";
 import { type AclList, type AuthConfig, encodeAcl, type Identity, permits, shownUser } from "../acl.ts";
 import { pageByCreation } from "../children/creation-page.ts";
 import type { Listed } from "../children/listing.ts";

@@ -1,4 +1,5 @@
-import { JuteReader, JuteWriter, multiRequest, OpCode, setWatches2 } from "@rookery/protocol/client";
+import { JuteReader, JuteWriter, OpCode } from "@rookery/protocol/client";
+import { multiRequest, setWatches2 } from "@rookery/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { CONFIG, Listener, Member } from "../../test/member.ts";
 import { answerInTurns, answerRead, LATER } from "../reads/reads.ts";

@@ -2,8 +2,10 @@
  * Every kind of work that reads many rows, on a store whose pages are not cached. None may wait for the disk more than
  * a few times in a row.
  */
-import { encodeNamePage, JuteReader, JuteWriter, KeeperOpCode, OpCode } from "@rookery/protocol/client";
-import { SNAPSHOTS_MAX } from "@rookery/storage";
+
+import { JuteReader, JuteWriter, OpCode } from "@rookery/protocol/client";
+import { encodeNamePage, KeeperOpCode } from "@rookery/protocol/internal";
+import { SNAPSHOTS_MAX } from "@rookery/storage/internal";
 import { describe, expect, it } from "vitest";
 import { CONFIG, Listener, Member, requester } from "../../test/member.ts";
 import { FilteredList } from "../keeper/filtered-list.ts";

@@ -5,23 +5,18 @@
  * §8.
  */
 
+import { CreateFlag, ErrorCode, JuteReader, OpCode, Permission, ProtocolError } from "@rookery/protocol/client";
 import {
-  CreateFlag,
-  ErrorCode,
   isKeeperWrite,
-  JuteReader,
   KeeperOpCode,
   type KeeperWrite,
   keeperWritesOf,
-  OpCode,
   type OpCodeOf,
   type OpCodeWithin,
   operationsOf,
-  Permission,
-  ProtocolError,
   pathProblem,
   sequenceSuffix,
-} from "@rookery/protocol/client";
+} from "@rookery/protocol/internal";
 import {
   type AclList,
   type AskedAcl,

@@ -3,8 +3,9 @@
  * deciding and applying share, so that a leader applies what it proposed without decoding it.
  */
 import { writeSetData } from "@rookery/protocol/internal";
-import type * as Message from "@rookery/protocol/peer";
-import { encodeTransaction as encode, longOfNumber, longOfParts } from "@rookery/protocol/peer";
+import type * as Message from "@rookery/protocol/internal/peer";
+import { longOfNumber, longOfParts } from "@rookery/protocol/internal/peer";
+import { encodeTransaction as encode } from "@rookery/protocol/peer";
 import type { Kind } from "../znode.ts";
 
 export interface CreateChange {

@@ -174,7 +174,7 @@ export async function formatOf(port: number): Promise<number> {
 
 /** The newest storage format that the checkout knows. */
 export async function newestFormat(context: Context): Promise<number> {
-  const script = 'console.log((await import("@rookery/protocol/peer")).FORMAT)';
+  const script = 'console.log((await import("@rookery/protocol/internal/peer")).FORMAT)';
   return Number(
     await outputOf([process.execPath, "--input-type=module", "--eval", script], { cwd: context.directory }),
   );

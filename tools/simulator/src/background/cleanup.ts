@@ -1,8 +1,11 @@
 /** The leader deletes empty containers and expired TTL znodes, while clients use them and leaders change. */
-import { ENTRY, type Entry } from "@rookery/consensus";
-import { CreateFlag, createTTLRequest, deleteRequest, OpCode, setDataRequest } from "@rookery/protocol/client";
+
+import type { Entry } from "@rookery/consensus";
+import { ENTRY } from "@rookery/consensus/internal";
+import { CreateFlag, OpCode } from "@rookery/protocol/client";
+import { createTTLRequest, deleteRequest, setDataRequest } from "@rookery/protocol/internal";
 import type { Stream } from "@rookery/stage";
-import { decodeTransaction, sessionIdOf } from "@rookery/tree";
+import { decodeTransaction, sessionIdOf } from "@rookery/tree/internal";
 import type { Story, World } from "../ensembles/world.ts";
 import { OPEN } from "../members/model.ts";
 import { Violation } from "../violation.ts";

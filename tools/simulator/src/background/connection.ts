@@ -3,12 +3,11 @@ import {
   connectRequest,
   connectResponse,
   createRequest,
-  existsRequest,
   JuteReader,
   JuteWriter,
   OpCode,
-  sessionPassword,
 } from "@rookery/protocol/client";
+import { existsRequest, sessionPassword } from "@rookery/protocol/internal";
 import type { Story, World } from "../ensembles/world.ts";
 import { OPEN } from "../members/model.ts";
 import type { Wire } from "../members/wire.ts";

@@ -2,9 +2,9 @@
  * Each server expires its local sessions by itself. A session that creates an ephemeral becomes global, and the leader
  * expires it.
  */
-import { ENTRY } from "@rookery/consensus";
+import { ENTRY } from "@rookery/consensus/internal";
 import { CreateFlag, ErrorCode } from "@rookery/protocol/client";
-import { decodeTransaction, sessionIdOf } from "@rookery/tree";
+import { decodeTransaction, sessionIdOf } from "@rookery/tree/internal";
 import type { Story, World } from "../ensembles/world.ts";
 import { Connection, create } from "./connection.ts";
 import { othersThan, SERVERS, started } from "./ensemble.ts";

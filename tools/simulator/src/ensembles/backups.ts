@@ -2,16 +2,15 @@
 import {
   type BackupDirectory,
   backUp,
-  firstEpoch,
   type Part,
   type RestoreOptions,
   type Run,
   type RunOptions,
-  replay,
   restore,
   takeFull,
   takeIncremental,
 } from "@rookery/backup";
+import { firstEpoch, replay } from "@rookery/backup/internal";
 import { MemoryDisk, openMemoryEngine, type StorageEngine } from "@rookery/storage";
 import { STATE_TABLES, Tree } from "@rookery/tree";
 

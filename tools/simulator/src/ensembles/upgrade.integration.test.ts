@@ -1,4 +1,4 @@
-import { FORMAT } from "@rookery/protocol/peer";
+import { FORMAT } from "@rookery/protocol/internal/peer";
 import { describe, it } from "vitest";
 import { bootstraps, linesOf, SETTLE_MS, simulate, WATCH_MS, withSeeds } from "../../test/ensembles.ts";
 import type { Story, World } from "./world.ts";

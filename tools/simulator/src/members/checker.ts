@@ -4,10 +4,12 @@
  * in real time, what the session saw before, and which of its watches should have fired.
  */
 import type { Entry, Position } from "@rookery/consensus";
-import { ENTRY } from "@rookery/consensus";
-import { ErrorCode, EventType, type MultiResult, OpCode, type Stat } from "@rookery/protocol/client";
+import { ENTRY } from "@rookery/consensus/internal";
+import { ErrorCode, type MultiResult, OpCode, type Stat } from "@rookery/protocol/client";
+import { EventType } from "@rookery/protocol/internal";
 import type { Member } from "@rookery/server/internal";
-import { decodeTransaction, sessionIdOf, type Transaction } from "@rookery/tree";
+import type { Transaction } from "@rookery/tree";
+import { decodeTransaction, sessionIdOf } from "@rookery/tree/internal";
 import { Violation } from "../violation.ts";
 import { type Operation, SILENCE, type SimulatedClient } from "./client.ts";
 import { cversionOf, hex, Model, type Node, type Outcome, type Request, zxidNumber } from "./model.ts";

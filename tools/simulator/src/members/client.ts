@@ -3,30 +3,33 @@
  * with it. It writes, reads and watches, and gives up a connection that is silent. It reports every request and every
  * answer to its {@link Observer}.
  */
+
 import {
-  authPacket,
   connectRequest,
   connectResponse,
   createRequest,
+  JuteReader,
+  JuteWriter,
+  type MultiResult,
+  OpCode,
+  type Stat,
+  watcherEvent,
+  Xid,
+} from "@rookery/protocol/client";
+import {
+  authPacket,
   createResponse,
   deleteRequest,
   existsRequest,
   getChildrenResponse,
   getDataResponse,
-  JuteReader,
-  JuteWriter,
-  type MultiResult,
   multiRequest,
   multiResponse,
-  OpCode,
-  type Stat,
   setDataRequest,
   stat,
   syncRequest,
-  watcherEvent,
   whoAmIResponse,
-  Xid,
-} from "@rookery/protocol/client";
+} from "@rookery/protocol/internal";
 import { type Stream, stream } from "@rookery/stage";
 import { Violation } from "../violation.ts";
 import { OPEN, operationOf, type Request, type Single, zxidNumber } from "./model.ts";

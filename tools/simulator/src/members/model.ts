@@ -4,8 +4,10 @@
  * decided on any other state. It also keeps each path's history by zxid, so that reads of earlier states can be
  * checked.
  */
-import { ErrorCode, EventType, type MultiOperation, OpCode } from "@rookery/protocol/client";
-import { type Change, decodeTransaction, type Operation, sessionIdOf } from "@rookery/tree";
+import { ErrorCode, type MultiOperation, OpCode } from "@rookery/protocol/client";
+import { EventType } from "@rookery/protocol/internal";
+import type { Change } from "@rookery/tree";
+import { decodeTransaction, type Operation, sessionIdOf } from "@rookery/tree/internal";
 import { Violation } from "../violation.ts";
 
 /** A client's request that writes. */

@@ -1,12 +1,6 @@
 /** An operator who changes the ensemble through a client of its own, and leaves when it has its answer. */
-import {
-  connectRequest,
-  connectResponse,
-  JuteReader,
-  JuteWriter,
-  OpCode,
-  reconfigRequest,
-} from "@rookery/protocol/client";
+import { connectRequest, connectResponse, JuteReader, JuteWriter, OpCode } from "@rookery/protocol/client";
+import { reconfigRequest } from "@rookery/protocol/internal";
 import type { Wire, WireEnd } from "./wire.ts";
 
 /** The session ends by itself after this time, in milliseconds. */

@@ -2,8 +2,10 @@
  * Checks that a session's requests take effect in the order in which they were sent, across reconnects. A write whose
  * connection was lost may never happen. If it does, every reply to a later request must show it.
  */
-import { ENTRY, type Entry } from "@rookery/consensus";
-import { decodeTransaction, sessionIdOf } from "@rookery/tree";
+
+import type { Entry } from "@rookery/consensus";
+import { ENTRY } from "@rookery/consensus/internal";
+import { decodeTransaction, sessionIdOf } from "@rookery/tree/internal";
 import { Violation } from "../violation.ts";
 import { describeOperation } from "./checker.ts";
 import type { Operation } from "./client.ts";

@@ -7,7 +7,6 @@ import {
   connectRequest,
   connectResponse,
   ErrorCode,
-  existsRequest,
   JuteReader,
   JuteWriter,
   OpCode,
@@ -15,6 +14,7 @@ import {
   watcherEvent,
   Xid,
 } from "@rookery/protocol/client";
+import { existsRequest } from "@rookery/protocol/internal";
 import type { Stream } from "@rookery/stage";
 import { Violation } from "../violation.ts";
 import { type Model, zxidNumber } from "./model.ts";

@@ -1,7 +1,9 @@
 /**
  * What cores write to their disks, as steps of the model. `packages/consensus/spec/trace.pml` has the meaning of each.
  */
-import { configurationsOf, ENTRY, type Entry, type Promises } from "@rookery/consensus";
+
+import type { Entry, Promises } from "@rookery/consensus";
+import { configurationsOf, ENTRY } from "@rookery/consensus/internal";
 
 /** In the order of their numbers in trace.pml, from 1. */
 const ACTIONS = [

@@ -7,16 +7,14 @@ import {
   Core,
   DEFAULT_LIMITS,
   type Effects,
-  ENTRY,
   type Entry,
   GENESIS,
-  GENESIS_ROW,
   type MemberSpec,
   type Message,
   type Promises,
-  rowOf,
   type StoreOperation,
 } from "@rookery/consensus";
+import { ENTRY, GENESIS_ROW, rowOf } from "@rookery/consensus/internal";
 import { type Stream, stream } from "@rookery/stage";
 import { isConfiguration } from "../configurations.ts";
 import { chainOf } from "../hash.ts";

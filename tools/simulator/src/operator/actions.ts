@@ -2,8 +2,9 @@
  * What the random operator does, on purpose or by mistake. An action leaves something out only where consistency.md
  * lists an exception, and names that exception.
  */
-import { Membership } from "@rookery/consensus";
-import { OpCode, reconfigRequest } from "@rookery/protocol/client";
+import { Membership } from "@rookery/consensus/internal";
+import { OpCode } from "@rookery/protocol/client";
+import { reconfigRequest } from "@rookery/protocol/internal";
 import type { Story } from "../ensembles/world.ts";
 import { askOnce } from "../members/operator.ts";
 import { ConfigFile, serverLine, WILDCARD } from "./file.ts";

@@ -3,7 +3,8 @@
  * whatever these say. Production begins at the first site. The second one is for a copy, or for a failover.
  */
 
-import { BackupDirectory, memoryStore } from "@rookery/backup";
+import { BackupDirectory } from "@rookery/backup";
+import { memoryStore } from "@rookery/backup/internal";
 import {
   ConsensusError,
   countsAsEmpty,

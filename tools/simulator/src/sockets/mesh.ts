@@ -4,7 +4,8 @@
  */
 import type { LookupAddress } from "node:dns";
 import { isIP, type LookupFunction, type Socket } from "node:net";
-import { PEER_PROTO, type PeerMessage } from "@rookery/protocol/peer";
+import { PEER_PROTO } from "@rookery/protocol/internal/peer";
+import type { PeerMessage } from "@rookery/protocol/peer";
 import {
   type EnsembleOptions,
   type MemberPorts,

@@ -1,4 +1,5 @@
-import { encodePeerMessage, type Hello, PEER_PROTO, PeerFrameSplitter } from "@rookery/protocol/peer";
+import { PEER_PROTO } from "@rookery/protocol/internal/peer";
+import { encodePeerMessage, type Hello, PeerFrameSplitter } from "@rookery/protocol/peer";
 import { Clock, INSTANT } from "@rookery/stage";
 import { describe, expect, it } from "vitest";
 import { type ConnectionFault, Network } from "./network.ts";

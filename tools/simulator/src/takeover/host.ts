@@ -1,5 +1,6 @@
 /** One machine: a ZooKeeper server, Rookery's data directory and process, and whatever starts the two again. */
-import type { Settings, TakeoverRecord } from "@rookery/takeover";
+import type { Settings } from "@rookery/takeover";
+import type { TakeoverRecord } from "@rookery/takeover/internal";
 import { type AgentState, serve, type Task } from "@rookery/takeover/internal";
 import type { Host, Program, Replica, Server, Side, World, ZooKeeper } from "./parts.ts";
 import type { Plan } from "./plan.ts";

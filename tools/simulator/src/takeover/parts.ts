@@ -3,8 +3,8 @@
  * name.
  */
 import type { Stream } from "@rookery/stage";
-import type { Settings, TakeoverRecord } from "@rookery/takeover";
-import type { AgentState, Call, Event, Status, Task, View } from "@rookery/takeover/internal";
+import type { Settings } from "@rookery/takeover";
+import type { AgentState, Call, Event, Status, TakeoverRecord, Task, View } from "@rookery/takeover/internal";
 import type { Change, Transaction } from "./history.ts";
 import type { Plan } from "./plan.ts";
 

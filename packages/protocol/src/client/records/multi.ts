@@ -56,8 +56,6 @@ export const multiHeader: Codec<MultiHeader> = {
   },
 };
 
-export const MULTI_HEADER_BYTES = 9;
-
 /** One operation of a multi or multiRead. */
 export type MultiOperation =
   | {

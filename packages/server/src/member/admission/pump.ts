@@ -8,7 +8,8 @@
  * which waits keeps its connection.
  * **Invariant**: a connection with a request in its inbox is woken, or a gate has told it to wait.
  */
-import { ErrorCode, kindOf, kinOf, OpCode, Xid } from "@rookery/protocol/client";
+import { ErrorCode, OpCode, Xid } from "@rookery/protocol/client";
+import { kindOf, kinOf } from "@rookery/protocol/internal";
 import { ClockReadCounter } from "../base/clock-reads.ts";
 import type { MemberContext } from "../base/context.ts";
 import type { Authentication } from "../clients/authentication.ts";

@@ -1,6 +1,6 @@
 import { OpCode, Xid } from "@rookery/protocol/client";
 import type { StateStore } from "@rookery/storage";
-import { TABLE } from "@rookery/tree";
+import { TABLE } from "@rookery/tree/internal";
 import { describe, expect, it, vi } from "vitest";
 import { Cluster, type ClusterOptions, requests } from "../../../test/cluster.ts";
 import { request } from "../../../test/harness.ts";

@@ -2,17 +2,16 @@
  * Keeps a slow disk from blocking the event loop. While the store is cold, a request or an entry waits until the rows
  * of its znodes are in the page cache, and is then handled as usual.
  */
+
+import { JuteReader, OpCode, ProtocolError } from "@rookery/protocol/client";
 import {
   isKeeperRead,
   isKeeperWrite,
-  JuteReader,
   KeeperOpCode,
   keeperReadsOf,
   keeperWritesOf,
-  OpCode,
   operationsOf,
-  ProtocolError,
-} from "@rookery/protocol/client";
+} from "@rookery/protocol/internal";
 import type { Prefetch, Transaction, Wanted } from "@rookery/tree";
 import type { MemberContext } from "./context.ts";
 

@@ -1,6 +1,6 @@
 /** The counters of a member. They are plain numbers, because the path of requests writes them. Reports read them. */
 
-import { OPERATION_CODES } from "@rookery/protocol/client";
+import { OPERATION_CODES } from "@rookery/protocol/internal";
 import { LatencyCounts } from "./latency-counts.ts";
 import { MEASURES } from "./measures.ts";
 

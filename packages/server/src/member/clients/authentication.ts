@@ -1,9 +1,10 @@
 /** Authenticates clients, and enforces the schemes that the operator requires. */
 
-import { SaslError } from "@rookery/credentials";
 import type { SaslExchange } from "@rookery/credentials/internal";
+import { SaslError } from "@rookery/credentials/internal";
 import { ErrorCode, JuteReader, OpCode, ProtocolError } from "@rookery/protocol/client";
-import { addIdentities, authenticate, type Identity } from "@rookery/tree";
+import type { Identity } from "@rookery/tree";
+import { addIdentities, authenticate } from "@rookery/tree/internal";
 import type { Timer } from "../../runtime-interfaces.ts";
 import { reportProviderFailure } from "../../sasl/acl-schemes.ts";
 import { type AuthenticationProvider, BUILT_IN_SCHEMES } from "../../sasl/authentication-provider.ts";

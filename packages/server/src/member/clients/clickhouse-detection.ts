@@ -6,9 +6,10 @@
  * **Invariant**: what was offered to a connection holds as long as it lives, since a connection goes on only under a
  * leader of this release or a later one.
  */
+
+import { JuteReader, OpCode, ProtocolError } from "@rookery/protocol/client";
 import {
   isKeeperWrite,
-  JuteReader,
   KEEPER_PATHS,
   KeeperFeature,
   KeeperOpCode,
@@ -16,9 +17,7 @@ import {
   keeperWritesOf,
   kindOf,
   kinOf,
-  OpCode,
-  ProtocolError,
-} from "@rookery/protocol/client";
+} from "@rookery/protocol/internal";
 import type { MemberContext } from "../base/context.ts";
 import { KEEPER_READ_BYTES_MAX } from "./clickhouse-request-limit.ts";
 import type { Client } from "./client.ts";

@@ -2,7 +2,9 @@
  * ClickHouse reads a block of a KeeperMap, by default 65,409 keys, with one multi-read, and never splits it. Each
  * refusal would end its session, so such a request may exceed `jute.maxbuffer`. A read reaches no log and no peer.
  */
-import { KeeperOpCode, OpCode } from "@rookery/protocol/client";
+
+import { OpCode } from "@rookery/protocol/client";
+import { KeeperOpCode } from "@rookery/protocol/internal";
 
 /** A full block fits with paths of 114 bytes. */
 export const KEEPER_READ_BYTES_MAX = 8 << 20;

@@ -3,7 +3,8 @@
  * ephemeral above a limit is refused, and a connection above a limit is closed. A request above a rate waits
  * (`admission/gates/rate-limit.ts`).
  */
-import { ErrorCode, JuteReader, KeeperOpCode, OpCode } from "@rookery/protocol/client";
+import { ErrorCode, JuteReader, OpCode } from "@rookery/protocol/client";
+import { KeeperOpCode } from "@rookery/protocol/internal";
 import type { Identity } from "@rookery/tree";
 import type { LimitsDocument } from "../../limits-document.ts";
 import type { MemberContext } from "../base/context.ts";

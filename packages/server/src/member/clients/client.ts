@@ -2,8 +2,9 @@
  * One connection as the member sees it: its identities, its session, its waiting requests and its replies.
  */
 import { type JuteWriter, Permission } from "@rookery/protocol/client";
-import type { AclList, AuthConfig, Identity, KeeperReader, ReadBound, Transaction, TreeSession } from "@rookery/tree";
-import { permits } from "@rookery/tree";
+import type { AclList, AuthConfig, Identity, ReadBound, Transaction, TreeSession } from "@rookery/tree";
+import type { KeeperReader } from "@rookery/tree/internal";
+import { permits } from "@rookery/tree/internal";
 import type { Transport } from "../../runtime-interfaces.ts";
 import type { Stats } from "../base/stats.ts";
 import type { Continuity } from "../sessions/failover-rules.ts";

@@ -2,8 +2,11 @@
  * Finds the allowances of a client: one for each target that names it. `address:*` and `identity:*` match the clients
  * that no other target names.
  */
-import { ipMatches, JuteReader, kindOf, kinOf, OpCode, ProtocolError } from "@rookery/protocol/client";
-import { type Identity, shownUser } from "@rookery/tree";
+
+import { JuteReader, OpCode, ProtocolError } from "@rookery/protocol/client";
+import { ipMatches, kindOf, kinOf } from "@rookery/protocol/internal";
+import type { Identity } from "@rookery/tree";
+import { shownUser } from "@rookery/tree/internal";
 import type { LimitsDocument } from "../../limits-document.ts";
 import { Allowance, type GroupLimits, type ResourceHolder } from "./client-group-usage.ts";
 

@@ -5,8 +5,9 @@
  * An inbox that reads ahead goes on taking frames when it is full (`liveness.ts`). It keeps them as ranges of bytes,
  * and they count as arrived when the queue can take them.
  */
-import { kindOf, OpCode } from "@rookery/protocol/client";
-import { Fifo, intAt } from "@rookery/protocol/internal";
+
+import { OpCode } from "@rookery/protocol/client";
+import { Fifo, intAt, kindOf } from "@rookery/protocol/internal";
 import type { Bounds } from "../base/bounds.ts";
 import type { WaitList } from "./wakeups.ts";
 

@@ -9,8 +9,10 @@
  *   able to release them. So its session ends after a session timeout of that, as if it had not reached a server at
  *   all.
  */
-import { ErrorCode, KeeperOpCode, OpCode } from "@rookery/protocol/client";
-import { type Identity, shownUser } from "@rookery/tree";
+import { ErrorCode, OpCode } from "@rookery/protocol/client";
+import { KeeperOpCode } from "@rookery/protocol/internal";
+import type { Identity } from "@rookery/tree";
+import { shownUser } from "@rookery/tree/internal";
 import type { MemberContext } from "../base/context.ts";
 import type { Client, ServerSession } from "./client.ts";
 

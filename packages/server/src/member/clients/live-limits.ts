@@ -1,5 +1,5 @@
 /** Applies the run-time limits on this member. It polls their znode, so applying a write needs no hook. */
-import { STAT } from "@rookery/tree";
+import { STAT } from "@rookery/tree/internal";
 import { CONFIG_PATH } from "../../ensemble/config-entry-payload.ts";
 import { isWellFormed, LIMITS_PATH, type LimitsDocument, readLimits, SERVER_LIMITS } from "../../limits-document.ts";
 import type { MemberContext } from "../base/context.ts";

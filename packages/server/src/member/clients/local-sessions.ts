@@ -2,16 +2,8 @@
  * Finds the requests that need a global session. A session that lives on one member alone must become a global one
  * first. Source: specification §2.6.
  */
-import {
-  CreateFlag,
-  isKeeperWrite,
-  type JuteReader,
-  KeeperOpCode,
-  keeperWritesOf,
-  OpCode,
-  operationsOf,
-  ProtocolError,
-} from "@rookery/protocol/client";
+import { CreateFlag, type JuteReader, OpCode, ProtocolError } from "@rookery/protocol/client";
+import { isKeeperWrite, KeeperOpCode, keeperWritesOf, operationsOf } from "@rookery/protocol/internal";
 
 /** Whether the request creates an ephemeral, alone or within a multi. False if the request cannot be decoded. */
 export function createsEphemeral(opcode: number, input: JuteReader): boolean {

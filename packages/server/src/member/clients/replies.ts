@@ -6,8 +6,10 @@
  * ping that overtakes does not come here: the pump answers it.
  */
 
-import { ErrorCode, isKeeperRead, kinOf, OpCode } from "@rookery/protocol/client";
-import { answerInTurns, answerKeeperInTurns, type LongAnswer } from "@rookery/tree";
+import { ErrorCode, OpCode } from "@rookery/protocol/client";
+import { isKeeperRead, kinOf } from "@rookery/protocol/internal";
+import { answerInTurns, type LongAnswer } from "@rookery/tree";
+import { answerKeeperInTurns } from "@rookery/tree/internal";
 import { ClockReadCounter } from "../base/clock-reads.ts";
 import type { MemberContext } from "../base/context.ts";
 import { pathIn } from "../base/load-statistics.ts";

@@ -3,30 +3,17 @@
  * `replies.ts` decides when.
  */
 import type { Entry } from "@rookery/consensus";
+import { ErrorCode, JuteReader, JuteWriter, OpCode, ProtocolError, Xid } from "@rookery/protocol/client";
+import { isKeeperRead, isKeeperWrite, KeeperOpCode, keeperWritesOf } from "@rookery/protocol/internal";
 import {
-  ErrorCode,
-  isKeeperRead,
-  isKeeperWrite,
-  JuteReader,
-  JuteWriter,
-  KeeperOpCode,
-  keeperWritesOf,
-  OpCode,
-  ProtocolError,
-  Xid,
-} from "@rookery/protocol/client";
-import {
-  answerKeeperRead,
   answerRead,
-  keeperResults,
   LATER,
   type LongAnswer,
   type OperationResult,
   type ReplyParts,
   type Transaction,
-  writeMultiHeader,
-  writeStat,
 } from "@rookery/tree";
+import { answerKeeperRead, keeperResults, writeMultiHeader, writeStat } from "@rookery/tree/internal";
 import type { MemberContext } from "../base/context.ts";
 import type { Client, HeldRequest, Proposal } from "./client.ts";
 import { isSetWatches, type LimitRejections, reportRefusal } from "./limit-errors.ts";

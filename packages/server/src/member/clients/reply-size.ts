@@ -2,7 +2,9 @@
  * Estimates the length of a reply before it is produced. The estimate only decides whether the request waits for
  * memory.
  */
-import { isKeeperRead, OpCode } from "@rookery/protocol/client";
+
+import { OpCode } from "@rookery/protocol/client";
+import { isKeeperRead } from "@rookery/protocol/internal";
 import type { Tree } from "@rookery/tree";
 import { pathIn } from "../base/load-statistics.ts";
 import { wantedByRequest } from "../base/prefetching.ts";

@@ -2,7 +2,8 @@
  * Encodes watch events. Clients that have a backlog refer to one copy of each event, in slabs that are only appended
  * to. Consecutive events are adjacent there, so a backlog of any length takes one reference per slab.
  */
-import { ErrorCode, JuteWriter, KeeperState, Xid } from "@rookery/protocol/client";
+import { ErrorCode, JuteWriter, Xid } from "@rookery/protocol/client";
+import { KeeperState } from "@rookery/protocol/internal";
 
 const SLAB_BYTES = 16 << 10;
 

@@ -3,7 +3,8 @@
  * added. The leader removes it after a long absence. The servers in the leader's own lines are never removed: an
  * ensemble that lost most of its servers for an hour must find them again.
  */
-import { ErrorCode, JuteWriter, OpCode, reconfigRequest } from "@rookery/protocol/client";
+import { ErrorCode, JuteWriter, OpCode } from "@rookery/protocol/client";
+import { reconfigRequest } from "@rookery/protocol/internal";
 import { linesOf } from "../../ensemble/ensemble-text.ts";
 import { DEFAULT_OPTIONS, type EnsembleMember, type ServerOptions } from "../../options.ts";
 import type { MemberContext } from "../base/context.ts";

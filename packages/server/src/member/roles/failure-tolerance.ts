@@ -2,7 +2,7 @@
  * Reports to the peers whether this member could be part of a quorum, and derives the failure tolerance from their
  * reports. Only operators see the result: nothing in the server depends on it.
  */
-import { Membership } from "@rookery/consensus";
+import { Membership } from "@rookery/consensus/internal";
 import { type Tolerance, toleranceOf, type VoterState, type Weakness } from "../../ensemble/tolerance.ts";
 import { attemptText, oneLine } from "../../ensemble/unreachable.ts";
 import type { MemberContext } from "../base/context.ts";

@@ -1,5 +1,5 @@
 /** What a leader writes to the log about the ensemble itself: its data format, and its members. */
-import { FORMAT } from "@rookery/protocol/peer";
+import { FORMAT } from "@rookery/protocol/internal/peer";
 import { CONFIG_PATH } from "../../ensemble/config-entry-payload.ts";
 import { configText } from "../../ensemble/ensemble-text.ts";
 import type { Formats } from "../state/formats.ts";

@@ -2,7 +2,9 @@
  * What a member does while it has no leader, or has not caught up with one: it records election metrics, explains why
  * no client is served, and enters read-only mode if that is enabled.
  */
-import { Membership, type RoleState } from "@rookery/consensus";
+
+import type { RoleState } from "@rookery/consensus";
+import { Membership } from "@rookery/consensus/internal";
 import {
   whyCatchingUp,
   whyLeftOut,

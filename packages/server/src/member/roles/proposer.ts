@@ -2,7 +2,8 @@
  * Decides one request at the leader, and proposes the resulting transaction. `leader-role.ts` chooses which request is
  * next.
  */
-import { ErrorCode, isKeeperWrite, JuteReader, OpCode, type ReconfigRequest } from "@rookery/protocol/client";
+import { ErrorCode, JuteReader, OpCode, type ReconfigRequest } from "@rookery/protocol/client";
+import { isKeeperWrite } from "@rookery/protocol/internal";
 import type { ForwardedRequest } from "@rookery/protocol/peer";
 import { encodeTransaction, type Identity, Preparer, type Requester, type Transaction } from "@rookery/tree";
 import { isWellFormed, LIMITS_PATH } from "../../limits-document.ts";

@@ -1,7 +1,7 @@
 /** How clients change the ensemble while it runs, on a clock and a network that the test moves by hand. */
 import { digestId } from "@rookery/protocol/client";
-import { isConsensus } from "@rookery/protocol/peer";
-import { STAT } from "@rookery/tree";
+import { isConsensus } from "@rookery/protocol/internal/peer";
+import { STAT } from "@rookery/tree/internal";
 import { describe, expect, it } from "vitest";
 import { Cluster, type ClusterClient, type ClusterOptions, requests } from "../../../test/cluster.ts";
 import type { Logger } from "../../logger.ts";

@@ -4,14 +4,10 @@
  * HEAD, PrepRequestProcessor; specification §4.14.
  */
 import type { MayReconfigure } from "@rookery/consensus";
-import {
-  ErrorCode,
-  type JuteReader,
-  ProtocolError,
-  type ReconfigRequest,
-  reconfigRequest,
-} from "@rookery/protocol/client";
-import { type Preparer, type Requester, STAT } from "@rookery/tree";
+import { ErrorCode, type JuteReader, ProtocolError, type ReconfigRequest } from "@rookery/protocol/client";
+import { reconfigRequest } from "@rookery/protocol/internal";
+import type { Preparer, Requester } from "@rookery/tree";
+import { STAT } from "@rookery/tree/internal";
 import { changed } from "../../ensemble/change.ts";
 import { CONFIG_PATH, dataOf } from "../../ensemble/config-entry-payload.ts";
 import type { MemberContext } from "../base/context.ts";

@@ -2,7 +2,8 @@
  * Watches the counters from which sequential znodes get their numbers. A counter has 31 bits, and only a new parent
  * starts again at 0.
  */
-import { type Requester, SEQUENCE_END, sessionIdOf } from "@rookery/tree";
+import type { Requester } from "@rookery/tree";
+import { SEQUENCE_END, sessionIdOf } from "@rookery/tree/internal";
 import type { MemberContext } from "../base/context.ts";
 
 /** Half of the numbers. At 1,000 creates per second, the rest lasts twelve days. */

@@ -6,7 +6,7 @@
  * session timeouts, two election timeouts, a heartbeat and a tick, whatever its server does. Reports that are late
  * while heartbeats pass add two election timeouts and a tick, until the server's lease is no longer renewed.
  */
-import { Membership } from "@rookery/consensus";
+import { Membership } from "@rookery/consensus/internal";
 import { OpCode } from "@rookery/protocol/client";
 import type { Timer } from "../../runtime-interfaces.ts";
 import type { MemberContext } from "../base/context.ts";

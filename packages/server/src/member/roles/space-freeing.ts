@@ -1,12 +1,6 @@
 /** Recognises the requests that free disk space, which are accepted even when space is low. */
-import {
-  type JuteReader,
-  KeeperOpCode,
-  keeperWritesOf,
-  OpCode,
-  operationsOf,
-  ProtocolError,
-} from "@rookery/protocol/client";
+import { type JuteReader, OpCode, ProtocolError } from "@rookery/protocol/client";
+import { KeeperOpCode, keeperWritesOf, operationsOf } from "@rookery/protocol/internal";
 
 /**
  * Whether the request only deletes. `input` is positioned at the request's record. False if the request cannot be

@@ -2,7 +2,7 @@
  * Waits until an index is applied on this member: for its clients' syncs, and for session revalidations.
  * **Invariant**: a callback is called at most once, and never after a role change.
  */
-import { kindOf } from "@rookery/protocol/client";
+import { kindOf } from "@rookery/protocol/internal";
 import type { MemberContext } from "../base/context.ts";
 import type { Client, HeldRequest, Proposal } from "../clients/client.ts";
 import type { Connections } from "../clients/connections.ts";

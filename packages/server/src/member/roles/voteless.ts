@@ -2,7 +2,7 @@
  * Reports a voter whose replacement disk has not got the vote of the lost one. It serves clients as usual, so nothing
  * else shows that the ensemble tolerates one failure fewer than its operator expects.
  */
-import { quorumSystemOf } from "@rookery/consensus";
+import { quorumSystemOf } from "@rookery/consensus/internal";
 import { type Diagnosis, textOf } from "../../ensemble/remedy.ts";
 import type { MemberContext } from "../base/context.ts";
 import { recordedConfiguration } from "../state/disk-ensemble.ts";

@@ -2,7 +2,9 @@
  * What waits in the leader's scheduler, to which flow it belongs, and what it costs. The unit of cost is one small
  * write.
  */
-import { KeeperOpCode, OpCode } from "@rookery/protocol/client";
+
+import { OpCode } from "@rookery/protocol/client";
+import { KeeperOpCode } from "@rookery/protocol/internal";
 import type { ForwardedRequest } from "@rookery/protocol/peer";
 import type { Identity, Transaction } from "@rookery/tree";
 import type { Proposal, ServerSession } from "../clients/client.ts";

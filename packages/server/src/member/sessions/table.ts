@@ -5,7 +5,7 @@
  * **Invariant**: a session is in the clock of whoever expires it: a local session in its member's, and a created global
  * session in the leader's.
  */
-import { firstSessionId } from "@rookery/protocol/client";
+import { firstSessionId } from "@rookery/protocol/internal";
 import type { MemberContext } from "../base/context.ts";
 import type { Reporter } from "../state/peer-lease.ts";
 import { SessionClock } from "./expiry-queue.ts";

@@ -1,5 +1,7 @@
 /** How members begin: the bootstrap, disks that were lost or restored from an old copy, and what recovery finds. */
-import { ENTRY, type EpochRow, encodeEpochStart, GENESIS_ROW } from "@rookery/consensus";
+
+import type { EpochRow } from "@rookery/consensus";
+import { ENTRY, encodeEpochStart, GENESIS_ROW } from "@rookery/consensus/internal";
 import { chainOf, GENESIS, openMemoryEngine } from "@rookery/storage";
 import { STATE_TABLES } from "@rookery/tree";
 import { describe, expect, it } from "vitest";

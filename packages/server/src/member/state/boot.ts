@@ -8,15 +8,13 @@ import {
   type ConfigurationRow,
   type CoreConfig,
   DEFAULT_LIMITS,
-  ENTRY,
   type EpochRow,
   type Founder,
-  GENESIS_ROW,
   type MemberSpec,
   type Promises,
-  rowOf,
   timeoutsOf,
 } from "@rookery/consensus";
+import { ENTRY, GENESIS_ROW, rowOf } from "@rookery/consensus/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { chainOfFinal, checksumOf } from "@rookery/storage/internal";
 import { dataOf } from "../../ensemble/config-entry-payload.ts";

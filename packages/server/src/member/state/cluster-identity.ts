@@ -1,5 +1,5 @@
 /** Drives the state machine of cluster identity (`identity/machine.ts`): builds its view, and performs its effects. */
-import { type Hail, quorumSystemOf } from "@rookery/consensus";
+import { type Hail, quorumSystemOf } from "@rookery/consensus/internal";
 import type { Lineage } from "@rookery/protocol/peer";
 import { StorageError } from "@rookery/storage";
 import { CONFIG_PATH, membersOf } from "../../ensemble/config-entry-payload.ts";

@@ -1,4 +1,4 @@
-import { encodeEpochStart, GENESIS_ROW, rowOf } from "@rookery/consensus";
+import { encodeEpochStart, GENESIS_ROW, rowOf } from "@rookery/consensus/internal";
 import type { Lineage } from "@rookery/protocol/peer";
 import { openMemoryEngine } from "@rookery/storage";
 import { applyTransaction, STATE_TABLES, Tree } from "@rookery/tree";

@@ -2,13 +2,8 @@
  * Determines which ensemble a disk's data belongs to. The log names the members, in each epoch's first entry and in
  * reconfig entries. `migration.ts` adds them to old data that lacks them.
  */
-import {
-  type Configuration,
-  type ConfigurationRow,
-  type EpochRow,
-  loggedMembers,
-  quorumSystemOf,
-} from "@rookery/consensus";
+import type { Configuration, ConfigurationRow, EpochRow } from "@rookery/consensus";
+import { loggedMembers, quorumSystemOf } from "@rookery/consensus/internal";
 import type { Lineage } from "@rookery/protocol/peer";
 import { type Meta, StorageError } from "@rookery/storage";
 import type { Tree } from "@rookery/tree";

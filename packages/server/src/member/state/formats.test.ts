@@ -1,4 +1,4 @@
-import { FORMAT } from "@rookery/protocol/peer";
+import { FORMAT } from "@rookery/protocol/internal/peer";
 import { expect, it } from "vitest";
 import { Cluster, requests } from "../../../test/cluster.ts";
 

@@ -6,8 +6,9 @@
  * leader logs the current format, which lifts the restriction. An empty disk learns the format by catching up, so it is
  * judged again before it serves.
  */
-import { type Entry, rowOf } from "@rookery/consensus";
-import { FORMAT, PEER_PROTO } from "@rookery/protocol/peer";
+import type { Entry } from "@rookery/consensus";
+import { rowOf } from "@rookery/consensus/internal";
+import { FORMAT, PEER_PROTO } from "@rookery/protocol/internal/peer";
 import type { Diagnosis } from "../../ensemble/remedy.ts";
 import type { MemberContext } from "../base/context.ts";
 import { formatOfFirst } from "./migration.ts";

@@ -1,6 +1,6 @@
 /** When a server's data was last written to, for messages that name the writes which a remedy discards. */
 import { TRANSACTION } from "@rookery/storage";
-import { decodeTransaction } from "@rookery/tree";
+import { decodeTransaction } from "@rookery/tree/internal";
 import type { MemberContext } from "../base/context.ts";
 
 /** How many entries without a transaction, such as epoch starts, are skipped. */

@@ -1,4 +1,5 @@
-import { type Core, ENTRY } from "@rookery/consensus";
+import type { Core } from "@rookery/consensus";
+import { ENTRY } from "@rookery/consensus/internal";
 import { type LogEntry, type MemoryEngine, type StorageEngine, StorageError } from "@rookery/storage";
 import { describe, expect, it } from "vitest";
 import { Cluster, type ClusterClient, requests } from "../../../test/cluster.ts";

@@ -12,7 +12,8 @@
  * committed, and their server would win every election with its longer log. So its followers ignore it until they have
  * a leader without those entries. To consensus, that is a loss of messages, which is always safe.
  */
-import { type Core, ENTRY, type Entry, Membership } from "@rookery/consensus";
+import type { Core, Entry } from "@rookery/consensus";
+import { ENTRY, Membership } from "@rookery/consensus/internal";
 import type { Message, PeerMessage } from "@rookery/protocol/peer";
 import type { StorageEngine } from "@rookery/storage";
 import type { Runtime } from "../../runtime-interfaces.ts";

@@ -2,14 +2,8 @@
  * The ensemble's members. At first the `server.N` lines define them. After a reconfig the log does, and the lines only
  * give their addresses (`identity/member-address-choice.ts`).
  */
-import {
-  type Configuration,
-  type ConfigurationRow,
-  configurationsOf,
-  ENTRY,
-  type Entry,
-  NO_DISK,
-} from "@rookery/consensus";
+import type { Configuration, ConfigurationRow, Entry } from "@rookery/consensus";
+import { configurationsOf, ENTRY, NO_DISK } from "@rookery/consensus/internal";
 import type { Transaction } from "@rookery/tree";
 import { isCallable } from "../../ensemble/addresses.ts";
 import { configWriteOf, membersOf, newestOf, vacatedIn, versionText } from "../../ensemble/config-entry-payload.ts";

@@ -1,4 +1,4 @@
-import { ENTRY, encodeEpochStart, GENESIS_ROW, membersOfEpoch, rowOf, withVoting } from "@rookery/consensus";
+import { ENTRY, encodeEpochStart, GENESIS_ROW, membersOfEpoch, rowOf, withVoting } from "@rookery/consensus/internal";
 import { chainOf, openMemoryEngine, type StorageEngine } from "@rookery/storage";
 import { type Change, encodeTransaction, STATE_TABLES, Tree } from "@rookery/tree";
 import { describe, expect, it } from "vitest";

@@ -5,17 +5,14 @@
  * The format that the tree records stays as it is, unless it is false. Only an entry of the log raises it
  * (`formats.ts`), so release 1.8 still opens the directory, and can finish its own upgrade.
  */
-import {
-  ENTRY,
-  type EpochRow,
-  encodeConfigurations,
-  formatOfEpoch,
-  membersOfEpoch,
-  withVoting,
-} from "@rookery/consensus";
-import { FORMAT, type Lineage } from "@rookery/protocol/peer";
+
+import type { EpochRow } from "@rookery/consensus";
+import { ENTRY, encodeConfigurations, formatOfEpoch, membersOfEpoch, withVoting } from "@rookery/consensus/internal";
+import { FORMAT } from "@rookery/protocol/internal/peer";
+import type { Lineage } from "@rookery/protocol/peer";
 import type { Meta, StorageEngine } from "@rookery/storage";
-import { decodeTransaction, type Tree } from "@rookery/tree";
+import type { Tree } from "@rookery/tree";
+import { decodeTransaction } from "@rookery/tree/internal";
 import { readEpochs, startOfEpochMembers, writeEpochMembers } from "./boot.ts";
 import { EPOCHS_SKIPPED, hasHadNoLeader, recordedConfiguration } from "./disk-ensemble.ts";
 import { lineageIn } from "./restore-record.ts";

@@ -12,7 +12,6 @@ import {
   type Effects,
   type Entry,
   type EpochRow,
-  type Hail,
   type MayReconfigure,
   type MemberSpec,
   type Message,
@@ -21,7 +20,9 @@ import {
   type RoleState,
   type Timeouts,
 } from "@rookery/consensus";
-import { isConsensus, type PeerMessage } from "@rookery/protocol/peer";
+import type { Hail } from "@rookery/consensus/internal";
+import { isConsensus } from "@rookery/protocol/internal/peer";
+import type { PeerMessage } from "@rookery/protocol/peer";
 import type { Installation, StorageEngine } from "@rookery/storage";
 import type { PeerNetwork } from "../../ensemble/peer-network-interface.ts";
 import type { Logger } from "../../logger.ts";

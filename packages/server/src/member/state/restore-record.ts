@@ -4,7 +4,8 @@
  */
 import type { Lineage } from "@rookery/protocol/peer";
 import type { StateChange, StateStore } from "@rookery/storage";
-import { LINEAGE_KEY, TABLE, Tree } from "@rookery/tree";
+import { Tree } from "@rookery/tree";
+import { LINEAGE_KEY, TABLE } from "@rookery/tree/internal";
 import { isWildcard } from "../../ensemble/addresses.ts";
 import { NO_CLUSTER } from "../../ensemble/peer-network-interface.ts";
 import { addressHash } from "../../identity/state-machine-input.ts";

@@ -4,7 +4,8 @@
  */
 import type { Position } from "@rookery/consensus";
 import type { PeerMessage } from "@rookery/protocol/peer";
-import { INSTALL_BYTES_MAX, type Installation, type StateChange, StorageError } from "@rookery/storage";
+import { type Installation, type StateChange, StorageError } from "@rookery/storage";
+import { INSTALL_BYTES_MAX } from "@rookery/storage/internal";
 import { STATE_TABLES } from "@rookery/tree";
 import type { SnapshotProgress } from "../../ensemble/catch-up-diagnosis.ts";
 import type { Timer } from "../../runtime-interfaces.ts";

@@ -3,8 +3,10 @@
  */
 import type { Position } from "@rookery/consensus";
 import type { PeerMessage } from "@rookery/protocol/peer";
-import { KEY_BYTES_MAX, type Pin, type StateSnapshot } from "@rookery/storage";
-import { MEMBERS_KEY, STATE_TABLES, TABLE } from "@rookery/tree";
+import type { Pin, StateSnapshot } from "@rookery/storage";
+import { KEY_BYTES_MAX } from "@rookery/storage/internal";
+import { STATE_TABLES } from "@rookery/tree";
+import { MEMBERS_KEY, TABLE } from "@rookery/tree/internal";
 import type { Timer } from "../../runtime-interfaces.ts";
 import { DEFAULT_BOUNDS } from "../base/bounds.ts";
 import { Checksum, encodeRow } from "./snapshot-rows.ts";

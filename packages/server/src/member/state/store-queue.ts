@@ -5,7 +5,9 @@
  * operation when it and all operations before it are durable. Only appends are under way together, and only where the
  * engine offers that. Entries that must wait share the next append.
  */
-import { ENTRY, type Entry, type StoreOperation } from "@rookery/consensus";
+
+import type { Entry, StoreOperation } from "@rookery/consensus";
+import { ENTRY } from "@rookery/consensus/internal";
 import { type Installation, StorageError } from "@rookery/storage";
 import { NO_CLUSTER } from "../../ensemble/peer-network-interface.ts";
 import { clusterIdOf } from "./boot.ts";

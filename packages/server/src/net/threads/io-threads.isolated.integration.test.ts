@@ -18,7 +18,8 @@ import { RawClient } from "@rookery/testkit/client";
 import fc from "fast-check";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { TestCertificates } from "../../../test/certificates.ts";
-import { type ServerOptions, SILENT, STATE_TABLES, startServer } from "../../index.ts";
+import { type ServerOptions, STATE_TABLES, startServer } from "../../index.ts";
+import { SILENT } from "../../logger.ts";
 import { canTransferSockets } from "./io-threads.ts";
 
 vi.mock(import("@rookery/storage/internal"), async (original) => {

@@ -1,5 +1,5 @@
 /** While the store is cold, holds a request back until its znodes are in the page cache. */
-import { kindOf } from "@rookery/protocol/client";
+import { kindOf } from "@rookery/protocol/internal";
 import type { Wanted } from "@rookery/tree";
 import type { MemberContext } from "../../base/context.ts";
 import { batchOf, prefetches, wantedByRequest } from "../../base/prefetching.ts";

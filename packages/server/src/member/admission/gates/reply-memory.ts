@@ -3,7 +3,7 @@
  * those of the reads ahead of it: they must not see it, so they are answered when it commits, whether or not their
  * client reads. This gate reserves their memory, and so it comes last.
  */
-import { kindOf, kinOf } from "@rookery/protocol/client";
+import { kindOf, kinOf } from "@rookery/protocol/internal";
 import type { MemberContext } from "../../base/context.ts";
 import type { Client, HeldRequest } from "../../clients/client.ts";
 import type { Connections } from "../../clients/connections.ts";

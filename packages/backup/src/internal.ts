@@ -1,0 +1,27 @@
+/** For other packages of Rookery only; it has no compatibility guarantee. */
+
+export {
+  contentsOfZooKeeper,
+  readSnapshot,
+  readZooKeeper,
+  writeTree,
+  type ZooKeeperRange,
+} from "@rookery/zookeeper-files";
+export {
+  checkSnapshot,
+  contentsOfState,
+  readLog,
+  writeSnapshot,
+  zxidOf,
+  zxidText,
+} from "@rookery/zookeeper-files/internal";
+export { contentsOfBackup } from "./contents.ts";
+export { type DescribedTransaction, describeEntry, describeZnode, describeZooKeeper } from "./describe.ts";
+export { compressed } from "./directory/packing.ts";
+export { verifyDirectory } from "./directory/verify-directory.ts";
+export { readBlocks } from "./format.ts";
+export { installTree, replaceTree } from "./import.ts";
+export { firstEpoch } from "./incarnation.ts";
+export { applyEpochStart, replay } from "./replay.ts";
+export { Check, checked } from "./restore.ts";
+export { memoryStore } from "./store/memory-store.ts";
