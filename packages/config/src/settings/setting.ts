@@ -46,7 +46,7 @@ type Composed = "sasl" | "authenticationProviders" | "x509Acls";
 /**
  * Every option that a value can become, by its name: options of the server, of its ensemble and of the storage engine.
  */
-export type Options = Omit<SettledOptions, "ensemble" | "dataFolder" | "logFolder" | "tls" | Composed> & {
+export type Options = Omit<SettledOptions, "ensemble" | "dataDirectory" | "logDirectory" | "tls" | Composed> & {
   readonly [K in keyof EnsembleDefaults as `ensemble.${K}`]: EnsembleDefaults[K];
 } & { readonly [K in keyof LmdbEngineOptions as `engine.${K}`]-?: LmdbEngineOptions[K] } & {
   readonly [K in keyof SettledTlsOptions as `tls.${K}` | `peerTls.${K}`]: SettledTlsOptions[K];
