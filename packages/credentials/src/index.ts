@@ -19,6 +19,7 @@ export type { KerberosKey } from "./kerberos/kerberos-crypto.ts";
 export { type KerberosNaming, kerberosNamer, validateKerberosRules } from "./kerberos/kerberos-name.ts";
 export { type KeytabEntry, parseKeytab } from "./kerberos/keytab.ts";
 export type { KerberosPolicy } from "./kerberos/policy.ts";
+export { SaslError } from "./logins/exchange.ts";
 export { JaasError, type JaasModule, readJaas } from "./logins/jaas.ts";
 export { identityOptions, readKeyStore } from "./stores/key-store.ts";
 export { toPem } from "./stores/pem.ts";

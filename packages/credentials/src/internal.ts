@@ -31,7 +31,6 @@ export {
   PEER_SCOPE,
 } from "./logins/digest-md5.ts";
 export type { SaslExchange, SaslStep } from "./logins/exchange.ts";
-export { SaslError } from "./logins/exchange.ts";
 export { REAL_FILES } from "./logins/files.ts";
 export { isKerberos, JavaLogins, KERBEROS_PROPERTIES, type KerberosLogin } from "./logins/java-login.ts";
 export { chainOf } from "./stores/chain.ts";

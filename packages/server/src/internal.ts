@@ -4,14 +4,8 @@
  * programs.
  */
 
-export { type JaasModule, validateKerberosRules } from "@rookery/credentials";
-export {
-  isKerberos,
-  JavaLogins,
-  KERBEROS_PROPERTIES,
-  type KerberosLogin,
-  SaslError,
-} from "@rookery/credentials/internal";
+export { type JaasModule, SaslError, validateKerberosRules } from "@rookery/credentials";
+export { isKerberos, JavaLogins, KERBEROS_PROPERTIES, type KerberosLogin } from "@rookery/credentials/internal";
 export { openMemoryEngine } from "@rookery/storage";
 export { anonymousBytes } from "@rookery/storage/internal";
 export { askPeers } from "./ask-peers.ts";

@@ -25,3 +25,4 @@ export type {
 export type { CommandOptions } from "./operator/command-session.ts";
 export { Commands } from "./operator/commands.ts";
 export type { HostPort, Settings } from "./settings.ts";
+export { TakeoverError, type TakeoverErrorCode } from "./takeover-error.ts";

@@ -17,5 +17,5 @@ export { REAL_FILES } from "./durable-files.ts";
 export { type ObserverHost, observe } from "./observer/observe.ts";
 export { checkPeers } from "./operator/check-peers.ts";
 export { check } from "./operator/commands.ts";
-export { hex, TakeoverError } from "./takeover-error.ts";
+export { hex } from "./takeover-error.ts";
 export { oldServer } from "./zookeeper/server-control.ts";

@@ -1,15 +1,7 @@
 /** Does the work of the commands below `rookery takeover`. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { Commands, type Host } from "@rookery/takeover";
-import {
-  check,
-  checkPeers,
-  finishHere,
-  giveBackHere,
-  readRecord,
-  type Stage,
-  TakeoverError,
-} from "@rookery/takeover/internal";
+import { Commands, type Host, TakeoverError } from "@rookery/takeover";
+import { check, checkPeers, finishHere, giveBackHere, readRecord, type Stage } from "@rookery/takeover/internal";
 import { codeOf, printError, sentence } from "../errors.ts";
 import { FAILED, INTERRUPTED, INVALID_INVOCATION, OK } from "../exit-codes.ts";
 import { configurationOf } from "../read-settings.ts";

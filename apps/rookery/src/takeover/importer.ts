@@ -8,7 +8,8 @@ import { startProgram } from "@rookery/server/internal";
 import type { EngineOptions } from "@rookery/storage";
 import { memoryOfProcess } from "@rookery/storage/internal";
 import type { Base, Cutover, Settings } from "@rookery/takeover";
-import { importBase, TakeoverError } from "@rookery/takeover/internal";
+import { TakeoverError } from "@rookery/takeover";
+import { importBase } from "@rookery/takeover/internal";
 import { SEGMENT_BYTES } from "../backup/new-directory.ts";
 import { openEngine } from "../engine.ts";
 

@@ -7,7 +7,7 @@ import { budgetOf, DEFAULT_OPTIONS, DescriptorBudget, SILENT } from "@rookery/se
 import { openMemoryEngine } from "@rookery/storage";
 import { memoryOfProcess } from "@rookery/storage/internal";
 import type { ConnectionFacts, MemberLimits, TestClient } from "@rookery/takeover";
-import { TakeoverError } from "@rookery/takeover/internal";
+import { TakeoverError } from "@rookery/takeover";
 import type { ReadSettings } from "../read-settings.ts";
 import { loadProviders } from "../serve/providers.ts";
 

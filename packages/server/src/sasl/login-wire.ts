@@ -4,7 +4,7 @@
  * each token.
  */
 import type { Socket } from "node:net";
-import { SaslError } from "@rookery/credentials/internal";
+import { SaslError } from "@rookery/credentials";
 import { InterruptedError } from "../secure/handshake-error.ts";
 
 /**

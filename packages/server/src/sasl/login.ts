@@ -1,6 +1,6 @@
 /** SASL for clients, as one server offers it: its mechanisms, and the names of its users in ACLs. */
 
-import { type KerberosNaming, type KerberosPolicy, kerberosNamer } from "@rookery/credentials";
+import { type KerberosNaming, type KerberosPolicy, kerberosNamer, SaslError } from "@rookery/credentials";
 import {
   CLIENT_SCOPE,
   DigestMd5Server,
@@ -11,7 +11,6 @@ import {
   Keytab,
   RC4,
   ReplayCache,
-  SaslError,
   type SaslExchange,
   type SaslStep,
 } from "@rookery/credentials/internal";

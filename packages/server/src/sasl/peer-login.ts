@@ -4,13 +4,13 @@
  */
 
 import type { Socket } from "node:net";
+import { SaslError } from "@rookery/credentials";
 import {
   DigestMd5Client,
   type GssapiCaller,
   Initiator,
   PEER_SCOPE,
   parseKerberosName,
-  SaslError,
   type SaslExchange,
 } from "@rookery/credentials/internal";
 import { GssapiClient } from "@rookery/protocol/internal";

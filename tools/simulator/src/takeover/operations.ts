@@ -2,7 +2,8 @@
  * The core's operations, performed on the model of a host. `packages/takeover/src/agent/handlers.ts` has the real ones.
  */
 import type { Base, Cutover, Launch } from "@rookery/takeover";
-import { hex, type Operations, TakeoverError } from "@rookery/takeover/internal";
+import { TakeoverError } from "@rookery/takeover";
+import { hex, type Operations } from "@rookery/takeover/internal";
 import { contains, createCutover, GENESIS, issueCommand, renewCutover, type Transaction, upTo } from "./history.ts";
 import type { Host, Program, Replica, Script, Session } from "./parts.ts";
 import { SimulatedSession } from "./session.ts";

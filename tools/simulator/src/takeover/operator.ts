@@ -1,5 +1,6 @@
 /** A simulated operator. The real `planGo` and `planReturn` decide the contents of each command. */
 import { isCoordinationError } from "@rookery/client";
+import { TakeoverError } from "@rookery/takeover";
 import {
   type Command,
   finishStopped,
@@ -8,7 +9,6 @@ import {
   planGo,
   planReturn,
   type Survey,
-  TakeoverError,
   type View,
 } from "@rookery/takeover/internal";
 import { ASK, issueCommand } from "./history.ts";

@@ -2,6 +2,8 @@
  * One Rookery process: drives the real core of `@rookery/takeover` on the world's clock. It may stall or crash between
  * any two effects.
  */
+
+import { TakeoverError } from "@rookery/takeover";
 import {
   AgentState,
   type Call,
@@ -11,7 +13,6 @@ import {
   machineOf,
   type Operations,
   step,
-  TakeoverError,
   type Task,
 } from "@rookery/takeover/internal";
 import { CLIENT_WRITE } from "./history.ts";

@@ -1,7 +1,7 @@
 /** Authenticates clients, and enforces the schemes that the operator requires. */
 
+import { SaslError } from "@rookery/credentials";
 import type { SaslExchange } from "@rookery/credentials/internal";
-import { SaslError } from "@rookery/credentials/internal";
 import { ErrorCode, JuteReader, OpCode, ProtocolError } from "@rookery/protocol/client";
 import type { Identity } from "@rookery/tree";
 import { addIdentities, authenticate } from "@rookery/tree/internal";
