@@ -27,12 +27,12 @@ fetch_venv() {
 in_turn guides-venv fetch_venv
 PATH=$venv/bin:$PATH
 
-# need_jars <directory with a pom.xml and Java sources>: exports the CLASSPATH of both.
+# need_jars <directory with a pom.xml and Java sources> <Java release>: exports the CLASSPATH of both.
 need_jars() {
   local jars=$cache/${1##*/}-jars classes=$cache/$system-classes
   need_java
   fetch_by_maven "$1/pom.xml" "$jars"
-  javac -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -nowarn -proc:none --release 25 -cp "$jars/*" -d "$classes" "$1"/*.java
+  javac -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -nowarn -proc:none --release "$2" -cp "$jars/*" -d "$classes" "$1"/*.java
   export CLASSPATH="$classes:$jars/*"
 }
 
@@ -49,8 +49,12 @@ need_postgresql() {
 
 [ "$system" != solr ] || need curl curl
 case $system in
-  kafka | solr) need_jars "$interop/takeover/$system" ;;
-  hadoop | hbase) need_jars "$interop/guides/hbase" ;;
+  kafka | solr) need_jars "$interop/takeover/$system" 25 ;;
+  hadoop | hbase)
+    # Hadoop 3.4.2, which HBase uses too, calls Subject.getSubject. That throws on Java 25.
+    fetch_by_conda java-17 openjdk=17
+    need_jars "$interop/guides/hbase" 17
+    ;;
   patroni) need_postgresql ;;
 esac
 
