@@ -14,6 +14,11 @@ runs:
       with:
         distribution: temurin
         java-version: 25
+    # Its builds are for the runner's Ubuntu, so a container keeps its own Python.
+    - uses: actions/setup-python@v6
+      if: ${{ !job.container.id }}
+      with:
+        python-version: "3.15"
     - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none
