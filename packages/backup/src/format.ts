@@ -39,6 +39,11 @@ export interface Head {
    * member's data, it is the time of the last transaction.
    */
   readonly untilMs?: number | undefined;
+  /**
+   * `increment`: the end of the member's log, if entries after `end` may have been acknowledged. Only a full backup can
+   * hold those.
+   */
+  readonly logEnd?: LogPosition | undefined;
 }
 
 /** What a backup holds. This is the last block. */

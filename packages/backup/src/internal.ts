@@ -10,7 +10,9 @@ export {
 export {
   checkSnapshot,
   contentsOfState,
+  EPOCH_FILES,
   readLog,
+  recordExport,
   writeSnapshot,
   zxidOf,
   zxidText,

@@ -34,9 +34,9 @@ const MAY_EXPIRE = { onExpired: () => {} };
  * come from one snapshot, so the engine may change meanwhile. The snapshot stays open until the generator ends.
  * @param takenMs - The time now. If `isCurrent`, everything that was acknowledged before this time must be in the
  *   engine.
- * @param withLog - Adds all entries that the log holds beyond the state. In a stopped member of an ensemble, such
- *   entries may have been acknowledged. The member's own state must not contain them before the other members agree.
- * @param isCurrent - False if other members may have acknowledged more than this engine holds.
+ * @param withLog - Adds all entries that the log holds beyond the state. They are always added unless `isCurrent`:
+ *   any of them may have been acknowledged, although the member's state must not contain them before the others agree.
+ * @param isCurrent - False if other members may have acknowledged more than this engine's state holds.
  */
 export async function* takeFull(
   engine: StorageEngine,
@@ -45,8 +45,10 @@ export async function* takeFull(
   isCurrent = true,
 ): AsyncGenerator<Buffer, void> {
   const snapshot = engine.state.snapshot(MAY_EXPIRE);
+  // mutation: unconfirmed-backup-has-log
+  const hasTail = withLog || !isCurrent;
   // The state may advance meanwhile, and the log may be trimmed.
-  const pin = withLog ? engine.log.pin(snapshot.applied.index, MAY_EXPIRE) : undefined;
+  const pin = hasTail ? engine.log.pin(snapshot.applied.index, MAY_EXPIRE) : undefined;
   try {
     const { applied: position } = snapshot;
     if (position.index === 0) {
@@ -56,7 +58,7 @@ export async function* takeFull(
       );
     }
     const writer = new BlockWriter();
-    const end = withLog ? positionOf(engine.log.last) : position;
+    const end = hasTail ? positionOf(engine.log.last) : position;
     const sinceMs = await timeOf(engine.log, position.index, 1);
     const lastMs = isCurrent ? takenMs : ((await timeOf(engine.log, end.index)) ?? (await newestChange(snapshot)));
     const untilMs = Math.max(lastMs, sinceMs ?? 0);
@@ -91,7 +93,7 @@ export async function* takeFull(
         await yieldToEventLoop();
       }
     }
-    const tail = yield* entriesAfter(engine, position, end.index, writer);
+    const tail = yield* entriesAfter(engine, position, end, writer);
     yield writer.end({ rows: count, ...tail });
   } finally {
     snapshot.close();
@@ -101,7 +103,7 @@ export async function* takeFull(
 
 /**
  * Streams the log after `after`, up to the state's position. All those entries are committed.
- * The parameters are those of {@link takeFull}.
+ * If later ones may have been acknowledged, the head has `logEnd`. The parameters are those of {@link takeFull}.
  * @throws {@link BackupError} `TRIMMED` when the log does not reach back that far, `GAP` when the log has another
  *   history.
  */
@@ -132,8 +134,9 @@ export async function* takeIncremental(
     if (!(await continues(engine, after))) throw otherHistoryError(after);
     const writer = new BlockWriter();
     const untilMs = isCurrent ? takenMs : ((await timeOf(log, end.index)) ?? 0);
-    yield writer.head({ ...headOf("increment", engine, after, takenMs), end, untilMs });
-    const tail = yield* entriesAfter(engine, after, end.index, writer);
+    const logEnd = isCurrent || log.last.index <= end.index ? undefined : positionOf(log.last);
+    yield writer.head({ ...headOf("increment", engine, after, takenMs), end, untilMs, logEnd });
+    const tail = yield* entriesAfter(engine, after, end, writer);
     yield writer.end({ rows: 0, ...tail });
   } finally {
     pin.release();
@@ -147,22 +150,23 @@ async function continues({ log, state }: StorageEngine, after: LogPosition): Pro
   return next !== undefined && follows(after, next);
 }
 
-/** The log after `after`, up to entry `to`. */
+/** The log after `after`, up to `end`. */
 async function* entriesAfter(
   { log }: StorageEngine,
   after: LogPosition,
-  to: number,
+  end: LogPosition,
   writer: BlockWriter,
 ): AsyncGenerator<Buffer, { readonly entries: number; readonly position: LogPosition }> {
   let position = after;
   let count = 0;
-  while (position.index < to) {
+  while (position.index < end.index) {
+    if (log.last.index < end.index) throw tailReplacedError();
     if (position.index < log.firstIndex - 1)
       throw new BackupError(
         "TRIMMED",
         "The backup was read so slowly that the server needed the disk space of its log. Take a full backup.",
       );
-    const entriesMax = Math.min(ENTRIES_AT_ONCE, to - position.index);
+    const entriesMax = Math.min(ENTRIES_AT_ONCE, end.index - position.index);
     const entries = await log.read(position.index + 1, { entriesMax, bytesMax: BLOCK_BYTES });
     count += entries.length;
     for (const entry of entries) {
@@ -172,6 +176,7 @@ async function* entriesAfter(
     yield writer.entries(entries.map(encodeEntry));
     await yieldToEventLoop();
   }
+  if (position.chain !== end.chain) throw tailReplacedError();
   return { entries: count, position };
 }
 
@@ -206,6 +211,10 @@ async function newestChange(snapshot: StateSnapshot): Promise<number> {
     newest = Math.max(newest, Number(ctime), Number(mtime));
   }
   return newest;
+}
+
+function tailReplacedError(): BackupError {
+  return new BackupError("GAP", "A new leader has replaced the end of this server's log during the backup. Try again.");
 }
 
 function otherHistoryError(after: LogPosition): BackupError {

@@ -5,6 +5,7 @@
  */
 import { randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Hello } from "@rookery/protocol/peer";
 import type { StorageEngine } from "@rookery/storage";
 import { NO_CLUSTER } from "./ensemble/peer-network-interface.ts";
 import { SILENT } from "./logger.ts";
@@ -17,6 +18,7 @@ interface PeerReport {
   readonly sid: number;
   readonly clusterId: string;
   readonly isServing: boolean;
+  readonly writes: Hello["writes"];
 }
 
 interface PeerReports {
@@ -47,8 +49,8 @@ export async function askPeers(
     // A server of any ensemble answers this introduction, and draws no conclusion from it.
     introduction: { clusterId: NO_CLUSTER },
     isNew: false,
-    rejectionReason({ fromSid: sid, clusterId, serving }, dialled) {
-      if (dialled) reports.set(sid, { sid, clusterId, isServing: serving === true });
+    rejectionReason({ fromSid: sid, clusterId, serving, writes }, dialled) {
+      if (dialled) reports.set(sid, { sid, clusterId, isServing: serving === true, writes });
       return reason;
     },
     meet: () => reason,

@@ -8,6 +8,7 @@ import { adler32 } from "./adler.ts";
 import { BackupError } from "./backup-error.ts";
 import { contentsOfZooKeeper } from "./contents.ts";
 import { readZooKeeper } from "./data-directory.ts";
+import { recordExport } from "./export-record.ts";
 import { readLog } from "./log.ts";
 import { checkSnapshot, readSnapshot } from "./snapshot.ts";
 import { ZkTree } from "./tree.ts";
@@ -81,6 +82,28 @@ describe("the data of a ZooKeeper server", { timeout: 120_000 }, () => {
     }
     expect((await readZooKeeper({ dataDir: directory })).warnings).toEqual([expect.stringContaining("--log-dir")]);
   });
+
+  it.each([
+    ["is an old one", ["log.9", "log.c"], []],
+    ["does not reach a corrupt snapshot", ["log.9", "log.c"], ["snapshot.b.gz"]],
+  ])("may lack writes if the log %s", async (_, removed, corrupt) => {
+    for (const name of removed) await rm(join(directory, name));
+    for (const name of corrupt) await writeFile(join(directory, name), "damaged");
+    expect((await readZooKeeper({ dataDir: directory })).missingLog).toContain("ends before the newest snapshot");
+  });
+
+  it.each(["snapshot.500000000", "snapshot.600000000", "acceptedEpoch"])(
+    "needs no log if it is an export, until ZooKeeper writes %s",
+    async (name) => {
+      const dataDir = testDirectory();
+      await writeFile(join(dataDir, "snapshot.500000000"), writeTree(new ZkTree(), { digest: false }));
+      await writeFile(join(dataDir, "acceptedEpoch"), "5");
+      await recordExport(dataDir);
+      expect((await readZooKeeper({ dataDir })).missingLog).toBeUndefined();
+      await writeFile(join(dataDir, name), name === "acceptedEpoch" ? "6" : writeTree(new ZkTree()));
+      expect((await readZooKeeper({ dataDir })).missingLog).toContain("There is no log");
+    },
+  );
 
   it("is refused when a part of the log is missing", async () => {
     for (const name of ["snapshot.b.gz", "snapshot.8.snappy"]) await rm(join(directory, name));

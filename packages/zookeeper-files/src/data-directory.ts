@@ -7,7 +7,15 @@ import { readFile, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { BackupError } from "./backup-error.ts";
 import { digestOfZooKeeper } from "./digest.ts";
-import { isGap, type NumberedFile, type ZooKeeperDirectories, type ZooKeeperFiles, zooKeeperFiles } from "./files.ts";
+import { isUnusedExport } from "./export-record.ts";
+import {
+  EPOCH_FILES,
+  isGap,
+  type NumberedFile,
+  type ZooKeeperDirectories,
+  type ZooKeeperFiles,
+  zooKeeperFiles,
+} from "./files.ts";
 import { readLog } from "./log.ts";
 import { readSnapshot } from "./snapshot.ts";
 import { fromZooKeeper } from "./translate.ts";
@@ -21,6 +29,8 @@ export interface ZooKeeperData {
   readonly transactions: number;
   /** Says which snapshots were passed over and why, whether the log is missing, and whether the digest differs. */
   readonly warnings: readonly string[];
+  /** Set if acknowledged writes may be missing with a part of the log. It is one of the warnings. */
+  readonly missingLog?: string | undefined;
   /** Whether the tree has the digest that ZooKeeper has written for it. Undefined if ZooKeeper has written none. */
   readonly isDigestRight?: boolean | undefined;
 }
@@ -48,14 +58,11 @@ export async function readZooKeeper(range: ZooKeeperRange, onProgress: Progress 
     );
   }
   const files = await zooKeeperFiles(range);
-  const { folder: directory, logFolder: logDirectory, logs } = files;
   const warnings: string[] = [];
-  const { tree, transactions } = await readNewest(files, until, warnings, onProgress);
-  if (logs.length === 0) {
-    warnings.push(
-      `There is no log in ${logDirectory}, so any writes after the snapshot are missing. If the server has a dataLogDir, specify it with --log-dir.`,
-    );
-  }
+  const replayed = await readNewest(files, until, warnings, onProgress);
+  const { tree, transactions } = replayed;
+  const missingLog = until === undefined ? await missingLogText(files, replayed) : undefined;
+  if (missingLog !== undefined) warnings.push(missingLog);
   const isDigestRight =
     tree.written?.zxid === tree.zxid ? digestOfZooKeeper(tree).matches(tree.written.digest) : undefined;
   if (isDigestRight === false) {
@@ -64,10 +71,22 @@ export async function readZooKeeper(range: ZooKeeperRange, onProgress: Progress 
     );
   }
   tree.settle();
-  const epochs = await Promise.all(
-    ["acceptedEpoch", "currentEpoch"].map((name) => readEpochFile(join(directory, name))),
-  );
-  return { tree, epoch: Math.max(Number(tree.zxid >> 32n), ...epochs), transactions, warnings, isDigestRight };
+  const epochs = await Promise.all(EPOCH_FILES.map((name) => readEpochFile(join(files.folder, name))));
+  const epoch = Math.max(Number(tree.zxid >> 32n), ...epochs);
+  return { tree, epoch, transactions, warnings, missingLog, isDigestRight };
+}
+
+/** A log shows where the data ends only if it has every transaction that a snapshot has. */
+async function missingLogText(files: ZooKeeperFiles, { tree, logged }: Replayed): Promise<string | undefined> {
+  const { logFolder, logs, snapshots } = files;
+  // mutation: import-needs-log
+  if (logs.length === 0 && !(await isUnusedExport(files)))
+    return `There is no log in ${logFolder}, so any writes after zxid ${hex(tree.zxid)} are missing. If the server has a dataLogDir, specify it with --log-dir.`;
+  const newest = snapshots.at(-1)?.zxid ?? 0n;
+  // The first zxid of an epoch is no transaction.
+  const isUnlogged = newest > logged && (newest & 0xffff_ffffn) !== 0n;
+  if (!isUnlogged && newest <= tree.zxid && tree.snapshotReach <= tree.zxid) return undefined;
+  return `The log in ${logFolder} ends before the newest snapshot does, so any writes after zxid ${hex(tree.zxid)} are missing. If the server has a dataLogDir, specify it with --log-dir.`;
 }
 
 interface Replayed {
@@ -75,6 +94,8 @@ interface Replayed {
   readonly transactions: number;
   /** The last transaction that was applied. */
   readonly last: ZkTransaction | undefined;
+  /** The highest zxid that was found in the log, or 0. */
+  readonly logged: bigint;
 }
 
 /** Starts from the newest snapshot that is intact and has no transaction after `until`. */
@@ -129,6 +150,8 @@ async function replayLogs(
   const from = tree.zxid;
   const first = logs.findLastIndex(({ zxid }) => zxid <= from + 1n);
   let transactions = 0;
+  // The name of a log file shows that the server had logged all before it.
+  let logged = (logs[first]?.zxid ?? 1n) - 1n;
   let last: ZkTransaction | undefined;
   let changed: ZkTransaction | undefined;
   for (const { path, zxid: begins } of logs.slice(Math.max(0, first))) {
@@ -141,11 +164,12 @@ async function replayLogs(
     }
     for await (const transaction of readLog(createReadStream(path, { highWaterMark: 256 * 1024 }), path)) {
       const { zxid } = transaction;
+      if (zxid > logged) logged = zxid;
       if (zxid <= tree.zxid) continue;
       if (until !== undefined && zxid > until) break;
       // A server that got a full snapshot from its leader has that snapshot where its log lacks the end of an epoch.
       const isBridged = zxid > tree.zxid + 1n && snapshots.some((one) => one.zxid > tree.zxid && one.zxid < zxid);
-      if (isGap(tree.zxid, zxid) || (until !== undefined && isBridged)) {
+      if (isGap(tree.zxid, zxid) || isBridged) {
         throw new BackupError(
           "DAMAGED",
           `${path} continues at ${hex(zxid)}, but the preceding data ends at ${hex(tree.zxid)}: a part of the log is missing.`,
@@ -167,7 +191,7 @@ async function replayLogs(
   const digest = changed && fromZooKeeper(changed).digest;
   // A follower's snapshot can be ahead of its own log.
   if (digest !== undefined && tree.snapshotReach <= tree.zxid) tree.written = { zxid: tree.zxid, digest };
-  return { tree, transactions, last };
+  return { tree, transactions, last, logged };
 }
 
 async function oneSnapshot(path: string, onProgress: (bytes: number) => void): Promise<ZooKeeperData> {

@@ -27,6 +27,9 @@ export interface ZooKeeperFiles {
 /** The highest possible log name. A file of this name is not a log: it is there to keep a server from starting. */
 export const BLOCKING_LOG = "log.7fffffffffffffff";
 
+/** The files in which a server of an ensemble keeps its epochs. */
+export const EPOCH_FILES = ["acceptedEpoch", "currentEpoch"];
+
 /** @throws The system's errors for directories that cannot be read. */
 export async function zooKeeperFiles({ dataDir, dataLogDir }: ZooKeeperDirectories): Promise<ZooKeeperFiles> {
   const directory = await versionDirectory(dataDir);

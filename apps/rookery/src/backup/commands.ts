@@ -4,6 +4,7 @@ import { DEFAULT_DATA_DIR } from "@rookery/config/internal";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { printError, REASONS } from "../errors.ts";
 import { FAILED, INTERRUPTED, INVALID_INVOCATION, OK, UNABLE_TO_ACCESS_DATADIR } from "../exit-codes.ts";
+import type { Accepted } from "./losses.ts";
 import { Refusal } from "./refusal.ts";
 import { type ServerFlags, settingsToCreate, settingsToRead } from "./server-settings.ts";
 
@@ -19,8 +20,10 @@ function addRecover(program: Command, done: (code: number) => void): void {
     .addOption(new Option("--dry-run", "show what this server has, and change nothing"))
     .addOption(new Option("--clone", "the data directory is a copy, and the original ensemble goes on"))
     .addOption(new Option("--force", "recover although the other servers still serve; that stops them"))
+    .addOption(withoutLogOption())
+    .addOption(withoutNewerWritesOption())
     .addHelpText("after", RECOVER_NOTES)
-    .action(async (options: ServerFlags & { dryRun?: true; clone?: true; force?: true }) => {
+    .action(async (options: ServerFlags & Accepted & { dryRun?: true; clone?: true; force?: true }) => {
       const { recover } = await import("./recover.ts");
       const server = await settingsToRead(options);
       if (server === undefined) return done(INVALID_INVOCATION);
@@ -28,7 +31,7 @@ function addRecover(program: Command, done: (code: number) => void): void {
         const { dryRun: isDryRun = false, clone: isClone = false, force: isForced, config } = options;
         const warn = (line: string) => void process.stderr.write(`${line}\n`);
         const request = { directory: server.directory, isDryRun, isClone, isForced, config, warn, signal };
-        for (const line of await recover(request)) say(line);
+        for (const line of await recover({ ...request, accepted: options })) say(line);
       });
     });
 }
@@ -87,18 +90,20 @@ function addCopyCommands(program: Command, done: (code: number) => void): void {
     )
     .addOption(identityOption())
     .addOption(engineOption())
+    .addOption(withoutNewerWritesOption())
     .addHelpText("after", RESTORE_NOTES)
     .action(
       async (
         from: string[],
-        options: ServerFlags & {
-          toZxid?: bigint;
-          toTime?: number;
-          ensemble?: string;
-          replace?: true;
-          clone?: true;
-          identity?: string;
-        },
+        options: ServerFlags &
+          Accepted & {
+            toZxid?: bigint;
+            toTime?: number;
+            ensemble?: string;
+            replace?: true;
+            clone?: true;
+            identity?: string;
+          },
       ) => {
         const { restore } = await import("./restore.ts");
         const server = await settingsToCreate(options);
@@ -109,7 +114,7 @@ function addCopyCommands(program: Command, done: (code: number) => void): void {
           const { directory, sid, storageEngine } = server;
           const intent = { isClone: options.clone, replaces: options.replace };
           const request = { directory, from, until, clusterId, sid, signal, storageEngine, keys: { identity }, intent };
-          const { line, effect } = await restore(request);
+          const { line, effect } = await restore({ ...request, config: options.config, accepted: options });
           process.stderr.write(`${effect}\n`);
           say(line);
         });
@@ -124,14 +129,16 @@ function addCopyCommands(program: Command, done: (code: number) => void): void {
     )
     .addOption(new Option("--until <zxid>", "the last transaction to import, such as 0x100000abc").argParser(zxid))
     .addOption(engineOption())
+    .addOption(withoutLogOption())
+    .addOption(withoutDigestOption())
     .addHelpText("after", IMPORT_NOTES)
-    .action(async (dataDir: string, options: ServerFlags & { logDir?: string; until?: bigint }) => {
+    .action(async (dataDir: string, options: ServerFlags & Accepted & { logDir?: string; until?: bigint }) => {
       const { importData } = await import("./import.ts");
       const server = await settingsToCreate(options);
       if (server === undefined) return done(INVALID_INVOCATION);
       await run(done, async (signal) => {
         const { directory, sid, storageEngine } = server;
-        const from = { dataDir, dataLogDir: options.logDir, until: options.until };
+        const from = { dataDir, dataLogDir: options.logDir, until: options.until, accepted: options };
         for (const line of await importData({ ...from, directory, sid, storageEngine, signal })) say(line);
       });
     });
@@ -139,14 +146,18 @@ function addCopyCommands(program: Command, done: (code: number) => void): void {
     .description("convert the data of a running or stopped server into a ZooKeeper data directory")
     .argument("<target>", "a new directory, which becomes ZooKeeper's dataDir")
     .addOption(new Option("--log-dir <dir>", "ZooKeeper's dataLogDir, if the source is a ZooKeeper data directory"))
+    .addOption(withoutLogOption())
+    .addOption(withoutDigestOption())
+    .addOption(withoutNewerWritesOption())
     .addHelpText("after", EXPORT_NOTES)
-    .action(async (target: string, options: ServerFlags & { logDir?: string }) => {
+    .action(async (target: string, options: ServerFlags & Accepted & { logDir?: string }) => {
       const { exportData } = await import("./export.ts");
       const server = await settingsToRead(options);
       if (server === undefined) return done(INVALID_INVOCATION);
-      const { directory, logDirectory } = server;
+      const { directory } = server;
+      const { config, logDir: logDirectory = server.logDirectory } = options;
       await run(done, async (signal) =>
-        say(await exportData({ directory, logDirectory: options.logDir ?? logDirectory, target, signal })),
+        say(await exportData({ directory, logDirectory, target, config, accepted: options, signal })),
       );
     });
   program
@@ -249,6 +260,18 @@ interface LogOptions {
 
 function identityOption(): Option {
   return new Option("--identity <file>", "the file with the secret key, if the backups are encrypted");
+}
+
+function withoutLogOption(): Option {
+  return new Option("--without-log", "accept the loss of the writes that only a missing log has");
+}
+
+function withoutNewerWritesOption(): Option {
+  return new Option("--without-newer-writes", "accept the loss of the writes that only other servers have");
+}
+
+function withoutDigestOption(): Option {
+  return new Option("--without-digest", "accept a tree that does not match ZooKeeper's digest");
 }
 
 function engineOption(): Option {
@@ -363,7 +386,8 @@ In an ensemble, restore one server and start it. Then start the others with noth
 directories, and with no log in dataLogDir: they replicate the data from the first.
 
 Without --replace or --clone, the backup's ensemble is replaced only if the restored one serves at the address
-of one of its voters.
+of one of its voters. With --replace, or with server.N lines and no --clone, the command first asks the other
+servers, and refuses if one has newer writes, or is running and cannot be asked.
 
 Examples:
   rookery restore /backups/ --replace --data-dir /var/lib/rookery
@@ -376,7 +400,7 @@ The server becomes the first member of a new ensemble, with a new cluster id and
 lines. Writes that it lacks are lost, so choose the survivor for which --dry-run shows the highest zxid. Its
 old data stays in a subdirectory. The other servers join with nothing but myid in their data directories,
 and with no log in dataLogDir. The command first asks the other servers, for up to four seconds, and refuses if
-the ensemble still serves.
+the ensemble still serves, if one has newer writes, or if one is running and cannot be asked.
 
 Examples:
   rookery recover --config zoo.cfg --dry-run
@@ -387,7 +411,7 @@ Examples:
 const IMPORT_NOTES = `
 Znodes with every Stat field, ACLs, quotas and sessions are imported, and zxids continue. For an
 ensemble, use the directory of the server with the highest currentEpoch and then the highest zxid, after
-all of them were stopped. ZooKeeper's files are only read.
+all of them were stopped. ZooKeeper's files are only read. The command fails if their log is missing.
 
 Example:
   rookery import /var/lib/zookeeper --data-dir /var/lib/rookery
@@ -398,6 +422,9 @@ Example:
 const EXPORT_NOTES = `
 Clients keep their sessions. To roll back to ZooKeeper's data from before the migration, export its old
 directory: ZooKeeper rejects clients that have used Rookery if it starts directly from that directory.
+
+A running server needs a leader. The export of a stopped one has its whole log, and fails if a running server
+of its ensemble has newer writes.
 
 Examples:
   rookery export /var/lib/zookeeper-new --data-dir /var/lib/rookery

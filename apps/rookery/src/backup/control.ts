@@ -58,6 +58,20 @@ export interface BackupJob {
   readonly full: StorageError | undefined;
 }
 
+/**
+ * For a copy of the state alone, as in ZooKeeper's format.
+ * @throws If acknowledged writes may be missing from the state.
+ */
+export function requireCurrentState({ isCurrent, full }: BackupJob): void {
+  if (full !== undefined) throw full;
+  // mutation: snapshot-needs-leader
+  if (!isCurrent)
+    throw new Refusal(
+      "No leader confirms this server's data, so acknowledged writes may be missing. Use a server that has a leader. " +
+        'If there is none, stop all servers, and export the one for which "rookery verify" shows the highest zxid.',
+    );
+}
+
 /** How many callers may wait for their turn, for each kind of backup. */
 const WAITING_MAX = 16;
 /** How long a backup waits for a leader to confirm what has been acknowledged. This outlasts an election. */
@@ -211,8 +225,9 @@ async function* withFailureTrailer(
 }
 
 /** Sends the state in ZooKeeper's format. */
-async function streamSnapshot({ engine, full }: BackupJob, answer: ServerResponse): Promise<void> {
-  if (full !== undefined) throw full;
+async function streamSnapshot(job: BackupJob, answer: ServerResponse): Promise<void> {
+  requireCurrentState(job);
+  const { engine } = job;
   const snapshot = engine.state.snapshot({ onExpired: () => {} });
   try {
     const facts = { last_zxid: `0x${zxidOf(snapshot.applied).toString(16)}`, epoch: engine.meta.acceptedEpoch };
@@ -296,7 +311,9 @@ async function ask(
       (socketPath) =>
         new Promise<IncomingMessage>((resolve, reject) => {
           let begun: IncomingMessage | undefined;
-          const asked = request({ socketPath, path, signal, headers: { expect: "100-continue" } }, (message) => {
+          // A pooled connection could lead to another server, since a socket's path may name a reused descriptor.
+          const options = { socketPath, path, signal, agent: false, headers: { expect: "100-continue" } };
+          const asked = request(options, (message) => {
             begun = message;
             asked.setTimeout(timeoutMs);
             resolve(begun);

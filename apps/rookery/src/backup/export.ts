@@ -1,17 +1,29 @@
 /** `rookery export`: makes a data directory that ZooKeeper's servers can start from. */
 
 import { createReadStream, existsSync } from "node:fs";
-import { readdir, writeFile } from "node:fs/promises";
+import { readdir, rm, rmdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { checkSnapshot, firstEpoch, readZooKeeper, writeSnapshot, writeTree, zxidOf } from "@rookery/backup/internal";
+import {
+  checkSnapshot,
+  EPOCH_FILES,
+  firstEpoch,
+  recordExport,
+  replay,
+  writeSnapshot,
+  writeTree,
+  zxidOf,
+} from "@rookery/backup/internal";
 import { isFileManagerMetadata, makeDirectory, syncDirectory } from "@rookery/storage/internal";
 import { engineNameIn } from "../engine.ts";
 import { askForSnapshot, type ZooKeeperSnapshot } from "./control.ts";
+import { type Accepted, accept } from "./losses.ts";
+import { logLosses } from "./lost-log.ts";
 import { writeNewFile } from "./new-file.ts";
+import { askOthers, newerWrites } from "./other-servers.ts";
 import { Progress } from "./progress.ts";
 import { Refusal } from "./refusal.ts";
-import { readStopped } from "./source.ts";
+import { isOnlyVoterIn, readAllOfZooKeeper, readStopped } from "./source.ts";
 
 export interface ExportRequest {
   /** A Rookery data directory, or ZooKeeper's own from before a migration. */
@@ -20,35 +32,45 @@ export interface ExportRequest {
   readonly logDirectory: string | undefined;
   /** The directory to make. */
   readonly target: string;
+  /** The server's configuration file, with which its peers are asked if it is stopped. */
+  readonly config?: string | undefined;
+  readonly accepted?: Accepted;
   readonly signal?: AbortSignal;
 }
 
-/** Returns what was done, preceded by a line for each ZooKeeper snapshot that was skipped. */
-export async function exportData({ directory, logDirectory, target, signal }: ExportRequest): Promise<string> {
+/** Returns what was done, preceded by a line for each accepted loss and each ZooKeeper snapshot that was skipped. */
+export async function exportData(request: ExportRequest): Promise<string> {
+  const { directory, target, signal } = request;
   const version = join(target, "version-2");
-  await makeDirectory(version, 0o750);
-  if (!(await readdir(version)).every(isFileManagerMetadata))
+  if (existsSync(version) && !(await readdir(version)).every(isFileManagerMetadata))
     throw new Refusal(`${version} is not empty: choose another directory.`);
   const progress = new Progress("exporting");
   const isZooKeepers = engineNameIn(directory) === undefined && existsSync(join(directory, "version-2"));
   const { bytes, zxid, epoch, warnings, close }: Exported = isZooKeepers
-    ? await fromZooKeeper(directory, logDirectory)
-    : ((await askForSnapshot(directory, signal)) ?? (await fromStopped(directory)));
+    ? await fromZooKeeper(request)
+    : ((await askForSnapshot(directory, signal)) ?? (await fromStopped(request)));
   // A standalone server continues at the snapshot's zxid, which is in its name. An ensemble opens the next epoch.
   const first = firstEpoch(Math.max(epoch, Number(zxid >> 32n)), Date.now());
+  const snapshot = join(version, `snapshot.${(BigInt(first) << 32n).toString(16)}`);
   try {
+    await makeDirectory(version, 0o750);
     // ZooKeeper would take a partial snapshot for a complete one, so the file must appear atomically.
     await writeNewFile(
-      join(version, `snapshot.${(BigInt(first) << 32n).toString(16)}`),
+      snapshot,
       progress.counting(bytes),
       async (draft) => void (await checkSnapshot(createReadStream(draft), draft, progress.begin("checking"))),
       signal,
     );
+    for (const name of EPOCH_FILES) await writeFile(join(version, name), `${first}`, { flush: true } as object);
+    await recordExport(version);
+  } catch (error) {
+    for (const path of [snapshot, ...EPOCH_FILES.map((name) => join(version, name))])
+      await rm(path, { force: true }).catch(() => {});
+    await rmdir(version).catch(() => {});
+    throw error;
   } finally {
     await close();
   }
-  for (const name of ["acceptedEpoch", "currentEpoch"])
-    await writeFile(join(version, name), `${first}`, { flush: true } as object);
   await syncDirectory(version);
   const said =
     `Exported everything up to zxid 0x${zxid.toString(16)} to ${target} (${progress.end()}). ` +
@@ -60,22 +82,40 @@ interface Exported extends ZooKeeperSnapshot {
   readonly warnings?: readonly string[];
 }
 
-async function fromStopped(directory: string): Promise<ZooKeeperSnapshot> {
-  const engine = await readStopped(directory);
-  const snapshot = engine.state.snapshot();
-  return {
-    bytes: Readable.from(writeSnapshot(snapshot, { digest: false }), { objectMode: false }),
-    zxid: zxidOf(snapshot.applied),
-    epoch: engine.meta.acceptedEpoch,
-    async close() {
-      snapshot.close();
-      await engine.close();
-    },
-  };
+async function fromStopped({ directory, config, accepted }: ExportRequest): Promise<Exported> {
+  const engine = await readStopped(directory, { mayLackLog: true });
+  try {
+    const warnings = accept(await logLosses(directory, engine), accepted);
+    if (!(await isOnlyVoterIn(engine))) {
+      const remedy = "Export that server instead.";
+      warnings.push(...accept(newerWrites(await askOthers(engine, config), remedy), accepted));
+      warnings.push(
+        'This server is one of several. If the others are stopped too, export the one for which "rookery verify" shows the highest zxid.',
+      );
+    }
+    // Any entry of the log may have been acknowledged, also if this server has not learnt of that.
+    // mutation: export-has-whole-log
+    await replay(engine, engine.log.last.index, true);
+    const snapshot = engine.state.snapshot();
+    return {
+      bytes: Readable.from(writeSnapshot(snapshot, { digest: false }), { objectMode: false }),
+      zxid: zxidOf(snapshot.applied),
+      epoch: engine.meta.acceptedEpoch,
+      warnings,
+      async close() {
+        snapshot.close();
+        await engine.close();
+      },
+    };
+  } catch (error) {
+    await engine.close();
+    throw error;
+  }
 }
 
-async function fromZooKeeper(dataDir: string, dataLogDir: string | undefined): Promise<Exported> {
-  const { tree, epoch, warnings } = await readZooKeeper({ dataDir, dataLogDir });
+async function fromZooKeeper({ directory, logDirectory, accepted }: ExportRequest): Promise<Exported> {
+  const range = { dataDir: directory, dataLogDir: logDirectory };
+  const { tree, epoch, warnings } = await readAllOfZooKeeper(range, accepted);
   return {
     bytes: Readable.from(writeTree(tree, { digest: false }), { objectMode: false }),
     zxid: tree.zxid,

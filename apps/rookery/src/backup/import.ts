@@ -1,22 +1,25 @@
 /** `rookery import`: makes a data directory from the data of a stopped ZooKeeper server. */
 import { importTree } from "@rookery/backup";
-import { readZooKeeper, type ZooKeeperRange, zxidText } from "@rookery/backup/internal";
+import { type ZooKeeperRange, zxidText } from "@rookery/backup/internal";
+import type { Accepted } from "./losses.ts";
 import { fillDirectory } from "./new-directory.ts";
 import { Progress } from "./progress.ts";
+import { readAllOfZooKeeper } from "./source.ts";
 
 export interface ImportRequest extends ZooKeeperRange {
   /** The data directory to make. */
   readonly directory: string;
   readonly sid: number | undefined;
   readonly storageEngine?: string | undefined;
+  readonly accepted?: Accepted;
   readonly signal: AbortSignal;
 }
 
 /** Returns lines that say what was done, and what was skipped. */
 export async function importData(request: ImportRequest): Promise<readonly string[]> {
-  const { directory, sid, storageEngine, signal, ...from } = request;
+  const { directory, sid, storageEngine, signal, accepted, ...from } = request;
   const reading = new Progress("reading", signal);
-  const { tree, epoch, transactions, warnings } = await readZooKeeper(from, reading.add);
+  const { tree, epoch, transactions, warnings } = await readAllOfZooKeeper(from, accepted, reading.add);
   reading.end();
   const writing = new Progress("writing", signal);
   const position = await fillDirectory(

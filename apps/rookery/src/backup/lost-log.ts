@@ -4,6 +4,7 @@ import { readlink } from "node:fs/promises";
 import { join } from "node:path";
 import { zxidText } from "@rookery/backup/internal";
 import type { StorageEngine } from "@rookery/storage";
+import type { Loss } from "./losses.ts";
 
 /** False only if the log is intact, or an orderly stop has recorded that nothing followed what is left. */
 export function mayLackWrites({ recovery: { logLost }, log }: StorageEngine): boolean {
@@ -22,6 +23,15 @@ export function lostLogText(directory: string, engine: StorageEngine): string | 
   return knownEnd === undefined
     ? `${missing} This server's writes after zxid ${kept} are lost, if there were any. Usually those are its last five seconds.`
     : `${missing} This server's writes after zxid ${kept}, up to ${zxidText(knownEnd)}, are lost.`;
+}
+
+/** The acknowledged writes that may be missing with files of the log. */
+export async function logLosses(directory: string, engine: StorageEngine): Promise<readonly Loss[]> {
+  if (!mayLackWrites(engine)) return [];
+  const unmounted = await unmountedLogText(directory, engine);
+  if (unmounted !== undefined) return [{ text: unmounted }];
+  const text = `${lostLogText(directory, engine)} Put the files back, or use a server that has its log.`;
+  return [{ text, acceptedBy: "withoutLog" }];
 }
 
 /**

@@ -87,7 +87,7 @@ describe("rookery recover", () => {
     expect((await visit(directory, "/new")).names).toContain("kept");
   });
 
-  it("recover warns, before it changes anything, of a peer that accepts connections and does not answer", async () => {
+  it("recover refuses beside a peer that accepts connections and does not answer", async () => {
     const work = testDirectory();
     const directory = join(work, "data");
     const config = join(work, "zoo.cfg");
@@ -97,10 +97,11 @@ describe("rookery recover", () => {
     const lines = ["server.1=127.0.0.1:1:2", `server.0=127.0.0.1:${(peer.address() as AddressInfo).port}:3`];
     writeFileSync(config, [`dataDir=${directory}`, "clientPort=2181", ...lines].join("\n"));
     writeFileSync(join(directory, "myid"), "1\n");
-    const warnings: [string, boolean][] = [];
-    const warn = (line: string) => void warnings.push([line, existsSync(join(directory, "recovering"))]);
-    expect((await recovered(directory, { config, warn }))[2]).toMatch(/^Recovered/);
-    expect(warnings).toEqual([["Server 0 did not answer, and may still be serving clients.", false]]);
+    await expect(recovered(directory, { config })).rejects.toThrow(/^Server 0 did not answer.*--without-newer-writes/);
+    expect(existsSync(join(directory, "recovering"))).toBe(false);
+    expect(await recovered(directory, { config, accepted: { withoutNewerWrites: true } })).toContainEqual(
+      expect.stringMatching(/^Recovered/),
+    );
   });
 
   it.each([0, 300])("recover shows the id %i of a server that has no file myid", async (id) => {
@@ -219,7 +220,10 @@ describe("a state without its log", () => {
     rmSync(logs, { recursive: true });
     await expect(recovered(directory)).rejects.toThrow(/Mount that disk.*rm .*log. Nothing was changed/);
     rmSync(join(directory, "log"));
-    expect(await recovered(directory)).toContainEqual(expect.stringMatching(/writes after zxid 0x1\w+ are lost/));
+    await expect(recovered(directory)).rejects.toThrow(/are lost.*--without-log. Nothing was changed/);
+    expect(await recovered(directory, { accepted: { withoutLog: true } })).toContainEqual(
+      expect.stringMatching(/writes after zxid 0x1\w+ are lost/),
+    );
     expect((await visit(directory, "/new", logs)).names).toEqual(["kept", "new", "zookeeper"]);
   });
 });

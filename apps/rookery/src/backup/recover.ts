@@ -15,12 +15,12 @@ import { checkLogOwner } from "@rookery/storage-lmdb/internal";
 import { RECOVERY_DIRECTORY, STAGING_DIRECTORY } from "../data-directory.ts";
 import { engineNameIn } from "../engine.ts";
 import { codeOf } from "../errors.ts";
-import { sourcesOf } from "../read-settings.ts";
-import { lostLogText, unmountedLogText } from "./lost-log.ts";
+import { type Accepted, accept, type Loss, objectionTo } from "./losses.ts";
+import { logLosses, lostLogText } from "./lost-log.ts";
 import { fillDirectory, myidIn } from "./new-directory.ts";
+import { askOthers, newerWrites } from "./other-servers.ts";
 import { Progress } from "./progress.ts";
 import { Refusal } from "./refusal.ts";
-import { servingPeers } from "./serving-peers.ts";
 import { readStopped } from "./source.ts";
 
 export interface RecoverRequest {
@@ -28,11 +28,12 @@ export interface RecoverRequest {
   readonly isDryRun: boolean;
   /** The directory is a copy, and the original ensemble goes on. */
   readonly isClone: boolean;
-  /** The server's configuration file, whose peers are asked whether they serve. */
+  /** The server's configuration file, whose peers are asked for newer writes. */
   readonly config?: string | undefined;
   /** Recover although the ensemble serves. */
   readonly isForced?: boolean | undefined;
-  /** Called before anything is changed, if it remains unknown whether the ensemble serves. */
+  readonly accepted?: Accepted;
+  /** Called before anything is changed, if the hosts of other servers do not respond. */
   readonly warn?: (line: string) => void;
   readonly signal: AbortSignal;
 }
@@ -67,15 +68,14 @@ export async function recover(request: RecoverRequest): Promise<readonly string[
   let id = await myidIn(directory);
   const notes: string[] = [];
   const inspect = async (engine: StorageEngine) => {
-    const lost = lostLogText(directory, engine);
-    if (lost !== undefined) notes.push(lost);
-    const objection = await unmountedLogText(directory, engine);
-    if (objection !== undefined && !isDryRun) throw new Refusal(`${objection} Nothing was changed.`);
-    if (objection !== undefined) notes.push(objection);
+    const losses = [...(await logLosses(directory, engine))];
+    const harmless = losses.length === 0 ? lostLogText(directory, engine) : undefined;
+    if (harmless !== undefined) notes.push(harmless);
     // The id may be a setting, without a file. The engine has only the internal id, which differs for 0 and above 255.
     const own = publishedIn(engine).find(({ sid }) => sid === engine.meta.sid);
     id ??= own && idOf(own);
-    if (!isClone && request.isForced !== true) notes.push(...(await refuseIfServing(engine, request)));
+    if (!isClone) losses.push(...(await lossesOfOthers(engine, request)));
+    notes.push(...(isDryRun ? losses.map(objectionTo) : accept(losses, request.accepted)));
   };
   if (isDryRun) {
     const head = existsSync(path) ? await headOf(backup.open()) : await withBackup(directory, inspect, headOf);
@@ -109,27 +109,20 @@ function isRestored(directory: string): boolean {
   return isMoved && !existsSync(join(directory, STAGING_DIRECTORY)) && engineNameIn(directory) !== undefined;
 }
 
-/** Refuses if the ensemble serves, except in a dry run. Then it returns the objection. */
-async function refuseIfServing(engine: StorageEngine, request: RecoverRequest): Promise<readonly string[]> {
-  const { config, isDryRun, warn } = request;
-  const sources = await sourcesOf({ flags: {}, numberedFlags: {}, configPath: config });
-  const serving = sources ? await servingPeers(engine, sources) : { failure: "the configuration file cannot be read" };
-  if ("failure" in serving) {
-    warn?.(`The other servers were not asked whether they still serve: ${serving.failure}.`);
-    return [];
+/** The writes of other servers that the recovery would discard. */
+async function lossesOfOthers(engine: StorageEngine, request: RecoverRequest): Promise<readonly Loss[]> {
+  const answers = await askOthers(engine, request.config);
+  const { serving, unreachable } = answers;
+  if (serving.length === 0) {
+    if (unreachable.length > 0)
+      request.warn?.(`The host of server ${unreachable.join(", ")} does not respond, so it counts as lost.`);
+    return newerWrites(answers, "Stop that server, and recover it instead.");
   }
-  if (serving.ids.length === 0) {
-    const advice = config === undefined ? " If the servers use TLS or SASL between them, pass --config." : "";
-    if (serving.silent.length > 0)
-      warn?.(`Server ${serving.silent.join(", ")} did not answer, and may still be serving clients.${advice}`);
-    return [];
-  }
-  const objection =
-    `The ensemble has a quorum: server ${serving.ids.join(", ")} is serving clients. A recovery would stop it, and lose the writes that ` +
+  const text =
+    `The ensemble has a quorum: server ${serving.join(", ")} is serving clients. A recovery would stop it, and lose the writes that ` +
     'this server lacks. Start this server instead, and follow what "rookery status" reports. If this directory is a copy, use --clone. ' +
     "To replace the ensemble all the same, use --force.";
-  if (isDryRun) return [objection];
-  throw new Refusal(`${objection} Nothing was changed.`);
+  return request.isForced === true ? [] : [{ text }];
 }
 
 function describeRecovery(head: Head, id: number | undefined, isClone: boolean) {

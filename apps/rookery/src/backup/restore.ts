@@ -17,7 +17,9 @@ import { STATE_TABLES } from "@rookery/server";
 import { KEY_BYTES_MAX } from "@rookery/storage/internal";
 import { engineNameIn } from "../engine.ts";
 import { isBucket, isDirectoryName, type Keys, partAt, storeAt } from "./location.ts";
+import { type Accepted, accept } from "./losses.ts";
 import { fillDirectory } from "./new-directory.ts";
+import { askOthers, newerWrites } from "./other-servers.ts";
 import { Progress, sizeText } from "./progress.ts";
 import { Refusal } from "./refusal.ts";
 import { readStopped } from "./source.ts";
@@ -36,6 +38,9 @@ export interface RestoreRequest {
   readonly storageEngine: string | undefined;
   readonly keys?: Keys;
   readonly intent?: RestoreOptions;
+  /** The server's configuration file, whose peers are asked for newer writes. */
+  readonly config?: string | undefined;
+  readonly accepted?: Accepted;
 }
 
 export interface RestoreOutcome {
@@ -55,6 +60,12 @@ export async function restore(request: RestoreRequest): Promise<RestoreOutcome> 
       async (engine) => {
         const restored = await restoreInto(engine, parts, until, progress.add, undefined, intent);
         if (!restored.isReached) throw new Refusal(notReached(parts));
+        if (intent.isClone !== true) {
+          // Without --replace, only a server at the address of an old voter replaces the backup's ensemble.
+          const question = { clusterId: restored.source?.clusterId, needsLines: intent.replaces !== true };
+          const remedy = 'To keep them, use "rookery recover" on that server. For a copy, use --clone.';
+          accept(newerWrites(await askOthers(engine, request.config, question), remedy), request.accepted);
+        }
         return restored;
       },
       storageEngine,

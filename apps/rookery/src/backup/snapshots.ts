@@ -10,7 +10,7 @@ import { writeSnapshot, zxidOf } from "@rookery/backup/internal";
 import type { Logger } from "@rookery/server";
 import type { StorageEngine } from "@rookery/storage";
 import { makeDirectory } from "@rookery/storage/internal";
-import type { BackupService } from "./control.ts";
+import { type BackupService, requireCurrentState } from "./control.ts";
 import { writeNewFile } from "./new-file.ts";
 import { sizeText } from "./progress.ts";
 import { Refusal } from "./refusal.ts";
@@ -30,9 +30,9 @@ export interface Snapshot {
 
 /** Writes the state as it is now, and removes all but the newest three snapshots. */
 export function takeSnapshot(dataDirectory: string, backups: BackupService): Promise<Snapshot> {
-  return backups.serve(async ({ engine, full }) => {
-    if (full !== undefined) throw full;
-    return writeState(dataDirectory, engine);
+  return backups.serve(async (job) => {
+    requireCurrentState(job);
+    return writeState(dataDirectory, job.engine);
   });
 }
 

@@ -1,12 +1,13 @@
-/** The source of a backup: a running server, or the data directory of a stopped one. */
+/** The source of a copy: a running server, the data directory of a stopped one, or ZooKeeper's files. */
 import { Readable } from "node:stream";
 import { takeFull, takeIncremental } from "@rookery/backup";
-import { replay } from "@rookery/backup/internal";
+import { readZooKeeper, replay, type ZooKeeperRange } from "@rookery/backup/internal";
 import { STATE_TABLES } from "@rookery/server";
 import { othersIn } from "@rookery/server/internal";
 import type { LogPosition, ReadOptions, StorageEngine } from "@rookery/storage";
 import { engineNameIn, readEngine } from "../engine.ts";
 import { askForBackup, isServed } from "./control.ts";
+import { type Accepted, accept, type Loss } from "./losses.ts";
 import { lostLogText, mayLackWrites, unmountedLogText } from "./lost-log.ts";
 import { Refusal } from "./refusal.ts";
 
@@ -79,8 +80,25 @@ export async function readStopped(
   }
 }
 
+/** Reads ZooKeeper's files for a copy. @throws {@link Refusal} if acknowledged writes may be missing from them. */
+export async function readAllOfZooKeeper(
+  range: ZooKeeperRange,
+  accepted: Accepted | undefined,
+  onProgress?: (bytes: number) => void,
+): ReturnType<typeof readZooKeeper> {
+  const data = await readZooKeeper(range, onProgress);
+  const losses: Loss[] = [];
+  if (data.missingLog !== undefined) losses.push({ text: data.missingLog, acceptedBy: "withoutLog" });
+  if (data.isDigestRight === false) {
+    const text = `The tree in ${range.dataDir} does not match the digest that ZooKeeper recorded, so writes are missing or corrupt. Use the data of another server.`;
+    losses.push({ text, acceptedBy: "withoutDigest" });
+  }
+  accept(losses, accepted);
+  return data;
+}
+
 /** Whether this server is the only voter, so that no other can have acknowledged a write. */
-async function isOnlyVoterIn(engine: StorageEngine): Promise<boolean> {
+export async function isOnlyVoterIn(engine: StorageEngine): Promise<boolean> {
   return (await othersIn(engine)).length === 0;
 }
 

@@ -127,6 +127,8 @@ it("every command works, or names the cause, with TLS only, dataLogDir, ids from
   for (const name of ["imported", "restored"])
     expect(readFileSync(join(rookery.directory, name, "myid"), "utf8")).toBe("0\n");
   configure(0, [0]);
+  expect(await run("recover", config(0))).toMatch(/^exit 1: .*Server 1 did not answer, but is running/);
+  await kill(one);
   expect(await run("recover", config(0))).toMatch(/^exit 0: Server 0 of ensemble/);
   await serve(0);
   await expect.poll(() => run("status", TLS, client(0)), EVENTUALLY).toMatch(/^exit 0: .*Mode: standalone/s);

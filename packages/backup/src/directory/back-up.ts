@@ -66,8 +66,9 @@ export async function backUp(directory: BackupDirectory, source: Source, options
   added ??= await directory.add(await source(undefined), how);
   let { catalog, backup } = await directory.catalogWith(added.backup);
   const { clusterId } = backup;
-  if (backup.kind === "increment" && catalog.history(clusterId)?.reaches(backup.to) !== true) {
-    whyFull = "The base of the newest incremental backups was removed concurrently.";
+  const whyAlsoFull = backup.kind === "increment" ? whyNotEnough(added, catalog.history(clusterId)) : undefined;
+  if (whyAlsoFull !== undefined) {
+    whyFull = whyAlsoFull;
     added = await directory.add(await source(undefined), how);
     ({ catalog, backup } = await directory.catalogWith(added.backup));
   }
@@ -83,6 +84,17 @@ export async function backUp(directory: BackupDirectory, source: Source, options
   const others = catalog.histories.filter((one) => one.clusterId !== backup.clusterId);
   const gap = catalog.history(clusterId)?.newestGap();
   return { backup, verified, whyFull, removed, others, gap, ...progressOf(before, catalog, { backup, verified }) };
+}
+
+/** Why the directory lacks writes of the source after this incremental backup. Undefined if it has them all. */
+function whyNotEnough({ backup, verified: { logEnd } }: Added, history: History | undefined): string | undefined {
+  const newest = history?.newest();
+  if (newest === undefined || history?.reaches(backup.to) !== true)
+    return "The base of the newest incremental backups was removed concurrently.";
+  // mutation: increment-leaves-no-tail
+  if (logEnd !== undefined && isAfter(logEnd, newest.to))
+    return "No leader confirms the end of this server's log, and an incremental backup holds only confirmed writes.";
+  return undefined;
 }
 
 /** Prunes what the last `keep` full backups do not need. Only listed files count: a restore would find no others. */
@@ -108,7 +120,7 @@ async function prune(directory: BackupDirectory, keep: number, added: Backup): P
  * @throws {@link BackupError} `OUT_OF_RANGE`
  */
 function refuseStale(
-  { clusterId, end, takenMs, untilMs = takenMs }: Head,
+  { clusterId, end: confirmedEnd, logEnd: end = confirmedEnd, takenMs, untilMs = takenMs }: Head,
   before: Catalog,
   directory: BackupDirectory,
 ): void {

@@ -33,11 +33,11 @@ export async function importBase(
     wanted === "stored"
       ? ((await loggedCutover(settings)) ?? storedCutover((await read(settings, undefined)).tree))
       : wanted;
-  const { tree, isDigestRight, warnings } = await read(settings, asked === "end" ? undefined : BigInt(asked.zxid));
-  if (asked === "end" && warnings.some((warning) => warning.startsWith("There is no log")) && tree.zxid > 0n)
+  const { tree, isDigestRight, missingLog } = await read(settings, asked === "end" ? undefined : BigInt(asked.zxid));
+  if (missingLog !== undefined)
     throw new TakeoverError(
       "STALE",
-      `${settings.dataLogDir ?? settings.dataDir} has no log of ZooKeeper's. Is dataLogDir right?`,
+      `${settings.dataLogDir ?? settings.dataDir} has no log of ZooKeeper's, or only an old one, so acknowledged writes may be missing. Correct dataLogDir. If the log is lost, use rookery import --without-log.`,
     );
   if (asked !== "end" && storedCutover(tree).secret !== asked.secret)
     throw new TakeoverError("STALE", `${settings.dataDir} has the data of another ensemble.`);

@@ -68,7 +68,7 @@ const KINDS: Record<Kind, (opened: Opened, ids: readonly number[]) => Promise<vo
   },
 
   async zookeeper(opened) {
-    await opened.context.output(["import", "zookeeper", "--data-dir", "1"]);
+    await opened.context.output(["import", "zookeeper", "--data-dir", "1", "--without-log"]);
     await standalone(opened, "stop");
   },
 

@@ -1,0 +1,307 @@
+/**
+ * Every command that copies a server's data, against every state of its source. The result has every acknowledged write
+ * that the source holds, or the command fails and leaves nothing to start from.
+ */
+import { createReadStream, existsSync } from "node:fs";
+import { cp, lstat, mkdir, mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { type Contents, restore as restoreInto } from "@rookery/backup";
+import { contentsOfState, contentsOfZooKeeper, readSnapshot } from "@rookery/backup/internal";
+import { connect } from "@rookery/client";
+import { type RunningServer, STATE_TABLES, startServer } from "@rookery/server";
+import { openMemoryEngine, type StorageEngine } from "@rookery/storage";
+import { openLmdbEngine } from "@rookery/storage-lmdb";
+import { ENSEMBLE_DEFAULTS } from "@rookery/testkit/ensemble-options";
+import { reservePorts } from "@rookery/testkit/ports";
+import { testDirectory } from "@rookery/testkit/vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { backup } from "./backup.ts";
+import { BackupService, type Control, openControl } from "./control.ts";
+import { exportData } from "./export.ts";
+import { importData } from "./import.ts";
+import { partAt } from "./location.ts";
+import type { Accepted } from "./losses.ts";
+import { recover } from "./recover.ts";
+import { restore } from "./restore.ts";
+import { takeSnapshot } from "./snapshots.ts";
+import { withContents } from "./stored.ts";
+
+const signal = new AbortController().signal;
+const WRITES = 20;
+
+/** Resolves to the paths in the copy. `work` is an empty directory, in which `copy` must not outlive a failure. */
+type Copy = (source: string, work: string, accepted?: Accepted) => Promise<readonly string[]>;
+
+async function pathsOf({ znodes }: Contents): Promise<string[]> {
+  const paths = [];
+  for await (const { path } of znodes()) paths.push(path);
+  return paths;
+}
+
+async function pathsOfSnapshot(path: string): Promise<string[]> {
+  return pathsOf(contentsOfZooKeeper(await readSnapshot(createReadStream(path), path)));
+}
+
+async function backUp(directory: string, target: string, incremental = false): Promise<void> {
+  const { problem } = await backup({ directory, target, incremental, compress: false, keep: undefined, signal });
+  if (problem !== undefined) throw new Error(problem);
+}
+
+async function restored(from: string, work: string, replaces = false, accepted: Accepted = {}): Promise<string[]> {
+  const directory = join(work, "copy");
+  const rest = { until: {}, clusterId: undefined, sid: undefined, storageEngine: undefined, signal, accepted };
+  await restore({ directory, from: [from], intent: { isClone: !replaces, replaces }, ...rest });
+  return withContents(directory, pathsOf);
+}
+
+/** Copies a directory as a power cut leaves it. A temporary file may be renamed meanwhile. */
+async function copyFiles(from: string, to: string): Promise<void> {
+  const filter = async (path: string) => !/\.(tmp|unused)$/.test(path) && !(await lstat(path)).isSocket();
+  await cp(from, to, { recursive: true, filter });
+}
+
+const exported: Copy = async (directory, work, accepted = {}) => {
+  const target = join(work, "copy");
+  await exportData({ directory, logDirectory: undefined, target, accepted });
+  return withContents(target, pathsOf);
+};
+
+async function expectOutcome(copying: Promise<readonly string[]>, work: string, outcome: readonly string[] | RegExp) {
+  if (!(outcome instanceof RegExp)) return expect(await copying).toEqual(expect.arrayContaining([...outcome]));
+  await expect(copying).rejects.toThrow(outcome);
+  const left = existsSync(join(work, "copy")) ? await readdir(join(work, "copy")) : [];
+  expect(left.filter((name) => name !== "lock")).toEqual([]);
+}
+
+// kills mutation: unconfirmed-backup-has-log
+// kills mutation: increment-leaves-no-tail
+// kills mutation: export-has-whole-log
+// kills mutation: snapshot-needs-leader
+// kills mutation: loss-needs-flag
+// kills mutation: newer-survivor-counts
+describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
+  const ALL = Array.from({ length: WRITES }, (_, at) => `/${at}`);
+  interface Server {
+    readonly directory: string;
+    readonly engine: StorageEngine;
+    readonly running: RunningServer;
+    readonly backups: BackupService;
+    readonly control: Control;
+  }
+  const servers = new Map<number, Server>();
+  let root: string;
+  let ports: Awaited<ReturnType<typeof reservePorts>>;
+  const at = (name: string) => join(root, name);
+  const serverOf = (sid: number) => servers.get(sid) as Server;
+
+  async function start(sid: number, directory: string): Promise<void> {
+    const members = [1, 2, 3].map((id) => {
+      const [peerPort = 0, electionPort = 0] = ports.ports.slice(2 * id - 2);
+      return { sid: id, host: "127.0.0.1", peerPort, electionPort, role: "participant", weight: 1, group: 0 } as const;
+    });
+    await mkdir(directory, { recursive: true });
+    const engine = await openLmdbEngine({ directory, tables: STATE_TABLES, sid, segmentBytes: 65_536 });
+    const running = await startServer(engine, { clientPort: 0, ensemble: { ...ENSEMBLE_DEFAULTS, sid, members } });
+    // A server that is alone has no leader to wait for.
+    const backups = new BackupService(engine, (ms) => running.commitConfirmed(servers.size > 1 ? ms : 50));
+    servers.set(sid, { directory, engine, running, backups, control: await openControl(directory, backups) });
+  }
+
+  async function stop(...sids: readonly number[]): Promise<void> {
+    for (const sid of sids) {
+      const { control, running } = serverOf(sid);
+      servers.delete(sid);
+      await control.close();
+      await running.stop();
+    }
+  }
+
+  const COMMANDS = {
+    async backup(source, work) {
+      await backUp(source, join(work, "full.backup"));
+      return restored(join(work, "full.backup"), work);
+    },
+    async "backup --incremental"(source, work) {
+      await cp(at("earlier"), join(work, "backups"), { recursive: true });
+      await backUp(source, join(work, "backups/"), true);
+      return restored(join(work, "backups/"), work);
+    },
+    export: exported,
+    async recover(source, work, accepted = {}) {
+      const isRunning = [...servers.values()].some(({ directory }) => directory === source);
+      const directory = isRunning ? source : join(work, "source");
+      if (!isRunning) await copyFiles(source, directory);
+      await recover({ directory, isDryRun: false, isClone: false, accepted, signal });
+      return withContents(directory, pathsOf);
+    },
+  } satisfies Record<string, Copy>;
+  type Outcomes = Record<keyof typeof COMMANDS, readonly string[] | RegExp>;
+  const every = (outcome: readonly string[] | RegExp): Outcomes => ({
+    backup: outcome,
+    "backup --incremental": outcome,
+    export: outcome,
+    recover: outcome,
+  });
+
+  function check(state: string, source: () => string, outcomes: Outcomes): void {
+    it.each(Object.keys(COMMANDS) as (keyof Outcomes)[])(`%s of a server that ${state}`, async (name) => {
+      const work = testDirectory();
+      await expectOutcome(COMMANDS[name](source(), work), work, outcomes[name]);
+    });
+  }
+
+  let leader = 0;
+  let follower = 0;
+
+  beforeAll(async () => {
+    root = await mkdtemp(join(tmpdir(), "rookery-"));
+    ports = await reservePorts(6);
+    await Promise.all([1, 2, 3].map((sid) => start(sid, at(`${sid}`))));
+    await Promise.all([1, 2, 3].map((sid) => serverOf(sid).running.serving));
+    await serverOf(3).running.commitConfirmed(60_000);
+    await stop(3);
+    await using zk = await connect(`127.0.0.1:${serverOf(1).running.address.port}`, { connectTimeoutMs: 60_000 });
+    await backUp(at("1"), at("earlier/"));
+    await serverOf(2).running.commitConfirmed(60_000);
+    leader = serverOf(1).engine.meta.acceptedLeader;
+    follower = 3 - leader;
+    // Both servers of the quorum log each write. No later entry tells their logs that the last one is committed.
+    for (const path of ALL) await zk.create(path);
+    await copyFiles(at(`${leader}`), at("crashed-leader"));
+    await copyFiles(at(`${follower}`), at("crashed-follower"));
+    await copyFiles(at("crashed-leader"), at("no-log"));
+    await rm(at("no-log/log"), { recursive: true });
+  }, 120_000);
+
+  afterAll(async () => {
+    await stop(...servers.keys());
+    await ports.release();
+    await rm(root, { recursive: true, force: true });
+  });
+
+  describe("while the ensemble serves", () => {
+    check("is healthy", () => at(`${follower}`), { ...every(ALL), recover: /is in use/ });
+    check("was stopped before the writes", () => at("3"), {
+      backup: [],
+      "backup --incremental": /No leader confirm/,
+      export: /has newer writes/,
+      recover: /has a quorum/,
+    });
+  });
+
+  describe("after a crash of all servers", () => {
+    beforeAll(() => stop(1, 2), 60_000);
+    check("crashed as leader", () => at("crashed-leader"), every(ALL));
+    check("crashed as follower", () => at("crashed-follower"), every(ALL));
+    check("was stopped in order", () => at(`${leader}`), every(ALL));
+    check("has lost its log", () => at("no-log"), {
+      ...every(/log of .* are missing.*--without-log/),
+      backup: /log of .* are missing/,
+      "backup --incremental": /log of .* are missing|No leader confirm/,
+    });
+
+    describe("with the log in dataLogDir", () => {
+      beforeAll(async () => {
+        for (const name of ["mounted", "unmounted"]) {
+          await copyFiles(at("crashed-leader"), at(name));
+          const options = { directory: at(name), logFolder: at(`${name}-log`), sid: leader };
+          const engine = await openLmdbEngine({ ...options, tables: STATE_TABLES, segmentBytes: 65_536 });
+          await cp(at(`${name}/meta`), at("meta"));
+          await engine.close();
+          // As if the server had been killed.
+          await cp(at("meta"), at(`${name}/meta`));
+        }
+        await rm(at("unmounted-log"), { recursive: true });
+      }, 60_000);
+      it.each(["backup", "backup --incremental", "export", "recover"] as const)("%s follows the link", async (name) => {
+        const [lost, work] = [testDirectory(), testDirectory()];
+        const inPlace: Copy = async (directory) => {
+          await recover({ directory, isDryRun: false, isClone: false, signal });
+          return withContents(directory, pathsOf);
+        };
+        const copy = name === "recover" ? inPlace : COMMANDS[name];
+        await expectOutcome(copy(at("unmounted"), lost), lost, /Mount that disk/);
+        await expectOutcome(copy(at("mounted"), work), work, ALL);
+      });
+    });
+
+    it.each(["export", "recover"] as const)("%s goes on without the log if a flag says so", async (name) => {
+      expect(await COMMANDS[name](at("no-log"), testDirectory(), { withoutLog: true })).toContain("/");
+    });
+  });
+
+  describe("beside one server that runs without a leader", () => {
+    beforeAll(() => start(follower, at("crashed-follower")), 60_000);
+    check("is cut off", () => at("crashed-follower"), { ...every(/No leader confirm/), recover: /is in use/ });
+    check("has older data", () => at("3"), {
+      ...every(/has newer writes.*--without-newer-writes/),
+      backup: [],
+      "backup --incremental": /No leader confirm/,
+    });
+
+    it("the admin command snapshot fails", async () => {
+      const taking = takeSnapshot(testDirectory(), serverOf(follower).backups);
+      await expect(taking.then(({ path }) => pathsOfSnapshot(path))).rejects.toThrow("No leader confirms");
+    });
+
+    it("the file that a failed backup keeps has every write of that server", async () => {
+      const file = join(testDirectory(), "full.backup");
+      await expect(backUp(at("crashed-follower"), file)).rejects.toThrow("No leader confirmed");
+      const engine = openMemoryEngine({ tables: STATE_TABLES });
+      await restoreInto(engine, [partAt(file)]);
+      expect(await pathsOf(contentsOfState(engine.state.snapshot()))).toEqual(expect.arrayContaining(ALL));
+    });
+
+    it("restore --replace of an older backup fails, unless a flag accepts the loss", async () => {
+      const work = testDirectory();
+      await mkdir(join(work, "copy"));
+      await writeFile(join(work, "copy/myid"), "3\n");
+      await expect(restored(at("earlier/"), work, true)).rejects.toThrow(`Server ${follower} has newer writes`);
+      expect(existsSync(join(work, "copy/meta"))).toBe(false);
+      expect(await restored(at("earlier/"), work, true, { withoutNewerWrites: true })).toContain("/");
+    });
+  });
+});
+
+// kills mutation: import-needs-log
+describe("a copy of ZooKeeper's files", { timeout: 120_000 }, () => {
+  const GOLDEN = fileURLToPath(new URL("../../../../packages/zookeeper-files/test/golden/version-2", import.meta.url));
+  const ALL = ["/a", "/a/c", "/later2", "/later3"];
+  const LOGS = ["log.1", "log.9", "log.c"];
+  const NO_LOG = /writes after zxid .* are missing.*--log-dir.*--without-log/;
+
+  describe.each(["import", "export"])("by %s", (command) => {
+    it.each([
+      { state: "is intact", moved: [], outcome: ALL },
+      { state: "is elsewhere, and named", moved: LOGS, isNamed: true, outcome: ALL },
+      { state: "is elsewhere", moved: LOGS, outcome: NO_LOG },
+      {
+        state: "is elsewhere, like all but the first snapshot",
+        moved: [...LOGS, "snapshot.8.snappy", "snapshot.b.gz"],
+        outcome: NO_LOG,
+      },
+      { state: "is elsewhere, except for an old file", moved: LOGS.slice(1), outcome: NO_LOG },
+      { state: "is given up", moved: LOGS, accepted: { withoutLog: true }, outcome: ["/later2"] },
+    ])("whose log $state", async ({ moved, isNamed, accepted = {}, outcome }) => {
+      const work = testDirectory();
+      const [dataDir, elsewhere, copy] = [join(work, "data"), join(work, "elsewhere"), join(work, "copy")];
+      await cp(GOLDEN, join(dataDir, "version-2"), { recursive: true });
+      for (const name of moved) {
+        await cp(join(GOLDEN, name), join(elsewhere, name));
+        await rm(join(dataDir, "version-2", name));
+      }
+      const dataLogDir = isNamed === true ? elsewhere : undefined;
+      const copying =
+        command === "import"
+          ? importData({ dataDir, dataLogDir, directory: copy, sid: undefined, accepted, signal })
+          : exportData({ directory: dataDir, logDirectory: dataLogDir, target: copy, accepted });
+      await expectOutcome(
+        copying.then(() => withContents(copy, pathsOf)),
+        work,
+        outcome,
+      );
+    });
+  });
+});

@@ -1,0 +1,151 @@
+/** Asks the other servers of an ensemble whether they have writes that a copy would lack or discard. */
+import { once } from "node:events";
+import { connect } from "node:net";
+import { zxidText } from "@rookery/backup/internal";
+import { type ConfigurationInput, configure } from "@rookery/config";
+import { type EnsembleOptions, idOf } from "@rookery/config/internal";
+import { askPeers, publishedIn } from "@rookery/server/internal";
+import type { StorageEngine } from "@rookery/storage";
+import { sourcesOf } from "../read-settings.ts";
+import type { Loss } from "./losses.ts";
+
+/** How long the peers may take to answer. The servers of a lost site never answer. */
+const ANSWER_MS = 4000;
+
+type Member = EnsembleOptions["members"][number];
+
+/** The other servers, by their ids. Those that are down, or have nothing newer, are in no list. */
+export interface Answers {
+  /** They serve, and prove a quorum. */
+  readonly serving: readonly number[];
+  /** Their logs end later than this one. */
+  readonly newer: readonly { readonly id: number; readonly zxid: string }[];
+  /** They accept connections and do not answer, as when TLS fails or the process is frozen. */
+  readonly mute: readonly number[];
+  /** Their hosts do not respond at all, as after the loss of a site. */
+  readonly unreachable: readonly number[];
+  /** Why nobody was asked. */
+  readonly failure?: string;
+}
+
+const NOBODY: Answers = { serving: [], newer: [], mute: [], unreachable: [] };
+
+export interface Question {
+  /** The ensemble whose writes count. Default: the engine's. */
+  readonly clusterId?: string | undefined;
+  /** Asks nobody unless the settings have server lines. */
+  readonly needsLines?: boolean;
+}
+
+/**
+ * One serving server of the same ensemble proves that it has a quorum. Servers of another ensemble count only if they
+ * are a majority of the voters, since the address of a lost server may have been reused.
+ */
+export async function askOthers(
+  engine: StorageEngine,
+  configPath: string | undefined,
+  { clusterId = engine.meta.clusterId, needsLines = false }: Question = {},
+): Promise<Answers> {
+  const sources = await sourcesOf({ flags: {}, numberedFlags: {}, configPath });
+  const ensemble = sources ? ensembleOf(engine, sources, needsLines) : "the configuration file cannot be read";
+  if (typeof ensemble === "string") return { ...NOBODY, failure: ensemble };
+  if (ensemble === undefined) return NOBODY;
+  const { members } = ensemble;
+  const over = new AbortController();
+  const listening = new Set<number>();
+  for (const member of members.filter(({ sid }) => sid !== ensemble.sid))
+    void listens(member, over.signal).then((does) => does && listening.add(member.sid));
+  try {
+    const { reports, silent } = await askPeers(engine, ensemble, ANSWER_MS);
+    const own = reports.filter((report) => report.clusterId === clusterId);
+    const serving = members.filter(({ sid }) => reports.some((report) => report.sid === sid && report.isServing));
+    const votes = (some: readonly Member[]) => some.filter(({ role }) => role === "participant").length;
+    const hasQuorum = own.some(({ isServing }) => isServing) || 2 * votes(serving) > votes(members);
+    const { last } = engine.log;
+    const newer = members.flatMap((member) => {
+      const writes = own.find(({ sid }) => sid === member.sid)?.writes;
+      // mutation: newer-survivor-counts
+      const isNewer = writes !== undefined && (writes.epoch - last.epoch || writes.counter - last.counter) > 0;
+      return writes !== undefined && isNewer ? [{ id: idOf(member), zxid: zxidText({ ...last, ...writes }) }] : [];
+    });
+    return {
+      serving: hasQuorum ? serving.map(idOf) : [],
+      newer,
+      mute: silent.filter(({ sid }) => listening.has(sid)).map(idOf),
+      unreachable: silent.filter(({ sid }) => !listening.has(sid)).map(idOf),
+    };
+  } catch (error) {
+    return { ...NOBODY, failure: (error as Error).message };
+  } finally {
+    over.abort();
+  }
+}
+
+/** The writes that other servers have or may have. A server that cannot be asked has not denied having any. */
+export function newerWrites({ newer, mute, failure }: Answers, remedy: string): readonly Loss[] {
+  const texts = newer.map(({ id, zxid }) => `Server ${id} has newer writes, up to zxid ${zxid}. ${remedy}`);
+  if (mute.length > 0)
+    texts.push(
+      `Server ${mute.join(", ")} did not answer, but is running, and may have newer writes. If the servers use TLS or SASL between them, pass --config. ` +
+        'Otherwise stop it, and compare the zxids that "rookery verify" shows.',
+    );
+  if (failure !== undefined) texts.push(`The other servers cannot be asked for newer writes: ${failure}.`);
+  return texts.map((text) => ({ text, acceptedBy: "withoutNewerWrites" }));
+}
+
+async function listens({ host, peerPort }: Member, signal: AbortSignal): Promise<boolean> {
+  const socket = connect({ host, port: peerPort }).on("error", () => {});
+  try {
+    await once(socket, "connect", { signal });
+    return true;
+  } catch {
+    return false;
+  } finally {
+    socket.destroy();
+  }
+}
+
+/**
+ * The settings for peers, with the members of the server lines and those that only the data names. Undefined if there
+ * is no other member, and a text if the settings are invalid.
+ */
+function ensembleOf(
+  engine: StorageEngine,
+  sources: ConfigurationInput,
+  needsLines: boolean,
+): EnsembleOptions | string | undefined {
+  const { sid } = engine.meta;
+  const published = publishedIn(engine);
+  const input = { ...sources, isMyidOptional: true };
+  let outcome = configure(input);
+  // The settings for peers, such as TLS, count only for an ensemble.
+  if (outcome.ok && outcome.configuration.ensemble === undefined) {
+    if (needsLines || published.every((member) => member.sid === sid)) return undefined;
+    const flags = { ...input.flags, standaloneEnabled: "false" };
+    const numberedFlags = outcome.configuration.numbered.length > 0 ? {} : { server: [PLACEHOLDER_LINE] };
+    outcome = configure({ ...input, flags, numberedFlags });
+  }
+  if (!outcome.ok) return 'the settings are invalid, as "rookery serve --show-config" reports';
+  const { ensemble, logins } = outcome.configuration;
+  if (ensemble === undefined) return undefined;
+  const lines = ensemble.members.filter(({ host }) => host !== PLACEHOLDER_HOST);
+  const members = [...lines, ...published.filter((member) => !lines.some((line) => line.sid === member.sid))];
+  // The question needs no address of this server's own, and restored data may have no line.
+  if (!members.some((member) => member.sid === sid))
+    members.push({
+      sid,
+      host: PLACEHOLDER_HOST,
+      peerPort: 1,
+      electionPort: 2,
+      role: "observer",
+      weight: 0,
+      group: 0,
+      clientHost: undefined,
+      clientPort: undefined,
+    });
+  return members.length > 1 ? { ...ensemble, sid, members, vouched: false, sasl: logins.peers } : undefined;
+}
+
+/** The host of a placeholder server line, which makes settings without any line those of an ensemble. */
+const PLACEHOLDER_HOST = "nowhere.invalid";
+const PLACEHOLDER_LINE = `1=${PLACEHOLDER_HOST}:1:2`;
