@@ -1,6 +1,6 @@
 /** `cp` and `diff` between real servers and files. */
 import { createHash } from "node:crypto";
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Client, connect, OPEN_ACL, retry } from "@rookery/client";
 import { startTestServer, type TestServer } from "@rookery/server/testing";
@@ -77,6 +77,79 @@ describe("cp", () => {
     ).toMatch(/^Copied .* 10 created.*\n$/);
   });
 
+  // kills mutation: empty-parent-keeps-counter
+  it.each(["directly", "through a file", "over an earlier copy"])(
+    "cp keeps the counter of an empty parent, whatever its ACL, and diff compares it: %s",
+    async (how) => {
+      await using heard = openShell(here.connectString);
+      const to = `zk://${there.connectString}/to`;
+      await session.create("/from/blocks");
+      if (how === "over an earlier copy") await heard.outputOf(`cp /from ${to}`);
+      for (let count = 0; count < 4; count++)
+        await session.delete((await session.create("/from/blocks/b-", "", { sequential: true })).path);
+      await session.setAcl("/from/blocks", [{ perms: 1 + 4 + 16, scheme: "world", id: "anyone" }]);
+      if (how === "over an earlier copy")
+        expect(await heard.outputOf(`diff /from ${to}`)).toBe("~ /blocks  (acl, sequence)\n");
+      await heard.outputOf(
+        ...(how === "through a file" ? [`cp /from ${file}`, `cp ${file} ${to}`] : [`cp /from ${to}`]),
+      );
+      expect(heard.shell.exitCode).toBe(0);
+      expect(await heard.outputOf(`diff /from ${to}`)).toBe("");
+      await using zk = await connect(there.connectString);
+      expect((await zk.create("/to/blocks/b-", "", { sequential: true })).path).toBe("/to/blocks/b-0000000004");
+      await zk.setAcl("/to/blocks", OPEN_ACL);
+    },
+  );
+
+  it("cp fails for a counter that it cannot reach, unless a flag gives it up", async () => {
+    await using heard = openShell(here.connectString);
+    writeFileSync(file, JSON.stringify({ znodes: [{ path: "/", sequence: 2_000_000_000 }] }));
+    expect(await heard.outputOf(`cp ${file} /to`)).toMatch(/rookery import.*--without-counters/);
+    expect(heard.shell.exitCode).toBe(1);
+    await heard.outputOf(`cp --without-counters ${file} /to`);
+    expect(heard.shell.exitCode).toBe(0);
+  });
+
+  // kills mutation: failed-copy-keeps-old-file
+  it("cp leaves the old file if it cannot read a znode, and prints no tree that seems complete", async () => {
+    await using heard = openShell(here.connectString);
+    await heard.outputOf(`cp /from ${file}`, "setAcl /from/closed world:anyone:a");
+    const good = readFileSync(file, "utf8");
+    expect(await heard.outputOf(`cp /from ${file}`)).toContain("was not written");
+    expect(heard.shell.exitCode).toBe(1);
+    expect(readFileSync(file, "utf8")).toBe(good);
+    expect(await heard.outputOf("cp /from file:-")).not.toMatch(/"count"|queue/);
+  });
+
+  // kills mutation: copy-spares-new-znode
+  it.each(["another cluster", "a file"])(
+    "cp from %s overwrites a znode that was created anew only on request",
+    async (from) => {
+      await using heard = openShell(here.connectString);
+      const source = from === "a file" ? file : `zk://${there.connectString}/to`;
+      await heard.outputOf(`cp /from/queue ${source}`);
+      await session.deleteRecursive("/from/queue");
+      // Creation times have a resolution of one millisecond.
+      for (const copiedMs = Date.now(); Date.now() <= copiedMs; ) await session.exists("/");
+      await session.create("/from/queue");
+      for (const job of ["first", "second"]) await session.create("/from/queue/item-", job, { sequential: true });
+      const dataOf = async (number: number) => `${(await session.get(`/from/queue/item-000000000${number}`)).data}`;
+      for (const command of ["cp --dry-run", "cp"]) {
+        expect(await heard.outputOf(`${command} ${source} /from/queue`)).toMatch(/item-0000000001: .*--overwrite/);
+        expect(heard.shell.exitCode).toBe(1);
+      }
+      expect(await Promise.all([0, 1, 2].map(dataOf))).toEqual(["first", "second", "2"]);
+      await heard.outputOf(`cp --overwrite ${source} /from/queue`);
+      expect(await dataOf(1)).toBe("1");
+    },
+  );
+
+  it("cp undoes a change of the znode that the file was copied from", async () => {
+    await using heard = openShell(here.connectString);
+    await heard.outputOf(`cp /from ${file}`, "set /from/closed/a mistake");
+    expect(await heard.outputOf(`cp ${file} /from`)).toContain("0 created, 1 changed");
+  });
+
   it("cp copies quotas after the znodes that they count", async () => {
     await using heard = openShell(here.connectString);
     await using other = openShell(there.connectString);
@@ -114,7 +187,7 @@ describe("cp", () => {
     );
     const rehearsed = await heard.outputOf("cp --dry-run --delete /from /to");
     expect(rehearsed.split("\n").slice(0, -2)).toEqual(["~ /empty  (data)", "- /new", "- /new/below", "+ /null"]);
-    expect(await heard.outputOf("cp /from /to")).toContain("1 created, 1 changed, 0 deleted");
+    expect(await heard.outputOf("cp --overwrite /from /to")).toContain("1 created, 1 changed, 0 deleted");
     expect(await heard.outputOf("diff /from /to")).toBe("+ /new\n+ /new/below\n");
     expect(heard.shell.exitCode).toBe(1);
     expect(await heard.outputOf("cp --delete /from /to")).toContain("0 created, 0 changed, 2 deleted");
@@ -205,12 +278,11 @@ describe("an ACL whose password hashes the server masks", () => {
     },
   );
 
-  it("an ACL with masked password hashes fails an export, and no server gets the masks of that file", async () => {
+  it("an ACL with masked password hashes fails an export, which writes no file", async () => {
     await using reader = openShell(source.connectString);
-    expect(await reader.outputOf(`cp /orders ${file}`)).toContain("2 znodes, 2 failed.");
+    expect(await reader.outputOf(`cp /orders ${file}`)).toContain("was not written: 2 of the znodes");
     expect(reader.shell.exitCode).toBe(1);
-    expect(await reader.outputOf(ADDAUTH, `cp ${file} ${to}`)).toContain("0 created");
-    expect(reader.shell.exitCode).toBe(1);
+    expect(existsSync(file)).toBe(false);
   });
 
   it("an edited export is not copied until every mask in an ACL is replaced", async () => {

@@ -11,8 +11,12 @@ export interface Entry {
   readonly data: Buffer | null;
   readonly acl: readonly Acl[];
   readonly isEphemeral: boolean;
-  /** The number that the next sequential child gets. Undefined if there are no such children. */
+  /** The number that the next sequential child gets. Undefined if a file does not have it. */
   readonly sequence: number | undefined;
+  /** When the znode was created. Known only for servers. */
+  readonly createdMs?: number;
+  /** The znode has had its data since this time at the latest. */
+  readonly writtenMs: number;
   /** Known only for files, since servers do not tell clients what a znode was created as. */
   readonly mode?: "container" | "ttl" | undefined;
   readonly ttlMs?: number | undefined;
@@ -26,9 +30,6 @@ export interface Entry {
 
 /** Entries in the order of {@link walk}. */
 export type Entries = AsyncGenerator<Entry, void, undefined>;
-
-/** A sequential name ends in ten digits. */
-const SEQUENTIAL = /\d{10}$/;
 
 /**
  * ZooKeeper's own znodes are not copied: the configuration belongs to an ensemble, and quotas go with the znodes that
@@ -53,14 +54,17 @@ export async function* entriesOf(zk: Client, root: string, signal: AbortSignal, 
   const skip = (path: string) => path === SYSTEM_ROOT && zk.chroot === "";
   const quotas = await quotasBelow(zk, root, signal);
   for await (const { path, value } of walk(root, { read, bytesOf, skip })) {
-    const { data, acl, stat, children } = value;
+    const { data, acl, stat } = value;
     const problem = typeof data === "string" ? data : typeof acl === "string" ? acl : undefined;
     yield {
       path: path === root ? "/" : path.slice(root === "/" ? 0 : root.length),
       data: typeof data === "string" || data.isNull === true ? null : data.data,
       acl: typeof acl === "string" ? [] : acl.acl,
       isEphemeral: stat.ephemeralOwner !== 0n,
-      sequence: children.some((name) => SEQUENTIAL.test(name)) ? nextSequenceOf(stat) : undefined,
+      // mutation: empty-parent-keeps-counter
+      sequence: nextSequenceOf(stat),
+      createdMs: stat.ctimeMs,
+      writtenMs: stat.mtimeMs,
       quota: quotas.get(path),
       problem,
       ...(problem === undefined &&
@@ -112,6 +116,20 @@ async function orRefusal<T>(read: () => Promise<T>): Promise<T | string> {
 export function sameData(a: Buffer | null, b: Buffer | null): boolean {
   return a === null || b === null ? a === b : a.equals(b);
 }
+
+/**
+ * Whether the target is another znode of the same name, whose data a copy would destroy. An earlier copy that is
+ * younger than the source's data would have that data.
+ */
+export function isCreatedAnew(source: Entry, target: Entry): boolean {
+  const isHidden = target.problem !== undefined && target.isMasked !== true;
+  const hasOwnData = isHidden || ((target.data?.length ?? 0) > 0 && !sameData(source.data, target.data));
+  // mutation: copy-spares-new-znode
+  return hasOwnData && (target.createdMs ?? 0) > source.writtenMs;
+}
+
+export const CREATED_ANEW =
+  "the target was created after the source was written, and has other data. Move it away, or use --overwrite to lose that data";
 
 export function sameAcl(a: readonly Acl[], b: readonly Acl[]): boolean {
   // A duplicate ACL entry has no effect, and servers drop it when a znode is created.

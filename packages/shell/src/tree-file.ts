@@ -2,7 +2,7 @@
  * Subtrees as files: a JSON document with one znode per line, in the order of the paths, so that a file of any size can
  * be written and read in parts. A file that was reformatted, or written by hand, is read as a whole, up to a limit.
  *
- *     {"format":"rookery-tree","version":1,"root":"/app","znodes":[
+ *     {"format":"rookery-tree","version":1,"root":"/app","time":"2026-01-31T12:00:00.000Z","znodes":[
  *     {"path":"/","data":"text","acl":["world:anyone:cdrwa"]},
  *     {"path":"/a","data":{"base64":"AP8="}}
  *     ],"count":2}
@@ -24,7 +24,7 @@ const VERSION = 1;
 /** The largest file that is read as a whole, since it does not have one znode per line. */
 const UNSTREAMED_BYTES_MAX = 256 * 1024 * 1024;
 const BUFFERED_CHARACTERS = 256 * 1024;
-const FILE_KEYS = ["format", "version", "root", "znodes", "count", "comment", "$schema"];
+const FILE_KEYS = ["format", "version", "root", "time", "znodes", "count", "comment", "$schema"];
 const ZNODE_KEYS = ["path", "data", "acl", "sequence", "mode", "ttlMs", "quota", "comment"];
 
 interface ZnodeJson {
@@ -57,7 +57,8 @@ export class TreeFileWriter {
     this.path = path;
     this.file = file;
     this.write = write;
-    this.text = `${JSON.stringify({ format: FORMAT, version: VERSION, root }).slice(0, -1)},"znodes":[`;
+    const time = new Date().toISOString();
+    this.text = `${JSON.stringify({ format: FORMAT, version: VERSION, root, time }).slice(0, -1)},"znodes":[`;
   }
 
   static async create(path: string, root: string, print: (text: string) => Promise<void>): Promise<TreeFileWriter> {
@@ -103,7 +104,7 @@ function jsonOf({ path, data, acl, sequence, mode, ttlMs, quota }: Entry): objec
     path,
     data: dataJson(data ?? new Uint8Array(), data === null),
     ...(sameAcl(acl, OPEN_ACL) ? {} : { acl: acl.map(aclText) }),
-    ...(sequence === undefined ? {} : { sequence }),
+    ...((sequence ?? 0) === 0 ? {} : { sequence }),
     ...(mode === undefined ? {} : { mode }),
     ...(ttlMs === undefined ? {} : { ttlMs }),
     ...(quota === undefined ? {} : { quota }),
@@ -116,6 +117,7 @@ export async function* entriesOfFile(path: string): Entries {
     throw new Failure(`There is no file ${path}`, {
       hint: path.startsWith("/") ? `A name that ends in .json is a file: write zk:${path} for the znode.` : undefined,
     });
+  let writtenMs = path === "-" ? Date.now() : (await stat(path)).mtimeMs;
   const input = path === "-" ? process.stdin : createReadStream(path);
   let number = 0;
   let count = 0;
@@ -132,7 +134,7 @@ export async function* entriesOfFile(path: string): Entries {
         yield* entriesOfDocument(path);
         return;
       }
-      checkDocument(parse(`${line}]}`, path, number), `${path}, line ${number}`);
+      writtenMs = checkDocument(parse(`${line}]}`, path, number), `${path}, line ${number}`) ?? writtenMs;
     } else if (line.startsWith("]")) {
       const end = parse(`{"znodes":[${line}`, path, number) as { readonly count?: unknown };
       checkDocument(end, `${path}, line ${number}`);
@@ -140,7 +142,11 @@ export async function* entriesOfFile(path: string): Entries {
         throw new Failure(`${path} is corrupt: it declares ${end.count} znodes, but has ${count}`);
       isEnded = true;
     } else if (line !== "") {
-      const entry = entryOf(parse(line.replace(/,$/, ""), path, number) as ZnodeJson, `${path}, line ${number}`);
+      const entry = entryOf(
+        parse(line.replace(/,$/, ""), path, number) as ZnodeJson,
+        `${path}, line ${number}`,
+        writtenMs,
+      );
       if (before !== undefined && comparePaths(before, entry.path) >= 0)
         throw new Failure(`${path}, line ${number}: ${entry.path} must come before ${before}`, {
           hint: "Parents come before their children, and siblings in the order of their names. `jq . FILE` reformats the file so that any order is accepted.",
@@ -156,15 +162,15 @@ export async function* entriesOfFile(path: string): Entries {
 /** Reads znodes in any order and any format. */
 async function* entriesOfDocument(path: string): Entries {
   if (path === "-") throw new Failure("Standard input must have one znode per line, as `cp` writes it");
-  const { size } = await stat(path);
+  const { size, mtimeMs } = await stat(path);
   if (size > UNSTREAMED_BYTES_MAX)
     throw new Failure(`${path} is too large (${size} bytes) unless it has one znode per line, as \`cp\` writes it`);
   const { text, latin1Lines = [] } = decodeText(await readFile(path));
   if (latin1Lines[0] !== undefined) throw notUtf8(path, latin1Lines[0]);
   const document = parse(text, path, undefined) as { readonly znodes?: unknown; readonly version?: unknown };
   if (!Array.isArray(document.znodes)) throw new Failure(`${path} has no list "znodes": it was not written by \`cp\``);
-  checkDocument(document, path);
-  const entries = document.znodes.map((each: ZnodeJson, at) => entryOf(each, `${path}, znode ${at + 1}`));
+  const writtenMs = checkDocument(document, path) ?? mtimeMs;
+  const entries = document.znodes.map((each: ZnodeJson, at) => entryOf(each, `${path}, znode ${at + 1}`, writtenMs));
   entries.sort((a, b) => comparePaths(a.path, b.path));
   for (const [at, entry] of entries.entries()) {
     if (entry.path === entries[at - 1]?.path) throw new Failure(`${path} has ${entry.path} twice`);
@@ -196,15 +202,20 @@ function checkKeys(value: object, known: readonly string[], kind: string, where:
   if (unknown !== undefined) throw new Failure(`${where}: ${unknownName(unknown, `a key of ${kind}`, known)}`);
 }
 
-function checkDocument(document: object, where: string): void {
-  const { version = VERSION, format = FORMAT } = document as { readonly version?: unknown; readonly format?: unknown };
+/** Returns the time at which the copy began, if the file has it. */
+function checkDocument(document: object, where: string): number | undefined {
+  const { version = VERSION, format = FORMAT, time } = document as Readonly<Record<string, unknown>>;
   if (format !== FORMAT) throw new Failure(`${where}: format is ${JSON.stringify(format)}, and must be "${FORMAT}"`);
   if (version !== VERSION)
     throw new Failure(`The file's version is ${JSON.stringify(version)}; this shell reads version ${VERSION}`);
   checkKeys(document, FILE_KEYS, "a tree file", where);
+  if (time === undefined) return undefined;
+  const timeMs = typeof time === "string" ? Date.parse(time) : Number.NaN;
+  if (Number.isNaN(timeMs)) throw new Failure(`${where}: time must be a timestamp such as "2026-01-31T12:00:00Z"`);
+  return timeMs;
 }
 
-function entryOf(znode: ZnodeJson, where: string): Entry {
+function entryOf(znode: ZnodeJson, where: string, writtenMs: number): Entry {
   const refuse = (what: string) => new Failure(`${where}: ${what}`);
   if (typeof znode !== "object" || znode === null) throw refuse('a znode must be an object such as {"path":"/a"}');
   checkKeys(znode, ZNODE_KEYS, "a znode", where);
@@ -233,6 +244,7 @@ function entryOf(znode: ZnodeJson, where: string): Entry {
     ...(hasMask(entries) && masked("replace each x in the file by the hash that rookery digest prints")),
     isEphemeral: false,
     sequence: sequence as number | undefined,
+    writtenMs,
     mode,
     ttlMs: ttlMs as number | undefined,
     quota,

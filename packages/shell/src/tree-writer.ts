@@ -12,9 +12,17 @@ import {
 } from "@rookery/client";
 import { Failure, failureOf } from "./failure.ts";
 import { deleteQuota, type Quota, replaceQuota, sameQuota } from "./quota.ts";
-import { allowsAnyone, type Entry, nextSequenceOf, sameAcl, sameData } from "./tree-entry.ts";
+import {
+  allowsAnyone,
+  CREATED_ANEW,
+  type Entry,
+  isCreatedAnew,
+  nextSequenceOf,
+  sameAcl,
+  sameData,
+} from "./tree-entry.ts";
 import type { Pair } from "./tree-join.ts";
-import { again, childPath, isBelow } from "./walk.ts";
+import { again, childPath, isBelow, parentPath } from "./walk.ts";
 
 const STEPS_MAX = 256;
 const STEP_BYTES_MAX = 8 * 1024 * 1024;
@@ -42,6 +50,10 @@ export interface WriterOptions {
   /** The copy's root at the target. */
   readonly root: string;
   readonly deletes: boolean;
+  /** Whether a znode that was created anew at the target may lose its data. */
+  readonly overwrites: boolean;
+  /** Whether sequence counters are advanced to those of the source. */
+  readonly keepsCounters: boolean;
   readonly signal: AbortSignal;
   readonly failed: (text: string) => void;
   /** Sets the ACL of the cluster's root. @throws {@link Failure} */
@@ -59,7 +71,10 @@ interface Open {
   readonly path: string;
   /** The ACL that the znode gets in the end. Undefined if it has that already. */
   readonly acl: readonly Acl[] | undefined;
+  /** The source's sequence counter. */
   readonly sequence: number | undefined;
+  /** The target's, with the children that the copy has created. */
+  reached: number;
   /** The quota that the znode gets at the end, or null if it loses its own. Undefined if it has the right one. */
   readonly quota?: Quota | null | undefined;
   /** Whether the znode is only at the target. It is deleted after all znodes below it. */
@@ -97,6 +112,7 @@ export class TreeWriter {
     else if (source.problem !== undefined) this.fail(path, `the source cannot be read: ${source.problem}`);
     else if (target === undefined) await this.create(source, hasBelow);
     else if (target.isEphemeral) this.fail(path, "the target has an ephemeral there, which belongs to a session");
+    else if (!this.options.overwrites && isCreatedAnew(source, target)) this.fail(path, CREATED_ANEW);
     else await this.change(source, target, hasBelow);
     if (this.steps.length >= STEPS_MAX || this.bytes >= STEP_BYTES_MAX) await this.flush();
   }
@@ -117,6 +133,7 @@ export class TreeWriter {
       path,
       acl: undefined,
       sequence: undefined,
+      reached: 0,
       isExtra: true,
       isKept: false,
       quota: quota === undefined ? undefined : null,
@@ -124,10 +141,12 @@ export class TreeWriter {
   }
 
   private async create(source: Entry, hasBelow: boolean): Promise<void> {
-    const { zk, signal } = this.options;
-    const { path, data, acl, mode, ttlMs, sequence, quota } = source;
+    const { zk, signal, overwrites } = this.options;
+    const { path, data, acl, mode, ttlMs, quota } = source;
     const at = this.absolute(path);
-    const first = hasBelow ? await this.temporaryAcl(acl) : acl;
+    const sequence = this.sequenceAbove(source, 0);
+    const getsChildren = hasBelow || sequence !== undefined;
+    const first = getsChildren ? await this.temporaryAcl(acl) : acl;
     const how: CreateOptions = {
       acl: first,
       signal,
@@ -140,36 +159,48 @@ export class TreeWriter {
       } catch (error) {
         if (!isCoordinationError(error, "NODE_EXISTS")) throw error;
         // The znode was created by an attempt whose reply was lost, or by somebody else.
-        await zk.set(at, data, { signal });
+        if (overwrites) await zk.set(at, data, { signal });
+        else if (!(await zk.get(at, { signal })).data.equals(data ?? Buffer.alloc(0))) throw new Failure(CREATED_ANEW);
         await zk.setAcl(at, first, { signal });
       }
     });
     this.counts.created++;
-    if (hasBelow || quota !== undefined)
-      this.open.push({ path, acl: first === acl ? undefined : acl, sequence, quota, isExtra: false, isKept: false });
+    const above = this.open.at(-1);
+    if (above?.path === parentPath(path)) above.reached++;
+    if (!getsChildren && quota === undefined) return;
+    const last = first === acl ? undefined : acl;
+    this.open.push({ path, acl: last, sequence, reached: 0, quota, isExtra: false, isKept: false });
+  }
+
+  /** The source's sequence counter, if the target's must be advanced to it. */
+  private sequenceAbove({ sequence = 0 }: Entry, reached: number): number | undefined {
+    return this.options.keepsCounters && sequence > reached ? sequence : undefined;
   }
 
   private async change(source: Entry, target: Entry, hasBelow: boolean): Promise<void> {
     const { zk, signal } = this.options;
-    const { path, data, acl, sequence, quota } = source;
+    const { path, data, acl, quota } = source;
+    const reached = target.sequence ?? 0;
+    const sequence = this.sequenceAbove(source, reached);
+    const getsChildren = hasBelow || sequence !== undefined;
     const at = this.absolute(path);
     const isData = (target.problem !== undefined && target.isMasked !== true) || !sameData(data, target.data);
     const isAcl = target.problem !== undefined || !sameAcl(acl, target.acl);
     if (isData) this.push(path, data, () => zk.set(at, data, { signal }));
     // An ACL that forbids creating children is set after all znodes below exist.
-    const isLater = isAcl && (this.isClusterRoot(path) || (hasBelow && !allowsAnyone(acl, Permission.CREATE)));
+    const isLater = isAcl && (this.isClusterRoot(path) || (getsChildren && !allowsChildren(acl)));
     if (isAcl && !isLater) this.push(path, null, () => zk.setAcl(at, acl, { signal }));
     const isSurplus = quota === undefined && !this.options.deletes;
     const isQuota = !isSurplus && !sameQuota(quota, target.quota);
     this.counts[isData || isAcl || isQuota ? "changed" : "same"]++;
-    const isRaised = sequence !== undefined && (target.sequence ?? 0) < sequence;
-    if (hasBelow || isLater || isRaised || isQuota)
+    if (getsChildren || isLater || isQuota)
       this.open.push({
         path,
         acl: isLater ? acl : undefined,
         isExtra: false,
         isKept: false,
-        sequence: isRaised ? sequence : undefined,
+        sequence,
+        reached,
         quota: isQuota ? (quota ?? null) : undefined,
       });
   }
@@ -177,7 +208,7 @@ export class TreeWriter {
   /** Finishes the last open znode, since its subtree is complete. */
   private async close(): Promise<void> {
     const { zk, signal } = this.options;
-    const { path, acl, sequence, quota, isExtra, isKept } = this.open.pop() as Open;
+    const { path, acl, sequence, reached, quota, isExtra, isKept } = this.open.pop() as Open;
     const at = this.absolute(path);
     const above = this.open.at(-1);
     if (isExtra) {
@@ -197,7 +228,7 @@ export class TreeWriter {
       if (quota !== undefined) await this.limit(at, quota);
       return;
     }
-    if (sequence !== undefined) {
+    if (sequence !== undefined && sequence > reached) {
       await this.flush();
       await this.advanceSequence(at, sequence);
     }
@@ -238,7 +269,7 @@ export class TreeWriter {
 
   /**
    * Servers number sequential znodes by how many children their parent has ever had. If a copy has had fewer, new
-   * children would get numbers below those that are there. So this creates and deletes children until the copy has had
+   * children would get numbers that were used before. So this creates and deletes children until the copy has had
    * as many.
    */
   private async advanceSequence(at: string, sequence: number): Promise<void> {
@@ -256,16 +287,20 @@ export class TreeWriter {
       }
     } catch (error) {
       if (signal.aborted) throw error;
-      this.fail(at, `its next sequential child would not get the number ${sequence}: ${failureOf(error).message}`);
+      this.fail(
+        at,
+        `its next sequential child would not get the number ${sequence}: ${failureOf(error).message}. ` +
+          "rookery import, restore and takeover keep every counter. To let numbers repeat, use --without-counters",
+      );
     }
   }
 
   /**
-   * The temporary ACL of a znode while its children are created. It lets this machine create them, whatever the final
+   * The temporary ACL of a znode while its children are created. It lets this machine create and delete them, whatever the final
    * ACL says.
    */
   private async temporaryAcl(acl: readonly Acl[]): Promise<readonly Acl[]> {
-    if (allowsAnyone(acl, Permission.CREATE)) return acl;
+    if (allowsChildren(acl)) return acl;
     this.own ??= this.ownAddress();
     const own = await this.own;
     return own === undefined ? acl : [...acl, own];
@@ -274,7 +309,7 @@ export class TreeWriter {
   private async ownAddress(): Promise<Acl | undefined> {
     try {
       const id = (await this.options.zk.whoAmI()).find(({ scheme }) => scheme === "ip")?.id ?? "";
-      const perms = Permission.CREATE | Permission.ADMIN;
+      const perms = Permission.CREATE | Permission.DELETE | Permission.ADMIN;
       // ZooKeeper knows only IPv4 addresses in ACLs.
       return /^\d+\.\d+\.\d+\.\d+$/.test(id) ? { scheme: "ip", id, perms } : undefined;
     } catch (error) {
@@ -307,7 +342,7 @@ export class TreeWriter {
         await again(signal, act);
       } catch (error) {
         signal.throwIfAborted();
-        if (!isCoordinationError(error) || isTransient(error)) throw error;
+        if (!(error instanceof Failure || isCoordinationError(error)) || isTransient(error)) throw error;
         this.fail(path, failureOf(error).message);
       }
     }
@@ -322,4 +357,9 @@ export class TreeWriter {
     const { root } = this.options;
     return path === "/" ? root : root === "/" ? path : root + path;
   }
+}
+
+/** Whether anyone may create children, and delete those that advance the sequence counter. */
+function allowsChildren(acl: readonly Acl[]): boolean {
+  return allowsAnyone(acl, Permission.CREATE) && allowsAnyone(acl, Permission.DELETE);
 }

@@ -5,7 +5,16 @@ import { Failure, failureOf } from "../failure.ts";
 import { byteText } from "../quantities.ts";
 import { sameQuota } from "../quota.ts";
 import { copyRootAcl } from "../root-acl.ts";
-import { type Entries, type Entry, entriesOf, sameAcl, sameData, withMaskedHashes } from "../tree-entry.ts";
+import {
+  CREATED_ANEW,
+  type Entries,
+  type Entry,
+  entriesOf,
+  isCreatedAnew,
+  sameAcl,
+  sameData,
+  withMaskedHashes,
+} from "../tree-entry.ts";
 import { entriesOfFile, TreeFileWriter } from "../tree-file.ts";
 import { join, type Pair } from "../tree-join.ts";
 import { type Counts, TreeWriter } from "../tree-writer.ts";
@@ -51,11 +60,13 @@ function entriesAt(endpoint: Endpoint, signal: AbortSignal, mayBeMissing: boolea
 
 export const cp: Command = {
   name: "cp",
-  usage: "[--dry-run] [--delete] source target",
+  usage: "[--dry-run] [--delete] [--overwrite] [--without-counters] source target",
   summary: "copy a subtree, also between clusters and files",
   options: {
     "dry-run": { help: "only print what would be done" },
-    delete: { help: "also delete what only the target has" },
+    delete: { help: "also delete what only the target has; implies --overwrite" },
+    overwrite: { help: "also overwrite znodes that were created after the source was written" },
+    "without-counters": { help: "accept that new sequential znodes repeat earlier numbers" },
   },
   examples: {
     "cp /app /app-copy": "",
@@ -65,6 +76,7 @@ export const cp: Command = {
   },
   notes: [
     "Data, ACLs, quotas and the numbers of sequential znodes are copied. Ephemerals, versions and times are not.",
+    "A copy into a file that fails for any znode leaves the old file.",
     "Servers do not report which znodes are containers or have a TTL: their copies are persistent.",
     "A znode fails if the server masks the password hashes in its ACL: use addauth to get the admin permission.",
   ],
@@ -104,7 +116,7 @@ async function intoCluster(run: Run, source: Endpoint, target: Extract<Endpoint,
     if (await copyRootAcl(acl, { zk, openAnonymous, signal }))
       note("The copied ACL of / names no operators on Rookery until a super user checks it and sets it again.");
   };
-  const writer = new TreeWriter({ zk, root, deletes: options.has("delete"), signal, failed, setRootAcl });
+  const writer = new TreeWriter({ zk, root, ...choicesOf(options), signal, failed, setRootAcl });
   const { counts } = writer;
   let seen = 0;
   for await (const pair of join(entriesAt(source, signal, false), entriesAt(target, signal, true))) {
@@ -114,6 +126,11 @@ async function intoCluster(run: Run, source: Endpoint, target: Extract<Endpoint,
   await writer.end();
   line(`Copied ${output.part(source.text)} to ${output.part(target.text)}: ${summary(counts)}.`);
   return { source: source.text, target: target.text, ...counts };
+}
+
+function choicesOf(options: Run["options"]) {
+  const deletes = options.has("delete");
+  return { deletes, overwrites: deletes || options.has("overwrite"), keepsCounters: !options.has("without-counters") };
 }
 
 function leftOut(ephemerals: number): string {
@@ -154,20 +171,24 @@ async function intoFile(run: Run, source: Endpoint, target: Extract<Endpoint, { 
         failed(`${entry.path}: ${entry.problem}`);
       }
       if (entry.isEphemeral) counts.ephemerals++;
-      // The data of a masked znode is kept. Whatever reads the file sees the mask, and fails for that znode too.
-      else if (entry.problem === undefined || entry.isMasked === true) {
+      // Standard output ends at the first failure. Its reader would take the rest for a tree without that znode.
+      else if (counts.failed === 0) {
         await writer?.add(entry);
         if (++counts.znodes % PROGRESS_EVERY === 0) progress(`${counts.znodes} znodes so far, at ${entry.path}`);
       }
     }
+    // mutation: failed-copy-keeps-old-file
+    if (counts.failed > 0)
+      throw new Failure(`${target.text} was not written: ${counts.failed} of the znodes cannot be read`, {
+        hint: "Use addauth with an identity that may read and administer them, or copy another subtree.",
+      });
     await writer?.end();
   } catch (error) {
     await writer?.abandon();
     throw error;
   }
   const left = counts.ephemerals > 0 ? `, ${leftOut(counts.ephemerals)}` : "";
-  const failures = counts.failed > 0 ? `, ${counts.failed} failed` : "";
-  const text = `${isDry ? "Would copy" : "Copied"} ${output.part(source.text)} to ${output.part(target.text)}: ${counts.znodes} znodes${left}${failures}.`;
+  const text = `${isDry ? "Would copy" : "Copied"} ${output.part(source.text)} to ${output.part(target.text)}: ${counts.znodes} znodes${left}.`;
   // The file itself may go to standard output.
   if (target.path === "-") output.error(text);
   else run.line(text);
@@ -176,20 +197,22 @@ async function intoFile(run: Run, source: Endpoint, target: Extract<Endpoint, { 
 
 async function dryRun(run: Run, source: Endpoint, target: Endpoint): Promise<object> {
   const { options, signal, line, failed } = run;
+  const { deletes, overwrites, keepsCounters } = choicesOf(options);
   const counts = { created: 0, changed: 0, deleted: 0, same: 0, ephemerals: 0 };
   for await (const pair of join(entriesAt(source, signal, false), entriesAt(target, signal, true))) {
     if (pair.source?.isEphemeral === true || pair.target?.isEphemeral === true) counts.ephemerals++;
     else if (pair.source?.problem !== undefined)
       failed(`${pair.path}: the source cannot be read: ${pair.source.problem}`);
     else if (pair.source === undefined) {
-      if (!options.has("delete")) continue;
+      if (!deletes) continue;
       counts.deleted++;
       await report(run, "delete", "-", pair, []);
     } else if (pair.target === undefined) {
       counts.created++;
       await report(run, "create", "+", pair, []);
-    } else {
-      const what = differencesOf(pair, options.has("delete"));
+    } else if (!overwrites && isCreatedAnew(pair.source, pair.target)) failed(`${pair.path}: ${CREATED_ANEW}`);
+    else {
+      const what = differencesOf(pair, deletes).filter((one) => keepsCounters || one !== "sequence");
       counts[what.length > 0 ? "changed" : "same"]++;
       if (what.length > 0) await report(run, "change", "~", pair, what);
     }
@@ -206,6 +229,8 @@ function differencesOf({ source, target }: Pair, isBoth: boolean): readonly stri
   if (!sameData(source.data, target.data)) what.push("data");
   if (!sameAcl(source.acl, target.acl)) what.push("acl");
   if ((isBoth || source.quota !== undefined) && !sameQuota(source.quota, target.quota)) what.push("quota");
+  // A counter cannot be lowered, and one that is ahead repeats no number.
+  if (target.sequence !== undefined && target.sequence < (source.sequence ?? 0)) what.push("sequence");
   return what;
 }
 
@@ -232,7 +257,10 @@ export const diff: Command = {
     "diff /app zk://10.0.0.1:2181/app": "",
     "diff app.json /app": "what has changed since the file was written: + new, - gone, ~ changed",
   },
-  notes: ["Password hashes that the server masks are not compared: use addauth to get the admin permission."],
+  notes: [
+    "A sequence counter differs if the right side would repeat numbers that the left side has used.",
+    "Password hashes that the server masks are not compared: use addauth to get the admin permission.",
+  ],
   isLocal: true,
   opensSessions: true,
   argumentsMin: 2,
