@@ -187,7 +187,7 @@ groups:
           summary: "{{ $labels.instance }} has nearly as many files and connections open as it may"
           action: "Raise ulimit -n, or LimitNOFILE= of the systemd unit."
 
-      # Only for ensembles that have had a backup. The Helm chart sets its own limit.
+      # Only for ensembles on which a backup has run, even if it failed. The Helm chart sets its own limit.
       - alert: RookeryBackupOld
         expr: time() - (max by (job) (last_backup_timestamp_seconds{job="rookery"}) > 0) > 26 * 3600
         for: 15m

@@ -33,8 +33,8 @@ backup:
   intervalSeconds: 600
   # One of them takes a full backup when the newest is this old.
   fullEvery: 24h
-  # Retention: the number of full backups to keep. Any point in time since the oldest can be restored.
-  keep: 14
+  # Retention: any point in time of this span can be restored. A plain number retains so many full backups.
+  keep: 14d
   # Public keys (age recipients) to encrypt the backups to.
   encryptTo: []
   # With monitoring.alerts: the age of the newest backup at which RookeryBackupOld becomes pending. It fires 15 minutes later.
@@ -45,7 +45,8 @@ backup:
   resources:
     requests: { cpu: 10m, memory: 128Mi }
 
-# Restores a backup into an ensemble whose volumes are all empty. Disable it again afterwards.
+# Restores a backup into an ensemble whose volumes are all empty. Disable it again afterwards, and empty from, toTime and
+# ensemble: the chart refuses them while it is disabled, since --reuse-values would apply them to the next restore.
 restore:
   enabled: false
   # Default: the backup target. Another bucket, or a path below /backups, clones another ensemble.

@@ -72,6 +72,18 @@ describe("a backup of a running server", { timeout: 120_000 }, () => {
     expect((await readdir(target)).filter((name) => name.includes(other))).toEqual(foreign);
   });
 
+  it("a count that can never prune is refused, and the failure of a first backup is recorded for the alert", async () => {
+    const recordedMs = async () => (await stat(join(directory, "last-backup"))).mtimeMs;
+    const refused = () => expect(run({ incremental: true, keep: 2 })).rejects.toThrow(/never prunes.*--keep 14d/);
+    await refused();
+    expect(await recordedMs()).toBe(1000);
+    await run();
+    const succeededMs = await recordedMs();
+    expect(succeededMs).toBeGreaterThan(1000);
+    await refused();
+    expect(await recordedMs()).toBe(succeededMs);
+  });
+
   it("concurrent backups run one at a time, and the directory restores the newest data", async () => {
     await zk.create("/orders", "first");
     await run();

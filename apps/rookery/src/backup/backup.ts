@@ -6,7 +6,7 @@ import { pipeline } from "node:stream/promises";
 import { BackupDirectory, backUp, type Run, type Verified } from "@rookery/backup";
 import { Check, checked, compressed, zxidText } from "@rookery/backup/internal";
 import { isServed } from "./control.ts";
-import { recordBackup } from "./last-backup.ts";
+import { recordBackup, recordFailure } from "./last-backup.ts";
 import { checkTarget, isBucket, isDirectoryName, partAt, storeAt } from "./location.ts";
 import { writeNewFile } from "./new-file.ts";
 import { othersNote } from "./other-ensembles.ts";
@@ -26,6 +26,8 @@ export interface BackupRequest {
   readonly compress: boolean;
   /** How many full backups stay in the directory. Undefined keeps all. */
   readonly keep: number | undefined;
+  /** In place of `keep`: the span of time that stays restorable. It implies `incremental`. */
+  readonly keepMs?: number | undefined;
   /** Public keys. The backup can be decrypted with the secret key of any of them. */
   readonly encryptTo?: readonly string[];
   readonly signal: AbortSignal;
@@ -44,21 +46,33 @@ export interface Outcome {
 
 export async function backup(request: BackupRequest): Promise<Outcome> {
   const { directory, target, signal } = request;
-  const act = async (watched: Watched) => {
-    const outcome = await write(request, watched);
-    // The directory of a stopped server stays as it is.
-    if (outcome.problem === undefined && (await isServed(directory))) await recordBackup(directory, outcome.gapMs);
+  const act = (watched: Watched) => write(request, watched);
+  let outcome: Outcome | undefined;
+  try {
+    // The reader of standard output sets the pace, and may pause for as long as it likes.
+    outcome = await (target === "-"
+      ? act({ signal, onProgress() {} })
+      : unlessStalled(`The backup to ${target}`, signal, act));
     return outcome;
-  };
-  // The reader of standard output sets the pace, and may pause for as long as it likes.
-  return target === "-" ? act({ signal, onProgress() {} }) : unlessStalled(`The backup to ${target}`, signal, act);
+  } finally {
+    // The directory of a stopped server stays as it is.
+    if (await isServed(directory).catch(() => false)) {
+      if (outcome !== undefined && outcome.problem === undefined) await recordBackup(directory, outcome.gapMs);
+      else if (target !== "-" && !signal.aborted) await recordFailure(directory);
+    }
+  }
 }
 
 async function write(request: BackupRequest, { signal, onProgress }: Watched): Promise<Outcome> {
-  const { directory, target, incremental, fullEveryMs, compress, keep, encryptTo = [] } = request;
+  const { directory, target, fullEveryMs, compress, keep, keepMs, encryptTo = [] } = request;
+  const incremental = request.incremental || keepMs !== undefined;
   checkTarget(target);
   if (fullEveryMs !== undefined && !incremental)
     throw new Refusal("--full-every requires --incremental: without it, every backup is a full backup.");
+  if (incremental && keep !== undefined && fullEveryMs === undefined)
+    throw new Refusal(
+      `--incremental --keep ${keep} takes no full backups, so it never prunes. Give a span of time, such as --keep 14d, or add --full-every 24h. If another command takes the full backups and prunes, omit --keep here.`,
+    );
   const toDirectory = await isDirectoryName(target);
   if (!toDirectory && (incremental || keep !== undefined)) {
     throw new Refusal("--incremental and --keep require a backup directory as the target.");
@@ -89,9 +103,9 @@ async function write(request: BackupRequest, { signal, onProgress }: Watched): P
         opened.push(source);
         return source.bytes;
       },
-      { incremental, fullEveryMs, compress, keep, signal, onProgress: add },
+      { incremental, fullEveryMs, compress, keep, keepMs, signal, onProgress: add },
     );
-    const others = keep === undefined ? undefined : othersNote(run.others ?? [], target);
+    const others = (keep ?? keepMs) === undefined ? undefined : othersNote(run.others ?? [], target);
     const source = opened.at(-1);
     const note = [source?.note, gapWarning(run), others].filter((line) => line !== undefined).join("\n") || undefined;
     const { line, problem } = outcomeOf(run, target, progress, source?.online === true);
@@ -112,8 +126,7 @@ function gapWarning({ gap, backup }: Run): string | undefined {
   return (
     `Warning: the backups have a gap. No point in time between ${new Date(gap.sinceMs).toISOString()} and ${new Date(gap.untilMs).toISOString()} can be restored, ` +
     "because this server's log does not have those writes. Another server's next incremental backup may close the gap. " +
-    "To avoid gaps, back up more often, or raise logBytesMax and give the log its disk space. " +
-    "A forced full backup does not count for --keep, which needs scheduled ones, as with --full-every."
+    "To avoid gaps, back up more often, or raise logBytesMax and give the log its disk space."
   );
 }
 

@@ -44,7 +44,7 @@ function addCopyCommands(program: Command, done: (code: number) => void): void {
     .addOption(
       new Option(
         "--full-every <duration>",
-        "with --incremental: take a full backup if the newest is this old, such as 24h",
+        "with --incremental or a span: take a full backup if the newest is this old, such as 24h",
       ).argParser(duration),
     )
     .addOption(new Option("-z, --compress", "compress with gzip; implied by a file name that ends in .gz"))
@@ -55,9 +55,9 @@ function addCopyCommands(program: Command, done: (code: number) => void): void {
     )
     .addOption(
       new Option(
-        "-k, --keep <number>",
-        "retain this many full backups with their incremental backups, and delete this ensemble's older ones",
-      ).argParser(count),
+        "-k, --keep <span>",
+        "keep every point in time of a span such as 14d, with full and incremental backups as needed; a plain number retains so many full backups",
+      ).argParser(retention),
     )
     .addHelpText("after", BACKUP_NOTES)
     .action(async (target: string, options: BackupOptions) => {
@@ -65,8 +65,8 @@ function addCopyCommands(program: Command, done: (code: number) => void): void {
       const server = await settingsToRead(options);
       if (server === undefined) return done(INVALID_INVOCATION);
       await run(done, async (signal) => {
-        const { incremental = false, compress = false, keep, encryptTo = [], fullEvery: fullEveryMs } = options;
-        const how = { incremental, compress, keep, encryptTo, fullEveryMs };
+        const { incremental = false, compress = false, encryptTo = [], fullEvery: fullEveryMs } = options;
+        const how = { incremental, compress, keep: undefined, ...options.keep, encryptTo, fullEveryMs };
         const { line, problem, note } = await backup({ directory: server.directory, target, ...how, signal });
         if (line !== "") say(line);
         if (note !== undefined) process.stderr.write(`${note}\n`);
@@ -233,7 +233,7 @@ function addInspectionCommands(program: Command, done: (code: number) => void): 
 interface BackupOptions extends ServerFlags {
   readonly incremental?: true;
   readonly compress?: true;
-  readonly keep?: number;
+  readonly keep?: Retention;
   readonly fullEvery?: number;
   readonly encryptTo?: string[];
 }
@@ -349,6 +349,12 @@ function duration(text: string): number {
   throw new InvalidArgumentError("It must be an integer followed by s, m, h or d, such as 24h.");
 }
 
+type Retention = { readonly keep: number } | { readonly keepMs: number };
+
+function retention(text: string): Retention {
+  return /^\d+$/.test(text) ? { keep: count(text) } : { keepMs: duration(text) };
+}
+
 function zxid(text: string): bigint {
   if (/^0x[0-9a-f]{1,16}$/i.test(text)) return BigInt(text);
   throw new InvalidArgumentError("It must be a hexadecimal number that starts with 0x.");
@@ -370,8 +376,8 @@ gap. Such a backup counts neither for --keep nor for --full-every.
 Examples:
   rookery backup /backups/                       a full backup, named by its time
   rookery backup /backups/ --incremental         changes since the newest backup
-  rookery backup /backups/ --keep 7 --compress
-  rookery backup /backups/ -i --full-every 24h --keep 14     suitable for a timer
+  rookery backup /backups/ --keep 14d --compress     for a timer: backs up as needed, and prunes
+  rookery backup /backups/ --keep 7              a full backup, of which seven are retained
   rookery backup - | ssh elsewhere 'cat > rookery.backup'
   rookery backup s3://my-backups/rookery/ --encrypt-to age1…
 

@@ -2,7 +2,7 @@
  * When a server was last backed up, and when its backups last had a gap. The command records each as the time of a file
  * in the data directory, and the server reports them.
  */
-import { open, rename, rm, stat } from "node:fs/promises";
+import { lstat, open, rename, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 
 const FILE = "last-backup";
@@ -20,6 +20,14 @@ export async function recordBackup(directory: string, gapMs?: number): Promise<v
     else if (gapMs !== undefined) await replaceEmptyFile(join(directory, GAP_FILE), new Date(gapMs));
     await replaceEmptyFile(join(directory, FILE));
   } catch {}
+}
+
+/** If no backup has succeeded yet, records one in the first second of 1970, so that the alert on its age fires. */
+export async function recordFailure(directory: string): Promise<void> {
+  const path = join(directory, FILE);
+  await lstat(path)
+    .catch(() => replaceEmptyFile(path, new Date(1000)))
+    .catch(() => {});
 }
 
 /**

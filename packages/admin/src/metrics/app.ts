@@ -35,7 +35,8 @@ function samplesOf(port: Attached["port"], options: MetricsOptions): Sample[] {
   const { exportProcess, jmxNames = "off", lastBackupSeconds, lastBackupGapSeconds } = options;
   const samples = exportProcess ? [...processSamples()] : [];
   if (lastBackupSeconds !== undefined) {
-    const help = "When a backup of this server last succeeded, in seconds since 1970. 0 if none has.";
+    const help =
+      "When a backup of this server last succeeded, in seconds since 1970. 0 if none has run, and 1 if all have failed.";
     samples.push({ name: "last_backup_timestamp_seconds", type: "gauge", help, value: lastBackupSeconds() });
   }
   if (lastBackupGapSeconds !== undefined) {

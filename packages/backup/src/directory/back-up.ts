@@ -20,11 +20,18 @@ export interface RunOptions extends Pick<AddOptions, "compress" | "signal" | "on
    * directory share that one. Forced full backups do not count.
    */
   readonly fullEveryMs?: number | undefined;
-  /** The time now, for `fullEveryMs`. Default: the system's. */
+  /** The time now, for `fullEveryMs` and `keepMs`. Default: the system's. */
   readonly nowMs?: number | undefined;
   /** How many of this ensemble's full backups to retain, apart from forced ones. Undefined retains all. */
   readonly keep?: number | undefined;
+  /**
+   * In place of `keep`: every point in time of this span stays restorable, and older backups are pruned. It implies
+   * `incremental`, and a `fullEveryMs` of one day, or of this span if that is shorter.
+   */
+  readonly keepMs?: number | undefined;
 }
+
+const DAY_MS = 86_400_000;
 
 export interface Run extends Added {
   /** Why this is a full backup, although an incremental backup was asked for. */
@@ -44,7 +51,11 @@ export interface Run extends Added {
 }
 
 export async function backUp(directory: BackupDirectory, source: Source, options: RunOptions = {}): Promise<Run> {
-  const { incremental = false, keep, fullEveryMs, nowMs = Date.now(), ...rest } = options;
+  const { keep, keepMs, nowMs = Date.now(), compress = false, signal, onProgress = () => {} } = options;
+  if (keep !== undefined && keepMs !== undefined) throw new TypeError("retention is either keep or keepMs");
+  const isContinuous = keepMs !== undefined;
+  const incremental = options.incremental === true || isContinuous;
+  const fullEveryMs = options.fullEveryMs ?? (isContinuous ? Math.min(keepMs, DAY_MS) : undefined);
   const before = await directory.catalog();
   const isDue = ({ fulls }: History) =>
     fullEveryMs !== undefined &&
@@ -52,14 +63,16 @@ export async function backUp(directory: BackupDirectory, source: Source, options
     !fulls.some(({ untilMs, isForced }) => isForced !== true && Math.abs(nowMs - untilMs) < fullEveryMs);
   const continued = incremental ? before.histories.filter((history) => !isDue(history)) : [];
   const how: AddOptions = {
-    ...rest,
+    compress,
+    signal,
+    onProgress,
     onHead: incremental ? (head) => refuseStale(head, before, directory) : undefined,
     isForced: (clusterId) => continued.some((one) => one.clusterId === clusterId && one.fulls.length > 0),
   };
   let whyFull: string | undefined;
   let added: Added | undefined;
   if (incremental) {
-    const found = await addIncrement(directory, source, continued, how);
+    const found = await addIncrement(directory, source, continued, how, isContinuous);
     if (found instanceof BackupError) whyFull = found.message;
     else added = found;
   }
@@ -74,15 +87,22 @@ export async function backUp(directory: BackupDirectory, source: Source, options
   }
   // Without this, no file would cover the time between the last incremental backup and this full backup until the next
   // incremental backup is taken.
-  const hole = backup.kind === "full" ? catalog.history(clusterId)?.holeBefore(backup) : undefined;
+  const hole = backup.kind === "full" ? catalog.history(clusterId)?.holeBefore(backup, isContinuous) : undefined;
   if (hole !== undefined) {
     const between = await addIncrementAfter(directory, source, hole, { ...how, clusterId });
     if (!(between instanceof BackupError)) ({ catalog } = await directory.catalogWith(backup, between.backup));
   }
-  const removed = keep === undefined ? [] : await prune(directory, keep, backup);
+  let removed: readonly Backup[] = [];
+  if (keep !== undefined) removed = await prune(directory, backup, (all) => all.surplus(keep, clusterId, mayGo));
+  // mutation: span-prunes
+  if (keepMs !== undefined) {
+    // The span ends with the data, so that the backups of a server that is stopped or cut off do not expire.
+    const sinceMs = Math.min(nowMs, backup.untilMs) - keepMs;
+    removed = await prune(directory, backup, (all) => all.surplusBefore(sinceMs, clusterId, mayGo));
+  }
   const { verified } = added;
   const others = catalog.histories.filter((one) => one.clusterId !== backup.clusterId);
-  const gap = catalog.history(clusterId)?.newestGap();
+  const gap = catalog.history(clusterId)?.newestGap(isContinuous);
   return { backup, verified, whyFull, removed, others, gap, ...progressOf(before, catalog, { backup, verified }) };
 }
 
@@ -97,11 +117,17 @@ function whyNotEnough({ backup, verified: { logEnd } }: Added, history: History 
   return undefined;
 }
 
-/** Prunes what the last `keep` full backups do not need. Only listed files count: a restore would find no others. */
-async function prune(directory: BackupDirectory, keep: number, added: Backup): Promise<readonly Backup[]> {
-  const surplus = (await directory.catalog())
-    .surplus(keep, added.clusterId, ({ name }) => isGeneratedName(name))
-    .filter(({ name }) => name !== added.name);
+function mayGo({ name }: Backup): boolean {
+  return isGeneratedName(name);
+}
+
+/** Removes the surplus. Only listed files count: a restore would find no others. */
+async function prune(
+  directory: BackupDirectory,
+  added: Backup,
+  surplusOf: (catalog: Catalog) => readonly Backup[],
+): Promise<readonly Backup[]> {
+  const surplus = surplusOf(await directory.catalog()).filter(({ name }) => name !== added.name);
   try {
     // Full backups are removed first. After an interruption, the remaining incremental backups are orphans, and no
     // restorable range has a gap.
@@ -141,11 +167,12 @@ async function addIncrement(
   source: Source,
   histories: readonly History[],
   how: AddOptions,
+  isContinuous: boolean,
 ): Promise<Added | BackupError | undefined> {
   let why: BackupError | undefined;
   // The newest history is that of this server, unless several ensembles share the directory.
   for (const history of [...histories].reverse()) {
-    for (const base of history.bases()) {
+    for (const base of history.bases(isContinuous)) {
       const added = await addIncrementAfter(directory, source, base, { ...how, clusterId: history.clusterId });
       if (!(added instanceof BackupError)) return added;
       why ??= added;

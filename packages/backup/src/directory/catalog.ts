@@ -167,6 +167,21 @@ export class Catalog {
   }
 
   /**
+   * The files that no point in time from `sinceMs` on needs. A restore of that time begins with the last full backup
+   * before it, however many servers have taken later ones. The parameters are those of {@link surplus}.
+   */
+  surplusBefore(
+    sinceMs: number,
+    clusterId: string,
+    mayGo: (backup: Backup) => boolean = () => true,
+  ): readonly Backup[] {
+    const own = this.history(clusterId);
+    const later = own === undefined ? [] : countedFulls(own, mayGo).filter(({ untilMs }) => untilMs > sinceMs);
+    // mutation: span-keeps-its-base
+    return this.surplus(later.length + 1, clusterId, mayGo);
+  }
+
+  /**
    * The files that may be pruned if this ensemble's last `keep` full backups are retained. Every point in time since
    * the oldest of those stays restorable. The backups of other ensembles neither count nor go, even those of this
    * one's source: they may have writes that this one lacks. Forced full backups do not count, since a busy day would
@@ -178,14 +193,7 @@ export class Catalog {
     const own = this.history(clusterId);
     if (own === undefined) return [];
     const { fulls, increments } = own;
-    // mutation: forced-backups-do-not-count
-    const kept = new Set(
-      fulls
-        .filter((full) => full.isForced !== true && !own.hasDiscardedTail(full) && mayGo(full))
-        // A server without a leader produces identical backups.
-        .filter((one, at, all) => at === 0 || !isRepeated(one, all[at - 1] as Backup))
-        .slice(0, keep),
-    );
+    const kept = new Set(countedFulls(own, mayGo).slice(0, keep));
     if (kept.size < keep) return [];
     // Timestamps do not always identify the newest data. And a deposed leader's state may be the only backup that
     // bridges a gap.
@@ -203,6 +211,16 @@ export class Catalog {
       needed.some((full) => to.index > full.from.index || (to.index === full.from.index && untilMs > full.untilMs));
     return [...fulls.filter((full) => !kept.has(full)), ...increments.filter((one) => !isNeeded(one))].filter(mayGo);
   }
+}
+
+/** The full backups that count for retention, the newest first. */
+function countedFulls(history: History, mayGo: (backup: Backup) => boolean): readonly Backup[] {
+  // mutation: forced-backups-do-not-count
+  const counted = history.fulls.filter(
+    (full) => full.isForced !== true && !history.hasDiscardedTail(full) && mayGo(full),
+  );
+  // A server without a leader produces identical backups.
+  return counted.filter((one, at) => at === 0 || !isRepeated(one, counted[at - 1] as Backup));
 }
 
 /** The backups of one ensemble. */
@@ -295,11 +313,12 @@ export class History {
    * Positions after which the next incremental backup may begin, the best first. A server whose log does not have one
    * is asked for the next. Where a full backup came after the last incremental one, the points in time between the two
    * are in no file yet. The next incremental backup covers them.
+   * @param isContinuous - See {@link holeBefore}.
    */
-  bases(): readonly LogPosition[] {
+  bases(isContinuous = false): readonly LogPosition[] {
     const newest = this.newest();
     if (newest === undefined) return [];
-    const hole = this.holeBefore(newest.path[0] as Backup);
+    const hole = this.holeBefore(newest.path[0] as Backup, isContinuous);
     const { from } = newest.path[0] as Backup;
     const bases = [...(hole === undefined ? [] : [hole]), newest.to, newest.committed, from];
     return bases.filter(
@@ -310,15 +329,17 @@ export class History {
   /**
    * Where the incremental backups before a full backup end, if they do not lead up to it. Undefined if there is no gap,
    * or if no incremental backup was asked for.
+   * @param isContinuous - Every point in time is asked for, even between two full backups that follow each other.
    */
-  holeBefore(full: Backup): LogPosition | undefined {
+  holeBefore(full: Backup, isContinuous = false): LogPosition | undefined {
     // A deposed leader's backup that no incremental backup continues cannot show a gap, so it is skipped.
     const isDeadEnd = (one: Backup) => this.isSuperseded(one) && this.#reachOf(one).path.length === 1;
     const before = this.fulls.find((one) => one.from.index < full.from.index && !isDeadEnd(one));
     if (before === undefined) return undefined;
     const { path, committed: to, untilMs } = this.#reachOf(before);
     const hasIncrements = path.length > 1 || untilMs > before.untilMs;
-    return (hasIncrements || full.isForced === true) && to.index < full.from.index ? to : undefined;
+    // mutation: span-has-no-hole
+    return (isContinuous || hasIncrements || full.isForced === true) && to.index < full.from.index ? to : undefined;
   }
 
   ranges(): readonly Range[] {
@@ -336,12 +357,12 @@ export class History {
   }
 
   /** The time between two full backups is no gap if nobody has asked for an incremental backup of it. */
-  newestGap(): Gap | undefined {
+  newestGap(isContinuous = false): Gap | undefined {
     const ranges = this.ranges();
     for (let at = ranges.length - 1; at > 0; at--) {
       const { sinceMs, from } = ranges[at] as Range;
       const full = this.fulls.find((one) => one.from === from) as Backup;
-      if (full.isForced === true || this.holeBefore(full) !== undefined)
+      if (full.isForced === true || this.holeBefore(full, isContinuous) !== undefined)
         return { sinceMs: (ranges[at - 1] as Range).untilMs, untilMs: sinceMs };
     }
     return undefined;

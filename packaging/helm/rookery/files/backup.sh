@@ -9,7 +9,10 @@ pause() { sleep "$1" & wait $!; }
 pause $(((MYID - 1) % 7 * interval / 7))
 while true; do
   # A backup of a stopped server would lock its data directory, and keep it from starting.
-  until curl --silent --max-time 5 http://127.0.0.1:8080/metrics | grep --quiet '^serving 1'; do pause 5; done
+  until curl --noproxy '*' --silent --show-error --max-time 5 http://127.0.0.1:8080/metrics | grep '^serving 1' >/dev/null; do
+    echo "No backup: the server does not report on its admin port that it serves. Trying again in 5 s." >&2
+    pause 5
+  done
   rookery backup "$@" --data-dir /data --incremental --compress &
   wait $!
   pause "$interval"

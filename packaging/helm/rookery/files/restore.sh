@@ -6,7 +6,7 @@ pattern=$1 founders=$2
 shift 2
 # answers <server> <path>
 answers() {
-  curl --silent --fail --max-time 2 --output /dev/null --header 'Host: localhost' "http://${pattern/\%d/$1}:8080$2"
+  curl --noproxy '*' --silent --fail --max-time 2 --output /dev/null --header 'Host: localhost' "http://${pattern/\%d/$1}:8080$2"
 }
 # anybody <path>
 anybody() {

@@ -43,11 +43,20 @@ volumeMounts:
     - {{ int $backup.intervalSeconds | quote }}
     - {{ quote . }}
     - --full-every={{ $backup.fullEvery }}
-    - --keep={{ int $backup.keep }}
+    - --keep={{ include "rookery.text" (list "backup.keep" $backup.keep) }}
     {{- range $backup.encryptTo }}
     - {{ printf "--encrypt-to=%s" . | quote }}
     {{- end }}
   {{- include "rookery.backupContainer" $ | nindent 2 }}
+{{- end }}
+{{- end }}
+
+{{/* With --reuse-values, a choice that outlived its restore would apply to the next one. */}}
+{{- define "rookery.checkRestore" -}}
+{{- range list "from" "toTime" "ensemble" }}
+{{- if and (get $.Values.restore .) (not $.Values.restore.enabled) }}
+{{- fail (printf "restore.%s is set without restore.enabled, and would apply to the next restore. Add --set restore.from=,restore.toTime=,restore.ensemble=" .) }}
+{{- end }}
 {{- end }}
 {{- end }}
 

@@ -1,4 +1,5 @@
 {{- include "rookery.addDefaults" . }}
+{{- include "rookery.checkRestore" . }}
 {{- $name := include "rookery.name" . }}
 {{- $founders := int .Values.founders }}
 {{- if lt (int .Values.replicas) $founders }}

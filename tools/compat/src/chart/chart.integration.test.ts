@@ -97,6 +97,24 @@ describe("the chart", { timeout: 700_000 }, () => {
     expect(await rendered("resources: { limits: { memory: 1Gi } }", chart)).not.toContain(warning);
   });
 
+  it.each(["14d", "30"])("passes the retention %s to the sidecar", async (keep) => {
+    expect(await rendered(`backup: { bucket: s3://b/zk/, keep: ${keep} }`)).toContain(`- --keep=${keep}\n`);
+  });
+
+  it.each(["from: /backups/other/", 'toTime: "2026-01-31T12:00:00Z"', "ensemble: abcdef0123456789"])(
+    "refuses a choice that has outlived its restore: %s",
+    async (choice) => {
+      const values = (enabled: boolean) => `{ backup: { claimName: b }, restore: { enabled: ${enabled}, ${choice} } }`;
+      expect(await rendered(values(true))).toContain("name: restore");
+      await expect(rendered(values(false))).rejects.toThrow("would apply to the next restore");
+    },
+  );
+
+  it.each(["backup.sh", "restore.sh"])("asks the servers without the bucket's proxy in %s", (name) => {
+    const calls = readFileSync(join(CHART, "files", name), "utf8").match(/curl .*/g);
+    expect(calls).toEqual([expect.stringContaining("--noproxy '*'")]);
+  });
+
   it("refuses a number that has lost digits", async () => {
     await expect(rendered("image: { tag: 1234e56 }")).rejects.toThrow(/image\.tag.*quotes/);
     await expect(rendered("image: { tag: 1.10 }")).rejects.toThrow(/tag/);

@@ -121,7 +121,7 @@ export class Site {
   /** Returns the directory of that server's backups. */
   async backUp(id: Id, kind: "full" | "incremental"): Promise<string> {
     const target = join(this.directory, `backups-${id}/`);
-    const flags = ["--data-dir", this.server(id).dataDir, "--keep", "2", ...(kind === "full" ? [] : ["--incremental"])];
+    const flags = ["--data-dir", this.server(id).dataDir, ...(kind === "full" ? ["--keep", "2"] : ["--incremental"])];
     await outputOf(rookeryCommand(["backup", target, ...flags]));
     return target;
   }
