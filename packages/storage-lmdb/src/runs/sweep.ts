@@ -153,7 +153,14 @@ export class Sweep {
     // mutation: drop-oldest-first
     const kept = runs.list.filter((_, at) => runs.list.slice(0, at + 1).some(({ unswept }) => unswept > 0));
     const dropped = runs.list.filter((run) => !kept.includes(run));
-    await tables.write([...step.changes, tables.own(MANIFEST_KEY, runs.manifestOf(kept, step.cursor))]);
+    try {
+      await tables.write([...step.changes, tables.own(MANIFEST_KEY, runs.manifestOf(kept, step.cursor))]);
+    } catch (error) {
+      // The next holder of the lock may write a manifest before the engine has ended. It must not count these rows.
+      // mutation: failed-step-passes-nothing
+      for (const [run, passed] of step.passed) run.unswept += passed;
+      throw error;
+    }
     prefetcher.forget();
     this.#planner.claimedBytes = 0;
     runs.list = kept;
