@@ -291,6 +291,7 @@ async function assemble(
   medium.engine = engine;
   await diskSpace.begin();
   if (!isReadOnly) await medium.beginWriting();
+  diskSpace.measureRegularly();
   medium.fileWatch?.start(medium.log, intervalMs);
   if (recovery.stateLost === undefined && !isReadOnly) void medium.scrub(check ?? state.checking());
   return engine;

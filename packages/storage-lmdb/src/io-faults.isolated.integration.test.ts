@@ -13,6 +13,7 @@ import { type Call, type Fault, IoFaults } from "../test/io-faults.ts";
 import { differences, keyOf } from "../test/small-disk.ts";
 import { openLmdbEngine, readLmdbEngine } from "./index.ts";
 import { missingOf } from "./log/recovery.ts";
+import { segmentNumberOf } from "./log/segment-names.ts";
 import type { LmdbMedium } from "./medium.ts";
 
 const faults = new IoFaults();
@@ -181,7 +182,15 @@ const WORK: Record<string, Work> = {
       const { log } = mediumOf(subject);
       await log.prepare();
       const directory = join(subject.directory, "log");
-      rmSync(join(directory, readdirSync(directory).sort().at(-2) as string));
+      rmSync(
+        join(
+          directory,
+          readdirSync(directory)
+            .filter((name) => segmentNumberOf(name) !== undefined)
+            .sort()
+            .at(-2) as string,
+        ),
+      );
       subject.lostIndex = PREPARED;
       await log.checkFiles();
     },

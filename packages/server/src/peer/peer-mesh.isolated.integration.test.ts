@@ -82,8 +82,8 @@ class Wire {
 function hello(fromSid: number, toSid: number, rest: Partial<Hello> = {}): Hello {
   return {
     type: "hello",
-    protoMin: 1,
-    protoMax: 1,
+    protoMin: 5,
+    protoMax: 5,
     clusterId: ENSEMBLE,
     configHash: 7,
     fromSid,
@@ -99,7 +99,7 @@ async function shakenHands(port: number, rest: Partial<Hello> = {}): Promise<Wir
   const wire = await Wire.to(port);
   wire.write(hello(1, 2, rest));
   await wire.reads("helloAck");
-  wire.write({ type: "helloAck", proto: rest.protoMax ?? 1 });
+  wire.write({ type: "helloAck", proto: 5 });
   return wire;
 }
 
@@ -295,7 +295,7 @@ describe("a link that drops large packets", () => {
     await started(first);
     socket.emit("connect");
     await expect.poll(() => writes.length, { timeout: PATIENCE_MS }).toBe(1);
-    socket.push(Buffer.concat([encodePeerMessage(hello(2, 1)), encodePeerMessage({ type: "helloAck", proto: 1 })]));
+    socket.push(Buffer.concat([encodePeerMessage(hello(2, 1)), encodePeerMessage({ type: "helloAck", proto: 5 })]));
     const areLarge = () => writes.slice(0, 3).map((bytes) => bytes > JUMBO_BYTES);
     await expect.poll(areLarge, { timeout: PATIENCE_MS }).toContain(true);
     expect(areLarge()).toEqual([false, false, true]);
@@ -340,9 +340,9 @@ describe("heartbeats and data", () => {
   it("a heartbeat does not wait behind data, and neither does its answer", async () => {
     const two = station(2, [member(1, 1), member(2, 0)]);
     await two.mesh.start();
-    const control = await shakenHands(two.mesh.port, { protoMax: 2 });
+    const control = await shakenHands(two.mesh.port);
     await two.hears("up 1");
-    const pulse = await shakenHands(two.mesh.port, { protoMax: 2, plane: "pulse" });
+    const pulse = await shakenHands(two.mesh.port, { plane: "pulse" });
     pulse.write(heartbeat);
     await two.hears("1: heartbeat");
     control.socket.pause();
@@ -358,7 +358,7 @@ describe("heartbeats and data", () => {
     expect(pulse.received.filter(({ type }) => type === "appendAck")).toHaveLength(1);
   });
 
-  it("members use one connection if the other side does not support a heartbeat connection", async () => {
+  it("members use one connection while there is no heartbeat connection", async () => {
     const two = station(2, [member(1, 1), member(2, 0)]);
     await two.mesh.start();
     const control = await shakenHands(two.mesh.port);
@@ -377,7 +377,7 @@ describe("heartbeats and data", () => {
         ((await once(server, "connection", { signal: AbortSignal.timeout(PATIENCE_MS) })) as [Socket])[0],
       );
       calls.plane = (await wire.reads("hello")).plane;
-      wire.write(hello(2, 1, { protoMax: 2, plane: "control" }), { type: "helloAck", proto: 2 });
+      wire.write(hello(2, 1, { plane: "control" }), { type: "helloAck", proto: 5 });
       return wire;
     };
     const first = called();
@@ -397,9 +397,9 @@ describe("heartbeats and data", () => {
   it("the heartbeat connection is closed with the control connection", async () => {
     const two = station(2, [member(1, 1), member(2, 0)]);
     await two.mesh.start();
-    const control = await shakenHands(two.mesh.port, { protoMax: 2 });
+    const control = await shakenHands(two.mesh.port);
     await two.hears("up 1");
-    const pulse = await shakenHands(two.mesh.port, { protoMax: 2, plane: "pulse" });
+    const pulse = await shakenHands(two.mesh.port, { plane: "pulse" });
     control.socket.destroy();
     await Promise.all([two.hears("down 1"), pulse.closed()]);
   });
@@ -486,7 +486,7 @@ describe("a member that is known by a name", () => {
         ((await once(server, "connection", { signal: AbortSignal.timeout(PATIENCE_MS) })) as [Socket])[0],
       );
       await wire.reads("hello");
-      wire.write(hello(2, 1), { type: "helloAck", proto: 1 });
+      wire.write(hello(2, 1), { type: "helloAck", proto: 5 });
       return wire;
     };
     const first = called();
@@ -574,9 +574,13 @@ describe("a member that cannot be a peer", () => {
     [
       "speaks only newer versions",
       hello(1, 2, { protoMin: 8, protoMax: 9 }),
-      /version 8 to 9 .* version 1 to 5: upgrade/,
+      /version 8 to 9 .* version 5 to 6.*upgrade notes/,
     ],
-    ["speaks only older versions", hello(1, 2, { protoMin: 0, protoMax: 0 }), /version 0 .* version 1 to 5: upgrade/],
+    [
+      "speaks only older versions",
+      hello(1, 2, { protoMin: 1, protoMax: 4 }),
+      /version 1 to 4 .* version 5 to 6.*release 1\.8.*stop all servers/,
+    ],
     ["means another server", hello(1, 3), /this is server 2, not server 3/],
     ["is not in the configuration", hello(9, 2), /server 9 is not in the configuration of server 2/],
     ["has the same id", hello(2, 2), /two servers have the id 2/],
@@ -601,7 +605,7 @@ describe("a member that cannot be a peer", () => {
     const accepted = once(server, "connection") as Promise<[Socket]>;
     await one.mesh.start();
     const wire = new Wire((await accepted)[0]);
-    expect(await wire.reads("hello")).toMatchObject({ fromSid: 1, toSid: 2, plane: "control", protoMin: 1 });
+    expect(await wire.reads("hello")).toMatchObject({ fromSid: 1, toSid: 2, plane: "control", protoMin: 5 });
     wire.write(hello(3, 1));
     await one.hears(/^refused 2: server 3 answers where server 1 expects server 2/);
     expect((await wire.reads("helloReject")).reason).toContain("server 3 answers");
@@ -612,7 +616,7 @@ describe("a member that cannot be a peer", () => {
     await two.mesh.start();
     const wire = await Wire.to(two.mesh.port);
     wire.write(hello(1, 2, { protoMin: 0, protoMax: 9 }));
-    expect(await wire.reads("helloAck")).toEqual({ type: "helloAck", proto: 5 });
+    expect(await wire.reads("helloAck")).toEqual({ type: "helloAck", proto: 6 });
     wire.write({ type: "helloAck", proto: 9 });
     await wire.closed();
     expect(two.count(/^up/)).toBe(0);
@@ -640,7 +644,7 @@ describe("bytes that no member sends", () => {
   it.each<[string, Buffer]>([
     ["something else altogether", Buffer.from("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n")],
     ["a message before the handshake", encodePeerMessage(TOUCH)],
-    ["an acknowledgement before the handshake", encodePeerMessage({ type: "helloAck", proto: 1 })],
+    ["an acknowledgement before the handshake", encodePeerMessage({ type: "helloAck", proto: 5 })],
     ["two greetings", Buffer.concat([encodePeerMessage(hello(1, 2)), encodePeerMessage(hello(1, 2))])],
     ["more than a handshake can need", encodePeerMessage({ type: "touch", sessions: Buffer.alloc(20_000) })],
   ])("invalid bytes on the peer port never establish a connection: %s", async (_, bytes) => {
@@ -723,13 +727,13 @@ describe("duplicate connections", () => {
     await one.mesh.start();
     const first = new Wire((await accepted)[0]);
     await first.reads("hello");
-    first.write(hello(2, 1), { type: "helloAck", proto: 1 });
+    first.write(hello(2, 1), { type: "helloAck", proto: 5 });
     await one.hears("up 2");
     const call = async (): Promise<Wire> => {
       const wire = await Wire.to(one.mesh.port);
       wire.write(hello(2, 1));
       await wire.reads("helloAck");
-      wire.write({ type: "helloAck", proto: 1 });
+      wire.write({ type: "helloAck", proto: 5 });
       return wire;
     };
     await (await call()).closed();
@@ -739,21 +743,6 @@ describe("duplicate connections", () => {
     await Promise.all([one.hears("up 2", 2), first.closed()]);
     one.mesh.send(2, TOUCH);
     await second.reads("touch");
-  });
-
-  it("a server of an earlier release silently refuses the call of a higher id, and calls by itself", async () => {
-    const server = await listening(0);
-    const accepted = once(server, "connection") as Promise<[Socket]>;
-    const two = station(2, [member(1, portOf(server)), member(2, 0)], { silenceMs: 500 });
-    await two.mesh.start();
-    const called = new Wire((await accepted)[0]);
-    await called.reads("hello");
-    const reason = "server 1 calls server 2, not the other way round: the lower id opens the control connection";
-    called.write({ type: "helloReject", reason });
-    await called.closed();
-    await shakenHands(two.mesh.port);
-    await two.hears("up 1");
-    expect(two.logged).toEqual([expect.stringMatching(/^connected to a peer/)]);
   });
 
   it("of two simultaneous bulk calls, that of the lower id wins", async () => {
@@ -768,7 +757,7 @@ describe("duplicate connections", () => {
     await theirs.reads("hello");
     const ours = await shakenHands(two.mesh.port, { plane: "bulk" });
     await ours.reads("snapshotCredit");
-    theirs.write(hello(1, 2, { plane: "bulk" }), { type: "helloAck", proto: 1 });
+    theirs.write(hello(1, 2, { plane: "bulk" }), { type: "helloAck", proto: 5 });
     await theirs.closed();
     two.mesh.send(1, { type: "snapshotGone", position: POSITION });
     await ours.reads("snapshotGone");

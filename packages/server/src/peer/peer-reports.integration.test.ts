@@ -44,7 +44,9 @@ describe("the last failed attempt", () => {
     await one.mesh.start();
     const closed = { host: "zk2", port: b, address: "127.0.0.1", cause: "closed" };
     await eventually(() => one.mesh.failedAttemptOf(2)).toMatchObject(closed);
-    await station(2, lines).mesh.start();
+    const two = station(2, lines);
+    two.mesh.report(undefined);
+    await two.mesh.start();
     await eventually(() => one.mesh.stateOf(2)).not.toBe("disconnected");
     expect(one.mesh.failedAttemptOf(2)).toBeUndefined();
   });

@@ -104,8 +104,12 @@ describe("a full disk", () => {
       if (!path.endsWith(".wal.unused")) return file;
       if (crashed.takenBytes === 0) crashed.takenBytes = crashed.freeBytes;
       const write = file.write.bind(file);
+      let size = 0;
       file.write = async (bytes, at) => {
         await write(bytes, at);
+        // Only a file that grows takes space.
+        if (at + bytes.length <= size) return;
+        size = at + bytes.length;
         if (crashed.freeBytes < 0) throw Object.assign(new Error("no space"), { code: "ENOSPC" });
       };
       return file;

@@ -75,9 +75,9 @@ export class DiskSpace implements SpaceBudget {
     };
   }
 
-  /** Measures for the first time. Further measurements follow by themselves. */
+  /** Measures for the first time. */
   async begin(): Promise<void> {
-    const { copiesOnWrite, logCopiesOnWrite, intervalMs, logger } = this.#options;
+    const { copiesOnWrite, logCopiesOnWrite, logger } = this.#options;
     const { log } = this.#medium;
     if (copiesOnWrite || logCopiesOnWrite) {
       const name = copiesOnWrite ? this.#medium.name : this.meter.logPath;
@@ -89,6 +89,11 @@ export class DiskSpace implements SpaceBudget {
     this.measureSoon();
     await this.settled();
     void log.prepare();
+  }
+
+  /** Must be the last step of the opening, since a compaction may follow that the owner wants to schedule itself. */
+  measureRegularly(): void {
+    const { intervalMs } = this.#options;
     if (intervalMs === 0) return;
     this.#timer = setInterval(() => this.measureSoon(true), intervalMs);
     this.#timer.unref();

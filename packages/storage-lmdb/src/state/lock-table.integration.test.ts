@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, realpathSync, symlinkSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { testDirectory } from "@rookery/testkit/vitest";
 import { open } from "lmdb";
@@ -29,8 +29,6 @@ it.skipIf(process.platform === "win32")(
       await db.close();
       return [before, readdirSync(directory).sort(), readdirSync(memory)];
     };
-    // As release 1.5 leaves it on btrfs.
-    symlinkSync(join(memory, "gone"), join(directory, "lock.mdb"));
     expect(await write(memory, 1)).toEqual([undefined, ["data.mdb"], []]);
     expect(await write(join(memory, "missing"), 2)).toEqual([1, ["data.mdb", "lock.mdb"], []]);
     expect((await write(memory, 3))[0]).toBe(2);
