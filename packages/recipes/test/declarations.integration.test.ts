@@ -17,7 +17,6 @@ const withLockUsers = (lock: string, lease: string) => `
       }
     }
     const double: Pick<${lock}, "withLock"> = { withLock: async (act) => act(lease) };
-    const bare: Pick<${lock}, "withLock"> = { withLock: async (act) => act() };
     const either = (lock: ${lock} | Timed): Promise<bigint> => lock.withLock(({ token }) => token);
     const mock = (...[act]: Parameters<${lock}["withLock"]>) => act(lease);
     mock(({ workSignal }) => workSignal.aborted);
@@ -39,27 +38,27 @@ const FILES = {
     lock(createClient("a"));
     // @ts-expect-error The same.
     startTestServer().then((server) => server.nothing);`,
-  // Overrides and test doubles of `withLock`, with a plain lease and with `workSignal`.
+  // Overrides and test doubles of `withLock`.
   "with-lock.mts": `
     import type { LockLease, MultiLease, WaitOptions, Work, WriteLease } from "@rookery/recipes";
     import { MultiLock, Mutex, Semaphore, WriteLock } from "@rookery/recipes";
     ${Object.entries({ Mutex: "LockLease", WriteLock: "WriteLease", Semaphore: "LockLease", MultiLock: "MultiLease" })
-      .flatMap(([lock, lease]) => [lease, `${lease} & Work`].map((each) => withLockUsers(lock, each)))
+      .map(([lock, lease]) => withLockUsers(lock, `${lease} & Work`))
       .join("")}
     (lock: Mutex | WriteLock | Semaphore | MultiLock): Promise<boolean> =>
       lock.withLock(({ signal, workSignal }) => signal.aborted && workSignal.aborted);`,
-  // Overrides and test doubles of `Locks.get` that return a plain lock.
+  // Overrides and test doubles of `Locks.get`.
   "keys.mts": `
-    import { type Lock, Locks } from "@rookery/recipes";
-    (plain: Lock, real: Locks) => {
+    import { type KeyLock, type Lock, Locks } from "@rookery/recipes";
+    (fake: KeyLock, real: Locks) => {
       class Logged extends Locks {
-        override get(key: string): Lock {
-          return key === "" ? plain : super.get(key);
+        override get(key: string): KeyLock {
+          return key === "" ? fake : super.get(key);
         }
       }
-      const double: Pick<Locks, "get"> = { get: () => plain };
-      const mocked: ReturnType<Locks["get"]> = plain;
-      const asBefore: Lock = real.get("a");
+      const double: Pick<Locks, "get"> = { get: () => fake };
+      const mocked: ReturnType<Locks["get"]> = fake;
+      const asLock: Lock = real.get("a");
       const aborted: Promise<boolean> = real.get("a").withLock(({ workSignal }) => workSignal.aborted);
       const ids: Promise<string[]> = real.get("a").contenders().then((all) => all.map(({ id }) => id));
       // @ts-expect-error The lock keeps its type.
