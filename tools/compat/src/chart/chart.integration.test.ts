@@ -59,11 +59,11 @@ describe("the chart", { timeout: 700_000 }, () => {
     expect(text).not.toMatch(/\de\+\d|(: |- )(no|123)( ?[,}]|$)|"(scrape|value)":true|"pool":\d/m);
   });
 
-  it("keeps discoveryHost out of zoo.cfg, which containers of 1.0 read during an upgrade", async () => {
-    const text = await rendered("{}");
-    expect(text).not.toContain("discoveryHost=");
-    expect(text).toMatch(/name: ROOKERY_DISCOVERY_HOST, value: "zk-rookery-discovery\.default\.svc\./);
-    expect(await rendered("settings: { discoveryHost: other }")).not.toContain("ROOKERY_DISCOVERY_HOST");
+  it("sets discoveryHost to its discovery service, unless the settings name another", async () => {
+    expect(await rendered("{}")).toContain("discoveryHost=zk-rookery-discovery.default.svc.");
+    expect((await rendered("settings: { discoveryHost: other }")).match(/discoveryHost=.*/g)).toEqual([
+      "discoveryHost=other",
+    ]);
   });
 
   it("takes backups on the default schedule if the reused values are those of a chart without backups", async () => {
