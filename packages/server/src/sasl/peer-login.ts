@@ -13,7 +13,7 @@ import {
   parseKerberosName,
   type SaslExchange,
 } from "@rookery/credentials/internal";
-import { GssapiClient } from "@rookery/protocol/client";
+import { GssapiClient } from "@rookery/protocol/internal";
 import { encodePeerMessage } from "@rookery/protocol/peer";
 import { type Logger, SILENT } from "../logger.ts";
 import { InterruptedError } from "../secure/handshake-error.ts";
