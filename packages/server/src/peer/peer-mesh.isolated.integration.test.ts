@@ -473,7 +473,8 @@ describe("a member that is known by a name", () => {
 
   it("a member is found at its last address while its name cannot be resolved, or not in time", async () => {
     const server = await listening(0);
-    const answers = [LOOPBACK, undefined, new Error("EAI_AGAIN")];
+    // The first two are for the control and the heartbeat connection.
+    const answers = [LOOPBACK, LOOPBACK, undefined, new Error("EAI_AGAIN")];
     const one = station(1, [member(1, 0), named(portOf(server))], {
       findAddresses: (_, done) => {
         const answer = answers.shift();
@@ -492,7 +493,7 @@ describe("a member that is known by a name", () => {
     const first = called();
     await one.mesh.start();
     const wire = await first;
-    await one.hears("up 2");
+    await once(server, "connection", { signal: AbortSignal.timeout(PATIENCE_MS) });
     wire.socket.destroy();
     (await called()).socket.destroy();
     await one.hears("up 2", 2);
