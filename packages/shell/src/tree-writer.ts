@@ -296,8 +296,8 @@ export class TreeWriter {
   }
 
   /**
-   * The temporary ACL of a znode while its children are created. It lets this machine create and delete them, whatever the final
-   * ACL says.
+   * The temporary ACL of a znode while its children are created. It lets this machine create and delete them, whatever
+   * the final ACL says.
    */
   private async temporaryAcl(acl: readonly Acl[]): Promise<readonly Acl[]> {
     if (allowsChildren(acl)) return acl;

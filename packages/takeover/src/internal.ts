@@ -18,4 +18,5 @@ export { type ObserverHost, observe } from "./observer/observe.ts";
 export { checkPeers } from "./operator/check-peers.ts";
 export { check } from "./operator/commands.ts";
 export { hex } from "./takeover-error.ts";
+export { serversOn } from "./zookeeper/processes.ts";
 export { oldServer } from "./zookeeper/server-control.ts";

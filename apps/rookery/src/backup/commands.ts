@@ -131,6 +131,7 @@ function addCopyCommands(program: Command, done: (code: number) => void): void {
     .addOption(engineOption())
     .addOption(withoutLogOption())
     .addOption(withoutDigestOption())
+    .addOption(withoutNewerWritesOption())
     .addHelpText("after", IMPORT_NOTES)
     .action(async (dataDir: string, options: ServerFlags & Accepted & { logDir?: string; until?: bigint }) => {
       const { importData } = await import("./import.ts");
@@ -267,7 +268,7 @@ function withoutLogOption(): Option {
 }
 
 function withoutNewerWritesOption(): Option {
-  return new Option("--without-newer-writes", "accept the loss of the writes that only other servers have");
+  return new Option("--without-newer-writes", "accept the loss of the writes that only other or running servers have");
 }
 
 function withoutDigestOption(): Option {
@@ -417,7 +418,8 @@ Examples:
 const IMPORT_NOTES = `
 Znodes with every Stat field, ACLs, quotas and sessions are imported, and zxids continue. For an
 ensemble, use the directory of the server with the highest currentEpoch and then the highest zxid, after
-all of them were stopped. ZooKeeper's files are only read. The command fails if their log is missing.
+all of them were stopped. ZooKeeper's files are only read. The command fails if their log is missing,
+or if it finds ZooKeeper running on them.
 
 Example:
   rookery import /var/lib/zookeeper --data-dir /var/lib/rookery

@@ -2,6 +2,8 @@
  * Every command that copies a server's data, against every state of its source. The result has every acknowledged write
  * that the source holds, or the command fails and leaves nothing to start from.
  */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { createReadStream, existsSync } from "node:fs";
 import { cp, lstat, mkdir, mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -16,7 +18,7 @@ import { openLmdbEngine } from "@rookery/storage-lmdb";
 import { ENSEMBLE_DEFAULTS } from "@rookery/testkit/ensemble-options";
 import { reservePorts } from "@rookery/testkit/ports";
 import { testDirectory } from "@rookery/testkit/vitest";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { backup } from "./backup.ts";
 import { BackupService, type Control, openControl } from "./control.ts";
 import { exportData } from "./export.ts";
@@ -271,6 +273,19 @@ describe("a copy of ZooKeeper's files", { timeout: 120_000 }, () => {
   const ALL = ["/a", "/a/c", "/later2", "/later3"];
   const LOGS = ["log.1", "log.9", "log.c"];
   const NO_LOG = /writes after zxid .* are missing.*--log-dir.*--without-log/;
+
+  it.runIf(process.platform === "linux")("fails while ZooKeeper runs on them, except up to a zxid", async () => {
+    const work = testDirectory();
+    const dataDir = join(work, "data");
+    await cp(GOLDEN, join(dataDir, "version-2"), { recursive: true });
+    const args = ["-c", "read _", "org.apache.zookeeper.server.ZooKeeperServerMain", "2181", dataDir];
+    const server = spawn("sh", args, { argv0: "java" });
+    onTestFinished(() => void server.kill());
+    await once(server, "spawn");
+    const request = { dataDir, directory: join(work, "copy"), sid: undefined, signal };
+    await expectOutcome(importData(request), work, /ZooKeeper is running.*Stop it first/);
+    expect((await importData({ ...request, until: 0xcn })).join()).toContain("Imported");
+  });
 
   describe.each(["import", "export"])("by %s", (command) => {
     it.each([

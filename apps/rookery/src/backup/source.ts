@@ -1,4 +1,5 @@
 /** The source of a copy: a running server, the data directory of a stopped one, or ZooKeeper's files. */
+import { basename, dirname } from "node:path";
 import { Readable } from "node:stream";
 import { takeFull, takeIncremental } from "@rookery/backup";
 import { readZooKeeper, replay, type ZooKeeperRange } from "@rookery/backup/internal";
@@ -86,8 +87,18 @@ export async function readAllOfZooKeeper(
   accepted: Accepted | undefined,
   onProgress?: (bytes: number) => void,
 ): ReturnType<typeof readZooKeeper> {
-  const data = await readZooKeeper(range, onProgress);
   const losses: Loss[] = [];
+  if (range.until === undefined) {
+    const { serversOn } = await import("@rookery/takeover/internal");
+    const dataDir = basename(range.dataDir) === "version-2" ? dirname(range.dataDir) : range.dataDir;
+    const text = (pid: number) =>
+      `ZooKeeper is running on ${dataDir} (pid ${pid}), and may acknowledge more writes. Stop it first.`;
+    accept(
+      (await serversOn(dataDir)).map((pid) => ({ text: text(pid), acceptedBy: "withoutNewerWrites" })),
+      accepted,
+    );
+  }
+  const data = await readZooKeeper(range, onProgress);
   if (data.missingLog !== undefined) losses.push({ text: data.missingLog, acceptedBy: "withoutLog" });
   if (data.isDigestRight === false) {
     const text = `The tree in ${range.dataDir} does not match the digest that ZooKeeper recorded, so writes are missing or corrupt. Use the data of another server.`;
