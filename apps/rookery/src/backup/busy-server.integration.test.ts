@@ -25,7 +25,7 @@ it("a server that outruns its log reports the gap, and keeps its older backups",
     const metrics = await (await fetch(`http://127.0.0.1:${port + 1}/metrics`)).text();
     return Number(new RegExp(`^${name} (\\d+)$`, "m").exec(metrics)?.[1]);
   };
-  const backUp = () => at.run("backup", "backups/", "--incremental", "--keep=1", "--compress", DATA);
+  const backUp = () => at.run("backup", "backups/", "-i", "--full-every=24h", "--keep=1", "--compress", DATA);
   await rewrite(port, 0);
   expect(backUp()).toMatchObject({ code: 0, problem: "" });
   await rewrite(port, 100);

@@ -33,7 +33,7 @@ const NOBODY: Answers = { serving: [], newer: [], mute: [], unreachable: [] };
 export interface Question {
   /** The ensemble whose writes count. Default: the engine's. */
   readonly clusterId?: string | undefined;
-  /** Asks nobody unless the settings have server lines. */
+  /** Asks nobody unless the settings have server lines, or are in a file that cannot be used. */
   readonly needsLines?: boolean;
 }
 
@@ -118,6 +118,7 @@ function ensembleOf(
   const published = publishedIn(engine);
   const input = { ...sources, isMyidOptional: true };
   let outcome = configure(input);
+  if (needsLines && !outcome.ok && sources.file === undefined) return undefined;
   // The settings for peers, such as TLS, count only for an ensemble.
   if (outcome.ok && outcome.configuration.ensemble === undefined) {
     if (needsLines || published.every((member) => member.sid === sid)) return undefined;
