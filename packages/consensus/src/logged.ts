@@ -23,6 +23,7 @@ export interface LoggedMembers extends Configuration {
  * its leader, which is that of a new ensemble. Old entries lack one byte or both.
  */
 const VOTINGS: readonly Voting[] = ["byId", "byDisk"];
+/** That of `@rookery/protocol`, which this package does not import. The server's tests compare the two. */
 const FORMAT = 6;
 
 /** The stored records from which the members are derived. */

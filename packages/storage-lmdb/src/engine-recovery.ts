@@ -13,6 +13,7 @@ import { checkSidesAfterCrash } from "./directory/file-watch.ts";
 import { type Files, tryToCreate, unlessMissing } from "./directory/files.ts";
 import { MetaFile, type MetaRecord } from "./directory/meta.ts";
 import { NO_STATE, stateDirectory, statesBeside } from "./directory/state-directories.ts";
+import { UnwrittenFiles } from "./directory/unwritten-files.ts";
 import { isFull, type Recovered, recoverLog } from "./log/recovery.ts";
 import { recoverRemainder } from "./log/remainder.ts";
 import type { Logger } from "./logger.ts";
@@ -27,6 +28,9 @@ import type { LmdbState } from "./state/state.ts";
  * background. A state of more than `rows` takes longer than that, so its start waits only `largeMs`.
  */
 const CHECK = { ms: 200, rows: 250_000, largeMs: 20 };
+
+/** The least size of a segment. A log that is only read needs no space for more. */
+export const SEGMENT_BYTES_MIN = 16_384;
 
 /** The engine's options that matter here. */
 interface RecoveryOptions {
@@ -61,7 +65,7 @@ export type OpenState = (path: string, isNew: boolean) => LmdbState;
 type RecoveredLog = Recovered & Pick<Recovery, "logLost">;
 type Check = Generator<void, void>;
 
-interface InspectedDirectory {
+export interface InspectedDirectory {
   readonly identity: Meta;
   /** What is wrong with LMDB's file, if it must not even be opened. */
   readonly fileDamage: string | undefined;
@@ -211,6 +215,22 @@ export async function recoverDirectory(
     ...(migrated?.index === applied.index && { migratedFrom: migrated.format }),
   };
   return { metaFile: resources.metaFile, log, state, check, recovery };
+}
+
+/**
+ * Rehearses the recovery of the log in memory.
+ * @throws {@link StorageError} `CORRUPT` where {@link recoverDirectory} would.
+ */
+export async function checkLog(
+  opening: Opening,
+  { identity }: InspectedDirectory,
+  inspected: InspectedState,
+): Promise<void> {
+  const { options, found } = opening;
+  const files = new UnwrittenFiles(opening.files);
+  await checkSidesAfterCrash(files, join(options.folder, "log"), found, {}, undefined);
+  const { log } = await recoverLogBehind({ ...opening, files, segmentBytes: SEGMENT_BYTES_MIN }, identity, inspected);
+  await log.active.close();
 }
 
 /**

@@ -17,6 +17,7 @@ import {
   type RecoveredDirectory,
   type Resources,
   recoverDirectory,
+  SEGMENT_BYTES_MIN,
 } from "./engine-recovery.ts";
 import type { Logger } from "./logger.ts";
 import { LmdbMedium } from "./medium.ts";
@@ -131,9 +132,6 @@ export async function openLmdbEngine(given: LmdbOptions | LmdbEngineOptions): Pr
   }
 }
 
-/** The least size of a segment. A log that is only read needs no space for more. */
-const SEGMENT_BYTES_MIN = 16_384;
-
 /**
  * Opens the directory of a server that is stopped, and writes nothing there. The engine shows what a start would find:
  * a torn tail is cut, and a corrupt state is rebuilt, both in memory. What is committed to the state stays in memory,
@@ -202,7 +200,7 @@ async function openLocked(
     const stateOptions = stateOptionsOf(opening, disks);
     const openStateAt = (path: string, isNew: boolean) => openState({ ...stateOptions, path }, isNew);
     const stored = await inspectState(opening, inspected, openStateAt);
-    const state = isReadOnly ? stored : await migrate(opening, stored, openStateAt);
+    const state = isReadOnly ? stored : await migrate(opening, inspected, stored, openStateAt);
     const migrated = { ...opening, found: resources.metaFile?.record };
     const recovered = await recoverDirectory(migrated, inspected, state, openStateAt);
     const recovery = { ...recovered.recovery, elapsedMs: Math.round(performance.now() - began) };

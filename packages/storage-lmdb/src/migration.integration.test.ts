@@ -237,6 +237,16 @@ describe("the migration", { timeout: 120_000 }, () => {
     expect(contents()).toEqual(before);
   });
 
+  // kills mutation: migration-checks-log
+  it.each([1, 5])("a directory of format %i that lacks a segment is refused as it is", async (format) => {
+    await age(format);
+    const segments = logFiles().filter((name) => name.startsWith("0"));
+    for (const name of segments.sort().slice(1)) rmSync(join(directory, "log", name));
+    const before = contents();
+    await expect(open()).rejects.toMatchObject({ code: "CORRUPT" });
+    expect(contents()).toEqual(before);
+  });
+
   it("a corrupt record gets no new checksum, and the state is rebuilt from the log", async () => {
     await age(3, ROWS);
     flip(`value 0/${ROWS - 1}.`, "state");

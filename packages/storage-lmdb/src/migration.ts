@@ -12,7 +12,14 @@ import { GENESIS, StorageError } from "@rookery/storage";
 import { type Files, unlessMissing } from "./directory/files.ts";
 import { FORMAT_VERSION } from "./directory/meta.ts";
 import { stateDirectory } from "./directory/state-directories.ts";
-import { type InspectedState, isCorrupt, type Opening, type OpenState } from "./engine-recovery.ts";
+import {
+  checkLog,
+  type InspectedDirectory,
+  type InspectedState,
+  isCorrupt,
+  type Opening,
+  type OpenState,
+} from "./engine-recovery.ts";
 import { isFull } from "./log/recovery.ts";
 import { isOutdated, migratedName } from "./log/segment-names.ts";
 import { LMDB_OVERHEAD_BYTES, PAGE_BYTES } from "./space/commit-space.ts";
@@ -35,9 +42,14 @@ export async function removeLockLink({ options, found }: Opening): Promise<void>
 
 /**
  * Resolves to the state that the directory has afterwards. A corrupt one is left to the recovery.
- * @throws {@link StorageError} `FULL`, with nothing changed.
+ * @throws {@link StorageError} `FULL` or `CORRUPT`, with nothing changed.
  */
-export async function migrate(opening: Opening, stored: InspectedState, openState: OpenState): Promise<InspectedState> {
+export async function migrate(
+  opening: Opening,
+  inspected: InspectedDirectory,
+  stored: InspectedState,
+  openState: OpenState,
+): Promise<InspectedState> {
   const { options, files, found, resources } = opening;
   const { metaFile } = resources;
   if (found === undefined || metaFile === undefined) return stored;
@@ -45,11 +57,15 @@ export async function migrate(opening: Opening, stored: InspectedState, openStat
   const { format } = metaFile;
   const isOld = format < FORMAT_VERSION;
   const source = stored.damage === undefined && stored.state?.tables.checksums.all === false ? stored.state : undefined;
-  if (isOld || source !== undefined)
+  if (isOld || source !== undefined) {
+    // A directory that cannot be opened stays as the release that wrote it needs it.
+    // mutation: migration-checks-log
+    await checkLog(opening, inspected, stored);
     logger?.info(
       { code: "DATA_MIGRATING", folder: directory, format },
       `migrating ${directory} to data format ${FORMAT_VERSION}`,
     );
+  }
   const raise = (state: number) =>
     metaFile.raise({ clean: found.clean, state, ...(isOld && { migrated: { format, index: stored.applied.index } }) });
 

@@ -22,9 +22,6 @@ const TERMS = [
 ];
 const ANY_TERM = new RegExp(TERMS.map(([phrase]) => phrase.source).join("|"), "i");
 
-/** Texts that programs written for earlier releases match on. */
-const COMPATIBLE = /no room on the disk for the leader's snapshot/g;
-
 /** Text in a document that is exempt: code, link targets, and quoted program output. */
 const VERBATIM = /^ *```[\s\S]*?^ *```|^ {4}\S.*|`[^`\n]+`|\]\([^)\s]*\)|"[^"\n]+"/gm;
 /** Names in a message or a script: quoted code, flags, paths, keys and shell variables. */
@@ -45,7 +42,7 @@ export function usualTerms(files) {
   return [...files]
     .filter(([, content]) => ANY_TERM.test(content))
     .flatMap(([path, content]) => {
-      const prose = proseOf(path, content).replace(COMPATIBLE, blank);
+      const prose = proseOf(path, content);
       return TERMS.flatMap(([phrase, term]) =>
         [...prose.matchAll(new RegExp(phrase, "gi"))].map(({ 0: found, index }) => {
           const line = prose.slice(0, index).split("\n").length;

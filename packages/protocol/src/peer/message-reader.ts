@@ -60,7 +60,6 @@ export function readAppend(input: ProtoReader): Of<"append"> {
         input.skip(tag);
     }
   }
-  // A message without the field has exactly the keys that it had in earlier releases.
   if (durable === undefined) return { type: "append", epoch, prev, entries, commit, sentAt };
   return { type: "append", epoch, prev, entries, commit, sentAt, durable };
 }

@@ -194,7 +194,7 @@ function instructionOf(remedy: Remedy): string {
     case "startOver":
       return `To start over with an empty tree, make sure that every server has nothing but myid in its ${DIRECTORIES}, and restart all servers.`;
     case "finishUpgrade":
-      return `If other servers run such a release, ${UPGRADE_PATHS}.`;
+      return `If other servers run such a release, ${UPGRADE_PATHS}. If their zk_format is 6 already, only run their release here until this server has caught up.`;
     case "vouch":
       return "Restart this server with an empty file initialize in its data directory.";
     case "vouchFor":

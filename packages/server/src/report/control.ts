@@ -27,9 +27,8 @@ export function endSession(member: Member, id: bigint): Ended {
 export async function transferLeadership(member: Member, id?: number): Promise<number | string> {
   const { base, role, replication, membership } = member;
   if (role.leading === undefined) return whoLeads(member);
-  // Earlier releases took the internal id of a server whose own is 0 or above 255.
-  const to =
-    membership.ensemble?.members.find((one) => one.id !== undefined && one.id === id)?.sid ?? (id || undefined);
+  const to = membership.ensemble?.members.find((one) => (one.id ?? one.sid) === id)?.sid;
+  if (to === undefined && id !== undefined && id !== 0) return `server ${id} is not a connected voter`;
   if (to === base.sid) return idOf(member, to);
   // A transfer holds up all writes until it succeeds or times out.
   const voters = [...replication.core.learners.values()].filter(({ voter, active }) => voter && active);

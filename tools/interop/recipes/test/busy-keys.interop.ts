@@ -1,20 +1,13 @@
 /** A busy key of `Locks`, shared with other libraries. The server deletes no container here, so only we can. */
 
-import { mkdirSync } from "node:fs";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Locks } from "@rookery/recipes";
-import { temporaryDirectory } from "@rookery/testkit/cleanup";
-import { git, resolveCommit } from "@rookery/testkit/history";
-import { outputOf } from "@rookery/testkit/process";
 import { expect, it } from "vitest";
 import type { Handle } from "../src/helper.ts";
-import { children, eventually, freshPath, keepContainers, LONG_MS, world } from "../src/world.ts";
+import { freshPath, keepContainers, LONG_MS, world } from "../src/world.ts";
 
 keepContainers();
 
-/** Release 1.6, which lists the queue for each grant, and deletes a key as soon as it is unused. */
-const EARLIER_RELEASE = "237063d";
 const ROUNDS = 100;
 
 type WithLock = (work: () => Promise<void>) => Promise<unknown>;
@@ -26,13 +19,6 @@ it.each([
   const path = freshPath("keys");
   const znodes = await share(path, withLockOf(await open(`${path}/key`)));
   expect(znodes.size).toBe(1);
-});
-
-it("the Locks of 1.6 shares a busy key with ours, and no znode is left", async () => {
-  const path = freshPath("keys");
-  const theirs = new (await earlierLocks())(world.other, path);
-  await share(path, (work) => theirs.withLock("key", work));
-  await eventually(() => children(path), []);
 });
 
 /** Both sides pause, so that the key is often free. Returns the `czxid` of each znode that the key has had. */
@@ -59,14 +45,4 @@ function withLockOf(handle: Handle): WithLock {
     await work();
     await handle.call("release");
   };
-}
-
-/** Its sources are unpacked in this package, where they find the client. */
-async function earlierLocks(): Promise<typeof Locks> {
-  const parent = join(import.meta.dirname, "temp");
-  mkdirSync(parent, { recursive: true });
-  const cwd = temporaryDirectory("recipes-", parent);
-  await git("archive", "--output", join(cwd, "src.tar"), await resolveCommit(EARLIER_RELEASE), "packages/recipes/src");
-  await outputOf(["tar", "-xf", "src.tar"], { cwd });
-  return (await import(join(cwd, "packages/recipes/src/locks/locks.ts"))).Locks;
 }

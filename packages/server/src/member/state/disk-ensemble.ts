@@ -59,7 +59,7 @@ export function refuseOthersData(belonging: DiskMembership): void {
   throw new StorageError(
     "UNUSABLE",
     `the data belongs to server ${belonging.meta.sid} of an ensemble with the servers ${others.join(", ")}. Served alone, it would go its ` +
-      "own way. Nothing was changed. Start it with its ensemble's server lines, or choose another directory.",
+      "own way. Start it with its ensemble's server lines, or choose another directory.",
   );
 }
 

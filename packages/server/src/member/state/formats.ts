@@ -59,7 +59,7 @@ export class Formats {
   explain({ problem, remedies }: Diagnosis): Diagnosis {
     if (!this.isRestricted) return { problem, remedies };
     return {
-      problem: `${problem} This server's ensemble has not changed to data format ${FORMAT}, so it refuses servers of releases before 2.0.`,
+      problem: `${problem} This server's data records no change to format ${FORMAT}, so it refuses servers of releases before 2.0.`,
       remedies: [{ action: "finishUpgrade" }, ...remedies],
     };
   }

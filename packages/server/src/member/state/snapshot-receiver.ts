@@ -210,7 +210,7 @@ export class SnapshotReceiver {
     logger.error(
       { code: "SNAPSHOT_NO_DISK_SPACE", error: message },
       engine.lostFile === undefined
-        ? "no room on the disk for the leader's snapshot; free disk space"
+        ? "no disk space for the leader's snapshot; free disk space"
         : "cannot install the leader's snapshot after STATE_FILE_LOST; replace this server's data",
     );
     const { freeBytes } = engine.sizes();
