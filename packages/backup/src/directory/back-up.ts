@@ -26,7 +26,8 @@ export interface RunOptions extends Pick<AddOptions, "compress" | "signal" | "on
   readonly keep?: number | undefined;
   /**
    * In place of `keep`: every point in time of this span stays restorable, and older backups are pruned. It implies
-   * `incremental`, and a `fullEveryMs` of one day, or of this span if that is shorter.
+   * `incremental`, and a `fullEveryMs` of one day, or of this span if that is shorter. At least `keepMs / fullEveryMs`
+   * full backups stay, whatever their age.
    */
   readonly keepMs?: number | undefined;
 }
@@ -98,7 +99,9 @@ export async function backUp(directory: BackupDirectory, source: Source, options
   if (keepMs !== undefined) {
     // The span ends with the data, so that the backups of a server that is stopped or cut off do not expire.
     const sinceMs = Math.min(nowMs, backup.untilMs) - keepMs;
-    removed = await prune(directory, backup, (all) => all.surplusBefore(sinceMs, clusterId, mayGo));
+    // A clock that runs ahead makes every backup look old, but does not change their number.
+    const keepMin = Math.ceil(keepMs / (fullEveryMs ?? keepMs));
+    removed = await prune(directory, backup, (all) => all.surplusBefore(sinceMs, keepMin, clusterId, mayGo));
   }
   const { verified } = added;
   const others = catalog.histories.filter((one) => one.clusterId !== backup.clusterId);

@@ -168,17 +168,20 @@ export class Catalog {
 
   /**
    * The files that no point in time from `sinceMs` on needs. A restore of that time begins with the last full backup
-   * before it, however many servers have taken later ones. The parameters are those of {@link surplus}.
+   * before it, however many servers have taken later ones. The other parameters are those of {@link surplus}.
+   * @param keepMin - So many full backups stay, whatever their age.
    */
   surplusBefore(
     sinceMs: number,
+    keepMin: number,
     clusterId: string,
     mayGo: (backup: Backup) => boolean = () => true,
   ): readonly Backup[] {
     const own = this.history(clusterId);
     const later = own === undefined ? [] : countedFulls(own, mayGo).filter(({ untilMs }) => untilMs > sinceMs);
     // mutation: span-keeps-its-base
-    return this.surplus(later.length + 1, clusterId, mayGo);
+    const needed = later.length + 1;
+    return this.surplus(Math.max(needed, keepMin), clusterId, mayGo);
   }
 
   /**

@@ -60,3 +60,14 @@ it.each([1, 2, 3, 4, 5, 6])(
     }
   },
 );
+
+it("a run whose clock is far ahead leaves the history", async () => {
+  const ensemble = await Ensemble.found([newDisk(1, CLUSTER_ID)], BEGIN);
+  const directory = new BackupDirectory(memoryStore(new Map()));
+  for (const day of [0, 4, 8, 12, 42]) {
+    const nowMs = BEGIN + day * DAY;
+    await ensemble.write("/orders", `${day}`, nowMs);
+    const { removed } = await backUp(directory, ensemble.sourceAt(0, nowMs), { keepMs: 14 * DAY, nowMs });
+    expect(removed).toEqual([]);
+  }
+});
