@@ -144,6 +144,19 @@ describe("cp", () => {
     },
   );
 
+  it("cp goes by the time of each znode in a file, and applies data that was edited there", async () => {
+    await using heard = openShell(here.connectString);
+    const { mtimeMs } = (await session.get("/from/queue/item-0000000001")).stat;
+    while (Date.now() <= mtimeMs) await session.exists("/");
+    await session.create("/to");
+    await session.create("/to/item-0000000001", "new job");
+    expect(await heard.outputOf(`cp /from/queue ${file}`, `cp ${file} /to`)).toMatch(/item-0000000001: .*--overwrite/);
+    expect(`${(await session.get("/to/item-0000000001")).data}`).toBe("new job");
+    writeFileSync(file, readFileSync(file, "utf8").replace('"data":"2"', '"data":"edited"'));
+    await heard.outputOf(`cp ${file} /to`);
+    expect(`${(await session.get("/to/item-0000000002")).data}`).toBe("edited");
+  });
+
   it("cp undoes a change of the znode that the file was copied from", async () => {
     await using heard = openShell(here.connectString);
     await heard.outputOf(`cp /from ${file}`, "set /from/closed/a mistake");

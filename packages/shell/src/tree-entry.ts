@@ -15,8 +15,8 @@ export interface Entry {
   readonly sequence: number | undefined;
   /** When the znode was created. Known only for servers. */
   readonly createdMs?: number;
-  /** The znode has had its data since this time at the latest. */
-  readonly writtenMs: number;
+  /** When a server wrote this data. Undefined if a file does not record that. */
+  readonly writtenMs: number | undefined;
   /** Known only for files, since servers do not tell clients what a znode was created as. */
   readonly mode?: "container" | "ttl" | undefined;
   readonly ttlMs?: number | undefined;
@@ -124,8 +124,9 @@ export function sameData(a: Buffer | null, b: Buffer | null): boolean {
 export function isCreatedAnew(source: Entry, target: Entry): boolean {
   const isHidden = target.problem !== undefined && target.isMasked !== true;
   const hasOwnData = isHidden || ((target.data?.length ?? 0) > 0 && !sameData(source.data, target.data));
+  const isYounger = source.writtenMs !== undefined && (target.createdMs ?? 0) > source.writtenMs;
   // mutation: copy-spares-new-znode
-  return hasOwnData && (target.createdMs ?? 0) > source.writtenMs;
+  return hasOwnData && isYounger;
 }
 
 export const CREATED_ANEW =

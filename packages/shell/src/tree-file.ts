@@ -2,13 +2,14 @@
  * Subtrees as files: a JSON document with one znode per line, in the order of the paths, so that a file of any size can
  * be written and read in parts. A file that was reformatted, or written by hand, is read as a whole, up to a limit.
  *
- *     {"format":"rookery-tree","version":1,"root":"/app","time":"2026-01-31T12:00:00.000Z","znodes":[
+ *     {"format":"rookery-tree","version":1,"root":"/app","znodes":[
  *     {"path":"/","data":"text","acl":["world:anyone:cdrwa"]},
  *     {"path":"/a","data":{"base64":"AP8="}}
  *     ],"count":2}
  */
 import { createReadStream, existsSync } from "node:fs";
 import { open, readFile, rename, rm, stat } from "node:fs/promises";
+import { crc32 } from "node:zlib";
 import { OPEN_ACL } from "@rookery/client";
 import { decodeText, textLines } from "@rookery/config/internal/text";
 import { unknownName } from "@rookery/protocol/internal";
@@ -24,8 +25,8 @@ const VERSION = 1;
 /** The largest file that is read as a whole, since it does not have one znode per line. */
 const UNSTREAMED_BYTES_MAX = 256 * 1024 * 1024;
 const BUFFERED_CHARACTERS = 256 * 1024;
-const FILE_KEYS = ["format", "version", "root", "time", "znodes", "count", "comment", "$schema"];
-const ZNODE_KEYS = ["path", "data", "acl", "sequence", "mode", "ttlMs", "quota", "comment"];
+const FILE_KEYS = ["format", "version", "root", "znodes", "count", "comment", "$schema"];
+const ZNODE_KEYS = ["path", "data", "acl", "sequence", "mode", "ttlMs", "quota", "written", "comment"];
 
 interface ZnodeJson {
   readonly path?: unknown;
@@ -35,6 +36,7 @@ interface ZnodeJson {
   readonly mode?: unknown;
   readonly ttlMs?: unknown;
   readonly quota?: unknown;
+  readonly written?: unknown;
 }
 
 /**
@@ -57,8 +59,7 @@ export class TreeFileWriter {
     this.path = path;
     this.file = file;
     this.write = write;
-    const time = new Date().toISOString();
-    this.text = `${JSON.stringify({ format: FORMAT, version: VERSION, root, time }).slice(0, -1)},"znodes":[`;
+    this.text = `${JSON.stringify({ format: FORMAT, version: VERSION, root }).slice(0, -1)},"znodes":[`;
   }
 
   static async create(path: string, root: string, print: (text: string) => Promise<void>): Promise<TreeFileWriter> {
@@ -99,7 +100,7 @@ export class TreeFileWriter {
   }
 }
 
-function jsonOf({ path, data, acl, sequence, mode, ttlMs, quota }: Entry): object {
+function jsonOf({ path, data, acl, sequence, mode, ttlMs, quota, writtenMs }: Entry): object {
   return {
     path,
     data: dataJson(data ?? new Uint8Array(), data === null),
@@ -108,7 +109,13 @@ function jsonOf({ path, data, acl, sequence, mode, ttlMs, quota }: Entry): objec
     ...(mode === undefined ? {} : { mode }),
     ...(ttlMs === undefined ? {} : { ttlMs }),
     ...(quota === undefined ? {} : { quota }),
+    ...(writtenMs === undefined ? {} : { written: `${new Date(writtenMs).toISOString()} ${checksumOf(data)}` }),
   };
+}
+
+/** Ties the time in `written` to the data. No server has written data that was edited in the file. */
+function checksumOf(data: Buffer | null): string {
+  return crc32(data ?? "").toString(16);
 }
 
 /** @throws Failure that names the line. */
@@ -117,7 +124,6 @@ export async function* entriesOfFile(path: string): Entries {
     throw new Failure(`There is no file ${path}`, {
       hint: path.startsWith("/") ? `A name that ends in .json is a file: write zk:${path} for the znode.` : undefined,
     });
-  let writtenMs = path === "-" ? Date.now() : (await stat(path)).mtimeMs;
   const input = path === "-" ? process.stdin : createReadStream(path);
   let number = 0;
   let count = 0;
@@ -134,7 +140,7 @@ export async function* entriesOfFile(path: string): Entries {
         yield* entriesOfDocument(path);
         return;
       }
-      writtenMs = checkDocument(parse(`${line}]}`, path, number), `${path}, line ${number}`) ?? writtenMs;
+      checkDocument(parse(`${line}]}`, path, number), `${path}, line ${number}`);
     } else if (line.startsWith("]")) {
       const end = parse(`{"znodes":[${line}`, path, number) as { readonly count?: unknown };
       checkDocument(end, `${path}, line ${number}`);
@@ -142,11 +148,7 @@ export async function* entriesOfFile(path: string): Entries {
         throw new Failure(`${path} is corrupt: it declares ${end.count} znodes, but has ${count}`);
       isEnded = true;
     } else if (line !== "") {
-      const entry = entryOf(
-        parse(line.replace(/,$/, ""), path, number) as ZnodeJson,
-        `${path}, line ${number}`,
-        writtenMs,
-      );
+      const entry = entryOf(parse(line.replace(/,$/, ""), path, number) as ZnodeJson, `${path}, line ${number}`);
       if (before !== undefined && comparePaths(before, entry.path) >= 0)
         throw new Failure(`${path}, line ${number}: ${entry.path} must come before ${before}`, {
           hint: "Parents come before their children, and siblings in the order of their names. `jq . FILE` reformats the file so that any order is accepted.",
@@ -162,15 +164,15 @@ export async function* entriesOfFile(path: string): Entries {
 /** Reads znodes in any order and any format. */
 async function* entriesOfDocument(path: string): Entries {
   if (path === "-") throw new Failure("Standard input must have one znode per line, as `cp` writes it");
-  const { size, mtimeMs } = await stat(path);
+  const { size } = await stat(path);
   if (size > UNSTREAMED_BYTES_MAX)
     throw new Failure(`${path} is too large (${size} bytes) unless it has one znode per line, as \`cp\` writes it`);
   const { text, latin1Lines = [] } = decodeText(await readFile(path));
   if (latin1Lines[0] !== undefined) throw notUtf8(path, latin1Lines[0]);
   const document = parse(text, path, undefined) as { readonly znodes?: unknown; readonly version?: unknown };
   if (!Array.isArray(document.znodes)) throw new Failure(`${path} has no list "znodes": it was not written by \`cp\``);
-  const writtenMs = checkDocument(document, path) ?? mtimeMs;
-  const entries = document.znodes.map((each: ZnodeJson, at) => entryOf(each, `${path}, znode ${at + 1}`, writtenMs));
+  checkDocument(document, path);
+  const entries = document.znodes.map((each: ZnodeJson, at) => entryOf(each, `${path}, znode ${at + 1}`));
   entries.sort((a, b) => comparePaths(a.path, b.path));
   for (const [at, entry] of entries.entries()) {
     if (entry.path === entries[at - 1]?.path) throw new Failure(`${path} has ${entry.path} twice`);
@@ -202,24 +204,19 @@ function checkKeys(value: object, known: readonly string[], kind: string, where:
   if (unknown !== undefined) throw new Failure(`${where}: ${unknownName(unknown, `a key of ${kind}`, known)}`);
 }
 
-/** Returns the time at which the copy began, if the file has it. */
-function checkDocument(document: object, where: string): number | undefined {
-  const { version = VERSION, format = FORMAT, time } = document as Readonly<Record<string, unknown>>;
+function checkDocument(document: object, where: string): void {
+  const { version = VERSION, format = FORMAT } = document as Readonly<Record<string, unknown>>;
   if (format !== FORMAT) throw new Failure(`${where}: format is ${JSON.stringify(format)}, and must be "${FORMAT}"`);
   if (version !== VERSION)
     throw new Failure(`The file's version is ${JSON.stringify(version)}; this shell reads version ${VERSION}`);
   checkKeys(document, FILE_KEYS, "a tree file", where);
-  if (time === undefined) return undefined;
-  const timeMs = typeof time === "string" ? Date.parse(time) : Number.NaN;
-  if (Number.isNaN(timeMs)) throw new Failure(`${where}: time must be a timestamp such as "2026-01-31T12:00:00Z"`);
-  return timeMs;
 }
 
-function entryOf(znode: ZnodeJson, where: string, writtenMs: number): Entry {
+function entryOf(znode: ZnodeJson, where: string): Entry {
   const refuse = (what: string) => new Failure(`${where}: ${what}`);
   if (typeof znode !== "object" || znode === null) throw refuse('a znode must be an object such as {"path":"/a"}');
   checkKeys(znode, ZNODE_KEYS, "a znode", where);
-  const { path, data = "", acl, sequence, mode, ttlMs, quota } = znode;
+  const { path, data = "", acl, sequence, mode, ttlMs, quota, written } = znode;
   if (typeof path !== "string" || !/^\/$|^(\/[^/]+)+$/.test(path)) throw refuse('path must be a path such as "/a/b"');
   const bytes = dataOfJson(data);
   if (bytes === undefined) throw refuse('data must be text, null or {"base64":"…"}');
@@ -235,6 +232,9 @@ function entryOf(znode: ZnodeJson, where: string, writtenMs: number): Entry {
     throw refuse('ttlMs, above 0, belongs to mode "ttl"');
   if (quota !== undefined && !isQuota(quota))
     throw refuse(`quota must have integers for one or more of ${QUOTA_FIELDS.join(", ")}`);
+  const [time = "", checksum] = typeof written === "string" ? written.split(" ") : [];
+  if (written !== undefined && (checksum === undefined || Number.isNaN(Date.parse(time))))
+    throw refuse("written must be a time and a checksum, as `cp` writes them. Remove it from an edited znode");
   const entries =
     acl === undefined ? OPEN_ACL : (acl as readonly string[]).flatMap((each) => aclEntry(each, refuse) ?? []);
   return {
@@ -244,7 +244,7 @@ function entryOf(znode: ZnodeJson, where: string, writtenMs: number): Entry {
     ...(hasMask(entries) && masked("replace each x in the file by the hash that rookery digest prints")),
     isEphemeral: false,
     sequence: sequence as number | undefined,
-    writtenMs,
+    writtenMs: checksum === checksumOf(bytes) ? Date.parse(time) : undefined,
     mode,
     ttlMs: ttlMs as number | undefined,
     quota,
