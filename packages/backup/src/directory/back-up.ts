@@ -144,20 +144,22 @@ async function prune(
 }
 
 /**
- * Refuses the backup of a server without a leader if the directory has newer data. Scheduled runs would otherwise fill
- * it with stale backups.
+ * Refuses the backup of a server without a leader if the directory has newer data, and its full backup if the directory
+ * has the same data. Scheduled runs would otherwise fill it with stale backups.
  * @throws {@link BackupError} `OUT_OF_RANGE`
  */
 function refuseStale(
-  { clusterId, end: confirmedEnd, logEnd: end = confirmedEnd, takenMs, untilMs = takenMs }: Head,
+  { kind, clusterId, end: confirmedEnd, logEnd: end = confirmedEnd, takenMs, untilMs = takenMs }: Head,
   before: Catalog,
   directory: BackupDirectory,
 ): void {
   const newest = before.history(clusterId)?.newest();
-  if (untilMs >= takenMs || end === undefined || newest === undefined || !isAfter(newest.to, end)) return;
+  if (untilMs >= takenMs || end === undefined || newest === undefined) return;
+  const isRepeated = kind === "full" && newest.to.index === end.index && newest.to.chain === end.chain;
+  if (!isRepeated && !isAfter(newest.to, end)) return;
   throw new BackupError(
     "OUT_OF_RANGE",
-    `No leader confirms this server's data, last changed at ${timeText(untilMs)}. ${directory.store.name} already has newer data, so nothing was written. To back up anyway, omit --incremental.`,
+    `No leader confirms this server's data, last changed at ${timeText(untilMs)}. ${directory.store.name} already has ${isRepeated ? "that" : "newer"} data, so nothing was written. To back up anyway, omit --incremental and --keep.`,
   );
 }
 

@@ -71,3 +71,14 @@ it("a run whose clock is far ahead leaves the history", async () => {
     expect(removed).toEqual([]);
   }
 });
+
+it("a stopped member gets one full backup, however old its last change is", async () => {
+  const ensemble = await Ensemble.found([newDisk(1, CLUSTER_ID)], BEGIN);
+  const directory = new BackupDirectory(memoryStore(new Map()));
+  await ensemble.write("/orders", "first", BEGIN);
+  const stopped = await ensemble.crashWithTail(0, 1, BEGIN);
+  const runAt = (nowMs: number) => backUp(directory, stopped(nowMs), { keepMs: KEEP_MS, nowMs });
+  await runAt(BEGIN + 2 * DAY);
+  await expect(runAt(BEGIN + 2 * DAY + HOUR)).rejects.toThrow("already has that data");
+  expect((await directory.contents()).backups).toHaveLength(1);
+});
