@@ -191,6 +191,16 @@ describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
       export: /has newer writes/,
       recover: /has a quorum/,
     });
+
+    it("recover asks the stored addresses too, if the lines name new machines", async () => {
+      const unused = await reservePorts(6);
+      onTestFinished(() => unused.release());
+      const config = join(testDirectory(), "zoo.cfg");
+      const lineOf = (id: number) => `server.${id}=127.0.0.1:${unused.ports[id - 1]}:${unused.ports[id + 2]}\n`;
+      await writeFile(config, `dataDir=${at("3")}\nclientPort=2181\n${[1, 2, 3].map(lineOf).join("")}`);
+      const said = await recover({ directory: at("3"), config, isDryRun: true, isClone: false, signal });
+      expect(said.join()).toContain("has a quorum: server 1, 2 is serving");
+    });
   });
 
   describe("after a crash of all servers", () => {

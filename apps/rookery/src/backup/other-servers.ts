@@ -13,6 +13,7 @@ import type { Loss } from "./losses.ts";
 const ANSWER_MS = 4000;
 
 type Member = EnsembleOptions["members"][number];
+type Writes = Pick<StorageEngine["log"]["last"], "epoch" | "counter">;
 
 /** The other servers, by their ids. Those that are down, or have nothing newer, are in no list. */
 export interface Answers {
@@ -52,27 +53,37 @@ export async function askOthers(
   if (ensemble === undefined) return NOBODY;
   const { members } = ensemble;
   const over = new AbortController();
-  const listening = new Set<number>();
-  for (const member of members.filter(({ sid }) => sid !== ensemble.sid))
-    void listens(member, over.signal).then((does) => does && listening.add(member.sid));
+  const isSelf = ({ sid }: Member) => sid === ensemble.sid;
+  // A line may name a new machine, while the old one still runs at the address that the data has.
+  const isListed = ({ sid, host, peerPort }: Member) =>
+    members.some((line) => line.sid === sid && line.host === host && line.peerPort === peerPort);
+  const former = publishedIn(engine).filter((member) => !isSelf(member) && !isListed(member));
+  const groups = former.length === 0 ? [members] : [members, [...members.filter(isSelf), ...former]];
+  const listening = new Set<Member>();
+  for (const member of groups.flat().filter((one) => !isSelf(one)))
+    void listens(member, over.signal).then((does) => does && listening.add(member));
   try {
-    const { reports, silent } = await askPeers(engine, ensemble, ANSWER_MS);
+    const asked = await Promise.all(
+      groups.map((group) => askPeers(engine, { ...ensemble, members: group }, ANSWER_MS)),
+    );
+    const reports = asked.flatMap((one) => one.reports);
+    const silent = asked.flatMap((one) => one.silent);
     const own = reports.filter((report) => report.clusterId === clusterId);
     const serving = members.filter(({ sid }) => reports.some((report) => report.sid === sid && report.isServing));
     const votes = (some: readonly Member[]) => some.filter(({ role }) => role === "participant").length;
     const hasQuorum = own.some(({ isServing }) => isServing) || 2 * votes(serving) > votes(members);
     const { last } = engine.log;
     const newer = members.flatMap((member) => {
-      const writes = own.find(({ sid }) => sid === member.sid)?.writes;
       // mutation: newer-survivor-counts
-      const isNewer = writes !== undefined && (writes.epoch - last.epoch || writes.counter - last.counter) > 0;
-      return writes !== undefined && isNewer ? [{ id: idOf(member), zxid: zxidText({ ...last, ...writes }) }] : [];
+      const isNewer = ({ epoch, counter }: Writes) => (epoch - last.epoch || counter - last.counter) > 0;
+      const writes = own.find((one) => one.sid === member.sid && one.writes && isNewer(one.writes))?.writes;
+      return writes === undefined ? [] : [{ id: idOf(member), zxid: zxidText({ ...last, ...writes }) }];
     });
     return {
       serving: hasQuorum ? serving.map(idOf) : [],
       newer,
-      mute: silent.filter(({ sid }) => listening.has(sid)).map(idOf),
-      unreachable: silent.filter(({ sid }) => !listening.has(sid)).map(idOf),
+      mute: [...new Set(silent.filter((one) => listening.has(one)).map(idOf))],
+      unreachable: [...new Set(silent.filter((one) => !listening.has(one)).map(idOf))],
     };
   } catch (error) {
     return { ...NOBODY, failure: (error as Error).message };
