@@ -50,7 +50,8 @@ describe("the migration from ZooKeeper", { timeout: 300_000 }, () => {
       };
       for (const [path, text] of Object.entries(files)) writeFileSync(on(id, path), on(id, text), { mode: 0o644 });
       const isForOthers = (line: string) => line.startsWith(id === 2 ? "touch " : "rookery import ");
-      const steps = commandsOf("Migrate with downtime").split("\n");
+      // An export stands in for ZooKeeper's directory, and has no log.
+      const steps = commandsOf("Migrate with downtime").replace("rookery import ", "$&--without-log ").split("\n");
       sh(on(id, steps.filter((line) => !isForOthers(line)).join("\n")));
       for (const path of ["/etc/zookeeper", "/var/lib/zookeeper"]) rmSync(on(id, path), { recursive: true });
       sh(on(id, "if grep -r /etc/zookeeper /etc/rookery >&2; then exit 1; fi"));

@@ -12,7 +12,6 @@ export {
   contentsOfState,
   EPOCH_FILES,
   readLog,
-  recordExport,
   writeSnapshot,
   zxidOf,
   zxidText,

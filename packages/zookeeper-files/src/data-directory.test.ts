@@ -8,7 +8,6 @@ import { adler32 } from "./adler.ts";
 import { BackupError } from "./backup-error.ts";
 import { contentsOfZooKeeper } from "./contents.ts";
 import { readZooKeeper } from "./data-directory.ts";
-import { recordExport } from "./export-record.ts";
 import { readLog } from "./log.ts";
 import { checkSnapshot, readSnapshot } from "./snapshot.ts";
 import { ZkTree } from "./tree.ts";
@@ -92,18 +91,16 @@ describe("the data of a ZooKeeper server", { timeout: 120_000 }, () => {
     expect((await readZooKeeper({ dataDir: directory })).missingLog).toContain("ends before the newest snapshot");
   });
 
-  it.each(["snapshot.500000000", "snapshot.600000000", "acceptedEpoch"])(
-    "needs no log if it is an export, until ZooKeeper writes %s",
-    async (name) => {
-      const dataDir = testDirectory();
-      await writeFile(join(dataDir, "snapshot.500000000"), writeTree(new ZkTree(), { digest: false }));
-      await writeFile(join(dataDir, "acceptedEpoch"), "5");
-      await recordExport(dataDir);
-      expect((await readZooKeeper({ dataDir })).missingLog).toBeUndefined();
-      await writeFile(join(dataDir, name), name === "acceptedEpoch" ? "6" : writeTree(new ZkTree()));
-      expect((await readZooKeeper({ dataDir })).missingLog).toContain("There is no log");
-    },
-  );
+  it.each([
+    ["beside its log", "copied", ["log.1"], true],
+    ["in a server's directory", "version-2", [], true],
+    ["on its own", "downloads", [], false],
+  ])("may lack writes if it is a server's single snapshot: %s", async (_, name, logs, isMissing) => {
+    const folder = join(testDirectory(), name);
+    for (const file of ["snapshot.b.gz", ...logs]) await cp(join(GOLDEN, file), join(folder, file));
+    const { missingLog } = await readZooKeeper({ dataDir: join(folder, "snapshot.b.gz") });
+    expect(missingLog !== undefined).toBe(isMissing);
+  });
 
   it("is refused when a part of the log is missing", async () => {
     for (const name of ["snapshot.b.gz", "snapshot.8.snappy"]) await rm(join(directory, name));

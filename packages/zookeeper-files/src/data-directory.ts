@@ -4,10 +4,9 @@
  */
 import { createReadStream } from "node:fs";
 import { readFile, stat } from "node:fs/promises";
-import { basename, join } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { BackupError } from "./backup-error.ts";
 import { digestOfZooKeeper } from "./digest.ts";
-import { isUnusedExport } from "./export-record.ts";
 import {
   EPOCH_FILES,
   isGap,
@@ -51,7 +50,7 @@ type Progress = (bytes: number) => void;
 export async function readZooKeeper(range: ZooKeeperRange, onProgress: Progress = () => {}): Promise<ZooKeeperData> {
   const { dataDir, until } = range;
   if ((await stat(dataDir)).isFile()) {
-    if (until === undefined) return oneSnapshot(dataDir, onProgress);
+    if (until === undefined) return oneSnapshot(range, onProgress);
     throw new BackupError(
       "OUT_OF_RANGE",
       `${dataDir} is a single snapshot. Selecting a zxid requires a data directory.`,
@@ -61,7 +60,7 @@ export async function readZooKeeper(range: ZooKeeperRange, onProgress: Progress 
   const warnings: string[] = [];
   const replayed = await readNewest(files, until, warnings, onProgress);
   const { tree, transactions } = replayed;
-  const missingLog = until === undefined ? await missingLogText(files, replayed) : undefined;
+  const missingLog = until === undefined ? missingLogText(files, replayed) : undefined;
   if (missingLog !== undefined) warnings.push(missingLog);
   const isDigestRight =
     tree.written?.zxid === tree.zxid ? digestOfZooKeeper(tree).matches(tree.written.digest) : undefined;
@@ -77,11 +76,11 @@ export async function readZooKeeper(range: ZooKeeperRange, onProgress: Progress 
 }
 
 /** A log shows where the data ends only if it has every transaction that a snapshot has. */
-async function missingLogText(files: ZooKeeperFiles, { tree, logged }: Replayed): Promise<string | undefined> {
+function missingLogText(files: ZooKeeperFiles, { tree, logged }: Replayed): string | undefined {
   const { logFolder, logs, snapshots } = files;
   // mutation: import-needs-log
-  if (logs.length === 0 && !(await isUnusedExport(files)))
-    return `There is no log in ${logFolder}, so any writes after zxid ${hex(tree.zxid)} are missing. If the server has a dataLogDir, specify it with --log-dir.`;
+  if (logs.length === 0)
+    return `There is no log in ${logFolder}, so any writes after zxid ${hex(tree.zxid)} are missing. If the server has a dataLogDir, specify it with --log-dir. An export has no log, and lacks nothing unless ZooKeeper has run on it.`;
   const newest = snapshots.at(-1)?.zxid ?? 0n;
   // The first zxid of an epoch is no transaction.
   const isUnlogged = newest > logged && (newest & 0xffff_ffffn) !== 0n;
@@ -194,12 +193,19 @@ async function replayLogs(
   return { tree, transactions, last, logged };
 }
 
-async function oneSnapshot(path: string, onProgress: (bytes: number) => void): Promise<ZooKeeperData> {
+async function oneSnapshot(range: ZooKeeperDirectories, onProgress: Progress): Promise<ZooKeeperData> {
+  const { dataDir: path, dataLogDir } = range;
   const tree = await readSnapshot(createReadStream(path), path, onProgress);
   // Snapshots from before ZooKeeper 3.6 have their zxid in the name alone.
   if (tree.zxid === 0n) tree.zxid = BigInt(`0x${/^snapshot\.([0-9a-f]{1,16})/.exec(basename(path))?.[1] ?? 0}`);
   tree.settle();
-  return { tree, epoch: Number(tree.zxid >> 32n), transactions: 0, warnings: [] };
+  const data = { tree, epoch: Number(tree.zxid >> 32n), transactions: 0, warnings: [] };
+  const folder = dirname(resolve(path));
+  const files = await zooKeeperFiles({ dataDir: folder });
+  const isBesideLog = files.folder === folder && files.logs.length > 0;
+  if (!isBesideLog && basename(folder) !== "version-2" && dataLogDir === undefined) return data;
+  const missingLog = `${path} is one snapshot of a server, so any writes after zxid ${hex(tree.zxid)} are missing. Specify its directory instead, and a dataLogDir with --log-dir.`;
+  return { ...data, warnings: [missingLog], missingLog };
 }
 
 function hex(zxid: bigint): string {

@@ -3,7 +3,6 @@
 export { ByteSource } from "./byte-source.ts";
 export { contentsOfState } from "./contents.ts";
 export { digestBehind, digestOfContents, ZkDigest } from "./digest.ts";
-export { recordExport } from "./export-record.ts";
 export { BLOCKING_LOG, EPOCH_FILES, isGap, zooKeeperFiles } from "./files.ts";
 export { readLog, writeLog } from "./log.ts";
 export { LogTail } from "./log-tail.ts";

@@ -8,7 +8,6 @@ import {
   checkSnapshot,
   EPOCH_FILES,
   firstEpoch,
-  recordExport,
   replay,
   writeSnapshot,
   writeTree,
@@ -62,7 +61,6 @@ export async function exportData(request: ExportRequest): Promise<string> {
       signal,
     );
     for (const name of EPOCH_FILES) await writeFile(join(version, name), `${first}`, { flush: true } as object);
-    await recordExport(version);
   } catch (error) {
     for (const path of [snapshot, ...EPOCH_FILES.map((name) => join(version, name))])
       await rm(path, { force: true }).catch(() => {});

@@ -121,7 +121,7 @@ it("every command works, or names the cause, with TLS only, dataLogDir, ids from
   };
   await Promise.all([
     inspect(),
-    expect(run("import", "zookeeper", "--data-dir=imported", "--myid=0")).resolves.toMatch(/^exit 0/),
+    expect(run("import", "zookeeper", "--without-log", "--data-dir=imported", "--myid=0")).resolves.toMatch(/^exit 0/),
     expect(run("restore", "last.backup", "--clone", "--data-dir=restored", "--myid=0")).resolves.toMatch(/^exit 0/),
   ]);
   for (const name of ["imported", "restored"])

@@ -1,6 +1,8 @@
 /** The initial state of a copy, and the identity of the ensemble that all copies with that state bootstrap (T2). */
+
 import { createHmac } from "node:crypto";
-import { createReadStream } from "node:fs";
+import { createReadStream, existsSync } from "node:fs";
+import { join } from "node:path";
 import { installTree } from "@rookery/backup/internal";
 import type { Founder } from "@rookery/consensus";
 import { quorumSystemOf } from "@rookery/consensus/internal";
@@ -33,8 +35,14 @@ export async function importBase(
     wanted === "stored"
       ? ((await loggedCutover(settings)) ?? storedCutover((await read(settings, undefined)).tree))
       : wanted;
-  const { tree, isDigestRight, missingLog } = await read(settings, asked === "end" ? undefined : BigInt(asked.zxid));
-  if (missingLog !== undefined)
+  const { tree, isDigestRight, missingLog, warnings } = await read(
+    settings,
+    asked === "end" ? undefined : BigInt(asked.zxid),
+  );
+  // ZooKeeper creates the directory of its log at its start, and the first file with the first write.
+  const hasLogFolder = existsSync(join(settings.dataLogDir ?? settings.dataDir, "version-2"));
+  const isUnused = tree.zxid === 0n && hasLogFolder && warnings.every((warning) => warning === missingLog);
+  if (missingLog !== undefined && !isUnused)
     throw new TakeoverError(
       "STALE",
       `${settings.dataLogDir ?? settings.dataDir} has no log of ZooKeeper's, or only an old one, so acknowledged writes may be missing. Correct dataLogDir. If the log is lost, use rookery import --without-log.`,

@@ -127,7 +127,7 @@ class Operation {
     const { stdout } = await this.#site.command(["export", "exported", "--config", config]);
     const last = BigInt(/up to zxid (0x[0-9a-f]+)/.exec(stdout)?.[1] ?? 0);
     const copy = await this.#site.plan("imported");
-    await this.#site.command(["import", "exported", "--config", copy.config]);
+    await this.#site.command(["import", "exported", "--without-log", "--config", copy.config]);
     const expected = this.#ensemble.load.expected(({ zxid }) => zxid <= last);
     await this.#compareCopy(copy, expected);
   }
