@@ -19,6 +19,7 @@ interface PeerReport {
   readonly clusterId: string;
   readonly isServing: boolean;
   readonly writes: Hello["writes"];
+  readonly lineage: Hello["lineage"];
 }
 
 interface PeerReports {
@@ -49,8 +50,8 @@ export async function askPeers(
     // A server of any ensemble answers this introduction, and draws no conclusion from it.
     introduction: { clusterId: NO_CLUSTER },
     isNew: false,
-    rejectionReason({ fromSid: sid, clusterId, serving, writes }, dialled) {
-      if (dialled) reports.set(sid, { sid, clusterId, isServing: serving === true, writes });
+    rejectionReason({ fromSid: sid, clusterId, serving, writes, lineage }, dialled) {
+      if (dialled) reports.set(sid, { sid, clusterId, isServing: serving === true, writes, lineage });
       return reason;
     },
     meet: () => reason,

@@ -275,6 +275,23 @@ describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
       expect(await restored(at("earlier/"), work, true, { withoutNewerWrites: true })).toContain("/");
     });
   });
+
+  describe("beside a recovered ensemble that serves", () => {
+    beforeAll(async () => {
+      await stop(...servers.keys());
+      await recover({ directory: at("crashed-follower"), isDryRun: false, isClone: false, signal });
+      await Promise.all([start(follower, at("crashed-follower")), start(leader, at("empty"))]);
+      await serverOf(follower).running.serving;
+    }, 120_000);
+
+    it("export and restore --replace of the data from before fail", async () => {
+      const work = testDirectory();
+      await expectOutcome(exported(at("3"), work), work, /has newer writes/);
+      await mkdir(join(work, "copy"));
+      await writeFile(join(work, "copy/myid"), "3\n");
+      await expect(restored(at("earlier/"), work, true)).rejects.toThrow("has newer writes");
+    });
+  });
 });
 
 // kills mutation: import-needs-log

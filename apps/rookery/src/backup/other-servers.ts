@@ -4,7 +4,7 @@ import { connect } from "node:net";
 import { zxidText } from "@rookery/backup/internal";
 import { type ConfigurationInput, configure } from "@rookery/config";
 import { type EnsembleOptions, idOf } from "@rookery/config/internal";
-import { askPeers, publishedIn } from "@rookery/server/internal";
+import { askPeers, isSuccessor, lineageIn, publishedIn } from "@rookery/server/internal";
 import type { StorageEngine } from "@rookery/storage";
 import { sourcesOf } from "../read-settings.ts";
 import type { Loss } from "./losses.ts";
@@ -32,15 +32,15 @@ export interface Answers {
 const NOBODY: Answers = { serving: [], newer: [], mute: [], unreachable: [] };
 
 export interface Question {
-  /** The ensemble whose writes count. Default: the engine's. */
+  /** The ensemble whose writes count, with those of its successors. Default: the engine's. */
   readonly clusterId?: string | undefined;
   /** Asks nobody unless the settings have server lines, or are in a file that cannot be used. */
   readonly needsLines?: boolean;
 }
 
 /**
- * One serving server of the same ensemble proves that it has a quorum. Servers of another ensemble count only if they
- * are a majority of the voters, since the address of a lost server may have been reused.
+ * One serving server of the same ensemble, or of a successor, proves that it has a quorum. Servers of another ensemble
+ * count only if they are a majority of the voters, since the address of a lost server may have been reused.
  */
 export async function askOthers(
   engine: StorageEngine,
@@ -68,7 +68,8 @@ export async function askOthers(
     );
     const reports = asked.flatMap((one) => one.reports);
     const silent = asked.flatMap((one) => one.silent);
-    const own = reports.filter((report) => report.clusterId === clusterId);
+    const source = { clusterId, lineage: clusterId === engine.meta.clusterId ? lineageIn(engine.state) : undefined };
+    const own = reports.filter((report) => report.clusterId === clusterId || isSuccessor(report, source));
     const serving = members.filter(({ sid }) => reports.some((report) => report.sid === sid && report.isServing));
     const votes = (some: readonly Member[]) => some.filter(({ role }) => role === "participant").length;
     const hasQuorum = own.some(({ isServing }) => isServing) || 2 * votes(serving) > votes(members);
