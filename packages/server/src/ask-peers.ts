@@ -7,7 +7,7 @@ import { randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Hello } from "@rookery/protocol/peer";
 import type { StorageEngine } from "@rookery/storage";
-import { NO_CLUSTER } from "./ensemble/peer-network-interface.ts";
+import { NO_CLUSTER, NO_HANDLERS } from "./ensemble/peer-network-interface.ts";
 import { SILENT } from "./logger.ts";
 import { DEFAULT_OPTIONS, type EnsembleMember, type EnsembleOptions } from "./options.ts";
 import { RUNTIME } from "./runtime.ts";
@@ -26,6 +26,8 @@ interface PeerReports {
   readonly reports: readonly PeerReport[];
   /** The peers that have neither answered nor are known to be down. */
   readonly silent: readonly EnsembleMember[];
+  /** Why the handshakes with silent peers were refused, by their sids. */
+  readonly refusals: ReadonlyMap<number, string>;
 }
 
 const POLL_MS = 50;
@@ -45,6 +47,8 @@ export async function askPeers(
   const settings = { ...ensemble, members, listenOnAllIps: false, listenAttempts: 1, discoveryHost: undefined };
   const mesh = await meshOf(DEFAULT_OPTIONS, settings, engine, randomInt(1, 2 ** 48 - 1), RUNTIME, SILENT);
   const reports = new Map<number, PeerReport>();
+  const refusals = new Map<number, string>();
+  mesh.handlers = { ...NO_HANDLERS, onRefused: (sid, why) => void (reports.has(sid) || refusals.set(sid, why)) };
   const reason = "this is a command that asks whether the ensemble serves, and no running server";
   mesh.guardWith?.({
     // A server of any ensemble answers this introduction, and draws no conclusion from it.
@@ -62,7 +66,7 @@ export async function askPeers(
     const endMs = RUNTIME.monotonicMs() + timeoutMs;
     const isKnown = ({ sid }: EnsembleMember) => reports.has(sid) || mesh.isAbsent?.(sid) === true;
     while (!peers.every(isKnown) && RUNTIME.monotonicMs() < endMs) await sleep(POLL_MS);
-    return { reports: [...reports.values()], silent: peers.filter((peer) => !isKnown(peer)) };
+    return { reports: [...reports.values()], silent: peers.filter((peer) => !isKnown(peer)), refusals };
   } finally {
     await mesh.close();
   }

@@ -6,12 +6,14 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createReadStream, existsSync } from "node:fs";
 import { cp, lstat, mkdir, mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
+import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Contents, restore as restoreInto } from "@rookery/backup";
 import { contentsOfState, contentsOfZooKeeper, readSnapshot } from "@rookery/backup/internal";
 import { connect } from "@rookery/client";
+import { encodePeerMessage } from "@rookery/protocol/peer";
 import { type RunningServer, STATE_TABLES, startServer } from "@rookery/server";
 import { openMemoryEngine, type StorageEngine } from "@rookery/storage";
 import { openLmdbEngine } from "@rookery/storage-lmdb";
@@ -212,6 +214,15 @@ describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
       ...every(/log of .* are missing.*--without-log/),
       backup: /log of .* are missing/,
       "backup --incremental": /log of .* are missing|No leader confirm/,
+    });
+
+    it("recover names the reason for which another server refuses its question", async () => {
+      const refusal = encodePeerMessage({ type: "helloReject", reason: "an old release" });
+      await using peer = createServer((socket) => socket.on("error", () => {}).once("data", () => socket.end(refusal)));
+      await once(peer.listen(ports.ports[0], "127.0.0.1"), "listening");
+      await expect(COMMANDS.recover(at("3"), testDirectory())).rejects.toThrow(
+        /server 1 was refused: .*an old release/,
+      );
     });
 
     describe("with the log in dataLogDir", () => {

@@ -23,13 +23,15 @@ export interface Answers {
   readonly newer: readonly { readonly id: number; readonly zxid: string }[];
   /** They accept connections and do not answer, as when TLS fails or the process is frozen. */
   readonly mute: readonly number[];
+  /** Why handshakes with those were refused. */
+  readonly refusals: readonly { readonly id: number; readonly reason: string }[];
   /** Their hosts do not respond at all, as after the loss of a site. */
   readonly unreachable: readonly number[];
   /** Why nobody was asked. */
   readonly failure?: string;
 }
 
-const NOBODY: Answers = { serving: [], newer: [], mute: [], unreachable: [] };
+const NOBODY: Answers = { serving: [], newer: [], mute: [], refusals: [], unreachable: [] };
 
 export interface Question {
   /** The ensemble whose writes count, with those of its successors. Default: the engine's. */
@@ -84,6 +86,12 @@ export async function askOthers(
       serving: hasQuorum ? serving.map(idOf) : [],
       newer,
       mute: [...new Set(silent.filter((one) => listening.has(one)).map(idOf))],
+      refusals: asked.flatMap((one) =>
+        one.silent.flatMap((member) => {
+          const reason = one.refusals.get(member.sid);
+          return reason === undefined ? [] : [{ id: idOf(member), reason }];
+        }),
+      ),
       unreachable: [...new Set(silent.filter((one) => !listening.has(one)).map(idOf))],
     };
   } catch (error) {
@@ -94,11 +102,13 @@ export async function askOthers(
 }
 
 /** The writes that other servers have or may have. A server that cannot be asked has not denied having any. */
-export function newerWrites({ newer, mute, failure }: Answers, remedy: string): readonly Loss[] {
+export function newerWrites({ newer, mute, refusals, failure }: Answers, remedy: string): readonly Loss[] {
   const texts = newer.map(({ id, zxid }) => `Server ${id} has newer writes, up to zxid ${zxid}. ${remedy}`);
   if (mute.length > 0)
     texts.push(
-      `Server ${mute.join(", ")} did not answer, but is running, and may have newer writes. If the servers use TLS or SASL between them, pass --config. ` +
+      `Server ${mute.join(", ")} did not answer, but is running, and may have newer writes. ` +
+        refusals.map(({ id, reason }) => `The handshake with server ${id} was refused: ${reason}. `).join("") +
+        "A release before 1.5 cannot be asked. If the servers use TLS or SASL between them, pass --config. " +
         'Otherwise stop it, and compare the zxids that "rookery verify" shows.',
     );
   if (failure !== undefined) texts.push(`The other servers cannot be asked for newer writes: ${failure}.`);

@@ -131,7 +131,7 @@ function describeRecovery(head: Head, id: number | undefined, isClone: boolean) 
     `Server ${id ?? sid} of ensemble ${clusterId} has the writes up to zxid ${zxidText(end)}. Its last change was at ${new Date(untilMs).toISOString()}.`,
     isClone
       ? "The clone gets a cluster id of its own, and the original ensemble is not affected."
-      : "Later writes, which only other servers have, are lost. Old servers stop when they meet the recovered ensemble.",
+      : "Later writes, which only other servers have, are lost. Old servers stop when they meet the recovered ensemble. Stop those of a release before 1.5 by hand.",
   ];
 }
 
