@@ -216,6 +216,11 @@ describe("a copy of a Rookery server", { timeout: 120_000 }, () => {
       "backup --incremental": /log of .* are missing|No leader confirm/,
     });
 
+    it("the export of a member does not claim to have everything", async () => {
+      const said = await exportData({ directory: at("3"), logDirectory: undefined, target: testDirectory() });
+      expect(said).toContain("Exported this server's data up to zxid");
+    });
+
     it("recover names the reason for which another server refuses its question", async () => {
       const refusal = encodePeerMessage({ type: "helloReject", reason: "an old release" });
       await using peer = createServer((socket) => socket.on("error", () => {}).once("data", () => socket.end(refusal)));

@@ -70,8 +70,9 @@ export async function exportData(request: ExportRequest): Promise<string> {
     await close();
   }
   await syncDirectory(version);
+  const what = warnings === undefined || warnings.length === 0 ? "everything" : "this server's data";
   const said =
-    `Exported everything up to zxid 0x${zxid.toString(16)} to ${target} (${progress.end()}). ` +
+    `Exported ${what} up to zxid 0x${zxid.toString(16)} to ${target} (${progress.end()}). ` +
     "Copy it to every server of the ZooKeeper ensemble, each with its own myid.";
   return [...(warnings ?? []), said].join("\n");
 }

@@ -1,4 +1,5 @@
 /** `rookery import`: makes a data directory from the data of a stopped ZooKeeper server. */
+import { stat } from "node:fs/promises";
 import { importTree } from "@rookery/backup";
 import { type ZooKeeperRange, zxidText } from "@rookery/backup/internal";
 import type { Accepted } from "./losses.ts";
@@ -29,9 +30,10 @@ export async function importData(request: ImportRequest): Promise<readonly strin
     storageEngine,
   );
   const sessions = tree.sessions.size === 0 ? "" : `, ${tree.sessions.size} open sessions`;
+  const what = warnings.length === 0 && (await stat(from.dataDir)).isDirectory() ? "everything" : "the data";
   return [
     ...warnings,
-    `Imported everything up to zxid ${zxidText(position)} (${transactions} transactions of the log${sessions}) into ${directory} ` +
+    `Imported ${what} up to zxid ${zxidText(position)} (${transactions} transactions of the log${sessions}) into ${directory} ` +
       `(${writing.end()}).`,
   ];
 }
