@@ -163,7 +163,12 @@ describe("the migration", { timeout: 120_000 }, () => {
       await age(format, checkedRows);
       const files = new SteppingFiles();
       const copies: string[] = [];
+      let before = "";
       const kill = () => {
+        // Later steps belong to the recovery, and many steps leave the same files.
+        const now = JSON.stringify(contents());
+        if (now === before || logFiles().some((name) => name.endsWith(".unused"))) return;
+        before = now;
         copies.push(join(root, `${copies.length}`));
         cpSync(directory, copies.at(-1) as string, { recursive: true, filter: (path) => basename(path) !== "lock" });
       };

@@ -95,7 +95,7 @@ async function copyWithChecksums(
   const lacksSpace = async (cause?: unknown) =>
     new StorageError(
       "FULL",
-      `${directory} must be migrated to data format ${FORMAT_VERSION}, which needs ${neededBytes} bytes of free disk space ` +
+      `no disk space in ${directory} for the migration to data format ${FORMAT_VERSION}, which needs ${neededBytes} bytes of free disk space ` +
         `for a copy of its state. The disk has ${await files.freeBytes(directory)}. Nothing was changed. Free some disk space, and start again.`,
       { cause },
     );

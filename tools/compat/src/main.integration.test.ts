@@ -51,7 +51,12 @@ it("leaves only the read-only and chart checks, repeated formats, and intermedia
   const isLeftOut = new RegExp(`^(upgrade|read-only|chart|data/(${repeated.join("|")}))/`);
   expect(repeated).toContain("c779c3f");
   expect(quick.filter((name) => !isUpgrade(name))).toEqual(all.filter((name) => !isLeftOut.test(name)));
-  const upgrades = ["5f04ab2", previous, `${previous}/tls`, `${previous}/backups`].map((name) => `upgrade/${name}`);
+  const upgrades = [
+    ...["all-stopped", "through-previous"].map((way) => `bd49d5f/${way}`),
+    previous,
+    `${previous}/tls`,
+    `${previous}/backups`,
+  ].map((name) => `upgrade/${name}`);
   expect(quick.filter(isUpgrade).sort()).toEqual(upgrades.sort());
 });
 
