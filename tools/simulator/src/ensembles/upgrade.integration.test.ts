@@ -84,6 +84,7 @@ class Upgrade {
     yield* world.wait(WATCH_MS);
     const [remedy] = world.member(host)?.leaderless.diagnosis.remedies ?? [];
     world.check("I24", world.serves(host) && `host ${host} serves`);
+    world.check("I24", this.isMixed(host) && `host ${host} is still connected to the previous release`);
     world.check("L9", remedy?.action !== "finishUpgrade" && `host ${host} advises ${remedy?.action}`);
   }
 
