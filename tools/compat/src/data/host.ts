@@ -66,7 +66,7 @@ export class Host {
 
   /** Starts `rookery ARGS` with this host's settings. */
   rookery(...args: string[]): Process {
-    const env = { ROOKERY_TAKEOVER_LOGIN: "rookery:only-for-this-check" };
+    const env = { ROOKERY_TAKEOVER_CREDENTIALS: "rookery:only-for-this-check" };
     return this.#context.start([...args, "--config", "zoo.cfg"], {
       cwd: this.#context.path(`${this.id}`),
       env,
