@@ -8,9 +8,9 @@ const CORE = dirname(fileURLToPath(import.meta.url));
 
 /** The only values that the core may take from other packages. Each is a function without an effect. */
 const PURE_IMPORTS = [
-  "@rookery/backup firstEpoch",
+  "@rookery/backup/internal firstEpoch",
   "@rookery/client isCoordinationError",
-  "@rookery/consensus quorumSystemOf",
+  "@rookery/consensus/internal quorumSystemOf",
 ];
 
 const IMPURE_NAMES = new Set([

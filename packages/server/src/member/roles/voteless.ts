@@ -38,8 +38,8 @@ export class Voteless {
     const members = recordedConfiguration(tree)?.configuration.members;
     if (members === undefined || !quorumSystemOf(members).voters.includes(sid)) return undefined;
     const problem =
-      "This server's new disk has no vote yet, so stop no other server. If this lasts, the leader has replaceDisks=false.";
-    return { problem, remedies: [{ action: "vouch" }] };
+      "This server's new disk has no vote yet, so stop no other server. It gets the vote once a quorum of the other voters is in sync with the leader.";
+    return { problem, remedies: [{ action: "wait" }] };
   }
 
   /** Must be called periodically. */
