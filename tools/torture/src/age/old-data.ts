@@ -33,7 +33,7 @@ export async function importOldData(server: Server, znodes: Record<string, OldZn
   }
   const snapshot = join(server.directory, `snapshot.${zxid.toString(16)}`);
   await writeFile(snapshot, writeTree(tree));
-  await outputOf(rookeryCommand(["import", snapshot, "--config", server.config]));
+  await outputOf(rookeryCommand(["import", snapshot, "--without-log", "--config", server.config]));
 }
 
 function creationOf(path: string, data: string, isContainer: boolean): Buffer {
