@@ -123,7 +123,8 @@ const OLD = [
   { format: 6, checkedRows: 1200 },
 ];
 
-describe("the migration", { timeout: 120_000 }, () => {
+// Each kill is followed by a start with its flushes, which take twenty times as long beside other tests.
+describe("the migration", { timeout: 600_000 }, () => {
   it("a new directory needs none", async () => {
     await using engine = await open();
     expectMigrated();
