@@ -5,6 +5,7 @@
 // is too late on Node 20, whose loader reads modules on that pool; CommonJS is not (counted on 20.19, 20.20 and 26).
 process.env.UV_THREADPOOL_SIZE ??= "12";
 const serves = process.argv[2] === "serve";
+const observes = process.argv[2] === "takeover" && process.argv[3] === "observe";
 // Process 1 never gets a signal that it has no handler for. These hold while the program loads, and for commands that
 // have none.
 if (serves || process.pid === 1) {
@@ -16,7 +17,13 @@ if (serves || process.pid === 1) {
 }
 // Scripts that rotate logs send SIGHUP, and Node undoes what nohup has set. Only a server that writes to a terminal
 // ends with it.
-if (serves && !require("node:tty").isatty(1)) process.on("SIGHUP", () => {});
+if ((serves || observes) && !require("node:tty").isatty(1)) process.on("SIGHUP", () => {});
+// Node answers SIGUSR1 by opening its debugger, which asks for no credentials. A handler takes its place.
+process.on("SIGUSR1", () => {});
+// Other servers reopen their logs on SIGUSR2, and a JVM prints its threads on SIGQUIT (see serve/diagnostics.ts).
+if (serves || observes || process.argv[2] === "dev") {
+  for (const signal of ["SIGUSR2", "SIGQUIT"]) process.on(signal, () => {});
+}
 // While idle V8 shrinks its heap to what is live, and under the next load collects all of it ten times a second: 44
 // full collections in five seconds instead of 4, and a 99th percentile of writes of 11.7 ms instead of 3.4.
 require("node:v8").setFlagsFromString("--no-memory-reducer");
@@ -24,7 +31,18 @@ require("node:v8").setFlagsFromString("--no-memory-reducer");
 // they keep young objects alive: on Node 24, a young collection then takes 6 ms instead of 1, and a full one follows
 // every few seconds.
 require("node:v8").setFlagsFromString("--no-allocation-site-pretenuring");
-void import("./cli.mjs").then(({ main }) => main({ mayRestart: isProgram() })).catch(leave);
+void import("./cli.mjs")
+  .then(({ main }) => {
+    closeUnaskedDebugger();
+    return main({ mayRestart: isProgram() });
+  })
+  .catch(leave);
+
+/** A SIGUSR1 that came while Node itself was starting has opened the debugger. */
+function closeUnaskedDebugger() {
+  const flags = [...process.execArgv, process.env.NODE_OPTIONS].join(" ");
+  if (process.features.inspector && !/--inspect(-brk|-wait)?([= ]|$)/.test(flags)) require("node:inspector").close();
+}
 
 /** Whether Node was started with this file. A restart would run an operator's script that loads it a second time. */
 function isProgram() {

@@ -7,6 +7,7 @@ import { printError } from "../errors.ts";
 import { INVALID_INVOCATION, OK, UNABLE_TO_ACCESS_DATADIR } from "../exit-codes.ts";
 import { configurationOrExitCode, type SettingsRequest } from "../read-settings.ts";
 import { checkTls } from "../serve/check-tls.ts";
+import { reportOnSigquit } from "../serve/diagnostics.ts";
 import { openLog } from "../serve/log.ts";
 import { keepRotating } from "../serve/log-rotation.ts";
 import { serveMember } from "../serve/member.ts";
@@ -30,6 +31,7 @@ export async function serve(asked: ServeRequest): Promise<number> {
     return mistakes.length === 0 ? OK : INVALID_INVOCATION;
   }
   const logger = openLog(configuration.values.logLevel ?? "warn");
+  reportOnSigquit(logger);
   if (configuration.values.rotatedLogFile !== undefined) keepRotating(configuration.values.rotatedLogFile, logger);
   logSettingNotices(configuration, logger);
   const directory = resolve(configuration.values.dataDir ?? DEFAULT_DATA_DIR);

@@ -26,12 +26,37 @@ describe("rookery serve", { timeout: 120_000 }, () => {
     expect(existsSync(join(at.directory, "data"))).toBe(true);
   });
 
-  it("serve keeps running after a SIGHUP", async () => {
-    const server = await start("--client-port=0");
-    server.child.kill("SIGHUP");
+  it("serve ignores the signals of log rotation, and answers SIGQUIT with a report without secrets", async () => {
+    const variables = { NODE_OPTIONS: "--inspect-port=0", ROOKERY_LOG_LEVEL: "error", TOKEN: "secret-of-a-variable" };
+    const server = await start(variables, "--client-port=0", "--data-dir=secret-of-a-flag");
+    const lines = createInterface({ input: server.child.stderr as Readable });
+    for (const signal of ["SIGHUP", "SIGUSR1", "SIGUSR2", "SIGQUIT"] as const) server.child.kill(signal);
+    await once(lines, "line");
     expect(await ask(server.port, "ruok")).toBe("imok");
     server.child.kill("SIGTERM");
     expect(await server.ended).toEqual({ code: 0, signal: null });
+    // Node would have printed the debugger's address, which is no JSON.
+    expect(JSON.parse(server.problems())).toMatchObject({
+      code: "DIAGNOSTIC_REPORT",
+      server: { serving: true, mode: "standalone" },
+      memory: { rss: expect.any(Number) },
+    });
+    expect(server.problems()).not.toContain("secret");
+  });
+
+  it.each([
+    ["a signal during Node's own start has opened", "", "undefined"],
+    ["the operator has asked for", " --inspect=0", "string"],
+  ])("serve closes the debugger only if nobody has asked for it: one that %s", async (_, flag, typeOfUrl) => {
+    const early = `const inspector = require("node:inspector");
+      process.kill(process.pid, "SIGUSR1");
+      while (inspector.url() === undefined);
+      process.on("SIGTERM", () => console.error(\`its URL is \${typeof inspector.url()}\`));`;
+    writeFileSync(join(at.directory, "early.cjs"), early);
+    const server = await start({ NODE_OPTIONS: `--inspect-port=0 --require ./early.cjs${flag}` }, "--client-port=0");
+    server.child.kill("SIGTERM");
+    await server.ended;
+    expect(server.problems()).toContain(`its URL is ${typeOfUrl}`);
   });
 
   it("serve exits with 0 on a signal during startup", () => {

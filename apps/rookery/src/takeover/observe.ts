@@ -15,6 +15,7 @@ import { openEngine } from "../engine.ts";
 import { codeOf, printError, sentence } from "../errors.ts";
 import { FAILED, INVALID_INVOCATION, UNABLE_TO_ACCESS_DATADIR } from "../exit-codes.ts";
 import { configurationOf, type ReadSettings } from "../read-settings.ts";
+import { reportOnSigquit } from "../serve/diagnostics.ts";
 import { openLog } from "../serve/log.ts";
 import { exitOnUncaughtError, firstSignal } from "../serve/signals.ts";
 import { logSettingNotices } from "../serve/startup-messages.ts";
@@ -60,6 +61,7 @@ export async function observeZooKeeper(options: ObserveFlags): Promise<number> {
   const asked = new AbortController();
   void stopping.then(() => asked.abort());
   exitOnUncaughtError(logger);
+  reportOnSigquit(logger);
   logSettingNotices(theirs, logger);
   const { server, engine: engineOptions } = toOptions(values);
   let hasGreeted = false;
